@@ -24,3 +24,10 @@ export function sortedBy<V>(values: Iterable<V>, keyOf: (value: V) => string): V
 export function toExactLength<V>(values: readonly V[]): readonly V[] {
   return values.slice();
 }
+
+/** Parts of a list with at most `size` values each, in order. */
+export function chunksOf<V>(values: readonly V[], size: number): readonly (readonly V[])[] {
+  return Array.from({ length: Math.ceil(values.length / size) }, (_, index) =>
+    values.slice(index * size, (index + 1) * size),
+  );
+}

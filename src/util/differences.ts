@@ -1,3 +1,5 @@
+import { VersionedMap } from './versioned-map.js';
+
 /*
  * What differs between two versions of a collection of thousands, of which mostly one element changed. By identity:
  * an element that is the same object (`===`) is not looked into.
@@ -8,14 +10,50 @@ export interface ListDifference<V> {
   readonly added: readonly V[];
 }
 
+interface Lineage {
+  readonly version: number;
+  /** What the list was made of. */
+  readonly before?: { readonly version: number; readonly difference: ListDifference<unknown> };
+}
+
+/**
+ * What lists were made of: several look for the difference, one after the other. A predecessor is known by its number, not
+ * by a WeakRef: to collections of young objects that is a reference like any other, so each list would keep all before it.
+ */
+const lineages = new WeakMap<readonly unknown[], Lineage>();
+let lastVersion = 0;
+
+const NO_DIFFERENCE: ListDifference<never> = { removed: [], added: [] };
+
+/** For who makes a list out of another and knows in what they differ: then nobody has to look. */
+export function noteDifference<V>(
+  before: readonly V[],
+  after: readonly V[],
+  difference: ListDifference<V>,
+): void {
+  const version = versionOf(before);
+  lineages.set(after, { version: versionOf(after), before: { version, difference } });
+}
+
+function versionOf(list: readonly unknown[]): number {
+  const known = lineages.get(list);
+  if (known) return known.version;
+  lineages.set(list, { version: ++lastVersion });
+  return lastVersion;
+}
+
 /** What is in one list only. No list may hold an element twice; an element that only moved does not count. */
 export function listDifference<V>(before: readonly V[], after: readonly V[]): ListDifference<V> {
-  const shorter = Math.min(before.length, after.length);
-  let start = 0;
-  while (start < shorter && before[start] === after[start]) start++;
-  let tail = 0;
-  while (tail < shorter - start && before[before.length - 1 - tail] === after[after.length - 1 - tail])
-    tail++;
+  if (before === after) return NO_DIFFERENCE;
+  const known = lineages.get(after)?.before;
+  if (known && known.version === lineages.get(before)?.version) return known.difference as ListDifference<V>;
+  const difference = findDifference(before, after);
+  noteDifference(before, after, difference);
+  return difference;
+}
+
+function findDifference<V>(before: readonly V[], after: readonly V[]): ListDifference<V> {
+  const [start, tail] = commonEnds(before, after);
   const removed = before.slice(start, before.length - tail);
   const added = after.slice(start, after.length - tail);
   if (removed.length === 0 || added.length === 0) return { removed, added };
@@ -27,15 +65,18 @@ export function listDifference<V>(before: readonly V[], after: readonly V[]): Li
 }
 
 /**
- * Keys whose value is not the same, or that are in one map only. Maps that were made from each other have their keys
- * in the same order: then arrays are walked, and only what differs is looked up.
+ * Keys whose value is not the same, or that are in one map only. Of versions of one map only what they do not share is
+ * looked at. Plain maps that were made from each other have their keys in the same order: then arrays are walked, and only
+ * what differs is looked up.
  */
 export function changedKeys<V>(
   before: ReadonlyMap<string, V>,
   after: ReadonlyMap<string, V>,
 ): ReadonlySet<string> {
+  if (before === after) return new Set();
+  const known = before instanceof VersionedMap && after instanceof VersionedMap && before.changedKeys(after);
+  if (known) return known;
   const changed = new Set<string>();
-  if (before === after) return changed;
   const keys = [...before.keys()];
   const values = [...before.values()];
   let place = 0;
@@ -54,4 +95,18 @@ export function changedKeys<V>(
   });
   for (const key of keys.slice(place)) if (!after.has(key)) changed.add(key);
   return changed;
+}
+
+/** How many elements two lists have in common at their start, and at their end. */
+export function commonEnds(
+  before: readonly unknown[],
+  after: readonly unknown[],
+): readonly [start: number, tail: number] {
+  const shorter = Math.min(before.length, after.length);
+  let start = 0;
+  while (start < shorter && before[start] === after[start]) start++;
+  let tail = 0;
+  while (tail < shorter - start && before[before.length - 1 - tail] === after[after.length - 1 - tail])
+    tail++;
+  return [start, tail];
 }

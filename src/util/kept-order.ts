@@ -1,4 +1,4 @@
-import { listDifference, type ListDifference } from './differences.js';
+import { listDifference, type ListDifference, noteDifference } from './differences.js';
 
 /**
  * Sorts one version of a list after the other. Comparing thousands of elements anew costs more than everything else
@@ -17,24 +17,34 @@ export class KeptOrder<V extends object> {
 
   /** No element may be in the list twice. */
   sort(elements: readonly V[]): readonly V[] {
+    if (elements === this.#elements) return this.#sorted;
     const difference = listDifference(this.#elements, elements);
     const count = difference.removed.length + difference.added.length;
     this.#elements = elements;
     if (count === 0) return this.#sorted;
-    // Each of them moves what is behind it.
+    // Each of them copies the list.
     const amended = count ** 2 <= elements.length ? this.#amend(difference) : undefined;
+    if (amended) noteDifference(this.#sorted, amended, difference);
     return (this.#sorted = amended ?? elements.toSorted(this.#compare));
   }
 
   /** Undefined when an element is not where the comparison leads. */
   #amend({ removed, added }: ListDifference<V>): readonly V[] | undefined {
-    const amended = [...this.#sorted];
-    for (const element of removed) {
+    const leaving = new Set(removed);
+    let amended = this.#sorted;
+    for (const element of added) {
+      const place = this.#placeOf(element, amended);
+      const before = amended[place];
+      // Mostly an element comes in the place of another.
+      const isSuccessor = before !== undefined && leaving.has(before) && this.#compare(before, element) === 0;
+      if (isSuccessor) leaving.delete(before);
+      amended = amended.toSpliced(place, Number(isSuccessor), element);
+    }
+    for (const element of leaving) {
       const place = this.#placeOf(element, amended);
       if (amended[place] !== element) return undefined;
-      amended.splice(place, 1);
+      amended = amended.toSpliced(place, 1);
     }
-    for (const element of added) amended.splice(this.#placeOf(element, amended), 0, element);
     return amended;
   }
 

@@ -1,11 +1,15 @@
+import { SecretBytes } from './secret-bytes.js';
+
 /**
  * The next value of something, made of parts of the previous one wherever they are equal: the previous value itself
  * when nothing changed, so that whoever compares by reference sees only what did. Looks into plain objects and
- * arrays, whose order of keys does not count; everything else is one value.
+ * arrays, whose order of keys does not count, and compares secrets; everything else is one value.
  */
 export function shareStructure<T>(previous: unknown, next: T): T;
 export function shareStructure(previous: unknown, next: unknown): unknown {
   if (Object.is(previous, next)) return previous;
+  if (previous instanceof SecretBytes && next instanceof SecretBytes && previous.equals(next))
+    return previous;
   if (Array.isArray(previous) && Array.isArray(next)) return shareList(previous, next);
   return isPlain(previous) && isPlain(next) ? shareObject(previous, next) : next;
 }

@@ -1,0 +1,97 @@
+/** How a password is stored; `plain` only where the caller allows it. */
+export type PasswordFormat =
+  'bcrypt' | 'apr1' | 'md5-crypt' | 'sha' | 'ssha' | 'sha256-crypt' | 'sha512-crypt' | 'plain';
+
+export interface PasswordList {
+  /** User → stored password. */
+  readonly users: ReadonlyMap<string, string>;
+  /** What cannot be used, by line or user; never with a password or hash in it. */
+  readonly problems: readonly string[];
+}
+
+export interface PasswordRules {
+  /** A text that is no hash is the password itself. */
+  readonly allowPlain: boolean;
+}
+
+/** More would keep a verification busy for seconds: whoever writes a list must not stop the others by it. */
+const MOST_BCRYPT_COST = 14;
+const MOST_SHA_ROUNDS = 500_000;
+
+const FORMATS: readonly (readonly [RegExp, PasswordFormat])[] = [
+  [/^\$2[aby]\$\d\d\$[./0-9A-Za-z]{53}$/, 'bcrypt'],
+  [/^\$apr1\$[^$]{1,8}\$[./0-9A-Za-z]{22}$/, 'apr1'],
+  [/^\$1\$[^$]{1,8}\$[./0-9A-Za-z]{22}$/, 'md5-crypt'],
+  [/^\{SHA\}[+/0-9A-Za-z]{27}=$/, 'sha'],
+  [/^\{SSHA\}[+/0-9A-Za-z]{28,}={0,2}$/, 'ssha'],
+  [/^\$5\$(rounds=\d+\$)?[^$]{1,16}\$[./0-9A-Za-z]{43}$/, 'sha256-crypt'],
+  [/^\$6\$(rounds=\d+\$)?[^$]{1,16}\$[./0-9A-Za-z]{86}$/, 'sha512-crypt'],
+];
+
+/** Undefined for what is no hash that can be verified. */
+export function passwordFormatOf(stored: string): PasswordFormat | undefined {
+  return FORMATS.find(([pattern]) => pattern.test(stored))?.[1];
+}
+
+/** Why a stored password cannot be used; undefined when it can. */
+export function passwordProblem(stored: string, { allowPlain }: PasswordRules): string | undefined {
+  const format = passwordFormatOf(stored);
+  if (format === 'bcrypt' && Number(stored.slice(4, 6)) > MOST_BCRYPT_COST)
+    return `its bcrypt cost is above ${String(MOST_BCRYPT_COST)}`;
+  if (Number(/^\$[56]\$rounds=(\d+)\$/.exec(stored)?.[1] ?? 0) > MOST_SHA_ROUNDS)
+    return `it has more than ${String(MOST_SHA_ROUNDS)} rounds`;
+  if (format || (allowPlain && stored !== '' && !looksHashed(stored))) return undefined;
+  return 'it is no hash of the formats bcrypt, apr1, SHA, SHA-256 or SHA-512 crypt';
+}
+
+/** A damaged or unknown hash must not become a password. */
+function looksHashed(text: string): boolean {
+  return /^(\$[0-9a-z]+\$|\{[A-Z0-9]+\})/.test(text);
+}
+
+/** The lines `user:hash` of an htpasswd file; what follows a further colon is a comment. */
+export function parseHtpasswd(text: string, rules: PasswordRules): PasswordList {
+  const entries = text.split(/\r?\n/).flatMap((line, index): PasswordEntry[] => {
+    if (line.trim() === '' || line.startsWith('#')) return [];
+    const [user = '', stored] = line.split(':');
+    return [{ user, stored: stored?.trim(), place: `line ${String(index + 1)}` }];
+  });
+  return listOf(entries, rules);
+}
+
+/** A map of users, as a Secret or a configuration file has it. */
+export function passwordsOf(users: Readonly<Record<string, string>>, rules: PasswordRules): PasswordList {
+  const entries = Object.entries(users).map(([user, stored]) => ({
+    user,
+    stored: stored.trim(),
+    place: `user ${JSON.stringify(user)}`,
+  }));
+  return listOf(entries, rules);
+}
+
+interface PasswordEntry {
+  readonly user: string;
+  readonly stored: string | undefined;
+  readonly place: string;
+}
+
+function listOf(entries: readonly PasswordEntry[], rules: PasswordRules): PasswordList {
+  const users = new Map<string, string>();
+  const problems: string[] = [];
+  for (const { user, stored, place } of entries) {
+    const problem = entryProblem(user, stored, rules);
+    if (problem !== undefined) problems.push(`${place}: ${problem}`);
+    // As the tools that write such files: the first entry of a user counts.
+    else if (stored !== undefined && !users.has(user)) users.set(user, stored);
+  }
+  return { users, problems };
+}
+
+function entryProblem(user: string, stored: string | undefined, rules: PasswordRules): string | undefined {
+  if (stored === undefined) return 'there is no colon between user and password';
+  if (user === '') return 'there is no user before the colon';
+  // RFC 7617 section 2: the colon ends the user.
+  if (user.includes(':')) return 'a user cannot have a colon in its name';
+  const problem = passwordProblem(stored, rules);
+  return problem === undefined ? undefined : `the password cannot be used: ${problem}`;
+}

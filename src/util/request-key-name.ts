@@ -1,0 +1,13 @@
+const TOKEN = "[A-Za-z0-9!#$%&'*+\\-.^_\\x60|~]+";
+
+/** For a schema: the names of what tells requests apart. */
+export const REQUEST_KEY_PATTERN = `^(client_ip|host|route|(header|cookie|query):${TOKEN})$`;
+
+/** For people. */
+export const REQUEST_KEYS = 'client_ip, host, route, header:NAME, cookie:NAME, query:NAME';
+
+const REQUEST_KEY = new RegExp(REQUEST_KEY_PATTERN);
+
+export function isRequestKey(text: string): boolean {
+  return REQUEST_KEY.test(text);
+}

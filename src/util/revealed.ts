@@ -1,0 +1,17 @@
+import { SecretBytes } from './secret-bytes.js';
+
+/** The same data with the text of its secrets. */
+export type Revealed<T> = T extends SecretBytes
+  ? string
+  : T extends object
+    ? { readonly [K in keyof T]: Revealed<T[K]> }
+    : T;
+
+/** Plain data as it can go to another thread of the process; nobody may print it. */
+export function revealed<T>(value: T): Revealed<T>;
+export function revealed(value: unknown): unknown {
+  if (value instanceof SecretBytes) return value.reveal();
+  if (Array.isArray(value)) return value.map((item: unknown) => revealed(item));
+  if (typeof value !== 'object' || value === null) return value;
+  return Object.fromEntries(Object.entries(value).map(([name, part]) => [name, revealed<unknown>(part)]));
+}

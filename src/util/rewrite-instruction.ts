@@ -1,0 +1,56 @@
+/** A change of a request in Trickster's words: `['path', 'replace', '/old/', '/new/']`. */
+export type RewriteInstruction = readonly string[];
+
+/** What may stand at a place of an instruction. */
+interface Place {
+  readonly is: string;
+  readonly allows: RegExp;
+  readonly isOptional?: boolean;
+}
+
+const NAME: Place = { is: 'a name', allows: /^[A-Za-z0-9!#$%&'*+\-.^_`|~]+$/ };
+const TEXT: Place = { is: 'a text without control characters', allows: /^[^\u0000-\u001f\u007f]*$/ };
+const SOUGHT: Place = { is: 'a text that is not empty', allows: /^[^\u0000-\u001f\u007f]+$/ };
+const SCHEME: Place = { is: 'http or https', allows: /^https?$/ };
+const POSITION: Place = { is: 'a position in the path, such as 0', allows: /^\d{1,3}$/, isOptional: true };
+
+const FORMS: ReadonlyMap<string, readonly Place[]> = new Map([
+  ['header set', [NAME, TEXT]],
+  ['header replace', [NAME, SOUGHT, TEXT]],
+  ['header delete', [NAME]],
+  ['header append', [NAME, TEXT]],
+  ['header expand', [NAME, TEXT]],
+  ['path expand', [SOUGHT]],
+  ['path set', [TEXT, POSITION]],
+  ['path replace', [SOUGHT, TEXT, POSITION]],
+  ['param set', [TEXT, TEXT]],
+  ['param replace', [TEXT, SOUGHT, TEXT]],
+  ['param delete', [TEXT]],
+  ['param append', [TEXT, TEXT]],
+  ['params set', [TEXT]],
+  ['params replace', [SOUGHT, TEXT]],
+  ['method set', [NAME]],
+  ['host set', [SOUGHT]],
+  ['host replace', [SOUGHT, TEXT]],
+  ['hostname set', [SOUGHT]],
+  ['hostname replace', [SOUGHT, TEXT]],
+  ['port set', [TEXT]],
+  ['port replace', [SOUGHT, TEXT]],
+  ['port delete', []],
+  ['scheme set', [SCHEME]],
+  ['chain exec', [TEXT]],
+]);
+
+/** What is wrong with an instruction; undefined when it can be carried out. */
+export function instructionProblem([what = '', how = '', ...words]: RewriteInstruction): string | undefined {
+  const kind = `${what} ${how}`;
+  const places = FORMS.get(kind);
+  if (!places) return `"${kind}" is no instruction; there are: ${[...FORMS.keys()].join(', ')}`;
+  if (words.length > places.length) return `"${kind}" takes no more than ${String(places.length)} words`;
+  for (const [index, { is, allows, isOptional }] of places.entries()) {
+    const word = words[index];
+    if (word === undefined ? isOptional !== true : !allows.test(word))
+      return `"${kind}": word ${String(index + 3)} must be ${is}`;
+  }
+  return undefined;
+}

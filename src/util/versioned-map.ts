@@ -1,0 +1,122 @@
+/** Elements of a bucket on average, at most: what a change copies. */
+const BUCKET_SIZE = 32;
+
+type Bucket<V> = ReadonlyMap<string, V>;
+
+const NOTHING: Bucket<never> = new Map<string, never>();
+
+/** New values by key; undefined: the key goes. */
+export type MapChanges<V> = Iterable<readonly [string, V | undefined]>;
+
+/**
+ * An immutable map whose next version shares with it what did not change: of forty thousand objects a change copies a
+ * few dozen, and two versions are compared as fast. The order of the keys is that of their hashes and means nothing.
+ */
+export class VersionedMap<V> implements ReadonlyMap<string, V> {
+  readonly #buckets: readonly Bucket<V>[];
+  readonly size: number;
+
+  private constructor(buckets: readonly Bucket<V>[], size: number) {
+    this.#buckets = buckets;
+    this.size = size;
+  }
+
+  static of<V>(entries: ReadonlyMap<string, V>): VersionedMap<V> {
+    return new VersionedMap(distribute(entries, entries.size), entries.size);
+  }
+
+  /** The next version; this one when nothing changes. */
+  with(changes: MapChanges<V>): VersionedMap<V> {
+    const buckets = [...this.#buckets];
+    const copied = new Set<Map<string, V>>();
+    let { size } = this;
+    for (const [key, value] of changes) {
+      const place = placeOf(key, buckets.length);
+      const bucket = buckets[place] ?? NOTHING;
+      const before = bucket.get(key);
+      if (before === value) continue;
+      // What this call has copied is nobody else's yet.
+      let own = bucket as Map<string, V>;
+      if (!copied.has(own)) copied.add((own = new Map(bucket)));
+      buckets[place] = own;
+      if (value === undefined) own.delete(key);
+      else own.set(key, value);
+      size += Number(value !== undefined) - Number(before !== undefined);
+    }
+    if (copied.size === 0) return this;
+    const next = new VersionedMap(buckets, size);
+    const isCrowded = size > buckets.length * BUCKET_SIZE;
+    return isCrowded ? new VersionedMap(distribute(next, size * 2), size) : next;
+  }
+
+  /** Keys whose value is not the same in the other version, or that are in one of them only; undefined: not comparable. */
+  changedKeys(after: VersionedMap<V>): ReadonlySet<string> | undefined {
+    if (this.#buckets.length !== after.#buckets.length) return undefined;
+    const changed = new Set<string>();
+    for (let place = 0; place < this.#buckets.length; place++) {
+      const [was = NOTHING, is = NOTHING] = [this.#buckets[place], after.#buckets[place]];
+      if (was === is) continue;
+      for (const [key, value] of is) if (was.get(key) !== value) changed.add(key);
+      for (const key of was.keys()) if (!is.has(key)) changed.add(key);
+    }
+    return changed;
+  }
+
+  get(key: string): V | undefined {
+    return this.#buckets[placeOf(key, this.#buckets.length)]?.get(key);
+  }
+
+  has(key: string): boolean {
+    return this.#buckets[placeOf(key, this.#buckets.length)]?.has(key) === true;
+  }
+
+  forEach(visit: (value: V, key: string, map: ReadonlyMap<string, V>) => void): void {
+    for (const bucket of this.#buckets) {
+      if (bucket.size > 0)
+        bucket.forEach((value, key) => {
+          visit(value, key, this);
+        });
+    }
+  }
+
+  *entries(): MapIterator<[string, V]> {
+    for (const bucket of this.#buckets) if (bucket.size > 0) yield* bucket;
+  }
+
+  *keys(): MapIterator<string> {
+    for (const bucket of this.#buckets) if (bucket.size > 0) yield* bucket.keys();
+  }
+
+  *values(): MapIterator<V> {
+    for (const bucket of this.#buckets) if (bucket.size > 0) yield* bucket.values();
+  }
+
+  [Symbol.iterator](): MapIterator<[string, V]> {
+    return this.entries();
+  }
+}
+
+/** A map with some changes. Of a plain one the first change makes one whose versions share what they have in common. */
+export function amendMap<V>(map: ReadonlyMap<string, V>, changes: MapChanges<V>): ReadonlyMap<string, V> {
+  return (map instanceof VersionedMap ? (map as VersionedMap<V>) : VersionedMap.of(map)).with(changes);
+}
+
+/** Into enough buckets for so many elements; their number is a power of two. */
+function distribute<V>(entries: ReadonlyMap<string, V>, capacity: number): readonly Bucket<V>[] {
+  const count = 2 ** Math.ceil(Math.log2(Math.max(1, capacity / BUCKET_SIZE)));
+  const buckets = Array.from({ length: count }, (): Bucket<V> => NOTHING);
+  entries.forEach((value, key) => {
+    const place = placeOf(key, count);
+    const bucket = buckets[place] ?? NOTHING;
+    if (bucket === NOTHING) buckets[place] = new Map([[key, value]]);
+    else (bucket as Map<string, V>).set(key, value);
+  });
+  return buckets;
+}
+
+function placeOf(key: string, buckets: number): number {
+  if (buckets === 1) return 0;
+  let hash = 0;
+  for (let index = 0; index < key.length; index++) hash = (Math.imul(hash, 31) + key.charCodeAt(index)) | 0;
+  return (hash ^ (hash >>> 15)) & (buckets - 1);
+}
