@@ -6,11 +6,14 @@ import { AddressPoolReconciler } from './address-pool.js';
 import { BackendTlsPolicyReconciler } from './backend-tls-policy.js';
 import { BackendTrafficPolicyReconciler } from './backend-traffic-policy.js';
 import { ConfigMapReconciler } from './config-map.js';
+import { CachePurgeReconciler } from './cache-purge.js';
 import { EndpointSliceReconciler } from './endpoint-slice.js';
 import { GatewayReconciler } from './gateway.js';
 import { GatewayClassReconciler } from './gateway-class.js';
 import { GrpcRouteReconciler } from './grpc-route.js';
 import { HttpRouteReconciler } from './http-route.js';
+import { IngressReconciler } from './ingress.js';
+import { IngressClassReconciler } from './ingress-class.js';
 import { ListenerSetReconciler } from './listener-set.js';
 import { NamespaceReconciler } from './namespace.js';
 import { ReferenceGrantReconciler } from './reference-grant.js';
@@ -19,6 +22,7 @@ import { ServiceReconciler } from './service.js';
 import { TcpRouteReconciler } from './tcp-route.js';
 import { TlsRouteReconciler } from './tls-route.js';
 import { TricksterCachePolicyReconciler } from './trickster-cache-policy.js';
+import { TricksterTrafficPolicyReconciler } from './trickster-traffic-policy.js';
 import { UdpRouteReconciler } from './udp-route.js';
 
 /** One reconciler for each kind. */
@@ -35,7 +39,11 @@ export const RECONCILERS = {
   BackendTLSPolicy: BackendTlsPolicyReconciler,
   XBackendTrafficPolicy: BackendTrafficPolicyReconciler,
   TricksterCachePolicy: TricksterCachePolicyReconciler,
+  TricksterTrafficPolicy: TricksterTrafficPolicyReconciler,
   AddressPool: AddressPoolReconciler,
+  CachePurge: CachePurgeReconciler,
+  IngressClass: IngressClassReconciler,
+  Ingress: IngressReconciler,
   Service: ServiceReconciler,
   EndpointSlice: EndpointSliceReconciler,
   Secret: SecretReconciler,

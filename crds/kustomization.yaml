@@ -3,4 +3,6 @@ apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
   - addresspools.trickstercache.org.yaml
+  - cachepurges.trickstercache.org.yaml
   - trickstercachepolicies.trickstercache.org.yaml
+  - trickstertrafficpolicies.trickstercache.org.yaml

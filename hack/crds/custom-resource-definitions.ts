@@ -4,7 +4,7 @@ import { stringify } from 'yaml';
 import { DEFINITIONS, KINDS, type Kind } from '../../src/apis/kinds.js';
 import { propertyOf } from '../../src/apis/validation/schema-node.js';
 import { toOpenApi, type OpenApiSchema } from './open-api.js';
-import { conditions, policyStatus } from './policy-status.js';
+import { conditions, policyStatus, purgeStatus } from './policy-status.js';
 
 interface OwnKind {
   readonly kind: Kind;
@@ -24,6 +24,18 @@ interface PrinterColumn {
 
 const AGE: PrinterColumn = { name: 'Age', type: 'date', jsonPath: '.metadata.creationTimestamp' };
 
+/** Of several targets a column shows the first. */
+const TARGET: readonly PrinterColumn[] = [
+  { name: 'Kind', type: 'string', jsonPath: '.spec.targetRefs[0].kind' },
+  { name: 'Target', type: 'string', jsonPath: '.spec.targetRefs[0].name' },
+];
+
+const EFFECTIVE: PrinterColumn = {
+  name: 'Effective',
+  type: 'string',
+  jsonPath: '.status.ancestors[0].conditions[?(@.type=="Effective")].status',
+};
+
 const OWN_KINDS: readonly OwnKind[] = [
   {
     kind: 'TricksterCachePolicy',
@@ -33,18 +45,21 @@ const OWN_KINDS: readonly OwnKind[] = [
     description: 'Caching and forwarding of Gateways, HTTPRoutes, Services and what is beneath them.',
     status: policyStatus,
     columns: [
-      // Of several targets a column shows the first.
-      { name: 'Kind', type: 'string', jsonPath: '.spec.targetRefs[0].kind' },
-      { name: 'Target', type: 'string', jsonPath: '.spec.targetRefs[0].name' },
+      ...TARGET,
       { name: 'Handler', type: 'string', jsonPath: '.spec.handler' },
       { name: 'Cache', type: 'string', jsonPath: '.spec.cacheName' },
-      {
-        name: 'Effective',
-        type: 'string',
-        jsonPath: '.status.ancestors[0].conditions[?(@.type=="Effective")].status',
-      },
+      EFFECTIVE,
       AGE,
     ],
+  },
+  {
+    kind: 'TricksterTrafficPolicy',
+    singular: 'trickstertrafficpolicy',
+    shortNames: ['ttpol'],
+    labels: { 'gateway.networking.k8s.io/policy': 'inherited' },
+    description: 'Who may come in, how much, and which backend answers.',
+    status: policyStatus,
+    columns: [...TARGET, EFFECTIVE, AGE],
   },
   {
     kind: 'AddressPool',
@@ -56,6 +71,27 @@ const OWN_KINDS: readonly OwnKind[] = [
     columns: [
       { name: 'Addresses', type: 'string', jsonPath: '.spec.addresses' },
       { name: 'Auto-Assign', type: 'boolean', jsonPath: '.spec.autoAssign' },
+      AGE,
+    ],
+  },
+  {
+    kind: 'CachePurge',
+    singular: 'cachepurge',
+    shortNames: ['cpurge'],
+    labels: {},
+    description: 'An order to forget stored responses, carried out once by every replica.',
+    status: purgeStatus,
+    columns: [
+      {
+        name: 'Complete',
+        type: 'string',
+        jsonPath: '.status.conditions[?(@.type=="Complete")].status',
+      },
+      {
+        name: 'Message',
+        type: 'string',
+        jsonPath: '.status.conditions[?(@.type=="Complete")].message',
+      },
       AGE,
     ],
   },

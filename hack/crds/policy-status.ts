@@ -60,3 +60,38 @@ export const policyStatus: OpenApiSchema = {
     },
   },
 };
+
+/** Of a CachePurge: what came of it at each replica. */
+export const purgeStatus: OpenApiSchema = {
+  type: 'object',
+  properties: {
+    conditions,
+    completionTime: {
+      type: 'string',
+      format: 'date-time',
+      description: 'When it was over: carried out by every replica, or refused.',
+    },
+    replicas: {
+      type: 'array',
+      maxItems: 5000,
+      'x-kubernetes-list-type': 'map',
+      'x-kubernetes-list-map-keys': ['name'],
+      items: {
+        type: 'object',
+        required: ['name', 'result'],
+        properties: {
+          name: text(253, { minLength: 1, description: 'Of the pod.' }),
+          result: { type: 'string', enum: ['Purged', 'Refused', 'Failed'] },
+          objects: {
+            type: 'integer',
+            format: 'int64',
+            minimum: 0,
+            description: 'Stored responses that were forgotten or marked as stale.',
+          },
+          message: text(32768),
+          time: { type: 'string', format: 'date-time' },
+        },
+      },
+    },
+  },
+};

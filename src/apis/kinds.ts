@@ -2,22 +2,38 @@ import type { TSchema } from '@sinclair/typebox';
 
 import * as core from './core/index.js';
 import * as api from './gateway/index.js';
-import { GATEWAY_EXPERIMENTAL_GROUP, GATEWAY_GROUP, TRICKSTER_GROUP } from './groups.js';
+import { GATEWAY_EXPERIMENTAL_GROUP, GATEWAY_GROUP, INGRESS_GROUP, TRICKSTER_GROUP } from './groups.js';
+import * as ingress from './ingress/index.js';
 import { AddressPoolSchema } from './infra/address-pool.js';
-import { TricksterCachePolicySchema } from './policy/trickster-cache-policy.js';
+import { CachePurgeSchema } from './infra/cache-purge.js';
+import {
+  TRAFFIC_POLICY_TARGETS,
+  TricksterTrafficPolicySchema,
+} from './policy/traffic/trickster-traffic-policy.js';
+import { CACHE_POLICY_TARGETS, TricksterCachePolicySchema } from './policy/trickster-cache-policy.js';
 import { createParser, type Parser } from './parser.js';
 import { addressRanges } from './rules/address-pool.js';
 import { distinctTargets, oneTrustAnchor, subjectAltNameFields } from './rules/backend-tls-policy.js';
 import { retryIntervals, trafficSession } from './rules/backend-traffic-policy.js';
+import { somethingToPurge } from './rules/cache-purge.js';
 import * as coreRules from './rules/core.js';
 import { gatewayAddresses, infrastructureKeys } from './rules/gateway.js';
 import { grpcRules } from './rules/grpc-route.js';
 import { httpRules } from './rules/http-route.js';
+import { ingressPaths } from './rules/ingress.js';
 import { listenerRules } from './rules/listeners.js';
 import { backendPorts, boundedMatches, distinctParents, uniqueRuleNames } from './rules/routes.js';
+import { usableTargets } from './rules/policy-targets.js';
 import type { Rule } from './rules/rule.js';
 import { hostnamesAreNames } from './rules/tls-route.js';
-import { headerOperations, sessionTimes, usableTargets } from './rules/trickster-cache-policy.js';
+import { headerOperations, sessionTimes } from './rules/trickster-cache-policy.js';
+import { trafficPolicyProblems } from './rules/trickster-traffic-policy.js';
+import {
+  crossOriginHeaders,
+  listsOfChoices,
+  settingsGivenOnce,
+  statusCodes,
+} from './rules/cache-policy-groups.js';
 import type { Described } from './schema.js';
 import type { Shown } from './validation/describe-error.js';
 
@@ -29,6 +45,8 @@ interface Definition<S extends TSchema> {
   readonly namespaced: boolean;
   /** Must be there for the operator to start; the others are watched when their CRD is installed. */
   readonly required: boolean;
+  /** Without the permission to read it there is none: an installation from before it was read goes on. */
+  readonly mayBeForbidden?: boolean;
   readonly schema: S;
   readonly parser: Parser<Described<S>>;
 }
@@ -82,13 +100,43 @@ export const DEFINITIONS = {
   TricksterCachePolicy: define('trickstercachepolicies', TricksterCachePolicySchema, {
     group: TRICKSTER_GROUP,
     versions: ['v1alpha1'],
-    rules: [usableTargets, headerOperations, sessionTimes],
+    rules: [
+      usableTargets(CACHE_POLICY_TARGETS),
+      headerOperations,
+      sessionTimes,
+      settingsGivenOnce,
+      listsOfChoices,
+      statusCodes,
+      crossOriginHeaders,
+    ],
+  }),
+  TricksterTrafficPolicy: define('trickstertrafficpolicies', TricksterTrafficPolicySchema, {
+    group: TRICKSTER_GROUP,
+    versions: ['v1alpha1'],
+    rules: [usableTargets(TRAFFIC_POLICY_TARGETS), trafficPolicyProblems],
   }),
   AddressPool: define('addresspools', AddressPoolSchema, {
     group: TRICKSTER_GROUP,
     versions: ['v1alpha1'],
     namespaced: false,
     rules: [addressRanges],
+  }),
+  CachePurge: define('cachepurges', CachePurgeSchema, {
+    group: TRICKSTER_GROUP,
+    versions: ['v1alpha1'],
+    rules: [somethingToPurge],
+  }),
+  IngressClass: builtIn('ingressclasses', ingress.IngressClassSchema, {
+    group: INGRESS_GROUP,
+    namespaced: false,
+    required: false,
+    mayBeForbidden: true,
+  }),
+  Ingress: builtIn('ingresses', ingress.IngressSchema, {
+    group: INGRESS_GROUP,
+    required: false,
+    mayBeForbidden: true,
+    rules: [ingressPaths],
   }),
   Service: builtIn('services', core.ServiceSchema, {
     rules: [coreRules.nameIsLabel, coreRules.servicePorts],
@@ -110,7 +158,7 @@ export type Kind = keyof typeof DEFINITIONS;
 /** What the API server calls a kind. */
 export interface KindDescription extends Pick<
   Definition<TSchema>,
-  'group' | 'versions' | 'plural' | 'namespaced' | 'required'
+  'group' | 'versions' | 'plural' | 'namespaced' | 'required' | 'mayBeForbidden'
 > {
   readonly kind: Kind;
 }

@@ -111,7 +111,7 @@ export function portNumber() {
 }
 
 /** GEP-2257. */
-export function duration(options: { readonly default?: string } = {}) {
+export function duration(options: { readonly default?: string; readonly maxLength?: number } = {}) {
   return Type.String({
     pattern: '^([0-9]{1,5}(h|m|s|ms)){1,4}$',
     form: 'a duration such as "500ms", "10s" or "1h30m"',
@@ -200,16 +200,24 @@ export function labelValue() {
   });
 }
 
-const metadata = {
+/** Only ours: anybody's heartbeat annotation would otherwise be a change of the object. */
+const OUR_ANNOTATIONS = ['trickstercache.org/'];
+
+const metadataOf = (annotations: readonly string[]) => ({
   name: subdomain(),
   uid: Type.Optional(Type.String()),
   generation: Type.Optional(Type.Integer()),
   creationTimestamp: Type.Optional(Type.String()),
   deletionTimestamp: Type.Optional(Type.String()),
   labels: Type.Optional(mapOf(labelValue())),
-  // Only ours: anybody's heartbeat annotation would otherwise be a change of the object.
-  annotations: Type.Optional(textMap({ keepKeys: ['trickstercache.org/'] })),
-};
+  annotations: Type.Optional(textMap({ keepKeys: annotations })),
+});
+
+/** What is not kept of an object, and what more of its annotations is. */
+interface Kept {
+  readonly unread?: readonly string[];
+  readonly keepAnnotations?: readonly string[];
+}
 
 /** The resource version changes with each status write, so it is no part of what was read. */
 const unreadMetadata = {
@@ -229,14 +237,14 @@ export function namespaced<K extends string, P extends TProperties>(
   kind: K,
   apiVersion: string,
   properties: P,
-  unread: readonly string[] = ['status'],
+  { unread = ['status'], keepAnnotations = OUR_ANNOTATIONS }: Kept = {},
 ) {
   return Type.Object(
     {
       // Elements of a list of the API server have neither.
       apiVersion: Type.String({ default: apiVersion }),
       kind: Type.Literal(kind, { default: kind }),
-      metadata: Type.Object({ ...metadata, namespace: namespaceName() }, unreadMetadata),
+      metadata: Type.Object({ ...metadataOf(keepAnnotations), namespace: namespaceName() }, unreadMetadata),
       ...properties,
     },
     { unread },
@@ -248,13 +256,13 @@ export function clusterScoped<K extends string, P extends TProperties>(
   kind: K,
   apiVersion: string,
   properties: P,
-  unread: readonly string[] = ['status'],
+  { unread = ['status'], keepAnnotations = OUR_ANNOTATIONS }: Kept = {},
 ) {
   return Type.Object(
     {
       apiVersion: Type.String({ default: apiVersion }),
       kind: Type.Literal(kind, { default: kind }),
-      metadata: Type.Object(metadata, unreadMetadata),
+      metadata: Type.Object(metadataOf(keepAnnotations), unreadMetadata),
       ...properties,
     },
     { unread },

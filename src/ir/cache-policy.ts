@@ -1,3 +1,12 @@
+/** What a backend speaks. */
+export type ProviderName = 'prometheus' | 'influxdb' | 'clickhouse' | 'graphite';
+
+/**
+ * Trickster's words for windows that are not on the steps: both ends are moved to the step before (`truncate`) or only whole steps
+ * are answered (`drop`); with the others nobody gets another window than asked for.
+ */
+export type StepAlignment = 'truncate' | 'drop' | 'partial' | 'partial_start' | 'partial_end' | 'off';
+
 /**
  * The effective TricksterCachePolicy of a rule or backend, after class parameters, Gateway, route, rule, Service
  * and port were merged field by field.
@@ -7,11 +16,21 @@ export interface CachePolicy {
   readonly key: string;
   readonly handler: 'proxy' | 'proxycache';
   /** What the backend speaks: its range queries are answered from stored series. */
-  readonly provider?: 'prometheus';
+  readonly provider?: ProviderName;
   /** How long the newest points of a series may still change, in ms. */
   readonly volatileMs?: number;
   /** How long stored points are used, in ms. */
   readonly seriesTtlMs?: number;
+  /** Older points are not stored: by their age in ms, and by how many steps they are before now. */
+  readonly retentionMs?: number;
+  readonly retentionPoints?: number;
+  /** With the backend down what is stored is answered, with a warning. */
+  readonly servePartial?: boolean;
+  /** Longer range queries, or those with more steps, are refused; 0: none. */
+  readonly maxQueryRangeMs?: number;
+  readonly maxQueryPoints?: number;
+  /** Whether start and end of a range query are moved to whole steps; absent: `off`. */
+  readonly stepAlignment?: StepAlignment;
   /** Name of a cache of the configuration file. */
   readonly cacheName: string;
   /** Name of a negative cache of the configuration file: status code → lifetime. */
@@ -22,20 +41,65 @@ export interface CachePolicy {
   readonly defaultTtlMs?: number;
   /** Lifetime in ms of good answers, whatever lifetime they give. */
   readonly overrideTtlMs?: number;
+  /** Lower bound in ms of the lifetime that good answers give themselves. */
+  readonly minTtlMs?: number;
+  /** Status → lifetime in ms, whatever lifetime the answer gives. */
+  readonly statusTtls?: Readonly<Record<string, number>>;
   /** Share of the time since Last-Modified that an answer without a lifetime is fresh for; absent or 0: none. */
   readonly heuristicPercent?: number;
+  /** Longest lifetime in ms that comes of it; absent: a day. */
+  readonly heuristicMaxMs?: number;
+  /** What backends say that send no stale-while-revalidate or stale-if-error (RFC 5861), in ms. */
+  readonly staleWhileRevalidateMs?: number;
+  readonly staleIfErrorMs?: number;
+  /** Answers that stale-if-error is about; absent: 500, 502, 503 and 504. */
+  readonly staleIfErrorCodes?: readonly number[];
+  /** Whether it is also about backends that cannot be reached; absent: yes. */
+  readonly serveOnOriginDown?: boolean;
+  /** Clients whose Cache-Control and Pragma count: all, or those with these addresses or in these networks; absent: all. */
+  readonly reloadsFrom?: 'all' | readonly string[];
+  /** Requests that are left to the backend: with one of these cookies (`a*`: all that begin with it) or fields. */
+  readonly bypassCookies?: readonly string[];
+  readonly bypassHeaders?: readonly string[];
+  /** Answers that set a cookie are stored without it; absent: they are not stored. */
+  readonly storesWithoutCookies?: boolean;
   /** How long a backend may take to begin its answer, in ms; 0 means none. */
   readonly timeoutMs?: number;
-  /** Query parameters in the key; absent means the whole query string, `['*']` likewise. */
-  readonly keyParams?: readonly string[];
+  /** Query parameters in the key; absent means the whole query string. */
+  readonly keyQuery?: KeyQuery;
   /** Request fields in the key, lower case. */
   readonly keyHeaders: readonly string[];
+  readonly keyCookies?: readonly string[];
+  /** `ignore`: of the request fields that Vary names only Accept-Encoding makes variants. */
+  readonly vary?: 'honor' | 'ignore';
   readonly requestHeaders: readonly HeaderOperation[];
   /** Applied before it is decided whether a response may be stored. */
   readonly responseHeaders: readonly HeaderOperation[];
-  readonly collapsedForwarding: 'basic' | 'progressive';
+  /** What becomes of the backend's Access-Control fields; absent: they stay. */
+  readonly corsMode?: 'preserve' | 'merge' | 'replace' | 'disable';
+  readonly corsHeaders?: readonly HeaderOperation[];
+  readonly collapsedForwarding: 'basic' | 'progressive' | 'off';
+  /** How long a request waits for another one's answer before it asks itself, in ms; absent: as long as for its own. */
+  readonly collapseWaitMs?: number;
+  /** How long nobody waits for a key whose answer could not be stored, in ms. */
+  readonly hitForMissMs?: number;
+  /** Larger answers are not stored. */
+  readonly maxObjectBytes?: number;
+  /** Response fields that have tags, in lower case; absent: those of the cache. */
+  readonly tagHeaders?: readonly string[];
   /** Whether clients see `X-Trickster-Result`. */
   readonly resultHeader: 'expose' | 'hide';
+  /** Whether it says why, from which cache and under which key. */
+  readonly explain?: boolean;
+}
+
+/** Which query parameters are in the key: those named, or all but those named. */
+export interface KeyQuery {
+  readonly mode: 'include' | 'exclude';
+  /** One that ends with `*` stands for all that begin so. */
+  readonly names: readonly string[];
+  /** Their order makes no difference. */
+  readonly isSorted: boolean;
 }
 
 /** One of `Name: v` (set), `+Name: v` (append), `-Name` (remove); at most one for each name. */

@@ -1,5 +1,12 @@
 /** What a rule or a backendRef does to a request or its answer. Values are literal: no template, no variable. */
-export type HttpFilter = HeaderModifier | RequestRedirect | UrlRewrite | RequestMirror | Cors | ExternalAuth;
+export type HttpFilter =
+  HeaderModifier | RequestRedirect | UrlRewrite | RequestMirror | Cors | ExternalAuth | RequestTrace;
+
+/** The request is followed: spans of it go to a tracer of the configuration file. */
+export interface RequestTrace {
+  readonly type: 'trace';
+  readonly tracer: string;
+}
 
 /** `set` replaces every value, `add` appends one, `remove` is by name without regard to case. */
 export interface HeaderModifier {

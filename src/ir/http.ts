@@ -1,5 +1,5 @@
 import type { HttpFilter } from './http-filter.js';
-import type { Refusal } from './upstream.js';
+import type { Refusal, RequestKey } from './upstream.js';
 
 /** A hostname of a server with the routes that answer for it. */
 export interface VirtualHost {
@@ -30,10 +30,14 @@ export interface HttpRule {
   readonly name?: string;
   /** Never empty: a rule without matches has one that matches the prefix `/`. */
   readonly matches: readonly HttpMatch[];
+  /** Keys into `ProxyConfiguration.accessControls`: all are asked, in this order, before anything else is done. */
+  readonly accessControls?: readonly string[];
   /** In the order in which they are applied. */
   readonly filters: readonly HttpFilter[];
   /** Weights are relative to their sum, invalid ones included. Empty, or all zero: 500. */
   readonly backends: readonly WeightedBackend[];
+  /** Who has the same key gets the same one of several backends; absent: they take turns. */
+  readonly balancingKey?: RequestKey;
   readonly timeouts: HttpTimeouts;
   readonly retry?: RetryPolicy;
   readonly sessionPersistence?: SessionPersistence;
@@ -93,6 +97,8 @@ export interface RetryPolicy {
   /** Tries after the first. */
   readonly attempts: number;
   readonly codes: readonly number[];
+  /** Whether the codes are for requests alone that may be sent twice (RFC 9110 section 9.2.2). */
+  readonly onlyIdempotent?: boolean;
   /** Pause in ms before the first retry; absent means the engine's default. */
   readonly backoffMs?: number;
   /** Share of the active requests that may be retries, in percent, over `intervalMs`. */
@@ -103,10 +109,33 @@ export interface RetryPolicy {
   };
 }
 
-/** GEP-1619. */
-export interface SessionPersistence {
+/** GEP-1619; a table is ours. */
+export type SessionPersistence = TokenPersistence | TablePersistence;
+
+/** The client carries a token that names its endpoint. */
+export interface TokenPersistence extends SessionTimes {
   readonly type: 'cookie' | 'header';
   readonly name: string;
+  /** Rules with the same one share their sessions; absent: each has its own. */
+  readonly scope?: string;
+  readonly cookie?: SessionCookie;
+}
+
+/** Attributes of a cookie (RFC 6265 section 4.1.2); absent: the path of the match, Strict, and as secure as the connection. */
+export interface SessionCookie {
+  readonly path?: string;
+  readonly domain?: string;
+  readonly sameSite?: 'Strict' | 'Lax' | 'None' | 'Unset';
+  readonly secure?: boolean;
+}
+
+/** The process remembers where clients are, by what tells them apart. */
+export interface TablePersistence extends SessionTimes {
+  readonly type: 'table';
+  readonly key: RequestKey;
+}
+
+interface SessionTimes {
   readonly lifetime: 'session' | 'permanent';
   readonly absoluteTimeoutMs?: number;
   readonly idleTimeoutMs?: number;

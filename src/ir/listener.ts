@@ -34,6 +34,10 @@ export interface ListenerSettings {
   readonly keepAliveTimeoutMs: number;
   /** What lasts ends after so long without a byte, in ms: answers, tunnels, relays; 0 is never. */
   readonly streamIdleTimeoutMs: number;
+  /** Most clients of a UDP socket that each worker knows at a time. */
+  readonly udpSessionsLimit: number;
+  /** A client of a UDP socket is forgotten after so long without a datagram, in ms. */
+  readonly udpIdleTimeoutMs: number;
   /** Largest request body in bytes; negative is no limit. */
   readonly maxRequestBodyBytes: number;
   /** The peer must send a PROXY protocol v1 or v2 header first. */
@@ -47,6 +51,8 @@ export const DEFAULT_LISTENER_SETTINGS: ListenerSettings = {
   readHeaderTimeoutMs: 10_000,
   keepAliveTimeoutMs: 75_000,
   streamIdleTimeoutMs: 0,
+  udpSessionsLimit: 1024,
+  udpIdleTimeoutMs: 60_000,
   maxRequestBodyBytes: 10 * 1024 * 1024,
   proxyProtocol: false,
   trustedProxies: [],
@@ -80,4 +86,6 @@ export interface StreamApplication {
   readonly route?: string;
   /** Empty: every connection is closed at once. */
   readonly backends: readonly WeightedBackend[];
+  /** Clients keep their backend, as long as it is there; otherwise they are distributed in turn. */
+  readonly isByClient?: boolean;
 }

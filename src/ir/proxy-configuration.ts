@@ -6,6 +6,7 @@
  * every list is sorted by `key`, and an element whose inputs did not change is the same object (`===`)
  * as in the configuration before, which is how the engine finds out what to send to its workers.
  */
+import type { AccessControl } from './access-control.js';
 import type { CachePolicy } from './cache-policy.js';
 import type { HttpRoute, VirtualHost } from './http.js';
 import type { Listener } from './listener.js';
@@ -19,6 +20,7 @@ export interface ProxyConfiguration {
   readonly upstreams: readonly Upstream[];
   readonly certificates: readonly Certificate[];
   readonly policies: readonly CachePolicy[];
+  readonly accessControls: readonly AccessControl[];
 }
 
 export const EMPTY_CONFIGURATION: ProxyConfiguration = {
@@ -28,4 +30,5 @@ export const EMPTY_CONFIGURATION: ProxyConfiguration = {
   upstreams: [],
   certificates: [],
   policies: [],
+  accessControls: [],
 };

@@ -32,6 +32,8 @@ export interface UpstreamTls {
   readonly caBundle?: string;
   /** When not empty the certificate must have one of these *instead of* `serverName`. */
   readonly subjectAltNames: readonly SubjectAltName[];
+  /** Whoever answers is believed. */
+  readonly isUnverified?: boolean;
   /** Key into `ProxyConfiguration.certificates` of the certificate to present. */
   readonly clientCertificate?: string;
 }

@@ -7,6 +7,6 @@ export const ConfigMapSchema = namespaced(
   'ConfigMap',
   'v1',
   { data: Type.Optional(textMap()), binaryData: Type.Optional(textMap()) },
-  ['immutable'],
+  { unread: ['immutable'] },
 );
 export type ConfigMap = Described<typeof ConfigMapSchema>;

@@ -37,6 +37,6 @@ export const EndpointSliceSchema = namespaced(
     endpoints: Type.Array(EndpointSchema, { default: [], maxItems: 1000 }),
     ports: Type.Array(EndpointPortSchema, { default: [], maxItems: 20_000 }),
   },
-  [],
+  { unread: [] },
 );
 export type EndpointSlice = Described<typeof EndpointSliceSchema>;

@@ -7,6 +7,6 @@ export const SecretSchema = namespaced(
   'Secret',
   'v1',
   { type: Type.String({ default: 'Opaque' }), data: Type.Optional(textMap()) },
-  ['immutable'],
+  { unread: ['immutable'] },
 );
 export type Secret = Described<typeof SecretSchema>;

@@ -1,6 +1,6 @@
 import { Type } from '@sinclair/typebox';
 
-import { namespaced, openOneOf, portNumber, type Described } from '../schema.js';
+import { namespaced, openOneOf, portNumber, textMap, type Described } from '../schema.js';
 
 export const ServicePortSchema = Type.Object(
   {
@@ -27,6 +27,8 @@ export const ServiceSchema = namespaced(
         clusterIPs: Type.Optional(Type.Array(Type.String())),
         externalIPs: Type.Optional(Type.Array(Type.String())),
         externalName: Type.Optional(Type.String()),
+        /** Of the published Service: a Service for one Gateway selects the same pods. */
+        selector: Type.Optional(textMap()),
         ports: Type.Array(ServicePortSchema, {
           default: [],
           'x-kubernetes-list-type': 'map',
@@ -45,7 +47,6 @@ export const ServiceSchema = namespaced(
           'loadBalancerIP',
           'loadBalancerSourceRanges',
           'publishNotReadyAddresses',
-          'selector',
           'sessionAffinity',
           'sessionAffinityConfig',
           'trafficDistribution',
@@ -73,6 +74,6 @@ export const ServiceSchema = namespaced(
       ),
     ),
   },
-  [],
+  { unread: [] },
 );
 export type Service = Described<typeof ServiceSchema>;

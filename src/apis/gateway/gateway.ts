@@ -104,7 +104,7 @@ export const GatewaySchema = namespaced(
       ),
     ),
   },
-  [],
+  { unread: [] },
 );
 export type Gateway = Described<typeof GatewaySchema>;
 

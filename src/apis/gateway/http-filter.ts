@@ -12,9 +12,19 @@ import {
 import { BackendObjectReferenceSchema, LocalObjectReferenceSchema } from './references.js';
 import { HeaderModifierSchema, RequestMirrorSchema } from './route-filter.js';
 
-const METHODS = ['GET', 'HEAD', 'POST', 'PUT', 'DELETE', 'CONNECT', 'OPTIONS', 'TRACE', 'PATCH'] as const;
+export const HTTP_METHODS = [
+  'GET',
+  'HEAD',
+  'POST',
+  'PUT',
+  'DELETE',
+  'CONNECT',
+  'OPTIONS',
+  'TRACE',
+  'PATCH',
+] as const;
 
-export const HttpMethodSchema = openOneOf(METHODS);
+export const HttpMethodSchema = openOneOf(HTTP_METHODS);
 export type HttpMethod = Described<typeof HttpMethodSchema>;
 
 export const PathModifierSchema = Type.Object({
@@ -54,7 +64,7 @@ export const CorsSchema = Type.Object({
     ),
   ),
   allowCredentials: Type.Optional(Type.Boolean()),
-  allowMethods: Type.Optional(setList(openOneOf([...METHODS, '*']), { maxItems: 9 })),
+  allowMethods: Type.Optional(setList(openOneOf([...HTTP_METHODS, '*']), { maxItems: 9 })),
   allowHeaders: Type.Optional(setList(headerName(), { maxItems: 64 })),
   exposeHeaders: Type.Optional(setList(headerName(), { maxItems: 64 })),
   maxAge: Type.Integer({ minimum: 1, default: 5 }),

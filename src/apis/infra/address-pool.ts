@@ -1,16 +1,8 @@
 import { Type } from '@sinclair/typebox';
 
+import { ADDRESS_RANGE } from '../address-range.js';
 import { LabelSelectorSchema } from '../label-selector.js';
 import { clusterScoped, objectName, setList, type Described } from '../schema.js';
-
-const OCTET = '(25[0-5]|2[0-4][0-9]|1?[0-9]?[0-9])';
-const IPV4 = `${OCTET}([.]${OCTET}){3}`;
-const IPV6 = '[0-9a-fA-F]*:[0-9a-fA-F:.]+';
-/** A CIDR, an address or a range of one family. CEL has functions for addresses, but from Kubernetes 1.31 on only. */
-const ADDRESSES = [
-  `${IPV4}(/(3[0-2]|[12]?[0-9])|-${IPV4})?`,
-  `${IPV6}(/(12[0-8]|1[01][0-9]|[1-9]?[0-9])|-${IPV6})?`,
-].join('|');
 
 /** Addresses that Gateways of the address mode `pool` get. */
 export const AddressPoolSchema = clusterScoped('AddressPool', 'trickstercache.org/v1alpha1', {
@@ -21,7 +13,7 @@ export const AddressPoolSchema = clusterScoped('AddressPool', 'trickstercache.or
       description: 'CIDRs such as 192.0.2.0/28, ranges such as 192.0.2.10-192.0.2.19, and single addresses.',
       'x-kubernetes-validations': [
         {
-          rule: `self.all(a, a.matches('^(${ADDRESSES})$'))`,
+          rule: `self.all(a, a.matches('^(${ADDRESS_RANGE})$'))`,
           message: 'must be CIDRs, addresses or ranges first-last of one family',
         },
       ],

@@ -1,53 +1,9 @@
 import { parseDuration } from '../../util/duration.js';
-import { GATEWAY_GROUP } from '../groups.js';
-import type { CachePolicyTargetRef, TricksterCachePolicy } from '../policy/trickster-cache-policy.js';
-import { fieldPath, itemPath, type FieldProblem } from '../validation/field-problem.js';
+import type { TricksterCachePolicy } from '../policy/trickster-cache-policy.js';
+import { fieldPath, type FieldProblem } from '../validation/field-problem.js';
 import { problemWhen } from './rule.js';
 
-/** The kinds that a policy may govern, with the group of each. */
-export const TARGET_GROUPS: ReadonlyMap<string, string> = new Map([
-  ['Gateway', GATEWAY_GROUP],
-  ['HTTPRoute', GATEWAY_GROUP],
-  ['Service', ''],
-  ['Ingress', 'networking.k8s.io'],
-]);
-
-const SECTIONED = ['HTTPRoute', 'Service'];
 const FIELD_NAME = /^[A-Za-z0-9!#$%&'*+\-.^_`|~]+$/;
-
-export function* usableTargets({ spec: { targetRefs } }: TricksterCachePolicy): Generator<FieldProblem> {
-  const seen = new Map<string, number>();
-  for (const [index, ref] of targetRefs.entries()) {
-    const path = itemPath('spec.targetRefs', index);
-    yield* targetFault(ref, path);
-    const identity = `${ref.kind} ${ref.name} ${ref.sectionName ?? ''}`;
-    const earlier = seen.get(identity);
-    yield* problemWhen(earlier !== undefined, path, `must differ from targetRefs[${String(earlier)}]`);
-    seen.set(identity, earlier ?? index);
-  }
-}
-
-/** What makes a reference one that no object can satisfy. */
-export function* targetFault(ref: CachePolicyTargetRef, path: string): Generator<FieldProblem> {
-  const ownGroup = TARGET_GROUPS.get(ref.kind);
-  if (ownGroup === undefined) {
-    yield {
-      path: `${path}.kind`,
-      message: `must be one of ${[...TARGET_GROUPS.keys()].join(', ')}, not "${ref.kind}"`,
-    };
-    return;
-  }
-  yield* problemWhen(
-    ref.group !== undefined && ref.group !== ownGroup,
-    `${path}.group`,
-    `must be ${JSON.stringify(ownGroup)} for kind ${ref.kind}, or be left out`,
-  );
-  yield* problemWhen(
-    ref.sectionName !== undefined && !SECTIONED.includes(ref.kind),
-    `${path}.sectionName`,
-    `must not be set for kind ${ref.kind}`,
-  );
-}
 
 /** A header has one operation in a map, however it is spelled. */
 export function* headerOperations({ spec }: TricksterCachePolicy): Generator<FieldProblem> {

@@ -330,6 +330,23 @@ const others: readonly Case[] = [
     ],
   },
   {
+    kind: 'CachePurge',
+    name: 'what it names',
+    yaml: 'spec: {urls: [/cart], hosts: ["*.a.test"], tags: [a b]}',
+    want: [
+      'spec.urls[0] must be a whole URL such as "https://shop.example.com/cart", not "/cart"',
+      'spec.hosts[0] must be a host such as "shop.example.com", not "*.a.test"',
+      'spec.tags[0] must be a tag without spaces and commas, not "a b"',
+    ],
+  },
+  {
+    kind: 'CachePurge',
+    name: 'nothing',
+    yaml: 'spec: {soft: true}',
+    want: ['spec must name urls, prefixes, hosts or tags, or ask for everything'],
+  },
+  { kind: 'CachePurge', name: 'everything', yaml: 'spec: {everything: true}', want: [] },
+  {
     kind: 'Service',
     name: 'ports',
     yaml: 'metadata: {name: a.b, namespace: ns}\nspec: {ports: [{port: 80}, {port: 81, name: x}, {port: 82, name: x}, {port: 80, name: y}]}',

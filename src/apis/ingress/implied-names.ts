@@ -1,0 +1,34 @@
+import type { ObjectRef } from '../object-ref.js';
+
+/** No object of a cluster can have such a name. */
+const MARK = 'ingress:';
+
+/** Where the Gateways of Ingresses are: apart from all others, so that hosts are shared with none of them. */
+export const GATEWAY_NAMESPACE = MARK;
+
+/** The class, and the ListenerSets of each namespace, of a class of Ingresses. */
+export function impliedName(className: string): string {
+  return `${MARK}${className}`;
+}
+
+/** An Ingress is a route for each of its hosts, the first without a number. */
+export function routeNameOf(ingress: string, index: number): string {
+  return index === 0 ? `${MARK}${ingress}` : `${MARK}${ingress}:${index}`;
+}
+
+/** The Ingress that a route was made of, and which of its hosts. */
+export function ingressOfRoute(route: string): { readonly name: string; readonly index: number } | undefined {
+  if (!route.startsWith(MARK)) return undefined;
+  const [name = '', index = '0'] = route.slice(MARK.length).split(':');
+  return { name, index: Number(index) };
+}
+
+/** The name without what tells that it was made for Ingresses, for somebody who knows nothing of that. */
+export function shownName(name: string): string {
+  return name.startsWith(MARK) ? name.slice(MARK.length) : name;
+}
+
+/** Whether an object was made for Ingresses. */
+export function isImplied({ namespace, name }: Pick<ObjectRef, 'namespace' | 'name'>): boolean {
+  return name.startsWith(MARK) || namespace === GATEWAY_NAMESPACE;
+}

@@ -1,0 +1,2 @@
+export * from './ingress-class.js';
+export * from './ingress.js';

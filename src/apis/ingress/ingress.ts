@@ -1,0 +1,78 @@
+import { Type } from '@sinclair/typebox';
+
+import {
+  atomicList,
+  group,
+  hostname,
+  kindName,
+  namespaced,
+  objectName,
+  openOneOf,
+  portNumber,
+  type Described,
+} from '../schema.js';
+
+/** A Service and a port of it, by number or name; or an object of another kind. */
+export const IngressBackendSchema = Type.Object({
+  service: Type.Optional(
+    Type.Object({
+      name: objectName(),
+      port: Type.Object(
+        { name: Type.Optional(Type.String({ maxLength: 63 })), number: Type.Optional(portNumber()) },
+        { default: {} },
+      ),
+    }),
+  ),
+  resource: Type.Optional(
+    Type.Object({ apiGroup: group({ default: '' }), kind: kindName(), name: objectName() }),
+  ),
+});
+export type IngressBackend = Described<typeof IngressBackendSchema>;
+
+export const IngressPathSchema = Type.Object({
+  path: Type.String({ default: '/' }),
+  pathType: openOneOf(['Exact', 'Prefix', 'ImplementationSpecific'], { default: 'ImplementationSpecific' }),
+  backend: IngressBackendSchema,
+});
+export type IngressPath = Described<typeof IngressPathSchema>;
+
+export const IngressSchema = namespaced(
+  'Ingress',
+  'networking.k8s.io/v1',
+  {
+    spec: Type.Object(
+      {
+        ingressClassName: Type.Optional(objectName()),
+        defaultBackend: Type.Optional(IngressBackendSchema),
+        tls: Type.Optional(
+          atomicList(
+            Type.Object({
+              hosts: Type.Optional(atomicList(hostname())),
+              secretName: Type.Optional(objectName()),
+            }),
+          ),
+        ),
+        rules: Type.Optional(
+          atomicList(
+            Type.Object({
+              host: Type.Optional(hostname()),
+              http: Type.Optional(Type.Object({ paths: atomicList(IngressPathSchema) })),
+            }),
+          ),
+        ),
+      },
+      { default: {} },
+    ),
+  },
+  {
+    unread: ['status'],
+    keepAnnotations: [
+      'trickstercache.org/',
+      'kubernetes.io/ingress.class',
+      'nginx.ingress.kubernetes.io/',
+      'acme.cert-manager.io/',
+      'cert-manager.io/',
+    ],
+  },
+);
+export type Ingress = Described<typeof IngressSchema>;

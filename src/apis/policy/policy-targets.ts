@@ -1,0 +1,80 @@
+import { Type } from '@sinclair/typebox';
+
+import { GATEWAY_GROUP } from '../groups.js';
+import { atomicList, group, kindName, objectName, subdomain, type Described } from '../schema.js';
+
+/** The kinds that a policy of ours may govern, with the group of each. */
+const GROUPS = {
+  Gateway: GATEWAY_GROUP,
+  HTTPRoute: GATEWAY_GROUP,
+  GRPCRoute: GATEWAY_GROUP,
+  Service: '',
+  Ingress: 'networking.k8s.io',
+} as const;
+
+/** What a `sectionName` names in a kind that has sections. */
+const SECTIONS: ReadonlyMap<string, string> = new Map([
+  ['HTTPRoute', 'a rule'],
+  ['GRPCRoute', 'a rule'],
+  ['Service', 'a port'],
+]);
+
+export type PolicyTargetKind = keyof typeof GROUPS;
+
+/** What one kind of policy may govern: kinds, with the group of each. */
+export type PolicyTargetGroups = ReadonlyMap<string, string>;
+
+export function groupsOf(kinds: readonly PolicyTargetKind[]): PolicyTargetGroups {
+  return new Map(kinds.map((kind) => [kind, GROUPS[kind]]));
+}
+
+export function hasSections(kind: string): boolean {
+  return SECTIONS.has(kind);
+}
+
+export const PolicyTargetRefSchema = Type.Object({
+  group: Type.Optional(group()),
+  kind: kindName(),
+  name: objectName(),
+  sectionName: Type.Optional(subdomain()),
+});
+export type PolicyTargetRef = Described<typeof PolicyTargetRefSchema>;
+
+/** `spec.targetRefs` of a policy that may govern these kinds. */
+export function policyTargetRefs(kinds: readonly PolicyTargetKind[]) {
+  const sectioned = kinds.filter(hasSections);
+  return atomicList(
+    Type.Object(PolicyTargetRefSchema.properties, {
+      'x-kubernetes-validations': [
+        { rule: `self.kind in ${listed(kinds)}`, message: `kind must be one of ${kinds.join(', ')}` },
+        {
+          rule: `!has(self.group) || self.group == (self.kind in ${listed(kinds.filter((kind) => GROUPS[kind] === GATEWAY_GROUP))} ? '${GATEWAY_GROUP}' : self.kind == 'Ingress' ? '${GROUPS.Ingress}' : '')`,
+          message: "group must be the kind's own, or be left out",
+        },
+        {
+          rule: `!has(self.sectionName) || self.kind in ${listed(sectioned)}`,
+          message: `sectionName must only be set for ${describeSections(sectioned)}`,
+        },
+      ],
+    }),
+    {
+      minItems: 1,
+      maxItems: 16,
+      description: 'What the policy governs, in its own namespace.',
+      'x-kubernetes-validations': [
+        {
+          rule: 'self.all(a, self.exists_one(b, a.kind == b.kind && a.name == b.name && (has(a.sectionName) ? has(b.sectionName) && a.sectionName == b.sectionName : !has(b.sectionName))))',
+          message: 'each target must be named once',
+        },
+      ],
+    },
+  );
+}
+
+function listed(kinds: readonly string[]): string {
+  return `[${kinds.map((kind) => `'${kind}'`).join(', ')}]`;
+}
+
+function describeSections(kinds: readonly string[]): string {
+  return kinds.map((kind) => `${kind} (${SECTIONS.get(kind) ?? ''})`).join(' and ');
+}

@@ -1,0 +1,36 @@
+import { Type } from '@sinclair/typebox';
+
+import { oneOf } from '../../../schema.js';
+import { basic } from './basic.js';
+import { clientCertificate } from './client-certificate.js';
+import { jwt } from './jwt.js';
+import { service } from './service.js';
+
+const ways = { clientCertificate, jwt, basic, service };
+
+/** Names of the ways to find out who asks, in the order in which they are asked. */
+export const AUTHENTICATION_WAYS = Object.keys(ways);
+
+/** Who may come in, by who it is. */
+export const authentication = Type.Optional(
+  Type.Object(
+    {
+      satisfy: Type.Optional(
+        oneOf(['all', 'any'], {
+          description:
+            'Whether every way that is given has to let a request in (all, the default), or one is enough (any); with any also an address that ipACL allows.',
+        }),
+      ),
+      ...ways,
+    },
+    {
+      description: 'Who has to say who they are, and how.',
+      'x-kubernetes-validations': [
+        {
+          rule: AUTHENTICATION_WAYS.map((way) => `has(self.${way})`).join(' || '),
+          message: `one of ${AUTHENTICATION_WAYS.join(', ')} must be given`,
+        },
+      ],
+    },
+  ),
+);

@@ -1,0 +1,11 @@
+import { Type } from '@sinclair/typebox';
+
+/** Of a text that is sent as it is. */
+export const contentType = Type.Optional(
+  Type.String({
+    maxLength: 256,
+    pattern: '^[!-~]+/[!-~]+( [!-~]+)*$',
+    form: 'a media type such as "text/html; charset=utf-8"',
+    description: 'Of the text; text/plain; charset=utf-8 when omitted.',
+  }),
+);

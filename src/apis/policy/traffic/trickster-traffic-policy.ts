@@ -1,0 +1,53 @@
+import { Type } from '@sinclair/typebox';
+
+import { namespaced, type Described } from '../../schema.js';
+import { groupsOf, policyTargetRefs } from '../policy-targets.js';
+import { answer } from './answer.js';
+import { authentication } from './authentication/authentication.js';
+import { backends } from './backends.js';
+import { errorPages } from './error-pages.js';
+import { ipAcl } from './ip-acl.js';
+import { mirror } from './mirror.js';
+import { rateLimits } from './rate-limits.js';
+import { requestRewriter } from './request-rewriter.js';
+import { responseRewriter } from './response-rewriter.js';
+import { requestBody } from './request-body.js';
+import { responseRate } from './response-rate.js';
+
+const TARGETS = ['Gateway', 'HTTPRoute', 'GRPCRoute', 'Service', 'Ingress'] as const;
+export const TRAFFIC_POLICY_TARGETS = groupsOf(TARGETS);
+
+/** Controls of who may come in, and how much. They are for what clients ask for, so no Service can have one. */
+const accessControls = { ipACL: ipAcl, rateLimits, requestBody, responseRate, authentication };
+
+/** What routes do with requests that they let in. */
+const routeSettings = { errorPages, requestRewriter, responseRewriter, mirror, answer };
+
+const has = Object.keys({ ...accessControls, ...routeSettings }).map((name) => `has(self.${name})`);
+
+/** Who may come in, how much, and which backend answers. */
+export const TricksterTrafficPolicySchema = namespaced(
+  'TricksterTrafficPolicy',
+  'trickstercache.org/v1alpha1',
+  {
+    spec: Type.Object(
+      { targetRefs: policyTargetRefs(TARGETS), ...accessControls, ...routeSettings, backends },
+      {
+        description: 'What is governed, and how. Access controls of several policies all hold.',
+        'x-kubernetes-validations': [
+          {
+            rule: `self.targetRefs.all(t, t.kind != 'Service') || !(${has.join(' || ')})`,
+            message: `a Service must not be the target of ${Object.keys({ ...accessControls, ...routeSettings }).join(', ')}`,
+          },
+        ],
+      },
+    ),
+  },
+);
+export type TricksterTrafficPolicy = Described<typeof TricksterTrafficPolicySchema>;
+
+/** Names of the fields of `spec` that restrict access. */
+export const ACCESS_CONTROL_FIELDS: readonly string[] = Object.keys(accessControls);
+
+/** Those that are about what clients ask of routes, so that no Service can have them. */
+export const ROUTE_FIELDS: readonly string[] = [...ACCESS_CONTROL_FIELDS, ...Object.keys(routeSettings)];

@@ -1,0 +1,55 @@
+import { SAME_SETTINGS, type TricksterCachePolicy } from '../policy/trickster-cache-policy.js';
+import { fieldPath, type FieldProblem } from '../validation/field-problem.js';
+import { problemWhen } from './rule.js';
+
+/** A field of before there were groups and that of a group are one setting. */
+export function* settingsGivenOnce({ spec }: TricksterCachePolicy): Generator<FieldProblem> {
+  for (const [field, group, inGroup] of SAME_SETTINGS) {
+    const fields: Readonly<Record<string, unknown>> = spec[group] ?? {};
+    yield* problemWhen(
+      spec[field] !== undefined && fields[inGroup] !== undefined,
+      `spec.${field}`,
+      `is the same setting as spec.${group}.${inGroup}: give one of them`,
+    );
+  }
+}
+
+/** Lists that mean something with one choice only, and choices that mean nothing without their list. */
+export function* listsOfChoices({ spec: { key, bypass } }: TricksterCachePolicy): Generator<FieldProblem> {
+  const { mode, names } = key?.query ?? {};
+  yield* problemWhen(
+    (names !== undefined) !== (mode === 'Include' || mode === 'Exclude'),
+    'spec.key.query.names',
+    'must be given for mode Include and Exclude, and for no other',
+  );
+  const { requestCacheControl, allowFrom } = bypass ?? {};
+  yield* problemWhen(
+    (allowFrom !== undefined) !== (requestCacheControl === 'AllowFrom'),
+    'spec.bypass.allowFrom',
+    'must be given for requestCacheControl AllowFrom, and for no other',
+  );
+}
+
+export function* statusCodes({ spec: { freshness } }: TricksterCachePolicy): Generator<FieldProblem> {
+  for (const code of Object.keys(freshness?.statusTTLs ?? {}))
+    yield* problemWhen(
+      !/^[2-5][0-9][0-9]$/.test(code),
+      fieldPath('spec.freshness.statusTTLs', code),
+      'must have a key that is a status code from 200 to 599',
+    );
+}
+
+export function* crossOriginHeaders({ spec: { cors } }: TricksterCachePolicy): Generator<FieldProblem> {
+  const { mode = 'merge', headers } = cors ?? {};
+  yield* problemWhen(
+    headers !== undefined && mode !== 'merge' && mode !== 'replace',
+    'spec.cors.headers',
+    `must not be given for mode ${mode}`,
+  );
+  for (const name of Object.keys(headers ?? {}))
+    yield* problemWhen(
+      !/^[+-]?access-control-/i.test(name),
+      fieldPath('spec.cors.headers', name),
+      'must be an Access-Control header: others belong to responseHeaders',
+    );
+}

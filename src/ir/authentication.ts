@@ -1,0 +1,138 @@
+import type { SecretBytes } from '../util/secret-bytes.js';
+import type { Upstream } from './upstream.js';
+
+/** A way to find out who asks. */
+export type Identification = BasicAuth | JwtAuth | AuthRequest | ClientCertificateAuth;
+
+/** User and password (RFC 7617). */
+export interface BasicAuth {
+  readonly type: 'basic-auth';
+  readonly realm: string;
+  /** A JSON object: user → stored password. */
+  readonly users: SecretBytes;
+  /** Whether browsers are to ask for a password. */
+  readonly prompt: boolean;
+  readonly forwardCredentials: boolean;
+  /** Request header that tells the backend the user's name. */
+  readonly userHeader?: string;
+}
+
+/** JSON Web Tokens (RFC 7519) as bearer tokens (RFC 6750). */
+export interface JwtAuth {
+  readonly type: 'jwt';
+  readonly realm: string;
+  readonly issuer?: string;
+  /** The token has to be for one of them; empty: for anybody. */
+  readonly audiences: readonly string[];
+  readonly algorithms: readonly string[];
+  readonly leewayMs: number;
+  /** A JSON Web Key Set of public keys, or who has it. */
+  readonly keys: string | ServiceAddress;
+  readonly places: readonly TokenPlace[];
+  readonly requiredClaims: readonly RequiredClaim[];
+  readonly scopes: readonly string[];
+  readonly claimHeaders: readonly { readonly claim: string; readonly header: string }[];
+  readonly userClaim: string;
+  readonly forwardToken: boolean;
+}
+
+/** Where a request carries its token. `prefix` is compared without regard to case, as schemes are. */
+export type TokenPlace =
+  | { readonly type: 'header'; readonly name: string; readonly prefix: string }
+  | { readonly type: 'cookie' | 'query'; readonly name: string };
+
+/** `claim` is its name, or a path to a member of it: `realm_access.roles`. */
+export interface RequiredClaim {
+  readonly claim: string;
+  /** One of them has to be the claim, or in it when it is a list. Empty: any value will do. */
+  readonly values: readonly string[];
+}
+
+/** Something that the gateway itself asks for over HTTP. */
+export interface ServiceAddress {
+  /** Key into `ProxyConfiguration.upstreams`. */
+  readonly upstream: string;
+  readonly scheme: 'http' | 'https';
+  /** `Host`; absent: that of the request. */
+  readonly authority?: string;
+  /** Path and query. */
+  readonly path: string;
+  /** Given where it is no Service: the upstream consists of this. */
+  readonly outside?: Pick<Upstream, 'endpoints' | 'tls'>;
+}
+
+/** A service that is asked about each request, as nginx's `auth_request` does. */
+export interface AuthRequest {
+  readonly type: 'auth-request';
+  readonly service: ServiceAddress;
+  /** Absent: that of the request. */
+  readonly method?: string;
+  readonly timeoutMs: number;
+  /** Headers of the request that the service is told; absent: all. */
+  readonly requestHeaders?: readonly string[];
+  /** What it is told besides. */
+  readonly setHeaders: readonly { readonly name: string; readonly value: SecretBytes }[];
+  /** Headers of its answer that the backend gets. */
+  readonly responseHeaders: readonly string[];
+  /** Headers of its answer that the client gets with the backend's response. */
+  readonly clientHeaders: readonly string[];
+  /** Header of its answer that names the user. */
+  readonly userHeader?: string;
+  readonly signIn?: SignIn;
+  readonly memory?: AnswerMemory;
+  /** Whether requests pass while the service does not answer. */
+  readonly failOpen: boolean;
+}
+
+export interface SignIn {
+  /**
+   * Where users sign in: absolute, or a path on the host that they asked. `{host}`, `{scheme}`, and encoded for a query
+   * `{path}` and `{url}` stand for those of the request.
+   */
+  readonly url: string;
+  /** Parameter that is given the address to come back to, unless `url` has it already. */
+  readonly parameter: string;
+}
+
+export interface AnswerMemory {
+  /** Requests that have all of these in common get the same answer. */
+  readonly key: readonly RequestPart[];
+  /** How long an answer counts, by its status. */
+  readonly durations: readonly { readonly status: number; readonly durationMs: number }[];
+}
+
+export interface RequestPart {
+  readonly type: 'address' | 'host' | 'method' | 'path' | 'header' | 'cookie' | 'query';
+  /** Of header, cookie or parameter. */
+  readonly name: string;
+}
+
+/** The certificate of the client's TLS connection. */
+export interface ClientCertificateAuth {
+  readonly type: 'client-certificate';
+  /** Requests without a certificate that verifies are refused. */
+  readonly isRequired: boolean;
+  /** Who shows a certificate that does not verify is refused, even where none is required. */
+  readonly refusesInvalid: boolean;
+  /** Of refusals because there is no certificate that verifies. */
+  readonly unverifiedStatus: number;
+  /** PEM bundle of those who issue them, where the handshake has not asked for that. */
+  readonly caBundle?: string;
+  /** One of these alternative names has to be in it; `*.a.test` is any name below. Empty: any. */
+  readonly names: readonly string[];
+  /** RE2 for the whole subject, as RFC 4514 writes it. */
+  readonly subject?: string;
+  readonly headers: readonly { readonly part: CertificatePart; readonly header: string }[];
+  /** Where those are sent who are refused; absent: 403. */
+  readonly refusalUrl?: string;
+}
+
+/** What a backend can be told of a certificate. */
+export type CertificatePart =
+  | 'verification'
+  | 'subject'
+  | 'issuer'
+  | 'subject-alt-names'
+  | 'serial-number'
+  | 'fingerprint'
+  | 'certificate';

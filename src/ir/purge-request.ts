@@ -1,0 +1,87 @@
+/** What is to go from the cache, as people ask for it. Whatever one of the lists means is meant. */
+export interface PurgeRequest {
+  /** Whole addresses, query included; all variants of each. */
+  readonly urls: readonly string[];
+  /** Beginnings of addresses. */
+  readonly prefixes: readonly string[];
+  /** With a port: only that one. */
+  readonly hosts: readonly string[];
+  readonly tags: readonly string[];
+  readonly everything: boolean;
+  /** Stale from now on instead of gone. */
+  readonly soft: boolean;
+  /** Only what routes of this namespace have fetched. */
+  readonly namespace?: string;
+  /** Only what arrived up to then, in ms since 1970; absent: up to now. */
+  readonly atMs?: number;
+}
+
+export interface PurgeResult {
+  /** Responses that were forgotten or, softly, marked as stale. */
+  readonly objects: number;
+}
+
+export interface CachePurger {
+  /** For a request without problems. Resolves when nothing that is meant is served any more. */
+  purge(request: PurgeRequest): Promise<PurgeResult>;
+}
+
+const MOST_TEXT = 100;
+
+/** What is wrong with a request, each with the place of it; empty when it can be carried out. */
+export function purgeProblems({ urls, prefixes, hosts, tags, everything }: PurgeRequest): readonly string[] {
+  if (!everything && urls.length + prefixes.length + hosts.length + tags.length === 0)
+    return ['nothing is named: give a URL, prefix, host or tag, or ask for everything'];
+  return [
+    ...faults('url', urls, isAddress, 'is no whole URL such as https://shop.example.com/cart'),
+    ...faults(
+      'prefix',
+      prefixes,
+      isAddress,
+      'does not begin as a URL does: https://shop.example.com/static/',
+    ),
+    ...faults('host', hosts, isHost, 'is no host such as shop.example.com; a port may follow it'),
+    ...faults('tag', tags, (tag) => /^[^\s,]+$/.test(tag), 'is no tag: those have no spaces and no commas'),
+  ];
+}
+
+const MOST_NAMED = 3;
+
+/** For people and logs: `tag product-7, host a.test and 12 more, softly`. Queries can have secrets in them. */
+export function describePurge(request: PurgeRequest): string {
+  const { urls, prefixes, hosts, tags, everything, soft, namespace } = request;
+  const named = [
+    ...urls.map((url) => `url ${url.replace(/\?.*/, '?…')}`),
+    ...prefixes.map((prefix) => `prefix ${prefix.replace(/\?.*/, '?…')}`),
+    ...hosts.map((host) => `host ${host}`),
+    ...tags.map((tag) => `tag ${tag}`),
+  ];
+  const more = named.length - MOST_NAMED;
+  const what = everything ? 'everything' : named.slice(0, MOST_NAMED).join(', ');
+  return [
+    what,
+    ...(!everything && more > 0 ? [` and ${String(more)} more`] : []),
+    ...(namespace === undefined ? [] : [` of namespace ${namespace}`]),
+    ...(soft ? [', softly'] : []),
+  ].join('');
+}
+
+function faults(
+  name: string,
+  values: readonly string[],
+  isRight: (value: string) => boolean,
+  problem: string,
+): readonly string[] {
+  return values
+    .filter((value) => !isRight(value))
+    .map((value) => `${name} ${JSON.stringify(value.slice(0, MOST_TEXT))} ${problem}`);
+}
+
+function isAddress(text: string): boolean {
+  return /^https?:\/\/[^/?#]/i.test(text) && URL.canParse(text);
+}
+
+function isHost(text: string): boolean {
+  const url = URL.parse(`http://${text}/`);
+  return url !== null && !/[\s/?#@*]/.test(text) && url.hostname !== '';
+}
