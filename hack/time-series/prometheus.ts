@@ -1,75 +1,49 @@
-/**
- * A real Prometheus with a day of made-up data. In: the folder that holds it. Out: a server on a free port of the loopback
- * address, and the time when its data ends.
- */
-import { execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 
 import { freePort } from '../../test/support/free-port.js';
+import { unpackPackages } from './packages.js';
+import type { Database, DatabaseQuestion, Window } from './database.js';
+import { dataEnd, isReady, type Server, start } from './server.js';
 
 const STEP_SECONDS = 15;
 const HOURS = 8;
 
-export interface Prometheus {
-  readonly port: number;
-  /** Seconds since 1970. */
-  readonly end: number;
-  stop(): Promise<void>;
+export const PROMETHEUS: Database = { provider: 'prometheus', start: startPrometheus, ask };
+
+async function startPrometheus(directory: string): Promise<Server> {
+  const end = dataEnd();
+  const port = await freePort();
+  const [program, ...parameters] = preparePrometheus(directory, port, openMetrics(end));
+  const stop = start(program, parameters, {});
+  await isReady(`http://127.0.0.1:${String(port)}/-/ready`);
+  return { port, end, stop };
 }
 
-export async function startPrometheus(directory: string): Promise<Prometheus> {
-  const programs = unpack(path.resolve('build/time-series/prometheus'));
+/** Makes the folder anew, with samples in the text format of OpenMetrics; answers the command that serves them. */
+export function preparePrometheus(
+  directory: string,
+  port: number,
+  samples: string,
+): readonly [string, ...string[]] {
+  const programs = unpackPackages(path.resolve('build/time-series/packages/prometheus'), ['prometheus']);
   const data = path.join(directory, 'data');
   rmSync(directory, { recursive: true, force: true });
   mkdirSync(directory, { recursive: true });
-  // Settled long enough for every default, and on the grid of every step that is asked.
-  const end = Math.floor(Date.now() / 3_600_000 - 1) * 3600;
   const metrics = path.join(directory, 'metrics.txt');
-  writeFileSync(metrics, openMetrics(end));
-  execFileSync(
-    path.join(programs, 'promtool'),
-    ['tsdb', 'create-blocks-from', 'openmetrics', metrics, data],
-    {
-      stdio: ['ignore', 'ignore', 'inherit'],
-    },
-  );
+  writeFileSync(metrics, samples);
+  const create = ['tsdb', 'create-blocks-from', 'openmetrics', metrics, data];
+  execFileSync(programs.find('usr/bin/promtool'), create, { stdio: ['ignore', 'ignore', 'inherit'] });
   const config = path.join(directory, 'prometheus.yml');
   writeFileSync(config, '{}\n');
-  const port = await freePort();
-  const server = spawn(
-    path.join(programs, 'prometheus'),
-    [
-      `--config.file=${config}`,
-      `--storage.tsdb.path=${data}`,
-      `--web.listen-address=127.0.0.1:${String(port)}`,
-      '--log.level=error',
-    ],
-    { stdio: ['ignore', 'inherit', 'inherit'] },
-  );
-  await isReady(port);
-  return {
-    port,
-    end,
-    stop: async () => {
-      const ended = once(server, 'exit');
-      server.kill();
-      await ended;
-    },
-  };
-}
-
-/** The package is unpacked and not installed: installing would start a server. */
-function unpack(directory: string): string {
-  const programs = path.join(directory, 'usr/bin');
-  if (existsSync(path.join(programs, 'prometheus'))) return programs;
-  mkdirSync(directory, { recursive: true });
-  execFileSync('apt-get', ['download', 'prometheus'], { cwd: directory, stdio: 'inherit' });
-  const archive = readdirSync(directory).find((name) => name.endsWith('.deb'));
-  if (archive === undefined) throw new Error('apt-get has downloaded no package');
-  execFileSync('dpkg', ['-x', path.join(directory, archive), directory]);
-  return programs;
+  return [
+    programs.find('usr/bin/prometheus'),
+    `--config.file=${config}`,
+    `--storage.tsdb.path=${data}`,
+    `--web.listen-address=127.0.0.1:${String(port)}`,
+    '--log.level=error',
+  ];
 }
 
 /** Gauges with gaps, a counter that resets, pods that come and go. */
@@ -101,12 +75,43 @@ function openMetrics(end: number): string {
   return `${lines.join('\n')}\n# EOF\n`;
 }
 
-async function isReady(port: number): Promise<void> {
-  const deadline = performance.now() + 60_000;
-  for (;;) {
-    const response = await fetch(`http://127.0.0.1:${String(port)}/-/ready`).catch(() => undefined);
-    if (response?.status === 200) return;
-    if (performance.now() > deadline) throw new Error('Prometheus is not ready after a minute');
-    await new Promise((resolve) => setTimeout(resolve, 100));
-  }
+const PANELS = [
+  'lab_gauge',
+  'sum by (group) (lab_gauge)',
+  'rate(lab_requests_total[5m])',
+  'topk(2, sum by (pod) (increase(lab_requests_total[10m])))',
+  'max_over_time(lab_gauge{group="g1"}[10m:1m] offset 5m)',
+  'absent(lab_requests_total{pod="p3"})',
+  'histogram_quantile(0.9, lab_gauge)',
+  'lab_gauge / 0 > bool 1',
+  'time() - timestamp(lab_requests_total)',
+  // For the server alone.
+  'lab_gauge - lab_gauge @ end()',
+  'lab_gauge{',
+];
+/** Divides neither a minute nor the time since 1970. */
+const ODD_STEP_MS = 7000;
+
+/** Dashboards ask for whole steps; programs ask for any time. */
+function ask({ fromMs, toMs, stepMs }: Window): readonly DatabaseQuestion[] {
+  const whole = { fromMs: floorTo(fromMs, stepMs), toMs: floorTo(toMs, stepMs), stepMs };
+  return [
+    ...PANELS.map((query, index) => questionOf(query, whole, index % 2 === 0)),
+    questionOf('lab_gauge', { fromMs, toMs, stepMs }, true),
+    questionOf('sum(lab_gauge)', { fromMs: floorTo(fromMs, 1000), toMs, stepMs: ODD_STEP_MS }, true),
+  ];
+}
+
+function floorTo(ms: number, unit: number): number {
+  return Math.floor(ms / unit) * unit;
+}
+
+function questionOf(name: string, window: Window, isForm: boolean): DatabaseQuestion {
+  const [start = '', end = '', step = ''] = [window.fromMs, window.toMs, window.stepMs].map((ms) =>
+    String(ms / 1000),
+  );
+  const parameters = new URLSearchParams({ query: name, start, end, step });
+  const path = '/api/v1/query_range';
+  const points = { name, ...window };
+  return isForm ? { path, body: parameters, points } : { path: `${path}?${parameters.toString()}`, points };
 }

@@ -4,151 +4,124 @@
  * In: exchanges whose policy names a provider. Out: their answers, put together from text that the backend wrote. What it
  * cannot prove to be the backend's own answer it leaves to the backend.
  */
-import { createHash } from 'node:crypto';
-
-import { keyPart, cacheUriOf } from '../cache/cache-keys.js';
+import { COUNTERS_LENGTH, type Counters, QUERIES_REJECTED } from '../../telemetry/engine-counters.js';
+import { CachePlans, type CacheStores } from '../cache/cache-plan.js';
 import { type FlightBoard, OWN_BOARD } from '../cache/flights/flight-board.js';
-import { BypassTap } from '../cache/bypass-tap.js';
-import { CachePlans, type CachePlan, type CacheStores } from '../cache/cache-plan.js';
-import type { CacheStore } from '../cache/stores/cache-store.js';
 import type { Exchange } from '../exchange/exchange.js';
-import { Piece } from '../exchange/piece.js';
-import { FETCH, PASS, TAKEN, type BackgroundFetcher, type CacheVerdict } from '../exchange/response-cache.js';
-import { answerHead, statusOf } from './answer-head.js';
-import { BlockStore, type SeriesIdentity } from './block-store.js';
-import { readRangeRequest, type RangeRequest } from './prometheus/range-request.js';
-import { windowDependence } from './prometheus/window-dependence.js';
-import { writeMatrix } from './prometheus/write-matrix.js';
-import { mergeSeries } from './prometheus/merge-series.js';
-import { formOf, isForm, type QueryForm } from './query-form.js';
-import { RangeAnswer, type RangeOutcome, type RangeServices } from './range-answer.js';
-import { SharedFetches } from './shared-fetches.js';
-import { stepAt, type StepGrid } from './step-grid.js';
+import { FieldList } from '../exchange/fields.js';
+import { PlainResponseHead } from '../exchange/heads.js';
+import { PASS, TAKEN, type BackgroundFetcher, type CacheVerdict } from '../exchange/response-cache.js';
+import { AheadAnswers } from './ahead-answers.js';
+import { type ClientQuery, identityOf, pass, passAsAsked } from './client-query.js';
+import { clientTermsOf } from './client-terms.js';
+import { KnownQueries, type KnownQuery } from './known-queries.js';
+import type { Provider, Reading } from './provider.js';
+import { PROVIDERS } from './providers.js';
+import { ObjectResponder } from './object-responder.js';
+import { exceededLimit } from './query-limits.js';
+import { RangeResponder } from './range-responder.js';
 
 /** Longest form that is read; a longer query is the backend's alone. */
 const MOST_FORM_BYTES = 64 * 1024;
-/** How long a point may still change, for scrapes that arrive late. */
-const DEFAULT_VOLATILE_MS = 90_000;
-const DEFAULT_TTL_MS = 6 * 3_600_000;
-/** Who asks decides what may be seen. */
-const TENANT_FIELDS = ['authorization', 'cookie', 'x-scope-orgid', 'thanos-tenant'];
+
+/** For who does not ask what was counted. */
+const UNREAD = new Float64Array(COUNTERS_LENGTH);
 
 export interface DeltaCacheOptions extends CacheStores {
   readonly background: BackgroundFetcher;
+  /** Where it counts. */
+  readonly counters?: Counters;
   /** Absent: there is no other thread. */
   readonly board?: FlightBoard | undefined;
   /** In ms since 1970. */
   readonly now?: () => number;
 }
 
-/** One request, with what was found out about it. */
-interface Asked {
-  readonly exchange: Exchange;
-  readonly plan: CachePlan;
-  readonly store: CacheStore;
+type AheadReading = Extract<Reading, { type: 'ahead' }>;
+
+interface ProviderQuery extends ClientQuery {
+  readonly provider: Provider;
 }
 
 export class DeltaCache {
   readonly #plans: CachePlans;
-  readonly #services: RangeServices;
+  readonly #known = new KnownQueries();
+  readonly #ranges: RangeResponder;
+  readonly #counters: Counters;
+  readonly #objects: ObjectResponder;
+  readonly #ahead: AheadAnswers;
   readonly #now: () => number;
-  readonly #piece = new Piece();
 
   constructor(options: DeltaCacheOptions) {
-    const { background, board = OWN_BOARD, now = Date.now } = options;
+    const { background, board = OWN_BOARD, now = Date.now, counters = UNREAD } = options;
+    this.#counters = counters;
     this.#plans = new CachePlans(options);
     this.#now = now;
-    this.#services = { blocks: new BlockStore(now), background, fetches: new SharedFetches(), board };
+    this.#ranges = new RangeResponder({ background, board, now, counters });
+    this.#objects = new ObjectResponder({ board, now });
+    this.#ahead = new AheadAnswers(background, now);
   }
 
-  /** PASS: no range query, so the object cache may have it. */
+  /** PASS: no query, so the object cache may have it. */
   admit(exchange: Exchange): CacheVerdict {
     const { request, backend, route } = exchange;
     const policy = backend?.policy;
+    const provider = policy?.provider && PROVIDERS.get(policy.provider);
     const path = request.path.slice(0, request.queryStart);
-    if (!policy || !route || !path.endsWith('/api/v1/query_range')) return PASS;
+    if (!backend || !policy || !route || !provider?.concerns(request.method, path)) return PASS;
     const plan = this.#plans.of(route.rule, backend, policy);
     if (!plan.store) return PASS;
-    const asked = { exchange, plan, store: plan.store };
-    if (request.method === 'GET') return this.#answer(asked, formOf(exchange, undefined));
-    if (!isForm(exchange)) return pass(asked, 'method');
+    const { isReload, refusal } = clientTermsOf(exchange, plan);
+    const tenant = this.#known.tenantOf(plan, exchange);
+    const client = { exchange, plan, store: plan.store, tenant, isReload, provider };
+    if (refusal !== undefined) return passAsAsked(client, refusal);
+    if (request.contentLength === 0) return this.#answer(client, undefined);
     exchange.collectBody(MOST_FORM_BYTES, (body) => {
       if (exchange.closed) return;
-      const verdict = body ? this.#answer(asked, formOf(exchange, body)) : pass(asked, 'form-size');
-      if (verdict === FETCH) exchange.forward();
+      const verdict = body ? this.#answer(client, body) : pass(client, 'form-size');
+      if (verdict !== TAKEN) exchange.forward();
     });
     return TAKEN;
   }
 
-  #answer(asked: Asked, form: QueryForm): CacheVerdict {
-    const { exchange, plan } = asked;
-    const request = readRangeRequest(form.parameters);
-    if (typeof request === 'string') return pass(asked, request);
-    const dependence = windowDependence(request.query);
-    if (!dependence.cuttable) return pass(asked, dependence.reason);
-    const askedAtMs = this.#now();
-    const settledMs = askedAtMs - (plan.policy.volatileMs ?? DEFAULT_VOLATILE_MS);
-    if (dependence.pinnedMs !== undefined && dependence.pinnedMs > settledMs)
-      return pass(asked, 'at-modifier');
-    const question = {
-      exchange,
-      form,
-      request,
-      identity: identityOf(asked, request),
-      askedAtMs,
-      lastFinal: stepAt(request.grid, settledMs - dependence.lookaheadMs),
-    };
-    new RangeAnswer(this.#services, question, (outcome) => {
-      if (!exchange.closed) this.#respond(asked, request.grid, outcome);
-    }).begin();
+  #answer(client: ProviderQuery, body: Buffer | undefined): CacheVerdict {
+    return this.#follow(client, this.#known.find(client, body, this.#now()));
+  }
+
+  #follow(client: ProviderQuery, known: KnownQuery): CacheVerdict {
+    const { reading } = known;
+    const problem = exceededLimit(reading, client.plan.policy);
+    if (problem !== undefined) {
+      this.#counters[QUERIES_REJECTED] = (this.#counters[QUERIES_REJECTED] ?? 0) + 1;
+      return refuse(client, problem);
+    }
+    if (reading.type === 'ahead') return this.#askAhead(client, known, reading);
+    if (reading.type === 'object') return this.#objects.answer(client, reading.question);
+    if (reading.type === 'backend') return pass(client, reading.reason);
+    return this.#ranges.answer(client, known, reading.question);
+  }
+
+  #askAhead(client: ProviderQuery, known: KnownQuery, { questions, then }: AheadReading): CacheVerdict {
+    const { exchange } = client;
+    const asked = questions.map(({ key, query }) => ({ query, identity: identityOf(client, key).key }));
+    const remembered = this.#ahead.find(asked);
+    if (remembered) return this.#follow(client, { ...known, reading: then(remembered) });
+    this.#ahead.ask(exchange, asked, (answers) => {
+      if (exchange.closed) return;
+      const verdict = answers
+        ? this.#follow(client, { ...known, reading: then(answers) })
+        : pass(client, 'nothing-known');
+      if (verdict !== TAKEN) exchange.forward();
+    });
     return TAKEN;
   }
-
-  #respond(asked: Asked, grid: StepGrid, outcome: RangeOutcome): void {
-    const { exchange, plan } = asked;
-    if (outcome.type === 'failed') {
-      exchange.refuse(outcome.status, 'the backend gave no answer for what is not stored');
-    } else if (outcome.type === 'unfit') {
-      // Its own answer to the whole question, with its own words of what is wrong.
-      pass(asked, outcome.reason);
-      exchange.forward();
-    } else {
-      const body = writeMatrix(outcome.frame, mergeSeries(outcome.windows));
-      exchange.cacheResult = statusOf(outcome);
-      const head = answerHead(plan, outcome, { grid, length: body.length });
-      exchange.respondHead(head, this.#piece.set(body, 0, body.length, true), NOTHING_MORE);
-    }
-  }
 }
 
-/** The answer is the backend's alone; its Cache-Status says why. */
-function pass({ exchange, plan }: Asked, reason: string): CacheVerdict {
-  exchange.tap = new BypassTap(plan, `bypass; detail=${reason}`);
-  return FETCH;
-}
-
-const NOTHING_MORE = {
-  resume(): void {
-    // The whole answer was one piece.
-  },
-  cancel(): void {
-    // Nothing is held for it.
-  },
-};
-
-function identityOf({ exchange, plan, store }: Asked, request: RangeRequest): SeriesIdentity {
-  const { context, originalAuthority } = exchange;
-  const { fields, path, queryStart } = exchange.request;
-  const names = [...TENANT_FIELDS, ...plan.policy.keyHeaders];
-  const parts = [
-    plan.owner,
-    context.listener,
-    originalAuthority.toLowerCase(),
-    path.slice(0, queryStart),
-    request.query,
-    JSON.stringify([request.grid, request.others, names.map((name) => fields.getAll(name))]),
-  ];
-  const digest = createHash('sha256').update(parts.map(keyPart).join('')).digest('base64url');
-  const [uri = ''] = cacheUriOf(exchange).split('?', 1);
-  return { store, key: `series:${digest}`, uri, ttlMs: plan.policy.seriesTtlMs ?? DEFAULT_TTL_MS };
+/** The backend never hears of it. */
+function refuse({ exchange, provider }: ProviderQuery, problem: string): CacheVerdict {
+  const description = provider.describeProblem?.(problem) ?? { error: problem };
+  const body = Buffer.from(JSON.stringify(description));
+  const fields = new FieldList(['content-type', 'application/json', 'content-length', String(body.length)]);
+  exchange.answer(new PlainResponseHead(400, fields, body.length), body);
+  return TAKEN;
 }

@@ -1,181 +1,185 @@
-import { cacheKeyOf } from '../cache/stores/cache-key.js';
-import { type FlightBoard, STORED } from '../cache/flights/flight-board.js';
-import type { Exchange } from '../exchange/exchange.js';
-import type { BackgroundFetcher } from '../exchange/response-cache.js';
-import type { BlockStore, SeriesIdentity } from './block-store.js';
-import { readMatrix, UnfitAnswer, type Matrix, type MatrixFrame, type Series } from './prometheus/matrix.js';
-import { lastTime, timeOfPoint } from './prometheus/points.js';
-import type { RangeRequest } from './prometheus/range-request.js';
-import { askFor, type QueryForm } from './query-form.js';
-import { blocksOf, withinBlock, type SeriesBlock } from './series-block.js';
-import { SeriesFetch, type FetchOutcome } from './series-fetch.js';
-import type { SharedFetches } from './shared-fetches.js';
-import { lengthOf, missingRanges, timeOf, type StepGrid, type StepRange } from './step-grid.js';
-import { cropBlock, joinBlocks } from './window.js';
+import type { BackendAnswer } from './backend-answer.js';
+import type { SeriesFetcher, AskedQuestion } from './series-fetcher.js';
+import { broughtBy, type FlightOutcome, type SeriesFlight } from './series-flights.js';
+import { cropPart, type SeriesPart } from './series-part.js';
+import { fewerRanges, lengthOf, missingRanges, commonSteps, type StepRange } from './step-grid.js';
+import type { RangeQuestion } from './provider.js';
+import type { StoredSeries } from './stored-series.js';
 
-/** More holes than these are not worth a request each: everything from the first to the last is fetched. */
-const MOST_FETCHES = 4;
+/** More requests than these are not made for one answer: what lies between the missing steps is fetched again. */
+const MOST_FETCHES = 8;
+
+/** Whose requests are waited for: those of all threads, of this one, or nobody's. */
+type Company = 'threads' | 'thread' | 'none';
 
 export interface RangeServices {
-  readonly blocks: BlockStore;
-  readonly background: BackgroundFetcher;
-  readonly fetches: SharedFetches<FetchOutcome>;
-  /** Who fetches, over all threads. */
-  readonly board: FlightBoard;
+  readonly stored: StoredSeries;
+  readonly fetcher: SeriesFetcher;
 }
 
-export interface RangeQuestion {
-  readonly exchange: Exchange;
-  readonly form: QueryForm;
-  readonly request: RangeRequest;
-  readonly identity: SeriesIdentity;
-  /** In ms since 1970. */
-  readonly askedAtMs: number;
-  /** The last step whose value will not change any more. */
-  readonly lastFinal: number;
+/** How an answer was made. */
+export interface RangeReport {
+  /** What was asked of the backend for it. */
+  readonly fetched: readonly StepRange[];
+  /** What the backend gave no answer for; only with `servePartial`. */
+  readonly failed: readonly StepRange[];
+  /** Steps that were stored. */
+  readonly held: number;
+  /** Some of it came with somebody else's request. */
+  readonly wasShared: boolean;
 }
 
 /** What became of a question. */
 export type RangeOutcome =
   | {
       readonly type: 'answer';
-      readonly frame: MatrixFrame;
-      /** Neighbouring windows, the earliest first. */
-      readonly windows: readonly (readonly Series[])[];
-      readonly fetched: readonly StepRange[];
-      readonly held: number;
-      readonly wasShared: boolean;
+      /** Neighbours, the earliest first. */
+      readonly parts: readonly SeriesPart[];
+      readonly report: RangeReport;
     }
-  | Exclude<FetchOutcome, { type: 'body' | 'elsewhere' }>;
+  /** The backend's own words, which say more than its series. */
+  | { readonly type: 'words'; readonly answer: BackendAnswer }
+  /** The backend has to be asked for the whole; with `isLasting` it is no use to ask in other words before. */
+  | { readonly type: 'whole'; readonly reason: string; readonly isLasting: boolean }
+  | { readonly type: 'failed'; readonly status: number };
 
-/** Finds what is stored of a window, fetches the rest, and keeps of it what is final. */
+/** Finds what is stored of a window, and waits for the rest. */
 export class RangeAnswer {
   readonly #services: RangeServices;
-  readonly #question: RangeQuestion;
+  readonly #asked: AskedQuestion & { readonly servePartial: boolean };
   readonly #done: (outcome: RangeOutcome) => void;
-  readonly #parts: SeriesBlock[] = [];
-  readonly #missing: readonly StepRange[];
-  readonly #since: number;
+  readonly #parts: SeriesPart[] = [];
+  readonly #fetched: StepRange[] = [];
+  readonly #failed: StepRange[] = [];
+  /** What the client is told when there is nothing else. */
+  #refusal: RangeOutcome | undefined;
+  #held = 0;
   #open = 0;
   #wasShared = false;
   #isOver = false;
 
-  constructor(services: RangeServices, question: RangeQuestion, done: (outcome: RangeOutcome) => void) {
+  constructor(
+    services: RangeServices,
+    asked: AskedQuestion & { readonly servePartial: boolean },
+    done: (outcome: RangeOutcome) => void,
+  ) {
     this.#services = services;
-    this.#question = question;
+    this.#asked = asked;
     this.#done = done;
-    this.#since = question.identity.store.moment;
-    this.#missing = this.#findStored(question.request.steps);
   }
 
-  begin(): void {
-    if (this.#missing.length === 0) {
-      this.#finish();
-      return;
+  /** False: nothing is known and nobody asks, so nothing was done. */
+  begin(): boolean {
+    const { question, identity, askedAtMs } = this.#asked;
+    const { steps } = question;
+    const stored = this.#findStored(steps);
+    const flights = this.#services.fetcher.flights.find(identity.key, askedAtMs);
+    if (stored.length === 0 && !flights.some((flight) => broughtBy(flight, question, steps))) return false;
+    this.#cover(steps, stored, 'threads');
+    return true;
+  }
+
+  #findStored(range: StepRange): readonly SeriesPart[] {
+    const { question, identity } = this.#asked;
+    const steps = commonSteps(range, question.whole ?? range);
+    return steps ? this.#services.stored.find(identity, question, steps) : [];
+  }
+
+  /** The whole window comes with somebody else's request. */
+  await(flight: SeriesFlight): void {
+    this.#await(flight, this.#asked.question.steps);
+  }
+
+  /** Nothing is known: asks for all of it. */
+  fetch(): void {
+    this.#cover(this.#asked.question.steps, [], 'threads');
+  }
+
+  #cover(steps: StepRange, stored: readonly SeriesPart[], company: Company): void {
+    const { question } = this.#asked;
+    const missing = fewerRanges(missingRanges(steps, stored), MOST_FETCHES);
+    // Where holes were joined, something between them is fetched again.
+    for (const part of stored) {
+      for (const range of missingRanges(part, missing)) {
+        this.#held += lengthOf(range);
+        this.#parts.push(cropPart(part, range, question));
+      }
     }
-    this.#open = this.#missing.length;
-    for (const range of this.#missing) this.#fetch(range);
+    // What is there at once must not end it before all was asked for.
+    this.#open += 1;
+    for (const range of missing) this.#request(range, company);
+    this.#close();
   }
 
-  /** What is not stored. */
-  #findStored(steps: StepRange): readonly StepRange[] {
-    const { identity, request } = this.#question;
-    const found: SeriesBlock[] = [];
-    for (const number of blocksOf(steps)) {
-      const block = this.#services.blocks.find(identity, number);
-      if (!block) continue;
-      const part = { from: Math.max(block.from, steps.from), to: Math.min(block.to, steps.to) };
-      if (part.from <= part.to)
-        found.push({ ...block, ...part, series: cropBlock(block, part, request.grid) });
-    }
-    const missing = missingRanges(steps, found);
-    if (missing.length > MOST_FETCHES) return [steps];
-    this.#parts.push(...found);
-    return missing;
-  }
-
-  /** `isAlone`: what another thread has fetched was not enough. */
-  #fetch(range: StepRange, isAlone = false): void {
-    const { exchange, form, request, identity } = this.#question;
-    const { fetches, background, board } = this.#services;
-    const key = `${identity.key}:${String(range.from)}-${String(range.to)}`;
-    this.#wasShared ||= fetches.has(key);
-    const receive = (outcome: FetchOutcome): void => {
-      this.#receive(range, outcome);
-    };
-    fetches.join(key, receive, (finish) => {
-      const claim = isAlone
-        ? undefined
-        : board.claim(cacheKeyOf(key), () => {
-            finish({ type: 'elsewhere' });
-          });
-      if (!claim && !isAlone) return;
-      const { head, body } = askFor(exchange, form, request.grid, range);
-      const tap = new SeriesFetch(MOST_BYTES, (outcome) => {
-        finish(outcome);
-        claim?.end(STORED);
+  /** Waits for those who ask for some of it already, and asks for the rest. */
+  #request(range: StepRange, company: Company): void {
+    const { fetcher } = this.#services;
+    const { identity, question, askedAtMs } = this.#asked;
+    let rest: readonly StepRange[] = [range];
+    for (const flight of company === 'none' ? [] : fetcher.flights.find(identity.key, askedAtMs)) {
+      rest = rest.flatMap((open) => {
+        const brought = broughtBy(flight, question, open);
+        if (!brought) return [open];
+        this.#await(flight, brought);
+        return missingRanges(open, [brought]);
       });
-      background.fetch(exchange, head, tap, body);
+    }
+    for (const open of rest) {
+      this.#fetched.push(open);
+      this.#open += 1;
+      const done = (outcome: FlightOutcome): void => {
+        this.#receive(open, outcome, true);
+      };
+      fetcher.fetch(this.#asked, open, { isAlone: company !== 'threads', done });
+    }
+  }
+
+  #await(flight: SeriesFlight, range: StepRange): void {
+    const { steps } = this.#asked.question;
+    this.#wasShared = true;
+    this.#open += 1;
+    flight.waiting.push((outcome) => {
+      this.#receive(range, outcome, flight.from === steps.from && flight.to === steps.to);
     });
   }
 
-  #lookAgain(range: StepRange): void {
-    this.#wasShared = true;
-    const missing = this.#findStored(range);
-    this.#open += missing.length;
-    for (const rest of missing) this.#fetch(rest, true);
-  }
-
-  #receive(range: StepRange, outcome: FetchOutcome): void {
+  /** @param isMeant an answer that is no part is also one to this question. */
+  #receive(range: StepRange, outcome: FlightOutcome, isMeant: boolean): void {
     if (this.#isOver) return;
-    if (outcome.type === 'failed' || outcome.type === 'unfit') {
-      this.#end(outcome);
-      return;
+    if (outcome.type === 'part') this.#parts.push(cropPart(outcome.part, range, this.#asked.question));
+    // All who waited look again now: one of them asks for the others.
+    else if (outcome.type === 'lost') this.#lookAgain(range, 'thread');
+    else if (outcome.type === 'unfit' && !isMeant) this.#lookAgain(range, 'none');
+    else {
+      this.#refusal ??= endOf(outcome, range, this.#asked.question);
+      if (this.#asked.servePartial && isOutage(outcome)) this.#failed.push(range);
+      else this.#end(this.#refusal);
     }
-    try {
-      if (outcome.type === 'elsewhere') this.#lookAgain(range);
-      else this.#add(range, readMatrix(outcome.body));
-    } catch (error) {
-      if (!(error instanceof UnfitAnswer)) throw error;
-      this.#end({ type: 'unfit', reason: error.message });
-      return;
-    }
+    this.#close();
+  }
+
+  #lookAgain(range: StepRange, company: Company): void {
+    const at = this.#fetched.indexOf(range);
+    if (at >= 0) this.#fetched.splice(at, 1);
+    this.#cover(range, this.#findStored(range), company);
+  }
+
+  #close(): void {
     this.#open -= 1;
-    if (this.#open === 0) this.#finish();
-  }
-
-  #add(range: StepRange, matrix: Matrix): void {
-    const { grid } = this.#question.request;
-    if (!isOnGrid(matrix, range, grid)) throw new UnfitAnswer('other times than asked for');
-    const part = { ...range, ...matrix, fetchedAtMs: this.#question.askedAtMs };
-    this.#parts.push(part);
-    this.#keep(part);
-  }
-
-  #keep(part: SeriesBlock): void {
-    const { identity, request, lastFinal } = this.#question;
-    const final = { from: part.from, to: Math.min(part.to, lastFinal) };
-    if (final.from > final.to) return;
-    for (const number of blocksOf(final)) {
-      const range = withinBlock(final, number);
-      const fresh = { ...part, ...range, series: cropBlock(part, range, request.grid) };
-      const stored = this.#services.blocks.find(identity, number);
-      const block = stored ? besides(stored, fresh) : fresh;
-      if (block) this.#services.blocks.keep(identity, number, block, this.#since);
+    if (this.#open > 0 || this.#isOver) return;
+    if (this.#parts.length === 0) {
+      this.#end(this.#refusal ?? { type: 'failed', status: 502 });
+      return;
     }
-  }
-
-  #finish(): void {
-    const parts = this.#parts.sort((a, b) => a.from - b.from);
-    const fetched = this.#missing;
-    const all = lengthOf(this.#question.request.steps);
     this.#end({
       type: 'answer',
-      frame: parts.at(-1)?.frame ?? { head: '', tail: '' },
-      windows: parts.map(({ series }) => series),
-      fetched,
-      held: all - fetched.reduce((sum, range) => sum + lengthOf(range), 0),
-      wasShared: this.#wasShared,
+      parts: this.#parts.sort((a, b) => a.from - b.from),
+      report: {
+        fetched: this.#fetched.filter((range) => !this.#failed.includes(range)),
+        failed: this.#failed,
+        held: this.#held,
+        wasShared: this.#wasShared,
+      },
     });
   }
 
@@ -186,29 +190,21 @@ export class RangeAnswer {
   }
 }
 
-/** Most bytes of an answer that is put together here; a larger one streams through. */
-const MOST_BYTES = 64 * 1024 * 1024;
-
-/** Some backends round a window to a grid of their own. */
-function isOnGrid({ series }: Matrix, range: StepRange, grid: StepGrid): boolean {
-  const [fromMs, toMs] = [timeOf(grid, range.from), timeOf(grid, range.to)];
-  return series.every(({ points }) => {
-    const first = timeOfPoint(points, 0);
-    const last = lastTime(points);
-    if (first === undefined || last === undefined) return false;
-    return (
-      first >= fromMs &&
-      last <= toMs &&
-      (first - fromMs) % grid.stepMs === 0 &&
-      (last - fromMs) % grid.stepMs === 0
-    );
-  });
+function isOutage(outcome: FlightOutcome): boolean {
+  return outcome.type === 'failed' || (outcome.type === 'unfit' && (outcome.answer?.status ?? 0) >= 500);
 }
 
-/** What is stored with what was fetched beside it; undefined when nothing was learned. */
-function besides(stored: SeriesBlock, fresh: SeriesBlock): SeriesBlock | undefined {
-  if (stored.to + 1 === fresh.from) return joinBlocks([stored, fresh]);
-  if (fresh.to + 1 === stored.from) return joinBlocks([fresh, stored]);
-  // Somebody else was faster, or there is a hole between them: a block has none, so the longer one stays.
-  return lengthOf(fresh) > lengthOf(stored) ? fresh : undefined;
+function endOf(
+  outcome: Exclude<FlightOutcome, { type: 'part' | 'lost' }>,
+  range: StepRange,
+  { steps, isRewritten }: RangeQuestion,
+): Exclude<RangeOutcome, { type: 'answer' }> {
+  if (outcome.type === 'failed') return outcome;
+  const { answer, reason } = outcome;
+  if (isRewritten === true) return { type: 'whole', reason, isLasting: !isOutage(outcome) };
+  const isWhole = lengthOf(range) === lengthOf(steps);
+  // An error for some of it is one for all; what was said of some of it besides series may be more for all of it.
+  return answer && (isWhole || answer.status >= 400)
+    ? { type: 'words', answer }
+    : { type: 'whole', reason, isLasting: false };
 }

@@ -1,16 +1,11 @@
-import type { MatrixFrame, Series } from './prometheus/matrix.js';
+import type { JoinedPart, SeriesPart } from './series-part.js';
 import type { StepRange } from './step-grid.js';
 
-/** Steps of one block of the grid. Longer ones are copied more often, shorter ones are looked up more often. */
-export const BLOCK_STEPS = 1024;
+/** Steps of one block of the grid. Longer ones are copied more with each new point, shorter ones are looked up more. */
+export const BLOCK_STEPS = 256;
 
-/** What is known of a query between two steps of a block, both included: it will not change any more. */
-export interface SeriesBlock extends StepRange {
-  /** When the oldest of it was fetched, in ms since 1970: later points do not make it younger. */
-  readonly fetchedAtMs: number;
-  readonly frame: MatrixFrame;
-  readonly series: readonly Series[];
-}
+/** What is stored under one key: the known parts of so many steps, in their order and with gaps between them. */
+export type SeriesBlock = readonly SeriesPart[];
 
 /** The blocks that a window touches. */
 export function blocksOf({ from, to }: StepRange): readonly number[] {
@@ -18,41 +13,63 @@ export function blocksOf({ from, to }: StepRange): readonly number[] {
   return Array.from({ length: Math.floor(to / BLOCK_STEPS) - first + 1 }, (_, index) => first + index);
 }
 
-/** The part of a window that lies in a block. */
-export function withinBlock({ from, to }: StepRange, block: number): StepRange {
-  return { from: Math.max(from, block * BLOCK_STEPS), to: Math.min(to, (block + 1) * BLOCK_STEPS - 1) };
+/** The steps of a block. */
+export function stepsOf(block: number): StepRange {
+  return { from: block * BLOCK_STEPS, to: (block + 1) * BLOCK_STEPS - 1 };
 }
 
-interface Description extends StepRange {
-  readonly fetchedAtMs: number;
-  readonly frame: MatrixFrame;
-  /** Labels and length of the points of each series. */
+type Description = readonly (Omit<SeriesPart, 'series'> & {
+  /** Name and length of the points of each series. */
   readonly series: readonly (readonly [metric: string, length: number])[];
-}
+})[];
+
+const LENGTH_BYTES = 4;
 
 /** As it is stored: length of the description, description, points. */
-export function encodeBlock({ from, to, fetchedAtMs, frame, series }: SeriesBlock): Buffer {
-  const description: Description = {
-    from,
-    to,
-    fetchedAtMs,
-    frame,
-    series: series.map(({ metric, points }) => [metric, points.length]),
-  };
+export function encodeBlock(parts: readonly JoinedPart[], separator: Buffer): Buffer {
+  let length = 0;
+  const description: Description = parts.map((part) => ({
+    ...part,
+    series: part.series.map(({ metric, pieces }) => {
+      let bytes = separator.length * (pieces.length - 1);
+      for (const piece of pieces) bytes += piece.length;
+      length += bytes;
+      return [metric, bytes];
+    }),
+  }));
   const text = Buffer.from(JSON.stringify(description));
-  const length = Buffer.alloc(4);
-  length.writeUInt32LE(text.length);
-  return Buffer.concat([length, text, ...series.map(({ points }) => points)]);
+  const target = Buffer.allocUnsafeSlow(LENGTH_BYTES + text.length + length);
+  target.writeUInt32LE(text.length);
+  let at = LENGTH_BYTES + text.copy(target, LENGTH_BYTES);
+  for (const { series } of parts)
+    for (const { pieces } of series) at = joinInto(target, at, { pieces, separator });
+  return target;
+}
+
+function joinInto(
+  target: Buffer,
+  start: number,
+  { pieces, separator }: { readonly pieces: readonly Buffer[]; readonly separator: Buffer },
+): number {
+  let at = start;
+  for (const piece of pieces) {
+    if (at > start) at += separator.copy(target, at);
+    at += piece.copy(target, at);
+  }
+  return at;
 }
 
 /** @param bytes as `encodeBlock` made them; the points of the result are views of them. */
 export function decodeBlock(bytes: Buffer): SeriesBlock {
-  const textEnd = 4 + bytes.readUInt32LE();
+  const textEnd = LENGTH_BYTES + bytes.readUInt32LE();
   // Nobody else writes under these keys.
-  const { series, ...rest } = JSON.parse(bytes.toString('utf8', 4, textEnd)) as Description;
+  const description = JSON.parse(bytes.toString('utf8', LENGTH_BYTES, textEnd)) as Description;
   let at = textEnd;
-  return {
-    ...rest,
-    series: series.map(([metric, length]) => ({ metric, points: bytes.subarray(at, (at += length)) })),
-  };
+  return description.map((part) => ({
+    ...part,
+    series: part.series.map(([metric, length]) => ({
+      metric,
+      points: bytes.subarray(at, (at += length)),
+    })),
+  }));
 }

@@ -27,6 +27,11 @@ export function stepAt({ stepMs, phaseMs }: StepGrid, timeMs: number): number {
   return Math.floor((timeMs - phaseMs) / stepMs);
 }
 
+/** What both have; `to` is before `from` when that is nothing. */
+export function overlapOf(range: StepRange, other: StepRange): StepRange {
+  return { from: Math.max(range.from, other.from), to: Math.min(range.to, other.to) };
+}
+
 export function lengthOf({ from, to }: StepRange): number {
   return to - from + 1;
 }
@@ -41,4 +46,23 @@ export function missingRanges(wanted: StepRange, held: readonly StepRange[]): re
     if (next > wanted.to) return missing;
   }
   return [...missing, { from: next, to: wanted.to }];
+}
+
+/** Joins those with the smallest gaps between them until no more than `most` are left. */
+export function fewerRanges(ranges: readonly StepRange[], most: number): readonly StepRange[] {
+  const fewer = [...ranges];
+  while (fewer.length > most) {
+    const gaps = fewer.slice(1).map(({ from }, index) => from - (fewer[index]?.to ?? from));
+    const at = gaps.indexOf(Math.min(...gaps));
+    const [first, second] = fewer.slice(at, at + 2);
+    if (!first || !second) break;
+    fewer.splice(at, 2, { from: first.from, to: second.to });
+  }
+  return fewer;
+}
+
+/** What both have; undefined when that is nothing. */
+export function commonSteps(one: StepRange, other: StepRange): StepRange | undefined {
+  const common = overlapOf(one, other);
+  return common.from <= common.to ? common : undefined;
 }

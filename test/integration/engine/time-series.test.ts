@@ -105,8 +105,7 @@ describe('time series', function () {
         status: 200,
         body: fault(answer),
       });
-      // The question for the missing part, then the one that is handed on.
-      prometheus.faults.push(give, give);
+      prometheus.faults.push(give);
       const right = modelAnswer(parametersOf(window), Date.now());
       expect((await ask(window)).body, name).to.equal(Buffer.from(fault(right)).toString('latin1'));
       expect(Buffer.from((await ask(window)).body, 'latin1').toString(), name).to.equal(right);

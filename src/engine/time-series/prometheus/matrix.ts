@@ -1,32 +1,13 @@
-/**
- * The answer to a range query: `{"status":"success","data":{"resultType":"matrix","result":[…]}}`. Labels and points stay
- * the text that the backend wrote.
- */
-export interface Matrix {
-  /** What stands between the status and `data`, and after the series: VictoriaMetrics says more than Prometheus. */
-  readonly frame: MatrixFrame;
-  readonly series: readonly Series[];
-}
-
-export interface MatrixFrame {
-  readonly head: string;
-  readonly tail: string;
-}
-
-export interface Series {
-  /** Its labels, `{"__name__":"up"}`. */
-  readonly metric: string;
-  /** See points.ts; never empty. */
-  readonly points: Buffer;
-}
-
-/** An answer that is for its client alone, and never stored: partial, with warnings, an error, or not understood. */
-export class UnfitAnswer extends Error {}
+import { type Series, type SeriesAnswer, UnfitAnswer } from '../series.js';
+import { NOTES } from './query-notes.js';
 
 const HEAD = /^\s*\{"status":"success",(?:"isPartial":false,)?"data":\{"resultType":"matrix","result":\[/;
-// How many series VictoriaMetrics has fetched, and how long it took.
-const TAIL = /^\]\}(?:,"stats":\{"seriesFetched":[^{}]*\})?\}\s*$/;
+// Thanos says that it has analysed nothing; VictoriaMetrics how many series it has fetched, and how long that took.
+const TAIL = new RegExp(
+  String.raw`^\](?:,"analysis":\{\})?\}(?:,"stats":\{"seriesFetched":[^{}]*\})?${NOTES}?\}\s*$`,
+);
 const LONGEST_HEAD = 200;
+const LONGEST_TAIL = 8192;
 
 const METRIC = Buffer.from('{"metric":{');
 const VALUES = Buffer.from(',"values":[[');
@@ -34,21 +15,24 @@ const QUOTE = 0x22;
 const BACKSLASH = 0x5c;
 const CLOSING_BRACE = 0x7d;
 
-/** @throws UnfitAnswer */
-export function readMatrix(body: Buffer): Matrix {
+/**
+ * Reads `{"status":"success","data":{"resultType":"matrix","result":[…]}}`.
+ * @throws UnfitAnswer
+ */
+export function readMatrix(body: Buffer): SeriesAnswer {
   const head = HEAD.exec(body.toString('latin1', 0, LONGEST_HEAD))?.[0];
-  if (head === undefined) throw new UnfitAnswer('no plain matrix');
+  if (head === undefined) throw new UnfitAnswer('no-plain-matrix');
   const series: Series[] = [];
   let at = head.length;
   while (startsWith(body, METRIC, at)) {
     const metricAt = at + METRIC.length - 1;
     const metricEnd = endOfLabels(body, metricAt);
     // A series of histograms has other points.
-    if (!startsWith(body, VALUES, metricEnd)) throw new UnfitAnswer('a series without values');
+    if (!startsWith(body, VALUES, metricEnd)) throw new UnfitAnswer('series-without-values');
     const pointsAt = metricEnd + VALUES.length - 1;
     const pointsEnd = body.indexOf(']]', pointsAt);
     if (pointsEnd < 0 || body[pointsEnd + 2] !== CLOSING_BRACE)
-      throw new UnfitAnswer('points without an end');
+      throw new UnfitAnswer('points-without-an-end');
     series.push({
       metric: body.toString('utf8', metricAt, metricEnd),
       points: body.subarray(pointsAt, pointsEnd + 1),
@@ -57,8 +41,8 @@ export function readMatrix(body: Buffer): Matrix {
     if (body[at] !== 0x2c) break;
     at += 1;
   }
-  const tail = body.toString('latin1', at, Math.min(body.length, at + LONGEST_HEAD));
-  if (!TAIL.test(tail)) throw new UnfitAnswer('more than a matrix');
+  const tail = body.toString('utf8', at, Math.min(body.length, at + LONGEST_TAIL));
+  if (!TAIL.test(tail)) throw new UnfitAnswer('more-than-a-matrix');
   return { frame: { head, tail }, series };
 }
 
@@ -75,5 +59,5 @@ function endOfLabels(body: Buffer, start: number): number {
     else if (byte === QUOTE) inText = !inText;
     else if (!inText && byte === CLOSING_BRACE) return at + 1;
   }
-  throw new UnfitAnswer('labels without an end');
+  throw new UnfitAnswer('labels-without-an-end');
 }

@@ -1,3 +1,5 @@
+import type { PointFormat } from '../provider.js';
+
 /**
  * Points of a series as Prometheus writes them, `[1700000000,"1"],[1700000015.5,"2"]`, in the order of their times. They
  * are searched and cut as text, so an answer is made by copying. No value has a bracket in it.
@@ -45,3 +47,13 @@ function firstPointFrom(points: Buffer, ms: number): number {
   }
   return high;
 }
+
+export const PROMETHEUS_POINTS: PointFormat = {
+  separator: Buffer.from(','),
+  crop: cropPoints,
+  span: (points) => {
+    const first = timeOfPoint(points, 0);
+    const last = lastTime(points);
+    return first === undefined || last === undefined ? undefined : [first, last];
+  },
+};

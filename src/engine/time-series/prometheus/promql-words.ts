@@ -8,6 +8,7 @@ export interface Word {
 const SKIPPED = /(?:\s+|#[^\n]*)+/y;
 // A double-quoted or single-quoted text has escapes, one in backquotes has none.
 const TEXT = /"(?:[^"\\\n]|\\[^\n])*"|'(?:[^'\\\n]|\\[^\n])*'|`[^`]*`/y;
+const TEXT_OR_COMMENT = new RegExp(`${TEXT.source}|#([^\\n]*)`, 'g');
 const NUMBER = /(?:\d+(?:ms|[smhdwy]))+|0[xX][\da-fA-F]+|(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?/y;
 const NAME = /[a-zA-Z_][\w:]*|:[\w:]*/y;
 const SIGN = /[-+*/%^=!~<>(){}[\],@]/y;
@@ -30,6 +31,12 @@ export function promqlWords(query: string): readonly Word[] | undefined {
     if (!word) return undefined;
     words.push(word);
   }
+}
+
+/** Whatever stands in comments of a query. */
+export function commentsOf(query: string): string {
+  if (!query.includes('#')) return '';
+  return [...query.matchAll(TEXT_OR_COMMENT)].map(([, comment = '']) => comment).join('\n');
 }
 
 function toWord(type: Word['type'], text: string | undefined): Word | undefined {

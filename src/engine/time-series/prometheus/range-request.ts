@@ -1,5 +1,7 @@
+import type { StepAlignment } from '../../../ir/cache-policy.js';
+import type { QuerySize } from '../query-limits.js';
 import { gridOf, stepAt, type StepGrid, type StepRange } from '../step-grid.js';
-import { prometheusDuration } from './duration.js';
+import { readStep, readTime } from './times.js';
 
 /** A range query, as `query_range` takes it. */
 export interface RangeRequest {
@@ -8,6 +10,14 @@ export interface RangeRequest {
   readonly steps: StepRange;
   /** Everything else that was sent, sorted: it may change the answer. */
   readonly others: readonly (readonly [name: string, value: string])[];
+  /** The steps are others than the client names. */
+  readonly isRealigned: boolean;
+}
+
+interface Window {
+  readonly startMs: number;
+  readonly endMs: number;
+  readonly stepMs: number;
 }
 
 /** Prometheus refuses more, with words of its own. */
@@ -18,15 +28,16 @@ const IRRELEVANT = new Set(['timeout', '_']);
 const WHOLE_WINDOW = ['stats', 'limit', 'explain', 'trace', 'analyze'];
 
 /** The request, or why it is for the backend alone. */
-export function readRangeRequest(parameters: URLSearchParams): RangeRequest | string {
-  const window = WHOLE_WINDOW.find((name) => (parameters.get(name) ?? '') !== '');
-  if (window !== undefined) return `parameter-${window}`;
+export function readRangeRequest(
+  parameters: URLSearchParams,
+  alignment: StepAlignment = 'off',
+): RangeRequest | string {
+  const special = WHOLE_WINDOW.find((name) => (parameters.get(name) ?? '') !== '');
+  if (special !== undefined) return `parameter-${special}`;
   const query = parameters.get('query') ?? '';
-  const startMs = timeOf(parameters.get('start') ?? '');
-  const endMs = timeOf(parameters.get('end') ?? '');
-  const stepMs = stepOf(parameters.get('step') ?? '');
-  if (query === '' || startMs === undefined || endMs === undefined || stepMs === undefined)
-    return 'parameters';
+  const asked = readWindow(parameters);
+  if (query === '' || !asked) return 'parameters';
+  const { startMs, endMs, stepMs } = align(asked, alignment);
   if (endMs < startMs || (endMs - startMs) / stepMs > MOST_POINTS) return 'window';
   const grid = gridOf(startMs, stepMs);
   return {
@@ -36,26 +47,31 @@ export function readRangeRequest(parameters: URLSearchParams): RangeRequest | st
     others: [...parameters]
       .filter(([name]) => !IRRELEVANT.has(name) && !['query', 'start', 'end', 'step'].includes(name))
       .sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0)),
+    isRealigned: startMs !== asked.startMs,
   };
 }
 
-const SECONDS = /^[+-]?(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?$/;
-const RFC_3339 = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.(\d+))?(?:Z|[+-]\d\d:\d\d)$/;
-
-/** Seconds since 1970, rounded to ms as Prometheus does, or RFC 3339; undefined when it is neither, or finer than ms. */
-function timeOf(text: string): number | undefined {
-  if (SECONDS.test(text)) {
-    const seconds = Number(text);
-    const whole = Math.trunc(seconds);
-    return whole * 1000 + Math.round((seconds - whole) * 1000);
-  }
-  const [matched, fraction = ''] = RFC_3339.exec(text) ?? [];
-  if (matched === undefined || /[^0]/.test(fraction.slice(3))) return undefined;
-  const ms = Date.parse(matched);
-  return Number.isNaN(ms) ? undefined : ms;
+/** How much is asked for, as far as that can be read. */
+export function sizeOfRange(parameters: URLSearchParams): QuerySize | undefined {
+  const window = readWindow(parameters);
+  if (!window) return undefined;
+  const rangeMs = Math.max(0, window.endMs - window.startMs);
+  return { rangeMs, points: Math.floor(rangeMs / window.stepMs) + 1 };
 }
 
-function stepOf(text: string): number | undefined {
-  const ms = SECONDS.test(text) ? Number(text) * 1000 : prometheusDuration(text);
-  return ms !== undefined && Number.isInteger(ms) && ms > 0 ? ms : undefined;
+function readWindow(parameters: URLSearchParams): Window | undefined {
+  const startMs = readTime(parameters.get('start') ?? '');
+  const endMs = readTime(parameters.get('end') ?? '');
+  const stepMs = readStep(parameters.get('step') ?? '');
+  return startMs === undefined || endMs === undefined || stepMs === undefined
+    ? undefined
+    : { startMs, endMs, stepMs };
+}
+
+/** Points have no width, so there is nothing partial about the ends: only two modes move them. */
+function align({ startMs, endMs, stepMs }: Window, alignment: StepAlignment): Window {
+  const round = alignment === 'truncate' ? Math.floor : alignment === 'drop' ? Math.ceil : undefined;
+  return round
+    ? { stepMs, startMs: round(startMs / stepMs) * stepMs, endMs: Math.floor(endMs / stepMs) * stepMs }
+    : { startMs, endMs, stepMs };
 }

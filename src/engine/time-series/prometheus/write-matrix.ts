@@ -1,5 +1,5 @@
-import type { MatrixFrame } from './matrix.js';
-import type { MergedSeries } from './merge-series.js';
+import type { JoinedSeries } from '../provider.js';
+import type { SeriesFrame } from '../series.js';
 
 const COMMA = Buffer.from(',');
 const METRIC = Buffer.from('{"metric":');
@@ -7,7 +7,7 @@ const VALUES = Buffer.from(',"values":[');
 const END = Buffer.from(']}');
 
 /** An answer to a range query, as its backend would have written it. */
-export function writeMatrix({ head, tail }: MatrixFrame, series: readonly MergedSeries[]): Buffer {
+export function writeMatrix({ head, tail }: SeriesFrame, series: readonly JoinedSeries[]): readonly Buffer[] {
   const parts: Buffer[] = [Buffer.from(head)];
   for (const [index, { metric, pieces }] of series.entries()) {
     if (index > 0) parts.push(COMMA);
@@ -19,5 +19,5 @@ export function writeMatrix({ head, tail }: MatrixFrame, series: readonly Merged
     parts.push(END);
   }
   parts.push(Buffer.from(tail));
-  return Buffer.concat(parts);
+  return parts;
 }

@@ -1,18 +1,28 @@
 import { expect } from 'chai';
 
-import { readMatrix, UnfitAnswer } from '../../../../src/engine/time-series/prometheus/matrix.js';
-import { mergeSeries } from '../../../../src/engine/time-series/prometheus/merge-series.js';
+import { mergeSeries } from '../../../../src/engine/time-series/merge-series.js';
+import { compareLabels } from '../../../../src/engine/time-series/prometheus/compare-labels.js';
+import { readMatrix } from '../../../../src/engine/time-series/prometheus/matrix.js';
+import { addWarning, joinFrames } from '../../../../src/engine/time-series/prometheus/query-notes.js';
 import { writeMatrix } from '../../../../src/engine/time-series/prometheus/write-matrix.js';
+import { UnfitAnswer } from '../../../../src/engine/time-series/series.js';
 
 const answer = (...series: readonly string[]): string =>
   `{"status":"success","data":{"resultType":"matrix","result":[${series.join(',')}]}}`;
 const series = (labels: object, ...points: readonly string[]): string =>
   `{"metric":${JSON.stringify(labels)},"values":[${points.join(',')}]}`;
 
+const withNotes = (name: string, ...notes: readonly string[]): string =>
+  answer().replace(/\}$/, () => `,"${name}":[${notes.map((note) => `"PromQL info: ${note}"`).join(',')}]}`);
+
 function merged(...answers: readonly string[]): string {
   const read = answers.map((text) => readMatrix(Buffer.from(text)));
-  const frame = read[0]?.frame ?? { head: '', tail: '' };
-  return writeMatrix(frame, mergeSeries(read.map((matrix) => matrix.series))).toString();
+  const frame = joinFrames(read.map((matrix) => matrix.frame));
+  const series = mergeSeries(
+    read.map((matrix) => matrix.series),
+    { compare: compareLabels },
+  );
+  return Buffer.concat(writeMatrix(frame, series)).toString();
 }
 
 describe('matrix', () => {
@@ -25,6 +35,10 @@ describe('matrix', () => {
         series({ __name__: 'y' }, '[1,"1e-300"]'),
       ),
       `{"status":"success","isPartial":false,"data":{"resultType":"matrix","result":[]},"stats":{"seriesFetched": "0","executionTimeMsec":1}}`,
+      // Thanos.
+      '{"status":"success","data":{"resultType":"matrix","result":[],"analysis":{}}}',
+      withNotes('infos', 'ä is no counter (1:6)', 'too few \\"buckets\\"]}'),
+      withNotes('warnings', 'ä is no counter (1:6)'),
     ]) {
       expect(merged(text)).to.equal(text);
     }
@@ -50,9 +64,25 @@ describe('matrix', () => {
     );
   });
 
+  it('says each remark about the query once, whichever part has it', () => {
+    const both = withNotes('infos', 'a', 'b');
+    expect(merged(withNotes('infos', 'a'), answer(), withNotes('infos', 'a', 'b'))).to.equal(both);
+    expect(merged(withNotes('infos', 'a', 'b'), answer())).to.equal(both);
+  });
+
+  it('warns beside remarks', () => {
+    const warned = (text: string): string => addWarning(readMatrix(Buffer.from(text)).frame, 'down').tail;
+    expect(warned(answer())).to.equal(']},"warnings":["down"]}');
+    expect(warned(withNotes('infos', 'a'))).to.match(
+      /,"infos":\["PromQL info: a"\],"warnings":\["down"\]\}$/,
+    );
+    expect(warned(withNotes('warnings', 'a'))).to.match(/,"warnings":\["down","PromQL info: a"\]\}$/);
+  });
+
   for (const [name, text] of Object.entries({
     'an error': '{"status":"error","errorType":"bad_data","error":"x"}',
     warnings: answer(series({}, '[1,"2"]')).replace(/\}$/, ',"warnings":["half of it"]}'),
+    'a warning beside a remark': withNotes('warnings', 'a').replace('["', '["half of it","'),
     'warnings first': answer().replace('"data"', '"warnings":["half of it"],"data"'),
     'a partial answer': answer().replace('"data"', '"isPartial":true,"data"'),
     'a vector': '{"status":"success","data":{"resultType":"vector","result":[]}}',

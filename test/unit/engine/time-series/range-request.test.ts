@@ -1,5 +1,6 @@
 import { expect } from 'chai';
 
+import type { StepAlignment } from '../../../../src/ir/cache-policy.js';
 import { readRangeRequest } from '../../../../src/engine/time-series/prometheus/range-request.js';
 
 const read = (text: string): ReturnType<typeof readRangeRequest> =>
@@ -13,6 +14,7 @@ describe('readRangeRequest', () => {
       grid: { stepMs: 15_000, phaseMs: 12_500 },
       steps: { from: 113_333_333, to: 113_333_337 },
       others: [],
+      isRealigned: false,
     });
     for (const same of [
       'query=up&start=2023-11-14T22:13:27.500Z&end=2023-11-14T23:14:27.5%2B01:00&step=15s',
@@ -31,6 +33,20 @@ describe('readRangeRequest', () => {
         ['dedup', 'true'],
       ],
     });
+  });
+
+  it('moves the window to whole steps where that is wanted', () => {
+    const window = new URLSearchParams('query=up&start=67&end=187&step=60');
+    const steps = (alignment: StepAlignment): unknown => {
+      const request = readRangeRequest(window, alignment);
+      return typeof request === 'string'
+        ? request
+        : [request.grid.phaseMs, request.steps.from, request.steps.to];
+    };
+    expect(steps('off')).to.deep.equal([7000, 1, 3]);
+    expect(steps('partial_end')).to.deep.equal([7000, 1, 3]);
+    expect(steps('truncate')).to.deep.equal([0, 1, 3]);
+    expect(steps('drop')).to.deep.equal([0, 2, 3]);
   });
 
   for (const [text, reason] of [

@@ -1,0 +1,47 @@
+import { request } from 'node:http';
+
+export interface Question {
+  /** With the query string. */
+  readonly path: string;
+  /** Sent by POST: a form, or a statement. */
+  readonly body?: URLSearchParams | string;
+}
+
+export interface Answer {
+  readonly status: number;
+  readonly contentType: string;
+  readonly body: string;
+  /** `X-Trickster-Result`, or ''. */
+  readonly result: string;
+}
+
+const TYPES = { form: 'application/x-www-form-urlencoded', statement: 'text/plain;charset=UTF-8' };
+
+/** Asks a server of this machine by a name that only the gateway knows. Rejects when there is no whole answer. */
+export function ask(
+  port: number,
+  { path, body }: Question,
+  { host = '127.0.0.1', signal }: { readonly host?: string; readonly signal?: AbortSignal } = {},
+): Promise<Answer> {
+  return new Promise((resolve, reject) => {
+    const text = body?.toString() ?? '';
+    const type = typeof body === 'string' ? TYPES.statement : TYPES.form;
+    const headers = { host, ...(body !== undefined && { 'content-type': type }) };
+    const method = body === undefined ? 'GET' : 'POST';
+    const sent = request({ port, host: '127.0.0.1', path, method, headers, ...(signal && { signal }) });
+    sent.on('error', reject).on('response', (response) => {
+      const chunks: Buffer[] = [];
+      response.on('data', (chunk: Buffer) => chunks.push(chunk));
+      response.on('error', reject);
+      response.on('end', () => {
+        resolve({
+          status: response.statusCode ?? 0,
+          contentType: response.headers['content-type'] ?? '',
+          body: Buffer.concat(chunks).toString(),
+          result: String(response.headers['x-trickster-result'] ?? ''),
+        });
+      });
+    });
+    sent.end(text);
+  });
+}

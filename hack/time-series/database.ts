@@ -1,0 +1,29 @@
+import type { ProviderName } from '../../src/ir/cache-policy.js';
+import type { Question } from './ask.js';
+import type { Server } from './server.js';
+
+export interface Window {
+  readonly fromMs: number;
+  readonly toMs: number;
+  readonly stepMs: number;
+}
+
+export interface DatabaseQuestion extends Question {
+  /** The points that it is about, of a series with this name; absent: nobody counts them. */
+  readonly points?: Window & { readonly name: string };
+}
+
+/** A kind of server whose answers the gateway stores. */
+export interface Database {
+  readonly provider: ProviderName;
+  start(directory: string): Promise<Server>;
+  /** What one refresh of a dashboard asks for. */
+  ask(window: Window): readonly DatabaseQuestion[];
+  /** An answer without what differs from one time to the next. */
+  readonly settled?: (body: string) => string;
+}
+
+/** The gateway knows the server by this name. */
+export function hostOf({ provider }: Pick<Database, 'provider'>): string {
+  return `${provider}.test`;
+}

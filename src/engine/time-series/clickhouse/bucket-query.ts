@@ -1,0 +1,132 @@
+import { NotCuttable, TokenReader } from '../statement-tokens.js';
+import { conjunctionOf } from './sql-conditions.js';
+import { plainName, readColumn, readExpression, type Expression } from './sql-expression.js';
+import { CLICKHOUSE_SQL } from './sql-tokens.js';
+import { timeBucketOf, type TimeBucket } from './time-bucket.js';
+import { timeEndsOf, type TimeEnd } from './time-range.js';
+
+/** `SELECT … FROM … WHERE … GROUP BY bucket, … ORDER BY bucket, …`: its rows come bucket by bucket. */
+export interface BucketQuery {
+  readonly bucket: TimeBucket;
+  /** What stands for a bucket in the query: its alias, or the expression. */
+  readonly bucketName: string;
+  /** From SELECT to the last expression. */
+  readonly selection: string;
+  /** The table, with FINAL. */
+  readonly source: string;
+  /** All conditions, as they were written. */
+  readonly where: string;
+  readonly ends: readonly TimeEnd[];
+  /** The conditions that say nothing of the window. */
+  readonly others: readonly string[];
+  /** From GROUP BY to the last order. */
+  readonly grouping: string;
+  readonly limit: number | undefined;
+  /** As it was written; undefined when none is named. */
+  readonly format: string | undefined;
+}
+
+/**
+ * Reads a query as deep as the question needs whether every bucket stands for itself; what is not known is taken for
+ * dependent on the window.
+ * @throws NotCuttable
+ */
+export function readBucketQuery(query: string): BucketQuery {
+  const reader = new TokenReader(query, CLICKHOUSE_SQL);
+  const start = reader.position;
+  if (!reader.accept('select')) throw new NotCuttable('statement');
+  if (reader.is('distinct')) throw new NotCuttable('distinct');
+  const expressions = readList(reader, ['from']);
+  const selection = query.slice(start, reader.lastEnd);
+  const source = readSource(reader);
+  if (!reader.accept('where')) throw new NotCuttable('no-window');
+  const where = readExpression(reader, ['group']).text;
+  const [expression, bucket] = findBucket(expressions);
+  requireColumn(query, bucket.column);
+  const grouping = readGrouping(reader, expression);
+  const conditions = conjunctionOf(where).map((text) => ({ text, ends: timeEndsOf(text, bucket.column) }));
+  return {
+    bucket,
+    bucketName: expression.alias ?? expression.text,
+    selection,
+    source,
+    where,
+    ends: conditions.flatMap(({ ends }) => ends ?? []),
+    others: conditions.filter(({ ends }) => !ends).map(({ text }) => text),
+    grouping,
+    limit: readLimit(reader),
+    format: readFormat(reader),
+  };
+}
+
+function readList(reader: TokenReader, ends: readonly string[]): readonly Expression[] {
+  const expressions = [readExpression(reader, ends)];
+  while (reader.accept(',')) expressions.push(readExpression(reader, ends));
+  return expressions;
+}
+
+function readSource(reader: TokenReader): string {
+  if (!reader.accept('from')) throw new NotCuttable('no-table');
+  if (reader.is('(')) throw new NotCuttable('subquery');
+  const start = reader.position;
+  readColumn(reader);
+  reader.accept('final');
+  return reader.statement.slice(start, reader.lastEnd);
+}
+
+function findBucket(expressions: readonly Expression[]): readonly [Expression, TimeBucket] {
+  for (const expression of expressions) {
+    const bucket = timeBucketOf(expression.text);
+    if (bucket) return [expression, bucket];
+  }
+  throw new NotCuttable('no-buckets');
+}
+
+/** Words after which a name is no alias. */
+const BEFORE_COLUMN = /^(?:select|where|and|or|not|by|having|between|in|like|case|when|then|else|from)$/i;
+
+/** An alias that is named like the column would stand for another thing in WHERE. */
+function requireColumn(query: string, column: string): void {
+  const name = plainName(column).split('.').at(-1);
+  const reader = new TokenReader(query, CLICKHOUSE_SQL);
+  // With or without AS, it follows an expression.
+  let before = reader.next();
+  while (reader.peek()) {
+    const token = reader.next();
+    const isAlias = before.type === 'sign' ? /[)\]]/.test(before.text) : !BEFORE_COLUMN.test(before.text);
+    if (isAlias && plainName(token.text) === name) throw new NotCuttable('alias');
+    before = token;
+  }
+}
+
+/** Groups that have the bucket, in the order of buckets. */
+function readGrouping(reader: TokenReader, bucket: Expression): string {
+  const start = reader.position;
+  if (!reader.accept('group', 'by')) throw new NotCuttable('no-buckets');
+  const groups = readList(reader, ['having', 'order', 'limit', 'format', 'settings', 'union']);
+  if (!groups.some((group) => isSame(group.text, bucket))) throw new NotCuttable('no-buckets');
+  if (reader.accept('having')) readExpression(reader, ['order']);
+  if (!reader.accept('order', 'by')) throw new NotCuttable('no-order');
+  const [first] = readList(reader, ['limit', 'format', 'settings', 'union']);
+  if (!first || !isSame(first.text.replace(/\s+asc$/i, ''), bucket)) throw new NotCuttable('order');
+  return reader.statement.slice(start, reader.lastEnd);
+}
+
+function isSame(text: string, { alias, text: expression }: Expression): boolean {
+  return text === expression || (alias !== undefined && plainName(text) === plainName(alias));
+}
+
+function readLimit(reader: TokenReader): number | undefined {
+  if (!reader.accept('limit')) return undefined;
+  const { text } = reader.expectType('number');
+  if (!/^\d{1,9}$/.test(text) || Number(text) === 0) throw new NotCuttable('limit');
+  return Number(text);
+}
+
+function readFormat(reader: TokenReader): string | undefined {
+  const format = reader.accept('format') ? reader.expectType('name').text : undefined;
+  reader.accept(';');
+  const rest = reader.peek();
+  if (rest) throw new NotCuttable(`clause-${rest.text.toLowerCase()}`);
+  return format;
+}

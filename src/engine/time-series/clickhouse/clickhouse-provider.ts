@@ -1,0 +1,129 @@
+import type { Provider, QueryRequest, RangeQuestion, SubQuery } from '../provider.js';
+import { alignmentOf, statementHints } from '../query-hints.js';
+import { UnfitAnswer, type SeriesAnswer } from '../series.js';
+import { NotCuttable } from '../statement-tokens.js';
+import { timeOf, type StepRange } from '../step-grid.js';
+import type { AnswerFormat } from './answer-format.js';
+import { readBucketQuery, type BucketQuery } from './bucket-query.js';
+import { FORMATS } from './formats.js';
+import { queryWindow, type QueryWindow } from './query-window.js';
+import { CLICKHOUSE_SQL } from './sql-tokens.js';
+import { rowsOf, seriesOf, STAMP, STAMPED_ROWS } from './stamped-rows.js';
+
+/** ClickHouse's HTTP interface: the query is in the address, or it is the body. */
+export const CLICKHOUSE: Provider = {
+  concerns: (method, path) => (method === 'GET' || method === 'POST') && path.endsWith('/'),
+  isTimeless: true,
+  read: (request) => {
+    try {
+      return { type: 'range', question: questionOf(request) };
+    } catch (error) {
+      if (error instanceof NotCuttable) return { type: 'backend', reason: error.reason };
+      throw error;
+    }
+  },
+};
+
+/** Parameters that are understood; others are settings that may change what an answer has. */
+const KNOWN = new Set(
+  `add_http_cors_header database default_format enable_http_compression max_execution_time
+  output_format_json_quote_64bit_integers output_format_json_quote_denormals password query readonly user
+  wait_end_of_query`.split(/\s+/),
+);
+
+/** @throws NotCuttable */
+function questionOf(request: QueryRequest): RangeQuestion {
+  const parameters = new URLSearchParams(request.search);
+  const others = [...parameters].filter(([name]) => name !== 'query');
+  const unknown = others.find(([name]) => !KNOWN.has(name));
+  if (unknown) throw new NotCuttable(`parameter-${unknown[0]}`);
+  const inAddress = parameters.get('query') ?? '';
+  const inBody = request.body?.toString() ?? '';
+  if (inAddress !== '' && inBody !== '') throw new NotCuttable('query-in-two-parts');
+  const statement = inAddress === '' ? inBody : inAddress;
+  const query = readBucketQuery(statement);
+  const hints = statementHints(statement, CLICKHOUSE_SQL);
+  const formatName = (query.format ?? parameters.get('default_format') ?? 'tsv').toLowerCase();
+  const format = FORMATS.get(formatName);
+  if (!format) throw new NotCuttable(`format-${formatName}`);
+  const window = queryWindow(query, alignmentOf(hints, request));
+  return {
+    key: JSON.stringify([window.grid, formatName, others.sort(), textOf(query)]),
+    ...window,
+    // A bucket has its time at its start.
+    lookaheadMs: window.grid.stepMs,
+    pinnedMs: undefined,
+    points: STAMPED_ROWS,
+    isRewritten: true,
+    hints,
+    contentType: format.contentType,
+    ask: (steps) => askFor(request, parameters, queryFor(query, window, steps)),
+    parse: (body) => readAnswer(body, format, window),
+    compare: () => 0,
+    write: (frame, series) => {
+      const rows = rowsOf(series);
+      const { limit } = query;
+      return format.write(frame, rows.slice(0, limit), limit === undefined ? undefined : rows.length);
+    },
+  };
+}
+
+/** `toDate(1700000000)`, as dashboards ask for days. */
+const DATE_OF_SECONDS = /\btoDate\((\d{9,10})\)/gi;
+/** A day begins at a multiple of this in every time zone. */
+const ZONE_SECONDS = 900;
+
+/** A query without its window. */
+function textOf({ selection, source, others, grouping, limit }: BucketQuery): readonly unknown[] {
+  const conditions = others.map((condition) =>
+    condition.includes("'")
+      ? condition
+      : condition.replace(
+          DATE_OF_SECONDS,
+          (_, seconds) => `day:${String(Math.floor(Number(seconds) / ZONE_SECONDS))}`,
+        ),
+  );
+  return [selection, source, conditions, grouping, limit];
+}
+
+/** The client's own conditions stay, for they let all of a whole bucket through; unless the first one begins before them. */
+function queryFor(
+  query: BucketQuery,
+  { grid, steps, isRealigned, isWidened }: QueryWindow,
+  { from, to }: StepRange,
+): string {
+  const { bucket, bucketName, selection, source, where, others, grouping, format } = query;
+  const seconds = {
+    date: `toUnixTimestamp(${bucketName})`,
+    s: `toUInt32(${bucketName})`,
+    ms: `toUInt32(intDiv(${bucketName}, 1000))`,
+  };
+  const conditions = (isWidened ? others : [where]).map((condition) => `(${condition})`);
+  if (isRealigned || from > steps.from) conditions.push(`${bucket.column} >= ${dateOf(timeOf(grid, from))}`);
+  if (isRealigned || to < steps.to) conditions.push(`${bucket.column} < ${dateOf(timeOf(grid, to + 1))}`);
+  const text = `${selection}, ${seconds[bucket.unit]} AS ${STAMP} FROM ${source} WHERE ${conditions.join(' AND ')} ${grouping}`;
+  return format === undefined ? text : `${text} FORMAT ${format}`;
+}
+
+function dateOf(ms: number): string {
+  return `toDateTime(${String(ms / 1000)})`;
+}
+
+function askFor({ path, search, body }: QueryRequest, parameters: URLSearchParams, query: string): SubQuery {
+  if (!parameters.get('query'))
+    return { path: search === '' ? path : `${path}?${search}`, body: Buffer.from(query) };
+  const asked = new URLSearchParams(parameters);
+  asked.set('query', query);
+  return { path: `${path}?${asked.toString()}`, body };
+}
+
+function readAnswer(body: Buffer, format: AnswerFormat, { grid }: QueryWindow): SeriesAnswer {
+  const text = body.toString();
+  // Texts of a column may be any bytes.
+  if (!Buffer.from(text).equals(body)) throw new UnfitAnswer('no-text');
+  const { frame, rows } = format.read(text);
+  // Buckets of hours begin at other times where the server's time zone is no whole number of hours away.
+  if (rows.some(({ seconds }) => (Number(seconds) * 1000) % grid.stepMs !== 0))
+    throw new UnfitAnswer('buckets-of-another-time-zone');
+  return { frame, series: seriesOf(rows) };
+}

@@ -1,0 +1,17 @@
+import type { AnswerFormat } from './answer-format.js';
+import { JSON_ARRAYS, JSON_OBJECTS } from './json-format.js';
+import { COMMAS, COMMAS_WITH_NAMES, TABS, TABS_WITH_NAMES, TABS_WITH_TYPES } from './lines-format.js';
+
+/** By the names that queries have for them, in lower case. */
+export const FORMATS: ReadonlyMap<string, AnswerFormat> = new Map([
+  ['json', JSON_OBJECTS],
+  ['jsoncompact', JSON_ARRAYS],
+  ['tsv', TABS],
+  ['tabseparated', TABS],
+  ['tsvwithnames', TABS_WITH_NAMES],
+  ['tabseparatedwithnames', TABS_WITH_NAMES],
+  ['tsvwithnamesandtypes', TABS_WITH_TYPES],
+  ['tabseparatedwithnamesandtypes', TABS_WITH_TYPES],
+  ['csv', COMMAS],
+  ['csvwithnames', COMMAS_WITH_NAMES],
+]);

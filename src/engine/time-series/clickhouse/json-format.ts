@@ -1,0 +1,46 @@
+import { UnfitAnswer } from '../series.js';
+import type { AnswerFormat } from './answer-format.js';
+import { STAMP, type StampedRow } from './stamped-rows.js';
+
+/** What stands between the rows and the end: nothing that speaks of all rows, such as totals. */
+const TAIL = /^\n\t\],\n\n\t"rows": (\d+)(?:,\n\n\t"statistics":\n\t\{\n[^{}]*\n\t\})?\n\}\n$/;
+const DATA = '\n\t"data":\n\t[\n';
+const BETWEEN = ',\n';
+const META = `,\n\t\t{\n\t\t\t"name": "${STAMP}",\n\t\t\t"type": "UInt32"\n\t\t}\n\t],\n`;
+
+/** A text in JSON has no line break of its own, so lines tell the parts of an answer from each other. */
+function jsonFormat(rowEnd: string, lastCell: RegExp): AnswerFormat {
+  return {
+    contentType: 'application/json; charset=UTF-8',
+    read: (body) => {
+      const dataAt = body.indexOf(DATA) + DATA.length;
+      const endAt = body.lastIndexOf('\n\t],\n\n\t"rows": ');
+      const head = body.slice(0, dataAt);
+      const count = TAIL.exec(body.slice(endAt))?.[1];
+      if (dataAt < DATA.length || endAt < dataAt - 1 || count === undefined || !head.includes(META))
+        throw new UnfitAnswer('no-plain-answer');
+      const rows = readRows(body.slice(dataAt, endAt), rowEnd, lastCell);
+      if (rows.length !== Number(count)) throw new UnfitAnswer('another-number-of-rows');
+      return { frame: { head: head.replace(META, '\n\t],\n'), tail: body.slice(endAt) }, rows };
+    },
+    write: ({ head, tail }, rows, found) => {
+      const parts = rows.flatMap((row, index) => (index > 0 ? [Buffer.from(BETWEEN), row] : [row]));
+      const before = found === undefined ? '' : `,\n\n\t"rows_before_limit_at_least": ${String(found)}`;
+      const end = tail.replace(/"rows": \d+/, `"rows": ${String(rows.length)}${before}`);
+      return [Buffer.from(head), ...parts, Buffer.from(end)];
+    },
+  };
+}
+
+function readRows(data: string, rowEnd: string, lastCell: RegExp): readonly StampedRow[] {
+  if (data.trim() === '') return [];
+  return data.split(`${rowEnd}${BETWEEN}`).map((text, index, all) => {
+    const row = index < all.length - 1 ? `${text}${rowEnd}` : text;
+    const [matched, seconds] = lastCell.exec(row) ?? [];
+    if (matched === undefined || seconds === undefined) throw new UnfitAnswer('row-without-its-time');
+    return { seconds, text: `${row.slice(0, -matched.length)}${rowEnd}` };
+  });
+}
+
+export const JSON_OBJECTS = jsonFormat('\n\t\t}', new RegExp(`,\\n\\t\\t\\t"${STAMP}": (\\d+)\\n\\t\\t\\}$`));
+export const JSON_ARRAYS = jsonFormat(']', /, (\d+)\]$/);

@@ -1,0 +1,56 @@
+import { NotCuttable, type Token, type TokenReader } from '../statement-tokens.js';
+import { isForbiddenWord, isKnownFunction } from './sql-functions.js';
+
+export interface Expression {
+  /** As it was written, without its alias. */
+  readonly text: string;
+  readonly alias: string | undefined;
+}
+
+/** Reads up to a comma or one of some words outside of brackets, and refuses what depends on more than its rows. */
+export function readExpression(reader: TokenReader, ends: readonly string[]): Expression {
+  const start = reader.position;
+  let depth = 0;
+  while (reader.peek() && (depth > 0 || !isEnd(reader, ends))) {
+    const token = reader.next();
+    requireKnown(reader, token);
+    if (token.text === '(' || token.text === '[') depth += 1;
+    if (token.text === ')' || token.text === ']') depth -= 1;
+    if (depth < 0) throw new NotCuttable('query-not-understood');
+  }
+  const text = reader.statement.slice(start, reader.lastEnd);
+  if (reader.lastEnd <= start) throw new NotCuttable('query-not-understood');
+  return { text, alias: reader.accept('as') ? reader.expectType('name', 'quoted').text : undefined };
+}
+
+function isEnd(reader: TokenReader, ends: readonly string[]): boolean {
+  return [',', ';', 'as', ...ends].some((end) => reader.is(end));
+}
+
+function requireKnown(reader: TokenReader, token: Token): void {
+  if (token.type === 'quoted' && reader.is('(')) throw new NotCuttable('function');
+  if (token.type !== 'name') return;
+  if (isForbiddenWord(token.text)) throw new NotCuttable(`word-${token.text.toLowerCase()}`);
+  if (reader.is('(') && !isKnownFunction(token.text))
+    throw new NotCuttable(`function-${token.text.toLowerCase()}`);
+  // What is looked up in a table changes with the table.
+  if (token.text.toLowerCase() === 'in' && !isList(reader)) throw new NotCuttable('in-table');
+}
+
+function isList(reader: TokenReader): boolean {
+  const first = reader.peek(1)?.type;
+  return reader.is('(') && (first === 'text' || first === 'number' || reader.is('-', 1) || reader.is('(', 1));
+}
+
+/** A name without its quotes, to compare with others. */
+export function plainName(name: string): string {
+  return name.replace(/["`]/g, '');
+}
+
+/** `ts` or `m.ts`, as it was written. */
+export function readColumn(reader: TokenReader): string {
+  const start = reader.position;
+  reader.expectType('name', 'quoted');
+  while (reader.accept('.')) reader.expectType('name', 'quoted');
+  return reader.statement.slice(start, reader.lastEnd);
+}

@@ -1,0 +1,124 @@
+import { NotCuttable, TokenReader } from '../statement-tokens.js';
+import { readColumn } from './sql-expression.js';
+import { CLICKHOUSE_SQL } from './sql-tokens.js';
+
+/** An expression that puts rows into buckets of time. */
+export interface TimeBucket {
+  /** The column that it looks at, as it was written. */
+  readonly column: string;
+  readonly seconds: number;
+  /** What its value is: a date with time, or a number of seconds or ms since 1970. */
+  readonly unit: 'date' | 's' | 'ms';
+}
+
+type Value = Omit<TimeBucket, 'unit'> & { readonly unit: TimeBucket['unit'] | 'quotient' };
+
+const STARTS: ReadonlyMap<string, number> = new Map([
+  ['tostartofminute', 60],
+  ['tostartoffiveminute', 300],
+  ['tostartoffiveminutes', 300],
+  ['tostartoftenminutes', 600],
+  ['tostartoffifteenminutes', 900],
+  ['tostartofhour', 3600],
+]);
+const UNITS: ReadonlyMap<string, number> = new Map([
+  ['second', 1],
+  ['minute', 60],
+  ['hour', 3600],
+]);
+const DAY = 86_400;
+
+/** The bucket that an expression makes; undefined when it is none, or one that is not known. */
+export function timeBucketOf(expression: string): TimeBucket | undefined {
+  try {
+    const reader = new TokenReader(expression, CLICKHOUSE_SQL);
+    const { column, seconds, unit } = readProduct(reader);
+    // Longer ones, and those that do not divide a day, begin at other times in each time zone.
+    if (reader.peek() || unit === 'quotient' || seconds <= 0 || DAY % seconds !== 0) return undefined;
+    return { column, seconds, unit };
+  } catch (error) {
+    if (error instanceof NotCuttable) return undefined;
+    throw error;
+  }
+}
+
+/** `intDiv(toUInt32(ts), 60) * 60 * 1000`. */
+function readProduct(reader: TokenReader): Value {
+  let value = readFactor(reader);
+  while (reader.accept('*')) {
+    const factor = readNumber(reader);
+    if (value.unit === 'quotient' && factor === value.seconds) value = { ...value, unit: 's' };
+    else if (value.unit === 's' && factor === 1000) value = { ...value, unit: 'ms' };
+    else throw new NotCuttable('bucket');
+  }
+  return value;
+}
+
+function readFactor(reader: TokenReader): Value {
+  if (reader.accept('(')) return closed(reader, readProduct(reader));
+  const name = reader.expectType('name').text.toLowerCase();
+  reader.expect('(');
+  const start = STARTS.get(name);
+  if (start !== undefined)
+    return closed(reader, { column: readColumn(reader), seconds: start, unit: 'date' });
+  switch (name) {
+    case 'tostartofinterval':
+      return closed(reader, readInterval(reader));
+    case 'intdiv':
+      return closed(reader, readQuotient(reader));
+    case 'todatetime':
+      return closed(reader, converted(readProduct(reader), 's', 'date'));
+    case 'tounixtimestamp':
+    case 'touint32':
+      return closed(reader, converted(readProduct(reader), 'date', 's'));
+    default:
+      throw new NotCuttable('bucket');
+  }
+}
+
+function closed(reader: TokenReader, value: Value): Value {
+  reader.expect(')');
+  return value;
+}
+
+function converted(value: Value, from: Value['unit'], to: Value['unit']): Value {
+  if (value.unit !== from) throw new NotCuttable('bucket');
+  return { ...value, unit: to };
+}
+
+/** `ts, INTERVAL 60 second` or `ts, toIntervalSecond(60)`. */
+function readInterval(reader: TokenReader): Value {
+  const column = readColumn(reader);
+  reader.expect(',');
+  if (reader.accept('interval')) {
+    const count = readNumber(reader);
+    const unit = reader.expectType('name').text.toLowerCase().replace(/s$/, '');
+    return { column, seconds: count * (UNITS.get(unit) ?? 0), unit: 'date' };
+  }
+  const unit = reader.expectType('name').text.toLowerCase().replace('tointerval', '');
+  reader.expect('(');
+  const count = readNumber(reader);
+  reader.expect(')');
+  return { column, seconds: count * (UNITS.get(unit) ?? 0), unit: 'date' };
+}
+
+/** `toUInt32(ts), 60`. */
+function readQuotient(reader: TokenReader): Value {
+  if (!reader.accept('touint32', '(') && !reader.accept('tounixtimestamp', '('))
+    throw new NotCuttable('bucket');
+  const column = readColumn(reader);
+  reader.expect(')');
+  reader.expect(',');
+  return { column, seconds: readNumber(reader), unit: 'quotient' };
+}
+
+function readNumber(reader: TokenReader): number {
+  if (reader.accept('(')) {
+    const number = readNumber(reader);
+    reader.expect(')');
+    return number;
+  }
+  const { text } = reader.expectType('number');
+  if (!/^\d{1,9}$/.test(text)) throw new NotCuttable('bucket');
+  return Number(text);
+}

@@ -1,0 +1,45 @@
+import type { CachePolicy } from '../../ir/cache-policy.js';
+import type { RequestHead } from '../exchange/heads.js';
+import type { Reading } from './provider.js';
+import { PROVIDERS } from './providers.js';
+import { exceededLimit } from './query-limits.js';
+import { isUnsettled, settledBefore } from './volatile-window.js';
+
+interface ExplainTerms {
+  readonly askedAtMs: number;
+  /** What a word of Cache-Status means. */
+  readonly describeReason: (word: string) => string;
+}
+
+/** What a policy makes of a query whose parameters are in its address, in words for operators; undefined when it is none. */
+export function explainQuery(
+  policy: CachePolicy,
+  { method, path, queryStart, fields }: RequestHead,
+  { askedAtMs, describeReason }: ExplainTerms,
+): string | undefined {
+  const provider = policy.provider && PROVIDERS.get(policy.provider);
+  const address = path.slice(0, queryStart);
+  if (!provider?.concerns(method, address)) return undefined;
+  const reading = provider.read({
+    method,
+    path: address,
+    search: path.slice(queryStart + 1),
+    contentType: (fields.get('content-type') ?? '').toLowerCase(),
+    body: undefined,
+    stepAlignment: policy.stepAlignment ?? 'off',
+    askedAtMs,
+  });
+  const problem = exceededLimit(reading, policy);
+  if (problem !== undefined) return `refused: ${problem}`;
+  const reason = reasonToPass(reading, policy, askedAtMs);
+  if (reason !== undefined) return `for the backend alone: ${describeReason(reason)}`;
+  if (reading.type === 'object') return 'stored as a whole';
+  return 'stored in parts, and only missing ones are fetched';
+}
+
+function reasonToPass(reading: Reading, policy: CachePolicy, askedAtMs: number): string | undefined {
+  if (reading.type === 'backend') return reading.reason;
+  if (reading.type !== 'range') return undefined;
+  const { question } = reading;
+  return isUnsettled(question, settledBefore(question, policy, askedAtMs)) ? 'at-modifier' : undefined;
+}

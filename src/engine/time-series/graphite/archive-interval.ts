@@ -1,0 +1,53 @@
+import type { AheadQuestion, SubQuery } from '../provider.js';
+import { NotCuttable } from '../statement-tokens.js';
+import type { RenderRequest } from './render-request.js';
+
+/** Ages of a window's start are asked for at these, so that a window that stands still is not asked about each second. */
+const AGE_SECONDS = 60;
+const HOUR = 3600;
+
+/**
+ * Which archive is read, and so how far its points are from each other, is decided by how old the start of the window is. This
+ * asks for one stored point at an age before and one after it.
+ */
+export function askForInterval(
+  { targets, from, until, now }: RenderRequest,
+  ask: (parameters: URLSearchParams) => SubQuery,
+): readonly AheadQuestion[] {
+  const age = now - from;
+  const ages = new Set([
+    Math.floor(age / AGE_SECONDS) * AGE_SECONDS,
+    Math.ceil(age / AGE_SECONDS) * AGE_SECONDS,
+  ]);
+  // At a full hour, series of different archives do not begin at the same time.
+  const start = Math.floor((until - 1) / HOUR) * HOUR;
+  return [...ages].map((seconds) => {
+    const parameters = new URLSearchParams(targets.map((target): [string, string] => ['target', target]));
+    parameters.set('format', 'raw');
+    parameters.set('from', String(start));
+    parameters.set('until', String(start + 1));
+    parameters.set('now', String(start + Math.max(seconds, 1)));
+    return {
+      key: JSON.stringify(['interval', targets, seconds]),
+      query: ask(parameters),
+    };
+  });
+}
+
+/** `name,start,end,interval|values`. */
+const LINE = /,(\d+),\d+,(\d+)\|[^|]*$/;
+
+/**
+ * The seconds between stored points, the same for all series.
+ * @throws NotCuttable
+ */
+export function intervalOf(answers: readonly Buffer[]): number {
+  const lines = answers.flatMap((answer) => answer.toString().trim().split('\n'));
+  const intervals = lines.map((line) => {
+    const [, start, interval] = LINE.exec(line) ?? [];
+    return Number(start) % HOUR === Number(interval) % HOUR ? Number(interval) : NaN;
+  });
+  const [first = NaN] = intervals;
+  if (!(first > 0) || intervals.some((interval) => interval !== first)) throw new NotCuttable('archives');
+  return first;
+}

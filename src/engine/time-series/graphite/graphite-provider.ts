@@ -1,0 +1,78 @@
+import type { Provider, QueryRequest, RangeQuestion, Reading, SubQuery } from '../provider.js';
+import { NotCuttable } from '../statement-tokens.js';
+import { askForInterval, intervalOf } from './archive-interval.js';
+import {
+  compareRenderSeries,
+  GRAPHITE_POINTS,
+  readRenderAnswer,
+  writeRenderAnswer,
+} from './render-answer.js';
+import { readRenderRequest, type RenderRequest } from './render-request.js';
+import { parametersFor, renderWindow, type RenderWindow } from './render-window.js';
+
+/** Graphite may give an answer that it has made so long ago. */
+const OWN_CACHE_MS = 60_000;
+
+/** Graphite's `render`; `find` and everything else is the object cache's. */
+export const GRAPHITE: Provider = {
+  concerns: (method, path) => (method === 'GET' || method === 'POST') && /\/render\/?$/.test(path),
+  read: (request) =>
+    reasoned(() => {
+      const render = readRenderRequest(request);
+      return {
+        type: 'ahead',
+        questions: askForInterval(render, (parameters) => subQuery(request, parameters)),
+        then: (answers) =>
+          reasoned(() => ({
+            type: 'range',
+            question: questionOf(request, render, renderWindow(render, intervalOf(answers))),
+          })),
+      };
+    }),
+};
+
+function reasoned(read: () => Reading): Reading {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof NotCuttable) return { type: 'backend', reason: error.reason };
+    throw error;
+  }
+}
+
+function questionOf(request: QueryRequest, render: RenderRequest, window: RenderWindow): RangeQuestion {
+  const { grid, steps, interval, perPoint } = window;
+  return {
+    key: JSON.stringify([render.targets, interval, perPoint]),
+    grid,
+    steps,
+    whole: window.whole,
+    // A stored point of an older archive is made of all that came up to the next one.
+    lookaheadMs: 2 * grid.stepMs + OWN_CACHE_MS,
+    pinnedMs: undefined,
+    points: GRAPHITE_POINTS,
+    ask: (missing) => {
+      const { from, until, now, maxDataPoints } = render;
+      const whole = { from, until, now, ...(maxDataPoints !== undefined && { maxDataPoints }) };
+      const parameters = targetsOf(render);
+      for (const [name, value] of Object.entries(parametersFor(render, window, missing) ?? whole))
+        parameters.set(name, String(value));
+      return subQuery(request, parameters);
+    },
+    parse: (body, asked) => ({ frame: { head: '', tail: '' }, series: readRenderAnswer(body, asked, grid) }),
+    compare: compareRenderSeries,
+    write: (_frame, series) => writeRenderAnswer(series, steps),
+  };
+}
+
+function targetsOf({ targets }: RenderRequest): URLSearchParams {
+  const parameters = targets.map((target): [string, string] => ['target', target]);
+  return new URLSearchParams([...parameters, ['format', 'json']]);
+}
+
+/** In the way in which the client asks. */
+function subQuery({ path, body }: QueryRequest, parameters: URLSearchParams): SubQuery {
+  return body
+    ? { path, body: Buffer.from(parameters.toString()) }
+    : { path: `${path}?${parameters.toString()}`, body: undefined };
+}

@@ -1,0 +1,75 @@
+import { NotCuttable } from '../statement-tokens.js';
+import type { StepGrid, StepRange } from '../step-grid.js';
+import type { RenderRequest } from './render-request.js';
+
+/** The points of an answer, of which each may be made of several stored ones. Times in seconds since 1970. */
+export interface RenderWindow {
+  readonly grid: StepGrid;
+  readonly steps: StepRange;
+  readonly whole: StepRange;
+  /** Between two stored points. */
+  readonly interval: number;
+  /** How many stored points make one. */
+  readonly perPoint: number;
+  /** Where the stored points end, which the last one is before. */
+  readonly end: number;
+}
+
+/** More points are the database's alone. */
+const MOST_STEPS = 50_000;
+
+/**
+ * Graphite gives the stored points after `from` up to `until`. When they are more than `maxDataPoints` it makes one of several:
+ * at the multiples of their common length, each from the point before that time on, without those that are cut at the start.
+ */
+export function renderWindow(request: RenderRequest, interval: number): RenderWindow {
+  const { from, until, maxDataPoints = Infinity, looksBack } = request;
+  const first = after(from, interval);
+  const end = after(until, interval);
+  const count = (end - first) / interval;
+  if (count < 1 || count > MOST_STEPS) throw new NotCuttable('window');
+  const perPoint = count > maxDataPoints ? Math.ceil(count / maxDataPoints) : 1;
+  const length = perPoint * interval;
+  const steps =
+    perPoint === 1
+      ? { from: first / interval, to: end / interval - 1 }
+      : { from: after(first, length) / length, to: Math.floor(end / length) };
+  if (steps.to < steps.from) throw new NotCuttable('window');
+  return {
+    grid: { stepMs: length * 1000, phaseMs: 0 },
+    steps,
+    // The last one says which series there are now, so it is always fetched.
+    whole: { from: looksBack ? steps.from + 1 : steps.from, to: steps.to - 1 },
+    interval,
+    perPoint,
+    end,
+  };
+}
+
+/** The first multiple after a time. */
+function after(seconds: number, length: number): number {
+  return Math.floor(seconds / length) * length + length;
+}
+
+/** Parameters that ask for some points of a window, among others; undefined: only the whole window has them. */
+export function parametersFor(
+  { from: start, now, looksBack }: RenderRequest,
+  { interval, perPoint, steps: all, end }: RenderWindow,
+  steps: StepRange,
+): Readonly<Record<string, number>> | undefined {
+  const length = interval * perPoint;
+  // A number of stored points that has no rest, so that as many are taken for one as in the client's own answer.
+  const points = steps.to - steps.from + 3;
+  const most = perPoint > 1 ? { maxDataPoints: points } : {};
+  if (looksBack && steps.from === all.from) {
+    // What the first point lacks it must lack here as well, so more are asked for at the end.
+    const until = after(start, interval) + points * length - 1;
+    return steps.to === all.to || until > now ? undefined : { from: start, until, now, ...most };
+  }
+  const last = steps.to * length + (perPoint === 1 ? interval : length - interval);
+  const stop = steps.to === all.to ? end : last;
+  const from = stop - points * length - 1;
+  // How old the first point is decides which archive is read.
+  const then = from + (now - start);
+  return stop - 1 > then ? undefined : { from, until: stop - 1, now: then, ...most };
+}

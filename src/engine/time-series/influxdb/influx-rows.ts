@@ -1,0 +1,89 @@
+import { delimitedPoints, splitPoints } from '../delimited-points.js';
+import type { PointFormat } from '../provider.js';
+import { UnfitAnswer } from '../series.js';
+import { timeOf, type StepGrid, type StepRange } from '../step-grid.js';
+import { ROW_SEPARATOR } from './influx-answer.js';
+import type { TimeText } from './influx-time.js';
+import type { BucketStatement } from './influxql-statement.js';
+
+const COMMA = 0x2c;
+const NULL = Buffer.from('null');
+/** A row begins with its time, which may be a text; what comes after a comma is a value. */
+const TEXT_CELL = Buffer.from(',"');
+
+/** Rows `1700000000,1.5,null` whose first value is the time. */
+export function influxPoints(times: TimeText): PointFormat {
+  return delimitedPoints({
+    separator: ROW_SEPARATOR,
+    timeAt: (points, start, end) => {
+      const comma = points.indexOf(COMMA, start);
+      return comma < 0 || comma > end ? undefined : times.read(points.toString('latin1', start, comma));
+    },
+  });
+}
+
+/** What stands in each column of a bucket without data; undefined: such a bucket has no row. */
+export function emptyCells({ fill, columns }: BucketStatement): readonly string[] | undefined {
+  if (fill === 'none') return undefined;
+  return columns.map((column) => (fill !== 'null' ? String(fill) : column === 'count' ? '0' : 'null'));
+}
+
+/**
+ * An empty text is filled with other things than a number, and nothing says which column has texts.
+ * @throws UnfitAnswer
+ */
+export function requireFillable(points: Buffer, empty: readonly string[] | undefined): void {
+  if (empty?.some((cell) => cell !== 'null') && points.includes(TEXT_CELL))
+    throw new UnfitAnswer('texts-among-numbers');
+}
+
+export interface FilledWindow {
+  readonly grid: StepGrid;
+  readonly steps: StepRange;
+  readonly times: TimeText;
+  readonly statement: BucketStatement;
+  readonly empty: readonly string[];
+}
+
+/** Rows that were asked for without filling, with one for each bucket of the window. */
+export function fillRows(pieces: readonly Buffer[], window: FilledWindow): readonly Buffer[] {
+  const { grid, steps, times, empty } = window;
+  const hasGaps = empty.length > 1 && empty.some((cell) => cell !== 'null') && pieces.some(hasNull);
+  const found = pieces.flatMap((piece) => splitPoints(piece, ROW_SEPARATOR));
+  if (!hasGaps && found.length === steps.to - steps.from + 1) return pieces;
+  const { rows, cells } = hasGaps ? fillGaps(found, window) : { rows: found, cells: empty.join(',') };
+  const filled: Buffer[] = [];
+  let next = 0;
+  for (let step = steps.from; step <= steps.to; step++) {
+    const time = times.write(timeOf(grid, step));
+    const row = rows[next];
+    if (row?.toString('latin1', 0, time.length + 1) === `${time},`) {
+      filled.push(row);
+      next += 1;
+    } else {
+      filled.push(Buffer.from(`${time},${cells}`));
+    }
+  }
+  return filled;
+}
+
+function hasNull(points: Buffer): boolean {
+  return points.includes(NULL);
+}
+
+/** Fills the gaps that single columns have; also says what a bucket without data has in them. */
+function fillGaps(
+  found: readonly Buffer[],
+  { statement, empty }: FilledWindow,
+): { readonly rows: readonly Buffer[]; readonly cells: string } {
+  const table = found.map((row) => row.toString().split(','));
+  // A series that has nothing to count in the whole window has no counts.
+  const fillings = empty.map((cell, index) => {
+    const isAbsent = statement.fill === 'null' && table.every((row) => row[index + 1] === 'null');
+    return isAbsent ? 'null' : cell;
+  });
+  const rows = table.map(([time = '', ...cells]) =>
+    [time, ...cells.map((cell, index) => (cell === 'null' ? (fillings[index] ?? cell) : cell))].join(','),
+  );
+  return { rows: rows.map((row) => Buffer.from(row)), cells: fillings.join(',') };
+}

@@ -1,0 +1,88 @@
+import type { StepAlignment } from '../../../ir/cache-policy.js';
+import { alignBuckets, type AlignedWindow } from '../bucket-ends.js';
+import { gridOf, stepAt, timeOf, type StepGrid, type StepRange } from '../step-grid.js';
+import { NotCuttable } from '../statement-tokens.js';
+import type { BucketStatement } from './influxql-statement.js';
+
+/** The window of all statements of a query, in buckets and in ns since 1970. */
+export interface InfluxWindow extends AlignedWindow {
+  readonly grid: StepGrid;
+  readonly lower: bigint;
+  readonly upper: bigint;
+}
+
+/** More buckets are the backend's alone. */
+const MOST_STEPS = 50_000;
+const NS_PER_MS = 1_000_000n;
+
+interface WindowOptions {
+  /** Where a window without an end ends. */
+  readonly nowMs: number;
+  readonly alignment: StepAlignment;
+}
+
+/** @throws NotCuttable */
+export function windowOf(
+  statements: readonly BucketStatement[],
+  { nowMs, alignment }: WindowOptions,
+): InfluxWindow {
+  const [first, ...others] = statements.map((statement) => ownWindow(statement, nowMs));
+  if (!first) throw new NotCuttable('query-not-understood');
+  // A dashboard asks for the same window in all of them.
+  if (others.some((other) => !isSame(first, other))) throw new NotCuttable('several-windows');
+  return align(first, alignment);
+}
+
+function align(window: OwnWindow, alignment: StepAlignment): InfluxWindow {
+  const aligned = alignBuckets(window, alignment);
+  const { steps, whole } = aligned;
+  if (steps.to < steps.from) throw new NotCuttable('window');
+  const lower = whole.from > steps.from ? window.lower : startOf(window.grid, steps.from);
+  const upper = whole.to < steps.to ? window.upper : endOf(window.grid, steps.to);
+  return { grid: window.grid, lower, upper, ...aligned };
+}
+
+type OwnWindow = Omit<InfluxWindow, 'isRealigned' | 'isWidened'>;
+
+function ownWindow({ bounds, intervalMs, offsetMs }: BucketStatement, nowMs: number): OwnWindow {
+  const { lower, upper = BigInt(nowMs) * NS_PER_MS } = bounds;
+  if (lower === undefined || lower < 0n) throw new NotCuttable('no-window');
+  if (upper < lower) throw new NotCuttable('window');
+  const grid = gridOf(offsetMs, intervalMs);
+  const steps = { from: stepAt(grid, msOf(lower)), to: stepAt(grid, msOf(upper)) };
+  if (steps.to - steps.from >= MOST_STEPS) throw new NotCuttable('window');
+  const whole = {
+    from: lower <= startOf(grid, steps.from) ? steps.from : steps.from + 1,
+    to: upper >= endOf(grid, steps.to) ? steps.to : steps.to - 1,
+  };
+  return { grid, steps, whole, lower, upper };
+}
+
+function isSame(window: OwnWindow, { grid, lower, upper }: OwnWindow): boolean {
+  return (
+    window.lower === lower &&
+    window.upper === upper &&
+    window.grid.stepMs === grid.stepMs &&
+    window.grid.phaseMs === grid.phaseMs
+  );
+}
+
+function msOf(ns: bigint): number {
+  return Number(ns / NS_PER_MS);
+}
+
+function startOf(grid: StepGrid, step: number): bigint {
+  return BigInt(timeOf(grid, step)) * NS_PER_MS;
+}
+
+/** The last moment of a bucket. */
+function endOf(grid: StepGrid, step: number): bigint {
+  return startOf(grid, step + 1) - 1n;
+}
+
+/** A condition for some steps of a window: its own bounds where it ends with them. */
+export function conditionFor({ grid, lower, upper }: InfluxWindow, { from, to }: StepRange): string {
+  const start = startOf(grid, from);
+  const end = endOf(grid, to);
+  return `time >= ${String(start > lower ? start : lower)} AND time <= ${String(end < upper ? end : upper)}`;
+}

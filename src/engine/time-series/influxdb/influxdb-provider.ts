@@ -1,0 +1,93 @@
+import type { Provider, QueryRequest, RangeQuestion } from '../provider.js';
+import { alignmentOf, statementHints } from '../query-hints.js';
+import { NotCuttable } from '../statement-tokens.js';
+import type { StepRange } from '../step-grid.js';
+import { readInfluxAnswer } from './influx-answer.js';
+import { InfluxForm } from './influx-form.js';
+import { emptyCells, fillRows, influxPoints, requireFillable } from './influx-rows.js';
+import { timeTextOf, type TimeText } from './influx-time.js';
+import { conditionFor, windowOf, type InfluxWindow } from './influx-window.js';
+import { compareInfluxSeries, statementOf, writeInfluxAnswer } from './influx-write.js';
+import { INFLUXQL } from './influxql-tokens.js';
+import { readStatements, type BucketStatement } from './influxql-statement.js';
+
+/** InfluxDB's API of version 1, which later versions have too. */
+export const INFLUXDB: Provider = {
+  concerns: (method, path) =>
+    (method === 'GET' || method === 'POST') && path.endsWith('/query') && !path.endsWith('/api/v2/query'),
+  read: (request) => {
+    try {
+      return { type: 'range', question: questionOf(request) };
+    } catch (error) {
+      if (error instanceof NotCuttable) return { type: 'backend', reason: error.reason };
+      throw error;
+    }
+  },
+};
+
+/** Parameters that are understood; others may ask for another kind of answer. */
+const KNOWN = new Set(['db', 'rp', 'epoch', 'u', 'p']);
+
+/** @throws NotCuttable */
+function questionOf(request: QueryRequest): RangeQuestion {
+  const form = new InfluxForm(request);
+  if (!form.isReadable) throw new NotCuttable('content-type');
+  const unknown = form.others.find(([name, value]) => !KNOWN.has(name) && value !== '' && value !== 'false');
+  if (unknown) throw new NotCuttable(`parameter-${unknown[0]}`);
+  const statements = readStatements(form.get('q'), request.askedAtMs);
+  const hints = statementHints(form.get('q'), INFLUXQL);
+  const window = windowOf(statements, {
+    nowMs: request.askedAtMs,
+    alignment: alignmentOf(hints, request),
+  });
+  const times = timesOf(form.get('epoch'), window, statements);
+  const points = influxPoints(times);
+  const empty = statements.map(emptyCells);
+  return {
+    key: JSON.stringify([window.grid, form.others, statements.map((statement) => textOf(statement))]),
+    ...window,
+    // A bucket has its time at its start.
+    lookaheadMs: window.grid.stepMs,
+    pinnedMs: undefined,
+    points,
+    isRewritten: window.isRealigned || empty.some((cells) => cells !== undefined),
+    hints,
+    ask: (steps) => form.ask(statements.map((statement) => askFor(statement, window, steps)).join(';')),
+    parse: (body) => {
+      const answer = readInfluxAnswer(body, statements.length);
+      for (const { metric, points: rows } of answer.series) requireFillable(rows, empty[statementOf(metric)]);
+      return answer;
+    },
+    compare: compareInfluxSeries,
+    write: (frame, series) =>
+      writeInfluxAnswer(frame, series, {
+        statements: statements.length,
+        rowsOf: ({ metric, pieces }) => {
+          const [statement, cells] = [statements[statementOf(metric)], empty[statementOf(metric)]];
+          return statement && cells
+            ? fillRows(pieces, { ...window, times, statement, empty: cells })
+            : pieces;
+        },
+      }),
+  };
+}
+
+function timesOf(epoch: string, { grid }: InfluxWindow, statements: readonly BucketStatement[]): TimeText {
+  const times = timeTextOf(epoch);
+  if (!times || grid.stepMs % times.unitMs !== 0 || grid.phaseMs % times.unitMs !== 0)
+    throw new NotCuttable('epoch');
+  if (epoch === '' && statements.some(({ zone }) => zone !== '')) throw new NotCuttable('time-zone');
+  return times;
+}
+
+/** A statement without its window. */
+function textOf({ selection, conditions, groupBy, fill, zone }: BucketStatement): readonly unknown[] {
+  return [selection, conditions, groupBy, fill, zone];
+}
+
+/** Buckets without data are not asked for: whether a series has a row depends on the whole window. */
+function askFor(statement: BucketStatement, window: InfluxWindow, steps: StepRange): string {
+  const { selection, conditions, groupBy, zone } = statement;
+  const where = [...conditions.map((condition) => `(${condition})`), conditionFor(window, steps)];
+  return `${selection} WHERE ${where.join(' AND ')} ${groupBy} fill(none) ${zone}`.trim();
+}

@@ -1,0 +1,80 @@
+import { NotCuttable, type TokenReader } from '../statement-tokens.js';
+
+/** What a column of a SELECT says of a bucket without data. */
+export type InfluxColumn =
+  /** `count(…)`: 0, where others say null. */
+  | 'count'
+  /** One function. */
+  | 'value'
+  /** Null: arithmetic of functions, and functions that may have no result for the data that is there. */
+  | 'computed';
+
+/** Functions that read nothing but the points of their own bucket. */
+const LOCAL = new Set('count mean median mode spread stddev sum first last max min percentile'.split(' '));
+/** Functions of one value; null stays null. */
+const OF_VALUE = new Set('abs ceil floor round sqrt exp ln log2 log10 sin cos tan'.split(' '));
+const OPERATORS = ['+', '-', '*', '/', '%'] as const;
+
+/** The columns of a SELECT, up to FROM. */
+export function readColumns(reader: TokenReader): readonly InfluxColumn[] {
+  const columns: InfluxColumn[] = [];
+  do {
+    columns.push(readExpression(reader));
+    if (reader.accept('as')) reader.expectType('name', 'quoted');
+  } while (reader.accept(','));
+  return columns;
+}
+
+function readExpression(reader: TokenReader): InfluxColumn {
+  const parts = [readOperand(reader)];
+  while (OPERATORS.some((sign) => reader.accept(sign))) parts.push(readOperand(reader));
+  const [first, ...others] = parts;
+  if (others.length === 0) return first ?? 'computed';
+  // What is computed of a count has a value where there is no data, and each version has another one.
+  if (parts.includes('count')) throw new NotCuttable('count-in-expression');
+  return 'computed';
+}
+
+function readOperand(reader: TokenReader): InfluxColumn {
+  if (reader.accept('-')) return ofComputed(readOperand(reader));
+  if (reader.accept('(')) {
+    const inner = readExpression(reader);
+    reader.expect(')');
+    return inner;
+  }
+  if (reader.acceptType('number')) return 'computed';
+  return readCall(reader);
+}
+
+function readCall(reader: TokenReader): InfluxColumn {
+  const name = reader.next();
+  if (name.type !== 'name' || !reader.accept('(')) throw new NotCuttable('field-without-function');
+  const called = name.text.toLowerCase();
+  if (OF_VALUE.has(called)) {
+    const inner = readExpression(reader);
+    reader.expect(')');
+    return ofComputed(inner);
+  }
+  if (!LOCAL.has(called)) throw new NotCuttable(`function-${called}`);
+  readField(reader, called === 'count');
+  while (reader.accept(',')) reader.expectType('number');
+  reader.expect(')');
+  if (called === 'count') return 'count';
+  return called === 'stddev' ? 'computed' : 'value';
+}
+
+function ofComputed(inner: InfluxColumn): InfluxColumn {
+  if (inner === 'count') throw new NotCuttable('count-in-expression');
+  return 'computed';
+}
+
+/** A field by its name: patterns and `*` stand for the fields that there are in the window. */
+function readField(reader: TokenReader, mayBeDistinct: boolean): void {
+  if (mayBeDistinct && reader.accept('distinct', '(')) {
+    readField(reader, false);
+    reader.expect(')');
+    return;
+  }
+  if (!reader.acceptType('name', 'quoted')) throw new NotCuttable('fields-by-pattern');
+  if (reader.accept('::')) reader.expectType('name');
+}

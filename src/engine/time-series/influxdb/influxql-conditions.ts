@@ -1,0 +1,59 @@
+import { NotCuttable, type TokenReader } from '../statement-tokens.js';
+import { intersect, readTimeBound, type TimeBounds } from './influxql-time.js';
+
+/** A WHERE: the window, and everything else that must hold, as it was written. */
+export interface Conditions {
+  readonly bounds: TimeBounds;
+  readonly others: readonly string[];
+}
+
+const COMPARISONS = ['=', '!=', '<>', '<', '<=', '>', '>=', '=~', '!~'] as const;
+
+/** @param nowMs what `now()` means. */
+export function readConditions(reader: TokenReader, nowMs: number): Conditions {
+  const start = reader.position;
+  const first = readConjunction(reader, nowMs);
+  if (!reader.is('or')) return first;
+  let alternatives = [first];
+  while (reader.accept('or')) alternatives = [...alternatives, readConjunction(reader, nowMs)];
+  if (alternatives.some(({ bounds }) => bounds.lower !== undefined || bounds.upper !== undefined))
+    throw new NotCuttable('time-condition');
+  return { bounds: {}, others: [reader.statement.slice(start, reader.lastEnd)] };
+}
+
+function readConjunction(reader: TokenReader, nowMs: number): Conditions {
+  let all = readCondition(reader, nowMs);
+  while (reader.accept('and')) {
+    const next = readCondition(reader, nowMs);
+    all = { bounds: intersect(all.bounds, next.bounds), others: [...all.others, ...next.others] };
+  }
+  return all;
+}
+
+function readCondition(reader: TokenReader, nowMs: number): Conditions {
+  if (reader.accept('(')) {
+    const inner = readConditions(reader, nowMs);
+    reader.expect(')');
+    return inner;
+  }
+  const start = reader.position;
+  if (acceptTime(reader)) return { bounds: readTimeBound(reader, nowMs), others: [] };
+  readValue(reader);
+  if (!COMPARISONS.some((sign) => reader.accept(sign))) throw new NotCuttable('condition');
+  readValue(reader);
+  return { bounds: {}, others: [reader.statement.slice(start, reader.lastEnd)] };
+}
+
+function acceptTime(reader: TokenReader): boolean {
+  const isTime = /^"?time"?$/i.test(reader.peek()?.text ?? '');
+  if (isTime) reader.next();
+  return isTime;
+}
+
+/** A tag, a field or a constant. */
+function readValue(reader: TokenReader): void {
+  if (acceptTime(reader)) throw new NotCuttable('time-condition');
+  reader.accept('-');
+  const { type } = reader.expectType('name', 'quoted', 'text', 'number', 'regex');
+  if ((type === 'name' || type === 'quoted') && reader.accept('::')) reader.expectType('name');
+}

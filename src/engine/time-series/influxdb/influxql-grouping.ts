@@ -1,0 +1,87 @@
+import { NotCuttable, type TokenReader } from '../statement-tokens.js';
+import { nanosecondsOf } from './influxql-tokens.js';
+
+/** What becomes of buckets without data: no row, null, or a whole number. */
+export type Fill = 'none' | 'null' | number;
+
+export interface Grouping {
+  readonly intervalMs: number;
+  readonly offsetMs: number;
+  /** From GROUP BY to the last tag. */
+  readonly groupBy: string;
+  readonly fill: Fill;
+  /** `tz('Europe/Berlin')`, or ''. */
+  readonly zone: string;
+}
+
+const NS_PER_MS = 1_000_000n;
+/** Every time zone is a multiple of this away from UTC since 1973, so buckets that divide it are the same in all. */
+const ZONE_MS = 900_000;
+
+/** What follows WHERE. */
+export function readGrouping(reader: TokenReader): Grouping {
+  const start = reader.position;
+  if (!reader.accept('group', 'by')) throw new NotCuttable('no-buckets');
+  const buckets = readDimensions(reader);
+  if (!buckets) throw new NotCuttable('no-buckets');
+  const groupBy = reader.statement.slice(start, reader.lastEnd);
+  const fill = readFill(reader);
+  if (reader.accept('order', 'by', 'time')) reader.accept('asc');
+  const zone = readZone(reader);
+  if (reader.peek() && !reader.is(';')) throw new NotCuttable(`clause-${reader.next().text.toLowerCase()}`);
+  if (zone !== '' && ZONE_MS % buckets.intervalMs !== 0) throw new NotCuttable('time-zone');
+  return { ...buckets, groupBy, fill, zone };
+}
+
+type Buckets = Pick<Grouping, 'intervalMs' | 'offsetMs'>;
+
+function readDimensions(reader: TokenReader): Buckets | undefined {
+  let buckets: Buckets | undefined;
+  do {
+    if (reader.accept('time', '(')) {
+      if (buckets) throw new NotCuttable('query-not-understood');
+      buckets = readBuckets(reader);
+    } else {
+      // Patterns and `*` stand for the tags that there are in the window.
+      if (!reader.acceptType('name', 'quoted')) throw new NotCuttable('tags-by-pattern');
+      if (reader.accept('::')) reader.expectType('name');
+    }
+  } while (reader.accept(','));
+  return buckets;
+}
+
+/** `1m)` or `1m, -15s)` */
+function readBuckets(reader: TokenReader): Buckets {
+  const intervalMs = readMs(reader);
+  if (intervalMs === 0) throw new NotCuttable('interval');
+  let offsetMs = 0;
+  if (reader.accept(',')) offsetMs = reader.accept('-') ? -readMs(reader) : readMs(reader);
+  reader.expect(')');
+  return { intervalMs, offsetMs };
+}
+
+function readMs(reader: TokenReader): number {
+  const ns = nanosecondsOf(reader.expectType('duration').text);
+  if (ns % NS_PER_MS !== 0n) throw new NotCuttable('interval');
+  return Number(ns / NS_PER_MS);
+}
+
+function readFill(reader: TokenReader): Fill {
+  if (!reader.accept('fill', '(')) return 'null';
+  const sign = reader.accept('-') ? '-' : '';
+  const { text } = reader.expectType('name', 'number');
+  reader.expect(')');
+  const word = `${sign}${text.toLowerCase()}`;
+  if (word === 'none' || word === 'null') return word;
+  // `linear` and `previous` look at neighbours; a fraction is written in another way in each kind of column.
+  if (!/^(?:0|-?[1-9]\d{0,8})$/.test(word)) throw new NotCuttable(`fill-${word.replace('.', '-')}`);
+  return Number(word);
+}
+
+function readZone(reader: TokenReader): string {
+  const start = reader.position;
+  if (!reader.accept('tz', '(')) return '';
+  reader.expectType('text');
+  reader.expect(')');
+  return reader.statement.slice(start, reader.lastEnd);
+}

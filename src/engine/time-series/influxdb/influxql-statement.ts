@@ -1,0 +1,55 @@
+import { INFLUXQL } from './influxql-tokens.js';
+import { NotCuttable, TokenReader } from '../statement-tokens.js';
+import { readColumns, type InfluxColumn } from './influxql-columns.js';
+import { readConditions } from './influxql-conditions.js';
+import type { TimeBounds } from './influxql-time.js';
+import { readGrouping, type Grouping } from './influxql-grouping.js';
+
+/** `SELECT … FROM … WHERE … GROUP BY time(…)` whose buckets each depend on their own points only. */
+export interface BucketStatement extends Grouping {
+  readonly columns: readonly InfluxColumn[];
+  /** From SELECT to the last measurement. */
+  readonly selection: string;
+  /** What must hold besides the window. */
+  readonly conditions: readonly string[];
+  readonly bounds: TimeBounds;
+}
+
+/**
+ * Reads a query as deep as that question needs; what is not known is taken for dependent on the window.
+ * @param nowMs what `now()` means.
+ * @throws NotCuttable
+ */
+export function readStatements(query: string, nowMs: number): readonly BucketStatement[] {
+  const reader = new TokenReader(query, INFLUXQL);
+  const statements = [readStatement(reader, nowMs)];
+  while (reader.accept(';')) if (reader.peek()) statements.push(readStatement(reader, nowMs));
+  if (reader.peek()) throw new NotCuttable('query-not-understood');
+  return statements;
+}
+
+function readStatement(reader: TokenReader, nowMs: number): BucketStatement {
+  const start = reader.position;
+  if (!reader.accept('select')) throw new NotCuttable('statement');
+  const columns = readColumns(reader);
+  reader.expect('from');
+  readMeasurements(reader);
+  const selection = reader.statement.slice(start, reader.lastEnd);
+  if (!reader.accept('where')) throw new NotCuttable('no-window');
+  const whereStart = reader.position;
+  const { bounds, others } = readConditions(reader, nowMs);
+  const where = reader.statement.slice(whereStart, reader.lastEnd);
+  const grouping = readGrouping(reader);
+  // Dates without a zone are read in the one that is named.
+  if (grouping.zone !== '' && /'\d{4}-/.test(where)) throw new NotCuttable('time-zone');
+  return { columns, selection, bounds, conditions: others, ...grouping };
+}
+
+/** `"db"."policy"."measurement"`, `db..measurement`, or several. */
+function readMeasurements(reader: TokenReader): void {
+  do {
+    if (reader.is('(')) throw new NotCuttable('subquery');
+    reader.expectType('name', 'quoted');
+    while (reader.accept('.')) if (!reader.is('.')) reader.expectType('name', 'quoted');
+  } while (reader.accept(','));
+}

@@ -1,0 +1,33 @@
+import type { TokenRules } from '../statement-tokens.js';
+
+/** What InfluxQL is made of. Bound parameters (`$name`) and patterns in place of a name are not among it. */
+export const INFLUXQL: TokenRules = [
+  ['skipped', /(?:\s+|--[^\n]*|\/\*[^]*?\*\/)+/y],
+  ['quoted', /"(?:[^"\\\n]|\\["\\n])*"/y],
+  ['text', /'(?:[^'\\\n]|\\['\\n])*'/y],
+  ['regex', /(?<=[=!]~\s*)\/(?:[^/\\\n]|\\[^\n])*\//y],
+  ['duration', /(?:\d+(?:ns|ms|[uµsmhdw]))+(?!\w)/y],
+  ['number', /(?:\d+(?:\.\d+)?|\.\d+)(?!\w)/y],
+  ['name', /[A-Za-z_]\w*/y],
+  ['sign', /::|[<>!]=|<>|[=!]~|[-+*/%=<>(),.;]/y],
+];
+
+const NANOSECONDS: Readonly<Record<string, bigint>> = {
+  ns: 1n,
+  u: 1_000n,
+  µ: 1_000n,
+  ms: 1_000_000n,
+  s: 1_000_000_000n,
+  m: 60_000_000_000n,
+  h: 3_600_000_000_000n,
+  d: 86_400_000_000_000n,
+  w: 604_800_000_000_000n,
+};
+
+/** `1h30m` in ns. */
+export function nanosecondsOf(duration: string): bigint {
+  let total = 0n;
+  for (const [, count = '0', unit = 'ns'] of duration.matchAll(/(\d+)(ns|ms|[uµsmhdw])/g))
+    total += BigInt(count) * (NANOSECONDS[unit] ?? 0n);
+  return total;
+}

@@ -1,0 +1,105 @@
+import type { Provider, QueryRequest, RangeQuestion, Reading, SubQuery } from '../provider.js';
+import { alignmentOf, readHints } from '../query-hints.js';
+import { timeOf, type StepGrid, type StepRange } from '../step-grid.js';
+import { compareLabels } from './compare-labels.js';
+import { readMatrix } from './matrix.js';
+import { objectQuestion } from './object-request.js';
+import { PROMETHEUS_POINTS } from './points.js';
+import { commentsOf } from './promql-words.js';
+import { addWarning, joinFrames } from './query-notes.js';
+import { readRangeRequest, sizeOfRange, type RangeRequest } from './range-request.js';
+import { windowDependence, type WindowDependence } from './window-dependence.js';
+import { writeMatrix } from './write-matrix.js';
+
+const ENDPOINT =
+  /\/api\/v1\/(query_range|query|series|labels|label\/[^/]+\/values|metadata|query_exemplars)$/;
+const FORM = 'application/x-www-form-urlencoded';
+
+/** Prometheus and everything with its API: VictoriaMetrics, Thanos, Mimir. */
+export const PROMETHEUS: Provider = {
+  isTimeless: true,
+  concerns: (method, path) => (method === 'GET' || method === 'POST') && ENDPOINT.test(path),
+  read: (request) => {
+    if (request.method === 'POST' && !request.contentType.startsWith(FORM))
+      return { type: 'backend', reason: 'content-type' };
+    const parameters = parametersOf(request);
+    const [, endpoint = ''] = ENDPOINT.exec(request.path) ?? [];
+    return endpoint === 'query_range'
+      ? readRange(request, parameters)
+      : { type: 'object', question: objectQuestion(endpoint, parameters) };
+  },
+  describeProblem: (message) => ({ status: 'error', errorType: 'bad_data', error: message }),
+};
+
+function readRange(request: QueryRequest, parameters: URLSearchParams): Reading {
+  const query = parameters.get('query') ?? '';
+  const hints = readHints(commentsOf(query));
+  const range = readRangeRequest(parameters, alignmentOf(hints, request));
+  const size = sizeOfRange(parameters);
+  if (typeof range === 'string') return { type: 'backend', reason: range, size };
+  const dependence = dependenceOf(query);
+  return dependence.cuttable
+    ? { type: 'range', question: { ...questionOf(request, range, dependence), hints } }
+    : { type: 'backend', reason: dependence.reason, size };
+}
+
+const KEPT_QUERIES = 1024;
+const known = new Map<string, WindowDependence>();
+
+/** A dashboard asks for other windows of the same queries. */
+function dependenceOf(query: string): WindowDependence {
+  const found = known.get(query);
+  if (found) return found;
+  if (known.size >= KEPT_QUERIES) known.clear();
+  const dependence = windowDependence(query);
+  known.set(query, dependence);
+  return dependence;
+}
+
+function questionOf(
+  request: QueryRequest,
+  { grid, steps, query, others, isRealigned }: RangeRequest,
+  { lookaheadMs, pinnedMs }: Extract<WindowDependence, { cuttable: true }>,
+): RangeQuestion {
+  return {
+    key: JSON.stringify([query, grid, others]),
+    grid,
+    steps,
+    lookaheadMs,
+    pinnedMs,
+    isRewritten: isRealigned,
+    points: PROMETHEUS_POINTS,
+    ask: (missing) => askFor(request, grid, missing),
+    parse: readMatrix,
+    compare: compareLabels,
+    write: writeMatrix,
+    joinFrames,
+    warn: addWarning,
+  };
+}
+
+/** Of the form and of the address; those of the form come first, as Prometheus has it. */
+function parametersOf({ search, body }: QueryRequest): URLSearchParams {
+  const address = new URLSearchParams(search);
+  if (!body) return address;
+  const parameters = new URLSearchParams(body.toString());
+  for (const [name, value] of address) parameters.append(name, value);
+  return parameters;
+}
+
+/** What the client sent, with another window before its own: Prometheus takes the first value of a name. */
+function askFor({ path, search, body }: QueryRequest, grid: StepGrid, steps: StepRange): SubQuery {
+  const window = `start=${secondsOf(timeOf(grid, steps.from))}&end=${secondsOf(timeOf(grid, steps.to))}&step=${secondsOf(grid.stepMs)}`;
+  if (!body) return { path: `${path}?${window}&${withoutWindow(search)}`, body: undefined };
+  const form = Buffer.from(`${window}&${withoutWindow(body.toString())}`);
+  return { path: search === '' ? path : `${path}?${search}`, body: form };
+}
+
+function withoutWindow(form: string): string {
+  return form.replace(/(?<=^|&)(?:start|end|step)=[^&]*&?/g, '');
+}
+
+/** Prometheus reads seconds with a fraction; ms are exact in it. */
+function secondsOf(ms: number): string {
+  return String(ms / 1000);
+}

@@ -1,0 +1,138 @@
+/**
+ * What the time series cache must be told about a kind of database. Each has a folder of its own, named in providers.ts;
+ * exchanges, stores and fetches are none of its business.
+ */
+import type { StepAlignment } from '../../ir/cache-policy.js';
+import type { QueryHints } from './query-hints.js';
+import type { QuerySize } from './query-limits.js';
+import type { Series, SeriesAnswer, SeriesFrame } from './series.js';
+import type { StepGrid, StepRange } from './step-grid.js';
+
+export interface Provider {
+  /** Whether it may be a query: only then a body is collected, and `read` called. Everything else is the object cache's. */
+  concerns(method: string, path: string): boolean;
+  /** Readings do not depend on when a request came, so that of one that comes again is not made anew. */
+  readonly isTimeless?: true;
+  /** An error in the form of the database; `{"error": …}` when absent. */
+  describeProblem?(message: string): object;
+  /** What is asked for. It depends on nothing but the request, of which the time is a part. */
+  read(request: QueryRequest): Reading;
+}
+
+/** A request as its backend will get it. */
+export interface QueryRequest {
+  readonly method: string;
+  /** Without the query string. */
+  readonly path: string;
+  /** The query string, without `?`. */
+  readonly search: string;
+  /** In lower case; '' when there is none. */
+  readonly contentType: string;
+  readonly body: Buffer | undefined;
+  /** What the policy says of windows that are not on the steps. */
+  readonly stepAlignment?: StepAlignment;
+  /** When it came, in ms since 1970: what `now()` means in it. */
+  readonly askedAtMs: number;
+}
+
+export type Reading =
+  /** Something must be known of the database first. */
+  | {
+      readonly type: 'ahead';
+      readonly questions: readonly AheadQuestion[];
+      readonly then: (answers: readonly Buffer[]) => Reading;
+    }
+  /** Put together of what is stored and what is missing. */
+  | { readonly type: 'range'; readonly question: RangeQuestion }
+  /** Stored as a whole for a short time. */
+  | { readonly type: 'object'; readonly question: ObjectQuestion }
+  | {
+      /** For the backend alone. */
+      readonly type: 'backend';
+      /** A word or some with hyphens, for Cache-Status. */
+      readonly reason: string;
+      /** For the limits of the policy; undefined when it cannot be read. */
+      readonly size?: QuerySize | undefined;
+    };
+
+/** A small question, whose answer holds for some minutes. */
+export interface AheadQuestion {
+  /** Everything that the answer depends on but who asks. */
+  readonly key: string;
+  readonly query: SubQuery;
+}
+
+/** A question whose value at each step is the same whatever window is asked for. */
+export interface RangeQuestion {
+  /** Everything that an answer depends on but the window and who asks. */
+  readonly key: string;
+  readonly grid: StepGrid;
+  readonly steps: StepRange;
+  /**
+   * The steps that the window has as a whole: a bucket that it cuts has another value, so it is fetched each time. Empty
+   * (`to` before `from`) when there is none; absent: all.
+   */
+  readonly whole?: StepRange;
+  /** How far after its own time the data lies that a step reads, in ms. */
+  readonly lookaheadMs: number;
+  /** The latest time that every step reads (`@ 1700000000`), in ms since 1970. */
+  readonly pinnedMs: number | undefined;
+  readonly points: PointFormat;
+  /** Of an answer; JSON when absent. */
+  readonly contentType?: string;
+  /** The same question for other steps. */
+  ask(steps: StepRange): SubQuery;
+  /**
+   * The series of an answer to {@link ask}, or to the client's own request, in its order.
+   * @throws UnfitAnswer when it is partial, has warnings, is an error or is not understood: it is never stored.
+   */
+  parse(body: Buffer, steps: StepRange): SeriesAnswer;
+  /** The order of two series in an answer, by what {@link Series.metric} says of them. */
+  compare(metric: string, other: string): number;
+  /**
+   * An answer as the backend would have written it, in pieces that follow each other. Undefined: what is known in parts does
+   * not say what the whole is.
+   */
+  write(frame: SeriesFrame, series: readonly JoinedSeries[]): readonly Buffer[] | undefined;
+  /** What comments of the query ask for. */
+  readonly hints?: QueryHints;
+  /** The frame of an answer that is made of neighbouring ones; that of the last when absent. */
+  joinFrames?(frames: readonly SeriesFrame[]): SeriesFrame;
+  /** The frame of an answer that says that a part of it is missing; without it no such answer is given. */
+  warn?(frame: SeriesFrame, warning: string): SeriesFrame;
+  /** `ask` asks for other rows than the client does, so neither is given an answer that is meant for the other. */
+  readonly isRewritten?: boolean;
+}
+
+export interface ObjectQuestion {
+  /** Everything that the answer depends on but who asks. */
+  readonly key: string;
+  /** How long an answer holds. */
+  readonly ttlMs: number;
+  /** The latest data that it reads, in ms since 1970: when that is final, the answer holds as long as stored points. */
+  readonly settledAtMs?: number | undefined;
+  /** Whether an answer with status 200 may be stored: it is whole and no error. */
+  isWhole(body: Buffer): boolean;
+}
+
+export interface SubQuery {
+  /** With the query string. */
+  readonly path: string;
+  /** In place of the body of the client's request; undefined when that had none. */
+  readonly body: Buffer | undefined;
+}
+
+/** How the points of one series stand in an answer: text in the order of their times, which is cut and never rewritten. */
+export interface PointFormat {
+  /** What stands between two points. */
+  readonly separator: Buffer;
+  /** The points from one time to another, both included, in ms: a view without separators around it. */
+  crop(points: Buffer, fromMs: number, toMs: number): Buffer;
+  /** Times of the first and the last one; undefined when they cannot be read. */
+  span(points: Buffer): readonly [firstMs: number, lastMs: number] | undefined;
+}
+
+/** A series with its points in pieces that follow each other, without the separators between them. */
+export interface JoinedSeries extends Pick<Series, 'metric'> {
+  readonly pieces: readonly Buffer[];
+}

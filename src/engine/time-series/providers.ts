@@ -1,0 +1,14 @@
+import type { ProviderName } from '../../ir/cache-policy.js';
+import { CLICKHOUSE } from './clickhouse/clickhouse-provider.js';
+import { GRAPHITE } from './graphite/graphite-provider.js';
+import { INFLUXDB } from './influxdb/influxdb-provider.js';
+import { PROMETHEUS } from './prometheus/prometheus-provider.js';
+import type { Provider } from './provider.js';
+
+/** What policies may name. */
+export const PROVIDERS: ReadonlyMap<ProviderName, Provider> = new Map([
+  ['prometheus', PROMETHEUS],
+  ['influxdb', INFLUXDB],
+  ['clickhouse', CLICKHOUSE],
+  ['graphite', GRAPHITE],
+]);

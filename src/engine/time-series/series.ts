@@ -1,0 +1,23 @@
+/** The answer to a range query. Names and points stay the text that the backend wrote. */
+export interface SeriesAnswer {
+  readonly frame: SeriesFrame;
+  readonly series: readonly Series[];
+}
+
+/** What stands before and after the series. */
+export interface SeriesFrame {
+  readonly head: string;
+  readonly tail: string;
+  /** Fields of the response that belong to it, as a flat list of names and values. */
+  readonly fields?: readonly string[];
+}
+
+export interface Series {
+  /** What tells it from the others, such as its labels. */
+  readonly metric: string;
+  /** Never empty. */
+  readonly points: Buffer;
+}
+
+/** An answer that is for its client alone, and never stored: partial, with warnings, an error, or not understood. */
+export class UnfitAnswer extends Error {}

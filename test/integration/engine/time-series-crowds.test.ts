@@ -1,0 +1,108 @@
+import type { IncomingMessage, ServerResponse } from 'node:http';
+
+import { expect } from 'chai';
+
+import { type Answer, CachingPool } from '../../support/engine/caching-pool.js';
+import { serveModel } from '../../support/engine/model-databases.js';
+import { MODEL_GRAPHITE } from '../../support/engine/model-graphite.js';
+
+const THEN = 1_700_000_000;
+const CROWD = 60;
+
+describe('many who ask a database the same', function () {
+  this.timeout(60_000);
+  let pool: CachingPool;
+  let asked: string[];
+  let answer: (request: IncomingMessage, response: ServerResponse) => void;
+
+  beforeEach(async () => {
+    asked = [];
+    pool = new CachingPool({
+      workers: 2,
+      policy: { provider: 'prometheus' },
+      origin: (request, response) => {
+        asked.push(request.url ?? '');
+        answer(request, response);
+      },
+    });
+    await pool.start();
+  });
+
+  afterEach(() => pool.close());
+
+  const rangeTo = (end: number): string =>
+    `/api/v1/query_range?query=slow&start=${String(end - 60)}&end=${String(end)}&step=60`;
+  /** A series with a point at both ends of what was asked for. */
+  const matrix = ({ url = '' }: IncomingMessage): string => {
+    const { searchParams } = new URL(url, 'http://a.test');
+    const ends = new Set(['start', 'end'].map((name) => Number(searchParams.get(name))));
+    const values = [...ends].map((time) => [time, '1']);
+    const result = values.some(([time]) => Number.isNaN(time)) ? ['a'] : [{ metric: { a: 'b' }, values }];
+    return JSON.stringify(
+      url.startsWith('/api/v1/labels')
+        ? { status: 'success', data: ['a'] }
+        : { status: 'success', data: { resultType: 'matrix', result } },
+    );
+  };
+  const answerAfter = (ms: number) => (request: IncomingMessage, response: ServerResponse) => {
+    setTimeout(() => response.setHeader('content-type', 'application/json').end(matrix(request)), ms);
+  };
+  const bodiesOf = (answers: readonly Answer[]): number => new Set(answers.map(({ body }) => body)).size;
+
+  it('cause one request, however long it takes', async () => {
+    answer = answerAfter(6_000);
+    const [series, labels] = await Promise.all([
+      pool.askAll(CROWD, rangeTo(THEN)),
+      pool.askAll(CROWD, '/api/v1/labels'),
+    ]);
+    expect([bodiesOf(series), bodiesOf(labels)]).to.deep.equal([1, 1]);
+    expect(asked).to.have.length(2);
+  });
+
+  it('cause one request of each worker for points that are never stored', async () => {
+    answer = answerAfter(300);
+    const answers = await pool.askAll(CROWD, rangeTo(Math.floor(Date.now() / 1000)));
+    expect(answers.every(({ status }) => status === 200)).to.equal(true);
+    expect(asked.length).to.be.at.most(2);
+  });
+
+  it('have all failed when the backend gives one of them no answer', async () => {
+    answer = (_request, response) => {
+      setTimeout(() => response.destroy(), 300);
+    };
+    const answers = await Promise.all([
+      pool.askAll(CROWD, rangeTo(THEN)),
+      pool.askAll(CROWD, '/api/v1/labels'),
+    ]);
+    expect(answers.flat().every(({ status }) => status >= 502)).to.equal(true);
+    expect(asked.length).to.be.at.most(8);
+  });
+});
+
+describe('many who ask Graphite for the first time', function () {
+  this.timeout(30_000);
+
+  it('have each worker ask once how far apart points are', async () => {
+    const { listener, asked } = serveModel(MODEL_GRAPHITE);
+    const pool = new CachingPool({
+      workers: 2,
+      policy: { provider: 'graphite' },
+      origin: (request, response) => {
+        setTimeout(() => {
+          listener(request, response);
+        }, 200);
+      },
+    });
+    try {
+      await pool.start();
+      await pool.askAll(
+        CROWD,
+        `/render?target=m.*&from=${String(THEN)}&until=${String(THEN + 600)}&format=json`,
+      );
+      // For an age before and one after that of the window; a minute may pass meanwhile.
+      expect(asked.filter((query) => query.includes('format=raw')).length).to.be.within(1, 6);
+    } finally {
+      await pool.close();
+    }
+  });
+});

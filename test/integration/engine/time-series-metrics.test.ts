@@ -1,0 +1,39 @@
+import { expect } from 'chai';
+import { Registry } from 'prom-client';
+
+import { registerTraffic } from '../../../src/telemetry/traffic-metrics.js';
+import { CachingPool } from '../../support/engine/caching-pool.js';
+import { modelPrometheus } from '../../support/engine/model-prometheus.js';
+
+/** Long settled. */
+const THEN = 1_700_000_000;
+
+describe('metrics of time series', function () {
+  this.timeout(60_000);
+  const pool = new CachingPool({
+    workers: 2,
+    origin: modelPrometheus().listener,
+    policy: { provider: 'prometheus', maxQueryPoints: 200 },
+  });
+
+  before(() => pool.start());
+  after(() => pool.close());
+
+  it('say how many steps were stored, how many were fetched, and which queries were refused', async () => {
+    const ask = async (points: number): Promise<number> => {
+      const end = THEN + 15 * (points - 1);
+      return (await pool.ask(`/api/v1/query_range?query=up&step=15&start=${THEN}&end=${end}`)).status;
+    };
+    expect([await ask(100), await ask(100), await ask(110), await ask(300)]).to.deep.equal([
+      200, 200, 200, 400,
+    ]);
+    const registry = new Registry();
+    registerTraffic(registry, pool.pool);
+    const lines = (await registry.metrics()).split('\n');
+    expect(lines).to.include.members([
+      'trickster_proxy_points_total{cache_status="hit"} 200',
+      'trickster_proxy_points_total{cache_status="kmiss"} 110',
+      'trickster_proxy_query_range_rejected_total 1',
+    ]);
+  });
+});

@@ -1,0 +1,113 @@
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { gunzipSync, zstdDecompressSync } from 'node:zlib';
+
+import { expect } from 'chai';
+
+import { type Answer, CachingPool } from '../../support/engine/caching-pool.js';
+
+const LONG = JSON.stringify({
+  status: 'success',
+  data: Array.from({ length: 500 }, (_, at) => `label_${String(at)}`),
+});
+
+describe('queries that are stored as a whole', function () {
+  this.timeout(20_000);
+  let asked: string[] = [];
+  let answerWith = (): readonly [status: number, body: string] => [200, LONG];
+  const origin = (request: IncomingMessage, response: ServerResponse): void => {
+    const chunks: Buffer[] = [];
+    request.on('data', (chunk: Buffer) => chunks.push(chunk));
+    request.on('end', () => {
+      const path = `${request.url ?? ''} ${Buffer.concat(chunks).toString()}`.trim();
+      asked.push(path);
+      const [status, body] = answerWith();
+      response.writeHead(status, { 'content-type': 'application/json' }).end(body);
+    });
+  };
+  const pool = new CachingPool({ workers: 2, origin, policy: { provider: 'prometheus' } });
+
+  before(() => pool.start());
+  after(() => pool.close());
+  beforeEach(() => {
+    asked = [];
+    answerWith = () => [200, LONG];
+  });
+
+  const statusOf = ({ headers }: Answer): string | undefined =>
+    /status=([\w-]+)/.exec(String(headers['x-trickster-result']))?.[1];
+  const post = (path: string, body: string, headers = {}): Promise<Answer> =>
+    pool.ask(path, {
+      method: 'POST',
+      headers: {
+        'content-type': 'application/x-www-form-urlencoded',
+        'content-length': String(body.length),
+        ...headers,
+      },
+      body,
+    });
+
+  for (const path of [
+    '/prefix/api/v1/labels?start=1',
+    '/api/v1/label/job/values',
+    '/api/v1/series?match[]=up',
+    '/api/v1/metadata',
+    '/api/v1/query_exemplars?query=up',
+    '/api/v1/query?query=up&time=1700000000',
+  ]) {
+    it(`asks the backend once for ${path}`, async () => {
+      expect(statusOf(await pool.ask(path))).to.equal('kmiss');
+      const again = await pool.ask(path);
+      expect([statusOf(again), again.body]).to.deep.equal(['hit', LONG]);
+      expect(asked).to.have.length(1);
+    });
+  }
+
+  it('tells forms apart, and who sends them', async () => {
+    await post('/api/v1/series', 'match[]=a');
+    await post('/api/v1/series', 'match[]=b');
+    await post('/api/v1/series', 'match[]=a', { authorization: 'Basic YTpi' });
+    expect(statusOf(await post('/api/v1/series', 'match[]=a'))).to.equal('hit');
+    expect(asked).to.deep.equal([
+      '/api/v1/series match[]=a',
+      '/api/v1/series match[]=b',
+      '/api/v1/series match[]=a',
+    ]);
+  });
+
+  it('never stores errors, warnings and what is no answer', async () => {
+    const bad: readonly (readonly [number, string])[] = [
+      [200, '{"status":"success","data":[],"warnings":["a store is away"]}'],
+      [200, '{"status":"error","errorType":"internal","error":"no"}'],
+      [200, '<html>'],
+      [200, ''],
+      [422, '{"status":"error","errorType":"execution","error":"no"}'],
+    ];
+    for (const [index, answer] of bad.entries()) {
+      const path = `/api/v1/query?query=bad${String(index)}`;
+      answerWith = () => answer;
+      const first = await pool.ask(path);
+      expect([first.status, first.body]).to.deep.equal(answer);
+      answerWith = () => [200, LONG];
+      expect((await pool.ask(path)).body).to.equal(LONG);
+    }
+  });
+
+  it('asks once for what many want at the same time, whichever worker they are at', async () => {
+    const answers = await pool.askAll(40, '/api/v1/labels?match[]=together');
+    expect(new Set(answers.map(({ body }) => body))).to.deep.equal(new Set([LONG]));
+    expect(asked).to.have.length(1);
+  });
+
+  it('compresses for who takes that', async () => {
+    const decoders = { gzip: gunzipSync, zstd: zstdDecompressSync };
+    await pool.ask('/api/v1/labels?c');
+    for (const [coding, decode] of Object.entries(decoders)) {
+      const { headers, body } = await pool.ask('/api/v1/labels?c', {
+        headers: { 'accept-encoding': coding },
+      });
+      expect(headers['content-encoding']).to.equal(coding);
+      expect(decode(Buffer.from(body, 'latin1')).toString()).to.equal(LONG);
+      expect(body.length).to.be.below(LONG.length);
+    }
+  });
+});
