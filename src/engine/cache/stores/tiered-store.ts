@@ -1,0 +1,51 @@
+import type { StoredResponse } from '../stored-response.js';
+import type { LowerTier } from '../tiers/lower-tier.js';
+import type { CacheKey } from './cache-key.js';
+import type { BodyWriter, ExpectedBody, StoredObject } from './cache-store.js';
+import type { Purge } from './purge.js';
+import { SharedObject } from './shared/shared-object.js';
+import { SharedStore, type SharedStoreOptions } from './shared/shared-store.js';
+
+/** Shared memory with a tier below it, which hears of every change. */
+export class TieredStore extends SharedStore {
+  readonly below: LowerTier;
+
+  constructor(options: SharedStoreOptions, below: LowerTier) {
+    super(options);
+    this.below = below;
+  }
+
+  override begin(key: CacheKey, body: ExpectedBody): BodyWriter | undefined {
+    const writer = super.begin(key, body);
+    if (!writer || body.isPart === true) return writer;
+    return {
+      write: (bytes) => writer.write(bytes),
+      discard: () => {
+        writer.discard();
+      },
+      commit: (response) => this.#keep(key, writer.commit(response)),
+    };
+  }
+
+  override replace(old: StoredObject, next: StoredResponse, since: number): StoredObject | undefined {
+    const object = super.replace(old, next, since);
+    return old instanceof SharedObject ? this.#keep(old.key, object) : object;
+  }
+
+  override remove(object: StoredObject): void {
+    super.remove(object);
+    if (object instanceof SharedObject) this.below.remove({ key: object.key.text, uri: object.response.uri });
+  }
+
+  override async purge(purge: Purge): Promise<number> {
+    // The tier is told first: what it brings to memory from now on is either not meant or not put there.
+    const below = this.below.purge(purge);
+    const [purged] = await Promise.all([super.purge(purge), below]);
+    return purged;
+  }
+
+  #keep(key: CacheKey, object: StoredObject | undefined): StoredObject | undefined {
+    if (object) this.below.keep({ key: key.text, uri: object.response.uri });
+    return object;
+  }
+}

@@ -1,0 +1,222 @@
+/**
+ * Records in one SQLite file. It is locked while it is open, so one process has it at a time, and the kernel gives the lock back
+ * however that process ends. Everything here is synchronous: it runs in a thread that serves nobody.
+ *
+ * What is in the tables is a promise, as records are: whoever changes them raises the version, which is part of the file's name.
+ */
+import { chmodSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { DatabaseSync, type SQLInputValue, type StatementSync } from 'node:sqlite';
+
+import { hashOf } from '../../stores/cache-key.js';
+import type { Purge } from '../../stores/purge.js';
+import type { TierAddress } from '../lower-tier.js';
+import { makeFolder } from './make-folder.js';
+
+export const FILE_VERSION = 1;
+
+const PAGE_BYTES = 16 * 1024;
+/** Of the log that is written before the tables are: as large as this, or an eighth of the budget. */
+const MOST_LOG_PAGES = 1_000;
+/** For indexes and the tree above a record. */
+const SPARE_PAGES = 16;
+const VICTIMS_AT_ONCE = 32;
+/** What memory has is spared, but not for ever: memory may be larger than the file. */
+const MOST_SPARED = 256;
+const MOST_PURGES = 20_000;
+/** When an object was used last is written down when it has changed by so much. */
+const USE_MS = 10 * 60_000;
+
+const TABLES = `
+  CREATE TABLE IF NOT EXISTS objects (id INTEGER PRIMARY KEY, key TEXT UNIQUE, uri INTEGER, used INTEGER) STRICT;
+  CREATE INDEX IF NOT EXISTS objects_by_uri ON objects (uri);
+  CREATE INDEX IF NOT EXISTS objects_by_use ON objects (used);
+  CREATE TABLE IF NOT EXISTS records (id INTEGER PRIMARY KEY, record BLOB) STRICT;
+  CREATE TRIGGER IF NOT EXISTS no_record_without_object AFTER DELETE ON objects
+    BEGIN DELETE FROM records WHERE id = old.id; END;
+  CREATE TABLE IF NOT EXISTS purges (meant TEXT PRIMARY KEY, at INTEGER, purge TEXT) STRICT;`;
+
+const STATEMENTS = {
+  pages: 'SELECT page_count - freelist_count AS pages FROM pragma_page_count, pragma_freelist_count',
+  count: 'SELECT count(*) AS objects FROM objects',
+  has: 'SELECT id FROM objects WHERE key = ?',
+  find: 'SELECT objects.id, used, record FROM objects JOIN records USING (id) WHERE key = ?',
+  use: 'UPDATE objects SET used = ? WHERE id = ?',
+  put: `INSERT INTO objects (key, uri, used) VALUES (?, ?, ?)
+    ON CONFLICT (key) DO UPDATE SET uri = excluded.uri, used = excluded.used RETURNING id`,
+  fill: 'INSERT OR REPLACE INTO records (id, record) VALUES (?, ?)',
+  oldest: 'SELECT id, key FROM objects ORDER BY used LIMIT ?',
+  delete: 'DELETE FROM objects WHERE id = ?',
+  deleteKey: 'DELETE FROM objects WHERE key = ?',
+  deleteUri: 'DELETE FROM objects WHERE uri = ?',
+  purge: `INSERT INTO purges (meant, at, purge) VALUES (?, ?, ?)
+    ON CONFLICT (meant) DO UPDATE SET at = excluded.at, purge = excluded.purge WHERE excluded.at > at`,
+  purges: 'SELECT purge FROM purges ORDER BY at',
+  surplus: 'SELECT at FROM purges ORDER BY at DESC LIMIT 1 OFFSET ?',
+  forget: 'DELETE FROM purges WHERE at <= ?',
+} as const;
+
+export interface ObjectFileOptions {
+  readonly path: string;
+  /** Of the file and its log together. */
+  readonly maxBytes: number;
+  readonly isInMemory: (key: string) => boolean;
+}
+
+export class ObjectFile {
+  evictions = 0;
+  objects: number;
+  readonly #isInMemory: (key: string) => boolean;
+  readonly #database: DatabaseSync;
+  readonly #maxPages: number;
+  readonly #statements = new Map<string, StatementSync>();
+  #purgesNoted = 0;
+
+  /** Throws when the file cannot be had. */
+  constructor({ path, maxBytes, isInMemory }: ObjectFileOptions) {
+    this.#isInMemory = isInMemory;
+    const logPages = Math.min(MOST_LOG_PAGES, Math.floor(maxBytes / PAGE_BYTES / 8));
+    // One change may be as large as the log before it.
+    this.#maxPages = Math.floor(maxBytes / PAGE_BYTES) - 2 * logPages;
+    makeFolder(dirname(path));
+    this.#database = new DatabaseSync(path, { timeout: 0 });
+    try {
+      this.#database.exec(`
+        PRAGMA locking_mode = EXCLUSIVE;
+        PRAGMA page_size = ${String(PAGE_BYTES)};
+        PRAGMA journal_mode = WAL;
+        PRAGMA synchronous = OFF;
+        PRAGMA temp_store = MEMORY;
+        PRAGMA wal_autocheckpoint = ${String(logPages)};
+        PRAGMA max_page_count = ${String(this.#maxPages)};
+        BEGIN IMMEDIATE; ${TABLES} COMMIT;`);
+      // The group as well: a volume may be handed from one user to another.
+      chmodSync(path, 0o660);
+      this.objects = Number(this.#get('count')?.['objects']);
+      this.#makePlace(0);
+      this.#forgetPurges();
+    } catch (error) {
+      this.#database.close();
+      throw error;
+    }
+  }
+
+  get bytes(): number {
+    return Number(this.#get('pages')?.['pages']) * PAGE_BYTES;
+  }
+
+  /** Most bytes of a record. */
+  get maxRecordBytes(): number {
+    return (this.#maxPages * PAGE_BYTES) / 4;
+  }
+
+  read({ key }: TierAddress, nowMs: number): Buffer | undefined {
+    const row = this.#get('find', key);
+    const record = row?.['record'];
+    if (!(record instanceof Uint8Array)) return undefined;
+    if (nowMs - Number(row?.['used']) > USE_MS) this.#run('use', nowMs, Number(row?.['id']));
+    return Buffer.from(record.buffer, record.byteOffset, record.byteLength);
+  }
+
+  write({ key, uri }: TierAddress, record: Buffer, nowMs: number): void {
+    this.#makePlace(Math.ceil(record.length / PAGE_BYTES));
+    const isNew = !this.#get('has', key);
+    this.#atOnce(() => {
+      const id = Number(this.#get('put', key, hashOf(uri), nowMs)?.['id']);
+      this.#run('fill', id, record);
+    });
+    if (isNew) this.objects++;
+  }
+
+  remove({ key }: TierAddress): void {
+    this.objects -= this.#run('deleteKey', key);
+  }
+
+  purges(): readonly Purge[] {
+    // What `purge` has written.
+    return this.#statement('purges')
+      .all()
+      .map(({ purge }) => JSON.parse(String(purge)) as Purge);
+  }
+
+  /** By `uri` it is done with: nothing that lies under another key comes back later. */
+  purge(purge: Purge): void {
+    if (purge.by === 'uri') {
+      this.objects -= this.#run('deleteUri', hashOf(purge.value));
+      return;
+    }
+    this.#makePlace(1);
+    this.#note(purge);
+    if (++this.#purgesNoted % MOST_PURGES === 0) this.#forgetPurges();
+  }
+
+  #note(purge: Purge): void {
+    const { atMs, ...meant } = purge;
+    this.#run('purge', JSON.stringify(meant), atMs, JSON.stringify(purge));
+  }
+
+  /** What the oldest ones meant must not come back: everything from before then is gone. */
+  #forgetPurges(): void {
+    const at = this.#get('surplus', MOST_PURGES)?.['at'];
+    if (at === undefined) return;
+    this.#atOnce(() => {
+      this.#run('forget', Number(at));
+      this.#note({ by: 'everything', isSoft: false, atMs: Number(at) });
+    });
+  }
+
+  close(): void {
+    this.#database.close();
+  }
+
+  /** The budget is kept before it is needed. What memory has as well is in use: it goes last, though nobody reads it here. */
+  #makePlace(pages: number): void {
+    let spared = 0;
+    while (this.bytes / PAGE_BYTES + pages + SPARE_PAGES > this.#maxPages) {
+      const victims = this.#statement('oldest').all(VICTIMS_AT_ONCE);
+      if (victims.length === 0) return;
+      this.#atOnce(() => {
+        for (const { id, key } of victims) {
+          if (spared < MOST_SPARED && this.#isInMemory(String(key))) {
+            spared++;
+            this.#run('use', Date.now(), Number(id));
+          } else {
+            this.objects -= this.#run('delete', Number(id));
+            this.evictions++;
+          }
+        }
+      });
+    }
+  }
+
+  #atOnce(work: () => void): void {
+    this.#database.exec('BEGIN');
+    try {
+      work();
+      this.#database.exec('COMMIT');
+    } catch (error) {
+      if (this.#database.isTransaction) this.#database.exec('ROLLBACK');
+      throw error;
+    }
+  }
+
+  #run(name: keyof typeof STATEMENTS, ...values: SQLInputValue[]): number {
+    return Number(this.#statement(name).run(...values).changes);
+  }
+
+  #get(
+    name: keyof typeof STATEMENTS,
+    ...values: SQLInputValue[]
+  ): Readonly<Record<string, unknown>> | undefined {
+    return this.#statement(name).get(...values);
+  }
+
+  #statement(name: keyof typeof STATEMENTS): StatementSync {
+    let statement = this.#statements.get(name);
+    if (!statement) {
+      statement = this.#database.prepare(STATEMENTS[name]);
+      this.#statements.set(name, statement);
+    }
+    return statement;
+  }
+}

@@ -1,0 +1,109 @@
+import { MessageChannel, Worker } from 'node:worker_threads';
+
+import type { Logger, LogLevel } from '../../../telemetry/logger.js';
+import { ThreadChannel } from '../../threads/thread-channel.js';
+import type { NamedCaches } from '../stores/open-stores.js';
+import type { SharedCaches } from '../stores/shared/shared-caches.js';
+import type { TierStart } from './tier-thread.js';
+import { ATTACH, ConnectionCounts, LEAVE, TIER_STATE, type TierConnection } from './tier-protocol.js';
+import type { TierState } from './tier-state.js';
+
+// The entry is TypeScript when the sources run as they are, JavaScript when they were built.
+const ENTRY = new URL(
+  import.meta.url.endsWith('.ts') ? './tier-thread.ts' : './tier-thread.js',
+  import.meta.url,
+);
+const RESTART_MS = 1_000;
+
+export interface LowerTiersOptions {
+  readonly caches: NamedCaches;
+  readonly shared: SharedCaches;
+  readonly logger: Logger;
+  readonly logLevel: LogLevel;
+  /** A tier has a new thread: whoever serves has to be connected with it. */
+  readonly onRestart: (cache: string) => void;
+}
+
+interface TierThread {
+  readonly start: TierStart;
+  worker: Worker;
+  channel: ThreadChannel;
+  state: TierState | undefined;
+}
+
+/** The threads of all tiers below memory, as the main thread sees them. */
+export class LowerTiers {
+  readonly #options: LowerTiersOptions;
+  readonly #threads = new Map<string, TierThread>();
+  #isClosing = false;
+
+  constructor(options: LowerTiersOptions) {
+    this.#options = options;
+    const { caches, shared, logLevel } = options;
+    for (const [cache, { tier, maxObjectSizeBytes: maxObjectBytes }] of Object.entries(caches)) {
+      const place = tier && shared.placeBelow(cache);
+      if (place) this.#start({ cache, tier, maxObjectBytes, logLevel, ...place });
+    }
+  }
+
+  get caches(): readonly string[] {
+    return [...this.#threads.keys()];
+  }
+
+  /** What each tier said last. */
+  states(): readonly TierState[] {
+    return [...this.#threads.values()].flatMap(({ state }) => state ?? []);
+  }
+
+  /** A new way to a tier, for one worker. Undefined: its thread has just ended. */
+  async connect(cache: string): Promise<TierConnection | undefined> {
+    const { port1, port2 } = new MessageChannel();
+    const counts = ConnectionCounts.create();
+    try {
+      await this.#threads.get(cache)?.channel.ask(ATTACH, { port: port2, counts }, [port2]);
+      return { port: port1, counts };
+    } catch {
+      port1.close();
+      return undefined;
+    }
+  }
+
+  /** Lets the successor of this process have the files. */
+  async leave(): Promise<void> {
+    this.#isClosing = true;
+    await Promise.allSettled([...this.#threads.values()].map(({ channel }) => channel.ask(LEAVE, undefined)));
+  }
+
+  async close(): Promise<void> {
+    this.#isClosing = true;
+    await Promise.all([...this.#threads.values()].map(({ worker }) => worker.terminate()));
+  }
+
+  #start(start: TierStart): void {
+    const worker = new Worker(ENTRY, { workerData: start });
+    const thread: TierThread = { start, worker, channel: new ThreadChannel(worker), state: undefined };
+    this.#threads.set(start.cache, thread);
+    thread.channel.onNotice(({ topic, value }) => {
+      if (topic === TIER_STATE.name) thread.state = TIER_STATE.read(value);
+    });
+    let fault: unknown;
+    worker.on('error', (error) => {
+      fault = error;
+    });
+    worker.on('exit', () => {
+      thread.channel.close(new Error('the thread of the tier has ended'));
+      if (!this.#isClosing) void this.#restart(start, fault);
+    });
+  }
+
+  async #restart(start: TierStart, fault: unknown): Promise<void> {
+    const { logger, shared, onRestart } = this.#options;
+    logger.error({ err: fault, cache: start.cache }, 'thread of a cache lost, starting another');
+    await shared.forget(start.thread);
+    setTimeout(() => {
+      if (this.#isClosing) return;
+      this.#start(start);
+      onRestart(start.cache);
+    }, RESTART_MS);
+  }
+}

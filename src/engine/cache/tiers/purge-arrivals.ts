@@ -1,0 +1,44 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+
+import type { ConnectionCounts } from './tier-protocol.js';
+
+/** Messages between threads take less than one; a thread that is busy may take longer. */
+const MOST_TURNS = 1_000;
+
+interface Sender {
+  readonly counts: ConnectionCounts;
+  arrived: number;
+}
+
+/**
+ * Whether every purge has arrived that a worker has begun. The client of one worker may have its answer, and ask another one for the old
+ * version, while the news is still on its way here.
+ */
+export class PurgeArrivals {
+  readonly #senders = new Set<Sender>();
+
+  join(counts: ConnectionCounts): { readonly count: () => void; readonly leave: () => void } {
+    const sender = { counts, arrived: counts.purges };
+    this.#senders.add(sender);
+    return {
+      count: () => {
+        sender.arrived = (sender.arrived + 1) | 0;
+      },
+      leave: () => this.#senders.delete(sender),
+    };
+  }
+
+  /** Waits for what is on its way; false: it takes too long. */
+  async complete(): Promise<boolean> {
+    for (let turn = 0; turn < MOST_TURNS; turn++) {
+      if (this.#isComplete()) return true;
+      await nextTurn();
+    }
+    return false;
+  }
+
+  #isComplete(): boolean {
+    for (const { counts, arrived } of this.#senders) if (counts.purges !== arrived) return false;
+    return true;
+  }
+}

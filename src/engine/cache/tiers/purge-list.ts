@@ -1,0 +1,88 @@
+import type { StoredResponse } from '../stored-response.js';
+import { ObjectSets } from '../stores/object-sets.js';
+import { expiredAt, isMeant, type Purge } from '../stores/purge.js';
+
+const MOST_PURGES = 20_000;
+
+/**
+ * What was purged, and when. Whoever recalls an object from a tier below memory asks it, so that a tier needs no index by tag or host:
+ * an object that arrived before a purge that means it is as good as gone.
+ *
+ * What lies under a URI a tier drops at once, for that is what every unsafe request purges; here it is only remembered for what is
+ * on its way.
+ */
+export class PurgeList {
+  readonly #most: number;
+  /** By what they mean, each with its last time; the last one comes last. */
+  readonly #uris = new Map<string, Purge>();
+  readonly #others = new Map<string, Purge>();
+  readonly #byTag = new ObjectSets<string>();
+  /** Names of those that have to be looked at for every object. */
+  readonly #broad = new Set<string>();
+  /** Everything from before then is gone. */
+  #forgottenMs = -Infinity;
+
+  constructor(most = MOST_PURGES) {
+    this.#most = most;
+  }
+
+  add(purge: Purge): void {
+    const name = nameOf(purge);
+    const table = purge.by === 'uri' ? this.#uris : this.#others;
+    const before = table.get(name);
+    table.delete(name);
+    table.set(name, before && before.atMs > purge.atMs ? before : purge);
+    if (purge.by === 'tag') this.#byTag.add(purge.value, name);
+    else if (purge.by !== 'uri') this.#broad.add(name);
+    if (table.size > this.#most) this.#forgetFirst(table);
+  }
+
+  /** What a stored response is worth now: undefined when it was purged, stale from then on when that was soft. */
+  apply(response: StoredResponse): StoredResponse | undefined {
+    if (response.arrivedAtMs <= this.#forgottenMs) return undefined;
+    let left = response;
+    for (const purge of this.#candidates(response)) {
+      if (!isMeant(response, purge)) continue;
+      if (!purge.isSoft) return undefined;
+      left = expiredAt(left, purge.atMs) ?? left;
+    }
+    return left;
+  }
+
+  *#candidates({ uri, tags, namespace }: StoredResponse): Generator<Purge> {
+    const target = { by: 'uri', value: uri } as const;
+    for (const isSoft of [false, true]) {
+      for (const limits of [{}, { namespace }]) {
+        const purge = this.#uris.get(nameOf({ ...target, ...limits, isSoft, atMs: 0 }));
+        if (purge) yield purge;
+      }
+    }
+    for (const names of [this.#broad, ...tags.map((tag) => this.#byTag.get(tag))]) {
+      for (const name of names) {
+        const purge = this.#others.get(name);
+        if (purge) yield purge;
+      }
+    }
+  }
+
+  #forgetFirst(table: Map<string, Purge>): void {
+    const [first] = table;
+    if (!first) return;
+    const [name, purge] = first;
+    table.delete(name);
+    if (purge.by === 'uri') return;
+    this.#broad.delete(name);
+    if (purge.by === 'tag') this.#byTag.delete(purge.value, name);
+    // What it meant must not come back.
+    this.#forgottenMs = Math.max(this.#forgottenMs, purge.atMs);
+  }
+}
+
+function nameOf(purge: Purge): string {
+  return JSON.stringify([
+    purge.by,
+    purge.by === 'everything' ? null : purge.value,
+    purge.namespace ?? null,
+    purge.isSoft,
+  ]);
+}

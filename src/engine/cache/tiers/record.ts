@@ -1,0 +1,85 @@
+/**
+ * An object as it lies in files and in Redis. That is a promise: a later version of this program reads it or leaves it alone, and never
+ * takes one format for another. Whoever changes what is written here, or what it means, raises the version and says so under
+ * "Stored data" in CONTRIBUTING.md.
+ */
+import { crc32 } from 'node:zlib';
+import type { StoredResponse } from '../stored-response.js';
+
+export const RECORD_VERSION = 1;
+
+/** Version, checksum of all that follows and of the key, length of the description, description as JSON, body. */
+const CHECKSUM_AT = 4;
+const LENGTH_AT = 8;
+const DESCRIPTION_AT = 12;
+
+export interface StoredRecord {
+  readonly response: StoredResponse;
+  readonly body: Buffer;
+}
+
+export function encodeRecord(key: string, { response, body }: StoredRecord): Buffer {
+  const description = Buffer.from(JSON.stringify(describe(response)));
+  const record = Buffer.allocUnsafeSlow(DESCRIPTION_AT + description.length + body.length);
+  record.writeUInt32LE(RECORD_VERSION);
+  record.writeUInt32LE(description.length, LENGTH_AT);
+  description.copy(record, DESCRIPTION_AT);
+  record.set(body, DESCRIPTION_AT + description.length);
+  record.writeUInt32LE(checksumOf(key, record), CHECKSUM_AT);
+  return record;
+}
+
+/** Undefined: another format, torn, or not what was stored under this key. */
+export function decodeRecord(key: string, record: Buffer): StoredRecord | undefined {
+  if (record.length < DESCRIPTION_AT || record.readUInt32LE() !== RECORD_VERSION) return undefined;
+  if (record.readUInt32LE(CHECKSUM_AT) !== checksumOf(key, record)) return undefined;
+  const bodyAt = DESCRIPTION_AT + record.readUInt32LE(LENGTH_AT);
+  // What `describe` has made: the checksum says so.
+  const description = JSON.parse(record.toString('utf8', DESCRIPTION_AT, bodyAt)) as Description;
+  return { response: responseOf(description), body: record.subarray(bodyAt) };
+}
+
+function checksumOf(key: string, record: Buffer): number {
+  return crc32(record.subarray(LENGTH_AT), crc32(key));
+}
+
+type Description = ReturnType<typeof describe>;
+
+/** Field by field, so that what is new in a response does not get into files unseen. JSON knows no undefined. */
+function describe(response: StoredResponse) {
+  const { uri, status, fields, length, tags, namespace, selectors, terms } = response;
+  const { ageAtArrivalMs, arrivedAtMs, dateMs, etag, lastModified } = response;
+  return {
+    uri,
+    status,
+    fields,
+    length,
+    tags,
+    namespace,
+    selectors,
+    ageAtArrivalMs,
+    arrivedAtMs,
+    dateMs,
+    etag: etag ?? null,
+    lastModified: lastModified ?? null,
+    terms: {
+      ...terms,
+      staleWhileRevalidateMs: terms.staleWhileRevalidateMs ?? null,
+      staleIfErrorMs: terms.staleIfErrorMs ?? null,
+    },
+  };
+}
+
+function responseOf({ etag, lastModified, selectors, terms, ...rest }: Description): StoredResponse {
+  return {
+    ...rest,
+    etag: etag ?? undefined,
+    lastModified: lastModified ?? undefined,
+    selectors: selectors.map((selector) => ({ ...selector, value: selector.value })),
+    terms: {
+      ...terms,
+      staleWhileRevalidateMs: terms.staleWhileRevalidateMs ?? undefined,
+      staleIfErrorMs: terms.staleIfErrorMs ?? undefined,
+    },
+  };
+}

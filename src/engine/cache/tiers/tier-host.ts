@@ -1,0 +1,189 @@
+/**
+ * A lower tier within its own thread: between the memory that all workers share and a backing.
+ *
+ * In: what workers ask for and tell. Out: objects that were brought to memory, records for the backing. It reads bodies where the workers
+ * have put them and puts them where they look, so none travels between threads.
+ */
+import { setTimeout } from 'node:timers/promises';
+
+import { ThreadChannel } from '../../threads/thread-channel.js';
+import { cacheKeyOf } from '../stores/cache-key.js';
+import type { Purge } from '../stores/purge.js';
+import type { SharedStore } from '../stores/shared/shared-store.js';
+import { currentAge, type StoredResponse } from '../stored-response.js';
+import type { TierAddress } from './lower-tier.js';
+import { KeepQueue } from './keep-queue.js';
+import { PurgeList } from './purge-list.js';
+import { decodeRecord, encodeRecord, type StoredRecord } from './record.js';
+import type { BackingEvents, TierBacking } from './tier-backing.js';
+import { ConnectionCounts, KEEP, PURGE, RECALL, REMOVE, type TierConnection } from './tier-protocol.js';
+import { PurgeArrivals } from './purge-arrivals.js';
+import { OperationCounts } from './tier-state.js';
+
+/** A successor may be waiting for the files. */
+const MOST_CLOSING_MS = 5_000;
+
+export interface TierHostOptions {
+  readonly memory: SharedStore;
+  readonly open: (events: BackingEvents) => TierBacking;
+  /** In ms since 1970. */
+  readonly now?: () => number;
+}
+
+export class TierHost {
+  readonly operations = new OperationCounts();
+  readonly backing: TierBacking;
+  readonly #memory: SharedStore;
+  readonly #now: () => number;
+  readonly #purges = new PurgeList();
+  readonly #arrivals = new PurgeArrivals();
+  readonly #queue: KeepQueue;
+
+  constructor({ memory, open, now = Date.now }: TierHostOptions) {
+    this.#memory = memory;
+    this.#now = now;
+    this.#queue = new KeepQueue((address) => this.#write(address));
+    this.backing = open({
+      purged: (purge, isNew) => {
+        this.#purges.add(purge);
+        // Clocks differ a little: whatever is here when the news comes may be what is meant.
+        if (isNew) void memory.purge({ ...purge, atMs: Math.max(purge.atMs, this.#now()) });
+      },
+      isInMemory: (key) => memory.lookup(cacheKeyOf(key)).length > 0,
+    });
+  }
+
+  attach({ port, counts: memory }: TierConnection): void {
+    const counts = new ConnectionCounts(memory);
+    const channel = new ThreadChannel(port);
+    const arrived = this.#arrivals.join(counts);
+    port.on('close', arrived.leave);
+    channel.respond(RECALL, (address) => this.recall(address));
+    channel.respond(PURGE, async (purge) => {
+      const done = this.purge(purge);
+      arrived.count();
+      await done;
+      return undefined;
+    });
+    channel.onNotice(({ topic, value }) => {
+      if (topic === REMOVE.name) void this.remove(REMOVE.read(value));
+      if (topic !== KEEP.name) return;
+      this.#queue.add(KEEP.read(value), () => {
+        counts.take();
+      });
+    });
+  }
+
+  /** Whether something was brought to memory. */
+  async recall(address: TierAddress): Promise<boolean> {
+    // What is purged from here on is not put into memory.
+    const since = this.#memory.moment;
+    if (!(await this.#arrivals.complete())) return false;
+    const found = await this.#read(address);
+    const response = found && this.#purges.apply(found.record.response);
+    if (!response) return false;
+    const key = cacheKeyOf(address.key);
+    const [known] = this.#memory.lookup(key);
+    if (known && known.response.arrivedAtMs >= response.arrivedAtMs) return false;
+    const { body } = found.record;
+    const writer = this.#memory.begin(key, { length: body.length, since });
+    const isBrought = writer?.write(body) === true && writer.commit(response) !== undefined;
+    if (isBrought && found.at !== address) void this.keep(address).then(() => this.remove(found.at));
+    return isBrought;
+  }
+
+  /** Resolves when what memory has under the key is kept, or cannot be. */
+  keep(address: TierAddress): Promise<void> {
+    return new Promise((resolve) => {
+      this.#queue.add(address, resolve);
+    });
+  }
+
+  async remove(address: TierAddress): Promise<void> {
+    this.#queue.delete(address);
+    await this.#counted('del', this.backing.remove(address));
+  }
+
+  async purge(purge: Purge): Promise<void> {
+    this.#purges.add(purge);
+    try {
+      await this.backing.purge(purge);
+      this.operations.count('purge', 'ok');
+    } catch (error) {
+      this.operations.count('purge', 'error');
+      throw error;
+    }
+  }
+
+  /** What memory has and the backing has not yet is kept first, as far as there is time. */
+  async close(): Promise<void> {
+    await Promise.race([this.#queue.settled(), setTimeout(MOST_CLOSING_MS, undefined, { ref: false })]);
+    await this.backing.close();
+  }
+
+  async #read(address: TierAddress): Promise<Found | undefined> {
+    try {
+      const found = (await this.#readAt(address)) ?? (await this.#readAt(formerOf(address)));
+      this.operations.count('get', found ? 'hit' : 'miss', found?.bytes);
+      return found;
+    } catch {
+      this.operations.count('get', 'error');
+      return undefined;
+    }
+  }
+
+  async #readAt(at: TierAddress | undefined): Promise<Found | undefined> {
+    const bytes = at && (await this.backing.read(at));
+    const record = bytes && decodeRecord(at.key, bytes);
+    return record && { record, at, bytes: bytes.length };
+  }
+
+  async #write(address: TierAddress): Promise<void> {
+    const [object] = this.#memory.lookup(cacheKeyOf(address.key));
+    const body = object && this.#memory.copy(object);
+    if (!body) {
+      // It was evicted already. What the backing has may be older, and clients have seen the newer one.
+      await this.#counted('del', this.backing.remove(address));
+      return;
+    }
+    // A purge may be known here before memory has carried it out.
+    const response = this.#purges.apply(object.response);
+    if (!response) return;
+    const usefulMs = usefulMsOf(response, this.#now());
+    const bytes = encodeRecord(address.key, { response, body });
+    await this.#counted(
+      'set',
+      usefulMs > 0 ? this.backing.write(address, { bytes, usefulMs }) : this.backing.remove(address),
+      bytes.length,
+    );
+  }
+
+  /** A backing reports itself what is wrong. */
+  async #counted(operation: 'set' | 'del', work: Promise<void>, bytes = 0): Promise<void> {
+    try {
+      await work;
+      this.operations.count(operation, 'ok', bytes);
+    } catch {
+      this.operations.count(operation, 'error');
+    }
+  }
+}
+
+interface Found {
+  readonly record: StoredRecord;
+  readonly at: TierAddress;
+  readonly bytes: number;
+}
+
+function formerOf({ formerKey, uri }: TierAddress): TierAddress | undefined {
+  return formerKey === undefined ? undefined : { key: formerKey, uri };
+}
+
+/** What is stale can be validated or stand in for an error: as long as it was fresh, and some minutes at least. */
+const LEAST_STALE_MS = 10 * 60_000;
+
+function usefulMsOf(response: StoredResponse, nowMs: number): number {
+  const { lifetimeMs, staleWhileRevalidateMs = 0, staleIfErrorMs = 0 } = response.terms;
+  const staleMs = Math.max(lifetimeMs, staleWhileRevalidateMs, staleIfErrorMs, LEAST_STALE_MS);
+  return lifetimeMs + staleMs - currentAge(response, nowMs);
+}

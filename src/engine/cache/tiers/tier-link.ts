@@ -1,0 +1,138 @@
+import { ThreadChannel } from '../../threads/thread-channel.js';
+import type { Topic } from '../../threads/message-bus.js';
+import type { Purge } from '../stores/purge.js';
+import type { LowerTier, TierAddress } from './lower-tier.js';
+import { MissedPurges } from './missed-purges.js';
+import { RecallPace } from './recall-pace.js';
+import type { TierOptions } from './tier-options.js';
+import { ConnectionCounts, KEEP, PURGE, RECALL, REMOVE, type TierConnection } from './tier-protocol.js';
+
+/** Objects that wait for a tier which does not take them: beyond so many, it goes without. */
+const MOST_WAITING = 10_000;
+const PURGE_MS = 5_000;
+
+interface OpenLink {
+  readonly channel: ThreadChannel;
+  readonly counts: ConnectionCounts;
+  /** Objects that the tier was told of. */
+  kept: number;
+}
+
+/** A lower tier as a worker sees it: the tier has a thread of its own, so that nobody waits for a disk but who wants something of it. */
+export class TierLink implements LowerTier {
+  readonly name: string;
+  readonly isShared: boolean;
+  readonly #readTimeoutMs: number;
+  readonly #pace = new RecallPace();
+  readonly #missed = new MissedPurges();
+  readonly #recalls = new Map<string, ((isFound: boolean) => void)[]>();
+  #link: OpenLink | undefined;
+
+  constructor({ provider, readTimeoutMs }: Pick<TierOptions, 'provider' | 'readTimeoutMs'>) {
+    this.name = provider;
+    this.isShared = provider === 'redis';
+    this.#readTimeoutMs = readTimeoutMs;
+  }
+
+  /** Until then, and when the tier's thread is gone, there is nothing to recall. */
+  connect({ port, counts }: TierConnection): void {
+    const link = { channel: new ThreadChannel(port), counts: new ConnectionCounts(counts), kept: 0 };
+    this.#link = link;
+    this.#catchUp(link);
+    port.on('close', () => {
+      link.channel.close(new Error(`the thread of ${this.name} has ended`));
+      if (this.#link === link) this.#link = undefined;
+    });
+  }
+
+  recall(address: TierAddress, done: (isFound: boolean) => void): boolean {
+    const waiting = this.#recalls.get(address.key);
+    if (waiting) {
+      waiting.push(done);
+      return true;
+    }
+    const link = this.#link;
+    if (!link || !this.#catchUp(link) || !this.#pace.mayAsk(performance.now())) return false;
+    this.#recalls.set(address.key, [done]);
+    this.#ask(link.channel, address);
+    return true;
+  }
+
+  keep(address: TierAddress): void {
+    const link = this.#link;
+    if (!link || isBusy(link)) {
+      // What it has may be older, and clients have seen the newer one.
+      this.#missed.add({ by: 'uri', value: address.uri, isSoft: false, atMs: Date.now() });
+      return;
+    }
+    link.kept = (link.kept + 1) | 0;
+    this.#tell(KEEP, address);
+  }
+
+  remove(address: TierAddress): void {
+    this.#tell(REMOVE, address);
+  }
+
+  async purge(purge: Purge): Promise<void> {
+    const link = this.#link;
+    if (!link) {
+      this.#missed.add(purge);
+      throw new Error(`${this.name} cannot be told of a purge now`);
+    }
+    // Seen by the tier before this thread's client hears anything: see `TierHost`.
+    link.counts.announcePurge();
+    await within(PURGE_MS, link.channel.ask(PURGE, purge));
+  }
+
+  /** Tells what could not be told before. False: not yet, and until then what the tier has may be outdated. */
+  #catchUp(link: OpenLink): boolean {
+    if (this.#missed.isEmpty) return true;
+    if (isBusy(link)) return false;
+    for (const purge of this.#missed.take()) this.purge(purge).catch(() => undefined);
+    return true;
+  }
+
+  #ask(channel: ThreadChannel, address: TierAddress): void {
+    let isOver = false;
+    const end = (isFound: boolean, isLate: boolean): void => {
+      if (isOver) return;
+      isOver = true;
+      clearTimeout(timeout);
+      this.#pace.note(isLate, performance.now());
+      const waiting = this.#recalls.get(address.key) ?? [];
+      this.#recalls.delete(address.key);
+      for (const done of waiting) done(isFound);
+    };
+    const timeout = setTimeout(end, this.#readTimeoutMs, false, true);
+    channel.ask(RECALL, address).then(
+      (isFound) => {
+        end(isFound, false);
+      },
+      () => {
+        end(false, false);
+      },
+    );
+  }
+
+  #tell(topic: Topic<TierAddress>, address: TierAddress): void {
+    this.#link?.channel.notify({ topic: topic.name, value: address, keepsLast: false });
+  }
+}
+
+function isBusy({ kept, counts }: OpenLink): boolean {
+  return kept - counts.taken >= MOST_WAITING;
+}
+
+async function within(ms: number, work: Promise<unknown>): Promise<void> {
+  let timeout: NodeJS.Timeout | undefined;
+  const late = new Promise<never>((_, reject) => {
+    timeout = setTimeout(() => {
+      reject(new Error(`no answer within ${String(ms)} ms`));
+    }, ms);
+  });
+  try {
+    await Promise.race([work, late]);
+  } finally {
+    clearTimeout(timeout);
+  }
+}

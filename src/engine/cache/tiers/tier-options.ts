@@ -1,0 +1,42 @@
+/** Where a tier below memory keeps what it has. */
+export type TierOptions = FilesOptions | RedisOptions;
+
+interface AnyTierOptions {
+  /** How long a request waits for what may be in the tier, in ms. */
+  readonly readTimeoutMs: number;
+}
+
+export interface FilesOptions extends AnyTierOptions {
+  readonly provider: 'filesystem';
+  readonly folder: string;
+  /** Of all that is in it. */
+  readonly maxSizeBytes: number;
+}
+
+export interface RedisOptions extends AnyTierOptions {
+  readonly provider: 'redis';
+  readonly client: 'standard' | 'cluster' | 'sentinel';
+  /** host:port of servers or sentinels, or the path of a socket. */
+  readonly endpoints: readonly RedisEndpoint[];
+  readonly sentinelMaster?: string;
+  readonly username?: string;
+  readonly password?: RedisPassword;
+  readonly db: number;
+  /** Before every key: who has another one has other objects. */
+  readonly keyPrefix: string;
+  readonly connectTimeoutMs: number;
+  readonly writeTimeoutMs: number;
+  readonly retry: { readonly minMs: number; readonly maxMs: number };
+  readonly tls?: RedisTls;
+}
+
+export type RedisEndpoint = { readonly host: string; readonly port: number } | { readonly path: string };
+
+/** A file is read again for each connection, so that a password can be changed. */
+export type RedisPassword = { readonly file: string } | { readonly text: string };
+
+export interface RedisTls {
+  readonly caFile?: string;
+  readonly serverName?: string;
+  readonly isVerified: boolean;
+}

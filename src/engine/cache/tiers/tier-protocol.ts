@@ -1,0 +1,62 @@
+/** What workers and the main thread say to the thread of a lower tier. */
+import type { MessagePort } from 'node:worker_threads';
+
+import { Topic } from '../../threads/message-bus.js';
+import { Question } from '../../threads/thread-channel.js';
+import type { Purge } from '../stores/purge.js';
+import type { TierAddress } from './lower-tier.js';
+import type { TierState } from './tier-state.js';
+
+/** Answered with whether something was brought to memory. */
+export const RECALL = new Question<TierAddress, boolean>('recall');
+export const PURGE = new Question<Purge, undefined>('purge');
+export const KEEP = new Topic<TierAddress>('keep');
+export const REMOVE = new Topic<TierAddress>('remove');
+
+/** The way between a worker and the tier. */
+export interface TierConnection {
+  readonly port: MessagePort;
+  /** Of a {@link ConnectionCounts}. */
+  readonly counts: SharedArrayBuffer;
+}
+
+export const ATTACH = new Question<TierConnection, undefined>('attach');
+/** Lets another process have the files, while this one still serves. */
+export const LEAVE = new Question<undefined, undefined>('leave');
+/** Published once a second. */
+export const TIER_STATE = new Topic<TierState>('tier state');
+
+const PURGES = 0;
+const TAKEN = 1;
+const CELLS = 2;
+
+/** What both ends of a connection have to know before a message arrives. */
+export class ConnectionCounts {
+  readonly #cells: Int32Array;
+
+  constructor(memory: SharedArrayBuffer) {
+    this.#cells = new Int32Array(memory);
+  }
+
+  static create(): SharedArrayBuffer {
+    return new SharedArrayBuffer(CELLS * Int32Array.BYTES_PER_ELEMENT);
+  }
+
+  /** Purges that the worker has begun: the tier has heard of them or is about to. */
+  get purges(): number {
+    return Atomics.load(this.#cells, PURGES);
+  }
+
+  announcePurge(): void {
+    Atomics.add(this.#cells, PURGES, 1);
+  }
+
+  /** Objects that the tier was told of and has dealt with. */
+  get taken(): number {
+    return Atomics.load(this.#cells, TAKEN);
+  }
+
+  take(): void {
+    Atomics.add(this.#cells, TAKEN, 1);
+  }
+}

@@ -1,0 +1,67 @@
+/** Entry of the thread of a lower tier. It serves nobody, so it may wait for disks and servers. */
+import { parentPort, workerData } from 'node:worker_threads';
+
+import { createLogger, type Logger, type LogLevel } from '../../../telemetry/logger.js';
+import { ThreadChannel } from '../../threads/thread-channel.js';
+import { SharedStore } from '../stores/shared/shared-store.js';
+import type { BackingEvents, TierBacking } from './tier-backing.js';
+import { TierHost } from './tier-host.js';
+import type { TierOptions } from './tier-options.js';
+import { ATTACH, LEAVE, TIER_STATE } from './tier-protocol.js';
+
+/** Handed to the thread when it is started. */
+export interface TierStart {
+  readonly cache: string;
+  readonly tier: TierOptions;
+  readonly memory: SharedArrayBuffer;
+  /** Its number among those that use the memory. */
+  readonly thread: number;
+  readonly maxObjectBytes: number;
+  readonly logLevel: LogLevel;
+}
+
+const STATE_MS = 1_000;
+
+async function backingOf(
+  { cache, tier }: TierStart,
+  logger: Logger,
+): Promise<(events: BackingEvents) => TierBacking> {
+  // Each loads what it needs alone.
+  if (tier.provider === 'redis') {
+    const { RedisTier } = await import('./redis/redis-tier.js');
+    return (events) => new RedisTier({ ...tier, cache, logger }, events);
+  }
+  const { FilesTier } = await import('./files/files-tier.js');
+  return (events) => new FilesTier({ ...tier, cache, logger }, events);
+}
+
+if (!parentPort) throw new Error('this file is the entry of a thread');
+
+// What `LowerTiers` hands over; nobody else starts this file.
+const start = workerData as TierStart;
+const logger = createLogger(start.logLevel).child({ component: 'engine', cache: start.cache });
+// Invariant 10: no input ends the process.
+process.on('uncaughtException', (error) => {
+  logger.error({ err: error }, 'unexpected error in the thread of a cache');
+});
+
+const channel = new ThreadChannel(parentPort);
+const host = new TierHost({ memory: new SharedStore(start), open: await backingOf(start, logger) });
+channel.respond(ATTACH, (connection) => {
+  host.attach(connection);
+  return undefined;
+});
+channel.respond(LEAVE, async () => {
+  await host.close();
+  return undefined;
+});
+setInterval(() => {
+  const { cache, tier } = start;
+  const value = {
+    cache,
+    provider: tier.provider,
+    usage: host.backing.usage,
+    operations: host.operations.all(),
+  };
+  channel.notify({ topic: TIER_STATE.name, value, keepsLast: false });
+}, STATE_MS);

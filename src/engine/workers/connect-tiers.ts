@@ -1,0 +1,41 @@
+import type { TierConnection } from '../cache/tiers/tier-protocol.js';
+import type { Logger } from '../../telemetry/logger.js';
+
+/** A disk that hangs must not keep a worker from serving. */
+const PATIENCE_MS = 3_000;
+
+interface TierConnecting {
+  readonly caches: readonly string[];
+  readonly connect: (cache: string) => Promise<TierConnection | undefined>;
+  readonly attach: (cache: string, connection: TierConnection) => Promise<void>;
+  readonly logger: Logger;
+  readonly patienceMs?: number;
+}
+
+/** Connects a worker with the tiers below its caches. Those that take too long are connected later; it serves without them. */
+export async function connectTiers({
+  caches,
+  connect,
+  attach,
+  logger,
+  patienceMs = PATIENCE_MS,
+}: TierConnecting): Promise<void> {
+  const missing = new Set(caches);
+  const connected = caches.map(async (cache) => {
+    const connection = await connect(cache);
+    if (connection) await attach(cache, connection);
+    missing.delete(cache);
+  });
+  let timeout: NodeJS.Timeout | undefined;
+  const late = new Promise<void>((resolve) => {
+    timeout = setTimeout(() => {
+      logger.warn({ caches: [...missing] }, 'what is below memory does not answer, serving without it');
+      resolve();
+    }, patienceMs);
+  });
+  try {
+    await Promise.race([Promise.all(connected), late]);
+  } finally {
+    clearTimeout(timeout);
+  }
+}

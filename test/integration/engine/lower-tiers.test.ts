@@ -1,0 +1,118 @@
+import { expect } from 'chai';
+import { Redis } from 'ioredis';
+
+import { FilesTier } from '../../../src/engine/cache/tiers/files/files-tier.js';
+import { RedisTier } from '../../../src/engine/cache/tiers/redis/redis-tier.js';
+import type { RedisOptions } from '../../../src/engine/cache/tiers/tier-options.js';
+import { createLogger } from '../../../src/telemetry/logger.js';
+import { messageOf } from '../../../src/util/errors.js';
+import { describeCacheStore } from '../../support/engine/cache-store-contract.js';
+import { describeLowerTier, type TierBench, TierProcess } from '../../support/engine/lower-tier-contract.js';
+import { TieredStores } from '../../support/engine/tiered-stores.js';
+import { needsRedis, RedisServer } from '../../support/redis-server.js';
+import { TemporaryDirectory } from '../../support/temporary-directory.js';
+import { until } from '../../support/until.js';
+
+const logger = createLogger('silent');
+
+/** What a store has to do, with the tier below it, and what the tier has to do beyond that. */
+function describeTier(provider: 'filesystem' | 'redis', bench: () => TierBench): void {
+  const stores = new TieredStores(provider);
+  afterEach(() => stores.close());
+  describeCacheStore(`memory above ${provider}`, (size) => stores.open(size, bench()));
+  describeLowerTier(provider, bench);
+}
+
+describe('files below memory', () => {
+  const folder = new TemporaryDirectory();
+  let tests = 0;
+
+  after(() => {
+    folder.remove();
+  });
+
+  describeTier('filesystem', () => {
+    const options = { folder: folder.at(String(tests++)), cache: 'default', maxSizeBytes: 64 * 1024 * 1024 };
+    return { isShared: false, open: (events) => new FilesTier({ ...options, logger }, events) };
+  });
+});
+
+describe('Redis below memory', () => {
+  let server: RedisServer | undefined;
+  let tests = 0;
+
+  before(async function () {
+    needsRedis(this);
+    server = await RedisServer.start();
+  });
+
+  after(() => server?.stop());
+
+  const bench = (): TierBench => {
+    const options: RedisOptions = {
+      provider: 'redis',
+      client: 'standard',
+      endpoints: [{ host: '127.0.0.1', port: server?.port ?? 0 }],
+      db: 0,
+      keyPrefix: `test${String(tests++)}`,
+      readTimeoutMs: 250,
+      writeTimeoutMs: 3_000,
+      connectTimeoutMs: 5_000,
+      retry: { minMs: 10, maxMs: 100 },
+    };
+    return {
+      isShared: true,
+      open: (events) => new RedisTier({ ...options, cache: 'default', logger }, events),
+    };
+  };
+  describeTier('redis', bench);
+
+  describe('that has no place left', () => {
+    const running: TierProcess[] = [];
+    let place: TierBench;
+    const start = async (): Promise<TierProcess> => {
+      const process = new TierProcess((events) => place.open(events));
+      running.push(process);
+      await process.connected();
+      return process;
+    };
+
+    afterEach(async () => {
+      for (const process of running.splice(0)) await process.close();
+    });
+
+    it('still gives what it has, and takes what is purged for gone', async () => {
+      place = bench();
+      const first = await start();
+      for (const key of ['kept', 'meant']) await first.store(key, key);
+      const client = new Redis(server?.port ?? 0, '127.0.0.1');
+      await client.config('SET', 'maxmemory', '1');
+      try {
+        const second = new TierProcess((events) => place.open(events));
+        running.push(second);
+        await until(async () => (await second.recall('kept')) === 'kept');
+        await first.purge({ by: 'uri', value: 'http://a.test/meant', isSoft: false, atMs: Date.now() });
+        expect(await second.recall('meant')).to.equal(undefined);
+        const tagged = first.purge({ by: 'tag', value: 'x', isSoft: false, atMs: Date.now() });
+        expect(await tagged.catch(messageOf), 'those who come later would not know').to.contain('OOM');
+      } finally {
+        await client.config('SET', 'maxmemory', '0');
+        client.disconnect();
+      }
+    });
+
+    it('gives nothing back that was purged, even without its list of purges', async () => {
+      place = bench();
+      const first = await start();
+      await first.store('purged', 'old', { tags: ['meant'] });
+      await first.purge({ by: 'tag', value: 'meant', isSoft: false, atMs: Date.now() });
+      const client = new Redis(server?.port ?? 0, '127.0.0.1');
+      const dropped = await client.del(`test${String(tests - 1)}:1:default:purges`);
+      client.disconnect();
+      expect(dropped).to.equal(1);
+      // Another purge begins a new list.
+      await first.purge({ by: 'tag', value: 'other', isSoft: false, atMs: Date.now() });
+      expect(await (await start()).recall('purged')).to.equal(undefined);
+    });
+  });
+});

@@ -1,0 +1,127 @@
+import { readFileSync } from 'node:fs';
+import { DatabaseSync } from 'node:sqlite';
+import { gunzipSync } from 'node:zlib';
+
+import { expect } from 'chai';
+import { Redis } from 'ioredis';
+
+import type { Purge } from '../../../src/engine/cache/stores/purge.js';
+import { FilesTier } from '../../../src/engine/cache/tiers/files/files-tier.js';
+import { FILE_VERSION } from '../../../src/engine/cache/tiers/files/object-file.js';
+import { REDIS_VERSION, RedisTier } from '../../../src/engine/cache/tiers/redis/redis-tier.js';
+import type { BackingEvents } from '../../../src/engine/cache/tiers/tier-backing.js';
+import { createLogger } from '../../../src/telemetry/logger.js';
+import { WRITTEN_RECORDS } from '../../support/engine/stored-samples.js';
+import { needsRedis, RedisServer } from '../../support/redis-server.js';
+import { TemporaryDirectory } from '../../support/temporary-directory.js';
+import { until } from '../../support/until.js';
+
+const logger = createLogger('silent');
+const ADDRESS = { key: 'key', uri: 'https://a.test/path?query' };
+const RECORD = Buffer.from(WRITTEN_RECORDS[1] ?? '', 'base64');
+const PURGE: Purge = {
+  by: 'tag',
+  value: 'blue',
+  isSoft: true,
+  namespace: 'shop',
+  atMs: 1_700_000_000_000,
+};
+
+/** Keeps what a tier tells of purges. */
+function listen(): { readonly purges: Purge[]; readonly events: BackingEvents } {
+  const purges: Purge[] = [];
+  return { purges, events: { purged: (purge) => purges.push(purge), isInMemory: () => false } };
+}
+
+describe('stored data (whoever changes it raises the version, and names the commit in CONTRIBUTING.md)', () => {
+  describe('files of version 1', () => {
+    const folder = new TemporaryDirectory();
+    const sample = gunzipSync(readFileSync(new URL('../../support/engine/stored-v1.db.gz', import.meta.url)));
+
+    after(() => {
+      folder.remove();
+    });
+
+    const open = (name: string, events: BackingEvents): FilesTier =>
+      new FilesTier(
+        { folder: folder.at(name), cache: 'default', maxSizeBytes: 64 * 1024 * 1024, logger },
+        events,
+      );
+
+    it('are read: an object and a purge', async () => {
+      folder.write('old/default.v1.db', sample);
+      const { purges, events } = listen();
+      const tier = open('old', events);
+      expect(tier.usage.objects).to.equal(1);
+      expect(await tier.read(ADDRESS)).to.deep.equal(RECORD);
+      expect(purges).to.deep.equal([PURGE]);
+      await tier.close();
+    });
+
+    it('have the tables that are made today', async () => {
+      folder.write('old/default.v1.db', sample);
+      await open('new', listen().events).close();
+      const [old, today] = ['old/default.v1.db', `new/default.v${String(FILE_VERSION)}.db`].map((name) => {
+        const database = new DatabaseSync(folder.at(name), { readOnly: true });
+        const tables = database.prepare('SELECT name, sql FROM sqlite_master ORDER BY name').all();
+        database.close();
+        return tables;
+      });
+      expect(today).to.deep.equal(old);
+    });
+  });
+
+  describe('keys of Redis of version 1', () => {
+    const KEY = 'trickster:1:default:Fg2lMKoa5cN9syx8w20KVJ';
+    const FIELD = 'LHDhK3oGRvkiefQnx7OOcz';
+    const STREAM = 'trickster:1:default:purges';
+    let server: RedisServer | undefined;
+    let client: Redis | undefined;
+
+    before(async function () {
+      needsRedis(this);
+      server = await RedisServer.start();
+      client = new Redis(server.port, '127.0.0.1');
+    });
+
+    after(async () => {
+      client?.disconnect();
+      await server?.stop();
+    });
+
+    it('are read, and written: an object and a purge', async () => {
+      if (!server || !client) throw new Error('there is no Redis');
+      expect(REDIS_VERSION).to.equal(1);
+      await client.hset(KEY, FIELD, RECORD);
+      await client.xadd(STREAM, '*', 'purge', JSON.stringify({ from: 'another replica', purge: PURGE }));
+      const { purges, events } = listen();
+      const tier = new RedisTier(
+        {
+          provider: 'redis',
+          client: 'standard',
+          endpoints: [{ host: '127.0.0.1', port: server.port }],
+          db: 0,
+          keyPrefix: 'trickster',
+          readTimeoutMs: 250,
+          writeTimeoutMs: 3_000,
+          connectTimeoutMs: 5_000,
+          retry: { minMs: 10, maxMs: 100 },
+          cache: 'default',
+          logger,
+        },
+        events,
+      );
+      await until(async () => (await tier.read(ADDRESS).catch(() => undefined))?.equals(RECORD) === true);
+      expect(purges).to.deep.equal([PURGE]);
+      await tier.remove(ADDRESS);
+      expect(await client.hlen(KEY)).to.equal(0);
+      await tier.write(ADDRESS, { bytes: RECORD, usefulMs: 60_000 });
+      expect(await client.hgetBuffer(KEY, FIELD)).to.deep.equal(RECORD);
+      await tier.purge(PURGE);
+      const [, last] = await client.xrange(STREAM, '-', '+');
+      expect(last?.[1][0]).to.equal('purge');
+      expect(JSON.parse(last?.[1][1] ?? '')).to.deep.include({ purge: PURGE });
+      await tier.close();
+    });
+  });
+});

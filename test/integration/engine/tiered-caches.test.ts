@@ -1,0 +1,292 @@
+import { once } from 'node:events';
+import { createServer, type Server, type Socket } from 'node:net';
+
+import { expect } from 'chai';
+
+import type { RedisOptions, TierOptions } from '../../../src/engine/cache/tiers/tier-options.js';
+import { type Answer, CachingPool } from '../../support/engine/caching-pool.js';
+import { needsRedis, RedisServer } from '../../support/redis-server.js';
+import { TemporaryDirectory } from '../../support/temporary-directory.js';
+import { until } from '../../support/until.js';
+
+const CACHE_STATUS = 'cache-status';
+
+/** Processes with an origin in common whose answers say how often it was asked. */
+class Replicas {
+  version = 0;
+  readonly #running: CachingPool[] = [];
+  readonly #tier: TierOptions;
+
+  constructor(tier: TierOptions) {
+    this.#tier = tier;
+  }
+
+  async start(workers = 2): Promise<CachingPool> {
+    const pool = new CachingPool({
+      workers,
+      tier: this.#tier,
+      origin: (request, response) => {
+        if (request.method !== 'GET') {
+          response.writeHead(204).end();
+          return;
+        }
+        this.version++;
+        response.writeHead(200, { 'cache-control': 'max-age=600', vary: 'accept', 'cache-tag': 'all' });
+        response.end(`version ${String(this.version)}`);
+      },
+    });
+    this.#running.push(pool);
+    await pool.start();
+    return pool;
+  }
+
+  async close(): Promise<void> {
+    for (const pool of this.#running.splice(0)) await pool.close();
+  }
+}
+
+const NOTHING = { urls: [], prefixes: [], hosts: [], tags: [], everything: false, soft: false };
+
+/** Of the tier below memory. */
+function written(pool: CachingPool): number {
+  const operations = pool.pool.caches().flatMap((each) => each.operations);
+  return operations.find(({ operation, status }) => operation === 'set' && status === 'ok')?.objects ?? 0;
+}
+
+/** Whoever looks into the tier from now on finds the answer, with its signpost. Rejects when the tier does not take it. */
+async function askKept(pool: CachingPool, path: string): Promise<Answer> {
+  const before = written(pool);
+  const answer = await pool.ask(path);
+  const isFetched = String(answer.headers[CACHE_STATUS]).endsWith('stored');
+  if (isFetched) await until(() => written(pool) >= before + 2, 5, 3_000);
+  return answer;
+}
+
+/** Workers, and what is below them, take their time to start where many tests run at once. */
+const PATIENCE_MS = 60_000;
+
+/** At once, whichever worker is asked next. */
+async function expectHeldChanges(replicas: Replicas): Promise<void> {
+  const pool = await replicas.start();
+  const changes: Readonly<Record<string, (path: string) => Promise<unknown>>> = {
+    'an unsafe method': (path) => pool.ask(path, { method: 'PUT' }),
+    'a purge of the address': (path) => pool.pool.purge({ ...NOTHING, urls: [`http://a.test${path}`] }),
+    'a purge by tag': () => pool.pool.purge({ ...NOTHING, tags: ['all'] }),
+    'a purge of everything': () => pool.pool.purge({ ...NOTHING, everything: true }),
+    'a newer copy': (path) => pool.ask(path, { headers: { 'cache-control': 'no-cache' } }),
+  };
+  for (const [index, [what, change]] of Object.entries(changes).entries()) {
+    const path = `/${String(index)}`;
+    const { body: old } = await askKept(pool, path);
+    await change(path);
+    const answers = await pool.askAll(8, path);
+    const bodies = new Set(answers.map(({ body }) => body));
+    expect(bodies, what).to.have.length(1);
+    expect(bodies, what).to.not.include(old);
+  }
+}
+
+describe('a cache with files below memory', function () {
+  this.timeout(PATIENCE_MS);
+  const folder = new TemporaryDirectory();
+  let tests = 0;
+  let replicas: Replicas;
+
+  beforeEach(() => {
+    const path = folder.at(String(tests++));
+    const maxSizeBytes = 64 * 1024 * 1024;
+    replicas = new Replicas({ provider: 'filesystem', folder: path, maxSizeBytes, readTimeoutMs: 5_000 });
+  });
+
+  afterEach(() => replicas.close());
+
+  after(() => {
+    folder.remove();
+  });
+
+  for (const workers of [1, 2]) {
+    it(`answers from before a restart, all variants (${String(workers)} workers)`, async () => {
+      const first = await replicas.start(workers);
+      const texts = ['a', 'b'].map((accept) => ({ headers: { accept } }));
+      const before: Answer[] = [];
+      for (const asking of texts) before.push(await first.ask('/a', asking));
+      // Each with its signpost.
+      await until(() => written(first) >= 3);
+      await first.close();
+      const second = await replicas.start(workers);
+      for (const [index, asking] of texts.entries()) {
+        const answers = await second.askAll(8, '/a', asking);
+        expect(new Set(answers.map(({ body }) => body))).to.deep.equal(new Set([before[index]?.body]));
+        const found = answers.map(({ headers }) => headers[CACHE_STATUS]);
+        expect(found.some((status) => String(status).includes('; hit; detail=filesystem; ttl='))).to.equal(
+          true,
+        );
+      }
+      expect(replicas.version).to.equal(2);
+    });
+  }
+
+  it('holds a purge, an unsafe method and a newer copy before their caller has an answer', () =>
+    expectHeldChanges(replicas));
+
+  it('never brings back what an unsafe request or a purge has dropped', async () => {
+    const first = await replicas.start();
+    for (const path of ['/put', '/purged', '/kept']) await askKept(first, path);
+    await first.close();
+    const second = await replicas.start();
+    expect((await second.ask('/put', { method: 'PUT' })).status).to.equal(204);
+    for (const answer of await second.askAll(8, '/put')) expect(answer.body).to.equal('version 4');
+    await second.pool.purge({ ...NOTHING, prefixes: ['http://a.test/pur'] });
+    expect((await second.ask('/purged')).body).to.equal('version 5');
+    await until(() => written(second) >= 4);
+    await second.close();
+    const third = await replicas.start();
+    expect((await third.ask('/put')).body).to.equal('version 4');
+    expect((await third.ask('/purged')).body).to.equal('version 5');
+    expect((await third.ask('/kept')).body).to.equal('version 3');
+  });
+
+  it('answers only-if-cached and HEAD from files as well', async () => {
+    const first = await replicas.start();
+    await askKept(first, '/a');
+    await first.close();
+    const second = await replicas.start();
+    expect(await second.pool.inspect('http://a.test/a'), 'not denied').to.deep.equal({
+      stored: [],
+      below: ['filesystem'],
+    });
+    expect((await second.ask('/a', { method: 'HEAD' })).headers[CACHE_STATUS]).to.contain('; hit');
+    const only = { headers: { 'cache-control': 'only-if-cached' } };
+    expect((await second.ask('/a', only)).status).to.equal(200);
+    expect((await second.ask('/b', only)).status).to.equal(504);
+  });
+});
+
+function redisAt(port: number, rest: Partial<RedisOptions> = {}): RedisOptions {
+  return {
+    provider: 'redis',
+    client: 'standard',
+    endpoints: [{ host: '127.0.0.1', port }],
+    db: 0,
+    keyPrefix: 'test',
+    readTimeoutMs: 250,
+    writeTimeoutMs: 1_000,
+    connectTimeoutMs: 1_000,
+    retry: { minMs: 10, maxMs: 100 },
+    ...rest,
+  };
+}
+
+describe('a cache with Redis below memory', function () {
+  this.timeout(PATIENCE_MS);
+  let replicas: Replicas | undefined;
+  let server: RedisServer | undefined;
+  let primary: RedisServer | undefined;
+
+  before(function () {
+    needsRedis(this);
+  });
+
+  afterEach(async () => {
+    await replicas?.close();
+    await server?.stop();
+    await primary?.stop();
+    replicas = server = primary = undefined;
+  });
+
+  /** Both are connected when one has what the other fetched. */
+  async function untilShared(first: CachingPool, second: CachingPool): Promise<void> {
+    let tries = 0;
+    const isShared = async (): Promise<boolean> => {
+      const path = `/probe${String(tries++)}`;
+      const { body } = await askKept(first, path);
+      return (await askKept(second, path)).body === body;
+    };
+    await until(() => isShared().catch(() => false), 50, PATIENCE_MS / 2);
+  }
+
+  it('gives every replica what one of them has fetched, and takes away what one of them has purged', async () => {
+    server = await RedisServer.start();
+    replicas = new Replicas(redisAt(server.port));
+    const [first, second] = [await replicas.start(), await replicas.start()];
+    await untilShared(first, second);
+    const { body } = await askKept(first, '/a');
+    expect((await second.ask('/a')).body).to.equal(body);
+    expect((await first.ask('/a', { method: 'PUT' })).status).to.equal(204);
+    await until(async () => (await askKept(second, '/a')).body !== body);
+    const newer = await second.ask('/a');
+    expect((await first.ask('/a')).body, 'the new version').to.equal(newer.body);
+    await second.pool.purge({ ...NOTHING, tags: ['all'] });
+    await until(async () => (await first.ask('/a')).body !== newer.body);
+  });
+
+  it('holds a purge, an unsafe method and a newer copy before their caller has an answer', async () => {
+    server = await RedisServer.start();
+    replicas = new Replicas(redisAt(server.port));
+    await expectHeldChanges(replicas);
+  });
+
+  it('goes on without Redis when it is gone, and with it when it is back', async () => {
+    server = await RedisServer.start();
+    replicas = new Replicas(redisAt(server.port));
+    const [first, second] = [await replicas.start(), await replicas.start()];
+    await untilShared(first, second);
+    await server.stop();
+    for (let i = 0; i < 20; i++) expect((await first.ask(`/gone${String(i)}`)).status).to.equal(200);
+    await server.run();
+    await untilShared(first, second);
+  });
+
+  const faults: Readonly<Record<string, () => Promise<number>>> = {
+    'is full': async () => (server = await RedisServer.start('--maxmemory', '1')).port,
+    'is a read-only replica': async () => {
+      primary = await RedisServer.start();
+      server = await RedisServer.start(
+        ...['--replicaof', '127.0.0.1', String(primary.port)],
+        // Its copy is for memory alone.
+        ...['--repl-diskless-load', 'on-empty-db'],
+      );
+      return server.port;
+    },
+    'wants a password': async () => (server = await RedisServer.start('--requirepass', 'x')).port,
+    'does not go on': async () => {
+      server = await RedisServer.start();
+      server.signal('SIGSTOP');
+      return server.port;
+    },
+    'answers nonsense': () =>
+      listen((socket) => socket.write('+OK\r\n$-7\r\nHTTP/1.1 400 Bad Request\r\n\r\n')),
+    'answers nothing': () => listen(() => undefined),
+  };
+  for (const [what, begin] of Object.entries(faults)) {
+    it(`costs hits and nothing else when Redis ${what}`, async () => {
+      replicas = new Replicas(redisAt(await begin()));
+      const pool = await replicas.start();
+      const startedAt = performance.now();
+      for (let i = 0; i < 20; i++) {
+        const answers = [await pool.ask(`/${String(i)}`), await pool.ask(`/${String(i)}`)];
+        expect(answers.map(({ status }) => status)).to.deep.equal([200, 200]);
+        expect(answers[1]?.body, 'from memory').to.equal(answers[0]?.body);
+      }
+      expect(performance.now() - startedAt, 'not everybody waits').to.be.lessThan(20 * 250);
+    });
+  }
+});
+
+const servers: Server[] = [];
+
+after(() => {
+  for (const each of servers) each.close();
+});
+
+async function listen(answer: (socket: Socket) => unknown): Promise<number> {
+  const server = createServer((socket) => {
+    socket.on('error', () => undefined);
+    socket.on('data', () => answer(socket));
+  }).listen(0, '127.0.0.1');
+  servers.push(server);
+  await once(server, 'listening');
+  const address = server.address();
+  if (typeof address !== 'object' || !address) throw new Error('no port');
+  return address.port;
+}

@@ -1,0 +1,16 @@
+export const FILE_KEYS = 200;
+
+/** What a process that may be killed tells. */
+export interface Change {
+  readonly key: string;
+  readonly version: number;
+  readonly isDone: boolean;
+}
+
+const MOST_BYTES = 100_000;
+
+/** No other key or version has the same, nor any part of it. */
+export function versionedBody(key: string, version: number): Buffer {
+  const length = (version * 7_919) % MOST_BYTES;
+  return Buffer.alloc(length, `${key} ${String(version)} `);
+}

@@ -1,0 +1,243 @@
+import { randomUUID } from 'node:crypto';
+
+import { expect } from 'chai';
+
+import { cacheKeyOf } from '../../../src/engine/cache/stores/cache-key.js';
+import { createStoreMemory } from '../../../src/engine/cache/stores/shared/create-store-memory.js';
+import { SharedStore } from '../../../src/engine/cache/stores/shared/shared-store.js';
+import type { Purge, PurgeTarget } from '../../../src/engine/cache/stores/purge.js';
+import type { StoredResponse } from '../../../src/engine/cache/stored-response.js';
+import { encodeRecord } from '../../../src/engine/cache/tiers/record.js';
+import type { BackingEvents, TierBacking } from '../../../src/engine/cache/tiers/tier-backing.js';
+import { TierHost } from '../../../src/engine/cache/tiers/tier-host.js';
+import { until } from '../until.js';
+import { bodyOf, found, store, storedOf } from './cache-store-contract.js';
+
+const MAX_OBJECT = 1024 * 1024;
+
+/** One process: its memory and the tier below. */
+export class TierProcess {
+  readonly memory: SharedStore;
+  readonly host: TierHost;
+
+  constructor(open: (events: BackingEvents) => TierBacking) {
+    const memory = createStoreMemory(8 * MAX_OBJECT, 1);
+    if (!memory) throw new Error('no shared memory');
+    this.memory = new SharedStore({ memory, thread: 0, maxObjectBytes: MAX_OBJECT });
+    this.host = new TierHost({ memory: this.memory, open });
+  }
+
+  /** Resolves when the tier takes what is stored, and gives it back. */
+  async connected(): Promise<void> {
+    const key = `probe ${randomUUID()}`;
+    await until(async () => {
+      await this.store(key, key);
+      return (await this.host.backing.read({ key, uri: uriOf(key) })) !== undefined;
+    });
+  }
+
+  /** Stores something as a fetch does, and waits until the tier has it. */
+  async store(key: string, body: string, rest: Partial<StoredResponse> = {}): Promise<StoredResponse> {
+    const response = freshOf(key, body.length, rest);
+    if (!store(this.memory, key, { response, body })) throw new Error('there is no place');
+    await this.host.keep({ key, uri: response.uri });
+    return response;
+  }
+
+  /** What a client gets that asks for it; undefined: the backend is asked. */
+  async recall(key: string): Promise<string | undefined> {
+    await this.host.recall({ key, uri: uriOf(key) });
+    const [object] = this.memory.lookup(cacheKeyOf(key));
+    return bodyOf(this.memory, object);
+  }
+
+  async purge(purge: Purge): Promise<void> {
+    await Promise.all([this.host.purge(purge), this.memory.purge(purge)]);
+  }
+
+  close(): Promise<void> {
+    return this.host.close();
+  }
+}
+
+export interface TierBench {
+  /** Several processes can use it at the same time. */
+  readonly isShared: boolean;
+  open(events: BackingEvents): TierBacking;
+}
+
+const uriOf = (key: string): string => `http://a.test/${key}`;
+
+function freshOf(key: string, length: number, rest: Partial<StoredResponse>): StoredResponse {
+  const nowMs = Date.now();
+  return storedOf(key, length, { arrivedAtMs: nowMs, dateMs: nowMs, ...rest });
+}
+
+/** What every tier below memory has to do. `bench` is asked anew for each test, and gives an empty place. */
+export function describeLowerTier(name: string, bench: () => TierBench): void {
+  describe(`lower tier contract: ${name}`, () => {
+    const running: TierProcess[] = [];
+    let place: TierBench;
+
+    const start = async (): Promise<TierProcess> => {
+      const process = new TierProcess((events) => place.open(events));
+      running.push(process);
+      await process.connected();
+      return process;
+    };
+    /** Another replica, or the next process with the same files. */
+    const another = async (first: TierProcess): Promise<TierProcess> => {
+      if (!place.isShared) await first.close();
+      return start();
+    };
+
+    beforeEach(() => {
+      place = bench();
+    });
+
+    afterEach(async () => {
+      for (const process of running.splice(0)) await process.close();
+    });
+
+    it('gives another process what one has stored, byte by byte', async () => {
+      const first = await start();
+      const bodies = { empty: '', small: 'x', large: 'y'.repeat(700_000) };
+      const rest = {
+        etag: '"1"',
+        tags: ['a'],
+        fields: ['x', 'ü'],
+        selectors: [{ name: 'accept', value: undefined }],
+      };
+      const stored = new Map<string, StoredResponse>();
+      for (const [key, body] of Object.entries(bodies)) stored.set(key, await first.store(key, body, rest));
+      const second = await another(first);
+      for (const [key, body] of Object.entries(bodies)) {
+        expect(await second.recall(key), key).to.equal(body);
+        expect(found(second.memory, key)).to.deep.equal([stored.get(key)]);
+      }
+      expect(await second.recall('unknown')).to.equal(undefined);
+    });
+
+    it('moves what an earlier version has stored under another key', async () => {
+      const first = await start();
+      await first.store('former', 'body');
+      const second = await another(first);
+      const address = { key: 'k', uri: uriOf('former') };
+      expect(await second.host.recall({ ...address, formerKey: 'former' })).to.equal(true);
+      const isThere = async (key: string): Promise<boolean> =>
+        (await second.host.backing.read({ ...address, key })) !== undefined;
+      await until(async () => !(await isThere('former')));
+      expect(await isThere('k')).to.equal(true);
+      expect(bodyOf(second.memory, second.memory.lookup(cacheKeyOf('k'))[0])).to.equal('body');
+    });
+
+    it('has the newest of what was stored under a key, and never replaces what is newer in memory', async () => {
+      const first = await start();
+      await first.store('k', 'old');
+      await first.store('k', 'new');
+      const second = await another(first);
+      expect(await second.recall('k')).to.equal('new');
+      const response = freshOf('k', 5, { arrivedAtMs: Date.now() + 1 });
+      store(second.memory, 'k', { response, body: 'newer' });
+      expect(await second.recall('k')).to.equal('newer');
+    });
+
+    it('has nothing rather than an older version than clients have seen', async () => {
+      const { memory, host, recall } = bound(await start());
+      const old = freshOf('k', 3, {});
+      store(memory, 'k', { response: old, body: 'old' });
+      await host.keep({ key: 'k', uri: uriOf('k') });
+      const newer = store(memory, 'k', { response: freshOf('k', 5, {}), body: 'newer' });
+      // Evicted before it was kept.
+      if (newer) memory.remove(newer);
+      await host.keep({ key: 'k', uri: uriOf('k') });
+      expect(await recall('k')).to.equal(undefined);
+    });
+
+    it('keeps what is new before its process ends', async () => {
+      const first = await start();
+      await first.store('k', 'old');
+      store(first.memory, 'k', { response: freshOf('k', 3, {}), body: 'new' });
+      void first.host.keep({ key: 'k', uri: uriOf('k') });
+      await first.close();
+      expect(await (await start()).recall('k')).to.equal('new');
+    });
+
+    it('forgets what was removed', async () => {
+      const first = await start();
+      await first.store('k', 'body');
+      await first.host.remove({ key: 'k', uri: uriOf('k') });
+      expect(await (await another(first)).recall('k')).to.equal(undefined);
+    });
+
+    const targets: Readonly<Record<string, PurgeTarget & { readonly namespace?: string }>> = {
+      URI: { by: 'uri', value: uriOf('meant') },
+      prefix: { by: 'prefix', value: uriOf('me') },
+      tag: { by: 'tag', value: 'meant' },
+      'host within a namespace': { by: 'host', value: 'a.test', namespace: 'meant' },
+    };
+    for (const [what, target] of Object.entries(targets)) {
+      it(`holds a purge by ${what} in every process, for what arrived before`, async () => {
+        const first = await start();
+        const meant = { tags: ['meant'], namespace: 'meant' };
+        await first.store('meant', 'old', meant);
+        await first.store('other', 'other');
+        await first.purge({ ...target, isSoft: false, atMs: Date.now() });
+        expect(await first.recall('meant')).to.equal(undefined);
+        expect(await first.recall('other')).to.equal('other');
+        const second = await another(first);
+        expect(await second.recall('meant')).to.equal(undefined);
+        expect(await second.recall('other')).to.equal('other');
+        await second.store('meant', 'new', { ...meant, arrivedAtMs: Date.now() + 1 });
+        expect(await (await another(second)).recall('meant')).to.equal('new');
+      });
+    }
+
+    it('takes what was purged softly for stale', async () => {
+      const first = await start();
+      await first.store('k', 'body');
+      await first.purge({ by: 'everything', isSoft: true, atMs: Date.now() + 5_000 });
+      const second = await another(first);
+      expect(await second.recall('k')).to.equal('body');
+      expect(found(second.memory, 'k')[0]?.terms.lifetimeMs).to.be.within(5_000, 10_000);
+    });
+
+    it('never takes torn records, or those of another format, for what it has stored', async () => {
+      const { host, recall } = bound(await start());
+      const response = freshOf('k', 4, {});
+      const record = encodeRecord('k', { response, body: Buffer.from('body') });
+      const put = (bytes: Buffer): Promise<void> =>
+        host.backing.write({ key: 'k', uri: uriOf('k') }, { bytes, usefulMs: 60_000 });
+      const other = Buffer.from(record);
+      other.writeUInt32LE(2);
+      for (const bytes of [
+        Buffer.alloc(0),
+        Buffer.from('nonsense'),
+        record.subarray(0, -1),
+        other,
+        ...flipped(record),
+      ]) {
+        await put(bytes);
+        expect(await recall('k')).to.equal(undefined);
+      }
+      expect(await host.backing.read({ key: 'k', uri: uriOf('k') }), 'it is left alone').to.not.equal(
+        undefined,
+      );
+      await put(record);
+      expect(await recall('k')).to.equal('body');
+    });
+  });
+}
+
+function bound(process: TierProcess): Pick<TierProcess, 'memory' | 'host' | 'recall'> {
+  return { memory: process.memory, host: process.host, recall: (key) => process.recall(key) };
+}
+
+/** Each with one wrong bit. */
+function flipped(record: Buffer): readonly Buffer[] {
+  return [4, 9, 20, record.length - 1].map((at) => {
+    const copy = Buffer.from(record);
+    copy[at] = (copy[at] ?? 0) ^ 4;
+    return copy;
+  });
+}
