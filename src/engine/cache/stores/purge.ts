@@ -3,39 +3,29 @@ import { currentAge, type StoredResponse } from '../stored-response.js';
 /** A wish that stored responses be gone. It means those that arrived up to `atMs`, in ms since 1970. */
 export type Purge = {
   readonly atMs: number;
-  /** Only stale from now on: they are validated before they are served, and still stand in for errors. */
+  /** Only stale from then on, as if their lifetime had ended: validated before or while they are served. */
   readonly isSoft: boolean;
+  /** Only what routes of this namespace have fetched; absent: whatever is meant. */
+  readonly namespace?: string;
 } & PurgeTarget;
 
 export type PurgeTarget =
-  /** `uri` and `prefix` as in {@link StoredResponse.uri}; `host` with its port, when clients name one. */
+  /** `uri` and `prefix` as in {@link StoredResponse.uri}; `host` means all its ports, unless it names one. */
   { readonly by: 'uri' | 'prefix' | 'host' | 'tag'; readonly value: string } | { readonly by: 'everything' };
 
 /** What purges ask for of a response. */
-export interface Purgeable {
-  readonly uri: string;
-  readonly arrivedAtMs: number;
-  /** Members of `Cache-Tag`. */
-  readonly tags: readonly string[];
-}
+export type Purgeable = Pick<StoredResponse, 'uri' | 'arrivedAtMs' | 'tags' | 'namespace'>;
 
-export function purgeableOf({ uri, arrivedAtMs, fields }: StoredResponse): Purgeable {
-  const tags: string[] = [];
-  for (let i = 0; i + 1 < fields.length; i += 2) {
-    if (fields[i] === 'cache-tag') tags.push(...(fields[i + 1] ?? '').split(',').map((tag) => tag.trim()));
-  }
-  return { uri, arrivedAtMs, tags };
-}
-
-export function isMeant({ uri, arrivedAtMs, tags }: Purgeable, purge: Purge): boolean {
+export function isMeant({ uri, arrivedAtMs, tags, namespace }: Purgeable, purge: Purge): boolean {
   if (arrivedAtMs > purge.atMs) return false;
+  if (purge.namespace !== undefined && purge.namespace !== namespace) return false;
   switch (purge.by) {
     case 'uri':
       return uri === purge.value;
     case 'prefix':
       return uri.startsWith(purge.value);
     case 'host':
-      return hostOf(uri) === purge.value.toLowerCase();
+      return isOnHost(uri, purge.value.toLowerCase());
     case 'tag':
       return tags.includes(purge.value);
     case 'everything':
@@ -43,15 +33,27 @@ export function isMeant({ uri, arrivedAtMs, tags }: Purgeable, purge: Purge): bo
   }
 }
 
-/** A response after a soft purge: its lifetime ended then. */
-export function expiredAt(response: StoredResponse, atMs: number): StoredResponse {
-  const { terms } = response;
-  const lifetimeMs = Math.min(terms.lifetimeMs, currentAge(response, atMs));
-  return { ...response, terms: { ...terms, lifetimeMs } };
+/** In ms since 1970. */
+export function freshUntil({ arrivedAtMs, ageAtArrivalMs, terms }: StoredResponse): number {
+  return arrivedAtMs + terms.lifetimeMs - ageAtArrivalMs;
 }
 
-function hostOf(uri: string): string {
+/** A response after a soft purge: its lifetime ended then. Undefined: it had ended before. */
+export function expiredAt(response: StoredResponse, atMs: number): StoredResponse | undefined {
+  const { terms } = response;
+  const lifetimeMs = currentAge(response, atMs);
+  return terms.lifetimeMs > lifetimeMs ? { ...response, terms: { ...terms, lifetimeMs } } : undefined;
+}
+
+/** With a port, only that one; in lower case. */
+export function isOnHost(uri: string, host: string): boolean {
   const at = uri.indexOf('://') + 3;
-  const end = uri.indexOf('/', at);
-  return end < 0 ? uri.slice(at) : uri.slice(at, end);
+  if (!uri.startsWith(host, at)) return false;
+  const after = uri[at + host.length];
+  return after === undefined || after === '/' || after === '?' || (after === ':' && !hasPort(host));
+}
+
+/** An IPv6 address has colons of its own, in brackets. */
+function hasPort(host: string): boolean {
+  return /:\d+$/.test(host);
 }

@@ -1,0 +1,22 @@
+import type { Reader } from '../readers.js';
+import { list, section, value } from '../fields.js';
+
+export interface PurgeOptions {
+  /** In lower case. */
+  readonly tagFields: readonly string[];
+}
+
+const readFieldName: Reader<string> = (given) =>
+  typeof given === 'string' && /^[A-Za-z0-9!#$%&'*+.^_`|~-]+$/.test(given)
+    ? { value: given.toLowerCase() }
+    : { problem: 'must be the name of an HTTP field such as Cache-Tag' };
+
+export const purgeSection = section(
+  {
+    tag_headers: list(value(readFieldName, { meaning: 'name of a response header' }), {
+      default: ['Cache-Tag', 'Surrogate-Key'],
+      meaning: 'response headers whose members are tags ([caching](caching.md#purge-after-a-deployment))',
+    }),
+  },
+  (given): PurgeOptions => ({ tagFields: given.tag_headers }),
+);

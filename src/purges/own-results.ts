@@ -1,0 +1,30 @@
+import type { CachePurge } from '../apis/infra/cache-purge.js';
+import { keyOf } from '../apis/meta.js';
+import { objectRefOf } from '../apis/object-ref.js';
+import type { HeldStatus } from '../status/status-store.js';
+import { compareText } from '../util/collections.js';
+import type { ReplicaResult } from './purge-report.js';
+import { judge, timeOf, withLine, withVerdict } from './purge-status.js';
+
+const REPLICA = 'this process';
+
+/** What came of CachePurges in this process, for those who ask it: where objects are files there is no other status. */
+export class OwnResults {
+  readonly #held = new Map<string, HeldStatus>();
+
+  note(purge: CachePurge, result: ReplicaResult, nowMs: number): void {
+    const told = withLine({}, { name: REPLICA, time: timeOf(nowMs), ...result });
+    const status = withVerdict(told, judge(told, [REPLICA], purge.spec.soft), nowMs);
+    const { generation = 1 } = purge.metadata;
+    this.#held.set(keyOf(purge), { object: objectRefOf('CachePurge', purge), generation, status });
+  }
+
+  /** Others are gone. */
+  retain(keys: { readonly has: (key: string) => boolean }): void {
+    for (const key of this.#held.keys()) if (!keys.has(key)) this.#held.delete(key);
+  }
+
+  list(): readonly HeldStatus[] {
+    return [...this.#held].sort(([a], [b]) => compareText(a, b)).map(([, held]) => held);
+  }
+}

@@ -1,0 +1,38 @@
+import type { CachePurge } from '../apis/infra/cache-purge.js';
+import { coversHostname } from '../graph/references/hostname.js';
+import type { ProxyConfiguration } from '../ir/proxy-configuration.js';
+import type { PurgeRequest } from '../ir/purge-request.js';
+
+/** A CachePurge reaches what routes of its own namespace have fetched: another tenant's responses are none of its business. */
+export function requestOf({ metadata, spec }: CachePurge): PurgeRequest & { readonly namespace: string } {
+  const { urls = [], prefixes = [], hosts = [], tags = [], everything, soft } = spec;
+  return { urls, prefixes, hosts, tags, everything, soft, namespace: metadata.namespace };
+}
+
+/** Hosts that no route of the namespace answers for: nothing could be purged there, so something else must have been meant. */
+export function strangeHosts(
+  { urls, prefixes, hosts, namespace }: PurgeRequest,
+  configuration: ProxyConfiguration,
+): readonly string[] {
+  const served = servedHostnames(configuration, namespace);
+  const named = [
+    ...urls.map(hostOf),
+    ...prefixes.map(hostOf),
+    ...hosts.map((host) => hostOf(`http://${host}`)),
+  ];
+  return [...new Set(named)].filter((host) => !served.some((hostname) => coversHostname(hostname, host)));
+}
+
+function servedHostnames(
+  { routes, virtualHosts }: ProxyConfiguration,
+  namespace: string | undefined,
+): readonly string[] {
+  const own = new Set(routes.filter((route) => route.namespace === namespace).map(({ key }) => key));
+  return virtualHosts
+    .filter((host) => host.routes.some((key) => own.has(key)))
+    .map(({ hostname }) => hostname);
+}
+
+function hostOf(address: string): string {
+  return URL.parse(address)?.hostname ?? '';
+}

@@ -1,0 +1,82 @@
+import type { Condition } from '../apis/meta.js';
+import { isJsonObject, type JsonObject, listAt, numberAt, textAt } from '../kube/json.js';
+import { mergeConditions } from '../status/merge-conditions.js';
+import type { ReplicaResult } from './purge-report.js';
+
+/** The line of one replica in the status of a CachePurge. */
+export type ReplicaLine = ReplicaResult & { readonly name: string; readonly time: string };
+
+/** What the lines of a status amount to. */
+export interface Verdict {
+  readonly condition: Condition;
+  /** Nothing more will come. */
+  readonly isFinal: boolean;
+}
+
+const MOST_NAMES = 10;
+
+export function withLine(status: unknown, line: ReplicaLine): JsonObject {
+  const others = listAt(status, 'replicas').filter((each) => textAt(each, 'name') !== line.name);
+  const replicas = [...others, line].sort((a, b) => nameOf(a).localeCompare(nameOf(b), 'en'));
+  return { ...(isJsonObject(status) && status), replicas };
+}
+
+/** Without those that failed and take no part any more: nobody tries again there, and what they had is gone with them. */
+export function withoutGone(status: unknown, expected: readonly string[] | undefined): JsonObject {
+  const isGone = (line: unknown): boolean =>
+    textAt(line, 'result') === 'Failed' && expected?.includes(nameOf(line)) === false;
+  const replicas = listAt(status, 'replicas').filter((line) => !isGone(line));
+  return { ...(isJsonObject(status) && status), replicas };
+}
+
+/** `expected`: replicas that take part, as far as it is known. */
+export function judge(status: unknown, expected: readonly string[] | undefined, isSoft: boolean): Verdict {
+  const lines = listAt(status, 'replicas');
+  const names = lines.map(nameOf);
+  const missing = (expected ?? []).filter((name) => !names.includes(name));
+  const refused = lines.find((line) => textAt(line, 'result') === 'Refused');
+  const failed = lines.find((line) => textAt(line, 'result') === 'Failed');
+  if (missing.length > 0 || lines.length === 0) return waiting(`Waiting for ${listed(missing)}.`);
+  if (refused) return verdict('False', 'Refused', `Nothing was purged: ${textAt(refused, 'message') ?? ''}.`);
+  if (failed) return waiting(`${nameOf(failed)} tries again: ${textAt(failed, 'message') ?? ''}.`);
+  const objects = lines.reduce<number>((sum, line) => sum + (numberAt(line, 'objects') ?? 0), 0);
+  const what = `${counted(objects, 'stored response')} ${isSoft ? 'marked as stale' : 'removed'}`;
+  const unknown = expected ? '' : '; others are not known without kubernetes.published_service';
+  return verdict('True', 'Purged', `${what} in ${counted(lines.length, 'replica')}${unknown}.`);
+}
+
+export function withVerdict(status: unknown, { condition, isFinal }: Verdict, nowMs: number): JsonObject {
+  const now = timeOf(nowMs);
+  const conditions = mergeConditions(listAt(status, 'conditions'), [condition], 'all', {
+    generation: 1,
+    now,
+  });
+  return { ...(isJsonObject(status) && status), conditions, ...(isFinal && { completionTime: now }) };
+}
+
+function verdict(status: Condition['status'], reason: string, message: string): Verdict {
+  return { condition: { type: 'Complete', status, reason, message }, isFinal: true };
+}
+
+function waiting(message: string): Verdict {
+  return { ...verdict('False', 'Waiting', message), isFinal: false };
+}
+
+function listed(names: readonly string[]): string {
+  if (names.length === 0) return 'the first replica';
+  const more = names.length - MOST_NAMES;
+  return names.slice(0, MOST_NAMES).join(', ') + (more > 0 ? ` and ${String(more)} more` : '');
+}
+
+function counted(count: number, thing: string): string {
+  return `${String(count)} ${thing}${count === 1 ? '' : 's'}`;
+}
+
+function nameOf(line: unknown): string {
+  return textAt(line, 'name') ?? '';
+}
+
+/** As the API has it: without milliseconds. */
+export function timeOf(ms: number): string {
+  return new Date(ms).toISOString().replace(/\.\d+Z$/, 'Z');
+}
