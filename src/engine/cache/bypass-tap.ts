@@ -2,7 +2,7 @@ import type { Exchange } from '../exchange/exchange.js';
 import type { ResponseHead } from '../exchange/heads.js';
 import { RELAY, type ResponseTap, type TapVerdict } from '../exchange/response-cache.js';
 import { type CachePlan } from './cache-plan.js';
-import { resultFields } from './cache-result.js';
+import { applyPolicy, markMiss } from './received-fields.js';
 
 /** Lets an answer pass that is not for the store; the policy's header operations and result header still apply. */
 export class BypassTap implements ResponseTap {
@@ -18,14 +18,14 @@ export class BypassTap implements ResponseTap {
   }
 
   onHead(exchange: Exchange, head: ResponseHead): TapVerdict {
-    const { responseOperations, policy } = this.#plan;
-    responseOperations?.apply(head.fields);
-    head.fields.remove('x-trickster-result');
+    const plan = this.#plan;
+    applyPolicy(plan, head.fields);
     this.#inspect?.(head);
-    exchange.cacheResult = 'proxy-only';
-    const cacheStatus = `fwd=${this.#reason}; fwd-status=${head.status}`;
-    const flat = resultFields({ status: 'proxy-only', cacheStatus }, policy.resultHeader);
-    for (let i = 0; i + 1 < flat.length; i += 2) head.fields.add(flat[i] ?? '', flat[i + 1] ?? '');
+    const result = {
+      status: 'proxy-only',
+      cacheStatus: `fwd=${this.#reason}; fwd-status=${head.status}`,
+    } as const;
+    markMiss(exchange, head.fields, result, { plan, uri: plan.keys.uriOf(exchange), nowMs: Date.now() });
     return RELAY;
   }
 

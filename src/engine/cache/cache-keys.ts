@@ -1,8 +1,9 @@
 import { createHash } from 'node:crypto';
 import type { CachePolicy } from '../../ir/cache-policy.js';
-import type { DownstreamContext } from '../exchange/downstream.js';
 import type { Exchange } from '../exchange/exchange.js';
 import type { Fields } from '../exchange/fields.js';
+import { type QueryChoice, queryChoiceOf, withChosenQuery } from './key-query.js';
+import { cookiesOf } from './request-cookies.js';
 import { type CacheKey, cacheKeyOf } from './stores/cache-key.js';
 
 /** Hosts whose beginnings are kept. */
@@ -11,13 +12,21 @@ const KEPT_HOSTS = 1024;
 const KEPT_PATHS = 1024;
 const LONGEST_KEPT_PATH = 256;
 
+/** The name of where a request came in, the same in every process that serves the same objects. */
+export type EntranceOf = (exchange: Exchange) => string;
+
+/** For who knows no names: sockets have other addresses elsewhere. */
+export const socketOf: EntranceOf = ({ context }) => context.listener;
+
+type KeyPolicy = Pick<CachePolicy, 'keyQuery' | 'keyHeaders' | 'keyCookies' | 'corsMode'>;
+
 interface KnownKey {
   readonly beginning: string;
   readonly key: CacheKey;
 }
 
 /**
- * The keys of what answers a GET, for one backend and policy: who it belongs to, the listener, the URL as the client asked
+ * The keys of what answers a GET, for one backend and policy: who it belongs to, the Gateway's listener, the URL as the client asked
  * for it, the path as it is forwarded when a filter changed it, and what the policy adds. Every part has its length
  * before it.
  *
@@ -25,8 +34,12 @@ interface KnownKey {
  */
 export class CacheKeys {
   readonly #owner: string;
-  readonly #keyParams: readonly string[] | undefined;
-  readonly #keyHeaders: readonly string[];
+  readonly #query: QueryChoice | undefined;
+  readonly #headers: readonly string[];
+  readonly #cookies: readonly string[];
+  /** Of a request only the URL counts, and all of it. */
+  readonly #isUrlAll: boolean;
+  readonly #entranceOf: EntranceOf;
   readonly #beginnings = new Map<string, string>();
   readonly #known = new Map<string, KnownKey>();
   #listener = '';
@@ -34,10 +47,19 @@ export class CacheKeys {
   /** Of the last listener and host. */
   #beginning = '';
 
-  constructor(owner: string, { keyParams, keyHeaders }: Pick<CachePolicy, 'keyParams' | 'keyHeaders'>) {
+  constructor(
+    owner: string,
+    { keyQuery, keyHeaders, keyCookies = [], corsMode }: KeyPolicy,
+    entranceOf: EntranceOf = socketOf,
+  ) {
     this.#owner = owner;
-    this.#keyParams = keyParams?.includes('*') === true ? undefined : keyParams;
-    this.#keyHeaders = keyHeaders;
+    this.#entranceOf = entranceOf;
+    this.#query = queryChoiceOf(keyQuery);
+    // What the backend allows may be for one origin, whether it says so in Vary or not.
+    const isCorsKept = corsMode === 'preserve' || corsMode === 'merge';
+    this.#headers = isCorsKept ? [...keyHeaders, 'origin'] : keyHeaders;
+    this.#cookies = keyCookies;
+    this.#isUrlAll = !this.#query && this.#headers.length === 0 && keyCookies.length === 0;
   }
 
   of(exchange: Exchange): CacheKey {
@@ -45,10 +67,20 @@ export class CacheKeys {
     if (context.listener !== this.#listener || originalAuthority !== this.#authority) {
       this.#listener = context.listener;
       this.#authority = originalAuthority;
-      this.#beginning = this.#beginningOf(context, originalAuthority);
+      this.#beginning = this.#beginningOf(exchange);
     }
-    const isPathAll = !this.#keyParams && this.#keyHeaders.length === 0 && request.path === originalPath;
-    return isPathAll ? this.#keyOfPath(originalPath) : this.#keyOfParts(exchange);
+    return this.#isUrlAll && request.path === originalPath
+      ? this.#keyOfPath(originalPath)
+      : this.#keyOfParts(exchange);
+  }
+
+  /** What purges and invalidation find an answer by: its URI, with those query parameters only that are in the key. */
+  uriOf(exchange: Exchange): string {
+    return this.normalUri(cacheUriOf(exchange));
+  }
+
+  normalUri(uri: string): string {
+    return withChosenQuery(uri, this.#query);
   }
 
   #keyOfPath(path: string): CacheKey {
@@ -63,15 +95,18 @@ export class CacheKeys {
 
   #keyOfParts({ request, originalPath }: Exchange): CacheKey {
     let key = this.#beginning;
-    key += this.#keyParams ? chosenQuery(originalPath, this.#keyParams) : keyPart(originalPath);
+    key += this.#query ? chosenQuery(originalPath, this.#query) : keyPart(originalPath);
     if (request.path !== originalPath) key += keyPart(request.path.slice(0, request.queryStart));
-    for (const name of this.#keyHeaders) key += headerPart(request.fields, name);
+    for (const name of this.#headers) key += headerPart(request.fields, name);
+    if (this.#cookies.length > 0) key += cookiePart(request.fields, this.#cookies);
     return cacheKeyOf(key);
   }
 
   /** The part that is the same for a listener and host: short, for a key that is not known is hashed. */
-  #beginningOf({ listener, secure }: DownstreamContext, authority: string): string {
-    const parts = [listener, secure ? 'https' : 'http', authority.toLowerCase()].map(keyPart).join('');
+  #beginningOf(exchange: Exchange): string {
+    const scheme = exchange.context.secure ? 'https' : 'http';
+    const authority = exchange.originalAuthority.toLowerCase();
+    const parts = [this.#entranceOf(exchange), scheme, authority].map(keyPart).join('');
     let text = this.#beginnings.get(parts);
     if (text === undefined) {
       // 132 bits: nobody finds two of one digest.
@@ -83,9 +118,12 @@ export class CacheKeys {
   }
 }
 
-/** What invalidation names: the target URI of the client's request. */
-export function cacheUriOf({ context, originalAuthority, originalPath }: Exchange): string {
-  return `${context.secure ? 'https' : 'http'}://${originalAuthority.toLowerCase()}${originalPath}`;
+/** What invalidation and purges name: the target URI of the client's request, without a default port. */
+export function cacheUriOf({ context: { secure }, originalAuthority, originalPath }: Exchange): string {
+  const [scheme, defaultPort] = secure ? ['https', ':443'] : ['http', ':80'];
+  const authority = originalAuthority.toLowerCase();
+  const host = authority.endsWith(defaultPort) ? authority.slice(0, -defaultPort.length) : authority;
+  return `${scheme}://${host}${originalPath}`;
 }
 
 /** With its length before it, so that no two lists of parts look alike. */
@@ -93,20 +131,25 @@ export function keyPart(text: string): string {
   return `${text.length}:${text}`;
 }
 
-function chosenQuery(path: string, names: readonly string[]): string {
+function chosenQuery(path: string, choice: QueryChoice): string {
   const at = path.indexOf('?');
   const queryAt = at < 0 ? path.length : at;
-  return keyPart(path.slice(0, queryAt)) + keyPart(chosenParams(path, queryAt, names));
+  const pairs = choice.of(path.slice(queryAt + 1));
+  return keyPart(path.slice(0, queryAt)) + keyPart(pairs.map(keyPart).join(''));
 }
 
-/** Each chosen parameter with all its values as they were sent; the request's order of names does not matter. */
-function chosenParams(path: string, queryAt: number, names: readonly string[]): string {
-  const pairs = path.slice(queryAt + 1).split('&');
-  return names
-    .map((name) => pairs.filter((pair) => pair === name || pair.startsWith(`${name}=`)))
-    .flat()
-    .map(keyPart)
-    .join('');
+/** Each cookie that counts, with all its values. */
+function cookiePart(fields: Fields, names: readonly string[]): string {
+  const cookies = cookiesOf(fields);
+  const parts = names.map((name) =>
+    keyPart(
+      cookies
+        .filter(([each]) => each === name)
+        .map(([, value]) => keyPart(value))
+        .join(''),
+    ),
+  );
+  return `c${parts.join('')}`;
 }
 
 /** Absent and empty are told apart. */

@@ -1,7 +1,11 @@
 import type { CachePolicy } from '../../ir/cache-policy.js';
+import { backendNameOf } from '../../ir/upstream.js';
 import type { BackendEntry, RuleEntry } from '../exchange/route-entry.js';
-import { HeaderOperations } from '../filters/header-operations.js';
-import { CacheKeys, keyPart } from './cache-keys.js';
+import { type ResponseChanges, responseChangesOf } from '../filters/policy-response-headers.js';
+import { CacheKeys, type EntranceOf, keyPart, socketOf } from './cache-keys.js';
+import { MissReasons } from './miss-reasons.js';
+import { Bypass, ReloadRules } from './request-rules.js';
+import { DEFAULT_TAG_FIELDS } from './response-tags.js';
 import type { CacheStore } from './stores/cache-store.js';
 import type { StoringRules } from './storability.js';
 import { type StoringNews, StoringRecord } from './storing-record.js';
@@ -11,6 +15,10 @@ export interface CacheStores {
   readonly stores: ReadonlyMap<string, CacheStore>;
   /** Name → status → lifetime in ms. */
   readonly negativeCaches: ReadonlyMap<string, ReadonlyMap<number, number>>;
+  /** Response fields that have tags, in lower case; absent: {@link DEFAULT_TAG_FIELDS}. */
+  readonly tagFields?: readonly string[] | undefined;
+  readonly misses?: MissReasons;
+  readonly entranceOf?: EntranceOf;
   /** Hears how storing goes. */
   readonly onStoring?: (news: StoringNews) => void;
 }
@@ -23,9 +31,18 @@ export interface CachePlan {
   /** Undefined when the configuration file has no cache of that name: nothing is stored. */
   readonly store: CacheStore | undefined;
   readonly rules: StoringRules;
-  readonly responseOperations: HeaderOperations | undefined;
+  readonly responseOperations: ResponseChanges | undefined;
+  readonly bypass: Bypass | undefined;
+  readonly reloads: ReloadRules | undefined;
   readonly keys: CacheKeys;
+  /** What an earlier version has stored lies under these: they name the socket. */
+  readonly formerKeys: CacheKeys;
+  readonly entranceOf: EntranceOf;
+  /** Of the route. */
+  readonly namespace: string;
+  readonly tagFields: readonly string[];
   readonly record: StoringRecord;
+  readonly misses: MissReasons;
 }
 
 const ignore = (): void => undefined;
@@ -33,10 +50,12 @@ const NO_TTLS: ReadonlyMap<number, number> = new Map();
 
 export class CachePlans {
   readonly #settings: CacheStores;
+  readonly #misses: MissReasons;
   readonly #plans = new WeakMap<BackendEntry, CachePlan>();
 
   constructor(settings: CacheStores) {
     this.#settings = settings;
+    this.#misses = settings.misses ?? new MissReasons();
   }
 
   of(rule: RuleEntry, backend: BackendEntry, policy: CachePolicy): CachePlan {
@@ -49,17 +68,24 @@ export class CachePlans {
   }
 
   #make(rule: RuleEntry, backend: BackendEntry, policy: CachePolicy): CachePlan {
-    const { stores, negativeCaches, onStoring = ignore } = this.#settings;
+    const { stores, negativeCaches, tagFields = DEFAULT_TAG_FIELDS } = this.#settings;
+    const { onStoring = ignore, entranceOf = socketOf } = this.#settings;
     const negativeTtls = negativeCaches.get(policy.negativeCacheName ?? '') ?? NO_TTLS;
-    const { responseHeaders } = policy;
     const owner = keyOwner(rule, backend, policy);
     return {
       owner,
       policy,
       store: stores.get(policy.cacheName),
       rules: { ...policy, negativeTtls },
-      responseOperations: responseHeaders.length > 0 ? new HeaderOperations(responseHeaders) : undefined,
-      keys: new CacheKeys(owner, policy),
+      responseOperations: responseChangesOf(policy),
+      bypass: Bypass.of(policy),
+      reloads: ReloadRules.of(policy),
+      keys: new CacheKeys(owner, policy, entranceOf),
+      formerKeys: new CacheKeys(owner, policy, socketOf),
+      entranceOf,
+      namespace: rule.namespace,
+      tagFields: policy.tagHeaders ?? tagFields,
+      misses: this.#misses,
       record: new StoringRecord(rule, backend, onStoring),
     };
   }
@@ -70,15 +96,19 @@ export class CachePlans {
  * (another tenant may be behind it). Lifetimes are not in it, so changing one does not empty the cache.
  */
 function keyOwner(rule: RuleEntry, backend: BackendEntry, policy: CachePolicy): string {
+  const { corsMode, corsHeaders, keyCookies, vary } = policy;
+  const others = { corsMode, corsHeaders, keyCookies, vary };
   const parts = [
     rule.route,
     rule.name ?? String(rule.index),
-    backend.upstream?.key ?? '',
+    // Whatever its settings: what is stored is the same.
+    backendNameOf(backend.upstream?.key ?? ''),
     JSON.stringify([
       policy.requestHeaders,
       policy.responseHeaders,
-      policy.keyParams ?? null,
+      policy.keyQuery ?? null,
       policy.keyHeaders,
+      ...Object.entries(others).filter(([, value]) => value !== undefined),
     ]),
   ];
   return parts.map(keyPart).join('');

@@ -1,6 +1,8 @@
 import type { Exchange } from '../exchange/exchange.js';
 import { FieldList, FieldNames, type Fields } from '../exchange/fields.js';
+import { PlainRequestHead } from '../exchange/heads.js';
 import type { CachePlan } from './cache-plan.js';
+import { explanationOf } from './explanation.js';
 import type { CacheResult } from './cache-result.js';
 import type { CacheKey } from './stores/cache-key.js';
 import type { CacheStore, StoredObject } from './stores/cache-store.js';
@@ -22,6 +24,8 @@ export interface CacheRequest {
   readonly authorized: boolean;
   /** It has none of {@link SPECIAL}. */
   readonly isPlain: boolean;
+  /** The tier below memory was asked for this key; `from`: its name when it had something. */
+  readonly recalled?: { readonly key: string; readonly from: string | undefined };
 }
 
 /** A GET without any of these is answered by whatever is fresh. */
@@ -49,6 +53,14 @@ export function takeConditions(request: Fields): FieldList {
   return taken;
 }
 
+/** What a request asks for, for the store alone. */
+export function unconditionalGet({ request }: Exchange): PlainRequestHead {
+  const head = PlainRequestHead.of(request);
+  head.method = 'GET';
+  takeConditions(head.fields);
+  return head;
+}
+
 /** Asks the backend to say only whether the stored response is still the current one (RFC 9111 §4.3.1). */
 export function addValidators(request: Fields, { etag, lastModified }: StoredResponse): void {
   if (etag !== undefined) request.set('if-none-match', etag);
@@ -56,7 +68,7 @@ export function addValidators(request: Fields, { etag, lastModified }: StoredRes
 }
 
 export function freshnessContext({ terms, plan }: CacheRequest, nowMs: number): FreshnessContext {
-  return { nowMs, request: terms, maxTtlMs: plan.policy.maxTtlMs };
+  return { nowMs, request: terms, policy: plan.policy };
 }
 
 /** A stored response as the answer to a request. */
@@ -73,9 +85,10 @@ export function hitOf(
   return {
     status,
     cacheStatus,
+    explanation: explanationOf(request.plan, cacheStatus, request.key),
     store: request.store,
     stored,
-    resultHeader: request.plan.policy.resultHeader,
+    policy: request.plan.policy,
     remainingMs: remainingMs(stored.response, freshnessContext(request, nowMs)),
     conditions,
     isUnconditional: request.isPlain,

@@ -1,4 +1,5 @@
 import type { Fields } from '../exchange/fields.js';
+import type { CachePlan } from './cache-plan.js';
 import { dateOf, initialAge } from './lifetime.js';
 import type { StoringTerms } from './storability.js';
 import type { StoredResponse } from './stored-response.js';
@@ -9,6 +10,8 @@ interface Arrival {
   readonly uri: string;
   readonly status: number;
   readonly terms: StoringTerms;
+  readonly tags: readonly string[];
+  readonly plan: Pick<CachePlan, 'namespace' | 'policy'>;
   readonly requestFields: Fields;
   readonly requestedAtMs: number;
   readonly receivedAtMs: number;
@@ -28,7 +31,7 @@ const NEVER_STORED: ReadonlySet<string> = new Set([
 
 /** What is stored of a response; its length is known when its body has ended. */
 export function describeResponse(fields: Fields, arrival: Arrival): Omit<StoredResponse, 'length'> {
-  const { uri, status, terms, requestFields, requestedAtMs, receivedAtMs } = arrival;
+  const { uri, status, terms, tags, plan, requestFields, requestedAtMs, receivedAtMs } = arrival;
   return {
     uri,
     status,
@@ -39,8 +42,17 @@ export function describeResponse(fields: Fields, arrival: Arrival): Omit<StoredR
     dateMs: dateOf(fields, receivedAtMs),
     etag: fields.get('etag'),
     lastModified: fields.get('last-modified'),
-    selectors: selectorsOf(fields.getAll('vary'), requestFields),
+    tags,
+    namespace: plan.namespace,
+    selectors: selectorsOf(varyOf(fields, plan.policy), requestFields),
   };
+}
+
+/** An encoding that a client cannot read is no answer for it, whatever the policy says. */
+function varyOf(fields: Fields, { vary }: CachePlan['policy']): readonly string[] {
+  const lines = fields.getAll('vary');
+  if (vary !== 'ignore') return lines;
+  return lines.some((line) => /accept-encoding/i.test(line)) ? ['accept-encoding'] : [];
 }
 
 function storedFields(fields: Fields, withheld: readonly string[]): string[] {

@@ -3,21 +3,18 @@ import type { Fields } from '../exchange/fields.js';
 import type { ResponseHead } from '../exchange/heads.js';
 import type { Piece } from '../exchange/piece.js';
 import { RELAY, type ResponseTap, SWALLOW, type TapVerdict } from '../exchange/response-cache.js';
-import { cacheUriOf } from './cache-keys.js';
+import { ArrivingResponse } from './arriving-response.js';
 import { type CacheRequest, freshnessContext, hitOf } from './cache-request.js';
-import { type CacheResult, resultFields } from './cache-result.js';
-import type { BodyWriter, StoredObject } from './stores/cache-store.js';
+import type { CacheResult } from './cache-result.js';
+import type { StoredObject } from './stores/cache-store.js';
 import { isNotModified, toNotModified } from './conditional.js';
-import { describeResponse } from './describe-response.js';
 import { ALONE, STALE, STORED } from './flights/flight-board.js';
 import type { Flight } from './flights/flight.js';
 import { LiveBody, type StoredBody } from './flights/live-body.js';
 import type { HitServer, Lease } from './hit-server.js';
+import { markMiss, receiveFields } from './received-fields.js';
 import { renewedResponse } from './renewed-response.js';
-import { assess } from './storability.js';
-import type { StoredResponse } from './stored-response.js';
 import { standsInForError } from './usability.js';
-import { putSignpost, variantKeyOf } from './variants.js';
 
 /** What a fetch is for. */
 export interface Fetch {
@@ -32,9 +29,6 @@ export interface Fetch {
   readonly reason: string;
   /** Nobody but the store wants the answer (stale-while-revalidate). */
   readonly isBackground: boolean;
-  readonly requestedAtMs: number;
-  /** The store's moment then. */
-  readonly since: number;
 }
 
 interface FetchServices {
@@ -43,15 +37,17 @@ interface FetchServices {
 }
 
 /** RFC 5861 §4. */
-const ERRORS: ReadonlySet<number> = new Set([500, 502, 503, 504]);
+const ERRORS: readonly number[] = [500, 502, 503, 504];
 
 /** Stores the answer to a GET while it passes, or renews what was stored. */
 export class FetchTap implements ResponseTap {
   readonly #fetch: Fetch;
   readonly #services: FetchServices;
-  #writer: BodyWriter | undefined;
-  #description: Omit<StoredResponse, 'length'> | undefined;
-  #written = 0;
+  readonly #requestedAtMs: number;
+  /** The store's moment then. */
+  readonly #since: number;
+  /** What is being stored. */
+  #arriving: ArrivingResponse | undefined;
   /** Leased, so that what is validated can be served even when it is evicted meanwhile. */
   #staleLease: Lease | undefined;
   /** For those who get the body while it arrives. */
@@ -64,6 +60,8 @@ export class FetchTap implements ResponseTap {
     this.#services = services;
     this.#flight = fetch.flight;
     const { stale, request } = fetch;
+    this.#requestedAtMs = services.now();
+    this.#since = request.store.moment;
     const body = stale && request.store.lease(stale);
     this.#staleLease = body && { object: stale, body };
   }
@@ -71,27 +69,29 @@ export class FetchTap implements ResponseTap {
   onHead(exchange: Exchange, head: ResponseHead): TapVerdict {
     const { request, stale } = this.#fetch;
     const nowMs = this.#services.now();
-    request.plan.responseOperations?.apply(head.fields);
-    head.fields.remove('x-trickster-result');
-    // RFC 9110 §6.6.1: a recipient with a clock adds what is missing.
-    if (!head.fields.has('date')) head.fields.add('date', new Date(nowMs).toUTCString());
+    const tags = receiveFields(request.plan, head.fields, nowMs);
     if (stale) {
       if (head.status === 304) return this.#renew(exchange, stale, head);
-      if (ERRORS.has(head.status) && this.#serveInstead(exchange, stale)) return SWALLOW;
+      if (this.#isError(head.status) && this.#serveInstead(exchange, stale)) return SWALLOW;
     }
-    return this.#arrive(exchange, head, nowMs);
+    return this.#arrive(exchange, head, { tags, nowMs });
   }
 
   onData(piece: Piece): void {
     if (piece.length === 0) return;
     this.#live?.push(piece);
-    if (!this.#writer) return;
-    if (this.#writer.write(piece.view())) this.#written += piece.length;
-    else this.#giveUp();
+    const arriving = this.#arriving;
+    if (!arriving || arriving.write(piece)) return;
+    this.#arriving = undefined;
+    this.#noteLoss(arriving, 'size');
+    this.#takeFlight()?.end(ALONE);
   }
 
   onEnd(): void {
-    const stored = this.#commit();
+    const arriving = this.#arriving;
+    const stored = arriving?.commit();
+    this.#arriving = undefined;
+    if (arriving && !stored) this.#noteLoss(arriving, 'not-kept');
     if (stored) this.#takeFlight()?.end(STORED);
     this.#handOver();
     this.#live?.end(stored && this.#bodyOf(stored));
@@ -99,8 +99,8 @@ export class FetchTap implements ResponseTap {
   }
 
   onAbort(): void {
-    this.#writer?.discard();
-    this.#writer = undefined;
+    this.#arriving?.discard();
+    this.#arriving = undefined;
     this.#releaseStale();
     this.#handOver();
     this.#live?.abort();
@@ -109,7 +109,8 @@ export class FetchTap implements ResponseTap {
   onFailure(exchange: Exchange, status: number): boolean {
     const { stale } = this.#fetch;
     if (!stale || this.#fetch.isBackground) return false;
-    if (this.#serveInstead(exchange, stale)) return true;
+    const { serveOnOriginDown = true } = this.#fetch.request.plan.policy;
+    if (serveOnOriginDown && this.#serveInstead(exchange, stale)) return true;
     // RFC 9111 §5.2.2.2: a disconnected cache answers 504 for what it must not use.
     if (!stale.response.terms.mustRevalidate || status === 504) return false;
     exchange.refuse(504, 'the stored response must be revalidated, and the backend cannot be asked');
@@ -118,52 +119,51 @@ export class FetchTap implements ResponseTap {
 
   wantsRest(): boolean {
     return (
-      this.#writer !== undefined ||
+      this.#arriving !== undefined ||
       this.#fetch.isBackground ||
       (this.#flight ?? this.#live)?.isAwaited === true
     );
   }
 
-  #arrive(exchange: Exchange, head: ResponseHead, nowMs: number): TapVerdict {
-    const { isBackground, reason } = this.#fetch;
+  #isError(status: number): boolean {
+    return (this.#fetch.request.plan.policy.staleIfErrorCodes ?? ERRORS).includes(status);
+  }
+
+  #arrive(
+    exchange: Exchange,
+    head: ResponseHead,
+    { tags, nowMs }: { readonly tags: readonly string[]; readonly nowMs: number },
+  ): TapVerdict {
+    const { isBackground, reason, request } = this.#fetch;
     const forwarded = `fwd=${reason}; fwd-status=${head.status}`;
-    const arriving = this.#beginStoring(exchange, head, nowMs);
+    const times = { requestedAtMs: this.#requestedAtMs, receivedAtMs: nowMs };
+    const arriving = ArrivingResponse.begin(request, exchange, head, { ...times, tags, since: this.#since });
     if (typeof arriving === 'string') {
       // Errors are not what a policy is for, and parts have been looked at already.
-      if (head.status < 400 && head.status !== 206) this.#fetch.request.plan.record.noteRefusal(arriving);
+      if (head.status < 400 && head.status !== 206) request.plan.record.noteRefusal(arriving);
       this.#decline(head.status);
       this.#mark(exchange, head, { status: 'kmiss', cacheStatus: `${forwarded}; detail=${arriving}` });
       return isBackground ? SWALLOW : RELAY;
     }
+    this.#arriving = arriving;
     if (isBackground) return SWALLOW;
     // The client has it already: it gets the head only, while the body goes on to the store.
     const { conditions } = this.#fetch;
-    if (head.status === 200 && isNotModified(conditions, arriving, nowMs)) toNotModified(head);
+    if (head.status === 200 && isNotModified(conditions, arriving.description, nowMs)) toNotModified(head);
     this.#mark(exchange, head, { status: 'kmiss', cacheStatus: `${forwarded}; stored` });
-    return this.#share(exchange, head, arriving) ? SWALLOW : RELAY;
+    return this.#share(exchange, head, arriving.description) ? SWALLOW : RELAY;
   }
 
   /** Progressive: all who wait get the body while it arrives, the client of this fetch like the others. */
-  #share(exchange: Exchange, head: ResponseHead, arriving: StoredResponse): boolean {
+  #share(exchange: Exchange, head: ResponseHead, arriving: ArrivingResponse['description']): boolean {
     const { contentLength: length, status } = head;
     const isProgressive = this.#fetch.request.plan.policy.collapsedForwarding === 'progressive';
     if (!this.#flight || !isProgressive || length <= 0 || status === 304) return false;
     const body = new LiveBody(length);
     this.#live = body;
     body.follow(exchange, head);
-    this.#flight.share({ response: { ...arriving, length }, body });
+    this.#flight.share({ response: { ...arriving, length }, body, since: this.#since });
     return true;
-  }
-
-  #commit(): StoredObject | undefined {
-    if (!this.#writer || !this.#description) return undefined;
-    const stored = this.#writer.commit({ ...this.#description, length: this.#written });
-    this.#writer = undefined;
-    if (!stored) return undefined;
-    const { plan, store, uriKey } = this.#fetch.request;
-    plan.record.noteStored();
-    putSignpost(store, uriKey, stored.response);
-    return stored;
   }
 
   #bodyOf(stored: StoredObject): StoredBody | undefined {
@@ -180,29 +180,6 @@ export class FetchTap implements ResponseTap {
     this.#takeFlight()?.handOver(isBackground ? undefined : request.exchange);
   }
 
-  /** What is about to be stored, its length unknown; or the word why nothing is. */
-  #beginStoring(exchange: Exchange, head: ResponseHead, nowMs: number): StoredResponse | string {
-    const { request } = this.#fetch;
-    const arrived = { status: head.status, fields: head.fields, receivedAtMs: nowMs };
-    const storability = assess(arrived, request.authorized, request.plan.rules);
-    if ('refusal' in storability) return storability.refusal;
-    const description = describeResponse(head.fields, {
-      uri: cacheUriOf(request.exchange),
-      status: head.status,
-      terms: storability,
-      // Not those of the request's own exchange: its head is gone when the client has left meanwhile.
-      requestFields: exchange.request.fields,
-      requestedAtMs: this.#fetch.requestedAtMs,
-      receivedAtMs: nowMs,
-    });
-    const key = variantKeyOf(request.uriKey, description.selectors);
-    const length = head.contentLength < 0 ? undefined : head.contentLength;
-    this.#writer = request.store.begin(key, { length, since: this.#fetch.since });
-    if (!this.#writer) return 'size';
-    this.#description = description;
-    return { ...description, length: 0 };
-  }
-
   /** The answer is not for the store. */
   #decline(status: number): void {
     const { request, stale } = this.#fetch;
@@ -214,12 +191,12 @@ export class FetchTap implements ResponseTap {
 
   /** The stored response is still the current one (RFC 9111 §4.3.4). */
   #renew(exchange: Exchange, stale: StoredObject, head: ResponseHead): TapVerdict {
-    const { request, isBackground, conditions, requestedAtMs } = this.#fetch;
+    const { request, isBackground, conditions } = this.#fetch;
     const nowMs = this.#services.now();
-    const times = { requestedAtMs, receivedAtMs: nowMs };
+    const times = { requestedAtMs: this.#requestedAtMs, receivedAtMs: nowMs };
     const { response, isWithdrawn } = renewedResponse(request, stale.response, head.fields, times);
     // Another fetch may have replaced it meanwhile; the client gets what was validated.
-    const next = request.store.replace(stale, response) ?? { response };
+    const next = request.store.replace(stale, response, this.#since) ?? { response };
     if (!isBackground) {
       const result: CacheResult = { status: 'rhit', cacheStatus: 'fwd=stale; fwd-status=304' };
       const hit = hitOf(request, next, { ...result, conditions, nowMs });
@@ -228,7 +205,7 @@ export class FetchTap implements ResponseTap {
       }
     }
     if (isWithdrawn) {
-      request.store.remove(next);
+      for (const object of [stale, next]) request.store.remove(object);
       this.#takeFlight()?.end(ALONE);
     } else {
       this.#takeFlight()?.end(STORED);
@@ -255,15 +232,17 @@ export class FetchTap implements ResponseTap {
 
   #mark(exchange: Exchange, head: ResponseHead, result: CacheResult): void {
     if (this.#fetch.isBackground) return;
-    exchange.cacheResult = result.status;
-    const flat = resultFields(result, this.#fetch.request.plan.policy.resultHeader);
-    for (let i = 0; i + 1 < flat.length; i += 2) head.fields.add(flat[i] ?? '', flat[i + 1] ?? '');
+    const { plan, key, exchange: asked } = this.#fetch.request;
+    const uri = plan.keys.uriOf(asked);
+    markMiss(exchange, head.fields, result, { plan, uri, key, nowMs: this.#services.now() });
   }
 
-  /** The body is too large after all. */
-  #giveUp(): void {
-    this.#writer = undefined;
-    this.#takeFlight()?.end(ALONE);
+  /** The client was told that it is stored, before anybody could know better. */
+  #noteLoss({ description: { uri, status } }: ArrivingResponse, refusal: string): void {
+    const { request, reason } = this.#fetch;
+    const { misses, record } = request.plan;
+    misses.note(uri, `fwd=${reason}; fwd-status=${String(status)}; detail=${refusal}`, this.#services.now());
+    record.noteRefusal(refusal);
   }
 
   #releaseStale(): void {

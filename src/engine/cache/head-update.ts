@@ -1,13 +1,32 @@
 import type { ResponseHead } from '../exchange/heads.js';
+import { BypassTap } from './bypass-tap.js';
 import type { CacheRequest } from './cache-request.js';
 import { renewedResponse, type RenewalTimes } from './renewed-response.js';
 import type { StoredObject } from './stores/cache-store.js';
 
-/** The answer to a HEAD renews a stored GET, or shows that it is outdated (RFC 9111 §4.3.5). */
-export function updateByHead(
+interface HeadAnswer extends RenewalTimes {
+  readonly head: ResponseHead;
+  /** The store's moment when it was asked for. */
+  readonly since: number;
+}
+
+/** Lets the answer to a HEAD pass: it renews a stored GET, or shows that it is outdated (RFC 9111 §4.3.5). */
+export function headTap(
+  request: CacheRequest,
+  stored: StoredObject | undefined,
+  now: () => number,
+): BypassTap {
+  if (!stored) return new BypassTap(request.plan, 'uri-miss; detail=head');
+  const asked = { requestedAtMs: now(), since: request.store.moment };
+  return new BypassTap(request.plan, 'stale', (head) => {
+    updateByHead(request, stored, { head, ...asked, receivedAtMs: now() });
+  });
+}
+
+function updateByHead(
   request: CacheRequest,
   object: StoredObject,
-  { head, ...times }: RenewalTimes & { readonly head: ResponseHead },
+  { head, since, ...times }: HeadAnswer,
 ): void {
   const stored = object.response;
   if (head.status !== 200 || stored.status !== 200) return;
@@ -23,5 +42,5 @@ export function updateByHead(
   }
   const { response, isWithdrawn } = renewedResponse(request, stored, fields, times);
   if (isWithdrawn) store.remove(object);
-  else store.replace(object, response);
+  else store.replace(object, response, since);
 }

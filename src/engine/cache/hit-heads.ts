@@ -1,3 +1,4 @@
+import type { CachePolicy } from '../../ir/cache-policy.js';
 import { FieldBlock, FieldList } from '../exchange/fields.js';
 import { PlainResponseHead, SharedResponseHead } from '../exchange/heads.js';
 import { addResponseFields } from '../exchange/own-fields.js';
@@ -10,16 +11,18 @@ export interface HitTerms {
   readonly status: ResultStatus;
   /** Parameters of `Cache-Status` without the lifetime. */
   readonly cacheStatus: string;
-  readonly resultHeader: 'expose' | 'hide';
+  readonly explanation?: string;
+  readonly policy: CachePolicy;
   /** What is left of the lifetime, in ms. */
   readonly remainingMs: number;
   readonly nowMs: number;
 }
 
 interface PreparedHit {
-  readonly ageSeconds: number;
-  readonly ttlSeconds: number;
-  readonly resultHeader: string;
+  readonly policy: CachePolicy;
+  /** While it says the truth, and the response is fresh. */
+  readonly fromMs: number;
+  readonly untilMs: number;
   readonly head: SharedResponseHead;
 }
 
@@ -39,27 +42,34 @@ export class HitHeads {
     return new PlainResponseHead(stored.status, new FieldList(wholeFields(stored, terms)), stored.length);
   }
 
+  /** What was prepared for a plain hit of another request; undefined when this one needs a closer look. */
+  prepared(stored: StoredResponse, policy: CachePolicy, nowMs: number): SharedResponseHead | undefined {
+    const known = this.#prepared.get(stored);
+    if (known?.policy !== policy) return undefined;
+    return nowMs >= known.fromMs && nowMs < known.untilMs ? known.head : undefined;
+  }
+
   /** A whole answer for everybody; undefined when it is too special, or too many others are asked for. */
   shared(stored: StoredResponse, terms: HitTerms): SharedResponseHead | undefined {
-    if (terms.status !== 'hit' || terms.cacheStatus !== 'hit' || stored.length === 0) return undefined;
-    const ageSeconds = ageOf(stored, terms);
-    const ttlSeconds = ttlOf(terms);
-    const { resultHeader } = terms;
-    const last = this.#prepared.get(stored);
     if (
-      last?.ageSeconds === ageSeconds &&
-      last.ttlSeconds === ttlSeconds &&
-      last.resultHeader === resultHeader
-    ) {
-      return last.head;
-    }
-    this.#forgetOthers(terms.nowMs);
+      terms.explanation !== '' ||
+      terms.status !== 'hit' ||
+      terms.cacheStatus !== 'hit' ||
+      stored.length === 0
+    )
+      return undefined;
+    const { policy, nowMs, remainingMs } = terms;
+    const known = this.prepared(stored, policy, nowMs);
+    if (known) return known;
+    this.#forgetOthers(nowMs);
     if (this.#prepared.size >= MOST_PREPARED) return undefined;
     const plain = this.full(stored, terms);
     addResponseFields(plain);
     const block = new FieldBlock(plain.fields.toList().toFlat());
     const head = new SharedResponseHead(stored.status, new FieldList([], block), stored.length);
-    this.#prepared.set(stored, { ageSeconds, ttlSeconds, resultHeader, head });
+    // Until its age or what is left of its lifetime is another number of seconds.
+    const untilMs = nowMs + Math.min(1000 - (currentAge(stored, nowMs) % 1000), remainingMs % 1000);
+    this.#prepared.set(stored, { policy, fromMs: nowMs, untilMs, head });
     return head;
   }
 
@@ -117,7 +127,7 @@ function wholeFields(stored: StoredResponse, terms: HitTerms): string[] {
 
 function addedFields(stored: StoredResponse, terms: HitTerms): string[] {
   const cacheStatus = `${terms.cacheStatus}; ttl=${ttlOf(terms)}`;
-  const result = resultFields({ status: terms.status, cacheStatus }, terms.resultHeader);
+  const result = resultFields({ ...terms, cacheStatus }, terms.policy.resultHeader);
   return ['age', String(ageOf(stored, terms)), ...result];
 }
 

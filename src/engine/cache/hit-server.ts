@@ -1,6 +1,6 @@
 import { PENDING } from '../wire/wire.js';
 import type { Exchange, ResponseSource } from '../exchange/exchange.js';
-import type { ResponseHead } from '../exchange/heads.js';
+import type { ResponseHead, SharedResponseHead } from '../exchange/heads.js';
 import { Piece } from '../exchange/piece.js';
 import type { CacheStore, StoredObject } from './stores/cache-store.js';
 import { type AnswerPart, conditionalAnswer } from './conditional-answer.js';
@@ -13,10 +13,25 @@ export interface Lease {
   readonly body: Buffer;
 }
 
+export type PlainTerms = Pick<Hit, 'store' | 'policy' | 'nowMs'>;
+
 /** Answers from the store: 200 and the like, 304, 206, 416. */
 export class HitServer {
   readonly #heads = new HitHeads();
   readonly #piece = new Piece();
+
+  /**
+   * To a GET without conditions, what another one was answered a moment ago. False: nothing was answered, and the request needs
+   * a closer look.
+   */
+  serveAgain(exchange: Exchange, stored: StoredObject, { store, policy, nowMs }: PlainTerms): boolean {
+    const head = this.#heads.prepared(stored.response, policy, nowMs);
+    const body = head && store.lease(stored);
+    if (!body) return false;
+    exchange.cacheResult = 'hit';
+    this.#sendShared(exchange, head, new StoredAnswer(store, stored, body));
+    return true;
+  }
 
   /**
    * False: the body is gone from the store, and nothing was answered. `held` is a lease that the caller has already
@@ -40,12 +55,16 @@ export class HitServer {
     if (method === 'HEAD') answer.with(EMPTY);
     const shared = this.#heads.shared(response, hit);
     if (!shared) this.#send(exchange, this.#heads.full(response, hit), answer);
-    else if (exchange.respondShared(shared, this.#pieceOf(answer), answer) !== PENDING) answer.cancel();
+    else this.#sendShared(exchange, shared, answer);
     return true;
   }
 
   wholeHead(hit: Hit): ResponseHead {
     return this.#heads.full(hit.stored.response, hit);
+  }
+
+  #sendShared(exchange: Exchange, head: SharedResponseHead, answer: StoredAnswer): void {
+    if (exchange.respondShared(head, this.#pieceOf(answer), answer) !== PENDING) answer.cancel();
   }
 
   #send(exchange: Exchange, head: ResponseHead, answer: StoredAnswer): void {

@@ -1,3 +1,4 @@
+import type { CachePolicy } from '../../ir/cache-policy.js';
 import type { Fields } from '../exchange/fields.js';
 import type { CacheResult } from './cache-result.js';
 import type { CacheStore, StoredObject } from './stores/cache-store.js';
@@ -6,7 +7,7 @@ import type { CacheStore, StoredObject } from './stores/cache-store.js';
 export interface Hit extends CacheResult {
   readonly store: CacheStore;
   readonly stored: StoredObject;
-  readonly resultHeader: 'expose' | 'hide';
+  readonly policy: CachePolicy;
   /** What is left of the lifetime, in ms. */
   readonly remainingMs: number;
   /** The client's conditions and range, which may have been taken off the forwarded request. */

@@ -5,7 +5,10 @@ import { parseSeconds, secondsOf } from './directives.js';
 import { parseHttpDate } from './http-date.js';
 
 /** What a policy adds to the lifetimes that origins give. */
-export type FreshnessRules = Pick<CachePolicy, 'defaultTtlMs' | 'overrideTtlMs' | 'heuristicPercent'>;
+export type FreshnessRules = Pick<
+  CachePolicy,
+  'defaultTtlMs' | 'overrideTtlMs' | 'minTtlMs' | 'heuristicPercent' | 'heuristicMaxMs'
+>;
 
 export interface ArrivedResponse {
   readonly status: number;
@@ -16,7 +19,7 @@ export interface ArrivedResponse {
 /** Codes that a lifetime may be guessed for (RFC 9110 §15.1). */
 const GUESSABLE: ReadonlySet<number> = new Set([200, 203, 204, 206, 300, 301, 308, 404, 405, 410, 414, 501]);
 /** RFC 9111 §4.2.2 warns of guesses beyond a day. */
-const LONGEST_GUESS_MS = 24 * 60 * 60 * 1000;
+const DEFAULT_LONGEST_GUESS_MS = 24 * 60 * 60 * 1000;
 
 /**
  * How long a response is fresh, in ms; undefined when nobody says. In this order: the policy's `overrideTTL`, the origin
@@ -28,12 +31,10 @@ export function lifetimeOf(
   rules: FreshnessRules,
 ): number | undefined {
   const isGood = GUESSABLE.has(response.status) && response.status < 400;
-  return (
-    (isGood ? rules.overrideTtlMs : undefined) ??
-    givenLifetime(response, control) ??
-    guessedLifetime(response, control, rules.heuristicPercent ?? 0) ??
-    (isGood ? rules.defaultTtlMs : undefined)
-  );
+  if (isGood && rules.overrideTtlMs !== undefined) return rules.overrideTtlMs;
+  const given = givenLifetime(response, control) ?? guessedLifetime(response, control, rules);
+  if (!isGood) return given;
+  return given === undefined ? rules.defaultTtlMs : Math.max(given, rules.minTtlMs ?? 0);
 }
 
 /** `s-maxage`, then `max-age`, then Expires. */
@@ -53,7 +54,7 @@ function givenLifetime(
 function guessedLifetime(
   { status, fields, receivedAtMs }: ArrivedResponse,
   { directives }: CacheControl,
-  percent: number,
+  { heuristicPercent: percent = 0, heuristicMaxMs = DEFAULT_LONGEST_GUESS_MS }: FreshnessRules,
 ): number | undefined {
   const lastModified = fields.get('last-modified');
   if (percent === 0 || lastModified === undefined) return undefined;
@@ -61,7 +62,7 @@ function guessedLifetime(
   const modifiedMs = parseHttpDate(lastModified, receivedAtMs);
   if (modifiedMs === undefined) return undefined;
   const unchangedMs = Math.max(0, dateOf(fields, receivedAtMs) - modifiedMs);
-  return Math.min(LONGEST_GUESS_MS, (unchangedMs * percent) / 100);
+  return Math.min(heuristicMaxMs, (unchangedMs * percent) / 100);
 }
 
 /** The response's Date, or when it came. */

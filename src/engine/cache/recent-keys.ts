@@ -9,9 +9,9 @@ export class RecentKeys {
     this.#ttlMs = ttlMs;
   }
 
-  add(key: string, nowMs: number): void {
+  add(key: string, nowMs: number, ttlMs = this.#ttlMs): void {
     this.#expiryByKey.delete(key);
-    this.#expiryByKey.set(key, nowMs + this.#ttlMs);
+    this.#expiryByKey.set(key, nowMs + ttlMs);
     if (this.#expiryByKey.size <= MOST_KEYS) return;
     const [oldest] = this.#expiryByKey.keys();
     if (oldest !== undefined) this.#expiryByKey.delete(oldest);

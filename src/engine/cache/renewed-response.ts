@@ -2,6 +2,7 @@ import { FieldList, type Fields } from '../exchange/fields.js';
 import type { CacheRequest } from './cache-request.js';
 import { updatedFields } from './describe-response.js';
 import { dateOf, initialAge } from './lifetime.js';
+import { tagsOf } from './response-tags.js';
 import { assess } from './storability.js';
 import type { StoredResponse } from './stored-response.js';
 
@@ -26,6 +27,7 @@ export function renewedResponse(
   const fields = new FieldList(updatedFields(stored, answer));
   const storability = assess({ status: stored.status, fields, receivedAtMs }, authorized, plan.rules);
   const isWithdrawn = 'refusal' in storability;
+  const tags = tagsOf(answer, plan.tagFields);
   const response: StoredResponse = {
     ...stored,
     terms: isWithdrawn ? stored.terms : storability,
@@ -35,6 +37,7 @@ export function renewedResponse(
     dateMs: dateOf(fields, receivedAtMs),
     etag: fields.get('etag'),
     lastModified: fields.get('last-modified'),
+    tags: tags.length > 0 ? tags : stored.tags,
   };
   return { response, isWithdrawn };
 }

@@ -11,9 +11,9 @@ export interface StoringTerms {
   readonly alwaysValidate: boolean;
   /** Not used once it is stale, whatever the client says or the origin fails at. */
   readonly mustRevalidate: boolean;
-  /** RFC 5861. */
-  readonly staleWhileRevalidateMs: number;
-  readonly staleIfErrorMs: number;
+  /** RFC 5861; undefined: the origin does not say. */
+  readonly staleWhileRevalidateMs: number | undefined;
+  readonly staleIfErrorMs: number | undefined;
   /** Its lifetime comes from the negative cache. */
   readonly negative: boolean;
   /** Fields that must not be stored, in lower case (`private="x"`, `no-cache="x"`). */
@@ -23,6 +23,9 @@ export interface StoringTerms {
 export interface StoringRules extends FreshnessRules {
   /** Status → lifetime in ms, for answers that say nothing themselves or otherwise. */
   readonly negativeTtls: ReadonlyMap<number, number>;
+  /** Likewise, from the policy itself: these come first. */
+  readonly statusTtls?: Readonly<Record<string, number>>;
+  readonly storesWithoutCookies?: boolean;
 }
 
 /** Why not, in a word for `Cache-Status`; the terms otherwise. */
@@ -38,10 +41,11 @@ export function assess(response: ArrivedResponse, authorized: boolean, rules: St
   const { status, fields } = response;
   const control = cacheControlOf(fields);
   const { directives } = control;
-  const refusal = refusalOf(status, fields, directives) ?? authorizationRefusal(directives, authorized);
+  const withheld = withheldBy(directives, rules);
+  const refusal = refusalOf(response, directives, withheld) ?? authorizationRefusal(directives, authorized);
   if (refusal !== undefined) return { refusal };
-  const negativeTtl = rules.negativeTtls.get(status);
-  const lifetimeMs = negativeTtl ?? lifetimeOf(response, control, rules) ?? 0;
+  const statusTtl = rules.statusTtls?.[status] ?? rules.negativeTtls.get(status);
+  const lifetimeMs = statusTtl ?? lifetimeOf(response, control, rules) ?? 0;
   const alwaysValidate = isBare(directives, 'no-cache');
   // Nothing to be fresh by and nothing to validate with: it could never be used.
   if ((lifetimeMs === 0 || alwaysValidate) && !hasValidator(fields))
@@ -49,8 +53,8 @@ export function assess(response: ArrivedResponse, authorized: boolean, rules: St
   return {
     lifetimeMs,
     alwaysValidate,
-    negative: negativeTtl !== undefined,
-    withheld: withheldBy(directives),
+    negative: statusTtl !== undefined && status >= 300,
+    withheld,
     ...staleTerms(directives),
   };
 }
@@ -67,12 +71,16 @@ function staleTerms(
     // §5.2.2.10: `s-maxage` forbids stale answers as `proxy-revalidate` does, but an origin that adds the
     // directives of RFC 5861 to it has said what it wants.
     mustRevalidate: directives.has('s-maxage') && whileRevalidate === undefined && ifError === undefined,
-    staleWhileRevalidateMs: whileRevalidate ?? 0,
-    staleIfErrorMs: ifError ?? 0,
+    staleWhileRevalidateMs: whileRevalidate,
+    staleIfErrorMs: ifError,
   };
 }
 
-function refusalOf(status: number, fields: Fields, directives: Directives): string | undefined {
+function refusalOf(
+  { status, fields }: ArrivedResponse,
+  directives: Directives,
+  withheld: readonly string[],
+): string | undefined {
   // Partial content is not combined, and a 304 is no response of its own.
   if (status < 200 || status === 206 || status === 304) return 'status';
   if (directives.has('must-understand')) {
@@ -81,8 +89,8 @@ function refusalOf(status: number, fields: Fields, directives: Directives): stri
     return 'no-store';
   }
   if (isBare(directives, 'private')) return 'private';
-  // A cookie is for one client; the origin may say that the rest is for all (§7.3 leaves it to the cache).
-  if (fields.has('set-cookie') && !withheldBy(directives).includes('set-cookie')) return 'set-cookie';
+  // A cookie is for one client; the origin or the policy may say that the rest is for all (§7.3 leaves it to the cache).
+  if (fields.has('set-cookie') && !withheld.includes('set-cookie')) return 'set-cookie';
   return fields.getAll('vary').some((line) => line.includes('*')) ? 'vary' : undefined;
 }
 
@@ -96,8 +104,12 @@ function authorizationRefusal(directives: Directives, authorized: boolean): stri
   return authorized && !shared ? 'authorization' : undefined;
 }
 
-function withheldBy(directives: Directives): readonly string[] {
-  return [...fieldNamesOf(directives, 'no-cache'), ...fieldNamesOf(directives, 'private')];
+function withheldBy(directives: Directives, { storesWithoutCookies }: StoringRules): readonly string[] {
+  return [
+    ...fieldNamesOf(directives, 'no-cache'),
+    ...fieldNamesOf(directives, 'private'),
+    ...(storesWithoutCookies === true ? ['set-cookie'] : []),
+  ];
 }
 
 function hasValidator(fields: Fields): boolean {

@@ -17,6 +17,10 @@ export interface StoredResponse {
   readonly dateMs: number;
   readonly etag: string | undefined;
   readonly lastModified: string | undefined;
+  /** What the backend calls it together with others, for purges. */
+  readonly tags: readonly string[];
+  /** Of the route that fetched it: purges of another namespace do not reach it. */
+  readonly namespace: string;
   /** Request fields that chose it (Vary), in lower case and sorted, each with its value then. */
   readonly selectors: readonly Selector[];
 }

@@ -1,3 +1,4 @@
+import type { CachePolicy } from '../../ir/cache-policy.js';
 import type { RequestTerms } from './request-terms.js';
 import { currentAge, type StoredResponse } from './stored-response.js';
 
@@ -10,14 +11,16 @@ export type Usability = 'fresh' | 'stale-allowed' | 'revalidate-behind' | 'valid
 export interface FreshnessContext {
   readonly nowMs: number;
   readonly request: RequestTerms;
-  /** The policy's upper bound of a lifetime, in ms. */
-  readonly maxTtlMs: number | undefined;
+  readonly policy: StalePolicy;
 }
+
+/** What a policy says of stored responses; a change holds at once. */
+export type StalePolicy = Pick<CachePolicy, 'maxTtlMs' | 'staleWhileRevalidateMs' | 'staleIfErrorMs'>;
 
 /** How much longer it is fresh, in ms; negative: how long it has been stale. */
 export function remainingMs(
   stored: StoredResponse,
-  { nowMs, maxTtlMs = Infinity }: FreshnessContext,
+  { nowMs, policy: { maxTtlMs = Infinity } }: FreshnessContext,
 ): number {
   return Math.min(stored.terms.lifetimeMs, maxTtlMs) - currentAge(stored, nowMs);
 }
@@ -32,11 +35,16 @@ export function usabilityOf(stored: StoredResponse, context: FreshnessContext): 
   if (remaining > 0) return remaining < request.minFreshMs ? 'validate' : 'fresh';
   return request.minFreshMs > 0 || terms.mustRevalidate
     ? 'validate'
-    : staleUsability(-remaining, stored, request);
+    : staleUsability(-remaining, stored, context);
 }
 
-function staleUsability(staleMs: number, { terms }: StoredResponse, request: RequestTerms): Usability {
-  if (staleMs <= terms.staleWhileRevalidateMs && terms.staleWhileRevalidateMs > 0) return 'revalidate-behind';
+function staleUsability(
+  staleMs: number,
+  { terms }: StoredResponse,
+  { request, policy }: FreshnessContext,
+): Usability {
+  const whileRevalidateMs = terms.staleWhileRevalidateMs ?? policy.staleWhileRevalidateMs ?? 0;
+  if (whileRevalidateMs > 0 && staleMs <= whileRevalidateMs) return 'revalidate-behind';
   return request.maxStaleMs > 0 && staleMs <= request.maxStaleMs ? 'stale-allowed' : 'validate';
 }
 
@@ -44,6 +52,9 @@ function staleUsability(staleMs: number, { terms }: StoredResponse, request: Req
 export function standsInForError(stored: StoredResponse, context: FreshnessContext): boolean {
   const { terms } = stored;
   if (terms.mustRevalidate || terms.alwaysValidate || context.request.noCache) return false;
-  const allowedMs = Math.max(terms.staleIfErrorMs, context.request.maxStaleMs);
+  const allowedMs = Math.max(
+    terms.staleIfErrorMs ?? context.policy.staleIfErrorMs ?? 0,
+    context.request.maxStaleMs,
+  );
   return allowedMs > 0 && -remainingMs(stored, context) <= allowedMs;
 }

@@ -1,12 +1,13 @@
 import type { Fields } from '../exchange/fields.js';
 import { keyPart } from './cache-keys.js';
+import type { CacheRequest } from './cache-request.js';
 import type { StoredResponse, Selector } from './stored-response.js';
 import { type CacheKey, cacheKeyOf } from './stores/cache-key.js';
 import type { CacheStore, StoredObject } from './stores/cache-store.js';
 import { selectorsOf } from './vary.js';
 
 /** No response has it. */
-const SIGNPOST_STATUS = 0;
+export const SIGNPOST_STATUS = 0;
 /** Combinations of request fields whose keys are kept for each signpost. */
 const KEPT_KEYS = 64;
 const LOOKS_PER_USE = 16;
@@ -20,12 +21,7 @@ export class Variants {
   #looks = 0;
 
   /** The key to look under for what answers this request; `found` is what lies under that of the URI. */
-  keyOf(
-    store: CacheStore,
-    uriKey: CacheKey,
-    request: Fields,
-    [first]: readonly StoredObject[] = store.lookup(uriKey),
-  ): CacheKey {
+  keyOf(store: CacheStore, uriKey: CacheKey, request: Fields, [first]: readonly StoredObject[]): CacheKey {
     if (first?.response.status !== SIGNPOST_STATUS) return uriKey;
     this.#use(store, first);
     let signpost = this.#signposts.get(first);
@@ -34,6 +30,11 @@ export class Variants {
       this.#signposts.set(first, signpost);
     }
     return signpost.keyOf(request);
+  }
+
+  /** For a request that has waited: by now its URI may have variants. */
+  keyNowOf({ store, uriKey, exchange }: CacheRequest): CacheKey {
+    return this.keyOf(store, uriKey, exchange.request.fields, store.lookup(uriKey));
   }
 
   /** For eviction: without the signpost its variants are not found. Now and then is often enough. */

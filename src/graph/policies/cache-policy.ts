@@ -1,52 +1,52 @@
-import type { CachePolicyTargetRef, TricksterCachePolicy } from '../../apis/policy/trickster-cache-policy.js';
-import { targetFault, TARGET_GROUPS } from '../../apis/rules/trickster-cache-policy.js';
+import { CACHE_POLICY_TARGETS, type TricksterCachePolicy } from '../../apis/policy/trickster-cache-policy.js';
 import type { Condition } from '../../apis/meta.js';
-import { parseCacheSettings, type CacheSettings } from './cache-settings.js';
+import {
+  backendFieldProblem,
+  type BackendSettings,
+  settingsOfCachePolicy,
+} from './backends/backend-settings.js';
+import type { CacheSettings } from './cache-settings.js';
+import { parseCacheSettings, type ReadSettings } from './parse-cache-settings.js';
 import type { ConfiguredNames } from '../nodes/class-parameters.js';
 import { cachePolicyConditions } from '../conditions/cache-policy.js';
 import { objectRefOf } from '../../apis/object-ref.js';
 import { createdAtOf, type Aged } from '../conflicts/precedence.js';
-import type { ObjectRef, ParentReference } from '../../apis/object-ref.js';
+import type { ObjectRef } from '../../apis/object-ref.js';
+import { policyTargetsOf, type PolicyTarget } from './policy-target.js';
 import { ignoredFieldsOf, type WithIgnoredFields } from '../nodes/unsupported-fields.js';
 
 /** A TricksterCachePolicy on its own. */
-export interface CachePolicyNode extends Aged, WithIgnoredFields {
+export interface CachePolicyNode extends Aged, WithIgnoredFields, ReadSettings {
   readonly ref: ObjectRef;
   readonly generation: number;
-  readonly targets: readonly CachePolicyTarget[];
-  readonly settings: CacheSettings;
+  readonly targets: readonly PolicyTarget[];
+  /** What it says about the endpoints of backends. */
+  readonly backends: BackendSettings;
   /** Why it governs nothing, whatever its targets are. */
   readonly refused?: Condition;
   readonly resolvedRefs: Condition;
 }
 
-export interface CachePolicyTarget {
-  /** As the status repeats it. */
-  readonly ancestor: ParentReference;
-  /** `kind/namespace/name`, and `/` and the section when one is given: what policies compete for. */
-  readonly key: string;
-  readonly kind: string;
-  /** `namespace/name`. */
-  readonly id: string;
-  readonly sectionName?: string;
-  /** Why it can be no target. */
-  readonly fault?: string;
-}
+const NOTHING: ReadSettings = { settings: {}, forwarding: {}, cachingFields: [] };
 
 export function examineCachePolicy(policy: TricksterCachePolicy, names: ConfiguredNames): CachePolicyNode {
   const { metadata, spec } = policy;
-  const targets = targetsOf(policy);
+  const targets = policyTargetsOf(policy, CACHE_POLICY_TARGETS);
   const parsed = parseCacheSettings(spec);
-  const settings = 'settings' in parsed ? parsed.settings : {};
-  const unknown = findUnknownName(settings, names);
-  const refused = refuse(targets, 'problem' in parsed ? parsed.problem : unknown);
+  const read = 'settings' in parsed ? parsed : NOTHING;
+  const unknown = findUnknownName(read.settings, names);
+  const refused = refuse(
+    targets,
+    'problem' in parsed ? parsed.problem : (backendFieldProblem(spec) ?? unknown),
+  );
   return {
     id: `${metadata.namespace}/${metadata.name}`,
     createdAt: createdAtOf(policy),
     ref: objectRefOf('TricksterCachePolicy', policy),
     generation: metadata.generation ?? 0,
     targets,
-    settings,
+    ...read,
+    backends: settingsOfCachePolicy(spec),
     ...(refused && { refused }),
     resolvedRefs:
       unknown === undefined
@@ -56,41 +56,9 @@ export function examineCachePolicy(policy: TricksterCachePolicy, names: Configur
   };
 }
 
-function refuse(targets: readonly CachePolicyTarget[], problem: string | undefined): Condition | undefined {
+function refuse(targets: readonly PolicyTarget[], problem: string | undefined): Condition | undefined {
   const fault = problem ?? targets.find((target) => target.fault !== undefined)?.fault;
   return fault === undefined ? undefined : cachePolicyConditions.invalid(fault);
-}
-
-function targetsOf({ metadata, spec }: TricksterCachePolicy): readonly CachePolicyTarget[] {
-  const seen = new Set<string>();
-  return spec.targetRefs.map((ref, index) => {
-    const { kind, name, sectionName, group = TARGET_GROUPS.get(kind) ?? '' } = ref;
-    const id = `${metadata.namespace}/${name}`;
-    const key = sectionName === undefined ? `${kind}/${id}` : `${kind}/${id}/${sectionName}`;
-    const fault = faultOf(ref, index, seen.has(key));
-    seen.add(key);
-    return {
-      ancestor: {
-        group,
-        kind,
-        namespace: metadata.namespace,
-        name,
-        ...(sectionName !== undefined && { sectionName }),
-      },
-      key,
-      kind,
-      id,
-      ...(sectionName !== undefined && { sectionName }),
-      ...(fault !== undefined && { fault }),
-    };
-  });
-}
-
-function faultOf(ref: CachePolicyTargetRef, index: number, isRepeated: boolean): string | undefined {
-  const field = `spec.targetRefs[${index}]`;
-  for (const { path, message } of targetFault(ref, field)) return `${path} ${message}`;
-  if (ref.kind === 'Ingress') return `${field}.kind: Ingress is not supported`;
-  return isRepeated ? `${field} names a target twice` : undefined;
 }
 
 /** `undefined` when every name is in the configuration file. */

@@ -54,6 +54,8 @@ spec:
   maxTTL: 1h
   requestHeaders: {X-Via: edge, X-Drop: me}
   responseHeaders: {Vary: Accept}
+  cors: {mode: replace, headers: {Access-Control-Allow-Origin: 'https://shop.test', Access-Control-Max-Age: '60'}}
+  bypass: {cookies: [session]}
 ---
 kind: TricksterCachePolicy
 metadata: {name: route, namespace: ns}
@@ -82,7 +84,9 @@ kind: TricksterCachePolicy
 metadata: {name: service, namespace: ns}
 spec:
   targetRefs: [{kind: Service, name: b}]
-  maxTTL: 10s
+  freshness: {maxTTL: 10s}
+  cors: {headers: {Access-Control-Max-Age: '5'}}
+  requestHeaders: {X-To: b}
 ---
 kind: TricksterCachePolicy
 metadata: {name: port, namespace: ns}

@@ -47,7 +47,9 @@ configuration:
             - weight: 1
               filters: []
               upstream: Service/ns/b/81/h2c
+              policy: proxy-1x1xizz1ye40n342dt1o7g
           timeouts: {}
+          policy: proxy-1tk9npovwqn1wsphtyz0jt
     - key: HTTPRoute/ns/plain@Gateway/ns/edge
       kind: HTTPRoute
       namespace: ns
@@ -67,7 +69,7 @@ configuration:
               filters: []
               upstream: Service/ns/a/80
           timeouts: {}
-          policy: proxycache-0f5ryy8wdda1cwzh169ibi
+          policy: proxycache-2bpsxb7cxru1can8crgbqz
     - key: HTTPRoute/ns/shop@Gateway/ns/edge
       kind: HTTPRoute
       namespace: ns
@@ -88,7 +90,7 @@ configuration:
               filters: []
               upstream: Service/ns/a/80
           timeouts: {}
-          policy: proxycache-121nzzz33rj1fsbdr6q42u
+          policy: proxycache-2gmje7ksifv0mvtnpm32ge
         - index: 1
           name: mixed
           matches:
@@ -105,13 +107,13 @@ configuration:
             - weight: 1
               filters: []
               upstream: Service/ns/b/80
-              policy: proxycache-07skctvibva0eocutaiyt5
+              policy: proxycache-0kg4lyqw9cj04hfqkudwa1
             - weight: 1
               filters: []
               upstream: Service/ns/b/81
-              policy: proxy-1pmkltojtgn1w72z79a230
+              policy: proxy-0eaex9yzumg1b67c1n7q5x
           timeouts: {}
-          policy: proxycache-21m8qe22rtv0qx566msu6d
+          policy: proxycache-0vzc42ed88c2101edpdjdo
         - index: 2
           matches:
             - path:
@@ -125,7 +127,7 @@ configuration:
               status: 302
           backends: []
           timeouts: {}
-          policy: proxycache-21m8qe22rtv0qx566msu6d
+          policy: proxycache-0vzc42ed88c2101edpdjdo
   upstreams:
     - key: Service/ns/a/80
       protocol: http
@@ -140,15 +142,19 @@ configuration:
       protocol: h2c
       endpoints: []
   policies:
-    - key: proxy-1pmkltojtgn1w72z79a230
+    - key: proxy-0eaex9yzumg1b67c1n7q5x
       cacheName: default
       keyHeaders:
         - accept
         - x-tenant
+      heuristicPercent: 10
       requestHeaders:
         - operation: set
           name: X-Drop
           value: me
+        - operation: set
+          name: X-To
+          value: b
         - operation: set
           name: X-Via
           value: edge
@@ -160,18 +166,129 @@ configuration:
       resultHeader: expose
       handler: proxy
       negativeCacheName: default
+      corsMode: replace
+      corsHeaders:
+        - operation: set
+          name: Access-Control-Allow-Origin
+          value: https://shop.test
+        - operation: set
+          name: Access-Control-Max-Age
+          value: "5"
       maxTtlMs: 10000
+      bypassCookies:
+        - session
       timeoutMs: 2000
+      keyQuery:
+        mode: include
+        names:
+          - a
+          - b
+        isSorted: false
       defaultTtlMs: 30000
+    - key: proxy-1tk9npovwqn1wsphtyz0jt
+      cacheName: default
+      keyHeaders: []
       heuristicPercent: 10
-      keyParams:
-        - a
-        - b
-    - key: proxycache-07skctvibva0eocutaiyt5
+      requestHeaders:
+        - operation: set
+          name: X-Drop
+          value: me
+        - operation: set
+          name: X-Via
+          value: edge
+      responseHeaders:
+        - operation: set
+          name: Vary
+          value: Accept
+      collapsedForwarding: basic
+      resultHeader: hide
+      handler: proxy
+      corsMode: replace
+      corsHeaders:
+        - operation: set
+          name: Access-Control-Allow-Origin
+          value: https://shop.test
+        - operation: set
+          name: Access-Control-Max-Age
+          value: "60"
+    - key: proxy-1x1xizz1ye40n342dt1o7g
+      cacheName: default
+      keyHeaders: []
+      heuristicPercent: 10
+      requestHeaders:
+        - operation: set
+          name: X-Drop
+          value: me
+        - operation: set
+          name: X-To
+          value: b
+        - operation: set
+          name: X-Via
+          value: edge
+      responseHeaders:
+        - operation: set
+          name: Vary
+          value: Accept
+      collapsedForwarding: basic
+      resultHeader: hide
+      handler: proxy
+      corsMode: replace
+      corsHeaders:
+        - operation: set
+          name: Access-Control-Allow-Origin
+          value: https://shop.test
+        - operation: set
+          name: Access-Control-Max-Age
+          value: "5"
+    - key: proxycache-0kg4lyqw9cj04hfqkudwa1
       cacheName: default
       keyHeaders:
         - accept
         - x-tenant
+      heuristicPercent: 10
+      requestHeaders:
+        - operation: set
+          name: X-Drop
+          value: me
+        - operation: set
+          name: X-To
+          value: b
+        - operation: set
+          name: X-Via
+          value: edge
+      responseHeaders:
+        - operation: set
+          name: Vary
+          value: Accept
+      collapsedForwarding: basic
+      resultHeader: expose
+      handler: proxycache
+      negativeCacheName: default
+      corsMode: replace
+      corsHeaders:
+        - operation: set
+          name: Access-Control-Allow-Origin
+          value: https://shop.test
+        - operation: set
+          name: Access-Control-Max-Age
+          value: "5"
+      maxTtlMs: 10000
+      bypassCookies:
+        - session
+      timeoutMs: 2000
+      keyQuery:
+        mode: include
+        names:
+          - a
+          - b
+        isSorted: false
+      defaultTtlMs: 30000
+    - key: proxycache-0vzc42ed88c2101edpdjdo
+      cacheName: default
+      keyHeaders:
+        - accept
+        - x-tenant
+      heuristicPercent: 10
       requestHeaders:
         - operation: set
           name: X-Drop
@@ -187,16 +304,29 @@ configuration:
       resultHeader: expose
       handler: proxycache
       negativeCacheName: default
-      maxTtlMs: 10000
+      corsMode: replace
+      corsHeaders:
+        - operation: set
+          name: Access-Control-Allow-Origin
+          value: https://shop.test
+        - operation: set
+          name: Access-Control-Max-Age
+          value: "60"
+      maxTtlMs: 300000
+      bypassCookies:
+        - session
       timeoutMs: 2000
+      keyQuery:
+        mode: include
+        names:
+          - a
+          - b
+        isSorted: false
       defaultTtlMs: 30000
-      heuristicPercent: 10
-      keyParams:
-        - a
-        - b
-    - key: proxycache-0f5ryy8wdda1cwzh169ibi
+    - key: proxycache-2bpsxb7cxru1can8crgbqz
       cacheName: default
       keyHeaders: []
+      heuristicPercent: 10
       requestHeaders:
         - operation: set
           name: X-Drop
@@ -212,10 +342,21 @@ configuration:
       resultHeader: expose
       handler: proxycache
       negativeCacheName: default
+      corsMode: replace
+      corsHeaders:
+        - operation: set
+          name: Access-Control-Allow-Origin
+          value: https://shop.test
+        - operation: set
+          name: Access-Control-Max-Age
+          value: "60"
       maxTtlMs: 3600000
-    - key: proxycache-121nzzz33rj1fsbdr6q42u
+      bypassCookies:
+        - session
+    - key: proxycache-2gmje7ksifv0mvtnpm32ge
       cacheName: large
       keyHeaders: []
+      heuristicPercent: 0
       requestHeaders:
         - operation: remove
           name: x-drop
@@ -230,41 +371,26 @@ configuration:
       resultHeader: hide
       handler: proxycache
       negativeCacheName: default
+      corsMode: replace
+      corsHeaders:
+        - operation: set
+          name: Access-Control-Allow-Origin
+          value: https://shop.test
+        - operation: set
+          name: Access-Control-Max-Age
+          value: "60"
       maxTtlMs: 86400000
+      bypassCookies:
+        - session
       timeoutMs: 2000
+      keyQuery:
+        mode: include
+        names:
+          - a
+          - b
+        isSorted: false
       defaultTtlMs: 30000
-      heuristicPercent: 0
-      keyParams:
-        - a
-        - b
       overrideTtlMs: 3600000
-    - key: proxycache-21m8qe22rtv0qx566msu6d
-      cacheName: default
-      keyHeaders:
-        - accept
-        - x-tenant
-      requestHeaders:
-        - operation: set
-          name: X-Drop
-          value: me
-        - operation: set
-          name: X-Via
-          value: edge
-      responseHeaders:
-        - operation: set
-          name: Vary
-          value: Accept
-      collapsedForwarding: basic
-      resultHeader: expose
-      handler: proxycache
-      negativeCacheName: default
-      maxTtlMs: 300000
-      timeoutMs: 2000
-      defaultTtlMs: 30000
-      heuristicPercent: 10
-      keyParams:
-        - a
-        - b
 statuses:
   - object: GRPCRoute ns/calls
     generation: 1

@@ -77,11 +77,7 @@ metadata: {name: invalid-twice, namespace: ns}
 spec: {targetRefs: [{kind: Service, name: a}, {kind: Service, name: a}]}
 ---
 kind: TricksterCachePolicy
-metadata: {name: invalid-provider, namespace: ns}
-spec: {targetRefs: [{kind: Service, name: a}], provider: influxdb}
----
-kind: TricksterCachePolicy
-metadata: {name: invalid-balancing, namespace: ns}
+metadata: {name: only-balancing, namespace: ns}
 spec: {targetRefs: [{kind: Service, name: a}], healthMode: provider, loadBalancing: p2c}
 ---
 kind: TricksterCachePolicy

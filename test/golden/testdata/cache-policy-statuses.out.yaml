@@ -37,17 +37,21 @@ configuration:
           backends:
             - weight: 1
               filters: []
-              upstream: Service/ns/a/80
+              upstream: Service/ns/a/80~726beu
+              policy: proxy-11qy7c71cpj08f9fjmkvtg
           timeouts: {}
-          policy: proxy-0wbmywcqcb50lzsd2euus0
+          policy: proxy-11qy7c71cpj08f9fjmkvtg
   upstreams:
-    - key: Service/ns/a/80
+    - key: Service/ns/a/80~726beu
       protocol: http
+      balancing:
+        method: p2c
       endpoints: []
   policies:
-    - key: proxy-0wbmywcqcb50lzsd2euus0
+    - key: proxy-11qy7c71cpj08f9fjmkvtg
       cacheName: default
       keyHeaders: []
+      heuristicPercent: 10
       requestHeaders: []
       responseHeaders: []
       collapsedForwarding: basic
@@ -118,20 +122,6 @@ statuses:
           - "Accepted True Accepted: The policy is accepted"
           - "Effective False NotClaimed: No HTTPRoute of a Gateway of this controller meets Service ns/idle"
           - "ResolvedRefs True ResolvedRefs: All names in the policy are configured"
-  - object: TricksterCachePolicy ns/invalid-balancing
-    generation: 1
-    shape: policy
-    ancestors:
-      - ancestorRef:
-          group: ""
-          kind: Service
-          namespace: ns
-          name: a
-        controllerName: trickstercache.org/gateway-controller
-        conditions:
-          - 'Accepted False Invalid: spec.loadBalancing: "p2c" is not supported, only rr'
-          - "Effective False NotAccepted: The policy is not accepted, so it does nothing"
-          - "ResolvedRefs True ResolvedRefs: All names in the policy are configured"
   - object: TricksterCachePolicy ns/invalid-duration
     generation: 1
     shape: policy
@@ -171,7 +161,7 @@ statuses:
           name: a
         controllerName: trickstercache.org/gateway-controller
         conditions:
-          - "Accepted False Invalid: spec.targetRefs[0].kind: Ingress is not supported"
+          - "Accepted False TargetNotFound: Ingress ns/a in spec.targetRefs does not exist"
           - "Effective False NotAccepted: The policy is not accepted, so it does nothing"
           - "ResolvedRefs True ResolvedRefs: All names in the policy are configured"
   - object: TricksterCachePolicy ns/invalid-kind
@@ -196,20 +186,6 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - 'Accepted False Invalid: spec.targetRefs[1].kind must be one of Gateway, HTTPRoute, Service, Ingress, not "GRPCRoute"'
-          - "Effective False NotAccepted: The policy is not accepted, so it does nothing"
-          - "ResolvedRefs True ResolvedRefs: All names in the policy are configured"
-  - object: TricksterCachePolicy ns/invalid-provider
-    generation: 1
-    shape: policy
-    ancestors:
-      - ancestorRef:
-          group: ""
-          kind: Service
-          namespace: ns
-          name: a
-        controllerName: trickstercache.org/gateway-controller
-        conditions:
-          - 'Accepted False Invalid: spec.provider: "influxdb" is not supported, only prometheus'
           - "Effective False NotAccepted: The policy is not accepted, so it does nothing"
           - "ResolvedRefs True ResolvedRefs: All names in the policy are configured"
   - object: TricksterCachePolicy ns/invalid-section
@@ -301,6 +277,20 @@ statuses:
           - "Accepted True Accepted: The policy is accepted"
           - "Effective False Overridden: More specific policies override every setting for HTTPRoute ns/shop"
           - "ResolvedRefs True ResolvedRefs: All names in the policy are configured"
+  - object: TricksterCachePolicy ns/only-balancing
+    generation: 1
+    shape: policy
+    ancestors:
+      - ancestorRef:
+          group: ""
+          kind: Service
+          namespace: ns
+          name: a
+        controllerName: trickstercache.org/gateway-controller
+        conditions:
+          - "Accepted True Accepted: The policy is accepted"
+          - "Effective True Effective: Requests are served as the policy says"
+          - "ResolvedRefs True ResolvedRefs: All names in the policy are configured"
   - object: TricksterCachePolicy ns/overridden
     generation: 1
     shape: policy
@@ -371,12 +361,10 @@ statuses:
 events:
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
   - "Warning HTTPRoute ns/shop NoEndpoints: Service ns/a has no ready endpoint for port 80, its share answers 503"
-  - 'Warning TricksterCachePolicy ns/invalid-balancing Invalid: spec.loadBalancing: "p2c" is not supported, only rr'
   - 'Warning TricksterCachePolicy ns/invalid-duration Invalid: spec.maxTTL: "60" is not a duration with a unit'
   - 'Warning TricksterCachePolicy ns/invalid-header Invalid: spec.responseHeaders: "x-a" is there more than once'
-  - "Warning TricksterCachePolicy ns/invalid-ingress Invalid: spec.targetRefs[0].kind: Ingress is not supported"
+  - "Warning TricksterCachePolicy ns/invalid-ingress TargetNotFound: Ingress ns/a in spec.targetRefs does not exist"
   - 'Warning TricksterCachePolicy ns/invalid-kind Invalid: spec.targetRefs[1].kind must be one of Gateway, HTTPRoute, Service, Ingress, not "GRPCRoute"'
-  - 'Warning TricksterCachePolicy ns/invalid-provider Invalid: spec.provider: "influxdb" is not supported, only prometheus'
   - "Warning TricksterCachePolicy ns/invalid-section Invalid: spec.targetRefs[0].sectionName must not be set for kind Gateway"
   - "Warning TricksterCachePolicy ns/invalid-twice Invalid: spec.targetRefs[1] names a target twice"
   - "Warning TricksterCachePolicy ns/nowhere TargetNotFound: Gateway ns/ghost in spec.targetRefs does not exist"

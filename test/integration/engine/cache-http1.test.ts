@@ -122,24 +122,27 @@ for (const wire of WIRES) {
       expect((await one.get('/x?q=2')).field('x-trickster-result')).to.match(/kmiss/);
     });
 
-    it('gives each client the form of a hit that its connection needs', async () => {
-      await answering(() => ok('hello', FRESH));
-      const one = await client();
-      await one.get('/');
-      const plain = await one.get('/');
-      const again = await one.get('/');
-      expect([again.head, again.body]).to.deep.equal([plain.head, plain.body]);
-      expect(plain.fields('via')).to.deep.equal(['1.1 trickster-gateway']);
-      one.send('HEAD / HTTP/1.1\r\nHost: app.test\r\n\r\nGET / HTTP/1.1\r\nHost: app.test\r\n\r\n');
-      const head = await one.response(true);
-      expect([head.body, head.field('content-length')]).to.deep.equal(['', '5']);
-      expect((await one.response()).body).to.equal('hello');
-      const old = await client();
-      old.send('GET / HTTP/1.0\r\nHost: app.test\r\nConnection: keep-alive\r\n\r\n');
-      expect((await old.response()).field('connection')).to.equal('keep-alive');
-      expect((await one.get('/', 'app.test', 'Connection: close\r\n')).field('connection')).to.equal('close');
-      expect((await old.get('/')).field('connection')).to.equal(undefined);
-    });
+    for (const [size, body] of Object.entries({ small: 'hello', large: 'hello'.repeat(4000) }))
+      it(`gives each client the form of a ${size} hit that its connection needs`, async () => {
+        await answering(() => ok(body, FRESH));
+        const one = await client();
+        await one.get('/');
+        const plain = await one.get('/');
+        const again = await one.get('/');
+        expect([again.head, again.body]).to.deep.equal([plain.head, plain.body]);
+        expect(plain.fields('via')).to.deep.equal(['1.1 trickster-gateway']);
+        one.send('HEAD / HTTP/1.1\r\nHost: app.test\r\n\r\nGET / HTTP/1.1\r\nHost: app.test\r\n\r\n');
+        const head = await one.response(true);
+        expect([head.body, head.field('content-length')]).to.deep.equal(['', String(body.length)]);
+        expect((await one.response()).body).to.equal(body);
+        const old = await client();
+        old.send('GET / HTTP/1.0\r\nHost: app.test\r\nConnection: keep-alive\r\n\r\n');
+        expect((await old.response()).field('connection')).to.equal('keep-alive');
+        expect((await one.get('/', 'app.test', 'Connection: close\r\n')).field('connection')).to.equal(
+          'close',
+        );
+        expect((await old.get('/')).field('connection')).to.equal(undefined);
+      });
 
     it('changes a copy of a hit where the rule has response steps', async () => {
       let served = 0;

@@ -1,4 +1,5 @@
 import { expect } from 'chai';
+import { purgeRequest } from '../../support/purge-request.js';
 import { until } from '../../support/until.js';
 import { CachingPool } from '../../support/engine/caching-pool.js';
 
@@ -35,9 +36,71 @@ describe('the cache of two workers', function () {
     }
     await lab.ask('/a');
     const reported = (): number =>
-      lab.pool.blocks().reduce((sum, block) => sum + block.read('cacheObjects'), 0);
+      lab.pool.caches().reduce((sum, { usage }) => sum + (usage.objects ?? 0), 0);
     await until(() => reported() > 0);
     expect(reported(), 'one store is reported once').to.equal(1);
+  });
+
+  it('is purged for all of them, also when one of them dies meanwhile', async () => {
+    let version = 1;
+    lab = new CachingPool({
+      workers: 2,
+      origin: ({ url = '' }, response) => {
+        const headers = { 'cache-control': 'max-age=600', 'cache-tag': `all, ${url.slice(1)}` };
+        response.writeHead(200, headers).end(`version ${String(version)}`);
+      },
+    });
+    await lab.start();
+    const seen = async (path: string): Promise<string[]> => {
+      const bodies: string[] = [];
+      for (let i = 0; i < SOME; i++) bodies.push((await lab.ask(path)).body);
+      return [...new Set(bodies)];
+    };
+    for (const path of ['/a', '/b']) expect(await seen(path)).to.deep.equal(['version 1']);
+    version = 2;
+    expect(await lab.pool.purge(purgeRequest({ tags: ['a'] }))).to.deep.equal({ objects: 1 });
+    expect(await seen('/a')).to.deep.equal(['version 2']);
+    expect(await seen('/b')).to.deep.equal(['version 1']);
+    const purged = lab.pool.purge(purgeRequest({ hosts: ['a.test'] }));
+    await Promise.all([purged, lab.handles[0]?.terminate()]);
+    expect(await seen('/b')).to.deep.equal(['version 2']);
+    expect(await lab.pool.purge(purgeRequest({ everything: true, namespace: 'other' }))).to.deep.equal({
+      objects: 0,
+    });
+  });
+
+  it('says what it has, and why it has not', async () => {
+    lab = new CachingPool({
+      workers: 2,
+      origin: ({ url = '' }, response) => {
+        const headers = { 'cache-control': 'max-age=600', ...(url === '/cookie' && { 'set-cookie': 'a=b' }) };
+        response.writeHead(200, headers);
+        // Larger than an object may be, and nothing says so before.
+        if (url === '/endless') response.write('x'.repeat(1_200_000));
+        response.end('x'.repeat(url.length * 1000));
+      },
+    });
+    await lab.start();
+    for (const path of ['/a?token=s3cret', '/large/page', '/a?token=s3cret', '/cookie']) await lab.ask(path);
+    const { total, routes, hosts, largest, hottest } = await lab.pool.survey({ most: 1 });
+    expect(total).to.include({ objects: 2, hits: 1 });
+    expect(routes.map(({ requests, hits }) => [requests, hits])).to.deep.equal([[4, 1]]);
+    expect(hosts.map(({ host, objects }) => [host, objects])).to.deep.equal([['a.test', 2]]);
+    expect(hottest.map(({ address }) => address)).to.deep.equal(['http://a.test/a?token=…']);
+    expect(largest.map(({ address }) => address)).to.deep.equal(['http://a.test/a?token=…']);
+    expect((await lab.pool.survey({ most: 1, host: 'b.test' })).total.objects).to.equal(0);
+    const stored = await lab.pool.inspect('http://a.test/large/page');
+    expect(stored.stored).to.have.length(1);
+    expect(stored.stored[0]).to.include({ status: 200, bytes: 11_000 });
+    expect(stored.last?.said).to.contain('stored');
+    const refused = await lab.pool.inspect('http://A.test:80/cookie');
+    expect(refused.stored).to.deep.equal([]);
+    expect(refused.last?.said).to.contain('detail=set-cookie');
+    expect(await lab.pool.inspect('http://a.test/never')).to.deep.equal({ stored: [] });
+    await lab.ask('/endless');
+    const endless = await lab.pool.inspect('http://a.test/endless');
+    expect(endless.stored).to.deep.equal([]);
+    expect(endless.last?.said).to.contain('detail=size');
   });
 
   it('asks once for 300 clients, however long the origin takes', async () => {

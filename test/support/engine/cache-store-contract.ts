@@ -4,6 +4,7 @@ import type {
   BodyWriter,
   CacheStore,
   ExpectedBody,
+  StoredEntry,
   StoredObject,
 } from '../../../src/engine/cache/stores/cache-store.js';
 import type { Purge } from '../../../src/engine/cache/stores/purge.js';
@@ -30,6 +31,8 @@ export function storedOf(path: string, length: number, rest: Partial<StoredRespo
     dateMs: 0,
     etag: undefined,
     lastModified: undefined,
+    tags: [],
+    namespace: 'shop',
     selectors: [],
     ...rest,
   };
@@ -65,19 +68,24 @@ export function bodyOf(target: CacheStore, object: StoredObject | undefined): st
 
 const varying = (value: string): Partial<StoredResponse> => ({ selectors: [{ name: 'accept', value }] });
 
-/** What every store of the object cache has to do. */
+export interface StoreSize {
+  readonly maxSizeBytes: number;
+  readonly maxObjectBytes: number;
+}
+
+/** What every store of the object cache has to do, whatever lies below it. */
 export function describeCacheStore(
   name: string,
-  create: (options: { maxSizeBytes: number; maxObjectBytes: number }) => CacheStore,
+  create: (options: StoreSize) => CacheStore | Promise<CacheStore>,
 ): void {
   describe(`cache store contract: ${name}`, () => {
     const MAX_OBJECT = 64 * 1024;
     const K = cacheKeyOf('k');
-    const open = (maxSizeBytes = 1024 * 1024): CacheStore =>
+    const open = async (maxSizeBytes = 1024 * 1024): Promise<CacheStore> =>
       create({ maxSizeBytes, maxObjectBytes: MAX_OBJECT });
 
-    it('gives back what was stored, newest variant first, and the same objects each time', () => {
-      const target = open();
+    it('gives back what was stored, newest variant first, and the same objects each time', async () => {
+      const target = await open();
       const a = storedOf('k', 1, varying('a'));
       const b = storedOf('k', 2, varying('b'));
       store(target, 'k', { response: a, body: 'A' });
@@ -91,8 +99,8 @@ export function describeCacheStore(
       expect(target.statistics.objects).to.equal(2);
     });
 
-    it('replaces the same variant', () => {
-      const target = open();
+    it('replaces the same variant', async () => {
+      const target = await open();
       const first = store(target, 'k', { response: storedOf('k', 1), body: '1' });
       const second = store(target, 'k', { response: storedOf('k', 1), body: '2' });
       expect(target.lookup(K).length).to.equal(1);
@@ -100,8 +108,8 @@ export function describeCacheStore(
       expect(bodyOf(target, first)).to.equal(undefined);
     });
 
-    it('shows nothing before it is whole, and nothing that is not', () => {
-      const target = open();
+    it('shows nothing before it is whole, and nothing that is not', async () => {
+      const target = await open();
       const known = target.begin(K, expected(4));
       known?.write(Buffer.from('ab'));
       expect(found(target, 'k')).to.deep.equal([]);
@@ -120,8 +128,8 @@ export function describeCacheStore(
       expect(discarded?.write(Buffer.from('x'))).to.equal(false);
     });
 
-    it('copies what it is given', () => {
-      const target = open();
+    it('copies what it is given', async () => {
+      const target = await open();
       const bytes = Buffer.from('abc');
       for (const length of [3, undefined]) {
         const writer = target.begin(K, expected(length));
@@ -132,8 +140,8 @@ export function describeCacheStore(
       }
     });
 
-    it('takes empty bodies', () => {
-      const target = open();
+    it('takes empty bodies', async () => {
+      const target = await open();
       for (const length of [0, undefined]) {
         const key = `e${length ?? ''}`;
         target.begin(cacheKeyOf(key), expected(length))?.commit(storedOf(key, 0));
@@ -141,8 +149,8 @@ export function describeCacheStore(
       }
     });
 
-    it('refuses objects that are too large, at once or on the way', () => {
-      const target = open();
+    it('refuses objects that are too large, at once or on the way', async () => {
+      const target = await open();
       expect(target.begin(K, expected(MAX_OBJECT + 1))).to.equal(undefined);
       const writer = target.begin(K, expected(undefined));
       expect(writer?.write(Buffer.alloc(MAX_OBJECT))).to.equal(true);
@@ -154,21 +162,21 @@ export function describeCacheStore(
       expect(lying?.write(Buffer.alloc(2))).to.equal(false);
     });
 
-    it('renews a description and keeps its body', () => {
-      const target = open();
+    it('renews a description and keeps its body', async () => {
+      const target = await open();
       const old = store(target, 'k', { response: storedOf('k', 1), body: '1' });
       if (!old) throw new Error('there is no place');
       const next = { ...old.response, arrivedAtMs: 5 };
-      const renewed = target.replace(old, next);
+      const renewed = target.replace(old, next, target.moment);
       expect(renewed?.response).to.deep.equal(next);
       expect(found(target, 'k')).to.deep.equal([next]);
       expect(bodyOf(target, renewed)).to.equal('1');
       expect(bodyOf(target, old)).to.equal(undefined);
-      expect(target.replace(old, next)).to.equal(undefined);
+      expect(target.replace(old, next, target.moment)).to.equal(undefined);
     });
 
-    it('forgets single variants', () => {
-      const target = open();
+    it('forgets single variants', async () => {
+      const target = await open();
       const a = store(target, 'k', { response: storedOf('k', 1, varying('a')), body: '1' });
       const b = storedOf('k', 1, varying('b'));
       store(target, 'k', { response: b, body: '2' });
@@ -187,63 +195,129 @@ export function describeCacheStore(
         b1: 'https://b.test:81/1',
       };
       const hard = { isSoft: false, atMs: 10 };
-      const purged = (purge: Purge): string[] => {
-        const target = open();
+      const purged = async (purge: Purge): Promise<string[]> => {
+        const target = await open();
         for (const [key, uri] of Object.entries(uris)) {
-          const fields = key === 'a3' ? [] : ['cache-tag', `all, ${key}`];
+          const tags = key === 'a3' ? [] : ['all', key];
+          const namespace = key.slice(0, 1);
           for (const value of ['x', 'y']) {
-            const response = storedOf(key, 1, { ...varying(value), uri, fields, arrivedAtMs: 10 });
+            const response = storedOf(key, 1, { ...varying(value), uri, tags, namespace, arrivedAtMs: 10 });
             store(target, key, { response, body: '1' });
           }
         }
-        target.purge(purge);
+        const count = await target.purge(purge);
         const gone = Object.keys(uris).filter((key) => found(target, key).length === 0);
+        expect(count).to.equal(2 * gone.length);
         expect(target.statistics.objects).to.equal(2 * (4 - gone.length));
         return gone;
       };
 
-      it('by URI, prefix, host and tag, all variants, and everything', () => {
-        expect(purged({ ...hard, by: 'uri', value: uris.a1 })).to.deep.equal(['a1']);
-        expect(purged({ ...hard, by: 'uri', value: 'http://nobody.test/' })).to.deep.equal([]);
-        expect(purged({ ...hard, by: 'prefix', value: 'http://a.test/shop' })).to.deep.equal(['a1', 'a2']);
-        expect(purged({ ...hard, by: 'host', value: 'A.test' })).to.deep.equal(['a1', 'a2', 'a3']);
-        expect(purged({ ...hard, by: 'host', value: 'b.test:81' })).to.deep.equal(['b1']);
-        expect(purged({ ...hard, by: 'tag', value: 'all' })).to.deep.equal(['a1', 'a2', 'b1']);
-        expect(purged({ ...hard, by: 'tag', value: 'b1' })).to.deep.equal(['b1']);
-        expect(purged({ ...hard, by: 'everything' })).to.deep.equal(['a1', 'a2', 'a3', 'b1']);
+      it('by URI, prefix, host and tag, all variants, and everything', async () => {
+        const { a1 } = uris;
+        expect(await purged({ ...hard, by: 'uri', value: a1 })).to.deep.equal(['a1']);
+        expect(await purged({ ...hard, by: 'uri', value: 'http://nobody.test/' })).to.deep.equal([]);
+        expect(await purged({ ...hard, by: 'prefix', value: 'http://a.test/shop' })).to.deep.equal([
+          'a1',
+          'a2',
+        ]);
+        expect(await purged({ ...hard, by: 'host', value: 'A.test' })).to.deep.equal(['a1', 'a2', 'a3']);
+        expect(await purged({ ...hard, by: 'tag', value: 'all' })).to.deep.equal(['a1', 'a2', 'b1']);
+        expect(await purged({ ...hard, by: 'tag', value: 'b1' })).to.deep.equal(['b1']);
+        expect(await purged({ ...hard, by: 'everything' })).to.deep.equal(['a1', 'a2', 'a3', 'b1']);
       });
 
-      it('nothing that arrived later', () => {
-        expect(purged({ isSoft: false, atMs: 9, by: 'everything' })).to.deep.equal([]);
+      it('by host on all ports, or on the one that is named', async () => {
+        expect(await purged({ ...hard, by: 'host', value: 'b.test' })).to.deep.equal(['b1']);
+        expect(await purged({ ...hard, by: 'host', value: 'b.test:81' })).to.deep.equal(['b1']);
+        expect(await purged({ ...hard, by: 'host', value: 'b.test:8' })).to.deep.equal([]);
+        expect(await purged({ ...hard, by: 'host', value: 'b.tes' })).to.deep.equal([]);
       });
 
-      it('softly: what is meant is stale from then on', () => {
-        const target = open();
-        store(target, 'k', { response: storedOf('k', 1, { arrivedAtMs: 10 }), body: '1' });
-        target.purge({ isSoft: true, atMs: 15, by: 'everything' });
+      it('nothing that routes of another namespace have fetched', async () => {
+        expect(await purged({ ...hard, by: 'tag', value: 'all', namespace: 'b' })).to.deep.equal(['b1']);
+        expect(await purged({ ...hard, by: 'uri', value: uris.a1, namespace: 'b' })).to.deep.equal([]);
+        expect(await purged({ ...hard, by: 'everything', namespace: 'b' })).to.deep.equal(['b1']);
+      });
+
+      it('nothing that arrived later', async () => {
+        expect(await purged({ isSoft: false, atMs: 9, by: 'everything' })).to.deep.equal([]);
+      });
+
+      it('softly: what is meant is stale from then on', async () => {
+        const target = await open();
+        const tagged = { tags: ['t'], arrivedAtMs: 10 };
+        store(target, 'k', { response: storedOf('k', 1, tagged), body: '1' });
+        expect(await target.purge({ isSoft: true, atMs: 15, by: 'tag', value: 't' })).to.equal(1);
         expect(found(target, 'k').map(({ terms }) => terms.lifetimeMs)).to.deep.equal([5]);
         expect(bodyOf(target, target.lookup(K)[0])).to.equal('1');
+        expect(await target.purge({ isSoft: true, atMs: 16, by: 'everything' }), 'stale already').to.equal(0);
+        expect(await target.purge({ isSoft: false, atMs: 16, by: 'tag', value: 't' })).to.equal(1);
+      });
+
+      it('thousands of objects, with turns for others between them', async () => {
+        const target = await open(8 * 1024 * 1024);
+        for (let i = 0; i < 3_000; i++) store(target, `k${i}`, { response: storedOf('k', 1), body: '1' });
+        const purge = target.purge({ ...hard, by: 'everything' });
+        expect(target.statistics.objects, 'while others have their turn').to.be.within(1, 2_999);
+        expect(await purge).to.equal(3_000);
+        expect(target.statistics.objects).to.equal(0);
       });
     });
 
-    it('stores nothing that was fetched before it was purged', () => {
-      const target = open();
+    it('renews nothing by an answer from before a purge that may mean it', async () => {
+      const target = await open(8 * 1024 * 1024);
+      const since = target.moment;
+      for (let i = 0; i < 500; i++) store(target, `k${i}`, { response: storedOf('k', 1), body: '1' });
+      const purge = target.purge({ by: 'everything', isSoft: false, atMs: 0 });
+      // Some are still there while others have their turn.
+      const left = Array.from({ length: 500 }, (_, i) => target.lookup(cacheKeyOf(`k${i}`))).flat();
+      expect(left).to.not.have.length(0);
+      for (const old of left) {
+        expect(target.replace(old, { ...old.response, arrivedAtMs: 9 }, since)).to.equal(undefined);
+      }
+      await purge;
+      expect(target.statistics.objects).to.equal(0);
+    });
+
+    it('tells what it has, and how often it was used', async () => {
+      const target = await open();
+      const about = { uri: 'http://a.test/x', namespace: 'shop', arrivedAtMs: 7 };
+      const first = store(target, 'k', {
+        response: storedOf('k', 5, { ...about, ...varying('a') }),
+        body: '12345',
+      });
+      store(target, 'other', { response: storedOf('other', 1), body: '1' });
+      for (let i = 0; i < 5; i++) bodyOf(target, first);
+      if (first) target.replace(first, { ...first.response, arrivedAtMs: 9 }, target.moment);
+      const entries: StoredEntry[] = [];
+      await target.survey((entry) => entries.push(entry));
+      expect(entries).to.have.length(2);
+      const told = entries.find(({ uri }) => uri === about.uri);
+      expect(told).to.include({ ...about, arrivedAtMs: 9, hits: 5 });
+      expect(told?.bytes).to.be.greaterThan(5);
+      expect(target.variantsOf(about.uri).map(({ arrivedAtMs }) => arrivedAtMs)).to.deep.equal([9]);
+      expect(target.variantsOf('http://a.test/nothing')).to.deep.equal([]);
+    });
+
+    it('stores nothing that was fetched before it was purged', async () => {
+      const target = await open();
       const begin = (since: number): BodyWriter | undefined => target.begin(K, { length: 0, since });
       const [uri, before] = ['http://a.test/k', target.moment];
       const writers = [begin(before), begin(before)];
-      target.purge({ by: 'uri', value: uri, isSoft: false, atMs: 0 });
+      const purges = [target.purge({ by: 'uri', value: uri, isSoft: false, atMs: 0 })];
       expect(writers[0]?.commit(storedOf('k', 0)), 'by its URI').to.equal(undefined);
       expect(writers[1]?.commit(storedOf('other', 0)), 'another one').to.not.equal(undefined);
       const since = target.moment;
       expect(begin(since)?.commit(storedOf('k', 0)), 'asked for since').to.not.equal(undefined);
       const late = begin(since);
-      target.purge({ by: 'tag', value: 'x', isSoft: false, atMs: 0 });
+      purges.push(target.purge({ by: 'tag', value: 'x', isSoft: false, atMs: 0 }));
       expect(late?.commit(storedOf('k', 0)), 'its tags are not known yet').to.equal(undefined);
+      await Promise.all(purges);
     });
 
-    it('never takes more than its budget, whatever happens', () => {
+    it('never takes more than its budget, whatever happens', async () => {
       const budget = 200_000;
-      const target = open(budget);
+      const target = await open(budget);
       let seed = 42;
       const random = (below: number): number => {
         seed = (seed * 1_103_515_245 + 12_345) % 2 ** 31;
@@ -279,9 +353,11 @@ export function describeCacheStore(
       }
       expect(target.statistics.evictions).to.be.greaterThan(10);
       for (const { writer } of writers) writer.discard();
-      for (let i = 0; i < 400; i++)
-        target.purge({ by: 'uri', value: `http://a.test/k${i}`, isSoft: false, atMs: 0 });
+      const purges = Array.from({ length: 400 }, (_, i) =>
+        target.purge({ by: 'uri', value: `http://a.test/k${i}`, isSoft: false, atMs: 0 }),
+      );
       expect(target.statistics).to.include({ objects: 0, bytes: 0 });
+      await Promise.all(purges);
     });
   });
 }

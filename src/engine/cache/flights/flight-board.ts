@@ -9,11 +9,14 @@ export type FlightOutcome =
   /** There is nothing to share: each asks for itself. */
   | typeof ALONE
   /** Nobody knows; another one has to ask. */
-  | typeof FAILED;
+  | typeof FAILED
+  /** The backend gave no answer: those who waited need not ask again. */
+  | typeof UNANSWERED;
 export const STORED = 0;
 export const STALE = 1;
 export const ALONE = 2;
 export const FAILED = 3;
+export const UNANSWERED = 4;
 
 /** Who fetches a key for everybody. */
 export interface FlightBoard {

@@ -16,13 +16,17 @@ import type { LiveBody } from './live-body.js';
 export interface Arriving {
   readonly response: StoredResponse;
   readonly body: LiveBody;
+  /** The store's moment when it was asked for. */
+  readonly since: number;
 }
 
 /** A request that waits for another's answer. */
 export interface WaitingRequest {
   readonly exchange: Exchange;
-  /** How long it would wait for an answer of its own to begin, in ms; 0: for ever. */
+  /** How long it waits, in ms; 0: for ever. */
   readonly waitMs: number;
+  /** It has waited so long. */
+  giveUp(): void;
   /** Answers with what is arriving; false when that is not for this request. */
   follow(arriving: Arriving): boolean;
   /** Answers from what has arrived; false when that is not for this request. `isStale`: an error came, and it stands in. */
@@ -43,10 +47,9 @@ class Waiter extends Timer {
     this.request = request;
   }
 
-  /** As if it had asked itself, and nobody had answered. */
   override expire(): void {
     this.#flight.leave(this);
-    this.request.exchange.refuse(504, 'the backend does not answer the request that asks for all');
+    this.request.giveUp();
   }
 }
 

@@ -9,6 +9,7 @@ import {
   OWN_CLAIM,
   STALE,
   STORED,
+  UNANSWERED,
 } from './flight-board.js';
 
 /** The lock comes first. */
@@ -24,7 +25,7 @@ const HASH = 1;
 const TURN = 2;
 const AWAITED = 3;
 const CELLS = 4;
-const OUTCOMES = 4;
+const OUTCOMES = 8;
 
 const NONE = -1;
 
@@ -124,4 +125,4 @@ function outcomeOf(turn: number): FlightOutcome {
   return OUTCOME_BY_NUMBER[turn % OUTCOMES] ?? STORED;
 }
 
-const OUTCOME_BY_NUMBER: readonly FlightOutcome[] = [STORED, STALE, ALONE, FAILED];
+const OUTCOME_BY_NUMBER: readonly FlightOutcome[] = [STORED, STALE, ALONE, FAILED, UNANSWERED];

@@ -1,5 +1,5 @@
 import type { Exchange } from '../../exchange/exchange.js';
-import { PlainRequestHead } from '../../exchange/heads.js';
+import type { PlainRequestHead } from '../../exchange/heads.js';
 import type { BackgroundFetcher } from '../../exchange/response-cache.js';
 import type { ByteRange } from '../byte-ranges.js';
 import {
@@ -7,7 +7,7 @@ import {
   type CacheRequest,
   freshnessContext,
   hitOf,
-  takeConditions,
+  unconditionalGet,
 } from '../cache-request.js';
 import type { CacheResult } from '../cache-result.js';
 import { conditionalAnswer, rangesOf } from '../conditional-answer.js';
@@ -258,13 +258,11 @@ function leased(
 }
 
 function sliceRequest(
-  { request }: Exchange,
+  exchange: Exchange,
   { first, last }: ByteRange,
   stale: StoredObject | undefined,
 ): PlainRequestHead {
-  const head = PlainRequestHead.of(request);
-  head.method = 'GET';
-  takeConditions(head.fields);
+  const head = unconditionalGet(exchange);
   head.fields.set('range', `bytes=${first}-${last}`);
   if (stale) addValidators(head.fields, stale.response);
   return head;

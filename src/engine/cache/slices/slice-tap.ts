@@ -4,10 +4,10 @@ import type { ResponseHead } from '../../exchange/heads.js';
 import type { Piece } from '../../exchange/piece.js';
 import { type ResponseTap, SWALLOW, type TapVerdict } from '../../exchange/response-cache.js';
 import type { ByteRange } from '../byte-ranges.js';
-import { cacheUriOf } from '../cache-keys.js';
 import type { CacheRequest } from '../cache-request.js';
 import { describeResponse } from '../describe-response.js';
 import { ALONE, FAILED, type FlightOutcome, STORED } from '../flights/flight-board.js';
+import { receiveFields } from '../received-fields.js';
 import { renewedResponse } from '../renewed-response.js';
 import { assess } from '../storability.js';
 import type { StoredResponse } from '../stored-response.js';
@@ -64,6 +64,7 @@ export class SliceTap implements ResponseTap {
   readonly #fetch: SliceFetch;
   readonly #now: () => number;
   readonly #handler: SliceHandler;
+  #tags: readonly string[] = [];
   #isAnswered = false;
   #isOver = false;
   #outcome: FlightOutcome = FAILED;
@@ -77,9 +78,7 @@ export class SliceTap implements ResponseTap {
 
   onHead(exchange: Exchange, head: ResponseHead): TapVerdict {
     const { plan } = this.#fetch.request;
-    plan.responseOperations?.apply(head.fields);
-    head.fields.remove('x-trickster-result');
-    if (!head.fields.has('date')) head.fields.add('date', new Date(this.#now()).toUTCString());
+    this.#tags = receiveFields(plan, head.fields, this.#now());
     if (head.status === 304) {
       this.#outcome = STORED;
       this.#answer(this.#renew(head.fields));
@@ -148,6 +147,7 @@ export class SliceTap implements ResponseTap {
     const [first, last, length] = (range ?? []).slice(1).map(Number);
     if (first !== slice.first || length === undefined || last !== Math.min(slice.last, length - 1))
       return undefined;
+    if (length > (request.plan.policy.maxObjectBytes ?? Infinity)) return undefined;
     const receivedAtMs = this.#now();
     // Its parts are stored as the whole would be.
     const terms = assess({ status: 200, fields, receivedAtMs }, request.authorized, request.plan.rules);
@@ -157,9 +157,11 @@ export class SliceTap implements ResponseTap {
     }
     fields.remove('content-range');
     const description = describeResponse(fields, {
-      uri: cacheUriOf(request.exchange),
+      uri: request.plan.keys.uriOf(request.exchange),
       status: 200,
       terms,
+      tags: this.#tags,
+      plan: request.plan,
       requestFields: exchange.request.fields,
       requestedAtMs,
       receivedAtMs,
@@ -180,26 +182,27 @@ export class SliceTap implements ResponseTap {
     if (body.length === whole.length) this.#put(key, whole, body);
     else {
       const part = { ...whole, fields: [], selectors: [], length: body.length };
-      this.#put(sliceKeyOf(key, whole, { first, last: first + body.length - 1 }), part, body);
+      this.#put(sliceKeyOf(key, whole, { first, last: first + body.length - 1 }), part, body, true);
       this.#put(key, slicedDescription(whole), EMPTY);
     }
     putSignpost(store, uriKey, whole);
     this.#fetch.request.plan.record.noteStored();
   }
 
-  #put(key: CacheKey, response: StoredResponse, body: Buffer): void {
-    const writer = this.#fetch.request.store.begin(key, { length: body.length, since: this.#fetch.since });
+  #put(key: CacheKey, response: StoredResponse, body: Buffer, isPart = false): void {
+    const expected = { length: body.length, since: this.#fetch.since, isPart };
+    const writer = this.#fetch.request.store.begin(key, expected);
     if (writer?.write(body) === true) writer.commit(response);
   }
 
   /** What is stored is still the current version (RFC 9111 §4.3.4). */
   #renew(fields: Fields): FetchedSlice | undefined {
-    const { request, stale, requestedAtMs } = this.#fetch;
+    const { request, stale, requestedAtMs, since } = this.#fetch;
     if (!stale) return undefined;
     const times = { requestedAtMs, receivedAtMs: this.#now() };
     const { response: whole, isWithdrawn } = renewedResponse(request, wholeOf(stale.response), fields, times);
     if (isWithdrawn) request.store.remove(stale);
-    else request.store.replace(stale, slicedDescription(whole));
+    else request.store.replace(stale, slicedDescription(whole), since);
     return isWithdrawn ? undefined : { whole, slice: undefined };
   }
 }

@@ -4,6 +4,7 @@
  * is found may be gone the next moment.
  */
 import type { StoredResponse } from '../stored-response.js';
+import type { LowerTier } from '../tiers/lower-tier.js';
 import type { CacheKey } from './cache-key.js';
 import type { Purge } from './purge.js';
 
@@ -24,19 +25,44 @@ export interface CacheStore {
    * Begins to store a body. Undefined when there is no place for it. Nothing can be looked up before the writer commits.
    */
   begin(key: CacheKey, body: ExpectedBody): BodyWriter | undefined;
-  /** The same body with another description; undefined when it is gone. */
-  replace(old: StoredObject, next: StoredResponse): StoredObject | undefined;
+  /**
+   * The same body with another description. Undefined when it is gone, or when it may be what was purged since the moment at which the
+   * backend was asked: then it stays as it was, for the purge to find.
+   */
+  replace(old: StoredObject, next: StoredResponse, since: number): StoredObject | undefined;
   /** Forgets one variant. */
   remove(object: StoredObject): void;
-  /** Forgets what is meant, whatever its key. */
-  purge(purge: Purge): void;
+  /**
+   * Forgets what is meant, whatever its key, and resolves with how many that were, when none can be found any more in any thread:
+   * by `uri` that is so before it returns.
+   */
+  purge(purge: Purge): Promise<number>;
+  /** Tells of everything that is stored, in no order, and lets others in meanwhile: what changes then may be missed or told twice. */
+  survey(tell: (entry: StoredEntry) => void): Promise<void>;
+  /** Every variant of a URI, whatever its key. */
+  variantsOf(uri: string): readonly StoredResponse[];
   /** Now, for what is fetched from now on: see {@link ExpectedBody.since}. */
   readonly moment: number;
+  /** Whether an answer to what was asked at a moment may be one that was purged since. */
+  hasPurged(uri: string, since: number): boolean;
   /** The body, to be read until it is released; undefined when it is gone. A use, for eviction. */
   lease(object: StoredObject): Buffer | undefined;
   /** Gives back what `lease` gave. */
   release(object: StoredObject, body: Buffer): void;
   readonly statistics: StoreStatistics;
+  /** What may have more than memory. */
+  readonly below?: LowerTier;
+}
+
+/** What a survey says of an object. */
+export interface StoredEntry {
+  readonly uri: string;
+  readonly namespace: string;
+  readonly arrivedAtMs: number;
+  /** All that it takes. */
+  readonly bytes: number;
+  /** How often it was leased; threads that count at the same moment may count as one. */
+  readonly hits: number;
 }
 
 export interface ExpectedBody {
@@ -44,6 +70,8 @@ export interface ExpectedBody {
   readonly length: number | undefined;
   /** The store's moment when its fetch began: it is not stored when it was purged since. */
   readonly since: number;
+  /** Of no use without others of its kind: it stays in memory, whatever is below. */
+  readonly isPart?: boolean;
 }
 
 /** Exactly one of `commit` and `discard` ends it. */

@@ -2,11 +2,20 @@ import type { StoredResponse } from '../stored-response.js';
 import { isSameVariant } from '../vary.js';
 import type { CacheKey } from './cache-key.js';
 import { Cells } from './cells.js';
-import type { BodyWriter, CacheStore, ExpectedBody, StoredObject, StoreStatistics } from './cache-store.js';
+import type {
+  BodyWriter,
+  CacheStore,
+  ExpectedBody,
+  StoredEntry,
+  StoredObject,
+  StoreStatistics,
+} from './cache-store.js';
 import { EvictionQueues, QueuedObject } from './eviction-queues.js';
 import { MOST_VARIANTS, PENDING_SHARE } from './limits.js';
 import { PURGE_LOG_CELLS, PurgeLog } from './purge-log.js';
-import { expiredAt, isMeant, type Purge, purgeableOf } from './purge.js';
+import { ObjectSets } from './object-sets.js';
+import { expiredAt, isMeant, type Purge } from './purge.js';
+import { inTurns, runsOf } from './turns.js';
 
 interface MemoryStoreOptions {
   /** Most bytes in use at any time, bodies being written included. */
@@ -17,6 +26,7 @@ interface MemoryStoreOptions {
 class MemoryObject extends QueuedObject implements StoredObject {
   readonly body: Buffer;
   readonly response: StoredResponse;
+  hits = 0;
 
   constructor(key: CacheKey, response: StoredResponse, body: Buffer) {
     super(key, sizeOf(key, response, body.length));
@@ -41,7 +51,8 @@ export class MemoryStore implements CacheStore {
   readonly #maxSizeBytes: number;
   /** Newest first. */
   readonly #byKey = new Map<string, readonly MemoryObject[]>();
-  readonly #byUri = new Map<string, Set<MemoryObject>>();
+  readonly #byUri = new ObjectSets<MemoryObject>();
+  readonly #byTag = new ObjectSets<MemoryObject>();
   readonly #queues = new EvictionQueues();
   readonly #purges = new PurgeLog(new Cells(new Int32Array(PURGE_LOG_CELLS)));
   #objects = 0;
@@ -70,6 +81,10 @@ export class MemoryStore implements CacheStore {
     return this.#purges.moment;
   }
 
+  hasPurged(uri: string, since: number): boolean {
+    return this.#purges.hasPurged(uri, since);
+  }
+
   begin(key: CacheKey, { length, since }: ExpectedBody): BodyWriter | undefined {
     if (length !== undefined && length > this.maxObjectBytes) return undefined;
     const writer = new MemoryWriter(
@@ -89,29 +104,58 @@ export class MemoryStore implements CacheStore {
     return writer.isOpen ? writer : undefined;
   }
 
-  replace(old: StoredObject, next: StoredResponse): StoredObject | undefined {
-    if (!isStored(old)) return undefined;
+  replace(old: StoredObject, next: StoredResponse, since: number): StoredObject | undefined {
+    if (!isStored(old) || this.hasPurged(next.uri, since)) return undefined;
     this.#drop(old);
-    return this.#insert(new MemoryObject(old.key, next, old.body));
+    const object = this.#insert(new MemoryObject(old.key, next, old.body));
+    if (object) object.hits = old.hits;
+    return object;
   }
 
   remove(object: StoredObject): void {
     if (isStored(object)) this.#drop(object);
   }
 
-  purge(purge: Purge): void {
+  async purge(purge: Purge): Promise<number> {
     this.#purges.note(purge);
-    const known =
-      purge.by === 'uri' ? (this.#byUri.get(purge.value) ?? []) : [...this.#byKey.values()].flat();
-    for (const object of [...known].filter(({ response }) => isMeant(purgeableOf(response), purge))) {
-      if (purge.isSoft) this.replace(object, expiredAt(object.response, purge.atMs));
-      else this.#drop(object);
+    // By URI it is done in one run, before this returns.
+    const runs = purge.by === 'uri' ? [[...this.#byUri.get(purge.value)]] : runsOf(this.#candidates(purge));
+    let purged = 0;
+    await inTurns(runs, (run) => {
+      for (const object of run) if (this.#purgeObject(object, purge)) purged++;
+    });
+    return purged;
+  }
+
+  #candidates(purge: Purge): Iterable<MemoryObject> {
+    return purge.by === 'tag' ? [...this.#byTag.get(purge.value)] : allOf(this.#byKey);
+  }
+
+  #purgeObject(object: MemoryObject, purge: Purge): boolean {
+    if (!isStored(object) || !isMeant(object.response, purge)) return false;
+    if (!purge.isSoft) {
+      this.#drop(object);
+      return true;
     }
+    const expired = expiredAt(object.response, purge.atMs);
+    if (expired) this.replace(object, expired, this.moment);
+    return expired !== undefined;
+  }
+
+  async survey(tell: (entry: StoredEntry) => void): Promise<void> {
+    await inTurns(runsOf(allOf(this.#byKey)), (run) => {
+      for (const { response, size: bytes, hits } of run) tell({ ...response, bytes, hits });
+    });
+  }
+
+  variantsOf(uri: string): readonly StoredResponse[] {
+    return [...this.#byUri.get(uri)].map(({ response }) => response);
   }
 
   lease(object: StoredObject): Buffer | undefined {
     if (!isStored(object)) return undefined;
     this.#queues.use(object);
+    object.hits++;
     return object.body;
   }
 
@@ -148,9 +192,8 @@ export class MemoryStore implements CacheStore {
     this.#objects++;
     this.#bytes += object.size;
     this.#byKey.set(key.text, [object, ...(this.#byKey.get(key.text) ?? [])]);
-    const others = this.#byUri.get(response.uri);
-    if (others) others.add(object);
-    else this.#byUri.set(response.uri, new Set([object]));
+    this.#byUri.add(response.uri, object);
+    for (const tag of response.tags) this.#byTag.add(tag, object);
     this.#queues.add(object);
     return object;
   }
@@ -168,9 +211,8 @@ export class MemoryStore implements CacheStore {
     const rest = this.#byKey.get(key.text)?.filter((each) => each !== object) ?? [];
     if (rest.length === 0) this.#byKey.delete(key.text);
     else this.#byKey.set(key.text, rest);
-    const others = this.#byUri.get(response.uri);
-    others?.delete(object);
-    if (others?.size === 0) this.#byUri.delete(response.uri);
+    this.#byUri.delete(response.uri, object);
+    for (const tag of response.tags) this.#byTag.delete(tag, object);
   }
 }
 
@@ -180,6 +222,11 @@ function isStored(object: StoredObject): object is MemoryObject {
 }
 
 const NOTHING: readonly StoredObject[] = [];
+
+/** While the map changes: what is added meanwhile comes as well. */
+function* allOf(byKey: ReadonlyMap<string, readonly MemoryObject[]>): Generator<MemoryObject> {
+  for (const objects of byKey.values()) yield* objects;
+}
 
 /** What a writer may do with its store. */
 interface WriterHost {

@@ -29,6 +29,12 @@ describe('CacheKeys', () => {
     );
   });
 
+  it('still makes the keys that earlier versions have stored under', () => {
+    expect(new CacheKeys('owner', WHOLE_URL).of(exchangeOf('A.test', '/a?b')).text).to.equal(
+      'Jki4tZKDuvNBx0lAuLSgyg4:/a?b',
+    );
+  });
+
   it('goes on telling paths apart when it has seen more than it keeps', () => {
     const keys = new CacheKeys('owner', WHOLE_URL);
     const made = new Set<string>();

@@ -1,4 +1,5 @@
 import { expect } from 'chai';
+import { type FlightClaim, OWN_CLAIM } from '../../../../src/engine/cache/flights/flight-board.js';
 import { backendOf, CacheHarness } from '../../../support/engine/cache-harness.js';
 import { type FakeExchange, trickResultOf } from '../../../support/engine/fake-exchange.js';
 
@@ -27,6 +28,17 @@ describe('ObjectCache: collapsed forwarding', () => {
         'x-trickster-result': 'engine=ObjectProxyCache; status=proxy-hit',
       });
       expect(exchanges[1]!.sent['cache-status']).to.match(/fwd=miss; collapsed/);
+    });
+
+    it('does not ask again for what another thread has stored between the look and the claim', () => {
+      const other = new CacheHarness();
+      const claim = (): FlightClaim => {
+        other.ask({}, { headers: { ...FRESH, vary: 'accept' }, body: 'hello' });
+        return OWN_CLAIM;
+      };
+      harness = new CacheHarness({ stores: new Map([['default', other.store]]), board: { claim } });
+      expect(harness.send().body).to.equal('hello');
+      expect(harness.fetches).to.equal(0);
     });
 
     it('answers each with its own condition and range', () => {

@@ -37,6 +37,20 @@ describe('ObjectCache: progressive collapsed forwarding', () => {
     expect(harness.ask().body).to.equal('0123456789');
   });
 
+  it('gives nobody what was purged before they asked', () => {
+    const early = harness.send();
+    const fetch = harness.pending.shift()!;
+    begin(fetch);
+    send(fetch, '01234');
+    void harness.store.purge({ by: 'tag', value: 'a', isSoft: false, atMs: harness.nowMs });
+    const late = harness.send();
+    send(fetch, '56789');
+    fetch.tap.onEnd(undefined);
+    expect([early.body, late.body]).to.deep.equal(['0123456789', '']);
+    begin(harness.pending.shift()!);
+    expect(harness.fetches).to.equal(2);
+  });
+
   it('breaks off with the backend, and lets another variant ask for itself', () => {
     const [leader, follower, other] = ['a', 'a', 'b'].map((accept) => harness.send({ headers: { accept } }));
     const fetch = harness.pending.shift()!;

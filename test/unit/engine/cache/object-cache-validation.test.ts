@@ -96,7 +96,7 @@ describe('ObjectCache: validation, HEAD and ranges', () => {
       harness.ask({}, { headers: ETAG, body: 'hello' });
       harness.pass(61_000);
       const exchange = harness.send();
-      harness.store.purge({ by: 'everything', isSoft: false, atMs: harness.nowMs });
+      void harness.store.purge({ by: 'everything', isSoft: false, atMs: harness.nowMs });
       harness.reply({ status: 304 });
       expect(exchange.body).to.equal('hello');
     });

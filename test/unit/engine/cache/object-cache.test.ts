@@ -1,4 +1,5 @@
 import { expect } from 'chai';
+import fc from 'fast-check';
 import { backendOf, CacheHarness, START } from '../../../support/engine/cache-harness.js';
 import { type FakeExchange, trickResultOf } from '../../../support/engine/fake-exchange.js';
 
@@ -30,12 +31,46 @@ describe('ObjectCache', () => {
       'cache-status': 'trickster-gateway; hit; ttl=50',
       'x-trickster-result': 'engine=ObjectProxyCache; status=hit',
       'content-length': '5',
+      server: 'trickster-gateway',
       via: '1.1 trickster-gateway',
     });
     expect(hit.cacheResult).to.equal('hit');
     expect(harness.fetches).to.equal(1);
     harness.pass(1_000);
     expect(harness.send().sent['age'], 'every second anew').to.equal('11');
+  });
+
+  it('tells age and lifetime as they are, however quickly requests follow each other', () => {
+    fc.assert(
+      fc.property(fc.array(fc.integer({ min: 0, max: 900 }), { maxLength: 30 }), (pauses) => {
+        harness = new CacheHarness();
+        harness.ask({}, { headers: { 'cache-control': 'max-age=8', age: '2' }, body: 'hello' });
+        let passed = 0;
+        for (const ms of pauses) {
+          harness.pass(ms);
+          passed += ms;
+          const hit = harness.send();
+          if (passed >= 6000) {
+            expect(harness.fetches, `stale after ${passed} ms`).to.equal(2);
+            return;
+          }
+          expect(hit.sent['age']).to.equal(String(2 + Math.floor(passed / 1000)));
+          expect(hit.sent['cache-status']).to.match(new RegExp(`ttl=${Math.floor((6000 - passed) / 1000)}$`));
+        }
+      }),
+    );
+  });
+
+  it('answers each as it asks, among many who ask for the same', () => {
+    harness.ask({}, { headers: { ...FRESH, etag: '"1"' }, body: 'hello' });
+    for (let round = 0; round < 3; round++) {
+      expect(harness.send().body).to.equal('hello');
+      const head = harness.send({ method: 'HEAD' });
+      expect([head.status, head.body]).to.deep.equal([200, '']);
+      expect(harness.send({ headers: { 'if-none-match': '"1"' } }).status).to.equal(304);
+      expect(harness.send({ headers: { range: 'bytes=1-2' } }).body).to.equal('el');
+    }
+    expect(harness.fetches).to.equal(1);
   });
 
   it('hides the result header when the policy says so', () => {
@@ -64,18 +99,20 @@ describe('ObjectCache', () => {
       expect(isShared({ target: '/p?a=1' }, { target: '/p?a=1' })).to.equal(true);
       expect(isShared({ target: '/p?a=1' }, { target: '/p?a=2' })).to.equal(false);
       expect(isShared({ target: '/p' }, { target: '/p?' })).to.equal(false);
-      expect(isShared({ target: '/p?a=1' }, { target: '/p?a=2' }, { keyParams: ['*'] })).to.equal(false);
+      expect(isShared({ target: '/p?a=1' }, { target: '/p?a=2' }, {})).to.equal(false);
     });
 
     it('is only the parameters that the policy names', () => {
-      const keyParams = ['a', 'b'];
-      expect(isShared({ target: '/p?a=1&x=1' }, { target: '/p?x=2&a=1' }, { keyParams })).to.equal(true);
-      expect(isShared({ target: '/p?b=2&a=1' }, { target: '/p?a=1&b=2' }, { keyParams })).to.equal(true);
-      expect(isShared({ target: '/p?a=1' }, { target: '/p?a=2' }, { keyParams })).to.equal(false);
-      expect(isShared({ target: '/p?a=1&a=2' }, { target: '/p?a=1' }, { keyParams })).to.equal(false);
-      expect(isShared({ target: '/p?x=1' }, { target: '/p' }, { keyParams: [] })).to.equal(true);
+      const keyQuery = { mode: 'include', names: ['a', 'b'], isSorted: false } as const;
+      expect(isShared({ target: '/p?a=1&x=1' }, { target: '/p?x=2&a=1' }, { keyQuery })).to.equal(true);
+      expect(isShared({ target: '/p?b=2&a=1' }, { target: '/p?a=1&b=2' }, { keyQuery })).to.equal(true);
+      expect(isShared({ target: '/p?a=1' }, { target: '/p?a=2' }, { keyQuery })).to.equal(false);
+      expect(isShared({ target: '/p?a=1&a=2' }, { target: '/p?a=1' }, { keyQuery })).to.equal(false);
+      expect(
+        isShared({ target: '/p?x=1' }, { target: '/p' }, { keyQuery: { ...keyQuery, names: [] } }),
+      ).to.equal(true);
       // Joined without lengths these would be one (3.B 2).
-      expect(isShared({ target: '/p?a=1.b.2' }, { target: '/p?a=1&b=2' }, { keyParams })).to.equal(false);
+      expect(isShared({ target: '/p?a=1.b.2' }, { target: '/p?a=1&b=2' }, { keyQuery })).to.equal(false);
     });
 
     it('has the host, the headers of the policy and nothing of other paths', () => {

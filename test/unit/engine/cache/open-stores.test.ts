@@ -14,7 +14,7 @@ describe('openStores', () => {
     const { stores, reported } = openStores(CACHES, new SharedCaches(CACHES, 1).shareOf(0));
     store(stores.get('large')!, 'k', X);
     expect(found(stores.get('large')!, 'k').length).to.equal(1);
-    expect(reported).to.deep.equal([...stores.values()]);
+    expect(reported).to.deep.equal(stores);
   });
 
   it('gives several threads one store, which the first one reports', () => {
@@ -23,8 +23,8 @@ describe('openStores', () => {
     const [first, second] = [0, 1].map((thread) => openStores(CACHES, shared.shareOf(thread)));
     store(first!.stores.get('large')!, 'k', X);
     expect(found(second!.stores.get('large')!, 'k')).to.deep.equal([X.response]);
-    expect(first!.reported).to.include(first!.stores.get('large'));
-    expect(second!.reported).to.not.include(second!.stores.get('large'));
+    expect(first!.reported.get('large')).to.equal(first!.stores.get('large'));
+    expect(second!.reported.has('large')).to.equal(false);
     // Rather nothing than one truth for each.
     expect(shortages).to.deep.equal(['tiny']);
     expect(store(first!.stores.get('tiny')!, 'k', X)).to.equal(undefined);

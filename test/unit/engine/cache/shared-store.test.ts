@@ -100,11 +100,15 @@ class Threads {
   renew(thread: number, key: string): void {
     const target = this.stores[thread]!;
     for (const object of target.lookup(cacheKeyOf(key)))
-      target.replace(object, { ...object.response, arrivedAtMs: 1, fields: ['x', 'y'.repeat(this.#fill)] });
+      target.replace(
+        object,
+        { ...object.response, arrivedAtMs: 1, fields: ['x', 'y'.repeat(this.#fill)] },
+        target.moment,
+      );
   }
 
-  purge(thread: number, key: string): void {
-    this.stores[thread]!.purge({ by: 'uri', value: `http://a.test/${key}`, isSoft: false, atMs: 1 });
+  purge(thread: number, key: string, isSoft: boolean): void {
+    void this.stores[thread]!.purge({ by: 'uri', value: `http://a.test/${key}`, isSoft, atMs: 1 });
   }
 
   /** The thread ends in the middle of what it does, and another one takes its place. */
@@ -151,7 +155,7 @@ class Threads {
     );
     for (const each of seen) expect(each).to.deep.equal(seen[0]);
     expect(this.stores[0]!.statistics.objects).to.equal(seen[0]!.flat().length);
-    this.stores[0]!.purge({ by: 'everything', isSoft: false, atMs: 1 });
+    void this.stores[0]!.purge({ by: 'everything', isSoft: false, atMs: 1 });
     // Nothing has leaked: one body gets the place of all.
     new GuardedIndex(new StoreMemory(this.memory), 0).change((index) => {
       index.reap();
@@ -216,9 +220,9 @@ describe('SharedStore', () => {
       }),
     },
     {
-      weight: 1,
-      arbitrary: fc.tuple(thread, key).map(([t, k]) => (all: Threads) => {
-        all.purge(t, k);
+      weight: 2,
+      arbitrary: fc.tuple(thread, key, fc.boolean()).map(([t, k, isSoft]) => (all: Threads) => {
+        all.purge(t, k, isSoft);
       }),
     },
     {
@@ -260,5 +264,19 @@ describe('SharedStore', () => {
       put(`large${String(i)}`, LARGE);
       expect(before + LARGE - target.statistics.bytes).to.be.lessThan(3 * LARGE);
     }
+  });
+
+  it('makes place for a large body of unknown length where it has begun', () => {
+    const LARGE = 1_000_000;
+    const target = new SharedStore({ memory: memoryOf(16_000_000), thread: 0, maxObjectBytes: LARGE });
+    const put = (key: string, length: number): void => {
+      store(target, key, { response: storedOf(key, length), body: 'x'.repeat(length) });
+    };
+    for (let i = 0; i < 3_000; i++) put(`k${String(i)}`, 8_000);
+    const before = target.statistics.evictions;
+    const writer = target.begin(cacheKeyOf('large'), expected(undefined));
+    for (let i = 0; i < 100; i++) writer?.write(Buffer.alloc(LARGE / 100, 'x'));
+    expect(writer?.commit(storedOf('large', LARGE))?.response.length).to.equal(LARGE);
+    expect((target.statistics.evictions - before) * 8_000).to.be.lessThan(1.5 * LARGE);
   });
 });

@@ -280,13 +280,15 @@ describe('usability', () => {
       dateMs: NOW,
       etag: '"a"',
       lastModified: undefined,
+      tags: [],
+      namespace: 'shop',
       selectors: [],
     };
   };
   const context = (afterMs: number, request = '', maxTtlMs?: number): FreshnessContext => ({
     nowMs: NOW + afterMs,
     request: requestTermsOf(new FieldList(request === '' ? [] : ['cache-control', request])),
-    maxTtlMs,
+    policy: maxTtlMs === undefined ? {} : { maxTtlMs },
   });
   const cases: readonly (readonly [response: string, afterMs: number, request: string, want: string])[] = [
     ['max-age=60', 59_000, '', 'fresh'],

@@ -17,7 +17,8 @@ import {
 export function rebuild(memory: StoreMemory, index: StoreIndex, leases: SlotLeases): void {
   const { header, versions } = memory;
   for (const cell of [FREE_SLOT, OBJECTS, PENDING_UNITS]) header.set(cell, 0);
-  for (const list of [index.keys, index.uris, index.lists.small, index.lists.main, index.gone]) list.clear();
+  for (const list of [index.keys, index.uris, index.tags, index.lists.small, index.lists.main, index.gone])
+    list.clear();
   for (let bucket = 0; bucket < versions.length; bucket++) versions.store(bucket, versions.get(bucket) + 1);
   const kept = keptSlots(memory, index, leases);
   index.space.reset(kept.flatMap((slot) => regionsOf(memory, slot)));

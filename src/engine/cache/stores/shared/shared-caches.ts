@@ -11,21 +11,24 @@ const RETRY_MS = 5;
 export class SharedCaches {
   readonly #threads: number;
   readonly #memories: Readonly<Record<string, SharedArrayBuffer>>;
+  /** Caches whose tier below memory has a thread of its own. They count after this thread. */
+  readonly #tiered: readonly string[];
   readonly #flights = createFlightBoard();
   /** What has to forget a thread that has ended. */
   readonly #holders: readonly { forget(thread: number): boolean }[];
 
-  /** One thread shares with nobody. `onShortage` hears of caches that get less memory than was asked for. */
+  /** One thread shares with nobody but the tiers below memory. `onShortage` hears of caches that get less memory than was asked for. */
   constructor(
     caches: NamedCaches,
     threads: number,
     onShortage: (cache: string, bytes: number) => void = () => undefined,
   ) {
     this.#threads = threads;
-    const created = threads === 1 ? [] : Object.entries(caches);
+    this.#tiered = Object.keys(caches).filter((name) => caches[name]?.tier);
+    const created = Object.entries(caches).filter(([, { tier }]) => threads > 1 || tier);
     this.#memories = Object.fromEntries(
       created.flatMap(([name, { maxSizeBytes }]) => {
-        const memory = createStoreMemory(maxSizeBytes, threads);
+        const memory = createStoreMemory(maxSizeBytes, threads + 1 + this.#tiered.length);
         const bytes = memory?.byteLength ?? 0;
         if (bytes < maxSizeBytes) onShortage(name, bytes);
         return memory ? [[name, memory]] : [];
@@ -40,6 +43,12 @@ export class SharedCaches {
 
   shareOf(thread: number): CacheShare {
     return { thread, threads: this.#threads, memories: this.#memories, flights: this.#flights };
+  }
+
+  /** For the thread of the tier below a cache; undefined when there is no memory for it. */
+  placeBelow(cache: string): { readonly memory: SharedArrayBuffer; readonly thread: number } | undefined {
+    const memory = this.#memories[cache];
+    return memory && { memory, thread: this.#threads + 1 + this.#tiered.indexOf(cache) };
   }
 
   /** Gives back what a thread held that has ended; until then no other one may take its number. */

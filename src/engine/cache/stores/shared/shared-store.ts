@@ -1,19 +1,27 @@
 import type { StoredResponse } from '../../stored-response.js';
 import { type CacheKey, hashOf } from '../cache-key.js';
-import type { BodyWriter, CacheStore, ExpectedBody, StoredObject, StoreStatistics } from '../cache-store.js';
+import type {
+  BodyWriter,
+  CacheStore,
+  ExpectedBody,
+  StoredEntry,
+  StoredObject,
+  StoreStatistics,
+} from '../cache-store.js';
 import { MOST_USES } from '../eviction-order.js';
 import { PurgeLog } from '../purge-log.js';
 import type { Purge } from '../purge.js';
+import { inTurns, runsOf } from '../turns.js';
 import { decodeDescription, encodeDescription, hashesOf } from './description-codec.js';
 import { GuardedIndex } from './guarded-index.js';
-import { purgeSlots } from './purge-slots.js';
+import { factsAt, purgeSlots } from './purge-slots.js';
 import { RecentViews } from './recent-views.js';
 import { SharedObject, type SlotPlace } from './shared-object.js';
 import { SharedWriter, type WriterHost } from './shared-writer.js';
 import type { StoreIndex } from './store-index.js';
-import { EVICTIONS, OBJECTS, StoreMemory, UNIT, UNUSED_SLOT, USED_UNITS } from './store-memory.js';
+import { EVICTIONS, LIVE, OBJECTS, StoreMemory, UNIT, UNUSED_SLOT, USED_UNITS } from './store-memory.js';
 
-interface SharedStoreOptions {
+export interface SharedStoreOptions {
   /** Made by `createStoreMemory`; its size is the budget. */
   readonly memory: SharedArrayBuffer;
   /** Which of the threads this is, from 0. */
@@ -23,8 +31,8 @@ interface SharedStoreOptions {
 
 /** Place for a body whose length is not known, to begin with. */
 const FIRST_BYTES = 16 * 1024;
-/** Slots that a purge looks at before it lets others in. */
-const SLOTS_AT_ONCE = 1024;
+/** Of objects with one tag: when there are more, it is as fast to look at all objects. */
+const MOST_BY_TAG = 16_384;
 /** Of no bucket. */
 const OUTDATED = NaN;
 const NOTHING: readonly SharedObject[] = [];
@@ -59,6 +67,10 @@ export class SharedStore implements CacheStore {
     return this.#purges.moment;
   }
 
+  hasPurged(uri: string, since: number): boolean {
+    return this.moment !== since && this.#index.change(() => this.#purges.hasPurged(uri, since));
+  }
+
   get statistics(): StoreStatistics {
     const { header } = this.#memory;
     return {
@@ -76,19 +88,31 @@ export class SharedStore implements CacheStore {
   }
 
   lease(object: StoredObject): Buffer | undefined {
-    if (!(object instanceof SharedObject)) return undefined;
-    const { slot, stamp, body } = object;
+    if (!(object instanceof SharedObject) || !this.#hold(object)) return undefined;
+    const uses = this.#memory.uses.get(object.slot);
+    if (uses < MOST_USES) this.#memory.uses.set(object.slot, uses + 1);
+    this.#memory.hits.add(object.slot, 1);
+    return object.body;
+  }
+
+  /** A copy of the body, which does not count as a use. */
+  copy(object: StoredObject): Buffer | undefined {
+    if (!(object instanceof SharedObject) || !this.#hold(object)) return undefined;
+    const body = Buffer.from(object.body);
+    this.release(object);
+    return body;
+  }
+
+  #hold({ slot, stamp }: SharedObject): boolean {
     const readers = this.#readers[slot] ?? 0;
     if (readers === 0) this.#index.leases.take(slot);
     // Looked at once the lease can be seen: who frees a slot changes its stamp first and looks for leases then.
     if (this.#memory.stamp.load(slot) !== stamp) {
       if (readers === 0) this.#index.leases.give(slot);
-      return undefined;
+      return false;
     }
     this.#readers[slot] = readers + 1;
-    const uses = this.#memory.uses.get(slot);
-    if (uses < MOST_USES) this.#memory.uses.set(slot, uses + 1);
-    return body;
+    return true;
   }
 
   release(object: StoredObject): void {
@@ -106,10 +130,10 @@ export class SharedStore implements CacheStore {
     return slot === 0 ? undefined : new SharedWriter(this.#hostOf(key, slot, since), maxBytes);
   }
 
-  replace(old: StoredObject, next: StoredResponse): StoredObject | undefined {
+  replace(old: StoredObject, next: StoredResponse, since: number): StoredObject | undefined {
     if (!(old instanceof SharedObject)) return undefined;
     return this.#publish(old.key, next, (index) => {
-      if (!this.#isCurrent(old)) return 0;
+      if (!this.#isCurrent(old) || this.#purges.hasPurged(next.uri, since)) return 0;
       index.withdraw(old.slot);
       return old.slot;
     });
@@ -122,20 +146,47 @@ export class SharedStore implements CacheStore {
     });
   }
 
-  purge(purge: Purge): void {
-    this.#index.change((index) => {
+  async purge(purge: Purge): Promise<number> {
+    const slots = this.#index.change((index) => {
       this.#purges.note(purge);
-      if (purge.by === 'uri')
-        purgeSlots(this.#memory, index, { purge, slots: index.uris.inBucket(hashOf(purge.value)) });
+      if (purge.by === 'uri') return index.uris.inBucket(hashOf(purge.value));
+      return purge.by === 'tag' ? index.tags.find(hashOf(purge.value) | 0, MOST_BY_TAG) : undefined;
     });
-    if (purge.by === 'uri') return;
+    // By URI it is done in one run, before this returns.
+    const runs = slots && purge.by === 'uri' ? [slots] : runsOf(slots ?? this.#usedSlots());
+    let purged = 0;
+    await inTurns(runs, (run) => {
+      purged += this.#index.change((index) => purgeSlots(this.#memory, index, { purge, slots: run }));
+    });
+    return purged;
+  }
+
+  async survey(tell: (entry: StoredEntry) => void): Promise<void> {
+    await inTurns(runsOf(this.#usedSlots()), (run) => {
+      const entries = this.#index.change((index) =>
+        run.filter((slot) => index.stateOf(slot) === LIVE).map((slot) => this.#entryAt(slot)),
+      );
+      for (const entry of entries) tell(entry);
+    });
+  }
+
+  variantsOf(uri: string): readonly StoredResponse[] {
+    const texts = this.#index.change((index) =>
+      index.uris.inBucket(hashOf(uri)).map((slot) => this.#memory.textOf(slot)),
+    );
+    return texts.map((text) => decodeDescription(text).response).filter((response) => response.uri === uri);
+  }
+
+  #entryAt(slot: number): StoredEntry {
+    const { bodyUnits, textUnits, hits } = this.#memory;
+    const bytes = (bodyUnits.get(slot) + textUnits.get(slot)) * UNIT;
+    const { uri, arrivedAtMs, namespace } = factsAt(this.#memory, slot);
+    return { uri, arrivedAtMs, namespace, bytes, hits: hits.get(slot) };
+  }
+
+  *#usedSlots(): Generator<number> {
     const end = this.#memory.header.load(UNUSED_SLOT);
-    for (let from = 1; from < end; from += SLOTS_AT_ONCE) {
-      const slots = Array.from({ length: Math.min(SLOTS_AT_ONCE, end - from) }, (_, i) => from + i);
-      this.#index.change((index) => {
-        purgeSlots(this.#memory, index, { purge, slots });
-      });
-    }
+    for (let slot = 1; slot < end; slot++) yield slot;
   }
 
   #isCurrent({ slot, stamp }: SharedObject): boolean {

@@ -36,6 +36,19 @@ export class SlabSpace {
     return at;
   }
 
+  /** Makes a run that was taken longer by what is free behind it; false when that is too short. */
+  extend({ at, units, slot }: Region, more: number): boolean {
+    const { tags, header } = this.#memory;
+    const end = at + units;
+    const free = end < this.#memory.units ? tags.get(end) : 0;
+    if (free < more) return false;
+    this.#unlist(end, free);
+    if (free > more) this.#list(end + more, free - more);
+    this.#markTaken({ at, units: units + more, slot });
+    header.add(USED_UNITS, more);
+    return true;
+  }
+
   give(at: number, units: number): void {
     if (units === 0) return;
     const { tags, header } = this.#memory;

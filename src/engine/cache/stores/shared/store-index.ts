@@ -1,11 +1,12 @@
-import { enqueue, evict, type EvictionLists } from '../eviction-order.js';
+import { enqueue, type EvictionLists } from '../eviction-order.js';
 import { MOST_VARIANTS, PENDING_SHARE } from '../limits.js';
 import { HashChains } from './hash-chains.js';
+import { NONE, PlaceMaker } from './place-maker.js';
 import { SlabSpace } from './slab-space.js';
 import type { SlotLeases } from './slot-leases.js';
 import { GONE_QUEUE, MAIN_QUEUE, SlotQueue, SMALL_QUEUE } from './slot-queue.js';
+import { TagChains } from './tag-chains.js';
 import {
-  EVICTIONS,
   FREE,
   FREE_SLOT,
   GONE,
@@ -24,10 +25,6 @@ import {
 const MOST_IN_BUCKET = 8 * MOST_VARIANTS;
 /** Taken with each body, so that its description lies beside it. */
 const TEXT_UNITS = 8;
-/** What is thrown out lies scattered: after so many the place for a large body is cleared in one piece. */
-const MOST_EVICTIONS = 64;
-const MOST_LOOKS_BY_UNIT = 4;
-const NONE = -1;
 
 /** By what an object is found. */
 export interface SlotHashes {
@@ -40,17 +37,20 @@ export interface SlotHashes {
 export class StoreIndex {
   readonly keys: HashChains;
   readonly uris: HashChains;
+  readonly tags: TagChains;
   readonly space: SlabSpace;
   readonly lists: EvictionLists<number> & { readonly small: SlotQueue; readonly main: SlotQueue };
   readonly gone: SlotQueue;
   readonly #memory: StoreMemory;
   readonly #leases: SlotLeases;
+  readonly #places: PlaceMaker;
 
   constructor(memory: StoreMemory, leases: SlotLeases) {
     this.#memory = memory;
     this.#leases = leases;
     this.keys = new HashChains(memory.keyHeads, memory.keyNext, memory.keyHash);
     this.uris = new HashChains(memory.uriHeads, memory.uriNext, memory.uriHash);
+    this.tags = new TagChains(memory);
     this.space = new SlabSpace(memory);
     this.gone = new SlotQueue(memory, GONE_QUEUE);
     const { uses, ghosts, keyHash } = memory;
@@ -67,6 +67,7 @@ export class StoreIndex {
         ghosts.set(ghostOf(slot), keyHash.get(slot));
       },
     };
+    this.#places = new PlaceMaker(memory, leases, { space: this.space, lists: this.lists, objects: this });
   }
 
   /** A slot whose body can be written, with place for `bytes`; 0 when there is none. */
@@ -75,13 +76,14 @@ export class StoreIndex {
     const units = unitsFor(bytes) + TEXT_UNITS;
     if (header.get(PENDING_UNITS) + units > this.#memory.units * PENDING_SHARE) return 0;
     const slot = this.#takeSlot();
-    const at = slot > 0 ? this.#makePlace(units, slot) : NONE;
+    const at = slot > 0 ? this.#places.take(units, slot) : NONE;
     if (at === NONE) {
       if (slot > 0) this.giveSlot(slot);
       return 0;
     }
     this.#setBody(slot, at, units);
     place.set(slot, thread + 1);
+    this.#memory.hits.set(slot, 0);
     this.setState(slot, PENDING);
     header.add(PENDING_UNITS, units);
     return slot;
@@ -92,7 +94,12 @@ export class StoreIndex {
     const { header, bodyAt, bodyUnits, slab } = this.#memory;
     const [before, had, units] = [bodyAt.get(slot), bodyUnits.get(slot), unitsFor(bytes) + TEXT_UNITS];
     if (header.get(PENDING_UNITS) + units - had > this.#memory.units * PENDING_SHARE) return false;
-    const at = this.#makePlace(units, slot);
+    if (this.#places.extend({ at: before, units: had, slot }, units - had)) {
+      bodyUnits.set(slot, units);
+      header.add(PENDING_UNITS, units - had);
+      return true;
+    }
+    const at = this.#places.take(units, slot);
     if (at === NONE) return false;
     slab.copy(slab, at * UNIT, before * UNIT, (before + had) * UNIT);
     this.#setBody(slot, at, units);
@@ -128,6 +135,7 @@ export class StoreIndex {
   link(slot: number): void {
     this.keys.add(slot);
     this.uris.add(slot);
+    this.tags.add(slot);
     enqueue(this.lists, slot);
     this.#noteChange(slot);
   }
@@ -166,8 +174,17 @@ export class StoreIndex {
     else if (place.get(slot) === MAIN_QUEUE) this.lists.main.remove(slot);
     this.keys.remove(slot);
     this.uris.remove(slot);
+    this.tags.remove(slot);
     this.#noteChange(slot);
     this.#memory.header.add(OBJECTS, -1);
+  }
+
+  /** Writes to the description of a live object; whoever knew it has to look again. */
+  alter(slot: number, write: () => void): void {
+    this.setState(slot, GONE);
+    write();
+    this.setState(slot, LIVE);
+    this.#noteChange(slot);
   }
 
   /** Frees what was still read when it was removed. Answers whether there was any. */
@@ -222,61 +239,11 @@ export class StoreIndex {
     const units = unitsFor(bytes);
     if (textUnits.get(slot) === units) return true;
     this.#forgetText(slot);
-    const at = this.#makePlace(units, slot);
+    const at = this.#places.take(units, slot);
     if (at === NONE) return false;
     textAt.set(slot, at);
     textUnits.set(slot, units);
     return true;
-  }
-
-  /** The first unit of a run that the slot has now; throws out what has to go next until there is one. */
-  #makePlace(units: number, slot: number): number {
-    for (let evictions = 0; evictions <= MOST_EVICTIONS; evictions++) {
-      const at = this.space.take(units, slot);
-      if (at !== NONE) return at;
-      if (!this.reap() && this.#evict() === 0) return NONE;
-    }
-    // What went lay here and there.
-    return this.#clear(units) ? this.space.take(units, slot) : NONE;
-  }
-
-  /** Throws out what lies behind the largest free run, until that has the size. */
-  #clear(units: number): boolean {
-    let start = this.space.largest();
-    let at = start;
-    for (let looks = 0; at - start < units && looks < MOST_LOOKS_BY_UNIT * units; looks++) {
-      const found = this.space.lookAt(at);
-      const isFree = 'free' in found;
-      const size = isFree ? found.free : this.#sizeAt(at, found.slot);
-      at += size;
-      if (!isFree && !this.#throwOut(found.slot)) start = at;
-      if (at >= this.#memory.units && at - start < units) start = at = 0;
-    }
-    return at - start >= units;
-  }
-
-  #sizeAt(at: number, slot: number): number {
-    const { bodyAt, bodyUnits, textUnits } = this.#memory;
-    const isBody = bodyUnits.get(slot) > 0 && bodyAt.get(slot) === at;
-    return isBody ? bodyUnits.get(slot) : textUnits.get(slot);
-  }
-
-  /** False: somebody writes or reads it. */
-  #throwOut(slot: number): boolean {
-    if (this.stateOf(slot) !== LIVE || this.#leases.isLeased(slot)) return false;
-    this.remove(slot);
-    this.#memory.header.add(EVICTIONS, 1);
-    return true;
-  }
-
-  /** The slot that was thrown out; 0 when there is none left. */
-  #evict(): number {
-    const victim = evict(this.lists) ?? 0;
-    if (victim > 0) {
-      this.remove(victim);
-      this.#memory.header.add(EVICTIONS, 1);
-    }
-    return victim;
   }
 
   /** 0 when every object is in use. */
@@ -287,7 +254,7 @@ export class StoreIndex {
       header.set(UNUSED_SLOT, unused + 1);
       return unused;
     }
-    while (header.get(FREE_SLOT) === 0) if (!this.reap() && this.#evict() === 0) return 0;
+    while (header.get(FREE_SLOT) === 0) if (!this.reap() && this.#places.evict() === 0) return 0;
     const free = header.get(FREE_SLOT);
     header.set(FREE_SLOT, older.get(free));
     return free;

@@ -11,8 +11,10 @@ const MOST_SLOTS = 2 ** 22;
 const CELL = Int32Array.BYTES_PER_ELEMENT;
 
 /** Without the leases. */
-const SLOT_COLUMNS = 15;
-const BUCKET_COLUMNS = 4;
+const SLOT_COLUMNS = 16;
+const BUCKET_COLUMNS = 5;
+/** 32-bit numbers of a node before a description. */
+const NODES_PER_UNIT = UNIT / 16;
 export const HEADER_CELLS = 64;
 
 /** What an object in the store is at the moment; the lower bits of its stamp. */
@@ -77,10 +79,14 @@ export class StoreMemory {
   readonly older: Cells;
   readonly newer: Cells;
   readonly uses: Cells;
+  /** How often the object was leased, for people. */
+  readonly hits: Cells;
 
   /** First slot of each hash of keys, and of URIs. */
   readonly keyHeads: Cells;
   readonly uriHeads: Cells;
+  /** First node of each hash of tags: see TagChains. */
+  readonly tagHeads: Cells;
   /** Counts what changes among the keys of a bucket. */
   readonly versions: Cells;
   /** Hashes of keys that were thrown out. */
@@ -127,8 +133,10 @@ export class StoreMemory {
     this.older = perSlot();
     this.newer = perSlot();
     this.uses = perSlot();
+    this.hits = perSlot();
     this.keyHeads = perBucket();
     this.uriHeads = perBucket();
+    this.tagHeads = perBucket();
     this.versions = perBucket();
     this.ghosts = perBucket();
     this.purges = take(PURGE_LOG_CELLS);
@@ -147,10 +155,15 @@ export class StoreMemory {
     );
   }
 
-  /** A copy of what is stored beside a body. */
-  textOf(slot: number): Buffer {
+  /** The first of the nodes that a description begins with. They are counted through the slab. */
+  textNodeOf(slot: number): number {
+    return this.textAt.get(slot) * NODES_PER_UNIT;
+  }
+
+  /** A copy of what is stored beside a body, or of its beginning. */
+  textOf(slot: number, bytes = this.textLength.get(slot)): Buffer {
     const at = this.textAt.get(slot) * UNIT;
-    const text = Buffer.allocUnsafe(this.textLength.get(slot));
+    const text = Buffer.allocUnsafe(bytes);
     this.slab.copy(text, 0, at, at + text.length);
     return text;
   }

@@ -1,0 +1,172 @@
+import type { Exchange } from '../../exchange/exchange.js';
+import { type CacheVerdict, TAKEN } from '../../exchange/response-cache.js';
+import type { BackendFetches, FetchCause } from '../backend-fetches.js';
+import { type CacheRequest, freshnessContext, hitOf } from '../cache-request.js';
+import type { HitServer } from '../hit-server.js';
+import { selectedOf, wholeOnly } from '../selected-response.js';
+import type { StoredResponse } from '../stored-response.js';
+import type { StoredObject } from '../stores/cache-store.js';
+import { standsInForError, usabilityOf } from '../usability.js';
+import type { Variants } from '../variants.js';
+import { isSelected } from '../vary.js';
+import { STORED } from './flight-board.js';
+import type { Arriving, Flight, WaitingRequest } from './flight.js';
+import type { Flights } from './flights.js';
+
+interface CollapsingServices {
+  readonly now: () => number;
+  readonly hits: HitServer;
+  readonly variants: Variants;
+  readonly flights: Flights;
+  readonly fetches: BackendFetches;
+  /** Answers as if the request came now. */
+  readonly again: (request: CacheRequest) => void;
+}
+
+interface ArrivedTerms {
+  /** When the request came. */
+  readonly sinceMs: number;
+  /** An error came, and what is stored stands in for it. */
+  readonly isStale: boolean;
+  /** What the request was not to be answered with. */
+  readonly seen?: StoredObject | undefined;
+}
+
+/** One fetch for all who ask for a key at the same time. */
+export class CollapsedForwarding {
+  readonly #services: CollapsingServices;
+
+  constructor(services: CollapsingServices) {
+    this.#services = services;
+  }
+
+  /** Asks the backend, or waits for the answer to somebody who does. */
+  fetch(request: CacheRequest, cause: FetchCause): CacheVerdict {
+    const { now, flights, fetches } = this.#services;
+    const { exchange, key, plan } = request;
+    const { stale, reason } = cause;
+    // A part of it is of no use to the others.
+    const isPartial = exchange.request.fields.has('range') && !stale;
+    if (isPartial || plan.policy.collapsedForwarding === 'off' || flights.isUncacheable(key))
+      return fetches.begin(request, cause);
+    const known = flights.of(key);
+    const flight = known ?? flights.begin(request);
+    const sinceMs = now();
+    if (known || !flight.isLedHere) {
+      flight.join(this.#waiting(request, { reason, flight, sinceMs }));
+      return TAKEN;
+    }
+    // Another thread may have ended its fetch after this one looked and before it claimed the next.
+    if (!this.#serveArrived(request, { sinceMs, isStale: false, seen: stale }))
+      return fetches.begin(request, cause, flight);
+    flight.end(STORED);
+    return TAKEN;
+  }
+
+  #waiting(
+    request: CacheRequest,
+    {
+      reason,
+      flight,
+      sinceMs,
+    }: { readonly reason: string; readonly flight: Flight; readonly sinceMs: number },
+  ): WaitingRequest {
+    const fetchAlone = (): void => {
+      this.#fetchAlone(request, reason);
+    };
+    return {
+      exchange: request.exchange,
+      ...patienceOf(request, fetchAlone),
+      follow: (arriving) => this.#follow(request, sinceMs, arriving),
+      serve: (isStale) => this.#serveArrived(request, { sinceMs, isStale }),
+      fetchAlone,
+      lead: () => {
+        this.#forward(request, reason, flight);
+      },
+    };
+  }
+
+  /** The answer that this request waited for is not for it. */
+  #fetchAlone(request: CacheRequest, reason: string): void {
+    const { variants, again } = this.#services;
+    // It was another variant: all who want this one begin anew, and one of them fetches it.
+    if (variants.keyNowOf(request).text !== request.key.text) again(request);
+    else this.#forward(request, reason);
+  }
+
+  #forward(request: CacheRequest, reason: string, flight?: Flight): void {
+    this.#services.fetches.forward(request, { stale: wholeOnly(selectedOf(request)), reason }, flight);
+  }
+
+  /** What another request's fetch has stored since this one came, if it may answer this one as well. */
+  #serveArrived(request: CacheRequest, { sinceMs, isStale, seen }: ArrivedTerms): boolean {
+    const { now, hits, variants } = this.#services;
+    const { exchange } = request;
+    const { fields: conditions } = exchange.request;
+    const nowMs = now();
+    const stored = wholeOnly(selectedOf({ ...request, key: variants.keyNowOf(request) }));
+    if (!stored || stored === seen) return false;
+    const isUsable = isStale
+      ? standsInForError(stored.response, freshnessContext(request, nowMs))
+      : mayHave(request, stored.response, { sinceMs, nowMs });
+    const cacheStatus = isStale ? 'hit; detail=stale-if-error' : COLLAPSED;
+    const result = { status: isStale ? 'hit' : 'proxy-hit', cacheStatus, conditions, nowMs } as const;
+    return isUsable && hits.serve(exchange, hitOf(request, stored, result));
+  }
+
+  /** Answers with what is arriving for another request, if it may answer this one as well. */
+  #follow(request: CacheRequest, sinceMs: number, { response, body, since }: Arriving): boolean {
+    const { now, hits } = this.#services;
+    const { exchange, store, isPlain } = request;
+    const { fields: conditions } = exchange.request;
+    const nowMs = now();
+    if (!isPlain || !isSelected(response, conditions)) return false;
+    if (!mayHave(request, response, { sinceMs, nowMs })) return false;
+    // It may be what a purge meant that was over before this request came.
+    if (store.hasPurged(response.uri, since)) return false;
+    const result = { status: 'proxy-hit', cacheStatus: COLLAPSED, conditions, nowMs } as const;
+    const hit = hitOf(request, { response }, result);
+    exchange.cacheResult = hit.status;
+    body.follow(exchange, hits.wholeHead(hit));
+    return true;
+  }
+}
+
+const COLLAPSED = 'fwd=miss; collapsed';
+
+/**
+ * Whether a response may answer a request that came before it did. One that is new enough may, however slow the backend was: an
+ * answer of its own would be no newer, whatever the client asks for.
+ */
+function mayHave(
+  request: CacheRequest,
+  response: StoredResponse,
+  { sinceMs, nowMs }: { readonly sinceMs: number; readonly nowMs: number },
+): boolean {
+  const { arrivedAtMs, terms } = response;
+  const isNewEnough = arrivedAtMs >= sinceMs && terms.lifetimeMs > 0 && !terms.alwaysValidate;
+  return isNewEnough || usabilityOf(response, freshnessContext(request, nowMs)) !== 'validate';
+}
+
+/** It waits for another one's answer as long as for its own, unless the policy says that it is to ask itself before. */
+function patienceOf(
+  { exchange, plan }: CacheRequest,
+  fetchAlone: () => void,
+): Pick<WaitingRequest, 'waitMs' | 'giveUp'> {
+  const headWaitMs = headWaitOf(exchange);
+  const { collapseWaitMs = Infinity } = plan.policy;
+  // 0 would be for ever.
+  if (collapseWaitMs < (headWaitMs || Infinity))
+    return { waitMs: Math.max(1, collapseWaitMs), giveUp: fetchAlone };
+  const giveUp = (): void => {
+    exchange.refuse(504, 'the backend does not answer the request that asks for all');
+  };
+  return { waitMs: headWaitMs, giveUp };
+}
+
+/** How long the backend may take to begin its answer, in ms; 0: as long as it wants. */
+function headWaitOf({ route, backend }: Exchange): number {
+  const headMs = backend?.awaitHeadMs ?? route?.rule.awaitHeadMs ?? 0;
+  const backendMs = route?.rule.backendRequestMs ?? 0;
+  return headMs > 0 && backendMs > 0 ? Math.min(headMs, backendMs) : headMs + backendMs;
+}

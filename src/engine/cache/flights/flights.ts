@@ -1,0 +1,50 @@
+import type { TimerWheel } from '../../time/timer-wheel.js';
+import type { CacheRequest } from '../cache-request.js';
+import { RecentKeys } from '../recent-keys.js';
+import type { CacheKey } from '../stores/cache-key.js';
+import { ALONE, type FlightBoard } from './flight-board.js';
+import { Flight } from './flight.js';
+
+/** How long requests for a key whose answer could not be stored do not wait for each other. */
+const UNCACHEABLE_MS = 5_000;
+
+interface FlightServices {
+  readonly now: () => number;
+  readonly timers: TimerWheel;
+  readonly board: FlightBoard;
+}
+
+/** The flights that this thread knows of, and the keys that are not worth one. */
+export class Flights {
+  readonly #services: FlightServices;
+  readonly #open = new Map<string, Flight>();
+  readonly #uncacheable = new RecentKeys(UNCACHEABLE_MS);
+
+  constructor(services: FlightServices) {
+    this.#services = services;
+  }
+
+  of(key: CacheKey): Flight | undefined {
+    return this.#open.get(key.text);
+  }
+
+  /** What came for this key a moment ago was for one request alone. */
+  isUncacheable(key: CacheKey): boolean {
+    return this.#uncacheable.has(key.text, this.#services.now());
+  }
+
+  begin({ key, plan }: CacheRequest): Flight {
+    const { now, timers, board } = this.#services;
+    const flight = new Flight({
+      key,
+      board,
+      timers,
+      onEnd: (outcome) => {
+        if (this.of(key) === flight) this.#open.delete(key.text);
+        if (outcome === ALONE) this.#uncacheable.add(key.text, now(), plan.policy.hitForMissMs);
+      },
+    });
+    this.#open.set(key.text, flight);
+    return flight;
+  }
+}

@@ -1,0 +1,20 @@
+/** Objects by something that several of them have in common. */
+export class ObjectSets<T> {
+  readonly #sets = new Map<string, Set<T>>();
+
+  get(name: string): Iterable<T> {
+    return this.#sets.get(name) ?? [];
+  }
+
+  add(name: string, object: T): void {
+    const set = this.#sets.get(name);
+    if (set) set.add(object);
+    else this.#sets.set(name, new Set([object]));
+  }
+
+  delete(name: string, object: T): void {
+    const set = this.#sets.get(name);
+    set?.delete(object);
+    if (set?.size === 0) this.#sets.delete(name);
+  }
+}

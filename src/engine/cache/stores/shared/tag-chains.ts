@@ -1,0 +1,73 @@
+import type { StoreMemory } from './store-memory.js';
+
+/** 32-bit numbers of a node. */
+export const NODE_CELLS = 4;
+const HASH = 0;
+const NEXT = 1;
+const BEFORE = 2;
+const SLOT = 3;
+
+/**
+ * Slots by the tags of their objects: those of a bucket hang together, the newest first. An object may have any number of tags, so the
+ * nodes lie before its description: the first says how many follow, each of those has the hash of a tag.
+ */
+export class TagChains {
+  readonly #memory: StoreMemory;
+
+  constructor(memory: StoreMemory) {
+    this.#memory = memory;
+  }
+
+  /** Of a slot whose description is written. */
+  add(slot: number): void {
+    const { words, tagHeads } = this.#memory;
+    for (const node of this.#nodesOf(slot)) {
+      const bucket = this.#bucketOf(words.get(node * NODE_CELLS + HASH));
+      const next = tagHeads.get(bucket);
+      words.set(node * NODE_CELLS + NEXT, next);
+      words.set(node * NODE_CELLS + BEFORE, 0);
+      words.set(node * NODE_CELLS + SLOT, slot);
+      if (next > 0) words.set(next * NODE_CELLS + BEFORE, node);
+      tagHeads.set(bucket, node);
+    }
+  }
+
+  /** As long as its description is where it was. */
+  remove(slot: number): void {
+    const { words, tagHeads } = this.#memory;
+    for (const node of this.#nodesOf(slot)) {
+      const next = words.get(node * NODE_CELLS + NEXT);
+      const before = words.get(node * NODE_CELLS + BEFORE);
+      if (before > 0) words.set(before * NODE_CELLS + NEXT, next);
+      else tagHeads.set(this.#bucketOf(words.get(node * NODE_CELLS + HASH)), next);
+      if (next > 0) words.set(next * NODE_CELLS + BEFORE, before);
+    }
+  }
+
+  /** Slots with a tag of this hash; undefined when one would have to look at more nodes than `most`. */
+  find(hash: number, most: number): readonly number[] | undefined {
+    const { words, tagHeads } = this.#memory;
+    const slots: number[] = [];
+    let node = tagHeads.get(this.#bucketOf(hash));
+    for (let looks = 0; node > 0; looks++) {
+      if (looks === most) return undefined;
+      if (words.get(node * NODE_CELLS + HASH) === hash) slots.push(words.get(node * NODE_CELLS + SLOT));
+      node = words.get(node * NODE_CELLS + NEXT);
+    }
+    return slots;
+  }
+
+  clear(): void {
+    this.#memory.tagHeads.fill(0);
+  }
+
+  #bucketOf(hash: number): number {
+    return hash & (this.#memory.buckets - 1);
+  }
+
+  *#nodesOf(slot: number): Generator<number> {
+    const first = this.#memory.textNodeOf(slot);
+    const count = this.#memory.words.get(first * NODE_CELLS);
+    for (let i = 1; i <= count; i++) yield first + i;
+  }
+}

@@ -1,0 +1,5 @@
+apiVersion: trickstercache.org/v1alpha1
+kind: CachePurge
+metadata: { name: release }
+spec:
+  tags: [product-7]

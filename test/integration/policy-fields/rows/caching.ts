@@ -1,0 +1,242 @@
+import type { IncomingMessage, ServerResponse } from 'node:http';
+
+import type { FieldRows } from '../../../support/policy-fields/field-row.js';
+import type { Visitor } from '../../../support/policy-fields/visitor.js';
+import { answerWith, askTwice, FRESH } from './answers.js';
+
+const LATE_MS = 300;
+
+/** Half of the answer at once, the rest late. */
+function beginEarly(_request: IncomingMessage, response: ServerResponse): void {
+  response.writeHead(200, { ...FRESH, 'content-length': '10' });
+  response.write('begin');
+  setTimeout(() => response.end('-end.'), LATE_MS);
+}
+
+/** What a second client gets first that comes while the first one is being answered. */
+async function firstBytesOfSecond(visitor: Visitor): Promise<string> {
+  return new Promise((resolve, reject) => {
+    const second = (): void => {
+      visitor.ask('/', { onBeginning: resolve }).catch(reject);
+    };
+    visitor.ask('/', { onBeginning: second }).catch(reject);
+  });
+}
+
+function late(_request: IncomingMessage, response: ServerResponse): void {
+  setTimeout(() => response.writeHead(200, FRESH).end(), LATE_MS);
+}
+
+/** The first answer may not be stored, later ones may. */
+function firstForNobody(request: IncomingMessage, response: ServerResponse): void {
+  if (request.headers['x-first'] === undefined) late(request, response);
+  else response.writeHead(200, { 'cache-control': 'no-store' }).end();
+}
+
+/** Requests that the backend gets when two clients want the same. */
+async function fetchesForTwo(visitor: Visitor): Promise<number> {
+  await Promise.all([visitor.ask(), visitor.ask()]);
+  return visitor.fetches;
+}
+
+const byParameter = (visitor: Visitor): Promise<string> =>
+  visitor.results(['/?page=1&utm_source=a'], ['/?page=1&utm_source=b'], ['/?page=2'], ['/?page=2']);
+
+const byTenant = (visitor: Visitor): Promise<string> =>
+  visitor.results(['/', { 'x-tenant': 'a' }], ['/', { 'x-tenant': 'b' }], ['/', { 'x-tenant': 'a' }]);
+
+/** Which cache, which key, and what for one thing at the same time. */
+export const CACHING_FIELDS: FieldRows = {
+  cacheName: {
+    // Its objects are smaller than the answer.
+    policy: 'cacheName: small',
+    backend: answerWith(FRESH),
+    look: askTwice,
+    sees: 'kmiss kmiss',
+    otherwise: 'kmiss hit',
+  },
+  negativeCacheName: {
+    policy: 'negativeCacheName: short',
+    backend: answerWith({}, 404),
+    look: askTwice,
+    sees: 'kmiss nchit',
+    otherwise: 'kmiss kmiss',
+  },
+
+  'key.query.mode': [
+    {
+      policy: 'key: {query: {mode: None}}',
+      look: byParameter,
+      sees: 'kmiss hit hit hit',
+      otherwise: 'kmiss kmiss kmiss hit',
+    },
+    {
+      policy: 'key: {query: {mode: All}}',
+      instead: 'key: {query: {mode: None}}',
+      look: byParameter,
+      sees: 'kmiss kmiss kmiss hit',
+      otherwise: 'kmiss hit hit hit',
+    },
+  ],
+  'key.query.names': [
+    {
+      policy: 'key: {query: {mode: Include, names: [page]}}',
+      look: byParameter,
+      sees: 'kmiss hit kmiss hit',
+      otherwise: 'kmiss kmiss kmiss hit',
+    },
+    {
+      policy: 'key: {query: {mode: Exclude, names: ["utm_*"]}}',
+      look: byParameter,
+      sees: 'kmiss hit kmiss hit',
+      otherwise: 'kmiss kmiss kmiss hit',
+    },
+  ],
+  'key.query.sort': {
+    policy: 'key: {query: {sort: true}}',
+    look: (visitor) => visitor.results(['/?a=1&b=2'], ['/?b=2&a=1']),
+    sees: 'kmiss hit',
+    otherwise: 'kmiss kmiss',
+  },
+  cacheKeyParams: {
+    policy: 'cacheKeyParams: [page]',
+    look: byParameter,
+    sees: 'kmiss hit kmiss hit',
+    otherwise: 'kmiss kmiss kmiss hit',
+  },
+  'key.headers': {
+    policy: 'key: {headers: [X-Tenant]}',
+    look: byTenant,
+    sees: 'kmiss kmiss hit',
+    otherwise: 'kmiss hit hit',
+  },
+  cacheKeyHeaders: {
+    policy: 'cacheKeyHeaders: [X-Tenant]',
+    look: byTenant,
+    sees: 'kmiss kmiss hit',
+    otherwise: 'kmiss hit hit',
+  },
+  'key.cookies': {
+    policy: 'key: {cookies: [currency]}',
+    look: (visitor) =>
+      visitor.results(
+        ['/', { cookie: 'a=1; currency=eur' }],
+        ['/', { cookie: 'currency=usd' }],
+        ['/', { cookie: 'currency=eur' }],
+      ),
+    sees: 'kmiss kmiss hit',
+    otherwise: 'kmiss hit hit',
+  },
+  'key.vary': {
+    policy: 'key: {vary: Ignore}',
+    backend: answerWith({ ...FRESH, vary: 'User-Agent, Accept-Encoding' }),
+    look: (visitor) =>
+      visitor.results(
+        ['/', { 'user-agent': 'a' }],
+        ['/', { 'user-agent': 'b' }],
+        ['/', { 'accept-encoding': 'br' }],
+      ),
+    sees: 'kmiss hit kmiss',
+    otherwise: 'kmiss kmiss kmiss',
+  },
+
+  'bypass.requestCacheControl': {
+    policy: 'bypass: {requestCacheControl: Ignore}',
+    look: (visitor) => visitor.results(['/'], ['/', { 'cache-control': 'no-cache' }]),
+    sees: 'kmiss hit',
+    otherwise: 'kmiss kmiss',
+  },
+  'bypass.allowFrom': {
+    policy: 'bypass: {requestCacheControl: AllowFrom, allowFrom: [192.0.2.0/24]}',
+    instead: 'bypass: {requestCacheControl: AllowFrom, allowFrom: [127.0.0.0/8]}',
+    look: (visitor) => visitor.results(['/'], ['/', { pragma: 'no-cache' }]),
+    sees: 'kmiss hit',
+    otherwise: 'kmiss kmiss',
+  },
+  'bypass.cookies': {
+    policy: 'bypass: {cookies: ["session*"]}',
+    look: (visitor) =>
+      visitor.results(['/'], ['/', { cookie: 'a=b; session_id=1' }], ['/', { cookie: 'a=b' }]),
+    sees: 'kmiss proxy-only hit',
+    otherwise: 'kmiss hit hit',
+  },
+  'bypass.headers': {
+    policy: 'bypass: {headers: [X-Preview]}',
+    look: (visitor) => visitor.results(['/'], ['/', { 'x-preview': '1' }]),
+    sees: 'kmiss proxy-only',
+    otherwise: 'kmiss hit',
+  },
+  'bypass.setCookie': {
+    policy: 'bypass: {setCookie: Ignore}',
+    backend: answerWith({ ...FRESH, 'set-cookie': 'visitor=1' }),
+    look: async (visitor) => {
+      const answers = [await visitor.ask(), await visitor.ask(), await visitor.ask('/', { method: 'POST' })];
+      return answers.map(({ headers }) => headers['set-cookie']?.join() ?? 'none').join(' ');
+    },
+    sees: 'visitor=1 none visitor=1',
+    otherwise: 'visitor=1 visitor=1 visitor=1',
+  },
+
+  'collapse.mode': [
+    {
+      policy: 'collapse: {mode: progressive}',
+      backend: beginEarly,
+      look: firstBytesOfSecond,
+      sees: 'begin',
+      otherwise: 'begin-end.',
+    },
+    { policy: 'collapse: {mode: off}', backend: late, look: fetchesForTwo, sees: 2, otherwise: 1 },
+  ],
+  collapsedForwarding: {
+    policy: 'collapsedForwarding: progressive',
+    backend: beginEarly,
+    look: firstBytesOfSecond,
+    sees: 'begin',
+    otherwise: 'begin-end.',
+  },
+  'collapse.waitTimeout': {
+    policy: 'collapse: {waitTimeout: 20ms}',
+    backend: late,
+    look: fetchesForTwo,
+    sees: 2,
+    otherwise: 1,
+  },
+  'collapse.hitForMissTTL': {
+    policy: 'collapse: {hitForMissTTL: 0s}',
+    backend: firstForNobody,
+    look: async (visitor) => {
+      await visitor.ask('/', { headers: { 'x-first': '1' } });
+      return fetchesForTwo(visitor);
+    },
+    sees: 2,
+    otherwise: 3,
+  },
+
+  'limits.maxObjectSize': {
+    policy: 'limits: {maxObjectSize: "16"}',
+    backend: answerWith(FRESH),
+    look: askTwice,
+    sees: 'kmiss kmiss',
+    otherwise: 'kmiss hit',
+  },
+  'invalidation.tagHeaders': {
+    policy: 'invalidation: {tagHeaders: [X-Tags]}',
+    backend: answerWith({ ...FRESH, 'x-tags': 'spring' }),
+    look: async (visitor) => {
+      await visitor.ask();
+      await visitor.purgeTag('spring');
+      return visitor.results(['/']);
+    },
+    sees: 'kmiss',
+    otherwise: 'hit',
+  },
+  explain: {
+    policy: 'explain: true',
+    look: async (visitor) => {
+      const { headers } = await visitor.ask();
+      return String(headers['x-trickster-result']).replace(/key=[\w-]{8}$/, 'key=…');
+    },
+    sees: 'engine=ObjectProxyCache; status=kmiss; reason=uri-miss; cache=default; key=…',
+    otherwise: 'engine=ObjectProxyCache; status=kmiss',
+  },
+};

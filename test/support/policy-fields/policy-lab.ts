@@ -1,0 +1,153 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { parse, stringify } from 'yaml';
+
+import { GatewayProcess } from '../../../src/app/gateway-process.js';
+import { parseOptions } from '../../../src/app/options/parse-options.js';
+import type { PlannedStatus } from '../../../src/planning/status-plan.js';
+import { BASICS } from '../basic-objects.js';
+import { freePort } from '../free-port.js';
+import { until } from '../until.js';
+import { Backend } from './backend.js';
+import type { FieldRow } from './field-row.js';
+import { type LabPorts, TOKEN, Visitor } from './visitor.js';
+
+/** What rows may name. */
+const CONFIGURATION = {
+  caches: { small: { provider: 'memory', max_object_size_bytes: 16, memory: { max_size_bytes: 1048576 } } },
+  negative_caches: { short: { 404: '1m' } },
+};
+
+/** Where a visitor of a row goes. */
+interface Side {
+  readonly host: string;
+  readonly backends: readonly Backend[];
+}
+
+/**
+ * A running gateway with two routes for each row: one under its policy, one under what that is compared with. Each has a
+ * host, a Service and backends of its own.
+ */
+export class PolicyLab {
+  readonly #directory = mkdtempSync(join(tmpdir(), 'policy-lab-'));
+  readonly #sides = new Map<FieldRow, readonly [Side, Side]>();
+  /** Why policies of the table are not in force. */
+  faults: readonly string[] = [];
+  #ports: LabPorts = { http: 0, mgmt: 0 };
+  #process: GatewayProcess | undefined;
+
+  /** Resolves when everything is served. To be stopped also when it fails. */
+  async start(rows: readonly FieldRow[]): Promise<void> {
+    const [http, mgmt, metrics] = [await freePort(), await freePort(), await freePort()];
+    this.#ports = { http, mgmt };
+    const tokens = join(this.#directory, 'tokens');
+    writeFileSync(tokens, TOKEN);
+    const objects: object[] = [gatewayOn(http)];
+    for (const [index, row] of rows.entries())
+      objects.push(...(await this.#add(row, `row-${String(index)}`)));
+    writeFileSync(join(this.#directory, 'basics.yaml'), BASICS);
+    writeFileSync(join(this.#directory, 'rows.yaml'), objects.map((one) => stringify(one)).join('---\n'));
+    const options = parseOptions(
+      stringify({
+        kubernetes: { defaults: { addressing: 'pool' } },
+        mgmt: { listen_port: mgmt, token_file: tokens },
+        metrics: { listen_address: '127.0.0.1', listen_port: metrics },
+        logging: { log_level: 'silent' },
+        engine: { workers: 1 },
+        ...CONFIGURATION,
+      }),
+      'test',
+    );
+    const input = { type: 'files', directory: this.#directory } as const;
+    this.#process = await GatewayProcess.create({ input, options, version: '1.2.3' }, ({ statuses }) => {
+      this.faults = statuses.flatMap(faultsOf);
+    });
+    await this.#process.start();
+    await until(async () => (await fetch(`http://127.0.0.1:${String(mgmt)}/trickster/ready`)).ok, 20, 50_000);
+  }
+
+  /** A visitor under the row's policy, and one under the other. */
+  visitors(row: FieldRow): readonly [Visitor, Visitor] {
+    const sides = this.#sides.get(row);
+    if (!sides) throw new Error('the lab was started without this row');
+    const [under, other] = sides.map(({ host, backends }) => new Visitor(this.#ports, host, backends));
+    if (!under || !other) throw new Error('a row has two sides');
+    return [under, other];
+  }
+
+  async stop(): Promise<void> {
+    await this.#process?.stop(AbortSignal.abort());
+    for (const { backends } of [...this.#sides.values()].flat())
+      for (const backend of backends) backend.stop();
+    rmSync(this.#directory, { recursive: true });
+  }
+
+  async #add(row: FieldRow, name: string): Promise<readonly object[]> {
+    const under = await openSide(row, `${name}-with`);
+    const other = await openSide(row, `${name}-without`);
+    this.#sides.set(row, [under, other]);
+    return [...objectsOf(under, row.policy), ...objectsOf(other, row.instead ?? '')];
+  }
+}
+
+function faultsOf({ object, status }: PlannedStatus): readonly string[] {
+  if (object.kind !== 'TricksterCachePolicy' || status.shape !== 'policy') return [];
+  return status.ancestors
+    .flatMap(({ conditions }) => conditions)
+    .filter((condition) => condition.status === 'False')
+    .map(({ message }) => `${object.name}: ${message}`);
+}
+
+async function openSide({ endpoints = 1, backend = fresh }: FieldRow, name: string): Promise<Side> {
+  const backends: Backend[] = [];
+  while (backends.length < endpoints) backends.push(await Backend.start(backend));
+  return { host: `${name}.test`, backends };
+}
+
+function fresh(_request: IncomingMessage, response: ServerResponse): void {
+  response.setHeader('cache-control', 'max-age=60');
+  response.end('answer');
+}
+
+function gatewayOn(port: number): object {
+  return {
+    apiVersion: 'gateway.networking.k8s.io/v1',
+    kind: 'Gateway',
+    metadata: { name: 'gw', namespace: 'shop' },
+    spec: { gatewayClassName: 'trickster', listeners: [{ name: 'http', port, protocol: 'HTTP' }] },
+  };
+}
+
+function objectsOf({ host, backends }: Side, policy: string): readonly object[] {
+  const metadata = { name: host.replace('.test', ''), namespace: 'shop' };
+  const { name } = metadata;
+  const endpoint = backends.map(({ port }) => `127.0.0.1:${String(port)}`).join(', ');
+  const settings = parse(`{${policy}}`) as object;
+  return [
+    {
+      apiVersion: 'v1',
+      kind: 'Service',
+      metadata: { ...metadata, annotations: { 'trickstercache.org/endpoint': endpoint } },
+      spec: { ports: [{ port: 80 }] },
+    },
+    {
+      apiVersion: 'gateway.networking.k8s.io/v1',
+      kind: 'HTTPRoute',
+      metadata,
+      spec: {
+        parentRefs: [{ name: 'gw' }],
+        hostnames: [host],
+        rules: [{ backendRefs: [{ name, port: 80 }] }],
+      },
+    },
+    {
+      apiVersion: 'trickstercache.org/v1alpha1',
+      kind: 'TricksterCachePolicy',
+      metadata,
+      spec: { targetRefs: [{ kind: 'HTTPRoute', name }], handler: 'proxycache', ...settings },
+    },
+  ];
+}

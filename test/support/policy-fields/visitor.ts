@@ -1,0 +1,92 @@
+import { type IncomingHttpHeaders, type OutgoingHttpHeaders, request } from 'node:http';
+
+import type { Backend } from './backend.js';
+
+export interface Seen {
+  readonly status: number;
+  readonly headers: IncomingHttpHeaders;
+  readonly body: string;
+}
+
+interface Asking {
+  readonly method?: string;
+  readonly headers?: OutgoingHttpHeaders;
+  readonly body?: string;
+  /** The first bytes of the answer's body are here. */
+  readonly onBeginning?: (text: string) => void;
+}
+
+export interface LabPorts {
+  readonly http: number;
+  readonly mgmt: number;
+}
+
+/** What may purge in the lab. */
+export const TOKEN = 'token-of-the-lab';
+
+/** A client of one host, who also sees what its backends were asked. */
+export class Visitor {
+  readonly #ports: LabPorts;
+  readonly #host: string;
+  readonly backends: readonly Backend[];
+
+  constructor(ports: LabPorts, host: string, backends: readonly Backend[]) {
+    this.#ports = ports;
+    this.#host = host;
+    this.backends = backends;
+  }
+
+  /** Requests that reached a backend. */
+  get fetches(): number {
+    return this.backends.reduce((sum, { asked }) => sum + asked.length, 0);
+  }
+
+  ask(path = '/', { method = 'GET', headers = {}, body, onBeginning }: Asking = {}): Promise<Seen> {
+    return new Promise((resolve, reject) => {
+      const host = { host: this.#host, ...headers };
+      const asked = request(
+        { host: '127.0.0.1', port: this.#ports.http, path, method, headers: host, agent: false },
+        (response) => {
+          let received = '';
+          response.setEncoding('latin1');
+          if (onBeginning) response.once('data', onBeginning);
+          response.on('data', (text: string) => (received += text));
+          response.on('error', reject);
+          response.on('end', () => {
+            resolve({ status: response.statusCode ?? 0, headers: response.headers, body: received });
+          });
+        },
+      );
+      asked.on('error', reject);
+      asked.end(body);
+    });
+  }
+
+  async purgeTag(tag: string): Promise<void> {
+    const url = `http://127.0.0.1:${String(this.#ports.mgmt)}/trickster/purge?tag=${tag}`;
+    const answer = await fetch(url, { method: 'POST', headers: { authorization: `Bearer ${TOKEN}` } });
+    if (!answer.ok) throw new Error(await answer.text());
+  }
+
+  /** The word of `X-Trickster-Result` for each of these requests, one after the other. */
+  async results(
+    ...requests: readonly (readonly [path: string, headers?: OutgoingHttpHeaders])[]
+  ): Promise<string> {
+    const words: string[] = [];
+    for (const [path, headers = {}] of requests) words.push(resultOf(await this.ask(path, { headers })));
+    return words.join(' ');
+  }
+
+  /** Asks twice and says for how many seconds more the stored answer is fresh; undefined when it is not. */
+  async secondsLeft(path = '/'): Promise<number | undefined> {
+    await this.ask(path);
+    const { headers } = await this.ask(path);
+    const [, ttl] = /; ttl=(-?\d+)/.exec(String(headers['cache-status'])) ?? [];
+    return ttl === undefined ? undefined : Number(ttl);
+  }
+}
+
+/** `hit`, `kmiss` and so on. */
+export function resultOf({ headers }: Seen): string {
+  return /status=([\w-]+)/.exec(String(headers['x-trickster-result']))?.[1] ?? 'none';
+}
