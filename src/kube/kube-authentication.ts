@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto';
 import type { RequestOptions } from 'node:https';
 
-import { HttpMethod, RequestContext, type KubeConfig } from '@kubernetes/client-node';
+import type { KubeConfig } from '@kubernetes/client-node/dist/config.js';
+import { HttpMethod, RequestContext } from '@kubernetes/client-node/dist/gen/http/http.js';
 import type { Dispatcher } from 'undici';
 
 import type { Clock } from '../util/clock.js';

@@ -1,0 +1,192 @@
+/**
+ * What stands between clients and rules.
+ *
+ * In: the access controls of the configuration. Out: steps that an exchange runs before those of its rule. It must not know
+ * where a control comes from; a control that is not there, or cannot be made, refuses everybody.
+ */
+import { messageOf } from '../../util/errors.js';
+import type { Exchange } from '../exchange/exchange.js';
+import type { ResponseHead } from '../exchange/heads.js';
+import {
+  ANSWERED,
+  CONTINUE,
+  type RequestStep,
+  type ResponseStep,
+  type StepOutcome,
+} from '../exchange/route-entry.js';
+import {
+  type AuthenticationServices,
+  compileAuthentication,
+} from './authentication/compile-authentication.js';
+import { BodyGuard } from './body-limit.js';
+import type { CompiledControl } from './compiled-control.js';
+import { Answerer } from './fixed-answer.js';
+import { memoryOfControl } from './control-memory.js';
+import { PageSetter } from './error-pages.js';
+import { AddressGuard } from './ip-acl.js';
+import type { PlainControl } from './plain-control.js';
+import { type CopyServices, RequestCopier } from './request-copies.js';
+import { RequestJudge } from './request-rule/request-rule.js';
+import { ResponsePacer } from './response-rate.js';
+import { PlaceRewriter } from './response-rewriter.js';
+import { RequestRewriter } from './rewriter/rewriter.js';
+import { RateGuard } from './rate-limit/rate-limit.js';
+
+type Controls = ReadonlyMap<string, PlainControl>;
+
+/** What holds for all controls of a type, so that rules need not be compiled again when the content of one changes. */
+const TRAITS: Readonly<Record<PlainControl['type'], ControlTraits>> = {
+  'ip-acl': { responds: false, releases: false },
+  'rate-limit': { responds: true, releases: false },
+  'body-limit': { responds: false, releases: false },
+  'response-rate': { responds: false, releases: false },
+  'error-pages': { responds: false, releases: false },
+  rewriter: { responds: false, releases: false },
+  'response-rewriter': { responds: true, releases: false },
+  'request-copies': { responds: false, releases: false },
+  'fixed-answer': { responds: false, releases: false },
+  'request-rule': { responds: false, releases: false },
+  authentication: { responds: true, releases: true },
+};
+
+interface ControlTraits {
+  /** It also says something in the responses of those that it lets in. */
+  readonly responds: boolean;
+  /** It takes something out of requests when all such controls have let them in. */
+  readonly releases: boolean;
+}
+
+/** What controls need from the engine. */
+export interface ControlServices extends AuthenticationServices, CopyServices {
+  readonly onFault: (control: string, problem: string) => void;
+}
+
+export interface ControlSteps {
+  readonly requestSteps: readonly RequestStep[];
+  readonly responseSteps: readonly ResponseStep[];
+}
+
+/**
+ * The controls of one worker. Rules hold a place for each control that they name, so a control with new content is
+ * replaced there and no rule has to be compiled again.
+ */
+export class AccessControls {
+  /** None is forgotten: a control may come back while rules still name it. */
+  readonly #places = new Map<string, Place>();
+  readonly #services: ControlServices;
+  #controls: Controls = new Map();
+
+  constructor(services: ControlServices) {
+    this.#services = services;
+  }
+
+  /** From now on these hold. What is the same object as before stays as it is, with all that it has counted. */
+  apply(controls: Controls): void {
+    if (controls === this.#controls) return;
+    for (const [key, control] of controls)
+      if (this.#controls.get(key) !== control) this.#placeOf(key).fill(this.#compile(control));
+    for (const key of this.#controls.keys()) if (!controls.has(key)) this.#placeOf(key).fill(undefined);
+    this.#controls = controls;
+  }
+
+  /** Steps that ask the controls of these keys. */
+  steps(keys: readonly string[], controls: Controls): ControlSteps {
+    const has = (key: string, trait: keyof ControlTraits): boolean => {
+      const control = controls.get(key);
+      return control !== undefined && TRAITS[control.type][trait];
+    };
+    const places = keys.map((key) => this.#placeOf(key));
+    const releasing = places.filter(({ key }) => has(key, 'releases'));
+    // Those that follow may put something else where the credentials were.
+    const after = keys.findLastIndex((key) => has(key, 'releases')) + 1;
+    return {
+      requestSteps: [
+        ...places.slice(0, after),
+        ...releasing.map(({ releaseStep }) => releaseStep),
+        ...places.slice(after),
+      ],
+      responseSteps: places.filter(({ key }) => has(key, 'responds')).map(({ responseStep }) => responseStep),
+    };
+  }
+
+  close(): void {
+    for (const place of this.#places.values()) place.fill(undefined);
+  }
+
+  #placeOf(key: string): Place {
+    let place = this.#places.get(key);
+    if (!place) {
+      place = new Place(key);
+      this.#places.set(key, place);
+    }
+    return place;
+  }
+
+  #compile(control: PlainControl): CompiledControl | undefined {
+    try {
+      return compile(control, this.#services);
+    } catch (error) {
+      this.#services.onFault(control.key, messageOf(error));
+      return undefined;
+    }
+  }
+}
+
+function compile(control: PlainControl, services: ControlServices): CompiledControl {
+  switch (control.type) {
+    case 'ip-acl':
+      return new AddressGuard(control);
+    case 'rate-limit':
+      return new RateGuard(control, memoryOfControl(control));
+    case 'body-limit':
+      return new BodyGuard(control);
+    case 'response-rate':
+      return new ResponsePacer(control);
+    case 'error-pages':
+      return new PageSetter(control, services);
+    case 'rewriter':
+      return new RequestRewriter(control);
+    case 'response-rewriter':
+      return new PlaceRewriter(control);
+    case 'request-copies':
+      return new RequestCopier(control, services);
+    case 'fixed-answer':
+      return new Answerer(control);
+    case 'request-rule':
+      return new RequestJudge(control);
+    case 'authentication':
+      return compileAuthentication(control, services);
+  }
+}
+
+/** Where a control stands in rules. */
+class Place implements RequestStep {
+  readonly responseStep: ResponseStep = {
+    run: (exchange: Exchange, head: ResponseHead) => {
+      this.#control?.respond?.(exchange, head);
+    },
+  };
+  readonly releaseStep: RequestStep = {
+    run: (exchange: Exchange) => {
+      this.#control?.release?.(exchange);
+      return CONTINUE;
+    },
+  };
+  readonly key: string;
+  #control: CompiledControl | undefined = undefined;
+
+  constructor(key: string) {
+    this.key = key;
+  }
+
+  fill(control: CompiledControl | undefined): void {
+    this.#control?.close?.();
+    this.#control = control;
+  }
+
+  run(exchange: Exchange): StepOutcome {
+    if (this.#control) return this.#control.admit(exchange);
+    exchange.refuse(500, `the access control ${this.key} cannot be used`);
+    return ANSWERED;
+  }
+}

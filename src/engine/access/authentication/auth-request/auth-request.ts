@@ -1,0 +1,201 @@
+import type { Exchange } from '../../../exchange/exchange.js';
+import { FieldList, type Fields } from '../../../exchange/fields.js';
+import { PlainRequestHead } from '../../../exchange/heads.js';
+import type { ServiceAnswer, ServiceFault } from '../../../exchange/service-call.js';
+import type { UpstreamTarget } from '../../../exchange/upstream.js';
+import {
+  forwardableNames,
+  isAboutContent,
+  isForwardable,
+} from '../../../filters/external-auth/forwardable-fields.js';
+import type { TimerWheel } from '../../../time/timer-wheel.js';
+import { ANONYMOUS, type Authenticator, denial, type Verdict } from '../authenticator.js';
+import { askService } from '../ask-service.js';
+import { ExpiringMap } from '../expiring-map.js';
+import { IdentityFields } from '../identity-fields.js';
+import { requestKey, type RequestPart } from './request-key.js';
+import { isNavigation, originalUrl, type SignIn, signInLocation } from './sign-in.js';
+
+export interface AuthRequestOptions {
+  readonly upstream: () => UpstreamTarget | undefined;
+  readonly wheel: TimerWheel;
+  readonly scheme: 'http' | 'https';
+  /** `Host` of the question; absent: that of the request. */
+  readonly authority?: string | undefined;
+  /** Path and query of the question. */
+  readonly path: string;
+  /** Absent: that of the request. */
+  readonly method?: string | undefined;
+  readonly timeoutMs: number;
+  /** Fields of the request that the service is told; absent: all. */
+  readonly requestHeaders?: readonly string[] | undefined;
+  /** What it is told besides. */
+  readonly setHeaders: readonly { readonly name: string; readonly value: string }[];
+  /** Fields of its answer that the backend gets. */
+  readonly responseHeaders: readonly string[];
+  /** Fields of its answer that the client gets with the backend's response. */
+  readonly clientHeaders: readonly string[];
+  /** Field of its answer that names the user. */
+  readonly userHeader?: string | undefined;
+  readonly signIn?: SignIn | undefined;
+  readonly memory?: AnswerMemory | undefined;
+  /** Whether requests pass while the service does not answer. */
+  readonly failOpen: boolean;
+  readonly now: () => number;
+}
+
+export interface AnswerMemory {
+  readonly key: readonly RequestPart[];
+  /** How long an answer counts, by its status. */
+  readonly durations: ReadonlyMap<number, number>;
+}
+
+type Outcome = ServiceAnswer | ServiceFault;
+
+/** What of a denial's body the client is sent. */
+const MOST_DENIAL_BYTES = 64 * 1024;
+const MOST_REMEMBERED = 20_000;
+
+/**
+ * Asks a service about each request as nginx's `auth_request` does: any 2xx lets it pass, 5xx is no answer, and with
+ * everything else the client gets what the service says, or is sent to where users sign in.
+ */
+export class AuthRequest implements Authenticator {
+  readonly identityFields: IdentityFields;
+  readonly #options: AuthRequestOptions;
+  readonly #known = new ExpiringMap<Outcome>(MOST_REMEMBERED);
+  readonly #pending = new Map<string, Promise<Outcome>>();
+  readonly #responseHeaders: readonly string[];
+  readonly #clientHeaders: readonly string[];
+  /** Undefined: all. */
+  readonly #requestHeaders: ReadonlySet<string> | undefined;
+
+  constructor(options: AuthRequestOptions) {
+    this.#options = options;
+    this.#responseHeaders = forwardableNames(options.responseHeaders);
+    this.#clientHeaders = forwardableNames(options.clientHeaders);
+    const { requestHeaders } = options;
+    this.#requestHeaders = requestHeaders && new Set(requestHeaders.map((name) => name.toLowerCase()));
+    this.identityFields = new IdentityFields(this.#responseHeaders);
+  }
+
+  async authenticate(exchange: Exchange): Promise<Verdict> {
+    return this.#judge(await this.#answerFor(exchange), exchange);
+  }
+
+  #answerFor(exchange: Exchange): Outcome | Promise<Outcome> {
+    const { memory, now } = this.#options;
+    if (!memory) return this.#ask(exchange);
+    const key = requestKey(memory.key, exchange);
+    return (
+      this.#known.get(key, now()) ?? this.#pending.get(key) ?? this.#learn(key, exchange, memory.durations)
+    );
+  }
+
+  /** Whoever has the same key waits for the same answer. */
+  #learn(key: string, exchange: Exchange, durations: ReadonlyMap<number, number>): Promise<Outcome> {
+    const learnt = this.#ask(exchange).then((outcome) => {
+      this.#pending.delete(key);
+      const durationMs = durations.get(outcome.status) ?? 0;
+      // A cookie is for the one answer that it came with.
+      if (durationMs > 0 && 'fields' in outcome && !outcome.fields.has('set-cookie'))
+        this.#known.set(key, outcome, this.#options.now() + durationMs);
+      return outcome;
+    });
+    this.#pending.set(key, learnt);
+    return learnt;
+  }
+
+  #ask(exchange: Exchange): Promise<Outcome> {
+    const { upstream, wheel, timeoutMs } = this.#options;
+    const needsBody = (status: number): boolean => status >= 300 && status < 500;
+    return askService(upstream(), this.#questionAbout(exchange), {
+      wheel,
+      timeoutMs,
+      mostBytes: MOST_DENIAL_BYTES,
+      needsBody,
+    });
+  }
+
+  #questionAbout(exchange: Exchange): PlainRequestHead {
+    const { request } = exchange;
+    const { authority, method, path, scheme } = this.#options;
+    return new PlainRequestHead({
+      method: method ?? request.method,
+      scheme,
+      authority: authority ?? request.authority,
+      path,
+      fields: this.#fieldsAbout(exchange),
+    });
+  }
+
+  #fieldsAbout(exchange: Exchange): FieldList {
+    const { setHeaders } = this.#options;
+    const allowed = this.#requestHeaders;
+    const { request, context } = exchange;
+    const fields = new FieldList();
+    request.fields.forEach((name, value) => {
+      const isTold = isForwardable(name) && !isAboutContent(name) && !this.#isClaim(name);
+      if (isTold && (allowed?.has(name) ?? true)) fields.add(name, value);
+    });
+    // The names that services for nginx and for Traefik read.
+    fields.set('x-original-url', originalUrl(exchange));
+    fields.set('x-original-method', exchange.originalMethod);
+    fields.set('x-forwarded-method', exchange.originalMethod);
+    fields.set('x-forwarded-uri', exchange.originalPath);
+    fields.set('x-auth-request-redirect', exchange.originalPath);
+    fields.set('x-real-ip', context.remoteAddress);
+    for (const { name, value } of setHeaders) fields.set(name.toLowerCase(), value);
+    return fields;
+  }
+
+  /** What only the service may say it must not hear from the client, unless it is what the client is known by. */
+  #isClaim(name: string): boolean {
+    return name !== 'authorization' && name !== 'cookie' && this.#responseHeaders.includes(name);
+  }
+
+  #judge(outcome: Outcome, exchange: Exchange): Verdict {
+    const { failOpen, signIn } = this.#options;
+    const { status } = outcome;
+    if (!('fields' in outcome) || status >= 500 || status < 200) {
+      const detail = 'detail' in outcome ? outcome.detail : `it answered ${String(status)}`;
+      return failOpen ? ANONYMOUS : denial(503, `the authentication service: ${detail}`);
+    }
+    const { fields } = outcome;
+    if (status < 300) return this.#admission(fields);
+    return status === 401 && signIn && isNavigation(exchange)
+      ? redirection(signInLocation(signIn, exchange), fields)
+      : refusal(outcome);
+  }
+
+  #admission(fields: Fields): Verdict {
+    const { userHeader } = this.#options;
+    return {
+      allowed: true,
+      user: userHeader === undefined ? '' : (fields.get(userHeader.toLowerCase()) ?? ''),
+      identity: chosen(fields, this.#responseHeaders),
+      response: chosen(fields, this.#clientHeaders),
+    };
+  }
+}
+
+/** The service's own answer; 304 would have the client look into its cache. */
+function refusal({ status, fields, body }: ServiceAnswer): Verdict {
+  return {
+    ...denial(status === 304 ? 403 : status, DENIED, ...fields.getAll('www-authenticate')),
+    // It may be the answer to several requests, and whoever sends its fields adds to them.
+    answer: { fields: fields.toList(), body },
+  };
+}
+
+const DENIED = 'the authentication service does not let the request pass';
+
+function redirection(location: string, answer: Fields): Verdict {
+  const fields = new FieldList(['location', location, 'cache-control', 'no-store']);
+  for (const cookie of answer.getAll('set-cookie')) fields.add('set-cookie', cookie);
+  return { ...denial(302, 'the user has to sign in'), answer: { fields, body: Buffer.alloc(0) } };
+}
+
+function chosen(fields: Fields, names: readonly string[]): readonly string[] {
+  return names.flatMap((name) => fields.getAll(name).flatMap((value) => [name, value]));
+}

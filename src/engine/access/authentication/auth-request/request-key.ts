@@ -1,0 +1,35 @@
+import { hash } from 'node:crypto';
+import { cookieOf } from '../../../exchange/cookies.js';
+import type { Exchange } from '../../../exchange/exchange.js';
+import { queryParam } from '../../../routing/query-string.js';
+
+/** A part of a request that an answer depends on. */
+export interface RequestPart {
+  readonly type: 'address' | 'host' | 'method' | 'path' | 'header' | 'cookie' | 'query';
+  /** Of header, cookie or parameter. */
+  readonly name: string;
+}
+
+/** One key for all requests that have these parts in common. Nothing of them can be read from it. */
+export function requestKey(parts: readonly RequestPart[], exchange: Exchange): string {
+  return hash('sha256', JSON.stringify(parts.map((part) => valueOf(part, exchange))), 'base64');
+}
+
+function valueOf({ type, name }: RequestPart, { request, context }: Exchange): unknown {
+  switch (type) {
+    case 'address':
+      return context.remoteAddress;
+    case 'host':
+      return request.hostname;
+    case 'method':
+      return request.method;
+    case 'path':
+      return request.path.slice(0, request.queryStart);
+    case 'header':
+      return request.fields.getAll(name.toLowerCase());
+    case 'cookie':
+      return cookieOf(request.fields.getAll('cookie'), name);
+    case 'query':
+      return queryParam(request.path, name, request.queryStart + 1);
+  }
+}

@@ -1,0 +1,56 @@
+import type { Exchange } from '../../../exchange/exchange.js';
+
+export interface SignIn {
+  /**
+   * Where users sign in: absolute, or a path on the host that they asked. `{host}`, `{scheme}`, `{method}`, and encoded for a query `{path}` and `{url}`
+   * stand for those of the request.
+   */
+  readonly url: string;
+  /** Parameter that is given the address to come back to, unless `url` has it already. */
+  readonly parameter: string;
+}
+
+/**
+ * Whether somebody looks at the answer. Pictures and calls of scripts cannot sign in; that browsers say so
+ * (https://www.w3.org/TR/fetch-metadata/) keeps them from beginning it again and again.
+ */
+export function isNavigation({ request }: Exchange): boolean {
+  const mode = request.fields.get('sec-fetch-mode');
+  return mode === undefined || mode === 'navigate';
+}
+
+/** The address of a request as the client knows it. */
+export function originalUrl(exchange: Exchange): string {
+  return `${schemeOf(exchange)}://${exchange.originalAuthority}${exchange.originalPath}`;
+}
+
+/** Behind a proxy that ends TLS it is what that one says: an untrusted client's word was replaced before. */
+function schemeOf({ request }: Exchange): string {
+  const said = request.fields.get('x-forwarded-proto');
+  return said === 'https' || said === 'http' ? said : request.scheme;
+}
+
+/** Where to send who has to sign in. */
+export function signInLocation({ url, parameter }: SignIn, exchange: Exchange): string {
+  const back = encoded(originalUrl(exchange));
+  const values = new Map([
+    ['host', exchange.originalAuthority],
+    ['scheme', schemeOf(exchange)],
+    ['method', exchange.originalMethod],
+    ['path', encoded(exchange.originalPath)],
+    ['url', back],
+  ]);
+  const location = url.replace(/\{(\w+)\}/g, (whole, name: string) => values.get(name) ?? whole);
+  if (/\{(path|url)\}/.test(url) || hasParameter(url, parameter)) return location;
+  return `${location}${url.includes('?') ? '&' : '?'}${encodeURIComponent(parameter)}=${back}`;
+}
+
+function hasParameter(url: string, name: string): boolean {
+  const [, query = ''] = url.split('?', 2);
+  return query.split('&').some((pair) => pair.startsWith(`${name}=`));
+}
+
+/** Fields and paths are bytes as latin-1 text. */
+function encoded(text: string): string {
+  return encodeURIComponent(Buffer.from(text, 'latin1').toString('utf8'));
+}

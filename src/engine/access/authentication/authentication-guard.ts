@@ -1,0 +1,85 @@
+import { messageOf } from '../../../util/errors.js';
+import type { Exchange } from '../../exchange/exchange.js';
+import type { FieldList } from '../../exchange/fields.js';
+import { isGrpc } from '../../exchange/grpc-answer.js';
+import { PlainResponseHead, type ResponseHead } from '../../exchange/heads.js';
+import { ANSWERED, CONTINUE, type StepOutcome, SUSPENDED } from '../../exchange/route-entry.js';
+import type { CompiledControl } from '../compiled-control.js';
+import type { Admission, Authenticator, Denial, Verdict } from './authenticator.js';
+
+/** Lets a request go on when its authenticator does, with what the backend should know of who asks. */
+export class AuthenticationGuard implements CompiledControl {
+  readonly #authenticator: Authenticator;
+  readonly #isObserver: boolean;
+  readonly #responseFields = new WeakMap<Exchange, readonly string[]>();
+
+  /** An observer finds out who asks, and keeps nobody out. */
+  constructor(authenticator: Authenticator, isObserver = false) {
+    this.#authenticator = authenticator;
+    this.#isObserver = isObserver;
+  }
+
+  admit(exchange: Exchange): StepOutcome {
+    const verdict = this.#authenticator.authenticate(exchange);
+    if (!(verdict instanceof Promise)) return this.#settle(exchange, verdict) ? CONTINUE : ANSWERED;
+    verdict
+      .then((later) => {
+        if (!exchange.closed && this.#settle(exchange, later)) exchange.proceed();
+      })
+      .catch((fault: unknown) => {
+        exchange.refuse(500, `authentication failed: ${messageOf(fault)}`);
+      });
+    return SUSPENDED;
+  }
+
+  release({ request }: Exchange): void {
+    this.#authenticator.strip?.(request);
+  }
+
+  respond(exchange: Exchange, head: ResponseHead): void {
+    addAll(head.fields, this.#responseFields.get(exchange) ?? NOTHING);
+  }
+
+  /** Whether the request goes on. */
+  #settle(exchange: Exchange, verdict: Verdict): boolean {
+    if (!verdict.allowed && !this.#isObserver) {
+      refuse(exchange, verdict);
+      return false;
+    }
+    // Not before: what the backend is told may replace the credentials themselves.
+    this.#authenticator.identityFields.removeFrom(exchange.request.fields);
+    if (verdict.allowed) this.#introduce(exchange, verdict);
+    return true;
+  }
+
+  #introduce(exchange: Exchange, admission: Admission): void {
+    const { caller } = exchange;
+    const { identity, response = NOTHING, user } = admission;
+    addAll(exchange.request.fields, identity);
+    exchange.caller = caller
+      ? { user: user === '' ? caller.user : user, identity: [...caller.identity, ...identity] }
+      : admission;
+    if (response.length > 0) this.#responseFields.set(exchange, response);
+  }
+}
+
+const NOTHING: readonly string[] = [];
+
+function addAll(fields: Pick<FieldList, 'add'>, flat: readonly string[]): void {
+  for (let i = 0; i + 1 < flat.length; i += 2) fields.add(flat[i] ?? '', flat[i + 1] ?? '');
+}
+
+function refuse(exchange: Exchange, { status, detail, challenges, answer }: Denial): void {
+  // A client of gRPC neither signs in nor reads what is no gRPC.
+  if (answer && !isGrpc(exchange.request)) {
+    const { fields, body } = answer;
+    fields.set('content-length', String(body.length));
+    exchange.answer(new PlainResponseHead(status, fields, body.length), body);
+    return;
+  }
+  exchange.refuse(
+    status < 400 ? 401 : status,
+    detail,
+    challenges.flatMap((challenge) => ['www-authenticate', challenge]),
+  );
+}

@@ -1,0 +1,49 @@
+import type { Exchange } from '../../exchange/exchange.js';
+import type { FieldList } from '../../exchange/fields.js';
+import type { RequestHead } from '../../exchange/heads.js';
+import type { IdentityFields } from './identity-fields.js';
+
+/** A way to find out who asks. Keeps no state of a request. */
+export interface Authenticator {
+  /** Fields of a request that say who asks: what a client sends under these names is removed first. */
+  readonly identityFields: IdentityFields;
+  /** Leaves the request as it is. A promise is for what cannot be known at once, and never rejects. */
+  authenticate(exchange: Exchange): Verdict | Promise<Verdict>;
+  /** Takes out the credentials, which are not the backend's business, when nobody asks for them any more. Absent: it gets them. */
+  readonly strip?: ((request: RequestHead) => void) | undefined;
+}
+
+export type Verdict = Admission | Denial;
+
+export interface Admission {
+  readonly allowed: true;
+  /** Name of the user, where there is one. */
+  readonly user: string;
+  /** name, value, …: what the backend is told about who asks. */
+  readonly identity: readonly string[];
+  /** name, value, …: what the client is sent with the response. */
+  readonly response?: readonly string[];
+}
+
+export interface Denial {
+  readonly allowed: false;
+  readonly status: number;
+  /** For the log, and `grpc-message`: must not help to guess. */
+  readonly detail: string;
+  /** `WWW-Authenticate`, with 401. */
+  readonly challenges: readonly string[];
+  /** The whole answer, where somebody else has made it. */
+  readonly answer?: { readonly fields: FieldList; readonly body: Buffer };
+}
+
+/** Let in without a word about who it is. */
+export const ANONYMOUS: Admission = { allowed: true, user: '', identity: [] };
+
+export function denial(status: number, detail: string, ...challenges: readonly string[]): Denial {
+  return { allowed: false, status, detail, challenges };
+}
+
+/** A text as `quoted-string` (RFC 9110 section 5.6.4). */
+export function quoted(text: string): string {
+  return `"${text.replace(/["\\]/g, '\\$&')}"`;
+}

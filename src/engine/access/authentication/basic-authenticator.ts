@@ -1,0 +1,141 @@
+import { hash, randomBytes } from 'node:crypto';
+import { passwordFormatOf } from '../../../util/htpasswd.js';
+import type { Exchange } from '../../exchange/exchange.js';
+import type { RequestHead } from '../../exchange/heads.js';
+import { type Authenticator, type Denial, denial, quoted, type Verdict } from './authenticator.js';
+import { ExpiringMap } from './expiring-map.js';
+import { fieldValueOf, IdentityFields } from './identity-fields.js';
+import { onlyValue } from './only-value.js';
+import type { PasswordVerifier } from './passwords/password-verifier.js';
+import { verifyPassword } from './passwords/verify-password.js';
+
+/** How long nobody asks again whether a password is right, in ms. A changed list of users is another authenticator. */
+const RIGHT_MS = 5 * 60_000;
+/** A client with a wrong one asks again and again. */
+const WRONG_MS = 10_000;
+const MOST_REMEMBERED = 10_000;
+
+export interface BasicOptions {
+  readonly realm: string;
+  /** User → stored password. */
+  readonly users: ReadonlyMap<string, string>;
+  /** Browsers ask for a password. */
+  readonly prompt: boolean;
+  /** The backend gets the credentials as well. */
+  readonly forwardCredentials: boolean;
+  /** Field that tells the backend the user's name. */
+  readonly userHeader?: string | undefined;
+  readonly verifier: PasswordVerifier;
+  /** In ms since any moment. */
+  readonly now: () => number;
+}
+
+/** User and password (RFC 7617). An unknown user takes as long as a known one with a wrong password. */
+export class BasicAuthenticator implements Authenticator {
+  readonly identityFields: IdentityFields;
+  readonly strip: ((request: RequestHead) => void) | undefined;
+  readonly #options: BasicOptions;
+  readonly #stored: readonly string[];
+  readonly #isQuick: boolean;
+  readonly #denial: Denial;
+  readonly #key = randomBytes(32).toString('hex');
+  // Two, so that guesses drive nobody out who was right.
+  readonly #right = new ExpiringMap<Verdict>(MOST_REMEMBERED);
+  readonly #wrong = new ExpiringMap<Verdict>(MOST_REMEMBERED);
+  /** A page with twenty pictures asks twenty times at once. */
+  readonly #pending = new Map<string, Promise<Verdict>>();
+
+  constructor(options: BasicOptions) {
+    const { userHeader, users, prompt, realm } = options;
+    this.#options = options;
+    this.identityFields = new IdentityFields(userHeader === undefined ? [] : [userHeader]);
+    this.strip = options.forwardCredentials ? undefined : stripCredentials;
+    this.#stored = [...users.values()];
+    this.#isQuick = this.#stored.every(isQuick);
+    const challenge = `Basic realm=${quoted(realm)}, charset="UTF-8"`;
+    this.#denial = denial(401, 'no user with this password', ...(prompt ? [challenge] : []));
+  }
+
+  authenticate({ request }: Exchange): Verdict | Promise<Verdict> {
+    const given = onlyValue(request.fields, 'authorization');
+    if (given === undefined) return this.#denial;
+    // Neither the credentials nor anything that can be tried out on another machine stays in memory.
+    const key = hash('sha256', this.#key + given, 'base64');
+    const now = this.#options.now();
+    return (
+      this.#right.get(key, now) ??
+      this.#wrong.get(key, now) ??
+      this.#pending.get(key) ??
+      this.#find(given, key)
+    );
+  }
+
+  #find(given: string, key: string): Verdict | Promise<Verdict> {
+    const credentials = credentialsOf(given);
+    if (!credentials) return this.#denial;
+    const { user, password } = credentials;
+    const known = this.#options.users.get(user);
+    const stored = known ?? this.#standInFor(user);
+    if (stored === undefined) return this.#denial;
+    const settle = (isRight: boolean): Verdict => this.#settle(key, isRight && known !== undefined, user);
+    if (this.#isQuick) return settle(verifyPassword(password, stored));
+    const verdict = this.#options.verifier
+      .verify(password, stored)
+      .then(settle, (): Verdict => denial(503, 'passwords cannot be verified now'))
+      .finally(() => this.#pending.delete(key));
+    this.#pending.set(key, verdict);
+    return verdict;
+  }
+
+  /** Somebody's password, the same one each time, so that also a list of several formats does not tell who is in it. */
+  #standInFor(user: string): string | undefined {
+    const number = hash('sha256', this.#key + user, 'buffer').readUInt32BE(0);
+    return this.#stored[number % this.#stored.length];
+  }
+
+  #settle(key: string, isRight: boolean, user: string): Verdict {
+    const now = this.#options.now();
+    if (isRight) {
+      const admission = this.#admissionOf(user);
+      this.#right.set(key, admission, now + RIGHT_MS);
+      return admission;
+    }
+    this.#wrong.set(key, this.#denial, now + WRONG_MS);
+    return this.#denial;
+  }
+
+  #admissionOf(user: string): Verdict {
+    const { userHeader } = this.#options;
+    const value = fieldValueOf(user);
+    return {
+      allowed: true,
+      user,
+      identity: userHeader === undefined || value === undefined ? [] : [userHeader.toLowerCase(), value],
+    };
+  }
+}
+
+/** Others may have put something else there. */
+function stripCredentials({ fields }: RequestHead): void {
+  if (/^basic /i.test(fields.get('authorization') ?? '')) fields.remove('authorization');
+}
+
+/** Takes some microseconds: no reason to ask another thread. */
+function isQuick(stored: string): boolean {
+  const format = passwordFormatOf(stored);
+  return format === undefined || format === 'sha' || format === 'ssha';
+}
+
+function credentialsOf(given: string): { readonly user: string; readonly password: string } | undefined {
+  const [, encoded] = /^basic +([\w+/=-]+)$/i.exec(given) ?? [];
+  if (encoded === undefined) return undefined;
+  const text = Buffer.from(encoded, 'base64').toString('utf8');
+  const colon = text.indexOf(':');
+  const password = text.slice(colon + 1);
+  return colon < 0 || password.length > MOST_PASSWORD_LENGTH
+    ? undefined
+    : { user: text.slice(0, colon), password };
+}
+
+/** Some formats take the square of the length. */
+const MOST_PASSWORD_LENGTH = 1_024;

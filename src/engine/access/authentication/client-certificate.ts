@@ -1,0 +1,141 @@
+import { X509Certificate } from 'node:crypto';
+import type { DownstreamContext } from '../../exchange/downstream.js';
+import type { Exchange } from '../../exchange/exchange.js';
+import { FieldList } from '../../exchange/fields.js';
+import type { Pattern } from '../../routing/pattern.js';
+import { alternativeNamesOf } from '../../wire/tls/identity.js';
+import { type Authenticator, type Denial, denial, type Verdict } from './authenticator.js';
+import { distinguishedName, issuerProblem } from './certificate-text.js';
+import { fieldValueOf, IdentityFields } from './identity-fields.js';
+
+/** What a backend can be told of a certificate. */
+export type CertificatePart =
+  | 'verification'
+  | 'subject'
+  | 'issuer'
+  | 'subject-alt-names'
+  | 'serial-number'
+  | 'fingerprint'
+  | 'certificate';
+
+export interface ClientCertificateOptions {
+  /** Requests without a certificate that verifies are refused. */
+  readonly isRequired: boolean;
+  /** Who shows a certificate that does not verify is refused, even where none is required. */
+  readonly refusesInvalid: boolean;
+  /** Of refusals because there is no certificate that verifies. */
+  readonly unverifiedStatus: number;
+  /** Who issues them, where the handshake has not asked for that. */
+  readonly authorities: readonly X509Certificate[];
+  /** One of these alternative names has to be in it; `*.a.test` is any name below. Empty: any. */
+  readonly names: readonly string[];
+  /** What the subject has to look like, as RFC 4514 writes it. */
+  readonly subject?: Pattern | undefined;
+  readonly headers: readonly { readonly part: CertificatePart; readonly header: string }[];
+  /** Where those go who are refused; absent: 403. */
+  readonly refusalUrl?: string | undefined;
+  /** In ms since 1970. */
+  readonly now: () => number;
+}
+
+/** The certificate of the client's TLS connection. It is looked at once for each connection. */
+export class ClientCertificateAuthenticator implements Authenticator {
+  readonly identityFields: IdentityFields;
+  readonly #options: ClientCertificateOptions;
+  readonly #verdicts = new WeakMap<DownstreamContext, Verdict>();
+
+  constructor(options: ClientCertificateOptions) {
+    this.#options = options;
+    this.identityFields = new IdentityFields(options.headers.map(({ header }) => header));
+  }
+
+  authenticate({ context }: Exchange): Verdict {
+    let verdict = this.#verdicts.get(context);
+    if (!verdict) {
+      verdict = this.#judge(context);
+      this.#verdicts.set(context, verdict);
+    }
+    return verdict;
+  }
+
+  #judge(context: DownstreamContext): Verdict {
+    const { isRequired, refusesInvalid, unverifiedStatus } = this.#options;
+    const shown = context.clientCertificate;
+    if (!shown) {
+      return isRequired
+        ? this.#refusal(unverifiedStatus, 'the client has shown no certificate')
+        : { allowed: true, user: '', identity: this.#identityOf(undefined, 'NONE') };
+    }
+    const certificate = new X509Certificate(shown.raw);
+    const problem = this.#problemOf(certificate, context);
+    if ((isRequired || refusesInvalid) && problem !== undefined)
+      return this.#refusal(unverifiedStatus, `the client's certificate: ${problem}`);
+    const name = distinguishedName(certificate.subject);
+    if (problem === undefined && !this.#isWanted(certificate, name))
+      return this.#refusal(403, "the client's certificate has none of the names that are let in");
+    const identity = this.#identityOf(certificate, problem === undefined ? 'SUCCESS' : `FAILED:${problem}`);
+    return { allowed: true, user: problem === undefined ? name : '', identity };
+  }
+
+  #isWanted(certificate: X509Certificate, name: string): boolean {
+    const { names, subject } = this.#options;
+    return (names.length === 0 || hasName(certificate, names)) && subject?.test(name) !== false;
+  }
+
+  #problemOf(certificate: X509Certificate, { isClientVerified }: DownstreamContext): string | undefined {
+    const { authorities, now } = this.#options;
+    if (authorities.length > 0) return issuerProblem(certificate, authorities, now());
+    return isClientVerified ? undefined : 'nobody has verified it';
+  }
+
+  #refusal(status: number, detail: string): Denial {
+    const { refusalUrl } = this.#options;
+    if (refusalUrl === undefined) return denial(status, detail);
+    const fields = new FieldList(['location', refusalUrl, 'cache-control', 'no-store']);
+    return { ...denial(302, detail), answer: { fields, body: Buffer.alloc(0) } };
+  }
+
+  #identityOf(certificate: X509Certificate | undefined, verification: string): readonly string[] {
+    return this.#options.headers.flatMap(({ part, header }) => {
+      const value = part === 'verification' ? verification : certificate && partOf(certificate, part, header);
+      const text = value === undefined ? undefined : fieldValueOf(value);
+      return text === undefined || text === '' ? [] : [header.toLowerCase(), text];
+    });
+  }
+}
+
+function partOf(
+  certificate: X509Certificate,
+  part: Exclude<CertificatePart, 'verification'>,
+  header: string,
+): string | undefined {
+  switch (part) {
+    case 'subject':
+      return distinguishedName(certificate.subject);
+    case 'issuer':
+      return distinguishedName(certificate.issuer);
+    case 'subject-alt-names':
+      return certificate.subjectAltName;
+    case 'serial-number':
+      return certificate.serialNumber;
+    case 'fingerprint':
+      return certificate.fingerprint256.replaceAll(':', '').toLowerCase();
+    case 'certificate':
+      // RFC 9440 section 2.2 says what is in the field of this name; everywhere else it is what nginx sends.
+      return header.toLowerCase() === 'client-cert'
+        ? `:${certificate.raw.toString('base64')}:`
+        : encodeURIComponent(certificate.toString());
+  }
+}
+
+function hasName({ subjectAltName = '' }: X509Certificate, wanted: readonly string[]): boolean {
+  const names = alternativeNamesOf(subjectAltName);
+  return names.some(({ type, value }) =>
+    wanted.some((one) => {
+      const isBelow = type === 'DNS' && one.startsWith('*.');
+      return isBelow
+        ? value.toLowerCase().endsWith(one.slice(1).toLowerCase())
+        : value === one || (type === 'DNS' && value.toLowerCase() === one.toLowerCase());
+    }),
+  );
+}

@@ -1,0 +1,79 @@
+import type { Exchange } from '../../exchange/exchange.js';
+import type { RequestHead } from '../../exchange/heads.js';
+import {
+  type Admission,
+  ANONYMOUS,
+  type Authenticator,
+  type Denial,
+  denial,
+  type Verdict,
+} from './authenticator.js';
+import { IdentityFields } from './identity-fields.js';
+
+/** Several ways to find out who asks, in the order in which they are asked: the cheap ones should come first. */
+export class Combined implements Authenticator {
+  readonly identityFields: IdentityFields;
+  readonly strip: ((request: RequestHead) => void) | undefined;
+  readonly #ways: readonly Authenticator[];
+  readonly #isOneEnough: boolean;
+
+  constructor(satisfy: 'all' | 'any', ways: readonly Authenticator[]) {
+    this.#ways = ways;
+    this.#isOneEnough = satisfy === 'any';
+    const strips = ways.flatMap(({ strip }) => strip ?? []);
+    this.strip =
+      strips.length === 0
+        ? undefined
+        : (request) => {
+            for (const strip of strips) strip(request);
+          };
+    this.identityFields = IdentityFields.joined(ways.map(({ identityFields }) => identityFields));
+  }
+
+  authenticate(exchange: Exchange): Verdict | Promise<Verdict> {
+    return this.#from(0, exchange, []);
+  }
+
+  #from(first: number, exchange: Exchange, before: readonly Verdict[]): Verdict | Promise<Verdict> {
+    const verdicts = [...before];
+    for (let index = first; index < this.#ways.length; index++) {
+      const verdict = this.#ways[index]?.authenticate(exchange);
+      if (verdict instanceof Promise) {
+        return verdict.then((later) =>
+          later.allowed === this.#isOneEnough ? later : this.#from(index + 1, exchange, [...verdicts, later]),
+        );
+      }
+      if (verdict?.allowed === this.#isOneEnough) return verdict;
+      if (verdict) verdicts.push(verdict);
+    }
+    // Nobody was asked who could have said yes.
+    if (this.#isOneEnough || verdicts.length === 0)
+      return refusalOf(verdicts.filter((each) => !each.allowed));
+    return admissionOf(verdicts.filter((each) => each.allowed));
+  }
+}
+
+/** Who it is by all of them together; where several name the user, the last one counts. */
+function admissionOf(admissions: readonly Admission[]): Admission {
+  return {
+    ...ANONYMOUS,
+    user: admissions.findLast(({ user }) => user !== '')?.user ?? '',
+    identity: admissions.flatMap(({ identity }) => identity),
+    response: admissions.flatMap(({ response = [] }) => response),
+  };
+}
+
+/**
+ * What the client can do best counts: sign in, or show credentials (every way that takes some says so). Where one way
+ * could not be asked, nobody knows whether the client would have got in.
+ */
+function refusalOf(denials: readonly Denial[]): Denial {
+  const best =
+    denials.find(({ status }) => status >= 300 && status < 400) ??
+    denials.find(({ status }) => status === 401) ??
+    denials.find(({ status }) => status >= 500) ??
+    denials[0] ??
+    denial(403, 'nobody is let in');
+  const challenges = denials.filter(({ status }) => status === 401).flatMap((each) => each.challenges);
+  return best.status === 401 ? { ...best, challenges } : best;
+}

@@ -1,0 +1,134 @@
+import { compilePattern } from '../../routing/pattern.js';
+import type { UpstreamTarget } from '../../exchange/upstream.js';
+import { PlainRequestHead } from '../../exchange/heads.js';
+import type { TimerWheel } from '../../time/timer-wheel.js';
+import { publicKeysOf } from '../../../util/public-keys.js';
+import type { CompiledControl } from '../compiled-control.js';
+import { AddressGuard } from '../ip-acl.js';
+import type { PlainAuthentication } from '../plain-control.js';
+import { askService } from './ask-service.js';
+import { AuthRequest } from './auth-request/auth-request.js';
+import { AuthenticationGuard } from './authentication-guard.js';
+import { ANONYMOUS, type Authenticator, denial } from './authenticator.js';
+import { BasicAuthenticator } from './basic-authenticator.js';
+import { certificatesOf } from './certificate-text.js';
+import { ClientCertificateAuthenticator } from './client-certificate.js';
+import { Combined } from './combined.js';
+import { IdentityFields } from './identity-fields.js';
+import { JwtAuthenticator } from './jwt/jwt-authenticator.js';
+import { fixedKeys, RemoteKeys, type SigningKeys } from './jwt/signing-keys.js';
+import type { PasswordVerifier } from './passwords/password-verifier.js';
+
+/** What authentication needs from the engine. */
+export interface AuthenticationServices {
+  readonly upstream: (key: string) => UpstreamTarget | undefined;
+  readonly wheel: TimerWheel;
+  readonly passwords: PasswordVerifier;
+  /** Something does not work now that may work later. */
+  readonly onTrouble: (control: string, problem: string) => void;
+}
+
+type Way = PlainAuthentication['ways'][number];
+type Jwt = Extract<Way, { type: 'jwt' }>;
+
+/** Makes the guard of an authentication. Throws when it cannot be honoured. */
+export function compileAuthentication(
+  { key, satisfy, ways, observeOnly }: PlainAuthentication,
+  services: AuthenticationServices,
+): CompiledControl {
+  const [only, ...others] = ways.map((way) => authenticatorOf(way, key, services));
+  const authenticator =
+    only && others.length === 0 ? only : new Combined(satisfy, only ? [only, ...others] : []);
+  return new AuthenticationGuard(authenticator, observeOnly);
+}
+
+function authenticatorOf(way: Way, control: string, services: AuthenticationServices): Authenticator {
+  switch (way.type) {
+    case 'basic-auth':
+      return new BasicAuthenticator({
+        ...way,
+        users: usersOf(way.users),
+        verifier: services.passwords,
+        now: () => performance.now(),
+      });
+    case 'jwt':
+      return new JwtAuthenticator({
+        ...way,
+        issuer: way.issuer,
+        leewaySeconds: way.leewayMs / 1000,
+        keys: keysOf(way, control, services),
+        now: Date.now,
+      });
+    case 'auth-request': {
+      const { service, memory, ...rest } = way;
+      return new AuthRequest({
+        ...rest,
+        ...service,
+        upstream: () => services.upstream(service.upstream),
+        wheel: services.wheel,
+        memory: memory && {
+          key: memory.key,
+          durations: new Map(memory.durations.map(({ status, durationMs }) => [status, durationMs])),
+        },
+        now: () => performance.now(),
+      });
+    }
+    case 'client-certificate':
+      return new ClientCertificateAuthenticator({
+        ...way,
+        authorities: certificatesOf(way.caBundle ?? ''),
+        subject: way.subject === undefined ? undefined : compilePattern(way.subject),
+        now: Date.now,
+      });
+    case 'ip-acl':
+      return addressWay(new AddressGuard(way));
+  }
+}
+
+/** Whoever made the control wrote it. */
+function usersOf(json: string): ReadonlyMap<string, string> {
+  const users: unknown = JSON.parse(json);
+  return new Map(Object.entries(users ?? {}).map(([user, stored]) => [user, String(stored)]));
+}
+
+function addressWay(guard: AddressGuard): Authenticator {
+  const refusal = denial(403, 'the address is not let in');
+  return {
+    identityFields: new IdentityFields([]),
+    authenticate: (exchange) => (guard.isAllowed(exchange) ? ANONYMOUS : refusal),
+  };
+}
+
+const KEYS_TIMEOUT_MS = 10_000;
+const MOST_KEYS_BYTES = 1024 * 1024;
+
+function keysOf({ keys }: Jwt, control: string, services: AuthenticationServices): SigningKeys {
+  if (typeof keys === 'string') {
+    const found = publicKeysOf(keys);
+    if (typeof found === 'string') throw new Error(`the keys cannot be used: ${found}`);
+    return fixedKeys(found);
+  }
+  const { upstream, scheme, authority = '', path } = keys;
+  return new RemoteKeys({
+    load: async () => {
+      const head = new PlainRequestHead({ method: 'GET', scheme, authority, path });
+      const answer = await askService(services.upstream(upstream), head, {
+        wheel: services.wheel,
+        timeoutMs: KEYS_TIMEOUT_MS,
+        mostBytes: MOST_KEYS_BYTES,
+        needsBody: (status) => status === 200,
+      });
+      if ('detail' in answer) throw new Error(answer.detail);
+      if (answer.status !== 200) throw new Error(`it answered ${String(answer.status)}`);
+      if (answer.isCut) throw new Error('its answer is longer than 1 MiB');
+      return answer.body.toString('utf8');
+    },
+    onFault: (problem) => {
+      services.onTrouble(
+        control,
+        `the keys of the issuer cannot be fetched from ${authority}${path}: ${problem}`,
+      );
+    },
+    now: () => performance.now(),
+  });
+}

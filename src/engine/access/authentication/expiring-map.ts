@@ -1,0 +1,32 @@
+/** Remembers a limited number of values for a limited time. When it is full the oldest goes. Times are the caller's. */
+export class ExpiringMap<V> {
+  readonly #entries = new Map<string, { readonly value: V; readonly until: number }>();
+  readonly #most: number;
+
+  constructor(most: number) {
+    this.#most = most;
+  }
+
+  get(key: string, now: number): V | undefined {
+    const entry = this.#entries.get(key);
+    if (entry === undefined) return undefined;
+    if (entry.until > now) return entry.value;
+    this.#entries.delete(key);
+    return undefined;
+  }
+
+  set(key: string, value: V, until: number): void {
+    this.#entries.delete(key);
+    if (this.#entries.size >= this.#most) {
+      for (const oldest of this.#entries.keys()) {
+        this.#entries.delete(oldest);
+        break;
+      }
+    }
+    this.#entries.set(key, { value, until });
+  }
+
+  clear(): void {
+    this.#entries.clear();
+  }
+}

@@ -1,0 +1,47 @@
+import type { JWTPayload } from 'jose';
+
+/** A claim, or a member of one: `email`, `realm_access.roles`. */
+export type ClaimName = string;
+
+/** What a token must say. */
+export interface RequiredClaim {
+  readonly claim: ClaimName;
+  /** One of them has to be the claim, or in it when it is a list. Empty: any value will do. */
+  readonly values: readonly string[];
+}
+
+/** Names with dots in them exist as they are: `https://a.test/roles`. */
+export function claimOf(claims: JWTPayload, name: ClaimName): unknown {
+  if (Object.hasOwn(claims, name)) return claims[name];
+  let value: unknown = claims;
+  for (const part of name.split('.')) {
+    if (typeof value !== 'object' || value === null || !Object.hasOwn(value, part)) return undefined;
+    value = Reflect.get(value, part);
+  }
+  return value;
+}
+
+export function hasClaim(claims: JWTPayload, { claim, values }: RequiredClaim): boolean {
+  const found = claimOf(claims, claim);
+  if (found === undefined || found === null) return false;
+  return values.length === 0 || textsOf(found).some((text) => values.includes(text));
+}
+
+/** Scopes of OAuth 2.0 (RFC 8693 section 4.2), also as the list that some issuers write. */
+export function missingScopes(claims: JWTPayload, wanted: readonly string[]): readonly string[] {
+  if (wanted.length === 0) return wanted;
+  const given = [claims['scope'], claims['scp']].flatMap(textsOf).flatMap((text) => text.split(' '));
+  return wanted.filter((scope) => !given.includes(scope));
+}
+
+/** A claim as the value of a field; lists with commas, everything else that is no text as JSON. */
+export function claimText(claims: JWTPayload, name: ClaimName): string | undefined {
+  const value = claimOf(claims, name);
+  return value === undefined || value === null ? undefined : textsOf(value).join(',');
+}
+
+function textsOf(value: unknown): readonly string[] {
+  if (value === undefined || value === null) return [];
+  if (Array.isArray(value)) return value.flatMap(textsOf);
+  return [typeof value === 'string' ? value : JSON.stringify(value)];
+}

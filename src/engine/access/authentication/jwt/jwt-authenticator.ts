@@ -1,0 +1,184 @@
+import { hash } from 'node:crypto';
+import { errors, jwtVerify, type JWTPayload, type JWTVerifyOptions, type JWTVerifyResult } from 'jose';
+import type { Exchange } from '../../../exchange/exchange.js';
+import type { RequestHead } from '../../../exchange/heads.js';
+import { type Authenticator, type Denial, denial, quoted, type Verdict } from '../authenticator.js';
+import { ExpiringMap } from '../expiring-map.js';
+import { fieldValueOf, IdentityFields } from '../identity-fields.js';
+import { claimText, hasClaim, missingScopes, type ClaimName, type RequiredClaim } from './claims.js';
+import { KeysUnavailable, type SigningKeys } from './signing-keys.js';
+import { removeToken, tokenAt, type TokenPlace, withoutParameter } from './token-places.js';
+
+export interface JwtOptions {
+  readonly realm: string;
+  readonly issuer: string | undefined;
+  /** One of them has to be in the token; empty: any. */
+  readonly audiences: readonly string[];
+  readonly algorithms: readonly string[];
+  readonly leewaySeconds: number;
+  /** The first that has a token counts. */
+  readonly places: readonly TokenPlace[];
+  readonly requiredClaims: readonly RequiredClaim[];
+  readonly scopes: readonly string[];
+  readonly claimHeaders: readonly { readonly claim: ClaimName; readonly header: string }[];
+  readonly userClaim: ClaimName;
+  readonly forwardToken: boolean;
+  readonly keys: SigningKeys;
+  /** In ms since 1970. */
+  readonly now: () => number;
+}
+
+const MOST_REMEMBERED = 20_000;
+/** In characters. */
+const LONGEST_DIGEST = 44;
+const LONGEST_KEY = 1_500;
+/** For tokens that never expire. */
+const LONGEST_MS = 3_600_000;
+
+/** JSON Web Tokens (RFC 7519) as bearer tokens (RFC 6750). A good one is verified once, then known until it expires. */
+export class JwtAuthenticator implements Authenticator {
+  readonly identityFields: IdentityFields;
+  readonly strip: ((request: RequestHead) => void) | undefined;
+  readonly #options: JwtOptions;
+  readonly #challenge: string;
+  readonly #verification: JWTVerifyOptions;
+  readonly #known = new ExpiringMap<Verdict>(MOST_REMEMBERED);
+  #revision = 0;
+
+  constructor(options: JwtOptions) {
+    const { algorithms, audiences, issuer, leewaySeconds, claimHeaders, forwardToken, now, places, realm } =
+      options;
+    this.#options = options;
+    this.strip = forwardToken
+      ? undefined
+      : (request) => {
+          for (const place of places) if (tokenAt(place, request) !== undefined) removeToken(place, request);
+        };
+    this.#challenge = `Bearer realm=${quoted(realm)}`;
+    this.identityFields = new IdentityFields(claimHeaders.map(({ header }) => header));
+    this.#verification = {
+      algorithms: [...algorithms],
+      clockTolerance: leewaySeconds,
+      ...(audiences.length > 0 && { audience: [...audiences] }),
+      ...(issuer !== undefined && { issuer }),
+      get currentDate() {
+        return new Date(now());
+      },
+    };
+  }
+
+  authenticate(exchange: Exchange): Verdict | Promise<Verdict> {
+    const { request } = exchange;
+    const { keys, now, places } = this.#options;
+    keys.refresh();
+    if (keys.revision !== this.#revision) {
+      this.#revision = keys.revision;
+      this.#known.clear();
+    }
+    for (const place of places) {
+      const token = tokenAt(place, request);
+      if (token === undefined) continue;
+      // The access log has the path as it came, and a token is a secret.
+      if (place.type === 'query') exchange.originalPath = withoutParameter(exchange.originalPath, place.name);
+      const key = keyOf(token);
+      return this.#known.get(key, now()) ?? this.#verify(token, key);
+    }
+    // RFC 6750 section 3.1: who has shown no token is not told of errors.
+    return denial(401, 'there is no token', this.#challenge);
+  }
+
+  async #verify(token: string, key: string): Promise<Verdict> {
+    const { keys, leewaySeconds, now } = this.#options;
+    try {
+      const { payload } = await verified(token, keys, this.#verification);
+      const verdict = this.#judge(payload);
+      const expiresAt = ((payload.exp ?? Infinity) + leewaySeconds) * 1000;
+      // Keys that came meanwhile have vouched for it, or the next request clears what is known.
+      this.#known.set(key, verdict, Math.min(expiresAt, now() + LONGEST_MS));
+      return verdict;
+    } catch (error) {
+      if (error instanceof KeysUnavailable) return denial(503, error.message);
+      return this.#refusal(401, 'invalid_token', reasonOf(error));
+    }
+  }
+
+  #judge(claims: JWTPayload): Verdict {
+    const { claimHeaders, requiredClaims, scopes, userClaim } = this.#options;
+    if (missingScopes(claims, scopes).length > 0) {
+      const wanted = `scope=${quoted(scopes.join(' '))}`;
+      return this.#refusal(403, 'insufficient_scope', 'the token lacks a scope', wanted);
+    }
+    if (!requiredClaims.every((required) => hasClaim(claims, required)))
+      return this.#refusal(403, 'insufficient_scope', 'the token lacks a claim, or it has another value');
+    const identity = claimHeaders.flatMap(({ claim, header }) => {
+      const value = fieldValueOf(claimText(claims, claim) ?? '');
+      return value === undefined || value === '' ? [] : [header.toLowerCase(), value];
+    });
+    return {
+      allowed: true,
+      user: claimText(claims, userClaim) ?? '',
+      identity,
+    };
+  }
+
+  #refusal(status: number, code: string, description: string, ...more: readonly string[]): Denial {
+    const parts = [this.#challenge, `error="${code}"`, `error_description=${quoted(description)}`, ...more];
+    return denial(status, description, parts.join(', '));
+  }
+}
+
+/**
+ * A token is its own key, as a digest costs more than the rest of the lookup. Long ones would fill the memory; one that is no
+ * longer than a digest could pass for it.
+ */
+function keyOf(token: string): string {
+  return token.length > LONGEST_DIGEST && token.length <= LONGEST_KEY
+    ? token
+    : hash('sha256', token, 'base64');
+}
+
+async function verified(
+  token: string,
+  { find }: SigningKeys,
+  options: JWTVerifyOptions,
+): Promise<JWTVerifyResult> {
+  try {
+    return await jwtVerify(token, find, options);
+  } catch (error) {
+    if (error instanceof errors.JWKSMultipleMatchingKeys) return verifiedByAny(token, error, options);
+    throw error;
+  }
+}
+
+/** The token names no key: it may be any that fits. */
+async function verifiedByAny(
+  token: string,
+  keys: errors.JWKSMultipleMatchingKeys,
+  options: JWTVerifyOptions,
+): Promise<JWTVerifyResult> {
+  for await (const key of keys) {
+    try {
+      return await jwtVerify(token, key, options);
+    } catch (fault) {
+      if (!(fault instanceof errors.JWSSignatureVerificationFailed)) throw fault;
+    }
+  }
+  throw new errors.JWSSignatureVerificationFailed();
+}
+
+/** For the client: what is wrong, without what would have been right. */
+function reasonOf(error: unknown): string {
+  if (error instanceof errors.JWTExpired) return 'the token has expired';
+  if (error instanceof errors.JWTClaimValidationFailed)
+    return CLAIM_FAULTS.get(error.claim) ?? 'a claim of the token is wrong';
+  if (error instanceof errors.JOSEAlgNotAllowed) return 'the token is signed in a way that is not accepted';
+  if (error instanceof errors.JWKSNoMatchingKey) return 'the token is signed with an unknown key';
+  if (error instanceof errors.JWSSignatureVerificationFailed) return 'the signature of the token is wrong';
+  return 'the token cannot be read';
+}
+
+const CLAIM_FAULTS: ReadonlyMap<string, string> = new Map([
+  ['iss', 'the token is of another issuer'],
+  ['aud', 'the token is for another audience'],
+  ['nbf', 'the token is not valid yet'],
+]);

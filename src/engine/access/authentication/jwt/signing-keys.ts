@@ -1,0 +1,104 @@
+import { createLocalJWKSet, errors, type JSONWebKeySet, type JWTVerifyGetKey } from 'jose';
+import { messageOf } from '../../../../util/errors.js';
+import { publicKeysOf, type PublicKey } from '../../../../util/public-keys.js';
+
+/** The keys that tokens are signed with. */
+export interface SigningKeys {
+  /** Another number when the keys are others: what they have vouched for has to be looked at again. */
+  readonly revision: number;
+  /** Called with each request: looks for new keys in the background when it is time. */
+  refresh(): void;
+  /** Throws {@link KeysUnavailable} when there are no keys. */
+  readonly find: JWTVerifyGetKey;
+}
+
+/** Nobody can say whether a signature is right. */
+export class KeysUnavailable extends Error {}
+
+export function fixedKeys(keys: readonly PublicKey[]): SigningKeys {
+  return { revision: 0, refresh: () => undefined, find: finderOf(keys) };
+}
+
+function finderOf(keys: readonly PublicKey[]): JWTVerifyGetKey {
+  // Every key has a `kty`, which is all that the type asks for; the library checks the rest where it uses one.
+  return createLocalJWKSet({ keys } as unknown as JSONWebKeySet);
+}
+
+export interface RemoteKeysOptions {
+  /** Gets the text of the key set. */
+  readonly load: () => Promise<string>;
+  readonly onFault: (problem: string) => void;
+  readonly now: () => number;
+}
+
+/** How old keys may become before new ones are looked for, in ms. */
+const REFRESH_MS = 5 * 60_000;
+/** Tokens can be made up with any number of unknown keys: the issuer is not asked more often. */
+const PAUSE_MS = 10_000;
+/** The same after a fault. */
+const RETRY_MS = 1_000;
+
+/** Keys that an issuer publishes. While it cannot be reached, those that are known count on. */
+export class RemoteKeys implements SigningKeys {
+  revision = 0;
+  readonly find: JWTVerifyGetKey;
+  readonly #options: RemoteKeysOptions;
+  #text = '';
+  #known: JWTVerifyGetKey | undefined;
+  #loading: Promise<void> | undefined;
+  #askAgainAt = -Infinity;
+  #refreshAt = -Infinity;
+
+  constructor(options: RemoteKeysOptions) {
+    this.#options = options;
+    this.find = async (header, token) => {
+      if (!this.#known) await this.#load();
+      try {
+        return await this.#finder()(header, token);
+      } catch (error) {
+        // The issuer may sign with a new one.
+        if (!(error instanceof errors.JWKSNoMatchingKey)) throw error;
+        await this.#load();
+        return this.#finder()(header, token);
+      }
+    };
+  }
+
+  refresh(): void {
+    if (this.#options.now() >= this.#refreshAt) void this.#load();
+  }
+
+  #finder(): JWTVerifyGetKey {
+    if (!this.#known) throw new KeysUnavailable('the keys of the issuer cannot be had');
+    return this.#known;
+  }
+
+  #load(): Promise<void> {
+    if (this.#loading) return this.#loading;
+    if (this.#options.now() < this.#askAgainAt) return Promise.resolve();
+    this.#loading = this.#fetch().finally(() => {
+      this.#loading = undefined;
+    });
+    return this.#loading;
+  }
+
+  async #fetch(): Promise<void> {
+    const { load, now, onFault } = this.#options;
+    let pauseMs = RETRY_MS;
+    try {
+      const text = await load();
+      const keys = publicKeysOf(text);
+      if (typeof keys === 'string') throw new Error(keys);
+      if (text !== this.#text) {
+        this.#known = finderOf(keys);
+        this.#text = text;
+        this.revision++;
+      }
+      pauseMs = PAUSE_MS;
+    } catch (error) {
+      onFault(messageOf(error));
+    }
+    this.#askAgainAt = now() + pauseMs;
+    this.#refreshAt = now() + (pauseMs === RETRY_MS ? PAUSE_MS : REFRESH_MS);
+  }
+}

@@ -1,0 +1,23 @@
+/**
+ * Memory in which controls count for all workers. The main thread makes it when a control comes or changes, and sends it along; each
+ * worker finds it by the control.
+ */
+import type { PlainControl } from './plain-control.js';
+import { createCountMemory } from './rate-limit/count-memory.js';
+
+const joined = new WeakMap<PlainControl, SharedArrayBuffer>();
+
+/** Undefined for a control that counts nothing. */
+export function createControlMemory(control: PlainControl): SharedArrayBuffer | undefined {
+  return control.type === 'rate-limit' ? createCountMemory(control.keys.length > 0) : undefined;
+}
+
+/** From now on this thread counts for the control in `memory`. */
+export function joinControlMemory(control: PlainControl, memory: SharedArrayBuffer): void {
+  joined.set(control, memory);
+}
+
+/** Its own when no other thread knows it. */
+export function memoryOfControl(control: PlainControl): SharedArrayBuffer {
+  return joined.get(control) ?? createControlMemory(control) ?? new SharedArrayBuffer(0);
+}

@@ -1,0 +1,96 @@
+import { randomUUID } from 'node:crypto';
+import type { ErrorPageSource } from '../../ir/access-control.js';
+import type { PageCause, PageService } from '../exchange/error-pages.js';
+import type { Exchange } from '../exchange/exchange.js';
+import { FieldList } from '../exchange/fields.js';
+import type { GatewayAnswer } from '../exchange/gateway-answer.js';
+import { PlainRequestHead, PlainResponseHead } from '../exchange/heads.js';
+import type { UpstreamTarget } from '../exchange/upstream.js';
+import { isAboutContent, isForwardable } from '../filters/external-auth/forwardable-fields.js';
+import type { TimerWheel } from '../time/timer-wheel.js';
+import { askService } from './authentication/ask-service.js';
+
+/** What is needed to ask for pages. */
+export interface PageServices {
+  readonly upstream: (key: string) => UpstreamTarget | undefined;
+  readonly wheel: TimerWheel;
+}
+
+/** The client has waited for the backend already. */
+const TIMEOUT_MS = 3_000;
+const MOST_BYTES = 1024 * 1024;
+/** They are for whoever was to answer. */
+const CREDENTIALS: ReadonlySet<string> = new Set(['authorization', 'proxy-authorization']);
+
+/** A Service that has pages for errors, asked as ingress-nginx asks its default backend. */
+export class ErrorPageService implements PageService {
+  readonly #source: ErrorPageSource;
+  readonly #services: PageServices;
+
+  constructor(source: ErrorPageSource, services: PageServices) {
+    this.#source = source;
+    this.#services = services;
+  }
+
+  async ask(exchange: Exchange, cause: PageCause): Promise<GatewayAnswer | undefined> {
+    const { upstream, wheel } = this.#services;
+    const answer = await askService(upstream(this.#source.upstream), this.#question(exchange, cause), {
+      wheel,
+      timeoutMs: TIMEOUT_MS,
+      mostBytes: MOST_BYTES,
+      needsBody: () => true,
+    });
+    if ('detail' in answer || answer.isCut) return undefined;
+    const { status, body } = answer;
+    const fields = new FieldList();
+    answer.fields.forEach((name, value) => {
+      if (isForwardable(name)) fields.add(name, value);
+    });
+    // Also for HEAD, whose body is not sent.
+    if (status !== 204) fields.set('content-length', String(body.length));
+    return { head: new PlainResponseHead(status, fields, body.length), body };
+  }
+
+  #question(exchange: Exchange, cause: PageCause): PlainRequestHead {
+    const { path, queryStart } = exchange.request;
+    return new PlainRequestHead({
+      method: 'GET',
+      scheme: 'http',
+      authority: exchange.originalAuthority,
+      // Who stands for the whole backend may have more than one page.
+      path: cause.isUnavailable ? path : `/${path.slice(queryStart)}`,
+      fields: this.#fields(exchange, cause),
+    });
+  }
+
+  #fields(exchange: Exchange, { status, isUnavailable }: PageCause): FieldList {
+    const { request, originalPath, rule } = exchange;
+    const fields = new FieldList();
+    request.fields.forEach((name, value) => {
+      if (isForwardable(name) && !isAboutContent(name) && !CREDENTIALS.has(name)) fields.add(name, value);
+    });
+    const [service, port] = backendOf(exchange);
+    const told = {
+      'x-code': String(isUnavailable ? 503 : status),
+      'x-format': request.fields.get('accept'),
+      'x-original-uri': originalPath,
+      'x-namespace': rule?.namespace,
+      'x-service-name': service,
+      'x-service-port': port,
+      'x-request-id': request.fields.get('x-request-id') ?? randomUUID().replaceAll('-', ''),
+    };
+    for (const [name, value] of Object.entries(told)) {
+      // What is not known the client must not say either.
+      if (value === undefined) fields.remove(name);
+      else fields.set(name, value);
+    }
+    for (const { name, value } of this.#source.setHeaders) fields.set(name.toLowerCase(), value);
+    return fields;
+  }
+}
+
+/** Name and port of the Service that was to answer: `Service/namespace/name/port…`. */
+function backendOf({ backend, rule }: Exchange): readonly string[] {
+  const { upstream } = backend ?? rule?.backends.entries[0] ?? {};
+  return /^Service\/[^/]+\/([^/]+)\/([0-9]+)/.exec(upstream?.key ?? '')?.slice(1) ?? [];
+}

@@ -1,0 +1,32 @@
+import type { ErrorPageSet } from '../../ir/access-control.js';
+import { ErrorPages, type GivenPage } from '../exchange/error-pages.js';
+import type { Exchange } from '../exchange/exchange.js';
+import { CONTINUE, type StepOutcome } from '../exchange/route-entry.js';
+import type { CompiledControl } from './compiled-control.js';
+import { ErrorPageService, type PageServices } from './error-page-service.js';
+
+/** Gives an exchange its error pages. What is more general was asked before, and its pages stay for other statuses. */
+export class PageSetter implements CompiledControl {
+  readonly #given: readonly GivenPage[];
+  /** Mostly the same ones are above. */
+  #above: ErrorPages | undefined = undefined;
+  #pages: ErrorPages;
+
+  constructor({ pages }: ErrorPageSet, services: PageServices) {
+    this.#given = pages.map(({ service, ...page }) => ({
+      ...page,
+      service: service && new ErrorPageService(service, services),
+    }));
+    this.#pages = new ErrorPages(this.#given);
+  }
+
+  admit(exchange: Exchange): StepOutcome {
+    const above = exchange.errorPages;
+    if (above !== this.#above) {
+      this.#above = above;
+      this.#pages = new ErrorPages(this.#given, above);
+    }
+    exchange.errorPages = this.#pages;
+    return CONTINUE;
+  }
+}

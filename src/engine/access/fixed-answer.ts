@@ -1,0 +1,32 @@
+import type { FixedAnswer } from '../../ir/access-control.js';
+import type { Exchange } from '../exchange/exchange.js';
+import { FieldList } from '../exchange/fields.js';
+import { PlainResponseHead } from '../exchange/heads.js';
+import { applyResponseSteps } from '../exchange/response-steps.js';
+import { ANSWERED, type StepOutcome } from '../exchange/route-entry.js';
+import type { CompiledControl } from './compiled-control.js';
+
+/** Answers instead of a backend. */
+export class Answerer implements CompiledControl {
+  readonly #control: FixedAnswer;
+  readonly #body: Buffer;
+
+  constructor(control: FixedAnswer) {
+    this.#control = control;
+    this.#body = Buffer.from(control.body);
+  }
+
+  admit(exchange: Exchange): StepOutcome {
+    const { status, contentType } = this.#control;
+    const { length } = this.#body;
+    const fields = new FieldList([
+      ...(length > 0 ? ['content-type', contentType] : []),
+      // RFC 9110 section 8.6: it has none.
+      ...(status === 204 ? [] : ['content-length', String(length)]),
+    ]);
+    const head = new PlainResponseHead(status, fields, length);
+    applyResponseSteps(exchange, head);
+    exchange.answer(head, this.#body);
+    return ANSWERED;
+  }
+}

@@ -1,0 +1,48 @@
+import type { IpAcl } from '../../ir/access-control.js';
+import { clientAddress } from '../exchange/client-address.js';
+import type { Exchange } from '../exchange/exchange.js';
+import { ANSWERED, CONTINUE, type StepOutcome } from '../exchange/route-entry.js';
+import type { CompiledControl } from './compiled-control.js';
+import { LONGEST, NetworkTable, type Precedence } from '../../util/network-table.js';
+
+const ALLOW = 1;
+const DENY = 2;
+
+/** No network that is allowed is an exception of one that is denied. */
+const DENY_FIRST: Precedence = (_inner, outer) => outer !== DENY;
+
+/** Lets addresses in or keeps them out. */
+export class AddressGuard implements CompiledControl {
+  readonly #acl: IpAcl;
+  readonly #table: NetworkTable;
+  readonly #isAllowedByDefault: boolean;
+  readonly #detail: string;
+
+  constructor(acl: IpAcl) {
+    this.#acl = acl;
+    // Where a network is in both lists, the later row decides.
+    this.#table = new NetworkTable(
+      [
+        ...acl.allow.map((network) => ({ network, verdict: ALLOW })),
+        ...acl.deny.map((network) => ({ network, verdict: DENY })),
+      ],
+      acl.match === 'longest' ? LONGEST : DENY_FIRST,
+    );
+    this.#isAllowedByDefault = acl.default === 'allow';
+    this.#detail = `the address is kept out by ${acl.key}`;
+  }
+
+  isAllowed(exchange: Exchange): boolean {
+    const isPeer = this.#acl.source === 'peer';
+    const verdict = this.#table.find(isPeer ? exchange.context.remoteAddress : clientAddress(exchange));
+    return verdict === ALLOW || (verdict === 0 && this.#isAllowedByDefault);
+  }
+
+  admit(exchange: Exchange): StepOutcome {
+    if (this.isAllowed(exchange)) return CONTINUE;
+    const { action, status } = this.#acl;
+    if (action === 'drop') exchange.drop(this.#detail);
+    else exchange.refuse(status, this.#detail);
+    return ANSWERED;
+  }
+}

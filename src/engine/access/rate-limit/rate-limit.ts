@@ -1,0 +1,127 @@
+import type { RateLimit } from '../../../ir/access-control.js';
+import { NetworkTable } from '../../../util/network-table.js';
+import { clientAddress } from '../../exchange/client-address.js';
+import type { Exchange } from '../../exchange/exchange.js';
+import { FieldBlock } from '../../exchange/fields.js';
+import type { ResponseHead } from '../../exchange/heads.js';
+import { compileRequestKey, type RequestKey } from './request-key.js';
+import { ANSWERED, CONTINUE, type StepOutcome } from '../../exchange/route-entry.js';
+import type { CompiledControl } from '../compiled-control.js';
+import { CountTable } from './count-table.js';
+
+/**
+ * Limits how many requests there are in a window that slides, and how many at a time. The window before counts with the share of
+ * it that the sliding one still covers, so nobody gets twice the limit at the turn of a minute. What is refused does not count.
+ */
+export class RateGuard implements CompiledControl {
+  readonly #limit: RateLimit;
+  readonly #keys: readonly RequestKey[];
+  readonly #table: CountTable;
+  readonly #now: () => number;
+  readonly #excepted: NetworkTable | undefined;
+  readonly #name: string;
+  readonly #start: string;
+  readonly #policy: string;
+  readonly #policyField: FieldBlock;
+  /** `;t=` and the seconds, which are the same for many requests. */
+  #end = '';
+  #endSeconds = -1;
+
+  /** @param now in ms since 1970 */
+  constructor(limit: RateLimit, memory: SharedArrayBuffer, now: () => number = Date.now) {
+    this.#limit = limit;
+    this.#keys = limit.keys.map(compileRequestKey);
+    this.#table = new CountTable(memory);
+    this.#now = now;
+    const { exceptAddresses = [] } = limit;
+    if (exceptAddresses.length > 0)
+      this.#excepted = new NetworkTable(exceptAddresses.map((network) => ({ network, verdict: 1 })));
+    this.#name = JSON.stringify(limit.name.replace(/[^ !#-[\]-~]/g, '_'));
+    this.#start = `${this.#name};r=`;
+    this.#policy = `${this.#name};q=${String(limit.requests)};w=${String(Math.ceil(limit.windowMs / 1000))}`;
+    this.#policyField = new FieldBlock(['ratelimit-policy', this.#policy]);
+  }
+
+  admit(exchange: Exchange): StepOutcome {
+    if (this.#excepted && this.#excepted.find(clientAddress(exchange)) > 0) return CONTINUE;
+    const { requests, windowMs, connections } = this.#limit;
+    const position = this.#now() / windowMs;
+    const window = Math.floor(position);
+    const at = this.#find(exchange, window | 0);
+    if (at < 0) return CONTINUE;
+    if (requests > 0) {
+      const share = position - window;
+      const left = requests - this.#table.take(at, share);
+      if (left < 0) {
+        this.#table.giveBack(at);
+        return this.#refuse(exchange, secondsOf(this.#waitOf(at, share) * windowMs));
+      }
+      if (this.#limit.headers) this.#note(exchange, Math.floor(left), secondsOf((1 - share) * windowMs));
+    }
+    return connections > 0 ? this.#enter(exchange, at) : CONTINUE;
+  }
+
+  respond(exchange: Exchange, head: ResponseHead): void {
+    if (exchange.rateLimit === '') return;
+    head.fields.addBlock(this.#policyField);
+    if (exchange.rateLimit === TOLD) return;
+    head.fields.add('ratelimit', exchange.rateLimit);
+    exchange.rateLimit = TOLD;
+  }
+
+  #find(exchange: Exchange, window: number): number {
+    const table = this.#table;
+    table.startKey();
+    for (const keyOf of this.#keys) table.addToKey(keyOf(exchange));
+    return table.find(window);
+  }
+
+  /** Of several limits each is an element of the list. */
+  #note(exchange: Exchange, left: number, seconds: number): void {
+    if (seconds !== this.#endSeconds) {
+      this.#endSeconds = seconds;
+      this.#end = `;t=${String(seconds)}`;
+    }
+    const own = this.#start + String(left) + this.#end;
+    exchange.rateLimit = exchange.rateLimit === '' ? own : `${exchange.rateLimit}, ${own}`;
+  }
+
+  /** In windows, until one more request has room in the sliding window. */
+  #waitOf(at: number, share: number): number {
+    const most = this.#limit.requests - 1;
+    const previous = this.#table.previous(at);
+    const current = this.#table.count(at, 1);
+    // What is of this window alone too much goes away only when it has become the one before.
+    return current > most ? 2 - share - most / current : 1 - share - (most - current) / previous;
+  }
+
+  #enter(exchange: Exchange, at: number): StepOutcome {
+    const table = this.#table;
+    const { epoch } = table;
+    if (table.enter(at) > this.#limit.connections) {
+      table.leave(at, epoch);
+      return this.#refuse(exchange, 1);
+    }
+    exchange.atEnd(() => {
+      table.leave(at, epoch);
+    });
+    return CONTINUE;
+  }
+
+  #refuse(exchange: Exchange, seconds: number): StepOutcome {
+    const wait = String(Math.max(1, seconds));
+    const fields = ['retry-after', wait];
+    if (this.#limit.headers && this.#limit.requests > 0)
+      fields.push('ratelimit-policy', this.#policy, 'ratelimit', `${this.#name};r=0;t=${wait}`);
+    exchange.refuse(this.#limit.status, `too many requests for ${this.#limit.key}`, fields);
+    return ANSWERED;
+  }
+}
+
+/** The first of several limits has said what is left of all of them. */
+const TOLD = ' ';
+
+/** Rounded up, but not because a fraction of a window has no exact number. */
+function secondsOf(ms: number): number {
+  return Math.ceil(Math.round(ms) / 1000);
+}

@@ -1,0 +1,56 @@
+import { clientAddress } from '../../exchange/client-address.js';
+import { cookieOf } from '../../exchange/cookies.js';
+import type { Exchange } from '../../exchange/exchange.js';
+import { queryParam } from '../../routing/query-string.js';
+
+/** What of a request tells it apart from others; `''` where it does not say. */
+export type RequestKey = (exchange: Exchange) => string;
+
+/** Makes a key of its name: `client_ip`, `host`, `route`, `header:NAME`, `cookie:NAME` or `query:NAME`. */
+export function compileRequestKey(text: string): RequestKey {
+  const colon = text.indexOf(':');
+  const kind = colon < 0 ? text : text.slice(0, colon);
+  const name = colon < 0 ? '' : text.slice(colon + 1);
+  switch (kind) {
+    case 'client_ip':
+      return clientNetwork;
+    case 'host':
+      return ({ request }) => request.hostname;
+    case 'route':
+      return ({ rule }) => rule?.route ?? '';
+    case 'header':
+      return headerKey(name.toLowerCase());
+    case 'cookie':
+      return ({ request }) => cookieOf(request.fields.getAll('cookie'), name) ?? '';
+    case 'query':
+      return ({ request }) => queryParam(request.path, name, request.queryStart + 1) ?? '';
+    default:
+      throw new Error(`a request has no "${text}"`);
+  }
+}
+
+function headerKey(name: string): RequestKey {
+  if (name === 'host') return ({ request }) => request.hostname;
+  return ({ request }) => request.fields.get(name) ?? '';
+}
+
+/** A subscriber has 64 bits of IPv6 for himself (RFC 6177): he must not be as many clients as he likes. */
+function clientNetwork(exchange: Exchange): string {
+  const address = clientAddress(exchange);
+  return address.includes(':') ? firstGroups(address) : address;
+}
+
+/** The first four groups, in one spelling. */
+function firstGroups(address: string): string {
+  const [before = '', after] = address.split('::');
+  const first = before === '' ? [] : before.split(':');
+  if (after !== undefined && first.length < 4) {
+    const last = after === '' ? [] : after.split(':');
+    while (first.length + last.length < 8) first.push('0');
+    first.push(...last);
+  }
+  return first
+    .slice(0, 4)
+    .map((group) => group.replace(/^0+(?=.)/, '').toLowerCase())
+    .join(':');
+}

@@ -1,0 +1,73 @@
+import type { RequestRule } from '../../../ir/access-control.js';
+import type { RuleOutcome } from '../../../ir/request-rule.js';
+import type { Exchange } from '../../exchange/exchange.js';
+import { FieldList } from '../../exchange/fields.js';
+import { PlainResponseHead } from '../../exchange/heads.js';
+import { ANSWERED, type Captures, CONTINUE, type StepOutcome } from '../../exchange/route-entry.js';
+import type { CompiledControl } from '../compiled-control.js';
+import { RequestRewriter } from '../rewriter/rewriter.js';
+import { Template } from '../rewriter/template.js';
+import { compileInput, type InputReader } from './rule-input.js';
+import { compileMatch, type RuleMatch } from './rule-match.js';
+
+interface CompiledOutcome {
+  readonly rewriter: RequestRewriter;
+  readonly redirectUrl: Template | undefined;
+}
+
+interface CompiledCase extends CompiledOutcome {
+  readonly matches: readonly RuleMatch[];
+}
+
+/** Changes requests, or sends clients elsewhere, by something that the requests say. */
+export class RequestJudge implements CompiledControl {
+  readonly #before: RequestRewriter;
+  readonly #read: InputReader;
+  readonly #cases: readonly CompiledCase[];
+  readonly #otherwise: CompiledOutcome;
+
+  constructor(rule: RequestRule) {
+    const { input, operation, operand, before, cases, otherwise } = rule;
+    this.#before = new RequestRewriter({ instructions: before });
+    this.#read = compileInput(input);
+    this.#cases = cases.map(({ matches, ...outcome }) => ({
+      ...compileOutcome(outcome),
+      matches: matches.map((match) => compileMatch({ operation, operand, type: input.type }, match)),
+    }));
+    this.#otherwise = compileOutcome(otherwise);
+  }
+
+  admit(exchange: Exchange): StepOutcome {
+    this.#before.admit(exchange);
+    const input = this.#read(exchange);
+    if (input !== undefined)
+      for (const one of this.#cases) {
+        const match = one.matches.find(({ test }) => test(input));
+        if (match) return settle(exchange, one, match.captures?.capture(input));
+      }
+    return settle(exchange, this.#otherwise);
+  }
+}
+
+function compileOutcome({ instructions, redirectUrl }: RuleOutcome): CompiledOutcome {
+  return {
+    rewriter: new RequestRewriter({ instructions }),
+    redirectUrl: redirectUrl === undefined ? undefined : new Template(redirectUrl),
+  };
+}
+
+/** @param captures of the input */
+function settle(
+  exchange: Exchange,
+  { rewriter, redirectUrl }: CompiledOutcome,
+  captures?: Captures,
+): StepOutcome {
+  rewriter.rewrite(exchange, captures);
+  if (!redirectUrl) return CONTINUE;
+  const location = redirectUrl.expand(exchange, captures) ?? '/';
+  // What was caught of a request may be anything.
+  const literal = location.replace(/[^!-~]+/g, (part) => encodeURIComponent(part.toWellFormed()));
+  const fields = new FieldList(['location', literal, 'content-length', '0']);
+  exchange.answer(new PlainResponseHead(302, fields, 0));
+  return ANSWERED;
+}

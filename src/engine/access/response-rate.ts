@@ -1,0 +1,18 @@
+import type { ResponseRate } from '../../ir/access-control.js';
+import type { Exchange } from '../exchange/exchange.js';
+import { CONTINUE, type StepOutcome } from '../exchange/route-entry.js';
+import type { CompiledControl } from './compiled-control.js';
+
+/** Keeps nobody out, but responses slow. */
+export class ResponsePacer implements CompiledControl {
+  readonly #rate: ResponseRate;
+
+  constructor(rate: ResponseRate) {
+    this.#rate = rate;
+  }
+
+  admit(exchange: Exchange): StepOutcome {
+    exchange.limitPace(this.#rate);
+    return CONTINUE;
+  }
+}

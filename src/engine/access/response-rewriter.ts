@@ -1,0 +1,69 @@
+import type { ResponseChange, ResponseRewriter } from '../../ir/access-control.js';
+import type { Exchange } from '../exchange/exchange.js';
+import type { Fields } from '../exchange/fields.js';
+import type { ResponseHead } from '../exchange/heads.js';
+import { CONTINUE, type StepOutcome } from '../exchange/route-entry.js';
+import type { CompiledControl } from './compiled-control.js';
+
+/** Changes where redirects of backends lead, and where their cookies hold. */
+export class PlaceRewriter implements CompiledControl {
+  readonly #locations: readonly ResponseChange[];
+  readonly #domains: readonly ResponseChange[];
+  readonly #paths: readonly ResponseChange[];
+
+  constructor({ changes }: ResponseRewriter) {
+    const of = (part: ResponseChange['part']) => changes.filter((change) => change.part === part);
+    this.#locations = of('location');
+    this.#domains = of('cookieDomain').map((change) => ({ ...change, from: domainOf(change.from) }));
+    this.#paths = of('cookiePath');
+  }
+
+  admit(): StepOutcome {
+    return CONTINUE;
+  }
+
+  respond(_exchange: Exchange, { fields }: ResponseHead): void {
+    if (this.#locations.length > 0) this.#changeLocations(fields);
+    if (this.#domains.length + this.#paths.length > 0) this.#changeCookies(fields);
+  }
+
+  #changeLocations(fields: Fields): void {
+    const location = fields.get('location');
+    if (location !== undefined) fields.set('location', begun(location, this.#locations));
+    const refresh = fields.get('refresh');
+    if (refresh === undefined) return;
+    const [, before = '', url = ''] = /^([^=]*url=)?(.*)$/is.exec(refresh) ?? [];
+    if (before !== '') fields.set('refresh', before + begun(url, this.#locations));
+  }
+
+  #changeCookies(fields: Fields): void {
+    const cookies = fields.getAll('set-cookie');
+    if (cookies.length === 0) return;
+    fields.remove('set-cookie');
+    for (const cookie of cookies) fields.add('set-cookie', this.#changed(cookie));
+  }
+
+  /** The value of a cookie may look like an attribute; it stands first. */
+  #changed(cookie: string): string {
+    const [pair = '', ...attributes] = cookie.split(';');
+    const changed = attributes.map((attribute) => {
+      const [, name = '', value = ''] = /^(\s*(?:domain|path)\s*=\s*)(.*?)\s*$/i.exec(attribute) ?? [];
+      if (name === '') return attribute;
+      if (/path/i.test(name)) return name + begun(value, this.#paths);
+      const change = this.#domains.find(({ from }) => from === domainOf(value));
+      return name + (change?.to ?? value);
+    });
+    return [pair, ...changed].join(';');
+  }
+}
+
+/** The first change that fits. */
+function begun(text: string, changes: readonly ResponseChange[]): string {
+  const change = changes.find(({ from }) => text.startsWith(from));
+  return change ? change.to + text.slice(change.from.length) : text;
+}
+
+/** A dot at the beginning means nothing (RFC 6265 section 5.2.3). */
+function domainOf(text: string): string {
+  return text.replace(/^\./, '').toLowerCase();
+}

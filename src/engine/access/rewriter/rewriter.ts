@@ -1,0 +1,163 @@
+import type { Rewriter } from '../../../ir/access-control.js';
+import { instructionProblem, type RewriteInstruction } from '../../../util/rewrite-instruction.js';
+import type { Exchange } from '../../exchange/exchange.js';
+import type { RequestHead } from '../../exchange/heads.js';
+import { type Captures, CONTINUE, type StepOutcome } from '../../exchange/route-entry.js';
+import { toFieldValue, toPathLiteral, toQueryLiteral } from '../../filters/literal.js';
+import type { CompiledControl } from '../compiled-control.js';
+import { QueryEdit } from './query-edit.js';
+import { Template } from './template.js';
+
+type Edit = (request: RequestHead, exchange: Exchange, captures?: Captures) => void;
+
+/** Changes requests by the instructions of a rewriter, one after the other. */
+export class RequestRewriter implements CompiledControl {
+  readonly #edits: readonly Edit[];
+
+  constructor({ instructions }: Pick<Rewriter, 'instructions'>) {
+    this.#edits = instructions.map(compile);
+  }
+
+  admit(exchange: Exchange): StepOutcome {
+    this.rewrite(exchange);
+    return CONTINUE;
+  }
+
+  /** Templates get `captures`, or else what the path of the rule has caught. */
+  rewrite(exchange: Exchange, captures?: Captures): void {
+    for (const edit of this.#edits) edit(exchange.request, exchange, captures);
+  }
+}
+
+function compile(instruction: RewriteInstruction): Edit {
+  const problem = instructionProblem(instruction);
+  if (problem !== undefined) throw new Error(problem);
+  const [what = '', how = '', ...words] = instruction;
+  switch (what) {
+    case 'header':
+      return headerEdit(how, words);
+    case 'path':
+      return pathEdit(how, words);
+    case 'param':
+      return queryEdit(how, words);
+    case 'params':
+      return (request) => {
+        const query = request.path.slice(request.queryStart + 1);
+        setQuery(request, changed(query, how, words));
+      };
+    case 'method':
+      return (request) => {
+        request.method = words[0] ?? '';
+      };
+    case 'scheme':
+      return (request) => {
+        request.scheme = words[0] === 'https' ? 'https' : 'http';
+      };
+    default:
+      return authorityEdit(what, how, words);
+  }
+}
+
+/** `set` gives the first word, `replace` exchanges the first one for the second, `delete` leaves nothing. */
+function changed(text: string, how: string, [first = '', second = '']: readonly string[]): string {
+  if (how === 'delete') return '';
+  // A function, for `$&` in a text means something.
+  return how === 'set' ? first : text.replaceAll(first, () => second);
+}
+
+/** What frames a message, or belongs to a connection, is not for rewriters to say. */
+const UNTOUCHED = new Set(['connection', 'content-length', 'te', 'trailer', 'transfer-encoding', 'upgrade']);
+
+function headerEdit(how: string, [header = '', ...words]: readonly string[]): Edit {
+  const name = header.toLowerCase();
+  if (name === 'host') return authorityEdit('host', how, words);
+  if (UNTOUCHED.has(name)) throw new Error(`the header ${name} cannot be changed`);
+  const [first = '', second = ''] = words.map(toFieldValue);
+  if (how === 'expand') return expandHeader(name, first);
+  return ({ fields }) => {
+    const values = fields.getAll(name);
+    if (how === 'delete') fields.remove(name);
+    else if (how === 'set') fields.set(name, first);
+    else if (how === 'append') fields.set(name, [...values, first].join(', '));
+    else if (values.length > 0)
+      fields.set(
+        name,
+        values.join(', ').replaceAll(first, () => second),
+      );
+  };
+}
+
+function expandHeader(name: string, text: string): Edit {
+  const template = new Template(text);
+  return ({ fields }, exchange, captures) => {
+    const value = template.expand(exchange, captures);
+    if (value !== undefined) fields.set(name, value);
+  };
+}
+
+/** The query stays, behind that of the template. */
+function expandPath(text: string): Edit {
+  const [path = '', ...query] = text.split('?');
+  const [paths, queries] = [new Template(path), new Template(query.join('?'))];
+  return (request, exchange, captures) => {
+    if (!captures && !exchange.route?.pattern) return;
+    const both = [queries.expand(exchange, captures) ?? '', request.path.slice(request.queryStart + 1)];
+    request.path = toPathLiteral(paths.expand(exchange, captures) ?? '') || '/';
+    setQuery(request, both.filter((one) => one !== '').join('&'));
+  };
+}
+
+function pathEdit(how: string, words: readonly string[]): Edit {
+  const [first = '', second = ''] = words;
+  if (how === 'expand') return expandPath(first);
+  const position = how === 'set' ? words[1] : words[2];
+  const edit = (text: string): string => changed(text, how, [first, second]);
+  return (request) => {
+    const { path, queryStart } = request;
+    if (path === '*') return;
+    const own = path.slice(0, queryStart);
+    let result: string;
+    if (position === undefined) result = edit(own);
+    else {
+      const segments = own.split('/');
+      const at = Number(position) + 1;
+      // There is nothing at the position, so nothing is changed.
+      if (at >= segments.length) return;
+      segments[at] = edit(segments[at] ?? '');
+      result = segments.join('/');
+    }
+    const literal = toPathLiteral(result);
+    request.path = (literal === '' ? '/' : literal) + path.slice(queryStart);
+  };
+}
+
+function queryEdit(how: string, [name = '', first = '', second = '']: readonly string[]): Edit {
+  return (request) => {
+    const query = new QueryEdit(request.path.slice(request.queryStart + 1));
+    if (how === 'set') query.set(name, first);
+    else if (how === 'append') query.append(name, first);
+    else if (how === 'delete') query.delete(name);
+    else query.replace(name, first, second);
+    setQuery(request, query.toString());
+  };
+}
+
+function setQuery(request: RequestHead, query: string): void {
+  if (request.path === '*') return;
+  const path = request.path.slice(0, request.queryStart);
+  request.path = query === '' ? path : `${path}?${toQueryLiteral(query)}`;
+}
+
+/** Of `host` with its port, `hostname` or `port`. */
+function authorityEdit(what: string, how: string, words: readonly string[]): Edit {
+  return (request) => {
+    const [, name = '', port = ''] = /^(.*?)(?::(\d*))?$/.exec(request.authority) ?? [];
+    if (what === 'host') request.authority = changed(request.authority, how, words);
+    else if (what === 'hostname') request.authority = joined(changed(name, how, words), port);
+    else request.authority = joined(name, changed(port, how, words));
+  };
+}
+
+function joined(name: string, port: string): string {
+  return port === '' ? name : `${name}:${port}`;
+}

@@ -1,0 +1,58 @@
+import { randomUUID } from 'node:crypto';
+
+import { clientAddress } from '../../exchange/client-address.js';
+import type { Exchange } from '../../exchange/exchange.js';
+import type { Captures } from '../../exchange/route-entry.js';
+
+/** What a template may name of a request; a group of the same name comes first. */
+const VARIABLES: Readonly<Record<string, (exchange: Exchange) => string>> = {
+  client_ip: clientAddress,
+  host: ({ request }) => request.authority,
+  method: ({ request }) => request.method,
+  path: ({ originalPath }) => originalPath,
+  port: (exchange) => told(exchange, 'x-forwarded-port') ?? String(exchange.context.publicPort),
+  request_id: ({ request }) => request.fields.get('x-request-id') ?? randomUUID().replaceAll('-', ''),
+  scheme: (exchange) => told(exchange, 'x-forwarded-proto') ?? exchange.request.scheme,
+};
+
+/** What a trusted proxy says. */
+function told({ context, request }: Exchange, name: string): string | undefined {
+  return context.trusted ? request.fields.get(name) : undefined;
+}
+
+type Part = (exchange: Exchange, captures: Captures | undefined) => string;
+
+/** A text with parts of requests in it: `$1`, `${1}`, `${name}`. */
+export class Template {
+  readonly #parts: readonly Part[];
+  /** Whether it names what only a regular expression catches. */
+  readonly #needsCaptures: boolean;
+
+  constructor(text: string) {
+    let needsCaptures = false;
+    this.#parts = text.split(/(\$[0-9]|\$\{[A-Za-z0-9_]+\})/).map((part, index): Part => {
+      if (index % 2 === 0) return () => part;
+      const name = part.replace(/[${}]/g, '');
+      const variable = Object.hasOwn(VARIABLES, name) ? VARIABLES[name] : undefined;
+      if (variable) return (exchange) => variable(exchange);
+      needsCaptures = true;
+      return (_exchange, captures) => captures?.(name) ?? '';
+    });
+    this.#needsCaptures = needsCaptures;
+  }
+
+  /** Undefined where it wants groups and the rule has no regular expression. `captures` stand before those of the rule. */
+  expand(exchange: Exchange, captures?: Captures): string | undefined {
+    const { request, route } = exchange;
+    if (captures || !this.#needsCaptures) return this.#join(exchange, captures);
+    return (
+      route?.pattern && this.#join(exchange, route.pattern.capture(request.path.slice(0, request.queryStart)))
+    );
+  }
+
+  #join(exchange: Exchange, captures: Captures | undefined): string {
+    let text = '';
+    for (const part of this.#parts) text += part(exchange, captures);
+    return text;
+  }
+}

@@ -1,0 +1,42 @@
+import type { TricksterTrafficPolicy } from '../../../../apis/policy/traffic/trickster-traffic-policy.js';
+import type { SecretBytes } from '../../../../util/secret-bytes.js';
+import type { ServiceSettings } from '../service-address.js';
+
+export type AuthenticationSpec = NonNullable<TricksterTrafficPolicy['spec']['authentication']>;
+type Given<Way extends keyof AuthenticationSpec> = NonNullable<AuthenticationSpec[Way]>;
+
+/** What is asked of clients, with everything that it refers to. What is left out has its default. */
+export interface AuthenticationSettings extends Pick<AuthenticationSpec, 'satisfy'> {
+  readonly clientCertificate?: ClientCertificateSettings;
+  readonly jwt?: JwtSettings;
+  readonly basic?: BasicSettings;
+  readonly service?: AuthServiceSettings;
+}
+
+export interface BasicSettings extends Omit<Given<'basic'>, 'usersFrom'> {
+  /** A JSON object: user → stored password. */
+  readonly users: SecretBytes;
+  /** Whom nobody lets in, because the stored password cannot be used. */
+  readonly warning?: string;
+  /** Whether browsers are to ask for a password; true when omitted. */
+  readonly prompt?: boolean;
+}
+
+export interface JwtSettings extends Omit<Given<'jwt'>, 'keys' | 'leeway'> {
+  /** A key set of public keys, or who publishes it. */
+  readonly keys: string | ServiceSettings;
+  readonly leewayMs?: number;
+}
+
+export interface AuthServiceSettings extends Omit<Given<'service'>, 'timeout' | 'cache'> {
+  readonly address: ServiceSettings;
+  readonly timeoutMs?: number;
+  readonly cache?: {
+    readonly key: readonly string[];
+    readonly durations?: readonly { readonly statuses: readonly number[]; readonly durationMs: number }[];
+  };
+}
+
+export interface ClientCertificateSettings extends Omit<Given<'clientCertificate'>, 'caFrom'> {
+  readonly caBundle?: string;
+}

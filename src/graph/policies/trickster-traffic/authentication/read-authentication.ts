@@ -1,0 +1,177 @@
+import { parseDuration } from '../../../../util/duration.js';
+import { parseHtpasswd, passwordsOf } from '../../../../util/htpasswd.js';
+import { publicKeysOf } from '../../../../util/public-keys.js';
+import { SecretBytes } from '../../../../util/secret-bytes.js';
+import type { Scope } from '../../../context.js';
+import { describeAbsent } from '../../../references/absence.js';
+import { readCaBundle } from '../../../references/ca-bundle.js';
+import { decodeBase64 } from '../../../references/certificate.js';
+import { readServiceAddress, type ServiceSettings } from '../service-address.js';
+import type { SettingsReading } from '../traffic-settings.js';
+import type {
+  AuthenticationSettings,
+  AuthenticationSpec,
+  AuthServiceSettings,
+  BasicSettings,
+  ClientCertificateSettings,
+  JwtSettings,
+} from './authentication-settings.js';
+
+type Given<Way extends keyof AuthenticationSpec> = NonNullable<AuthenticationSpec[Way]>;
+
+/** A reference leads to nothing, or to what cannot be used. Caught where the group is read. */
+class Unresolved extends Error {}
+
+/** Reads `spec.authentication` with the Secrets, ConfigMaps and Services that it names. */
+export function readAuthentication(
+  spec: AuthenticationSpec,
+  namespace: string,
+  scope: Scope,
+): SettingsReading<AuthenticationSettings> {
+  try {
+    return { settings: new AuthenticationReader(namespace, scope).read(spec) };
+  } catch (error) {
+    if (error instanceof Unresolved) return { unresolved: error.message };
+    throw error;
+  }
+}
+
+class AuthenticationReader {
+  readonly #namespace: string;
+  readonly #scope: Scope;
+
+  constructor(namespace: string, scope: Scope) {
+    this.#namespace = namespace;
+    this.#scope = scope;
+  }
+
+  read({ satisfy, clientCertificate, jwt, basic, service }: AuthenticationSpec): AuthenticationSettings {
+    return {
+      ...(satisfy && { satisfy }),
+      ...(clientCertificate && { clientCertificate: this.#certificate(clientCertificate) }),
+      ...(jwt && { jwt: this.#jwt(jwt) }),
+      ...(basic && { basic: this.#basic(basic) }),
+      ...(service && { service: this.#service(service) }),
+    };
+  }
+
+  #basic({ usersFrom, ...rest }: Given<'basic'>): BasicSettings {
+    const field = 'spec.authentication.basic.usersFrom';
+    const data = this.#secret(usersFrom.name, field);
+    const rules = { allowPlain: false };
+    const { users, problems } = Object.hasOwn(data, 'auth')
+      ? parseHtpasswd(data['auth'] ?? '', rules)
+      : passwordsOf(data, rules);
+    const [problem = 'there is no user in it'] = problems;
+    const warning = `${field}: Secret ${this.#namespace}/${usersFrom.name}: ${problem}`;
+    // Who cannot be let in by a damaged line is not let in; the others are, unless nobody is left.
+    if (users.size === 0) throw new Unresolved(warning);
+    return {
+      ...rest,
+      users: new SecretBytes(JSON.stringify(Object.fromEntries(users))),
+      ...(problems.length > 0 && { warning }),
+    };
+  }
+
+  #jwt({ keys, leeway, ...rest }: Given<'jwt'>): JwtSettings {
+    return {
+      ...rest,
+      keys: this.#keys(keys),
+      ...(leeway !== undefined && { leewayMs: parseDuration(leeway) ?? 0 }),
+    };
+  }
+
+  #keys({ inline, configMap, secret, ...address }: Given<'jwt'>['keys']): string | ServiceSettings {
+    const field = 'spec.authentication.jwt.keys';
+    if (inline !== undefined) return usableKeys(inline, `${field}.inline`);
+    if (configMap) {
+      const place = `${field}.configMap: ConfigMap ${this.#namespace}/${configMap.name}`;
+      return usableKeys(
+        valueOf(this.#configMap(configMap.name, `${field}.configMap`), configMap.key, place),
+        place,
+      );
+    }
+    if (secret) {
+      const place = `${field}.secret: Secret ${this.#namespace}/${secret.name}`;
+      return usableKeys(valueOf(this.#secret(secret.name, `${field}.secret`), secret.key, place), place);
+    }
+    return this.#address(address, field);
+  }
+
+  #service(spec: Given<'service'>): AuthServiceSettings {
+    const { timeout, cache, ...rest } = spec;
+    return {
+      ...rest,
+      address: this.#address(spec, 'spec.authentication.service'),
+      ...(timeout !== undefined && { timeoutMs: parseDuration(timeout) ?? 0 }),
+      ...(cache && {
+        cache: {
+          key: cache.key,
+          ...(cache.durations && {
+            durations: cache.durations.map(({ statuses, duration }) => ({
+              statuses,
+              durationMs: parseDuration(duration) ?? 0,
+            })),
+          }),
+        },
+      }),
+    };
+  }
+
+  #address(spec: Parameters<typeof readServiceAddress>[0], field: string): ServiceSettings {
+    const reading = readServiceAddress(spec, { field, namespace: this.#namespace }, this.#scope);
+    if ('unresolved' in reading) throw new Unresolved(reading.unresolved);
+    return reading.settings;
+  }
+
+  #certificate({ caFrom, ...rest }: Given<'clientCertificate'>): ClientCertificateSettings {
+    const field = 'spec.authentication.clientCertificate';
+    const problem = rest.subject === undefined ? undefined : this.#scope.libraries.regexProblem(rest.subject);
+    if (problem !== undefined) throw new Unresolved(`${field}.subject: ${problem}`);
+    // Whom a list revokes would get in, as nobody reads it.
+    if (caFrom?.kind === 'Secret' && Object.hasOwn(this.#secret(caFrom.name, `${field}.caFrom`), 'ca.crl'))
+      throw new Unresolved(`${field}.caFrom: revocation lists (ca.crl) are not supported`);
+    return { ...rest, ...(caFrom && { caBundle: this.#caBundle(caFrom, `${field}.caFrom`) }) };
+  }
+
+  #caBundle(
+    { kind = 'ConfigMap', name }: { readonly kind?: 'ConfigMap' | 'Secret'; readonly name: string },
+    field: string,
+  ): string {
+    const bundle = readCaBundle({ group: '', kind, key: `${this.#namespace}/${name}` }, this.#scope);
+    if ('fault' in bundle) throw new Unresolved(`${field}: ${bundle.message}`);
+    return bundle.pem;
+  }
+
+  #configMap(name: string, field: string): Readonly<Record<string, string>> {
+    const key = `${this.#namespace}/${name}`;
+    const configMap = this.#scope.lookup.find('configMaps', key);
+    if (!configMap) throw new Unresolved(describeAbsent('ConfigMap', key, ` in ${field}`));
+    return configMap.data ?? {};
+  }
+
+  #secret(name: string, field: string): Readonly<Record<string, string>> {
+    const key = `${this.#namespace}/${name}`;
+    const secret = this.#scope.lookup.find('secrets', key);
+    if (!secret) throw new Unresolved(describeAbsent('Secret', key, ` in ${field}`));
+    return Object.fromEntries(
+      Object.entries(secret.data ?? {}).map(([name, value]) => [
+        name,
+        Buffer.from(decodeBase64(value) ?? '', 'latin1').toString('utf8'),
+      ]),
+    );
+  }
+}
+
+function valueOf(data: Readonly<Record<string, string>>, key: string, place: string): string {
+  const value = data[key];
+  if (value === undefined) throw new Unresolved(`${place} has no key ${key}`);
+  return value;
+}
+
+/** Only public parts are kept. */
+function usableKeys(text: string, place: string): string {
+  const keys = publicKeysOf(text);
+  if (typeof keys === 'string') throw new Unresolved(`${place}: ${keys}`);
+  return JSON.stringify({ keys });
+}

@@ -1,0 +1,41 @@
+import type { BackendObjectReference } from '../../../apis/gateway/references.js';
+import type { Scope } from '../../context.js';
+import { type BackendTarget, resolveBackend } from '../../references/backend-ref.js';
+import { readCaBundle } from '../../references/ca-bundle.js';
+import type { SettingsReading } from './traffic-settings.js';
+
+/** A port of a Service, or an address. */
+export type ServiceSettings =
+  | { readonly target: BackendTarget; readonly path?: string }
+  | { readonly url: string; readonly caBundle?: string };
+
+interface ServiceAddressSpec {
+  readonly backendRef?: BackendObjectReference;
+  readonly path?: string;
+  readonly url?: string;
+  readonly caFrom?: { readonly name: string };
+}
+
+/** Somebody whom the gateway itself asks. */
+export function readServiceAddress(
+  { backendRef, path, url, caFrom }: ServiceAddressSpec,
+  { field, namespace }: { readonly field: string; readonly namespace: string },
+  scope: Scope,
+): SettingsReading<ServiceSettings> {
+  if (url !== undefined) {
+    if (!URL.canParse(url)) return { unresolved: `${field}.url: "${url}" is no address` };
+    if (!caFrom) return { settings: { url } };
+    const ref = { group: '', kind: 'ConfigMap', key: `${namespace}/${caFrom.name}` } as const;
+    const bundle = readCaBundle(ref, scope);
+    return 'fault' in bundle
+      ? { unresolved: `${field}.caFrom: ${bundle.message}` }
+      : { settings: { url, caBundle: bundle.pem } };
+  }
+  if (!backendRef) return { unresolved: `${field}: neither backendRef nor url is given` };
+  const granted = { group: 'trickstercache.org', kind: 'TricksterTrafficPolicy' };
+  const from = { kind: 'HTTPRoute', namespace, field: `${field}.backendRef`, granted } as const;
+  const resolved = resolveBackend(backendRef, from, scope);
+  return 'target' in resolved && !resolved.problem
+    ? { settings: { target: resolved.target, ...(path !== undefined && { path }) } }
+    : { unresolved: resolved.problem?.message ?? '' };
+}

@@ -1,0 +1,84 @@
+import type { TricksterTrafficPolicy } from '../../../apis/policy/traffic/trickster-traffic-policy.js';
+import type { Scope } from '../../context.js';
+import type { AuthenticationSettings } from './authentication/authentication-settings.js';
+import { readAuthentication } from './authentication/read-authentication.js';
+import { settingsOfBackends, type BackendSettings } from '../backends/backend-settings.js';
+import { readErrorPages, type ErrorPageSettings } from './error-page-settings.js';
+import { readServiceAddress, type ServiceSettings } from './service-address.js';
+import { readIpAcl, type IpAclSettings } from './ip-acl-settings.js';
+
+type Spec = TricksterTrafficPolicy['spec'];
+
+/** What a policy asks for, with everything that it refers to. Absent: nothing. */
+export interface TrafficSettings {
+  readonly ipAcl?: IpAclSettings;
+  readonly rateLimits?: Spec['rateLimits'];
+  readonly requestBody?: Spec['requestBody'];
+  readonly responseRate?: Spec['responseRate'];
+  readonly authentication?: AuthenticationSettings;
+  readonly backends?: BackendSettings;
+  readonly requestRewriter?: Spec['requestRewriter'];
+  readonly responseRewriter?: Spec['responseRewriter'];
+  readonly errorPages?: readonly ErrorPageSettings[];
+  readonly mirror?: MirrorSettings;
+  readonly answer?: Spec['answer'];
+}
+
+export interface MirrorSettings extends Pick<NonNullable<Spec['mirror']>, 'host' | 'withoutBody'> {
+  readonly address: ServiceSettings;
+}
+
+/** The settings of one group of fields, or why a reference of it leads to nothing. */
+export type SettingsReading<T> = { readonly settings: T } | { readonly unresolved: string };
+
+export function readTrafficSettings(
+  { metadata: { namespace }, spec }: TricksterTrafficPolicy,
+  scope: Scope,
+): { readonly settings: TrafficSettings; readonly unresolved?: string } {
+  const { ipACL, authentication, errorPages, mirror } = spec;
+  const readings: readonly (SettingsReading<TrafficSettings> | undefined)[] = [
+    ipACL && as(readIpAcl(ipACL, namespace, scope), (ipAcl) => ({ ipAcl })),
+    authentication &&
+      as(readAuthentication(authentication, namespace, scope), (settings) => ({ authentication: settings })),
+    errorPages && as(readErrorPages(errorPages, namespace, scope), (pages) => ({ errorPages: pages })),
+    mirror &&
+      as(readServiceAddress(mirror, { field: 'spec.mirror', namespace }, scope), (address) => ({
+        mirror: { ...mirror, address },
+      })),
+  ];
+  let settings = ownSettings(spec);
+  for (const reading of readings) {
+    if (!reading) continue;
+    if ('unresolved' in reading) return { settings: {}, unresolved: reading.unresolved };
+    settings = { ...settings, ...reading.settings };
+  }
+  return { settings };
+}
+
+/** Those that refer to nothing else. */
+function ownSettings({
+  rateLimits,
+  requestBody,
+  responseRate,
+  requestRewriter,
+  responseRewriter,
+  answer,
+  backends,
+}: Spec): TrafficSettings {
+  return {
+    ...(rateLimits && { rateLimits }),
+    ...(requestBody && { requestBody }),
+    ...(responseRate && { responseRate }),
+    ...(requestRewriter && { requestRewriter }),
+    ...(responseRewriter && { responseRewriter }),
+    ...(answer && { answer }),
+    ...(backends && { backends: settingsOfBackends(backends) }),
+  };
+}
+
+function as<T>(
+  reading: SettingsReading<T>,
+  name: (settings: T) => TrafficSettings,
+): SettingsReading<TrafficSettings> {
+  return 'unresolved' in reading ? reading : { settings: name(reading.settings) };
+}

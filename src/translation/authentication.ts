@@ -1,0 +1,181 @@
+import { JWT_ALGORITHMS } from '../apis/policy/traffic/authentication/jwt.js';
+import type {
+  AuthenticationSettings,
+  AuthServiceSettings,
+  BasicSettings,
+  ClientCertificateSettings,
+  JwtSettings,
+} from '../graph/policies/trickster-traffic/authentication/authentication-settings.js';
+import type { Authentication, IpAcl } from '../ir/access-control.js';
+import type {
+  AnswerMemory,
+  AuthRequest,
+  BasicAuth,
+  CertificatePart,
+  ClientCertificateAuth,
+  Identification,
+  JwtAuth,
+  RequestPart,
+  TokenPlace,
+} from '../ir/authentication.js';
+import { SecretBytes } from '../util/secret-bytes.js';
+import { toServiceAddress } from './service-address.js';
+import type { UpstreamNames } from './upstream-request.js';
+
+const REALM = 'Restricted';
+const DEFAULT_TIMEOUT_MS = 10_000;
+const DEFAULT_CACHED = [200, 202, 401];
+const DEFAULT_CACHED_MS = 5 * 60_000;
+
+/** What an authentication is made with. */
+interface AuthenticationParts {
+  /** Of the control; upstreams that are no Services are named after it. */
+  readonly key: string;
+  /** Names the upstreams of Services. */
+  readonly upstreams: Pick<UpstreamNames, 'http'>;
+  /** Addresses that are let in as well. */
+  readonly addresses?: IpAcl | undefined;
+}
+
+/** The ways of one policy or authenticator as one control, cheap ones first. */
+export function toAuthentication(
+  { satisfy = 'all', clientCertificate, jwt, basic, service }: AuthenticationSettings,
+  parts: AuthenticationParts,
+): Authentication {
+  const { key, addresses } = parts;
+  const ways: (Identification | IpAcl | undefined)[] = [
+    addresses,
+    clientCertificate && toClientCertificate(clientCertificate),
+    jwt && toJwt(jwt, parts),
+    basic && toBasic(basic),
+    service && toAuthRequest(service, parts),
+  ];
+  return { key, type: 'authentication', satisfy, ways: ways.filter((way) => way !== undefined) };
+}
+
+function toBasic(settings: BasicSettings): BasicAuth {
+  const { users, userHeader, realm = REALM, prompt = true, forwardCredentials = false } = settings;
+  return {
+    type: 'basic-auth',
+    realm,
+    users,
+    prompt,
+    forwardCredentials,
+    ...(userHeader !== undefined && { userHeader }),
+  };
+}
+
+const JWT_DEFAULTS: Required<Omit<JwtSettings, 'issuer' | 'keys'>> = {
+  realm: REALM,
+  audiences: [],
+  algorithms: JWT_ALGORITHMS,
+  leewayMs: 30_000,
+  tokenFrom: ['header:Authorization'],
+  requiredClaims: [],
+  requiredScopes: [],
+  claimHeaders: {},
+  userClaim: 'sub',
+  forwardToken: true,
+};
+
+function toJwt(settings: JwtSettings, parts: AuthenticationParts): JwtAuth {
+  const { issuer, keys, tokenFrom, requiredClaims, requiredScopes, claimHeaders, ...rest } = {
+    ...JWT_DEFAULTS,
+    ...settings,
+  };
+  return {
+    type: 'jwt',
+    ...rest,
+    ...(issuer !== undefined && { issuer }),
+    keys: typeof keys === 'string' ? keys : toServiceAddress(keys, `${parts.key}/keys`, parts.upstreams),
+    places: tokenFrom.map(toTokenPlace),
+    requiredClaims: requiredClaims.map(({ claim, values = [] }) => ({ claim, values })),
+    scopes: requiredScopes,
+    claimHeaders: Object.entries(claimHeaders).map(([claim, header]) => ({ claim, header })),
+  };
+}
+
+function toTokenPlace(text: string): TokenPlace {
+  const { type, name } = toRequestPart(text);
+  if (type === 'cookie' || type === 'query') return { type, name };
+  const header = name.toLowerCase();
+  // Only this field has a scheme before the credentials (RFC 9110 section 11.6.2).
+  return { type: 'header', name: header, prefix: header === 'authorization' ? 'Bearer ' : '' };
+}
+
+const PLAIN_PARTS: ReadonlyMap<string, RequestPart['type']> = new Map([
+  ['client_ip', 'address'],
+  ['host', 'host'],
+  ['method', 'method'],
+  ['path', 'path'],
+]);
+
+/** `client_ip`, `header:X-Tenant`, … */
+function toRequestPart(text: string): RequestPart {
+  const plain = PLAIN_PARTS.get(text);
+  if (plain) return { type: plain, name: '' };
+  const colon = text.indexOf(':');
+  const kind = text.slice(0, colon);
+  return { type: kind === 'cookie' || kind === 'query' ? kind : 'header', name: text.slice(colon + 1) };
+}
+
+function toAuthRequest(settings: AuthServiceSettings, parts: AuthenticationParts): AuthRequest {
+  const { requestHeaders, userHeader, signIn, cache, setHeaders = {} } = settings;
+  return {
+    type: 'auth-request',
+    service: toServiceAddress(settings.address, `${parts.key}/service`, parts.upstreams),
+    method: settings.method ?? 'GET',
+    timeoutMs: settings.timeoutMs ?? DEFAULT_TIMEOUT_MS,
+    ...(requestHeaders && { requestHeaders }),
+    setHeaders: Object.entries(setHeaders).map(([name, value]) => ({ name, value: new SecretBytes(value) })),
+    responseHeaders: settings.responseHeaders ?? [],
+    clientHeaders: settings.clientHeaders ?? ['Set-Cookie'],
+    ...(userHeader !== undefined && { userHeader }),
+    ...(signIn && { signIn: { url: signIn.url, parameter: signIn.parameter ?? 'rd' } }),
+    ...(cache && { memory: toMemory(cache) }),
+    failOpen: settings.failOpen ?? false,
+  };
+}
+
+function toMemory({ key, durations }: NonNullable<AuthServiceSettings['cache']>): AnswerMemory {
+  const given = durations ?? [{ statuses: DEFAULT_CACHED, durationMs: DEFAULT_CACHED_MS }];
+  return {
+    key: key.map(toRequestPart),
+    durations: given.flatMap(({ statuses, durationMs }) =>
+      statuses.map((status) => ({ status, durationMs })),
+    ),
+  };
+}
+
+/** A client certificate's parts under their names in policies. */
+const PARTS: readonly (readonly [
+  keyof NonNullable<ClientCertificateSettings['headers']>,
+  CertificatePart,
+])[] = [
+  ['verification', 'verification'],
+  ['subject', 'subject'],
+  ['issuer', 'issuer'],
+  ['subjectAltNames', 'subject-alt-names'],
+  ['serialNumber', 'serial-number'],
+  ['fingerprint', 'fingerprint'],
+  ['certificate', 'certificate'],
+];
+
+function toClientCertificate(settings: ClientCertificateSettings): ClientCertificateAuth {
+  const { required = true, names = [], subject, caBundle, headers = {}, refusalURL } = settings;
+  const { refuseInvalid = false, unverifiedStatus = 403 } = settings;
+  return {
+    type: 'client-certificate',
+    isRequired: required,
+    refusesInvalid: refuseInvalid,
+    unverifiedStatus,
+    ...(caBundle !== undefined && { caBundle }),
+    names,
+    ...(subject !== undefined && { subject }),
+    headers: PARTS.flatMap(([name, part]) => {
+      const header = headers[name];
+      return header === undefined ? [] : [{ part, header }];
+    }),
+    ...(refusalURL !== undefined && { refusalUrl: refusalURL }),
+  };
+}
