@@ -1,15 +1,23 @@
-import type { UpstreamEndpoint, Upstream } from '../../ir/upstream.js';
-import type { EndpointConnector, Unavailable } from '../exchange/upstream.js';
+import { isWatched, type UpstreamEndpoint, type Upstream } from '../../ir/upstream.js';
+import type { Asker, EndpointConnector, Unavailable } from '../exchange/upstream.js';
 import type { ClientTlsOptions } from '../wire/wire.js';
+import { EndpointReport } from './endpoint-report.js';
+import type { EndpointState } from './endpoint-state.js';
+import type { EndpointStates } from './endpoint-states.js';
+import { type Watched, WatchedEndpoints } from './watched-endpoints.js';
 
 /** What every way of reaching an endpoint has in common. */
 export type Connector = Pick<EndpointConnector, 'endpoint' | 'retire' | 'close'>;
 
-/** Makes what reaches an endpoint in the protocol of its upstream. */
+/**
+ * Makes what reaches an endpoint in the protocol of its upstream. `report` wants to hear how requests go; nobody wants to
+ * where it is undefined.
+ */
 export type ConnectorFactory<C extends Connector = EndpointConnector> = (
   upstream: Upstream,
   endpoint: UpstreamEndpoint,
   tls: ClientTlsOptions | undefined,
+  report: EndpointReport | undefined,
 ) => C;
 
 /** What an upstream is now: its endpoints, or why no request may be sent. */
@@ -28,15 +36,25 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> {
   readonly key: string;
   readonly #create: ConnectorFactory<C>;
   #state: UpstreamState;
+  readonly #states: EndpointStates;
+  /** Where endpoints are told apart by more than their addresses. */
+  readonly #watched: WatchedEndpoints<C> | undefined;
+  readonly #stateOf = new Map<C, EndpointState>();
   #connectors: readonly C[] = [];
   readonly #byAddress = new Map<string, C>();
   #unavailable: Unavailable | undefined;
   #turn = 0;
 
-  constructor(state: UpstreamState, create: ConnectorFactory<C>) {
-    this.key = state.upstream.key;
+  constructor(state: UpstreamState, create: ConnectorFactory<C>, states: EndpointStates) {
+    const { upstream } = state;
+    this.key = upstream.key;
     this.#create = create;
     this.#state = state;
+    this.#states = states;
+    // The settings of a key never change.
+    this.#watched = isWatched(upstream)
+      ? new WatchedEndpoints({ settings: upstream, states, usesTable: upstream.protocol === 'stream' })
+      : undefined;
     this.#rebuild(state);
   }
 
@@ -53,8 +71,13 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> {
     this.#rebuild(state);
   }
 
-  choose(preferred: string | undefined, avoided: UpstreamEndpoint | undefined): C | Unavailable {
+  choose(
+    preferred: string | undefined,
+    avoided: UpstreamEndpoint | undefined,
+    asker?: Asker,
+  ): C | Unavailable {
     if (this.#unavailable) return this.#unavailable;
+    if (this.#watched) return this.#watched.choose(preferred, avoided, asker) ?? NO_ENDPOINT;
     if (preferred !== undefined) {
       const connector = this.#byAddress.get(preferred);
       if (connector) return connector;
@@ -84,28 +107,65 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> {
     this.#unavailable = unavailabilityOf(upstream, fault);
     const gone = new Map(this.#byAddress);
     const connectors: C[] = [];
+    const watched: Watched<C>[] = [];
     if (!upstream.refusal && fault === undefined) {
-      for (const endpoint of upstream.endpoints) {
+      for (const [index, endpoint] of upstream.endpoints.entries()) {
         const address = addressOf(endpoint);
-        const connector = gone.get(address) ?? this.#create(upstream, endpoint, tls);
-        gone.delete(address);
+        const kept = stillGood(gone.get(address), endpoint, upstream);
+        const connector = kept ?? this.#connectorOf(upstream, index, { endpoint, tls });
+        if (kept) gone.delete(address);
         this.#byAddress.set(address, connector);
-        connectors.push(connector);
+        if (!endpoint.isLeaving) connectors.push(connector);
+        const state = this.#stateOf.get(connector);
+        if (state) watched.push({ name: address, connector, state, isLeaving: endpoint.isLeaving ?? false });
       }
     }
     for (const [address, connector] of gone) {
-      this.#byAddress.delete(address);
-      connector.retire();
+      if (this.#byAddress.get(address) === connector) this.#byAddress.delete(address);
+      this.#giveUp(connector);
     }
     this.#connectors = connectors;
+    this.#watched?.replace(watched);
     this.#turn %= Math.max(connectors.length, 1);
   }
 
+  #connectorOf(
+    upstream: Upstream,
+    index: number,
+    { endpoint, tls }: { readonly endpoint: UpstreamEndpoint; readonly tls: ClientTlsOptions | undefined },
+  ): C {
+    const watched = this.#watched;
+    if (!watched) return this.#create(upstream, endpoint, tls, undefined);
+    const state = this.#states.of(upstream, index);
+    const report = new EndpointReport(state, upstream.ejection, (ejection) => {
+      watched.eject(state, ejection);
+    });
+    const connector = this.#create(upstream, endpoint, tls, report);
+    this.#stateOf.set(connector, state);
+    return connector;
+  }
+
+  #giveUp(connector: C): void {
+    const state = this.#stateOf.get(connector);
+    if (state) this.#states.release(state);
+    this.#stateOf.delete(connector);
+    connector.retire();
+  }
+
   #retireAll(): void {
-    for (const connector of this.#byAddress.values()) connector.retire();
+    for (const connector of this.#byAddress.values()) this.#giveUp(connector);
     this.#byAddress.clear();
     this.#connectors = [];
   }
+}
+
+/** Bytes go on while an endpoint leaves; a pool of HTTP connections is made anew, so that those that idle do not hold it up. */
+function stillGood<C extends Connector>(
+  known: C | undefined,
+  endpoint: UpstreamEndpoint,
+  { protocol }: Upstream,
+): C | undefined {
+  return protocol === 'stream' || known?.endpoint.isLeaving === endpoint.isLeaving ? known : undefined;
 }
 
 const NO_ENDPOINT: Unavailable = { status: 503, reason: 'the upstream has no endpoint' };
@@ -118,5 +178,5 @@ export function addressOf(endpoint: UpstreamEndpoint): string {
 function unavailabilityOf(upstream: Upstream, fault: string | undefined): Unavailable | undefined {
   if (upstream.refusal) return upstream.refusal;
   if (fault !== undefined) return { status: 500, reason: fault };
-  return upstream.endpoints.length === 0 ? NO_ENDPOINT : undefined;
+  return upstream.endpoints.every(({ isLeaving }) => isLeaving) ? NO_ENDPOINT : undefined;
 }

@@ -5,6 +5,7 @@ import type { EndpointConnector } from '../exchange/upstream.js';
 import { createIdentityCheck } from '../wire/tls/identity.js';
 import type { SecureContexts } from '../wire/tls/secure-contexts.js';
 import type { ClientTlsOptions } from '../wire/wire.js';
+import { EndpointStates } from './endpoint-states.js';
 import {
   BalancedUpstream,
   type Connector,
@@ -19,6 +20,13 @@ interface RegisteredUpstream<C extends Connector> {
   readonly target: BalancedUpstream<C>;
 }
 
+/** What a revision has otherwise than the one before. */
+export interface UpstreamChanges {
+  readonly upserts: readonly Upstream[];
+  /** Keys. */
+  readonly removals: readonly string[];
+}
+
 /**
  * The upstreams of a worker by key.
  *
@@ -28,25 +36,38 @@ interface RegisteredUpstream<C extends Connector> {
 export class UpstreamRegistry<C extends Connector = EndpointConnector> {
   readonly #contexts: SecureContexts;
   readonly #create: ConnectorFactory<C>;
-  #entries: ReadonlyMap<string, RegisteredUpstream<C>> = new Map();
+  readonly #states: EndpointStates;
+  readonly #entries = new Map<string, RegisteredUpstream<C>>();
 
-  constructor(contexts: SecureContexts, create: ConnectorFactory<C>) {
+  constructor(
+    contexts: SecureContexts,
+    create: ConnectorFactory<C>,
+    states: EndpointStates = new EndpointStates(undefined),
+  ) {
     this.#contexts = contexts;
     this.#create = create;
+    this.#states = states;
   }
 
-  /** Unchanged elements must be the same objects (`===`) as before: nothing is done for them. */
+  /** These are all. Unchanged elements must be the same objects (`===`) as before: nothing is done for them. */
   apply(upstreams: readonly Upstream[], certificates: ReadonlyMap<string, Certificate>): void {
-    const before = this.#entries;
-    const entries = new Map<string, RegisteredUpstream<C>>();
-    for (const upstream of upstreams) {
+    const keys = new Set(upstreams.map(({ key }) => key));
+    const removals = [...this.#entries.keys()].filter((key) => !keys.has(key));
+    this.amend({ upserts: upstreams, removals }, certificates);
+  }
+
+  /** All others stay as they are. */
+  amend({ upserts, removals }: UpstreamChanges, certificates: ReadonlyMap<string, Certificate>): void {
+    for (const upstream of upserts) {
       const certificate = certificates.get(upstream.tls?.clientCertificate ?? '');
-      const known = before.get(upstream.key);
-      if (known?.upstream === upstream && known.certificate === certificate) entries.set(upstream.key, known);
-      else entries.set(upstream.key, this.#renew(upstream, certificate, known));
+      const known = this.#entries.get(upstream.key);
+      if (known?.upstream === upstream && known.certificate === certificate) continue;
+      this.#entries.set(upstream.key, this.#renew(upstream, certificate, known));
     }
-    for (const [key, { target }] of before) if (!entries.has(key)) target.retire();
-    this.#entries = entries;
+    for (const key of removals) {
+      this.#entries.get(key)?.target.retire();
+      this.#entries.delete(key);
+    }
   }
 
   get(key: string): BalancedUpstream<C> | undefined {
@@ -56,7 +77,7 @@ export class UpstreamRegistry<C extends Connector = EndpointConnector> {
   /** Ends every connection at once. */
   close(): void {
     for (const { target } of this.#entries.values()) target.close();
-    this.#entries = new Map();
+    this.#entries.clear();
   }
 
   #renew(
@@ -65,7 +86,10 @@ export class UpstreamRegistry<C extends Connector = EndpointConnector> {
     known: RegisteredUpstream<C> | undefined,
   ): RegisteredUpstream<C> {
     const state = this.#stateOf(upstream, certificate, known);
-    if (!known) return { upstream, certificate, state, target: new BalancedUpstream(state, this.#create) };
+    if (!known) {
+      const target = new BalancedUpstream(state, this.#create, this.#states);
+      return { upstream, certificate, state, target };
+    }
     known.target.update(state);
     return { upstream, certificate, state, target: known.target };
   }
@@ -107,6 +131,7 @@ export class UpstreamRegistry<C extends Connector = EndpointConnector> {
       serverName: tls.serverName,
       alpn: upstream.protocol === 'h2c' ? ['h2'] : upstream.protocol === 'http' ? ['http/1.1'] : [],
       verify: createIdentityCheck(tls),
+      ...(tls.isUnverified && { isUnverified: true }),
       sessionKey: sessionKeyOf(upstream.key, tls, certificate),
     };
   }

@@ -9,6 +9,8 @@ import type { Scope } from '../context.js';
 import { objectRefOf } from '../../apis/object-ref.js';
 import { createdAtOf, type Aged } from '../conflicts/precedence.js';
 import type { ObjectRef } from '../../apis/object-ref.js';
+import type { CertificateNode } from '../references/certificate.js';
+import { readTlsOptions } from './backend-tls-options.js';
 import {
   describeUnsupported,
   ignoredFieldsOf,
@@ -23,6 +25,8 @@ export interface BackendTlsNode extends Aged, WithIgnoredFields {
   readonly targets: readonly BackendTlsTarget[];
   /** How TLS is made; absent when nothing may be sent to what the policy governs. */
   readonly tls?: BackendTlsSettings;
+  /** What is shown to the backend, instead of what the Gateway has. */
+  readonly certificate?: CertificateNode;
   /** Before it is compared with other policies. */
   readonly accepted: Condition;
   readonly resolvedRefs: Condition;
@@ -41,6 +45,9 @@ export interface BackendTlsSettings {
   /** PEM; absent: the roots of the system. */
   readonly caBundle?: string;
   readonly subjectAltNames: readonly SubjectAltNameSetting[];
+  readonly isUnverified?: boolean;
+  /** Key of {@link BackendTlsNode.certificate}. */
+  readonly clientCertificate?: string;
 }
 
 export interface SubjectAltNameSetting {
@@ -51,7 +58,8 @@ export interface SubjectAltNameSetting {
 export function examineBackendTlsPolicy(policy: BackendTlsPolicy, scope: Scope): BackendTlsNode {
   const { metadata, spec } = policy;
   const trust = resolveTrust(policy, scope);
-  const fault = findFault(policy);
+  const { certificate, isUnverified, problem } = readTlsOptions(policy, scope);
+  const fault = problem ?? findFault(policy);
   const accepted = fault === undefined ? trust.refused : backendTlsConditions.invalid(fault);
   return {
     id: `${metadata.namespace}/${metadata.name}`,
@@ -64,8 +72,11 @@ export function examineBackendTlsPolicy(policy: BackendTlsPolicy, scope: Scope):
         serverName: spec.validation.hostname,
         ...(trust.caBundle !== undefined && { caBundle: trust.caBundle }),
         subjectAltNames: subjectAltNamesOf(policy),
+        ...(isUnverified && { isUnverified }),
+        ...(certificate && { clientCertificate: certificate.key }),
       },
     }),
+    ...(certificate && { certificate }),
     accepted: accepted ?? backendTlsConditions.accepted(),
     resolvedRefs: trust.unresolved ?? backendTlsConditions.resolvedRefs(),
     ...ignoredFieldsOf(policy),
@@ -100,9 +111,6 @@ function findFault(policy: BackendTlsPolicy): string | undefined {
 }
 
 function findUnsupported(policy: BackendTlsPolicy): string | undefined {
-  // An option may ask for more safety than is given without it.
-  const [option] = Object.keys(policy.spec.options ?? {}).sort();
-  if (option !== undefined) return `spec.options: "${option}" is not supported`;
   const unsupported = narrowingFields(policy);
   return unsupported.length > 0 ? describeUnsupported(unsupported) : undefined;
 }

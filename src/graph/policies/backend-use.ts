@@ -1,3 +1,6 @@
+import { listDifference } from '../../util/differences.js';
+import { CountedKeys } from './counted-keys.js';
+import { gatewaysOf } from './governed-routes.js';
 import type { BackendTarget, ResolvedBackend } from '../references/backend-ref.js';
 import type { BackendNode, FilterNode } from '../nodes/http-rule.js';
 import type { RouteNode, ResolvedRoute } from '../nodes/route.js';
@@ -8,49 +11,46 @@ export interface BackendUse {
   gatewaysOf(service: string, portName?: string): ReadonlySet<string>;
 }
 
-const NONE: ReadonlySet<string> = new Set();
-
-/** Finds out what routes send to; what a route's rules name is collected once. */
+/** Finds out what routes send to, one version of their list after the other: those that changed are looked at. */
 export class BackendUseFinder {
-  readonly #targets = new WeakMap<RouteNode['rules'], readonly BackendTarget[]>();
+  /** By Service, and by Service and name of the port. */
+  readonly #gateways = new Map<string, CountedKeys>();
+  #routes: readonly ResolvedRoute[] = [];
 
   find(routes: readonly ResolvedRoute[]): BackendUse {
-    const used = new Map<string, Set<string>>();
-    for (const { route, parents } of routes) {
-      const gateways = new Set(
-        parents.flatMap(({ attached }) => attached.map(({ listener }) => listener.gateway)),
-      );
-      if (gateways.size > 0) for (const target of this.#targetsOf(route)) add(used, target, gateways);
-    }
+    const { removed, added } = listDifference(this.#routes, routes);
+    this.#routes = routes;
+    for (const route of added) this.#exchange(route, [], gatewaysOf(route));
+    for (const route of removed) this.#exchange(route, gatewaysOf(route), []);
     return {
       gatewaysOf: (service, portName) =>
-        used.get(portName === undefined ? service : `${service}/${portName}`) ?? NONE,
+        this.#gateways.get(portName === undefined ? service : `${service}/${portName}`)?.keys ?? NONE,
     };
   }
 
-  #targetsOf({ rules }: RouteNode): readonly BackendTarget[] {
-    const known = this.#targets.get(rules);
-    if (known) return known;
-    const targets =
-      'backends' in rules
-        ? targetsOf(rules.backends, [])
-        : rules.rules.flatMap(({ backends, filters }) => targetsOf(backends, filters));
-    this.#targets.set(rules, targets);
-    return targets;
+  #exchange({ route }: ResolvedRoute, before: Iterable<string>, after: Iterable<string>): void {
+    const [gone, present] = [[...before], [...after]];
+    const keys = new Set(
+      targetsOfRoute(route).flatMap(({ namespace, service, portName }) => {
+        const id = `${namespace}/${service}`;
+        return portName === '' ? [id] : [id, `${id}/${portName}`];
+      }),
+    );
+    for (const key of keys) {
+      const counted = this.#gateways.get(key) ?? new CountedKeys();
+      counted.exchange(gone, present);
+      if (counted.size > 0) this.#gateways.set(key, counted);
+      else this.#gateways.delete(key);
+    }
   }
 }
 
-function add(
-  used: Map<string, Set<string>>,
-  { namespace, service, portName }: BackendTarget,
-  gateways: ReadonlySet<string>,
-): void {
-  const id = `${namespace}/${service}`;
-  for (const key of portName === '' ? [id] : [id, `${id}/${portName}`]) {
-    const known = used.get(key);
-    if (known) for (const gateway of gateways) known.add(gateway);
-    else used.set(key, new Set(gateways));
-  }
+const NONE: ReadonlySet<string> = new Set();
+
+function targetsOfRoute({ rules }: RouteNode): readonly BackendTarget[] {
+  return 'backends' in rules
+    ? targetsOf(rules.backends, [])
+    : rules.rules.flatMap(({ backends, filters }) => targetsOf(backends, filters));
 }
 
 /** Mirrors and external authorisation included; a port may be there several times. */

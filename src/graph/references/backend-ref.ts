@@ -28,15 +28,29 @@ export interface BackendTarget {
 export type ResolvedBackend =
   { readonly target: BackendTarget; readonly problem?: Condition } | { readonly problem: Condition };
 
+/** Who refers to a backend, and in which field. */
+interface BackendReferrer {
+  /** What is sent is what such a route sends. */
+  readonly kind: RouteKind;
+  readonly namespace: string;
+  readonly field: string;
+  /** What a ReferenceGrant has to name, where it is no route. */
+  readonly granted?: { readonly group: string; readonly kind: string };
+}
+
+/** Why such a Service is no backend, and what is: the end of a sentence that begins with its name. */
+export const NO_EXTERNAL_NAME =
+  'is of type ExternalName, whose name may lead past every ReferenceGrant: use a Service without a selector, and an EndpointSlice with the addresses';
+
 /** Follows a reference to a Service: permission first, then kind, then existence. */
 export function resolveBackend(
   ref: BackendObjectReference,
-  from: { readonly kind: RouteKind; readonly namespace: string; readonly field: string },
+  from: BackendReferrer,
   scope: Scope,
 ): ResolvedBackend {
   const namespace = ref.namespace ?? from.namespace;
   const key = `${namespace}/${ref.name}`;
-  const referrer = { group: GATEWAY_GROUP, kind: from.kind, namespace: from.namespace };
+  const referrer = { group: GATEWAY_GROUP, kind: from.kind, ...from.granted, namespace: from.namespace };
   const referent = { group: ref.group, kind: ref.kind, namespace, name: ref.name };
   if (!isPermitted(referrer, referent, scope.lookup.find('grants', namespace) ?? [])) {
     return refuse(routeConditions.refNotPermitted, [
@@ -52,13 +66,8 @@ export function resolveBackend(
   }
   const service = scope.lookup.find('services', key);
   if (!service) return refuse(routeConditions.backendNotFound, [from.field, describeAbsent('Service', key)]);
-  // An ExternalName may point past every ReferenceGrant, so it is no backend.
-  if (service.spec.type === 'ExternalName') {
-    return refuse(routeConditions.invalidKind, [
-      from.field,
-      `Service ${key} is of type ExternalName, which is not supported`,
-    ]);
-  }
+  if (service.spec.type === 'ExternalName')
+    return refuse(routeConditions.invalidKind, [from.field, `Service ${key} ${NO_EXTERNAL_NAME}`]);
   const port = findPort(service, ref.port, from.kind);
   if (!port) {
     const missing = ref.port === undefined ? 'no port is given' : `has no port ${ref.port}`;

@@ -61,6 +61,18 @@ describe('UpstreamRegistry', () => {
     });
   }
 
+  it('sends only its own sessions to an endpoint that is about to end, and lets go of idle connections', () => {
+    apply(upstream([1, 2]));
+    const [staying, leaving] = upstream([1, 2]).endpoints;
+    apply({ ...upstream([]), endpoints: [staying!, { ...leaving!, isLeaving: true }] });
+    expect(ports(3)).to.deep.equal([1, 1, 1]);
+    expect(ports(1, '10.0.0.1:2')).to.deep.equal([2]);
+    expect(made.map(({ state }) => state)).to.deep.equal(['open', 'retired', 'open']);
+    apply(upstream([1]));
+    expect(ports(1, '10.0.0.1:2')).to.deep.equal([1]);
+    expect(made[2]!.state).to.equal('retired');
+  });
+
   it('takes endpoints in turn, prefers and avoids as asked', () => {
     apply(upstream([1, 2, 3]));
     expect(ports(4)).to.deep.equal([1, 2, 3, 1]);

@@ -1,0 +1,144 @@
+/**
+ * Active health checks: one prober for the process, in the main thread.
+ *
+ * In: the upstreams of the configuration that is served. Out: what workers read on the board of endpoints, and results for
+ * metrics. It asks the endpoints of these upstreams and nobody else, in the way that requests take: same protocol, same TLS.
+ */
+import type { Certificate } from '../../ir/tls.js';
+import type { HealthCheck, Upstream } from '../../ir/upstream.js';
+import type { Connector } from '../upstream/balanced-upstream.js';
+import { addressOf } from '../upstream/balanced-upstream.js';
+import type { EndpointConnector } from '../exchange/upstream.js';
+import { isUnavailable } from '../exchange/upstream.js';
+import type { StreamEndpoint } from '../l4/stream-endpoint.js';
+import type { UpstreamRegistry } from '../upstream/upstream-registry.js';
+import type { Wire } from '../wire/wire.js';
+import { ProbeLoop, type ProbeResult } from './probe-loop.js';
+import { grpcProbe, httpProbe, type Probe, tcpProbe } from './probes.js';
+
+export interface ProbedEndpoint {
+  /** Key of the upstream. */
+  readonly upstream: string;
+  /** `address:port`. */
+  readonly endpoint: string;
+}
+
+export interface HealthCheckServices {
+  readonly wire: Wire;
+  readonly http: UpstreamRegistry;
+  readonly streams: UpstreamRegistry<StreamEndpoint>;
+  readonly onResult: (probed: ProbedEndpoint, result: ProbeResult) => void;
+  /** Undefined: it is back. */
+  readonly onVerdict: (probed: ProbedEndpoint, problem: string | undefined) => void;
+}
+
+export class HealthChecks {
+  readonly #services: HealthCheckServices;
+  readonly #loops = new Map<string, ProbeLoop>();
+  readonly #targets = new WeakMap<Upstream, Upstream>();
+
+  constructor(services: HealthCheckServices) {
+    this.#services = services;
+  }
+
+  /** Endpoints that stay keep their state. */
+  apply(upstreams: readonly Upstream[], certificates: ReadonlyMap<string, Certificate>): void {
+    const { http, streams } = this.#services;
+    const probed = upstreams.filter((upstream) => upstream.health);
+    const targets = probed.map((upstream) => this.#targetOf(upstream));
+    http.apply(
+      targets.filter(({ protocol }) => protocol !== 'stream'),
+      certificates,
+    );
+    streams.apply(
+      targets.filter(({ protocol }) => protocol === 'stream'),
+      certificates,
+    );
+    const gone = new Map(this.#loops);
+    for (const upstream of probed) {
+      for (const endpoint of upstream.endpoints) {
+        const name = addressOf(endpoint);
+        const id = `${upstream.key}|${name}`;
+        if (!gone.delete(id) && upstream.health)
+          this.#loops.set(id, this.#start({ upstream: upstream.key, endpoint: name }, upstream.health));
+      }
+    }
+    for (const [id, loop] of gone) {
+      loop.stop();
+      this.#loops.delete(id);
+    }
+  }
+
+  close(): void {
+    for (const loop of this.#loops.values()) loop.stop();
+    this.#loops.clear();
+    this.#services.http.close();
+    this.#services.streams.close();
+  }
+
+  /** The same endpoints, reached as the probe needs it, all of them whatever their state. */
+  #targetOf(upstream: Upstream): Upstream {
+    const known = this.#targets.get(upstream);
+    if (known) return known;
+    const { key, endpoints, tls, refusal, connectTimeoutMs, health } = upstream;
+    const target: Upstream = {
+      key,
+      endpoints,
+      connectTimeoutMs: Math.min(connectTimeoutMs, health?.timeoutMs ?? connectTimeoutMs),
+      protocol: protocolOf(upstream),
+      ...(tls && { tls }),
+      ...(refusal && { refusal }),
+    };
+    this.#targets.set(upstream, target);
+    return target;
+  }
+
+  #start(probed: ProbedEndpoint, check: HealthCheck): ProbeLoop {
+    const { onResult, onVerdict } = this.#services;
+    return new ProbeLoop({
+      check,
+      probe: () => this.#probe(probed, check),
+      onResult: (result) => {
+        onResult(probed, result);
+      },
+      onVerdict: (problem) => {
+        onVerdict(probed, problem);
+      },
+    });
+  }
+
+  #probe(probed: ProbedEndpoint, check: HealthCheck): Probe {
+    const { wire, http, streams } = this.#services;
+    const { probe } = check;
+    switch (probe.type) {
+      case 'http':
+        return httpProbe(reach<EndpointConnector>(http, probed), probe, check);
+      case 'grpc':
+        return grpcProbe(reach<EndpointConnector>(http, probed), probe, check);
+      case 'tcp':
+        return tcpProbe(wire, reach<StreamEndpoint>(streams, probed), check);
+    }
+  }
+}
+
+function protocolOf({ protocol, health }: Upstream): Upstream['protocol'] {
+  switch (health?.probe.type) {
+    case 'tcp':
+      return 'stream';
+    case 'grpc':
+      return 'h2c';
+    default:
+      return protocol === 'stream' ? 'http' : protocol;
+  }
+}
+
+/** What leads to the endpoint; throws what stands against it. */
+function reach<C extends Connector>(
+  registry: UpstreamRegistry<C>,
+  { upstream, endpoint }: ProbedEndpoint,
+): C {
+  const choice = registry.get(upstream)?.choose(endpoint, undefined);
+  if (!choice) throw new Error('the upstream is gone');
+  if (isUnavailable(choice)) throw new Error(choice.reason);
+  return choice;
+}

@@ -1,0 +1,103 @@
+import type { Fields } from '../exchange/fields.js';
+import { FieldList } from '../exchange/fields.js';
+import type { ResponseHead } from '../exchange/heads.js';
+import type { Piece } from '../exchange/piece.js';
+import {
+  ANY,
+  type EndpointConnector,
+  FRESH,
+  type OutboundRequest,
+  type UpstreamFailure,
+  type UpstreamHandler,
+  type UpstreamStream,
+} from '../exchange/upstream.js';
+import { FAILED, WRITTEN, type WriteOutcome } from '../wire/wire.js';
+
+/** What of an answer is read; whoever checks a body puts what matters into its beginning. */
+const MOST_BYTES = 64 * 1024;
+
+export interface ProbeAnswer {
+  readonly status: number;
+  readonly fields: Fields;
+  readonly body: Buffer;
+  readonly trailers: Fields;
+}
+
+/** Asks an endpoint once. Rejects with what went wrong, in words for people, after `timeoutMs` at the latest. */
+export async function askEndpoint(
+  connector: EndpointConnector,
+  request: Omit<OutboundRequest, 'reuse'>,
+  timeoutMs: number,
+): Promise<ProbeAnswer> {
+  const deadline = performance.now() + timeoutMs;
+  try {
+    return await new ProbeCall().ask(connector, { ...request, reuse: ANY }, timeoutMs);
+  } catch (error) {
+    // A connection that was kept too long says nothing of the endpoint.
+    if (!(error instanceof StaleConnection)) throw error;
+    return new ProbeCall().ask(connector, { ...request, reuse: FRESH }, deadline - performance.now());
+  }
+}
+
+class StaleConnection extends Error {}
+
+class ProbeCall implements UpstreamHandler {
+  readonly #answer = Promise.withResolvers<ProbeAnswer>();
+  #stream: UpstreamStream | undefined;
+  #head: { readonly status: number; readonly fields: Fields } | undefined;
+  readonly #parts: Buffer[] = [];
+  #length = 0;
+
+  async ask(connector: EndpointConnector, request: OutboundRequest, timeoutMs: number): Promise<ProbeAnswer> {
+    const timer = setTimeout(() => {
+      this.#stream?.abort();
+      this.#answer.reject(new Error(`no answer within ${String(Math.round(timeoutMs))} ms`));
+    }, timeoutMs);
+    this.#stream = connector.open(request, this);
+    try {
+      return await this.#answer.promise;
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+
+  onUpstreamInformational(): void {
+    // The answer follows.
+  }
+
+  onUpstreamHead({ status, fields }: ResponseHead, piece: Piece): WriteOutcome {
+    this.#head = { status, fields: fields.toList() };
+    return this.onUpstreamData(piece);
+  }
+
+  onUpstreamData(piece: Piece): WriteOutcome {
+    this.#parts.push(piece.copy());
+    this.#length += piece.length;
+    if (piece.last) this.#end(NO_FIELDS);
+    else if (this.#length > MOST_BYTES) {
+      this.#stream?.abort();
+      this.#end(NO_FIELDS);
+      return FAILED;
+    }
+    return WRITTEN;
+  }
+
+  onUpstreamTrailers(trailers: Fields): void {
+    this.#end(trailers.toList());
+  }
+
+  onUpstreamDrain(): void {
+    // The request was sent whole.
+  }
+
+  onUpstreamFailure({ kind, detail }: UpstreamFailure): void {
+    const isStale = kind === 'early' && this.#stream?.reused === true;
+    this.#answer.reject(isStale ? new StaleConnection(detail) : new Error(detail));
+  }
+
+  #end(trailers: Fields): void {
+    if (this.#head) this.#answer.resolve({ ...this.#head, body: Buffer.concat(this.#parts), trailers });
+  }
+}
+
+const NO_FIELDS = new FieldList();

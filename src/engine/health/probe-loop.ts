@@ -1,0 +1,81 @@
+import type { HealthCheck } from '../../ir/upstream.js';
+import { messageOf } from '../../util/errors.js';
+import type { Probe } from './probes.js';
+
+/** The first probes of many endpoints are spread over this time, in ms. */
+const SPREAD_MS = 1_000;
+
+export interface ProbeResult {
+  readonly ms: number;
+  /** Undefined: it is well. */
+  readonly problem: string | undefined;
+}
+
+export interface ProbeLoopInit {
+  readonly check: HealthCheck;
+  /** A new one for each time: how an endpoint is reached may change. */
+  readonly probe: () => Probe;
+  readonly onResult: (result: ProbeResult) => void;
+  /** It is out, and why; or it is back. */
+  readonly onVerdict: (problem: string | undefined) => void;
+}
+
+/** Asks one endpoint again and again; decides after as many equal answers in a row as the check says. */
+export class ProbeLoop {
+  readonly #init: ProbeLoopInit;
+  #timer: NodeJS.Timeout;
+  #stopped = false;
+  /** Undefined before the first answer. */
+  #isOut: boolean | undefined;
+  /** Answers in a row that speak against what holds. */
+  #contrary = 0;
+
+  constructor(init: ProbeLoopInit) {
+    this.#init = init;
+    this.#timer = this.#in(Math.random() * Math.min(SPREAD_MS, init.check.intervalMs));
+  }
+
+  stop(): void {
+    this.#stopped = true;
+    clearTimeout(this.#timer);
+  }
+
+  #in(ms: number): NodeJS.Timeout {
+    return setTimeout(() => void this.#ask(), ms).unref();
+  }
+
+  async #ask(): Promise<void> {
+    const { check, probe, onResult } = this.#init;
+    const startedAt = performance.now();
+    const problem = await problemOf(probe);
+    if (this.#stopped) return;
+    const ms = performance.now() - startedAt;
+    onResult({ ms, problem });
+    this.#judge(problem);
+    this.#timer = this.#in(Math.max(0, check.intervalMs - ms));
+  }
+
+  #judge(problem: string | undefined): void {
+    const { check, onVerdict } = this.#init;
+    const isBad = problem !== undefined;
+    if (isBad === this.#isOut) {
+      this.#contrary = 0;
+      return;
+    }
+    this.#contrary++;
+    const needed = isBad ? check.failureThreshold : check.recoveryThreshold;
+    if (this.#isOut !== undefined && this.#contrary < needed) return;
+    this.#isOut = isBad;
+    this.#contrary = 0;
+    onVerdict(problem);
+  }
+}
+
+async function problemOf(probe: () => Probe): Promise<string | undefined> {
+  try {
+    await probe()();
+    return undefined;
+  } catch (error) {
+    return messageOf(error);
+  }
+}

@@ -1,0 +1,104 @@
+import type { GrpcProbe, HealthCheck, HttpProbe } from '../../ir/upstream.js';
+import { FieldList } from '../exchange/fields.js';
+import { PlainRequestHead } from '../exchange/heads.js';
+import { Piece } from '../exchange/piece.js';
+import type { EndpointConnector } from '../exchange/upstream.js';
+import { ProtoWriter, readMessage } from '../filters/external-auth/protobuf.js';
+import type { StreamEndpoint } from '../l4/stream-endpoint.js';
+import { addressOf } from '../upstream/balanced-upstream.js';
+import type { ConnectionHandler, Wire } from '../wire/wire.js';
+import { askEndpoint, type ProbeAnswer } from './probe-call.js';
+
+/** One question to one endpoint. Rejects with what is wrong. */
+export type Probe = () => Promise<void>;
+
+export function httpProbe(connector: EndpointConnector, probe: HttpProbe, { timeoutMs }: HealthCheck): Probe {
+  const body = Buffer.from(probe.body ?? '');
+  return async () => {
+    const fields = new FieldList();
+    fields.add('user-agent', 'trickster-health-check');
+    for (const [name, value] of probe.headers) fields.set(name.toLowerCase(), value);
+    if (body.length > 0) fields.set('content-length', String(body.length));
+    const head = new PlainRequestHead({
+      method: probe.method,
+      scheme: 'http',
+      authority: probe.host ?? addressOf(connector.endpoint),
+      path: probe.path,
+      fields,
+      contentLength: body.length,
+    });
+    const piece = new Piece().set(body, 0, body.length, true);
+    check(await askEndpoint(connector, { head, piece }, timeoutMs), probe);
+  };
+}
+
+function check({ status, fields, body }: ProbeAnswer, probe: HttpProbe): void {
+  if (!probe.statuses.some(([first, last]) => status >= first && status <= last))
+    throw new Error(`status ${String(status)}`);
+  for (const [name, value] of probe.answerHeaders) {
+    if (!fields.getAll(name.toLowerCase()).includes(value)) throw new Error(`header ${name} is not ${value}`);
+  }
+  const text = probe.answerBody;
+  if (text !== undefined && !body.includes(text)) throw new Error('the body is not as expected');
+}
+
+/** Flag and length before each message of gRPC. */
+const PREFIX_BYTES = 5;
+/** `ServingStatus.SERVING` of grpc.health.v1. */
+const SERVING = 1;
+
+/** https://github.com/grpc/grpc/blob/master/doc/health-checking.md */
+export function grpcProbe(
+  connector: EndpointConnector,
+  { service }: GrpcProbe,
+  { timeoutMs }: HealthCheck,
+): Probe {
+  const message = new ProtoWriter().text(1, service).finish();
+  const prefix = Buffer.alloc(PREFIX_BYTES);
+  prefix.writeUInt32BE(message.length, 1);
+  const body = Buffer.concat([prefix, message]);
+  return async () => {
+    const head = new PlainRequestHead({
+      method: 'POST',
+      scheme: 'http',
+      authority: addressOf(connector.endpoint),
+      path: '/grpc.health.v1.Health/Check',
+      fields: new FieldList(['content-type', 'application/grpc']),
+      contentLength: -1,
+      acceptsTrailers: true,
+    });
+    const piece = new Piece().set(body, 0, body.length, true);
+    const answer = await askEndpoint(connector, { head, piece }, timeoutMs);
+    if (answer.status !== 200) throw new Error(`status ${String(answer.status)}`);
+    const status = answer.trailers.get('grpc-status') ?? answer.fields.get('grpc-status');
+    if (status !== '0') throw new Error(`gRPC status ${status ?? 'missing'}`);
+    const serving = readMessage(answer.body.subarray(PREFIX_BYTES))?.find(({ field }) => field === 1);
+    if (serving?.number !== SERVING) throw new Error('it says that it is not serving');
+  };
+}
+
+/** A connection can be made; with TLS where the traffic has it. */
+export function tcpProbe(wire: Wire, { endpoint, tls }: StreamEndpoint, { timeoutMs }: HealthCheck): Probe {
+  return () =>
+    new Promise((resolve, reject) => {
+      const handler: ConnectionHandler = {
+        onConnect: () => {
+          connection.destroy();
+          resolve();
+        },
+        onSecure: ignore,
+        onRead: ignore,
+        onEnd: ignore,
+        onDrain: ignore,
+        onClose: (error) => {
+          reject(new Error(error?.code ?? 'the connection was closed'));
+        },
+      };
+      const { address, port } = endpoint;
+      const connection = wire.connect({ address, port, timeoutMs, ...(tls && { tls }) }, handler);
+    });
+}
+
+function ignore(): void {
+  // Nothing is said on this connection.
+}

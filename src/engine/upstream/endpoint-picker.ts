@@ -1,0 +1,163 @@
+import type { Balancing } from '../../ir/upstream.js';
+import type { Asker } from '../exchange/upstream.js';
+import type { EndpointState } from './endpoint-state.js';
+import { MaglevTable } from './maglev.js';
+import { highest } from './rendezvous.js';
+import { hashOf } from './request-key.js';
+
+/** An endpoint that can be chosen. */
+export interface Member {
+  /** `address:port`. */
+  readonly name: string;
+  /** Of the name. */
+  readonly hash: number;
+  readonly weight: number;
+  readonly state: EndpointState;
+}
+
+/** One way of balancing over members that are all usable; there is at least one. `avoided` is taken when it is alone. */
+export interface Picker<M extends Member> {
+  pick(avoided: M | undefined, asker: Asker | undefined): M | undefined;
+}
+
+export interface PickerOptions {
+  readonly slowStartMs: number;
+  /** Keys are looked up in a table: for connections, which come less often and may have many endpoints. */
+  readonly usesTable: boolean;
+  /** From 0 up to 1. */
+  readonly random: () => number;
+}
+
+export function createPicker<M extends Member>(
+  members: readonly M[],
+  { method, key }: Balancing,
+  options: PickerOptions,
+): Picker<M> {
+  const { slowStartMs, random } = options;
+  const share = ({ state }: M): number => (slowStartMs > 0 ? state.warmth(slowStartMs) : 1);
+  const inTurn = new InTurn(members, slowStartMs > 0 ? share : undefined, random);
+  // Who has just come gets its part of the turns, and in a turn as much as it may have beside the others.
+  const requests: Load<M> = (member) => {
+    const part = share(member);
+    const isLeftOut = part < 1 && random() >= part;
+    return member.state.inFlight / part + 1 + (isLeftOut ? LEFT_OUT : 0);
+  };
+  switch (method) {
+    case 'rr':
+      return inTurn;
+    case 'p2c':
+      return new BetterOfTwo(members, requests, random);
+    case 'lc':
+      return new Least(members, requests);
+    case 'lt':
+      return new Least(
+        members,
+        (member) => (member.state.latencyMs || fastestOf(members)) * requests(member),
+      );
+    case 'hrw': {
+      const table = options.usesTable ? new MaglevTable(members) : undefined;
+      const find = (hash: number, avoided: M | undefined): M | undefined =>
+        table ? table.find(hash, avoided) : highest(members, hash, avoided);
+      return {
+        pick: (avoided, asker) => (asker ? find(hashOf(asker, key), avoided) : inTurn.pick(avoided)),
+      };
+    }
+  }
+}
+
+/** What is taken for the latency of who has not answered yet, in ms: nobody may get everything until the first answer. */
+function fastestOf(members: readonly Member[]): number {
+  const known = members.map(({ state }) => state.latencyMs).filter((ms) => ms > 0);
+  return known.length > 0 ? Math.min(...known) : 1;
+}
+
+/** More requests than anybody has in flight. */
+const LEFT_OUT = 1e9;
+
+type Load<M> = (member: M) => number;
+
+class InTurn<M extends Member> implements Picker<M> {
+  readonly #members: readonly M[];
+  readonly #share: ((member: M) => number) | undefined;
+  readonly #random: () => number;
+  #turn: number;
+
+  constructor(members: readonly M[], share: ((member: M) => number) | undefined, random: () => number) {
+    this.#members = members;
+    this.#share = share;
+    this.#random = random;
+    // Every change of the members begins anew, in every thread: not always with the same one.
+    this.#turn = Math.floor(random() * members.length);
+  }
+
+  pick(avoided: M | undefined): M | undefined {
+    let last: M | undefined;
+    let left = this.#members.length;
+    while (left-- > 0) {
+      const member = this.#next();
+      if (member === avoided) continue;
+      last = member;
+      const share = member && this.#share ? this.#share(member) : 1;
+      if (share === 1 || this.#random() < share) return member;
+    }
+    return last ?? avoided;
+  }
+
+  #next(): M | undefined {
+    const member = this.#members[this.#turn];
+    this.#turn = (this.#turn + 1) % this.#members.length;
+    return member;
+  }
+}
+
+class BetterOfTwo<M extends Member> implements Picker<M> {
+  readonly #members: readonly M[];
+  readonly #load: Load<M>;
+  readonly #random: () => number;
+
+  constructor(members: readonly M[], load: Load<M>, random: () => number) {
+    this.#members = members;
+    this.#load = load;
+    this.#random = random;
+  }
+
+  pick(avoided: M | undefined): M | undefined {
+    const { length } = this.#members;
+    const first = Math.floor(this.#random() * length);
+    // Another one: any of the rest, as likely as each other.
+    const second = length > 1 ? (first + 1 + Math.floor(this.#random() * (length - 1))) % length : first;
+    const [a, b] = [this.#members[first], this.#members[second]];
+    if (!a || !b || a === b) return a;
+    if (a === avoided || b === avoided) return a === avoided ? b : a;
+    return this.#load(b) < this.#load(a) ? b : a;
+  }
+}
+
+class Least<M extends Member> implements Picker<M> {
+  readonly #members: readonly M[];
+  readonly #load: Load<M>;
+  #turn = 0;
+
+  constructor(members: readonly M[], load: Load<M>) {
+    this.#members = members;
+    this.#load = load;
+  }
+
+  /** Begins with another one each time, so that equals get equally much. */
+  pick(avoided: M | undefined): M | undefined {
+    const { length } = this.#members;
+    const start = (this.#turn = (this.#turn + 1) % length);
+    let best: M | undefined;
+    let bestLoad = Infinity;
+    for (let step = 0; step < length; step++) {
+      const member = this.#members[(start + step) % length];
+      if (!member || member === avoided) continue;
+      const load = this.#load(member);
+      if (load < bestLoad) {
+        best = member;
+        bestLoad = load;
+      }
+    }
+    return best ?? avoided;
+  }
+}

@@ -1,0 +1,36 @@
+import type { Ejection } from '../../ir/upstream.js';
+import type { EndpointState, ErrorKind } from './endpoint-state.js';
+
+/** Hears how requests to an endpoint go, and has it taken out when they go badly. */
+export class EndpointReport {
+  readonly #state: EndpointState;
+  readonly #ejection: Ejection | undefined;
+  readonly #eject: (ejection: Ejection) => void;
+
+  constructor(state: EndpointState, ejection: Ejection | undefined, eject: (ejection: Ejection) => void) {
+    this.#state = state;
+    this.#ejection = ejection;
+    this.#eject = eject;
+  }
+
+  /** A request or connection is under way; `end` follows once. */
+  begin(): void {
+    this.#state.begin();
+  }
+
+  end(): void {
+    this.#state.end();
+  }
+
+  /** It has answered well, or as well as it is seen, after `ms`. */
+  succeeded(ms: number): void {
+    const slowMs = this.#ejection?.slowMs ?? Infinity;
+    if (ms > slowMs) this.failed(ms, 'too slow');
+    else this.#state.succeeded(ms, this.#ejection);
+  }
+
+  failed(ms: number, error: number | ErrorKind): void {
+    const ejection = this.#ejection;
+    if (this.#state.failed(ms, error, ejection) && ejection) this.#eject(ejection);
+  }
+}

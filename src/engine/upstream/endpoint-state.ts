@@ -1,0 +1,183 @@
+import type { Ejection } from '../../ir/upstream.js';
+import {
+  EJECTED,
+  EJECTED_UNTIL,
+  EJECTIONS,
+  type EndpointBoard,
+  ERRORS,
+  IN_FLIGHT,
+  LAST_ERROR,
+  LATENCY,
+  LATENCY_AT,
+  msOf,
+  PROBED_OUT,
+  STREAK,
+  ticksOf,
+  WARM_SINCE,
+} from './endpoint-board.js';
+
+/** Errors that have no status, as the board keeps them: smaller than any status. */
+export const ERROR_KINDS = ['', 'no connection', 'no answer in time', 'a broken answer', 'too slow'] as const;
+export type ErrorKind = Exclude<(typeof ERROR_KINDS)[number], ''>;
+
+/** Statuses of gRPC stand above those of HTTP. */
+export const GRPC_STATUS = 1_000;
+
+/** How fast the average of the latency forgets. */
+const LATENCY_MEMORY_MS = 10_000;
+/** An error is no quick answer: who fails at once would get everything. */
+const ERROR_LATENCY_MS = 1_000;
+/** The least share of an endpoint that has just come. */
+const LEAST_WARMTH = 0.1;
+
+/** One endpoint as all threads see it. */
+export class EndpointState {
+  readonly row: number;
+  readonly #board: EndpointBoard;
+  readonly #cells: Int32Array;
+  readonly #at: number;
+
+  constructor(board: EndpointBoard, row: number) {
+    this.row = row;
+    this.#board = board;
+    this.#cells = board.cells;
+    this.#at = board.at(row);
+  }
+
+  isOn(board: EndpointBoard): boolean {
+    return this.#board === board;
+  }
+
+  get inFlight(): number {
+    return this.#read(IN_FLIGHT);
+  }
+
+  /** In ms; 0: nobody knows. */
+  get latencyMs(): number {
+    return this.#read(LATENCY) / 1_000;
+  }
+
+  get ejections(): number {
+    return this.#read(EJECTIONS);
+  }
+
+  get isProbedOut(): boolean {
+    return this.#read(PROBED_OUT) === 1;
+  }
+
+  /** Time in ms until it comes back; 0: it is not ejected. */
+  get ejectedForMs(): number {
+    if (this.#read(EJECTED) === 0) return 0;
+    return Math.max(0, msOf((this.#read(EJECTED_UNTIL) - this.#board.ticks) | 0));
+  }
+
+  get lastError(): string {
+    const error = this.#read(LAST_ERROR);
+    if (error >= GRPC_STATUS) return `gRPC status ${String(error - GRPC_STATUS)}`;
+    return ERROR_KINDS[error] ?? `status ${String(error)}`;
+  }
+
+  /** What it may get of its full share, up to 1, while it starts slowly. */
+  warmth(slowStartMs: number): number {
+    const since = this.#read(WARM_SINCE);
+    if (since === 0) return 1;
+    const elapsedMs = msOf((this.#board.ticks - since) | 0);
+    if (elapsedMs >= 0 && elapsedMs < slowStartMs) return Math.max(LEAST_WARMTH, elapsedMs / slowStartMs);
+    this.#write(WARM_SINCE, 0);
+    return 1;
+  }
+
+  /** It has just come: what was counted in its row was somebody else's. */
+  reset(isWarm: boolean): void {
+    const inFlight = this.inFlight;
+    for (let cell = 0; cell <= LAST_ERROR; cell++) this.#write(cell, 0);
+    this.#write(IN_FLIGHT, inFlight);
+    if (!isWarm) this.#write(WARM_SINCE, this.#board.ticks);
+  }
+
+  begin(): void {
+    Atomics.add(this.#cells, this.#at + IN_FLIGHT, 1);
+    this.#board.own[this.row] = (this.#board.own[this.row] ?? 0) + 1;
+  }
+
+  end(): void {
+    Atomics.sub(this.#cells, this.#at + IN_FLIGHT, 1);
+    this.#board.own[this.row] = (this.#board.own[this.row] ?? 0) - 1;
+  }
+
+  /** It has answered. */
+  succeeded(ms: number, ejection: Ejection | undefined): void {
+    this.#noteLatency(ms);
+    if (!ejection || this.#read(EJECTED) === 1) return;
+    if (this.#read(ERRORS) !== 0) this.#write(ERRORS, 0);
+    if (this.#read(STREAK) !== 0 && this.#isSteady(ejection)) this.#write(STREAK, 0);
+  }
+
+  /**
+   * It has failed. True: as often in a row as `ejection` allows. What was on its way while it was taken out says nothing
+   * new.
+   */
+  failed(ms: number, error: number | ErrorKind, ejection: Ejection | undefined): boolean {
+    this.#noteLatency(Math.max(ms, ERROR_LATENCY_MS));
+    this.#write(LAST_ERROR, typeof error === 'number' ? error : ERROR_KINDS.indexOf(error));
+    if (!ejection || this.#read(EJECTED) === 1) return false;
+    return Atomics.add(this.#cells, this.#at + ERRORS, 1) + 1 >= ejection.errors;
+  }
+
+  /** To be called within `EndpointBoard.decide`. */
+  eject(ejection: Ejection): void {
+    const streak = this.#read(STREAK) + 1;
+    this.#write(STREAK, streak);
+    this.#write(EJECTED_UNTIL, (this.#board.ticks + ticksOf(timeOut(ejection, streak))) | 0);
+    this.#write(EJECTIONS, this.ejections + 1);
+    this.#write(EJECTED, 1);
+    this.#board.changed();
+  }
+
+  /** Its time out is over: it is back, and out again with its next error. True: now. */
+  returnWhenDue(errors: number): boolean {
+    if (this.#read(EJECTED) === 0 || this.ejectedForMs > 0) return false;
+    this.#write(ERRORS, errors - 1);
+    this.#write(WARM_SINCE, this.#board.ticks);
+    if (Atomics.compareExchange(this.#cells, this.#at + EJECTED, 1, 0) === 1) this.#board.changed();
+    return true;
+  }
+
+  /** What the prober has found. */
+  setProbedOut(isOut: boolean): void {
+    if (this.isProbedOut === isOut) return;
+    this.#write(PROBED_OUT, isOut ? 1 : 0);
+    if (!isOut) this.#write(WARM_SINCE, this.#board.ticks);
+    this.#board.changed();
+  }
+
+  /** In service for as long as it was out before: it is like any other. */
+  #isSteady(ejection: Ejection): boolean {
+    const sinceReturn = (this.#board.ticks - this.#read(EJECTED_UNTIL)) | 0;
+    return msOf(sinceReturn) >= timeOut(ejection, this.#read(STREAK));
+  }
+
+  /** Threads may overwrite each other's: it is an average. */
+  #noteLatency(ms: number): void {
+    const { ticks } = this.#board;
+    const before = this.#read(LATENCY);
+    const passedMs = msOf((ticks - this.#read(LATENCY_AT)) | 0);
+    // What came within the same instant counts a little, too.
+    const weight = before === 0 ? 1 : 1 - Math.exp(-Math.max(passedMs, 10) / LATENCY_MEMORY_MS);
+    this.#write(LATENCY, Math.max(1, Math.min(before + weight * (ms * 1_000 - before), 2 ** 31 - 1)));
+    this.#write(LATENCY_AT, ticks);
+  }
+
+  #read(cell: number): number {
+    return this.#cells[this.#at + cell] ?? 0;
+  }
+
+  #write(cell: number, value: number): void {
+    this.#cells[this.#at + cell] = value;
+  }
+}
+
+/** In ms, for the `streak`th time in a row. */
+function timeOut({ baseMs, maxMs }: Ejection, streak: number): number {
+  return Math.min(maxMs, baseMs * 2 ** (streak - 1));
+}

@@ -1,0 +1,50 @@
+import type { Upstream } from '../../ir/upstream.js';
+import { EndpointBoard, joinedRows } from './endpoint-board.js';
+import { EndpointState } from './endpoint-state.js';
+
+/** Endpoints that no other thread knows, at a time. */
+const OWN_ROWS = 1_024;
+
+/**
+ * Finds what is known of endpoints. Those that the main thread gave no row, because there are too many or because the
+ * data plane is alone, are known in this thread only.
+ */
+export class EndpointStates {
+  readonly #shared: EndpointBoard | undefined;
+  #own: EndpointBoard | undefined;
+  readonly #freeRows: number[] = [];
+  #nextRow = 0;
+
+  constructor(shared: EndpointBoard | undefined) {
+    this.#shared = shared;
+  }
+
+  /** Another number when an endpoint is out or back. */
+  get version(): number {
+    return (this.#shared?.version ?? 0) + (this.#own?.version ?? 0);
+  }
+
+  /** @param index of the endpoint in its upstream. */
+  of(upstream: Upstream, index: number): EndpointState {
+    const row = joinedRows(upstream)?.[index];
+    return this.#shared && row !== undefined && row >= 0
+      ? new EndpointState(this.#shared, row)
+      : this.#createOwn();
+  }
+
+  release(state: EndpointState): void {
+    if (this.#own && state.isOn(this.#own)) this.#freeRows.push(state.row);
+  }
+
+  /** Lets one thread at a time make a decision about several endpoints. */
+  decide(decision: () => void): void {
+    (this.#shared ?? this.#own)?.decide(decision);
+  }
+
+  #createOwn(): EndpointState {
+    this.#own ??= new EndpointBoard(EndpointBoard.allocate(1, OWN_ROWS), 0);
+    const state = new EndpointState(this.#own, this.#freeRows.pop() ?? this.#nextRow++ % OWN_ROWS);
+    state.reset(true);
+    return state;
+  }
+}

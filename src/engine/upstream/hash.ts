@@ -1,0 +1,21 @@
+/** FNV-1a over the characters, then mixed: every bit of the result depends on every character. */
+export function hashText(text: string, seed = 0): number {
+  let value = 0x811c9dc5 ^ seed;
+  for (let index = 0; index < text.length; index++) {
+    value = Math.imul(value ^ text.charCodeAt(index), 0x01000193);
+  }
+  return mix(value);
+}
+
+/** Another 32 bits made of two: as good as a hash of both. */
+export function combine(a: number, b: number): number {
+  return mix(a ^ Math.imul(b, 0x9e3779b1));
+}
+
+/** The finalizer of MurmurHash3. */
+function mix(value: number): number {
+  let h = value;
+  h = Math.imul(h ^ (h >>> 16), 0x85ebca6b);
+  h = Math.imul(h ^ (h >>> 13), 0xc2b2ae35);
+  return (h ^ (h >>> 16)) >>> 0;
+}

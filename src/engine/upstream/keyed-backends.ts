@@ -1,0 +1,33 @@
+import { backendNameOf, type RequestKey } from '../../ir/upstream.js';
+import type { BackendChoice, BackendEntry } from '../exchange/route-entry.js';
+import type { Asker } from '../exchange/upstream.js';
+import { hashText } from './hash.js';
+import { highestByWeight } from './rendezvous.js';
+import { hashOf } from './request-key.js';
+
+interface KeyedEntry {
+  readonly hash: number;
+  readonly weight: number;
+  readonly entry: BackendEntry;
+}
+
+/** Gives who has the same key the same backend; over all keys each backend gets its weight's share. */
+export class KeyedBackends implements BackendChoice {
+  readonly entries: readonly BackendEntry[];
+  readonly #key: RequestKey;
+  readonly #members: readonly KeyedEntry[];
+
+  constructor(entries: readonly BackendEntry[], key: RequestKey) {
+    this.entries = entries;
+    this.#key = key;
+    this.#members = entries.map((entry, index) => ({
+      hash: hashText(backendNameOf(entry.upstream?.key ?? `refusal ${String(index)}`), 3),
+      weight: entry.weight,
+      entry,
+    }));
+  }
+
+  next(asker: Asker): BackendEntry | undefined {
+    return highestByWeight(this.#members, hashOf(asker, this.#key))?.entry;
+  }
+}

@@ -1,0 +1,47 @@
+/**
+ * Rendezvous hashing (highest random weight): every key ranks all members by itself, so when one goes only its own keys
+ * move, and one that comes takes its share from all.
+ */
+import { combine } from './hash.js';
+
+/** Somebody that keys are given to. */
+export interface Ranked {
+  /** Of the name, see `hashText`. */
+  readonly hash: number;
+}
+
+/** The member that ranks first for the key, or second when the first is `avoided`. Undefined when there is none. */
+export function highest<T extends Ranked>(members: readonly T[], key: number, avoided?: T): T | undefined {
+  let best: T | undefined;
+  let bestScore = -1;
+  for (const member of members) {
+    if (member === avoided) continue;
+    const score = combine(key, member.hash);
+    if (score > bestScore) {
+      best = member;
+      bestScore = score;
+    }
+  }
+  return best ?? avoided;
+}
+
+const SPAN = 2 ** 32;
+
+/** The same with shares: over all keys each member gets its part of the sum of the weights. Weight 0 gets nothing. */
+export function highestByWeight<T extends Ranked & { readonly weight: number }>(
+  members: readonly T[],
+  key: number,
+): T | undefined {
+  let best: T | undefined;
+  let bestScore = -1;
+  for (const member of members) {
+    if (member.weight <= 0) continue;
+    // An exponential distribution for each; the shortest wait wins in proportion to the weights.
+    const score = -member.weight / Math.log((combine(key, member.hash) + 0.5) / SPAN);
+    if (score > bestScore) {
+      best = member;
+      bestScore = score;
+    }
+  }
+  return best;
+}

@@ -1,0 +1,36 @@
+import type { RequestKey } from '../../ir/upstream.js';
+import { clientAddress } from '../exchange/client-address.js';
+import { cookieOf } from '../exchange/cookies.js';
+import type { RequestHead } from '../exchange/heads.js';
+import { queryParam } from '../routing/query-string.js';
+import type { Asker } from '../exchange/upstream.js';
+import { hashText } from './hash.js';
+
+const BY_ADDRESS: RequestKey = { source: 'client-ip' };
+
+/** What tells the asker from others. Who lacks the header, cookie or parameter is known by the address. */
+export function requestKeyOf(asker: Asker, key: RequestKey = BY_ADDRESS): string {
+  if ('address' in asker) return asker.address;
+  return valueOf(asker.request, key) ?? clientAddress(asker);
+}
+
+export function hashOf(asker: Asker, key: RequestKey | undefined): number {
+  return hashText(requestKeyOf(asker, key));
+}
+
+function valueOf(request: RequestHead, key: RequestKey): string | undefined {
+  switch (key.source) {
+    case 'client-ip':
+      return undefined;
+    case 'host':
+      return request.hostname;
+    case 'uri':
+      return request.path;
+    case 'header':
+      return request.fields.get(key.name.toLowerCase());
+    case 'cookie':
+      return cookieOf(request.fields.getAll('cookie'), key.name);
+    case 'query':
+      return queryParam(request.path, key.name, request.queryStart + 1);
+  }
+}

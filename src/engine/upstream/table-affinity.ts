@@ -1,0 +1,67 @@
+import type { TablePersistence } from '../../ir/http.js';
+import { backendNameOf } from '../../ir/upstream.js';
+import type { Exchange } from '../exchange/exchange.js';
+import type { Affinity, BackendEntry } from '../exchange/route-entry.js';
+import { hashText } from './hash.js';
+import { requestKeyOf } from './request-key.js';
+import type { SessionTable, TableEntry } from './session-table.js';
+
+export interface TableAffinityOptions {
+  readonly persistence: TablePersistence;
+  /** Names the rule: sessions are not shared with others. */
+  readonly rule: string;
+  readonly entries: readonly BackendEntry[];
+  readonly table: SessionTable;
+  /** In ms since 1970. */
+  readonly now: () => number;
+}
+
+/** Keeps clients on their endpoint without anything that they carry. */
+export class TableAffinity implements Affinity {
+  readonly #options: TableAffinityOptions;
+
+  constructor(options: TableAffinityOptions) {
+    this.#options = options;
+  }
+
+  find(exchange: Exchange): { readonly backend: BackendEntry; readonly endpoint: string } | undefined {
+    const session = this.#sessionOf(this.#clientOf(exchange));
+    const backend = session && this.#options.entries.find((entry) => idOf(entry) === session.backend);
+    return backend && { backend, endpoint: session.endpoint };
+  }
+
+  remember(exchange: Exchange): void {
+    const { endpoint, backend } = exchange;
+    if (!endpoint || !backend?.upstream) return;
+    const client = this.#clientOf(exchange);
+    const nowMs = this.#options.now();
+    const known = this.#sessionOf(client);
+    const where = { backend: idOf(backend), endpoint: `${endpoint.address}:${endpoint.port}` };
+    this.#options.table.set(client, {
+      ...where,
+      createdAtMs: known?.createdAtMs ?? nowMs,
+      usedAtMs: nowMs,
+    });
+  }
+
+  #clientOf(exchange: Exchange): string {
+    const { persistence, rule } = this.#options;
+    return `${rule}|${requestKeyOf(exchange, persistence.key)}`;
+  }
+
+  #sessionOf(client: string): TableEntry | undefined {
+    const { table, persistence, now } = this.#options;
+    const session = table.find(client);
+    if (!session) return undefined;
+    const { absoluteTimeoutMs = Infinity, idleTimeoutMs = Infinity } = persistence;
+    const nowMs = now();
+    const isOver =
+      nowMs - session.createdAtMs > absoluteTimeoutMs || nowMs - session.usedAtMs > idleTimeoutMs;
+    return isOver ? undefined : session;
+  }
+}
+
+/** The same for a backend with other settings. */
+function idOf({ upstream }: BackendEntry): number {
+  return hashText(backendNameOf(upstream?.key ?? ''));
+}

@@ -1,0 +1,208 @@
+/**
+ * Stands before the connector of a watched endpoint: what an exchange says and hears passes through, and the endpoint's report
+ * learns how it went. Only upstreams with settings of their own pay for it.
+ */
+import { performance } from 'node:perf_hooks';
+import type { UpstreamEndpoint } from '../../ir/upstream.js';
+import type { Fields } from '../exchange/fields.js';
+import type { ResponseHead } from '../exchange/heads.js';
+import type { Piece } from '../exchange/piece.js';
+import type { TunnelEnd } from '../exchange/tunnel.js';
+import type {
+  EndpointConnector,
+  OutboundRequest,
+  UpstreamFailure,
+  UpstreamHandler,
+  UpstreamStream,
+} from '../exchange/upstream.js';
+import { FAILED, type WriteOutcome } from '../wire/wire.js';
+import type { EndpointReport } from './endpoint-report.js';
+import { type ErrorKind, GRPC_STATUS } from './endpoint-state.js';
+
+export class WatchedConnector implements EndpointConnector {
+  readonly endpoint: UpstreamEndpoint;
+  readonly #connector: EndpointConnector;
+  readonly #report: EndpointReport;
+
+  constructor(connector: EndpointConnector, report: EndpointReport) {
+    this.endpoint = connector.endpoint;
+    this.#connector = connector;
+    this.#report = report;
+  }
+
+  open(request: OutboundRequest, handler: UpstreamHandler): UpstreamStream {
+    const attempt = new WatchedAttempt(this.#report, handler);
+    attempt.begin(this.#connector.open(request, attempt));
+    return attempt;
+  }
+
+  retire(): void {
+    this.#connector.retire();
+  }
+
+  close(): void {
+    this.#connector.close();
+  }
+}
+
+/** Undefined: no fault of the endpoint. */
+const ERROR_OF: Readonly<Record<UpstreamFailure['kind'], ErrorKind | undefined>> = {
+  connect: 'no connection',
+  exhausted: undefined,
+  tls: 'no connection',
+  early: 'a broken answer',
+  timeout: 'no answer in time',
+  protocol: 'a broken answer',
+  truncated: 'a broken answer',
+};
+
+/** UNKNOWN, INTERNAL, UNAVAILABLE and DATA_LOSS: what HTTP would call 5xx. */
+const GRPC_ERRORS: ReadonlySet<string> = new Set(['2', '13', '14', '15']);
+
+class WatchedAttempt implements UpstreamHandler, UpstreamStream {
+  readonly #report: EndpointReport;
+  readonly #handler: UpstreamHandler;
+  readonly #startedAt = performance.now();
+  #stream: UpstreamStream | undefined;
+  #isOver = false;
+  /** Until the head of the response; -1: none has come. */
+  #headMs = -1;
+  #isJudged = false;
+  /** After 101: both directions are open, and end one by one. Else only the backend's counts. */
+  #isTunnel = false;
+  #open = 1;
+
+  constructor(report: EndpointReport, handler: UpstreamHandler) {
+    this.#report = report;
+    this.#handler = handler;
+  }
+
+  begin(stream: UpstreamStream): void {
+    this.#stream = stream;
+    this.#report.begin();
+  }
+
+  // — what the exchange asks —
+
+  get reused(): boolean {
+    return this.#stream?.reused ?? false;
+  }
+
+  get endpoint(): UpstreamEndpoint {
+    return this.#inner.endpoint;
+  }
+
+  sendData(piece: Piece): WriteOutcome {
+    const { last } = piece;
+    const outcome = this.#inner.sendData(piece);
+    // Of a plain request the response is still to come.
+    if (last && this.#isTunnel) this.#endDirection();
+    return outcome;
+  }
+
+  sendTrailers(fields: Fields): void {
+    this.#inner.sendTrailers(fields);
+  }
+
+  resume(): void {
+    this.#inner.resume();
+  }
+
+  tunnelEnd(): TunnelEnd | undefined {
+    return this.#inner.tunnelEnd();
+  }
+
+  abort(isLate = false): void {
+    if (isLate) this.#failed('no answer in time');
+    this.#end();
+    this.#inner.abort(isLate);
+  }
+
+  // — what the backend says —
+
+  onUpstreamInformational(head: ResponseHead): void {
+    this.#handler.onUpstreamInformational(head);
+  }
+
+  onUpstreamHead(head: ResponseHead, piece: Piece): WriteOutcome {
+    this.#headMs = performance.now() - this.#startedAt;
+    this.#judgeHead(head, piece.last);
+    if (head.status === 101) {
+      this.#isTunnel = true;
+      this.#open = 2;
+    } else if (piece.last) this.#end();
+    return this.#heard(this.#handler.onUpstreamHead(head, piece));
+  }
+
+  onUpstreamData(piece: Piece): WriteOutcome {
+    if (piece.last) this.#endDirection();
+    return this.#heard(this.#handler.onUpstreamData(piece));
+  }
+
+  onUpstreamTrailers(fields: Fields): void {
+    this.#judgeCall(fields);
+    this.#end();
+    this.#handler.onUpstreamTrailers(fields);
+  }
+
+  onUpstreamDrain(): void {
+    this.#handler.onUpstreamDrain();
+  }
+
+  onUpstreamFailure(failure: UpstreamFailure): void {
+    // The end of a connection that was kept says nothing of the endpoint.
+    const error = failure.kind === 'early' && this.reused ? undefined : ERROR_OF[failure.kind];
+    if (error !== undefined) this.#failed(error);
+    this.#isJudged = true;
+    this.#end();
+    this.#handler.onUpstreamFailure(failure);
+  }
+
+  get #inner(): UpstreamStream {
+    // `open` never calls the handler before it returns, so whoever calls has the stream.
+    if (!this.#stream) throw new Error('the attempt has not begun');
+    return this.#stream;
+  }
+
+  /** A call of gRPC says last how it went. */
+  #judgeHead({ status, fields }: ResponseHead, isOver: boolean): void {
+    if (status >= 500) this.#failed(status);
+    else if (isOver) this.#judgeCall(fields);
+    else if (fields.get('content-type')?.startsWith('application/grpc') !== true) this.#succeeded();
+  }
+
+  #judgeCall(fields: Fields): void {
+    const status = fields.get('grpc-status');
+    if (status !== undefined && GRPC_ERRORS.has(status)) this.#failed(GRPC_STATUS + Number(status));
+    else this.#succeeded();
+  }
+
+  #succeeded(): void {
+    if (this.#isJudged) return;
+    this.#isJudged = true;
+    this.#report.succeeded(this.#headMs);
+  }
+
+  #failed(error: number | ErrorKind): void {
+    if (this.#isJudged) return;
+    this.#isJudged = true;
+    this.#report.failed(this.#headMs < 0 ? performance.now() - this.#startedAt : this.#headMs, error);
+  }
+
+  /** Nobody wants the rest: the codec gives it up without another word. */
+  #heard(outcome: WriteOutcome): WriteOutcome {
+    if (outcome === FAILED) this.#end();
+    return outcome;
+  }
+
+  #endDirection(): void {
+    this.#open--;
+    if (this.#open <= 0) this.#end();
+  }
+
+  #end(): void {
+    if (this.#isOver) return;
+    this.#isOver = true;
+    this.#report.end();
+  }
+}

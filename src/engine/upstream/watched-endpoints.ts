@@ -1,0 +1,115 @@
+import type { Balancing, BackendSettings, Ejection, UpstreamEndpoint } from '../../ir/upstream.js';
+import type { Asker } from '../exchange/upstream.js';
+import { createPicker, type Member, type Picker } from './endpoint-picker.js';
+import type { EndpointState } from './endpoint-state.js';
+import type { EndpointStates } from './endpoint-states.js';
+import { hashText } from './hash.js';
+import { monotonicMs } from './monotonic.js';
+
+const IN_TURN: Balancing = { method: 'rr' };
+
+export interface WatchedEndpointsOptions {
+  readonly settings: BackendSettings;
+  readonly states: EndpointStates;
+  /** See `PickerOptions`. */
+  readonly usesTable: boolean;
+  readonly random?: () => number;
+  readonly now?: () => number;
+}
+
+/** What can be chosen, with how it is. */
+export interface Watched<C> {
+  readonly name: string;
+  readonly connector: C;
+  readonly state: EndpointState;
+  /** Chosen for its own sessions only. */
+  readonly isLeaving: boolean;
+}
+
+interface WatchedMember<C> extends Watched<C>, Member {}
+
+/** Chooses among the endpoints of an upstream that has settings of its own; those that are out get nothing. */
+export class WatchedEndpoints<C extends { readonly endpoint: UpstreamEndpoint }> {
+  readonly #options: WatchedEndpointsOptions;
+  readonly #now: () => number;
+  /** Those that anybody may get. */
+  #members: readonly WatchedMember<C>[] = [];
+  #leaving: readonly WatchedMember<C>[] = [];
+  #byName: ReadonlyMap<string, WatchedMember<C>> = new Map();
+  #usable: ReadonlySet<WatchedMember<C>> = new Set();
+  #picker: Picker<WatchedMember<C>> | undefined;
+  #version = -1;
+  /** When the next one that is out comes back. */
+  #dueAt = Infinity;
+
+  constructor(options: WatchedEndpointsOptions) {
+    this.#options = options;
+    this.#now = options.now ?? monotonicMs;
+  }
+
+  replace(endpoints: readonly Watched<C>[]): void {
+    const all = endpoints.map((one) => ({ ...one, hash: hashText(one.name), weight: 1 }));
+    this.#members = all.filter(({ isLeaving }) => !isLeaving);
+    this.#leaving = all.filter(({ isLeaving }) => isLeaving);
+    this.#byName = new Map(all.map((member) => [member.name, member]));
+    this.#version = -1;
+  }
+
+  choose(
+    preferred: string | undefined,
+    avoided: UpstreamEndpoint | undefined,
+    asker: Asker | undefined,
+  ): C | undefined {
+    if (this.#version !== this.#options.states.version || this.#now() >= this.#dueAt) this.#refresh();
+    if (preferred !== undefined) {
+      const kept = this.#byName.get(preferred);
+      if (kept && this.#usable.has(kept)) return kept.connector;
+    }
+    const failed = avoided && this.#members.find(({ connector }) => connector.endpoint === avoided);
+    return this.#picker?.pick(failed, asker)?.connector;
+  }
+
+  /** An endpoint has failed once more than it may. */
+  eject(state: EndpointState, ejection: Ejection): void {
+    this.#options.states.decide(() => {
+      const out = this.#members.filter((one) => one.state.ejectedForMs > 0).length;
+      const { length } = this.#members;
+      // Whoever is alone has nobody to take over.
+      const most = length < 2 ? 0 : Math.max(1, Math.floor((length * ejection.maxPercent) / 100));
+      if (out < most && state.ejectedForMs === 0) state.eject(ejection);
+    });
+  }
+
+  #refresh(): void {
+    const { settings, states, usesTable, random = Math.random } = this.#options;
+    const errors = settings.ejection?.errors ?? 1;
+    for (const { state } of this.#byName.values()) state.returnWhenDue(errors);
+    this.#version = states.version;
+    const waits = [...this.#byName.values()].map(({ state }) => state.ejectedForMs).filter((ms) => ms > 0);
+    this.#dueAt = waits.length > 0 ? this.#now() + Math.min(...waits) : Infinity;
+    const usable = usableOf(this.#members, settings.panicPercent);
+    this.#usable = new Set([...usable, ...this.#leaving.filter(isWell)]);
+    this.#picker =
+      usable.length === 0
+        ? undefined
+        : createPicker(usable, settings.balancing ?? IN_TURN, {
+            slowStartMs: settings.slowStartMs ?? 0,
+            usesTable,
+            random,
+          });
+  }
+}
+
+function isWell({ state }: { readonly state: EndpointState }): boolean {
+  return !state.isProbedOut && state.ejectedForMs === 0;
+}
+
+/** Those that are not out; all, when too few are left for everybody's requests. */
+export function usableOf<M extends { readonly state: EndpointState }>(
+  members: readonly M[],
+  panicPercent = 0,
+): readonly M[] {
+  const usable = members.filter(isWell);
+  const isPanic = usable.length === 0 || usable.length * 100 < panicPercent * members.length;
+  return isPanic ? members : usable;
+}

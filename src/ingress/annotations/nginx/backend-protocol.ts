@@ -1,0 +1,49 @@
+import type { Ingress } from '../../../apis/ingress/index.js';
+import type { AnnotationReader } from '../annotation-reader.js';
+import type { BackendTlsTraits, IngressTraits } from '../ingress-traits.js';
+import { readLocalName } from './local-name.js';
+
+/** `backend-protocol`, and `proxy-ssl-…`, which count where it asks for TLS. */
+export function readBackendProtocol(annotations: AnnotationReader, ingress: Ingress): IngressTraits {
+  const protocol = annotations.text('backend-protocol')?.toUpperCase() ?? 'HTTP';
+  const backendTls = readBackendTls(annotations, ingress);
+  switch (protocol) {
+    case 'HTTP':
+      return {};
+    case 'HTTPS':
+      return { backendTls };
+    case 'GRPC':
+      return { traffic: { backends: { protocol: 'http2' } } };
+    case 'GRPCS':
+      return { traffic: { backends: { protocol: 'http2' } }, backendTls };
+    default:
+      annotations.unsupported(
+        'backend-protocol',
+        `"${protocol}" is not here, only HTTP, HTTPS, GRPC and GRPCS are`,
+      );
+      return {};
+  }
+}
+
+function readBackendTls(annotations: AnnotationReader, ingress: Ingress): BackendTlsTraits {
+  // The name of the server is always sent; versions and ciphers are those of OpenSSL's defaults.
+  annotations.ignore(
+    'proxy-ssl-server-name',
+    'proxy-ssl-protocols',
+    'proxy-ssl-ciphers',
+    'proxy-ssl-verify-depth',
+  );
+  const secret = readLocalName(annotations, 'proxy-ssl-secret', ingress);
+  const serverName = annotations.matching('proxy-ssl-name', {
+    form: /^[A-Za-z0-9.-]+$/,
+    what: 'name of a server',
+  });
+  const wantsProof = annotations.oneOf('proxy-ssl-verify', ['on', 'off']) === 'on';
+  if (wantsProof && secret === undefined)
+    annotations.refuse('proxy-ssl-verify', 'verifies nobody without proxy-ssl-secret');
+  return {
+    isVerified: wantsProof && secret !== undefined,
+    ...(serverName !== undefined && { serverName }),
+    ...(secret !== undefined && { secret }),
+  };
+}

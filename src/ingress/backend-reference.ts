@@ -1,0 +1,17 @@
+import type { Service } from '../apis/core/index.js';
+import type { HttpBackendRef } from '../apis/gateway/index.js';
+import type { IngressBackend } from '../apis/ingress/index.js';
+
+/** An object that is no Service stays what it is: nothing here serves it, and the route says so. */
+export function toBackendRef(
+  { service, resource }: IngressBackend,
+  serviceOf: (name: string) => Service | undefined,
+): HttpBackendRef {
+  if (!service) {
+    const { apiGroup: group = '', kind = '', name = '' } = resource ?? {};
+    return { group, kind, name, weight: 1 };
+  }
+  const { name, port } = service;
+  const number = port.number ?? serviceOf(name)?.spec.ports.find((one) => one.name === port.name)?.port;
+  return { group: '', kind: 'Service', name, weight: 1, ...(number !== undefined && { port: number }) };
+}

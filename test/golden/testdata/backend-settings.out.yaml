@@ -1,0 +1,415 @@
+configuration:
+  listeners:
+    - key: tcp/[::]:1883
+      address: "::"
+      port: 1883
+      transport: tcp
+      protocol: tcp
+      servers:
+        - hostname: ""
+          listeners:
+            - Gateway/shop/edge/mqtt
+          application:
+            type: stream
+            route: TCPRoute/shop/mqtt
+            backends:
+              - weight: 1
+                filters: []
+                upstream: Service/shop/mqtt/1883/relay/cluster-ip~68c0ce
+    - key: tcp/[::]:80
+      address: "::"
+      port: 80
+      transport: tcp
+      protocol: http
+      servers:
+        - hostname: ""
+          listeners:
+            - Gateway/shop/edge/http
+          application:
+            type: http
+            virtualHosts:
+              - tcp/[::]:80|*|api.test
+              - tcp/[::]:80|*|shop.test
+    - key: udp/[::]:53
+      address: "::"
+      port: 53
+      transport: udp
+      protocol: udp
+      servers:
+        - hostname: ""
+          listeners:
+            - Gateway/shop/edge/dns
+          application:
+            type: stream
+            route: UDPRoute/shop/dns
+            backends:
+              - weight: 1
+                filters: []
+                upstream: Service/shop/mqtt/53/relay/udp/cluster-ip~1nf7pju
+  virtualHosts:
+    - key: tcp/[::]:80|*|api.test
+      hostname: api.test
+      routes:
+        - GRPCRoute/shop/api@Gateway/shop/edge
+    - key: tcp/[::]:80|*|shop.test
+      hostname: shop.test
+      routes:
+        - HTTPRoute/shop/web@Gateway/shop/edge
+  routes:
+    - key: GRPCRoute/shop/api@Gateway/shop/edge
+      kind: GRPCRoute
+      namespace: shop
+      name: api
+      createdAt: 0
+      rules:
+        - index: 0
+          matches:
+            - path:
+                type: prefix
+                value: ""
+              headers: []
+              queryParams: []
+          filters: []
+          backends:
+            - weight: 1
+              filters: []
+              upstream: Service/shop/cart/80/h2c~19itl8k
+          timeouts: {}
+    - key: HTTPRoute/shop/web@Gateway/shop/edge
+      kind: HTTPRoute
+      namespace: shop
+      name: web
+      createdAt: 0
+      rules:
+        - index: 0
+          name: kept
+          matches:
+            - path:
+                type: prefix
+                value: /kept
+              headers: []
+              queryParams: []
+          filters: []
+          backends:
+            - weight: 9
+              filters: []
+              upstream: Service/shop/web/80~bgl77m
+            - weight: 1
+              filters: []
+              upstream: Service/shop/cart/80~109ic7m
+          balancingKey:
+            source: header
+            name: X-User
+          timeouts: {}
+          sessionPersistence:
+            type: cookie
+            name: trickster_session_39917151
+            lifetime: permanent
+            absoluteTimeoutMs: 3600000
+            idleTimeoutMs: 600000
+          policy: proxy-08rz71lf0061s3a5wpgaxu
+        - index: 1
+          name: own-session
+          matches:
+            - path:
+                type: prefix
+                value: /own
+              headers: []
+              queryParams: []
+          filters: []
+          backends:
+            - weight: 1
+              filters: []
+              upstream: Service/shop/web/80~bgl77m
+          timeouts: {}
+          sessionPersistence:
+            type: cookie
+            name: own
+            lifetime: session
+          policy: proxy-08rz71lf0061s3a5wpgaxu
+        - index: 2
+          matches:
+            - path:
+                type: prefix
+                value: ""
+              headers: []
+              queryParams: []
+          filters: []
+          backends:
+            - weight: 1
+              filters: []
+              upstream: Service/shop/web/80~1ln9dfg
+          timeouts: {}
+  upstreams:
+    - key: Service/shop/cart/80/h2c~19itl8k
+      protocol: h2c
+      balancing:
+        method: lc
+      health:
+        probe:
+          type: grpc
+          service: cart
+        intervalMs: 10000
+        timeoutMs: 3000
+        failureThreshold: 3
+        recoveryThreshold: 3
+      ejection:
+        errors: 3
+        baseMs: 30000
+        maxMs: 300000
+        maxPercent: 50
+      slowStartMs: 30000
+      endpoints: []
+    - key: Service/shop/cart/80~109ic7m
+      protocol: http
+      balancing:
+        method: hrw
+        key:
+          source: header
+          name: X-User
+      health:
+        probe:
+          type: grpc
+          service: cart
+        intervalMs: 10000
+        timeoutMs: 3000
+        failureThreshold: 3
+        recoveryThreshold: 3
+      ejection:
+        errors: 3
+        baseMs: 30000
+        maxMs: 300000
+        maxPercent: 50
+      slowStartMs: 30000
+      endpoints: []
+    - key: Service/shop/mqtt/1883/relay/cluster-ip~68c0ce
+      protocol: stream
+      balancing:
+        method: hrw
+      proxyProtocol: 2
+      health:
+        probe:
+          type: tcp
+        intervalMs: 5000
+        timeoutMs: 3000
+        failureThreshold: 3
+        recoveryThreshold: 3
+      endpoints: []
+    - key: Service/shop/mqtt/53/relay/udp/cluster-ip~1nf7pju
+      protocol: stream
+      balancing:
+        method: hrw
+      endpoints: []
+    - key: Service/shop/web/80~1ln9dfg
+      protocol: http
+      balancing:
+        method: lc
+      slowStartMs: 5000
+      endpoints: []
+    - key: Service/shop/web/80~bgl77m
+      protocol: http
+      balancing:
+        method: hrw
+        key:
+          source: header
+          name: X-User
+      slowStartMs: 5000
+      endpoints: []
+  policies:
+    - key: proxy-08rz71lf0061s3a5wpgaxu
+      cacheName: default
+      keyHeaders: []
+      heuristicPercent: 10
+      requestHeaders: []
+      responseHeaders: []
+      collapsedForwarding: basic
+      resultHeader: expose
+      handler: proxy
+statuses:
+  - object: GRPCRoute shop/api
+    generation: 1
+    shape: route
+    parents:
+      - parentRef:
+          group: gateway.networking.k8s.io
+          kind: Gateway
+          namespace: shop
+          name: edge
+        controllerName: trickstercache.org/gateway-controller
+        conditions:
+          - "Accepted True Accepted: The route is accepted"
+          - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
+  - object: Gateway shop/edge
+    generation: 1
+    shape: gateway
+    conditions:
+      - "Accepted True Accepted: The Gateway is accepted"
+      - "Programmed True Programmed: The Gateway is served"
+      - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
+    addresses:
+      - type: IPAddress
+        value: 192.0.2.1
+    listeners:
+      - name: http
+        supportedKinds: GRPCRoute, HTTPRoute
+        attachedRoutes: 2
+        conditions:
+          - "Accepted True Accepted: The listener is accepted"
+          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
+          - "Programmed True Programmed: The listener is served"
+        sockets:
+          - tcp/[::]:80
+      - name: mqtt
+        supportedKinds: TCPRoute
+        attachedRoutes: 1
+        conditions:
+          - "Accepted True Accepted: The listener is accepted"
+          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
+          - "Programmed True Programmed: The listener is served"
+        sockets:
+          - tcp/[::]:1883
+      - name: dns
+        supportedKinds: UDPRoute
+        attachedRoutes: 1
+        conditions:
+          - "Accepted True Accepted: The listener is accepted"
+          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
+          - "Programmed True Programmed: The listener is served"
+        sockets:
+          - udp/[::]:53
+    attachedListenerSets: 0
+  - object: GatewayClass lab
+    generation: 1
+    conditions:
+      - "Accepted True Accepted: The GatewayClass is accepted by this controller"
+  - object: HTTPRoute shop/web
+    generation: 1
+    shape: route
+    parents:
+      - parentRef:
+          group: gateway.networking.k8s.io
+          kind: Gateway
+          namespace: shop
+          name: edge
+        controllerName: trickstercache.org/gateway-controller
+        conditions:
+          - "Accepted True Accepted: The route is accepted"
+          - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
+  - object: TCPRoute shop/mqtt
+    generation: 1
+    shape: route
+    parents:
+      - parentRef:
+          group: gateway.networking.k8s.io
+          kind: Gateway
+          namespace: shop
+          name: edge
+          sectionName: mqtt
+        controllerName: trickstercache.org/gateway-controller
+        conditions:
+          - "Accepted True Accepted: The route is accepted"
+          - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
+  - object: TricksterCachePolicy shop/sticky
+    generation: 1
+    shape: policy
+    ancestors:
+      - ancestorRef:
+          group: gateway.networking.k8s.io
+          kind: HTTPRoute
+          namespace: shop
+          name: web
+          sectionName: kept
+        controllerName: trickstercache.org/gateway-controller
+        conditions:
+          - "Accepted True Accepted: The policy is accepted"
+          - "Effective True Effective: Requests are served as the policy says"
+          - "ResolvedRefs True ResolvedRefs: All names in the policy are configured"
+      - ancestorRef:
+          group: gateway.networking.k8s.io
+          kind: HTTPRoute
+          namespace: shop
+          name: web
+          sectionName: own-session
+        controllerName: trickstercache.org/gateway-controller
+        conditions:
+          - "Accepted True Accepted: The policy is accepted"
+          - "Effective True Effective: Requests are served as the policy says"
+          - "ResolvedRefs True ResolvedRefs: All names in the policy are configured"
+  - object: TricksterTrafficPolicy shop/cart
+    generation: 1
+    shape: policy
+    ancestors:
+      - ancestorRef:
+          group: ""
+          kind: Service
+          namespace: shop
+          name: cart
+        controllerName: trickstercache.org/gateway-controller
+        conditions:
+          - "Accepted True Accepted: The policy is accepted"
+          - "Effective True Effective: Requests are served as the policy says"
+          - "ResolvedRefs True ResolvedRefs: Everything that the policy refers to is there"
+  - object: TricksterTrafficPolicy shop/gentle
+    generation: 1
+    shape: policy
+    ancestors:
+      - ancestorRef:
+          group: ""
+          kind: Service
+          namespace: shop
+          name: web
+        controllerName: trickstercache.org/gateway-controller
+        conditions:
+          - "Accepted True Accepted: The policy is accepted"
+          - "Effective True Effective: Requests are served as the policy says"
+          - "ResolvedRefs True ResolvedRefs: Everything that the policy refers to is there"
+  - object: TricksterTrafficPolicy shop/mqtt
+    generation: 1
+    shape: policy
+    ancestors:
+      - ancestorRef:
+          group: ""
+          kind: Service
+          namespace: shop
+          name: mqtt
+        controllerName: trickstercache.org/gateway-controller
+        conditions:
+          - "Accepted True Accepted: The policy is accepted"
+          - "Effective True Effective: Requests are served as the policy says"
+          - "ResolvedRefs True ResolvedRefs: Everything that the policy refers to is there"
+  - object: TricksterTrafficPolicy shop/mqtt-clients
+    generation: 1
+    shape: policy
+    ancestors:
+      - ancestorRef:
+          group: ""
+          kind: Service
+          namespace: shop
+          name: mqtt
+        controllerName: trickstercache.org/gateway-controller
+        conditions:
+          - "Accepted True Accepted: The policy is accepted"
+          - "Effective True Effective: Requests are served as the policy says"
+          - "ResolvedRefs True ResolvedRefs: Everything that the policy refers to is there"
+  - object: UDPRoute shop/dns
+    generation: 1
+    shape: route
+    parents:
+      - parentRef:
+          group: gateway.networking.k8s.io
+          kind: Gateway
+          namespace: shop
+          name: edge
+          sectionName: dns
+        controllerName: trickstercache.org/gateway-controller
+        conditions:
+          - "Accepted True Accepted: The route is accepted"
+          - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
+events:
+  - "Warning GRPCRoute shop/api NoEndpoints: Service shop/cart has no ready endpoint for port 80, its share answers 503"
+  - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
+  - "Warning HTTPRoute shop/web NoEndpoints: Service shop/cart has no ready endpoint for port 80, its share answers 503"
+  - "Warning HTTPRoute shop/web NoEndpoints: Service shop/web has no ready endpoint for port 80, its share answers 503"

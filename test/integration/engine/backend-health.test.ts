@@ -1,0 +1,234 @@
+import { get } from 'node:http';
+
+import { expect } from 'chai';
+
+import { SESSION_KEYS } from '../../../src/engine/data-plane/process-keys.js';
+import { WorkerPool } from '../../../src/engine/workers/worker-pool.js';
+import type { HttpTimeouts, SessionPersistence } from '../../../src/ir/http.js';
+import type { ProxyConfiguration } from '../../../src/ir/proxy-configuration.js';
+import type { BackendSettings, Ejection, HealthCheck } from '../../../src/ir/upstream.js';
+import { createLogger } from '../../../src/telemetry/logger.js';
+import { PrometheusMetrics } from '../../../src/telemetry/metrics.js';
+import { MoodyOrigin } from '../../support/engine/moody-origin.js';
+import { simpleConfiguration } from '../../support/engine/simple-configuration.js';
+import { freePort } from '../../support/free-port.js';
+import { until } from '../../support/until.js';
+
+interface Answer {
+  readonly status: number;
+  readonly body: string;
+  readonly cookie: string | undefined;
+}
+
+const EJECTION: Ejection = { errors: 3, baseMs: 300, maxMs: 10_000, maxPercent: 50 };
+const HEALTH: HealthCheck = {
+  probe: {
+    type: 'http',
+    method: 'GET',
+    path: '/health',
+    headers: [],
+    statuses: [[200, 299]],
+    answerHeaders: [],
+  },
+  intervalMs: 30,
+  timeoutMs: 200,
+  failureThreshold: 2,
+  recoveryThreshold: 2,
+};
+
+describe('Endpoints that are watched', function () {
+  this.timeout(20_000);
+
+  let pool: WorkerPool;
+  let port: number;
+  let origins: MoodyOrigin[];
+
+  beforeEach(async () => {
+    pool = new WorkerPool({
+      workers: 2,
+      dataPlane: {
+        wire: 'auto',
+        logLevel: 'silent',
+        reusePort: true,
+        caches: {},
+        negativeCaches: {},
+        tracers: {},
+        accessLog: { enabled: false, format: 'json', sampleRate: 1 },
+      },
+      logger: createLogger('silent'),
+      metrics: new PrometheusMetrics(),
+    });
+    pool.bus.publish(SESSION_KEYS, ['5e'.repeat(32)]);
+    port = await freePort();
+    origins = await Promise.all(['a', 'b', 'c'].map((name) => MoodyOrigin.start(name)));
+  });
+
+  afterEach(async () => {
+    await pool.close();
+    await Promise.all(origins.map((origin) => origin.close()));
+  });
+
+  const configurationOf = (
+    settings: BackendSettings,
+    rule: { timeouts?: HttpTimeouts; sessionPersistence?: SessionPersistence } = {},
+  ): ProxyConfiguration => {
+    const simple = simpleConfiguration({
+      port,
+      origins: origins.map((origin) => ({ address: '127.0.0.1', port: origin.port })),
+    });
+    return {
+      ...simple,
+      upstreams: simple.upstreams.map((upstream) => ({ ...upstream, ...settings })),
+      routes: simple.routes.map((route) => ({
+        ...route,
+        rules: route.rules.map((one) => ({ ...one, ...rule })),
+      })),
+    };
+  };
+
+  /** Each on a connection of its own, so that any worker may have it. */
+  const ask = (headers: Record<string, string> = {}): Promise<Answer> =>
+    new Promise((resolve, reject) => {
+      get({ host: '127.0.0.1', port, agent: false, headers }, (response) => {
+        let body = '';
+        response.setEncoding('utf8').on('data', (text: string) => (body += text));
+        response.on('end', () => {
+          const cookie = response.headers['set-cookie']?.[0]?.split(';')[0];
+          resolve({ status: response.statusCode ?? 0, body, cookie });
+        });
+      }).on('error', reject);
+    });
+
+  const askMany = async (count: number): Promise<readonly Answer[]> => {
+    const answers: Answer[] = [];
+    for (let index = 0; index < count; index++) answers.push(await ask());
+    return answers;
+  };
+
+  const bodiesOf = (answers: readonly Answer[]): readonly string[] =>
+    [...new Set(answers.map(({ body }) => body))].sort();
+
+  it('takes out who answers 500 after a few requests, whichever worker has them, and tries again later', async () => {
+    await pool.apply(configurationOf({ ejection: EJECTION }));
+    await origins[0]!.become('failing');
+    const answers = await askMany(60);
+    expect(answers.filter(({ status }) => status === 500)).to.have.length.within(3, 6);
+    expect(pool.endpoints.impaired[0]?.out[0]?.problem).to.match(/last with status 500/);
+    await origins[0]!.become('well');
+    await until(async () => (await ask()).body === 'a');
+    expect(pool.endpoints.endpoints.map(({ ejections }) => ejections > 0)).to.include(true);
+  });
+
+  it('is out longer each time that it fails again at once', async () => {
+    await pool.apply(configurationOf({ ejection: { ...EJECTION, baseMs: 50 } }));
+    await origins[0]!.become('failing');
+    const startedAt = performance.now();
+    let failed = 0;
+    while (performance.now() - startedAt < 1_500) if ((await ask()).status === 500) failed++;
+    // 50, 100, 200, 400, 800 ms: one error for each return.
+    expect(failed).to.be.within(5, 10);
+  });
+
+  it('notices who hangs, when the time of the attempt is over', async () => {
+    const ejection = { ...EJECTION, baseMs: 10_000 };
+    await pool.apply(configurationOf({ ejection }, { timeouts: { backendRequestMs: 50 } }));
+    await origins[1]!.become('hanging');
+    const answers = await askMany(40);
+    expect(answers.filter(({ status }) => status !== 200).length).to.be.at.most(4);
+    expect(pool.endpoints.impaired[0]?.out[0]?.problem).to.match(/no answer in time/);
+  });
+
+  it('asks with health checks, sends nothing to who fails them, and notices when one is back', async () => {
+    await pool.apply(configurationOf({ health: HEALTH }));
+    await origins[2]!.become('gone');
+    await until(() => pool.endpoints.impaired.length > 0);
+    expect(pool.endpoints.impaired[0]?.out[0]?.problem).to.match(/ECONN/);
+    expect(bodiesOf(await askMany(12))).to.deep.equal(['a', 'b']);
+    await origins[2]!.become('well');
+    await until(() => pool.endpoints.impaired.length === 0);
+    expect(bodiesOf(await askMany(12))).to.deep.equal(['a', 'b', 'c']);
+  });
+
+  it('probes from one place, however many workers there are, and only while it is configured', async () => {
+    await pool.apply(configurationOf({ health: { ...HEALTH, intervalMs: 100 } }));
+    const startedAt = performance.now();
+    await until(() => origins.every(({ probed }) => probed >= 5));
+    expect(performance.now() - startedAt).to.be.above(400);
+    await pool.apply(configurationOf({}));
+    const before = origins.map(({ probed }) => probed);
+    await askMany(200);
+    expect(origins.map(({ probed }) => probed)).to.deep.equal(before);
+  });
+
+  it('uses all endpoints when none is well', async () => {
+    await pool.apply(configurationOf({ health: HEALTH }));
+    for (const origin of origins) await origin.become('failing');
+    await until(() => pool.endpoints.impaired[0]?.isPanic === true);
+    expect(bodiesOf(await askMany(12))).to.deep.equal(['a', 'b', 'c']);
+  });
+
+  it('moves a session once when its endpoint is out, and keeps it there', async () => {
+    const sessionPersistence = { type: 'cookie', name: 'home', lifetime: 'session' } as const;
+    await pool.apply(configurationOf({ health: HEALTH }, { sessionPersistence }));
+    const first = await ask();
+    const home = origins.find(({ name }) => name === first.body)!;
+    await home.become('failing');
+    await until(() => pool.endpoints.impaired.length > 0);
+    const moved = await ask({ cookie: first.cookie! });
+    expect(moved).to.include({ status: 200 });
+    expect(moved.body).not.to.equal(home.name);
+    await home.become('well');
+    await until(() => pool.endpoints.impaired.length === 0);
+    const cookie = moved.cookie!;
+    for (let index = 0; index < 6; index++) expect((await ask({ cookie })).body).to.equal(moved.body);
+  });
+
+  it('drains an endpoint that is about to end: who has a session there stays, nobody else comes', async () => {
+    const sessionPersistence = { type: 'cookie', name: 'home', lifetime: 'session' } as const;
+    const serving = configurationOf({}, { sessionPersistence });
+    await pool.apply(serving);
+    const { body, cookie = '' } = await ask();
+    const leaving = origins.find(({ name }) => name === body)!.port;
+    await pool.apply({
+      ...serving,
+      upstreams: serving.upstreams.map((upstream) => ({
+        ...upstream,
+        endpoints: upstream.endpoints.map((endpoint) =>
+          endpoint.port === leaving ? { ...endpoint, isLeaving: true } : endpoint,
+        ),
+      })),
+    });
+    expect(bodiesOf(await askMany(12)))
+      .to.have.length(2)
+      .and.not.include(body);
+    for (let index = 0; index < 6; index++) expect((await ask({ cookie })).body).to.equal(body);
+  });
+
+  it('keeps clients in a table that all workers share', async () => {
+    const sessionPersistence = {
+      type: 'table',
+      key: { source: 'header', name: 'X-User' },
+      lifetime: 'session',
+    } as const;
+    await pool.apply(configurationOf({}, { sessionPersistence }));
+    const user = { 'x-user': 'ann' };
+    const first = await ask(user);
+    for (let index = 0; index < 8; index++) expect((await ask(user)).body).to.equal(first.body);
+    expect(first.cookie).to.equal(undefined);
+    expect(bodiesOf(await askMany(12))).to.have.length(1);
+  });
+
+  it('sends to who has the fewest requests in flight of all workers', async () => {
+    await pool.apply(configurationOf({ balancing: { method: 'lc' } }));
+    for (const origin of origins) await origin.become('hanging');
+    const held: Promise<Answer>[] = [];
+    for (let count = 1; count <= 9; count++) {
+      held.push(ask());
+      await until(() => origins.reduce((sum, { asked }) => sum + asked, 0) === count);
+    }
+    expect(origins.map(({ asked }) => asked)).to.deep.equal([3, 3, 3]);
+    for (const origin of origins) origin.release();
+    await Promise.all(held);
+    await until(() => pool.endpoints.endpoints.every(({ inFlight }) => inFlight === 0));
+  });
+});
