@@ -1,0 +1,24 @@
+import type { PassOutcome } from '../aggregation/control-pass.js';
+
+/** Annotations whose value is the name of a Secret. */
+const OF_SECRETS = ['auth-secret', 'auth-tls-secret', 'proxy-ssl-secret'].map(
+  (name) => `nginx.ingress.kubernetes.io/${name}`,
+);
+
+/** Secrets (`namespace/name`) that Ingresses that are served name, with certificates or users: they may be of any type. */
+export function ingressSecrets({
+  cluster,
+  statuses,
+}: Pick<PassOutcome, 'cluster' | 'statuses'>): readonly string[] {
+  if (cluster.Ingress.size === 0) return [];
+  return statuses.flatMap(({ object: { kind, namespace, name } }) => {
+    const ingress = kind === 'Ingress' ? cluster.Ingress.get(`${namespace}/${name}`) : undefined;
+    const named = (ingress?.spec.tls ?? []).map(({ secretName }) => secretName);
+    const annotated = OF_SECRETS.map((name) => {
+      // Those of other namespaces count for nothing.
+      const [secret, from = namespace] = (ingress?.metadata.annotations?.[name] ?? '').split('/').reverse();
+      return from === namespace ? secret : '';
+    });
+    return [...named, ...annotated].flatMap((name = '') => (name === '' ? [] : [`${namespace}/${name}`]));
+  });
+}

@@ -1,0 +1,121 @@
+import { stringify } from 'yaml';
+
+import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
+import { loadOptions } from '../app/options/load-options.js';
+import type { Options } from '../app/options/options.js';
+import type { ReadIngresses } from '../app/read-ingresses.js';
+import { ingressSettings } from '../app/translation-settings.js';
+import { formatProblem } from '../files/file-problem.js';
+import { readFiles } from '../files/read-files.js';
+import { migrateIngresses, type Migration } from '../ingress/migrate/migrate-ingresses.js';
+import { type IngressSettings, NGINX_CONTROLLER } from '../ingress/settings.js';
+import { loadClientOf } from '../app/client-library.js';
+import { OperatorError } from '../util/errors.js';
+import { EXIT } from './exit-codes.js';
+import { describeFindings, describeReadiness, summarize } from './migrate-report.js';
+
+export interface MigrateOptions {
+  readonly config?: string;
+  readonly kubeconfig?: string;
+  readonly class?: string;
+  readonly gatewayClass: string;
+  readonly gatewayNamespace: string;
+  /** Only say how ready everything is. */
+  readonly check?: boolean;
+  readonly output: string;
+  /** What the path `-` stands for. */
+  readonly standardInput?: Buffer;
+}
+
+export interface MigrateOutput {
+  /** For standard output. */
+  readonly text: string;
+  /** For people, beside it. */
+  readonly report: string;
+  readonly exitCode: number;
+}
+
+/**
+ * `trickster-gateway migrate`: Ingresses as objects of the Gateway API, and what has no equivalent. Without a path those
+ * of the cluster.
+ */
+export async function migrateCommand(
+  paths: readonly string[],
+  options: MigrateOptions,
+): Promise<MigrateOutput> {
+  const { options: loaded } = loadOptions(options.config);
+  const { cluster, problems, knowsSecrets, exitCode } =
+    paths.length === 0
+      ? await fromCluster(options, loaded.kubernetes.ingress.nginxConfigMap)
+      : fromFiles(paths, options.standardInput);
+  const migration = migrateIngresses(cluster, {
+    ingress: settingsFor(loaded, cluster, options.class),
+    controllerName: loaded.kubernetes.controllerName,
+    gatewayClass: options.gatewayClass,
+    gatewayNamespace: options.gatewayNamespace,
+    knowsSecrets,
+  });
+  const read = problems.map((problem) => `${problem}\n`).join('');
+  if (options.check === true) return { text: describeReadiness(migration), report: read, exitCode };
+  return {
+    text: print(migration, options.output),
+    report: `${read}${describeFindings(migration)}${summarize(migration)}`,
+    exitCode,
+  };
+}
+
+async function fromCluster(
+  { kubeconfig }: MigrateOptions,
+  nginxConfigMap: string | undefined,
+): Promise<ReadIngresses & { readonly exitCode: number }> {
+  const { readIngresses } = await loadClientOf(() => import('../app/read-ingresses.js'));
+  const read = await readIngresses(kubeconfig === undefined ? {} : { kubeconfig }, nginxConfigMap);
+  return { ...read, exitCode: read.problems.length === 0 ? EXIT.fine : EXIT.input };
+}
+
+function fromFiles(
+  paths: readonly string[],
+  standardInput?: Buffer,
+): ReadIngresses & { readonly exitCode: number } {
+  const { cluster, problems } = readFiles(paths, standardInput);
+  const errors = problems.filter(({ severity }) => severity === 'error');
+  return {
+    cluster,
+    problems: errors.map(formatProblem),
+    // Many keep them elsewhere: with none at all nothing can be said of one.
+    knowsSecrets: cluster.Secret.size > 0,
+    exitCode: errors.length === 0 ? EXIT.fine : EXIT.input,
+  };
+}
+
+/** Those of ingress-nginx and ours; of one class, whoever serves it. */
+function settingsFor(
+  { kubernetes, tls: { defaultCertificate } }: Options,
+  { IngressClass }: ClusterSnapshot,
+  className: string | undefined,
+): IngressSettings {
+  const settings = ingressSettings(kubernetes);
+  const controller = className === undefined ? undefined : IngressClass.get(className)?.spec.controller;
+  return {
+    ...settings,
+    controllers: new Set([
+      ...settings.controllers,
+      NGINX_CONTROLLER,
+      ...(controller === undefined ? [] : [controller]),
+    ]),
+    ...(className !== undefined && { className }),
+    ...(defaultCertificate &&
+      'secret' in defaultCertificate && { defaultCertificate: defaultCertificate.secret }),
+  };
+}
+
+function print({ objects }: Migration, output: string): string {
+  switch (output) {
+    case 'json':
+      return `${JSON.stringify({ apiVersion: 'v1', kind: 'List', items: objects }, undefined, 2)}\n`;
+    case 'yaml':
+      return objects.map((object) => stringify(object, { aliasDuplicateObjects: false })).join('---\n');
+    default:
+      throw new OperatorError('ERR_USAGE', `output ${output} is not one of yaml, json`);
+  }
+}

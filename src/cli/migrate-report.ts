@@ -1,0 +1,76 @@
+import type { Finding } from '../ingress/migrate/assess-ingress.js';
+import type { Migration } from '../ingress/migrate/migrate-ingresses.js';
+import { groupBy } from '../util/collections.js';
+import { count } from './left-alone.js';
+
+/** A line for each thing that somebody has to know or do. */
+export function describeFindings({ served }: Migration): string {
+  return served
+    .flatMap(({ ingress: { metadata }, findings }) =>
+      findings.map(
+        ({ what, message }) => `Ingress ${metadata.namespace}/${metadata.name}: ${what} ${message}\n`,
+      ),
+    )
+    .join('');
+}
+
+/** One line: what came of what. */
+export function summarize(migration: Migration): string {
+  const { objects, served, others } = migration;
+  const kinds = [...groupBy(objects, ({ kind }) => kind)].map(
+    ([kind, { length }]) => `${String(length)} ${kind}`,
+  );
+  const { closed, different } = readinessOf(migration);
+  const parts = [
+    `${count(served.length, 'Ingress', 'Ingresses')} became ${kinds.length > 0 ? kinds.join(', ') : 'nothing'}`,
+    ...(closed > 0 ? [`${String(closed)} not served until mended`] : []),
+    ...(different > 0 ? [`${String(different)} not quite as before`] : []),
+    ...(others.length > 0 ? [`${String(others.length)} of other controllers left alone`] : []),
+  ];
+  return `${parts.join('; ')}\n`;
+}
+
+/** How ready everything is, in numbers, and what stands in the way, most frequent first. */
+export function describeReadiness(migration: Migration): string {
+  const { served, others } = migration;
+  if (served.length + others.length === 0) return 'no Ingress found\n';
+  const { ready, different, closed } = readinessOf(migration);
+  const hosts = new Set(
+    served.flatMap(({ ingress }) => (ingress.spec.rules ?? []).map(({ host = '*' }) => host)),
+  );
+  const namespaces = new Set(served.map(({ ingress }) => ingress.metadata.namespace));
+  const row = (number: number, meaning: string): string => {
+    const share = served.length === 0 ? 0 : Math.floor((number / served.length) * 100);
+    return `${String(number).padStart(6)}  ${`${String(share)} %`.padStart(5)}  ${meaning}\n`;
+  };
+  return [
+    `${count(served.length, 'Ingress', 'Ingresses')} with ${count(hosts.size, 'host')} in ${count(namespaces.size, 'namespace')}\n`,
+    row(ready, 'behave as before'),
+    row(different, 'are served, but not quite as before'),
+    row(closed, 'are not served until something is mended'),
+    ...(others.length > 0
+      ? [`${String(others.length).padStart(6)}         of other controllers, not counted\n`]
+      : []),
+    ...obstacles(served.flatMap(({ findings }) => findings.filter(({ effect }) => effect !== 'none'))),
+  ].join('');
+}
+
+function readinessOf({ served }: Migration): Readonly<Record<'ready' | 'different' | 'closed', number>> {
+  const effects = served.map(
+    ({ findings }) => new Set(findings.map(({ effect }) => effect).filter((effect) => effect !== 'none')),
+  );
+  const closed = effects.filter((effect) => effect.has('closed')).length;
+  const ready = effects.filter((effect) => effect.size === 0).length;
+  return { ready, closed, different: served.length - ready - closed };
+}
+
+function obstacles(findings: readonly Finding[]): readonly string[] {
+  const counts = [...groupBy(findings, ({ what }) => what.replace(/\[\d+\]/g, '[]'))]
+    .map(([what, { length }]) => [what, length] as const)
+    .sort(([a, x], [b, y]) => y - x || a.localeCompare(b, 'en'));
+  if (counts.length === 0) return [];
+  return [
+    '\nwhat to look at (`migrate` without --check says why):\n',
+    ...counts.map(([what, number]) => `${String(number).padStart(6)}  ${what}\n`),
+  ];
+}

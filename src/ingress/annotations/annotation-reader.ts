@@ -1,0 +1,168 @@
+/** Something about one annotation that its author should hear of. */
+export interface AnnotationProblem {
+  readonly annotation: string;
+  /** The ConfigMap that says it instead, for all Ingresses. */
+  readonly configMap?: string;
+  /** `unsupported`: well written, but not done here. */
+  readonly type: 'invalid' | 'unsupported';
+  readonly message: string;
+  /** Whether it was to keep somebody out: what it guards is closed then. */
+  readonly isGuard: boolean;
+}
+
+/** How a problem is told of by whoever reads an annotation. */
+interface Severity {
+  readonly isGuard?: boolean;
+}
+
+/** What counts where an Ingress has no annotation. */
+interface AnnotationDefaults {
+  /** `namespace/name` of a ConfigMap. */
+  readonly from: string;
+  readonly values?: Readonly<Record<string, string>> | undefined;
+}
+
+/** The ways in which programs in Go read a truth value, and so their users write it. */
+export function readFlag(text: string): boolean | undefined {
+  if (/^(1|t|T|true|True|TRUE)$/.test(text)) return true;
+  return /^(0|f|F|false|False|FALSE)$/.test(text) ? false : undefined;
+}
+
+/**
+ * The annotations of one Ingress that begin with one prefix, read by their names without it. A value that cannot be read
+ * becomes a problem and counts as absent; so does, in the end, each annotation that nobody asked for.
+ */
+export class AnnotationReader {
+  readonly #prefix: string;
+  readonly #values: ReadonlyMap<string, string>;
+  readonly #defaults: AnnotationDefaults;
+  readonly #asked = new Set<string>();
+  readonly #problems: AnnotationProblem[] = [];
+
+  constructor(
+    prefix: string,
+    annotations: Readonly<Record<string, string>> = {},
+    defaults: AnnotationDefaults = { from: '' },
+  ) {
+    this.#prefix = prefix;
+    this.#defaults = defaults;
+    this.#values = new Map(
+      Object.entries(annotations).flatMap(([name, value]) =>
+        name.startsWith(prefix) ? [[name.slice(prefix.length), value] as const] : [],
+      ),
+    );
+  }
+
+  get isEmpty(): boolean {
+    return this.#values.size === 0;
+  }
+
+  text(name: string): string | undefined {
+    return this.own(name) ?? this.setting(name);
+  }
+
+  /** What this Ingress says itself. */
+  own(name: string): string | undefined {
+    this.#asked.add(name);
+    const value = this.#values.get(name)?.trim();
+    return value === '' ? undefined : value;
+  }
+
+  /** What holds for all Ingresses, whatever this one says. */
+  setting(name: string): string | undefined {
+    const values = this.#defaults.values ?? {};
+    const value = Object.hasOwn(values, name) ? values[name]?.trim() : undefined;
+    return value === '' ? undefined : value;
+  }
+
+  /** A text of a form, which `what` describes: whatever else it is does not get into a header or an address. */
+  matching(
+    name: string,
+    { form, what, ...severity }: Severity & { readonly form: RegExp; readonly what: string },
+  ): string | undefined {
+    const text = this.text(name);
+    if (text === undefined || form.test(text)) return text;
+    this.refuse(name, `"${text}" is no ${what}`, severity);
+    return undefined;
+  }
+
+  flag(name: string, severity?: Severity): boolean | undefined {
+    const text = this.text(name);
+    if (text === undefined) return undefined;
+    const value = readFlag(text);
+    if (value === undefined) this.refuse(name, `must be true or false, not "${text}"`, severity);
+    return value;
+  }
+
+  oneOf<const T extends string>(name: string, values: readonly T[], severity?: Severity): T | undefined {
+    const text = this.text(name);
+    if (text === undefined) return undefined;
+    const value = values.find((one) => one === text);
+    if (value === undefined) this.refuse(name, `must be ${values.join(' or ')}, not "${text}"`, severity);
+    return value;
+  }
+
+  integer(
+    name: string,
+    {
+      min = 0,
+      max = Number.MAX_SAFE_INTEGER,
+      ...severity
+    }: Severity & { readonly min?: number; readonly max?: number } = {},
+  ): number | undefined {
+    const text = this.text(name);
+    if (text === undefined) return undefined;
+    const value = /^[0-9]+$/.test(text) ? Number(text) : Number.NaN;
+    if (value >= min && value <= max) return value;
+    const range = max === Number.MAX_SAFE_INTEGER ? `of at least ${min}` : `from ${min} to ${max}`;
+    this.refuse(name, `must be a whole number ${range}, not "${text}"`, severity);
+    return undefined;
+  }
+
+  /** Values between commas. */
+  list(name: string): readonly string[] | undefined {
+    const values = this.text(name)
+      ?.split(',')
+      .map((value) => value.trim())
+      .filter((value) => value !== '');
+    return values && values.length > 0 ? values : undefined;
+  }
+
+  /** Annotations that change nothing here that a client could see. */
+  ignore(...names: readonly string[]): void {
+    for (const name of names) this.#asked.add(name);
+  }
+
+  refuse(name: string, why: string, severity: Severity = {}): void {
+    this.#report(name, 'invalid', why, severity);
+  }
+
+  unsupported(name: string, why: string, severity: Severity = {}): void {
+    this.#asked.add(name);
+    if (this.#values.has(name) || this.setting(name) !== undefined)
+      this.#report(name, 'unsupported', why, severity);
+  }
+
+  refuseDefault(name: string, why: string, { isGuard = false }: Severity = {}): void {
+    const { from } = this.#defaults;
+    this.#problems.push({ annotation: name, configMap: from, type: 'invalid', message: why, isGuard });
+  }
+
+  /** Everything that was wrong; to be asked when all that is known has been read. */
+  problems(): readonly AnnotationProblem[] {
+    for (const name of this.#values.keys())
+      if (!this.#asked.has(name)) this.#report(name, 'invalid', 'is not known', {});
+    return this.#problems;
+  }
+
+  #report(
+    name: string,
+    type: AnnotationProblem['type'],
+    message: string,
+    { isGuard = false }: Severity,
+  ): void {
+    this.#asked.add(name);
+    if (!this.#values.has(name)) this.refuseDefault(name, message, { isGuard });
+    else this.#problems.push({ annotation: `${this.#prefix}${name}`, type, message, isGuard });
+  }
+}

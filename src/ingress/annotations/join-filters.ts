@@ -1,0 +1,48 @@
+import type { HttpRouteFilter } from '../../apis/gateway/http-filter.js';
+import { groupBy } from '../../util/collections.js';
+
+/** A rule may have one filter of each kind but mirrors, so those of several annotations become one. */
+export function joinFilters(filters: readonly HttpRouteFilter[]): readonly HttpRouteFilter[] {
+  return [...groupBy(filters, ({ type }) => type).values()].flatMap((alike) => {
+    const [first, ...others] = alike;
+    return first?.type === 'RequestMirror' || !first ? alike : [others.reduce(joined, first)];
+  });
+}
+
+/** Filters of a location with those of its server: where the server sends clients they go, but headers of the location win. */
+export function joinWithServer(
+  own: readonly HttpRouteFilter[] = [],
+  server: readonly HttpRouteFilter[] = [],
+): readonly HttpRouteFilter[] {
+  const isRedirect = ({ type }: HttpRouteFilter): boolean => type === 'RequestRedirect';
+  return joinFilters([
+    ...server.filter((filter) => !isRedirect(filter)),
+    ...own,
+    ...server.filter(isRedirect),
+  ]);
+}
+
+function joined(a: HttpRouteFilter, b: HttpRouteFilter): HttpRouteFilter {
+  const requestHeaderModifier = joinedHeaders(a.requestHeaderModifier, b.requestHeaderModifier);
+  const responseHeaderModifier = joinedHeaders(a.responseHeaderModifier, b.responseHeaderModifier);
+  return {
+    ...a,
+    ...b,
+    ...(requestHeaderModifier && { requestHeaderModifier }),
+    ...(responseHeaderModifier && { responseHeaderModifier }),
+    ...(a.urlRewrite && { urlRewrite: { ...a.urlRewrite, ...b.urlRewrite } }),
+  };
+}
+
+type Headers = HttpRouteFilter['responseHeaderModifier'];
+
+function joinedHeaders(a: Headers, b: Headers): Headers {
+  if (!a || !b) return a ?? b;
+  const { set = [], add = [], remove = [] } = a;
+  const sets = [...set, ...(b.set ?? [])].map((one) => [one.name.toLowerCase(), one] as const);
+  return {
+    set: [...new Map(sets).values()],
+    add: [...add, ...(b.add ?? [])],
+    remove: [...remove, ...(b.remove ?? [])],
+  };
+}

@@ -1,0 +1,39 @@
+import type { Ingress } from '../../../apis/ingress/index.js';
+import type { TricksterTrafficPolicy } from '../../../apis/policy/traffic/trickster-traffic-policy.js';
+import type { AnnotationReader } from '../annotation-reader.js';
+import type { IngressTraits } from '../ingress-traits.js';
+import { readAddresses } from './addresses.js';
+import type { ReadingContext } from '../read-traits.js';
+import { readExternalAuth } from './external-auth.js';
+import { readBasicAuth } from './basic-auth.js';
+
+type Spec = TricksterTrafficPolicy['spec'];
+
+/** Who may come in: by address and by who it is, and whether one of both is enough (`satisfy`). */
+export function readAccess(
+  annotations: AnnotationReader,
+  ingress: Ingress,
+  context: ReadingContext,
+): IngressTraits {
+  const satisfy = annotations.oneOf('satisfy', ['all', 'any'], { isGuard: true }) ?? 'all';
+  const basic = readBasicAuth(annotations, ingress);
+  const external = readExternalAuth(annotations, ingress, context);
+  const ipACL = readAddresses(annotations);
+  if (!basic && !external) return ipACL ? { traffic: { ipACL } } : {};
+  return {
+    traffic: {
+      ...(ipACL && isAskedWith(satisfy, ipACL) && { ipACL }),
+      authentication: {
+        satisfy,
+        ...(basic && { basic }),
+        ...(external && { service: external.service }),
+      },
+    },
+    ...(external?.authPath !== undefined && { authPath: external.authPath }),
+  };
+}
+
+/** Where one is enough, an address that is only not denied has satisfied nobody. */
+function isAskedWith(satisfy: 'all' | 'any', { allow }: NonNullable<Spec['ipACL']>): boolean {
+  return satisfy === 'all' || allow !== undefined;
+}

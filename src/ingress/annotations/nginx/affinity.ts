@@ -1,0 +1,52 @@
+import type { TricksterTrafficPolicy } from '../../../apis/policy/traffic/trickster-traffic-policy.js';
+import type { AnnotationReader } from '../annotation-reader.js';
+import type { IngressTraits } from '../ingress-traits.js';
+
+type SessionCookie = NonNullable<NonNullable<TricksterTrafficPolicy['spec']['backends']>['sessionCookie']>;
+
+const TOKEN = /^[A-Za-z0-9!#$%&'*+.^_|~-]+$/;
+const SAME_SITES = ['None', 'Lax', 'Strict'] as const;
+
+/** `affinity: cookie` and what belongs to its cookie. */
+export function readAffinity(annotations: AnnotationReader): IngressTraits {
+  const isOn = annotations.oneOf('affinity', ['cookie']) !== undefined;
+  // A client stays while its endpoint is there, and moves once when it is not.
+  annotations.ignore(
+    'affinity-mode',
+    'session-cookie-change-on-failure',
+    'session-cookie-conditional-samesite-none',
+  );
+  const name =
+    annotations.matching('session-cookie-name', { form: TOKEN, what: 'name of a cookie' }) ?? 'INGRESSCOOKIE';
+  const expires = annotations.integer('session-cookie-expires');
+  const seconds = annotations.integer('session-cookie-max-age') ?? expires;
+  const sessionCookie = readAttributes(annotations);
+  if (!isOn) return {};
+  return {
+    cache: {
+      sticky: 'cookie',
+      stickyKey: name,
+      ...(seconds !== undefined && seconds > 0 && { stickyTTL: `${seconds}s` }),
+    },
+    traffic: { backends: { sessionCookie } },
+  };
+}
+
+function readAttributes(annotations: AnnotationReader): SessionCookie {
+  const path = annotations.matching('session-cookie-path', { form: /^\/[!-:<-~]*$/, what: 'path' });
+  const domain = annotations.matching('session-cookie-domain', {
+    form: /^\.?[A-Za-z0-9.-]+$/,
+    what: 'domain',
+  });
+  const secure = annotations.flag('session-cookie-secure');
+  const sameSite = annotations.text('session-cookie-samesite');
+  const known = SAME_SITES.find((one) => one.toLowerCase() === sameSite?.toLowerCase());
+  if (sameSite !== undefined && !known)
+    annotations.refuse('session-cookie-samesite', `must be None, Lax or Strict, not "${sameSite}"`);
+  return {
+    sameSite: known ?? 'Unset',
+    ...(path !== undefined && { path }),
+    ...(domain !== undefined && { domain }),
+    ...(secure !== undefined && { secure }),
+  };
+}

@@ -1,0 +1,44 @@
+import type { TricksterTrafficPolicy } from '../../../apis/policy/traffic/trickster-traffic-policy.js';
+import type { AnnotationReader } from '../annotation-reader.js';
+import type { IngressTraits } from '../ingress-traits.js';
+import { requestKeyOf, variablesIn } from './request-variables.js';
+
+type Balancing = NonNullable<NonNullable<TricksterTrafficPolicy['spec']['backends']>['balancing']>;
+
+/** `upstream-hash-by`, else `load-balance`; and `service-upstream`. */
+export function readBalancing(annotations: AnnotationReader): IngressTraits {
+  const algorithm = annotations.oneOf('load-balance', ['round_robin', 'ewma']);
+  const balancing = readHash(annotations) ?? (algorithm === 'ewma' ? { algorithm: 'lt' } : undefined);
+  const isService = annotations.flag('service-upstream') ?? false;
+  if (!balancing && !isService) return {};
+  return {
+    traffic: {
+      backends: { ...(balancing && { balancing }), ...(isService && { routingMode: 'service' }) },
+    },
+  };
+}
+
+function readHash(annotations: AnnotationReader): Balancing | undefined {
+  // One endpoint instead of a group of them: more than was asked for.
+  annotations.ignore('upstream-hash-by-subset', 'upstream-hash-by-subset-size');
+  const text = annotations.text('upstream-hash-by');
+  if (text === undefined) return undefined;
+  const key = toRequestKey(text);
+  if (key !== undefined) return { algorithm: 'hrw', key };
+  annotations.unsupported(
+    'upstream-hash-by',
+    `"${text}" is not one of $remote_addr, $host, $request_uri, $http_NAME, $cookie_NAME and $arg_NAME`,
+  );
+  return undefined;
+}
+
+/**
+ * The variable that says most. Text beside it tells nobody apart, and requests that have several in common have
+ * this one in common as well, so they find their endpoint.
+ */
+function toRequestKey(text: string): string | undefined {
+  const keys = variablesIn(text).flatMap((variable) =>
+    /^(request_)?uri$/.test(variable) ? 'uri' : (requestKeyOf(variable) ?? []),
+  );
+  return keys.find((key) => key !== 'host') ?? keys[0];
+}

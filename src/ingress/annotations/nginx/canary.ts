@@ -1,0 +1,42 @@
+import type { AnnotationReader } from '../annotation-reader.js';
+import type { CanaryTraits, IngressTraits } from '../ingress-traits.js';
+
+const LEAST_TOTAL = 100;
+
+/** `canary` and who gets it: by header, by cookie, else by weight. */
+export function readCanary(annotations: AnnotationReader): IngressTraits {
+  const isOn = annotations.flag('canary') ?? false;
+  const weight = annotations.integer('canary-weight') ?? 0;
+  const total = Math.max(LEAST_TOTAL, annotations.integer('canary-weight-total') ?? LEAST_TOTAL);
+  const header = readHeader(annotations);
+  const cookie = readToken(annotations, 'canary-by-cookie');
+  // Sessions stay where they began, canary or not.
+  annotations.ignore('affinity-canary-behavior');
+  if (!isOn) return {};
+  return {
+    canary: {
+      weight: Math.min(weight, total),
+      total,
+      ...(header && { header }),
+      ...(cookie !== undefined && { cookie }),
+    },
+  };
+}
+
+function readHeader(annotations: AnnotationReader): CanaryTraits['header'] {
+  const name = readToken(annotations, 'canary-by-header');
+  const value = annotations.text('canary-by-header-value');
+  const pattern = annotations.text('canary-by-header-pattern');
+  if (name === undefined) return undefined;
+  if (value !== undefined) return { name, match: { type: 'Exact', value } };
+  // There it may begin and end anywhere.
+  if (pattern !== undefined) return { name, match: { type: 'RegularExpression', value: `.*(${pattern}).*` } };
+  return { name };
+}
+
+function readToken(annotations: AnnotationReader, annotation: string): string | undefined {
+  const name = annotations.text(annotation);
+  if (name === undefined || /^[A-Za-z0-9!#$%&'*+.^_|~-]+$/.test(name)) return name;
+  annotations.refuse(annotation, `"${name}" is no name of a header or cookie`);
+  return undefined;
+}

@@ -1,0 +1,79 @@
+import type { Ingress } from '../../../apis/ingress/index.js';
+import type { AnnotationReader } from '../annotation-reader.js';
+import type { ClientCertificateTraits, IngressTraits } from '../ingress-traits.js';
+import { readLocalName } from './local-name.js';
+
+type Demand = NonNullable<ClientCertificateTraits['authentication']>;
+
+/** Headers by which backends hear of the certificate. */
+const HEADERS = {
+  verification: 'ssl-client-verify',
+  subject: 'ssl-client-subject-dn',
+  issuer: 'ssl-client-issuer-dn',
+};
+
+/** Nobody is asked, and clients do not get to write what backends believe. */
+const UNASKED: IngressTraits = {
+  filters: [
+    {
+      type: 'RequestHeaderModifier',
+      requestHeaderModifier: {
+        set: [{ name: HEADERS.verification, value: 'NONE' }],
+        remove: [HEADERS.subject, HEADERS.issuer],
+      },
+    },
+  ],
+};
+
+/** `auth-tls-…`: they hold for hosts, not for paths. */
+export function readClientCertificates(annotations: AnnotationReader, ingress: Ingress): IngressTraits {
+  // Who has issued a certificate has to be in the Secret itself, however deep the chain may be.
+  annotations.ignore('auth-tls-verify-depth');
+  const isWanted = annotations.text('auth-tls-secret') !== undefined;
+  const modes = ['on', 'off', 'optional', 'optional_no_ca'] as const;
+  const mode = annotations.oneOf('auth-tls-verify-client', modes, { isGuard: isWanted }) ?? 'on';
+  const commonName = annotations.text('auth-tls-match-cn');
+  const details = { headers: readHeaders(annotations), ...readErrorPage(annotations) };
+  const fault = isWanted ? faultOf(commonName, mode) : 'guards nothing without auth-tls-secret';
+  const isFaulty = commonName !== undefined && fault !== undefined;
+  if (isFaulty) annotations.refuse('auth-tls-match-cn', fault, { isGuard: isWanted });
+  if (!isWanted) return {};
+  if (mode === 'off' && !isFaulty) return UNASKED;
+  const name = readLocalName(annotations, 'auth-tls-secret', ingress);
+  if (name === undefined || isFaulty) return { clientCertificate: {} };
+  const authentication = {
+    ...demandOf(mode, commonName),
+    caFrom: { kind: 'Secret', name },
+    ...details,
+  } as const;
+  return { clientCertificate: { authentication } };
+}
+
+function faultOf(commonName: string | undefined, mode: string): string | undefined {
+  if (mode === 'off') return 'needs certificates, and auth-tls-verify-client is off';
+  return commonName?.startsWith('CN=') === false ? 'must begin with "CN="' : undefined;
+}
+
+function demandOf(mode: string, commonName: string | undefined): Demand {
+  return {
+    // Without a certificate there is no name that could match.
+    required: mode === 'on' || commonName !== undefined,
+    refuseInvalid: mode !== 'optional_no_ca',
+    unverifiedStatus: 400,
+    ...(commonName !== undefined && { subject: `.*(?:${commonName}).*` }),
+  };
+}
+
+function readHeaders(annotations: AnnotationReader): NonNullable<Demand['headers']> {
+  const isPassedOn = annotations.flag('auth-tls-pass-certificate-to-upstream') === true;
+  return { ...HEADERS, ...(isPassedOn && { certificate: 'ssl-client-cert' }) };
+}
+
+/** A page of the same host could not be seen by those who are sent there. */
+function readErrorPage(annotations: AnnotationReader): Pick<Demand, 'refusalURL'> {
+  const refusalURL = annotations.matching('auth-tls-error-page', {
+    form: /^https?:\/\/[!-~]{1,2000}$/,
+    what: 'address with https:// or http://, so clients get the status 400',
+  });
+  return refusalURL === undefined ? {} : { refusalURL };
+}

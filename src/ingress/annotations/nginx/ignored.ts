@@ -1,0 +1,44 @@
+import type { AnnotationReader } from '../annotation-reader.js';
+import type { IngressTraits } from '../ingress-traits.js';
+
+/** Buffers, logs and traces of nginx: no client sees a difference. */
+const NAMES = [
+  'client-body-buffer-size',
+  'connection-proxy-header',
+  'enable-access-log',
+  // Only ever looked at together with the ConfigMap, which whoever reads that does.
+  'enable-global-auth',
+  'enable-opentelemetry',
+  'enable-opentracing',
+  'enable-rewrite-log',
+  'fastcgi-index',
+  'fastcgi-params-configmap',
+  'http2-push-preload',
+  'influxdb-host',
+  'influxdb-measurement',
+  'influxdb-port',
+  'influxdb-server-name',
+  'opentelemetry-operation-name',
+  'opentelemetry-trust-incoming-span',
+  'opentracing-trust-incoming-span',
+  'proxy-buffer-size',
+  'proxy-buffering',
+  'proxy-buffers-number',
+  'proxy-busy-buffers-size',
+  'proxy-http-version',
+  'proxy-max-temp-file-size',
+  'proxy-request-buffering',
+  'use-port-in-redirects',
+];
+
+export function readIgnored(annotations: AnnotationReader): IngressTraits {
+  annotations.ignore(...NAMES);
+  if (annotations.flag('relative-redirects') === true)
+    annotations.unsupported('relative-redirects', 'is not honoured: redirects name their host');
+  for (const name of ['ssl-ciphers', 'ssl-prefer-server-ciphers'])
+    annotations.unsupported(name, 'is not honoured: TLS is 1.2 or 1.3 with the ciphers of OpenSSL');
+  if (annotations.flag('enable-influxdb') === true)
+    annotations.unsupported('enable-influxdb', 'is not honoured: metrics are there for Prometheus');
+  annotations.unsupported('stream-snippet', 'is not honoured: TCPRoutes and UDPRoutes say what is forwarded');
+  return {};
+}

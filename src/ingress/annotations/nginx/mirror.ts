@@ -1,0 +1,49 @@
+import type { Ingress } from '../../../apis/ingress/index.js';
+import type { AnnotationReader } from '../annotation-reader.js';
+import type { IngressTraits } from '../ingress-traits.js';
+
+/** Somebody who is asked for what the client has asked for. */
+const TARGET =
+  /^(?<place>(?<scheme>https?):\/\/(?<host>[a-zA-Z0-9.-]+)(?::(?<port>[0-9]{1,5}))?)(?<path>\/[^$\s]*)?\$request_uri$/;
+/** A Service by its name in the cluster's DNS. */
+const SERVICE = /^([a-z0-9-]+)\.([a-z0-9-]+)\.svc(?:\.cluster\.local)?\.?$/;
+
+type Change = Pick<NonNullable<IngressTraits['mirror']>, 'host' | 'withoutBody'>;
+
+/** `mirror-target`, `mirror-host` and `mirror-request-body`: a copy of each request, whose answer nobody sees. */
+export function readMirror(annotations: AnnotationReader, ingress: Ingress): IngressTraits {
+  const withoutBody = annotations.oneOf('mirror-request-body', ['on', 'off']) === 'off';
+  const host = annotations.matching('mirror-host', {
+    form: /^[A-Za-z0-9.-]+(:[0-9]{1,5})?$/,
+    what: 'host',
+  });
+  const target = annotations.text('mirror-target');
+  if (target === undefined) return {};
+  const change = { ...(host !== undefined && { host }), ...(withoutBody && { withoutBody }) };
+  const traits = copiesTo(target, change, ingress);
+  if (traits) return traits;
+  annotations.unsupported(
+    'mirror-target',
+    `is neither https, nor a Service such as http://copies.${ingress.metadata.namespace}.svc.cluster.local$request_uri, so nothing is copied`,
+  );
+  return {};
+}
+
+function copiesTo(target: string, change: Change, { metadata }: Ingress): IngressTraits | undefined {
+  const { place, scheme, host = '', port = '80', path = '' } = TARGET.exec(target)?.groups ?? {};
+  if (place === undefined) return undefined;
+  const base = path.replace(/\/$/, '');
+  if (scheme === 'https') return { mirror: { url: place + base, ...change } };
+  const [, name, namespace] = SERVICE.exec(host) ?? [];
+  if (name === undefined || base !== '') return undefined;
+  const isElsewhere = namespace !== metadata.namespace;
+  return toService({ name, port: Number(port), ...(isElsewhere && { namespace }) }, change);
+}
+
+/** As a route of the Gateway API says it, where that can. */
+function toService(service: { readonly name: string; readonly port: number }, change: Change): IngressTraits {
+  const backendRef = { group: '', kind: 'Service', ...service };
+  return Object.keys(change).length > 0
+    ? { mirror: { backendRef, ...change } }
+    : { filters: [{ type: 'RequestMirror', requestMirror: { backendRef } }] };
+}

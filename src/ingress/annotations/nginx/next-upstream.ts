@@ -1,0 +1,41 @@
+import type { AnnotationReader } from '../annotation-reader.js';
+import type { IngressTraits } from '../ingress-traits.js';
+
+/** What holds there unless it is said otherwise. */
+const DEFAULT_TRIES = 3;
+const MOST_ATTEMPTS = 10;
+const WORDS = new Set(['error', 'timeout', 'invalid_header', 'non_idempotent', 'off']);
+
+/** `proxy-next-upstream` and its tries: when a request is sent again, to another endpoint when there is one. */
+export function readNextUpstream(annotations: AnnotationReader): IngressTraits {
+  const tries = annotations.integer('proxy-next-upstream-tries');
+  const words = readConditions(annotations);
+  if (annotations.text('proxy-next-upstream-timeout') !== '0')
+    annotations.unsupported('proxy-next-upstream-timeout', 'is not here: proxy-next-upstream-tries is');
+  if (words === undefined && tries === undefined) return {};
+  const conditions = words ?? ['error', 'timeout'];
+  const statuses = conditions.flatMap((word) => (word.startsWith('http_') ? [Number(word.slice(5))] : []));
+  const attempts = conditions.includes('off')
+    ? 0
+    : // Without a limit there a request goes on until every endpoint has had it.
+      Math.min((tries ?? DEFAULT_TRIES) || Infinity, MOST_ATTEMPTS + 1) - 1;
+  return {
+    traffic: {
+      backends: {
+        retry: {
+          attempts,
+          ...(statuses.length > 0 && { statuses }),
+          ...(conditions.includes('non_idempotent') && { methods: 'all' }),
+        },
+      },
+    },
+  };
+}
+
+function readConditions(annotations: AnnotationReader): readonly string[] | undefined {
+  const words = annotations.text('proxy-next-upstream')?.split(/\s+/);
+  const bad = words?.find((word) => !WORDS.has(word) && !/^http_(403|404|429|500|502|503|504)$/.test(word));
+  if (bad === undefined) return words;
+  annotations.refuse('proxy-next-upstream', `"${bad}" is no condition of nginx`);
+  return undefined;
+}

@@ -1,0 +1,57 @@
+import type { Dialect } from '../read-traits.js';
+import { readAccess } from './access.js';
+import { readAffinity } from './affinity.js';
+import { readBackendProtocol } from './backend-protocol.js';
+import { readBalancing } from './balancing.js';
+import { readBodySize } from './body-size.js';
+import { readCanary } from './canary.js';
+import { readClientCertificates } from './client-certificates.js';
+import { readCors } from './cors.js';
+import { readDefaultBackend } from './default-backend.js';
+import { readDefaults } from './defaults.js';
+import { readFirewall } from './firewall.js';
+import { readHeaders } from './headers.js';
+import { readHosts } from './hosts.js';
+import { readHttpsRedirect } from './https-redirect.js';
+import { readIgnored } from './ignored.js';
+import { readLimits } from './limits.js';
+import { readMirror } from './mirror.js';
+import { readNextUpstream } from './next-upstream.js';
+import { readPlaces } from './places.js';
+import { readRedirects } from './redirects.js';
+import { readRewrite } from './rewrite.js';
+import { readSnippets } from './snippets/read-snippets.js';
+import { readTimeouts } from './timeouts.js';
+import { readTlsPassthrough } from './tls-passthrough.js';
+
+/** The annotations of ingress-nginx, each as its documentation and behaviour have it. */
+export const NGINX_DIALECT: Dialect = {
+  prefix: 'nginx.ingress.kubernetes.io/',
+  readers: [
+    readAccess,
+    readAffinity,
+    readBackendProtocol,
+    readBalancing,
+    readBodySize,
+    readCanary,
+    readClientCertificates,
+    readCors,
+    readDefaultBackend,
+    readDefaults,
+    readFirewall,
+    readHeaders,
+    readHosts,
+    readHttpsRedirect,
+    readIgnored,
+    readLimits,
+    readMirror,
+    readNextUpstream,
+    readPlaces,
+    readRedirects,
+    readRewrite,
+    readTimeouts,
+    readTlsPassthrough,
+    // Last, for what they answer everybody is answered.
+    readSnippets,
+  ],
+};

@@ -1,0 +1,50 @@
+import type { RequestRedirect } from '../../../apis/gateway/http-filter.js';
+import type { AnnotationReader } from '../annotation-reader.js';
+import type { IngressTraits } from '../ingress-traits.js';
+import { readLocation } from './location.js';
+
+export const REDIRECT_CODES = [301, 302, 303, 307, 308] as const;
+
+/** `temporal-redirect`, `permanent-redirect` and `app-root`; of the first two the first one counts. */
+export function readRedirects(annotations: AnnotationReader): IngressTraits {
+  const temporal = redirectOf(annotations, 'temporal-redirect', 302);
+  const permanent = redirectOf(annotations, 'permanent-redirect', 301);
+  const requestRedirect = temporal ?? permanent;
+  const appRoot = annotations.text('app-root');
+  const isPath = appRoot?.startsWith('/') ?? false;
+  if (appRoot !== undefined && !isPath) annotations.refuse('app-root', `must be a path, not "${appRoot}"`);
+  return {
+    ...(requestRedirect && { filters: [{ type: 'RequestRedirect', requestRedirect }] }),
+    ...(appRoot !== undefined && isPath && { appRoot }),
+  };
+}
+
+function redirectOf(
+  annotations: AnnotationReader,
+  name: string,
+  usual: RequestRedirect['statusCode'],
+): RequestRedirect | undefined {
+  const code = annotations.integer(`${name}-code`);
+  const statusCode = REDIRECT_CODES.find((one) => one === code);
+  if (code !== undefined && statusCode === undefined)
+    annotations.refuse(`${name}-code`, `must be ${REDIRECT_CODES.join(', ')}, not ${code}`);
+  const text = annotations.text(name);
+  if (text === undefined) return undefined;
+  const location = readLocation(text);
+  if (!location || location.path?.includes('$')) {
+    annotations.refuse(name, `must be a URL, which may end with $request_uri, not "${text}"`);
+    return undefined;
+  }
+  const { path, ...place } = location;
+  return {
+    ...place,
+    ...(path !== undefined && { path: { type: 'ReplaceFullPath', replaceFullPath: withoutQuery(path) } }),
+    statusCode: statusCode ?? usual,
+  };
+}
+
+/** The place is all that is meant: what the client has asked for is not put behind it. */
+export function withoutQuery(path: string): string {
+  const [, target = '', fragment = ''] = /^([^#]*)(.*)$/.exec(path) ?? [];
+  return `${target}?${fragment}`;
+}

@@ -1,0 +1,9 @@
+import type { AnnotationReader } from '../annotation-reader.js';
+
+/** What the ConfigMap of ingress-nginx has those answered who are beyond a limit. */
+export function refusalStatusOf(annotations: AnnotationReader, setting: string, usual: number): number {
+  const text = annotations.setting(setting);
+  if (text === undefined || /^[45][0-9]{2}$/.test(text)) return Number(text ?? usual);
+  annotations.refuseDefault(setting, `must be a status from 400 to 599, not "${text}"; ${usual} holds`);
+  return usual;
+}

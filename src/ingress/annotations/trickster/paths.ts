@@ -1,0 +1,16 @@
+import type { AnnotationReader } from '../annotation-reader.js';
+import type { IngressTraits } from '../ingress-traits.js';
+
+/** `use-regex` for paths of type `ImplementationSpecific`, and `rewrite-target` for what a path has matched. */
+export function readPaths(annotations: AnnotationReader): IngressTraits {
+  const hasRegex = annotations.flag('use-regex') ?? false;
+  const text = annotations.text('rewrite-target');
+  const isPath = text?.startsWith('/') ?? false;
+  if (text !== undefined && !isPath) annotations.refuse('rewrite-target', `must be a path, not "${text}"`);
+  const replacement = isPath ? text : undefined;
+  if (!hasRegex && replacement === undefined) return {};
+  return {
+    ownPaths: { hasRegex, ...(replacement !== undefined && { replacement }) },
+    ...(hasRegex && replacement !== undefined && { requestRewriter: [['path', 'expand', replacement]] }),
+  };
+}

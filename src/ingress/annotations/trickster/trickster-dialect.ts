@@ -1,0 +1,9 @@
+import type { Dialect } from '../read-traits.js';
+import { readCaching } from './caching.js';
+import { readPaths } from './paths.js';
+
+/** Annotations of the product's own. */
+export const TRICKSTER_DIALECT: Dialect = {
+  prefix: 'trickstercache.org/',
+  readers: [readCaching, readPaths],
+};

@@ -1,0 +1,73 @@
+import type { IngressBackend } from '../apis/ingress/index.js';
+import type { CanaryTraits } from './annotations/ingress-traits.js';
+import type { IngressHost } from './ingress-hosts.js';
+import type { ServedIngress } from './served-ingress.js';
+
+/** Another backend that gets some of the requests for a path. */
+export interface Canary extends CanaryTraits {
+  readonly backend: IngressBackend;
+}
+
+type Path = IngressHost['paths'][number];
+
+/**
+ * The Ingresses of a class, of which canaries serve nothing themselves: their backends belong to the paths of other Ingresses
+ * of their namespace that are the same. Of several for a path the first counts.
+ */
+export function withCanaries<T extends ServedIngress>(members: readonly T[]): readonly T[] {
+  const canaries = new Map<string, Canary>();
+  for (const { ingress, hosts, traits } of members) {
+    const { canary } = traits;
+    if (!canary) continue;
+    for (const [key, { backend }] of placesOf(ingress, hosts))
+      if (!canaries.has(key)) canaries.set(key, { ...canary, backend });
+  }
+  if (canaries.size === 0) return members;
+  const taken = new Set(
+    members
+      .filter(({ traits }) => !traits.canary)
+      .flatMap(({ ingress, hosts }) => placesOf(ingress, hosts).map(([key]) => key)),
+  );
+  return members.map((member) =>
+    member.traits.canary
+      ? { ...member, hosts: [], traits: judged(member, taken) }
+      : { ...member, hosts: member.hosts.map((host) => joined(member, host, canaries)) },
+  );
+}
+
+function placesOf(
+  { metadata }: ServedIngress['ingress'],
+  hosts: readonly IngressHost[],
+): readonly (readonly [key: string, path: Path])[] {
+  return hosts.flatMap(({ host, paths }) =>
+    paths.map((path) => [`${metadata.namespace} ${host} ${path.pathType} ${path.path}`, path] as const),
+  );
+}
+
+function joined(
+  { ingress }: ServedIngress,
+  host: IngressHost,
+  canaries: ReadonlyMap<string, Canary>,
+): IngressHost {
+  const paths = placesOf(ingress, [host]).map(([key, path]) => {
+    const canary = canaries.get(key);
+    return canary ? { ...path, canary } : path;
+  });
+  return { ...host, paths };
+}
+
+/** Whoever waits for the requests of a canary should hear that there are none. */
+function judged(
+  { ingress, hosts, traits }: ServedIngress,
+  taken: ReadonlySet<string>,
+): ServedIngress['traits'] {
+  const lost = placesOf(ingress, hosts).find(([key]) => !taken.has(key));
+  if (!lost) return traits;
+  const problem = {
+    annotation: 'nginx.ingress.kubernetes.io/canary',
+    type: 'invalid',
+    message: `has no other Ingress of this namespace with the same host, path and path type as ${lost[1].field}`,
+    isGuard: false,
+  } as const;
+  return { ...traits, problems: [...(traits.problems ?? []), problem] };
+}

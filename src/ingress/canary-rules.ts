@@ -1,0 +1,49 @@
+import type { HttpBackendRef, HttpRouteRule } from '../apis/gateway/index.js';
+import type { HttpHeaderMatch } from '../apis/gateway/http-route.js';
+import type { CanaryTraits } from './annotations/ingress-traits.js';
+
+interface Choice {
+  readonly header: HttpHeaderMatch;
+  readonly isCanary: boolean;
+}
+
+/** The rule for everybody, who go by weight, and those for who says what they want: header before cookie. */
+export function withCanary(
+  rule: HttpRouteRule,
+  { canary, backend }: { readonly canary: CanaryTraits; readonly backend: HttpBackendRef },
+): { readonly rule: HttpRouteRule; readonly chosen: readonly HttpRouteRule[] } {
+  const { weight, total } = canary;
+  const main = rule.backendRefs ?? [];
+  const shared = [...main.map((ref) => ({ ...ref, weight: total - weight })), { ...backend, weight }];
+  return {
+    rule: weight === 0 ? rule : { ...rule, backendRefs: shared },
+    chosen: choicesOf(canary).map(({ header, isCanary }) => ({
+      ...rule,
+      matches: rule.matches.map((match) => ({ ...match, headers: [...(match.headers ?? []), header] })),
+      backendRefs: isCanary ? [backend] : main,
+    })),
+  };
+}
+
+function choicesOf({ header, cookie }: CanaryTraits): readonly Choice[] {
+  return [
+    ...(header?.match ? [{ header: { name: header.name, ...header.match }, isCanary: true }] : []),
+    ...(header && !header.match
+      ? alwaysOrNever((value) => ({ type: 'Exact', name: header.name, value }))
+      : []),
+    ...(cookie === undefined
+      ? []
+      : alwaysOrNever((value) => ({
+          type: 'RegularExpression',
+          name: 'Cookie',
+          value: `(.*; *)?${cookie.replace(/[.*+?^$|]/g, '\\$&')}=${value}(;.*)?`,
+        }))),
+  ];
+}
+
+function alwaysOrNever(match: (value: string) => HttpHeaderMatch): readonly Choice[] {
+  return [
+    { header: match('always'), isCanary: true },
+    { header: match('never'), isCanary: false },
+  ];
+}

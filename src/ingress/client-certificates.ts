@@ -1,0 +1,88 @@
+import { compareAge, createdAtOf } from '../graph/conflicts/precedence.js';
+import { groupBy } from '../util/collections.js';
+import { closedWhereUnguarded } from './annotations/ingress-traits.js';
+import type { CertificateGuard, ServedIngress } from './served-ingress.js';
+
+/**
+ * The Ingresses with the certificates that clients have to show. What the oldest Ingress of a host asks for holds for the whole
+ * host: else a path of another Ingress would be a way around it.
+ */
+export function withClientCertificates<T extends ServedIngress>(members: readonly T[]): readonly T[] {
+  const asking = members.filter(({ traits }) => traits.clientCertificate);
+  if (asking.length === 0) return members;
+  const ordered = [...asking].sort((a, b) => compareAge(agedOf(a), agedOf(b)));
+  const askingAt = groupBy(
+    ordered.flatMap((member) => hostKeysOf(member).map((key) => ({ key, member }))),
+    ({ key }) => key,
+  );
+  return members.map((member) => {
+    const found = hostKeysOf(member).map((key) => askingAt.get(key)?.[0]?.member);
+    const owners = new Set(found.filter((owner) => owner !== undefined));
+    // An older one that asks for less takes nothing away from it.
+    if (member.traits.clientCertificate) owners.add(member);
+    else if (hasOnlyChallenges(member)) return member;
+    const [owner] = owners;
+    if (!owner) return member;
+    const isWider = !member.traits.clientCertificate && found.includes(undefined);
+    return guarded(isWider ? withProblem(member, owner, WIDER) : member, owners);
+  });
+}
+
+/** Of who makes certificates for hosts: he asks without TLS, and for nothing else. */
+const CHALLENGE = /^\/\.well-known\/acme-challenge(\/[\w-]*)?$/;
+
+function hasOnlyChallenges({ ingress, hosts }: ServedIngress): boolean {
+  const paths = hosts.flatMap((host) => host.paths);
+  return !ingress.spec.defaultBackend && paths.length > 0 && paths.every(({ path }) => CHALLENGE.test(path));
+}
+
+function hostKeysOf({ className, hosts }: ServedIngress): readonly string[] {
+  // One that has a default backend alone has every host.
+  return hosts.length === 0 ? [`${className} `] : hosts.map(({ host }) => `${className} ${host}`);
+}
+
+function guarded<T extends ServedIngress>(member: T, owners: ReadonlySet<ServedIngress>): T {
+  // Closed already, and its author has heard of it.
+  if (member.traits.problems?.some(({ isGuard }) => isGuard)) return member;
+  const { namespace } = member.ingress.metadata;
+  const guards = new Map<string, CertificateGuard>();
+  for (const owner of owners) {
+    const { ingress, traits } = owner;
+    const authentication = traits.clientCertificate?.authentication;
+    // The Secret of another namespace is not for this one.
+    if (!authentication || ingress.metadata.namespace !== namespace)
+      return withProblem(member, owner, CLOSED);
+    guards.set(JSON.stringify(authentication), authentication);
+  }
+  return { ...member, certificateGuards: [...guards.values()] };
+}
+
+const WIDER = {
+  message:
+    'holds for its whole host, and here for the other hosts as well: give these an Ingress of their own',
+  isGuard: false,
+};
+const CLOSED = { message: 'holds for the whole host, and cannot be honoured here', isGuard: true };
+
+function withProblem<T extends ServedIngress>(
+  member: T,
+  { ingress: { metadata } }: ServedIngress,
+  { message, isGuard }: typeof CLOSED,
+): T {
+  const { traits } = member;
+  const problem = {
+    annotation: 'nginx.ingress.kubernetes.io/auth-tls-secret',
+    type: 'invalid',
+    message: `of Ingress ${metadata.namespace}/${metadata.name} ${message}`,
+    isGuard,
+  } as const;
+  return {
+    ...member,
+    traits: closedWhereUnguarded({ ...traits, problems: [...(traits.problems ?? []), problem] }),
+  };
+}
+
+function agedOf({ ingress }: ServedIngress) {
+  const { namespace, name } = ingress.metadata;
+  return { id: `${namespace}/${name}`, createdAt: createdAtOf(ingress) };
+}

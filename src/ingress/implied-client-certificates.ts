@@ -1,0 +1,63 @@
+import type { Gateway } from '../apis/gateway/index.js';
+import type { ReferenceGrant } from '../apis/gateway/reference-grant.js';
+import { GATEWAY_GROUP } from '../apis/groups.js';
+import { GATEWAY_NAMESPACE, impliedName } from '../apis/ingress/implied-names.js';
+import type { TricksterTrafficPolicy } from '../apis/policy/traffic/trickster-traffic-policy.js';
+import { POLICY_API_VERSION, targetOf } from './implied-policies.js';
+import type { ServedIngress } from './served-ingress.js';
+
+/** Policies of their own: with `satisfy: any` a password is enough, but never instead of a certificate. */
+export function certificatePolicies({
+  ingress,
+  certificateGuards = [],
+}: ServedIngress): readonly TricksterTrafficPolicy[] {
+  const { metadata } = ingress;
+  return certificateGuards.map((clientCertificate, index) => ({
+    apiVersion: POLICY_API_VERSION,
+    kind: 'TricksterTrafficPolicy',
+    metadata: { ...metadata, name: `${impliedName(metadata.name)}:certificates${index === 0 ? '' : index}` },
+    spec: { targetRefs: [targetOf(ingress)], authentication: { clientCertificate } },
+  }));
+}
+
+interface Authority {
+  readonly namespace: string;
+  readonly name: string;
+}
+
+/** The Secrets with the CAs that Ingresses of a class name. */
+export function authoritiesOf(ofClass: readonly ServedIngress[]): readonly Authority[] {
+  const keys = ofClass.flatMap(({ ingress, certificateGuards = [] }) =>
+    certificateGuards.flatMap(({ caFrom }) =>
+      caFrom ? [`${ingress.metadata.namespace}/${caFrom.name}`] : [],
+    ),
+  );
+  return [...new Set(keys)].sort().map((key) => {
+    const [namespace = '', name = ''] = key.split('/');
+    return { namespace, name };
+  });
+}
+
+/** Clients are asked for certificates at the port, and judged by the policies of each Ingress: others need none. */
+export function askingForCertificates(gateway: Gateway, authorities: readonly Authority[]): Gateway {
+  if (authorities.length === 0) return gateway;
+  const caCertificateRefs = authorities.map((one) => ({ group: '', kind: 'Secret', ...one }));
+  const validation = { mode: 'AllowInsecureFallback', caCertificateRefs } as const;
+  return { ...gateway, spec: { ...gateway.spec, tls: { frontend: { default: { validation } } } } };
+}
+
+/** The Gateway lies in another namespace than the Secrets. */
+export function authorityGrants(
+  { metadata }: Gateway,
+  authorities: readonly Authority[],
+): readonly ReferenceGrant[] {
+  return authorities.map(({ namespace, name }) => ({
+    apiVersion: `${GATEWAY_GROUP}/v1`,
+    kind: 'ReferenceGrant',
+    metadata: { namespace, name: `${impliedName(metadata.name)}:${name}` },
+    spec: {
+      from: [{ group: GATEWAY_GROUP, kind: 'Gateway', namespace: GATEWAY_NAMESPACE }],
+      to: [{ group: '', kind: 'Secret', name }],
+    },
+  }));
+}

@@ -1,0 +1,168 @@
+import type { Gateway, GatewayClass, Listener, ListenerSet } from '../apis/gateway/index.js';
+import { GATEWAY_GROUP } from '../apis/groups.js';
+import type { Ingress } from '../apis/ingress/index.js';
+import type { IngressClaim } from './claim-ingress.js';
+import { GATEWAY_NAMESPACE, impliedName } from '../apis/ingress/implied-names.js';
+import type { ServedIngress } from './served-ingress.js';
+import type { IngressSettings } from './settings.js';
+
+const API_VERSION = `${GATEWAY_GROUP}/v1`;
+
+/** The class that a class of Ingresses is served by; its parameters are those of a GatewayClass. */
+export function impliedClass(
+  { className, ingressClass }: IngressClaim,
+  controllerName: string,
+): GatewayClass {
+  const parameters = ingressClass?.spec.parameters;
+  return {
+    apiVersion: API_VERSION,
+    kind: 'GatewayClass',
+    metadata: { ...ingressClass?.metadata, name: impliedName(className) },
+    spec: {
+      controllerName,
+      ...(parameters && {
+        parametersRef: {
+          group: parameters.apiGroup,
+          kind: parameters.kind,
+          name: parameters.name,
+          ...(parameters.namespace !== undefined && { namespace: parameters.namespace }),
+        },
+      }),
+    },
+  };
+}
+
+/** One Gateway for all Ingresses of a class. */
+export function impliedGateway(
+  { className, ingressClass }: IngressClaim,
+  { httpPort }: IngressSettings,
+): Gateway {
+  const everywhere = { namespaces: { from: 'All' } } as const;
+  return {
+    apiVersion: API_VERSION,
+    kind: 'Gateway',
+    metadata: { ...ingressClass?.metadata, namespace: GATEWAY_NAMESPACE, name: className },
+    spec: {
+      gatewayClassName: impliedName(className),
+      listeners: [{ name: 'http', port: httpPort, protocol: 'HTTP', allowedRoutes: everywhere }],
+      allowedListeners: everywhere,
+    },
+  };
+}
+
+/**
+ * Secrets by hostname, `''` for every host, of the Ingresses of one namespace and class, the oldest first. The default one has its
+ * namespace before its name.
+ */
+export type CertificatesByHost = ReadonlyMap<string, readonly string[]>;
+
+export function certificatesOf(
+  ingresses: readonly ServedIngress[],
+  defaultCertificate?: string,
+): CertificatesByHost {
+  const secrets = new Map<string, Set<string>>();
+  for (const [host, secret] of ingresses.flatMap((one) => certificatePairs(one, defaultCertificate))) {
+    const known = secrets.get(host);
+    if (known) known.add(secret);
+    else secrets.set(host, new Set([secret]));
+  }
+  return new Map([...secrets].map(([host, names]) => [host, [...names]]));
+}
+
+type Pair = readonly [host: string, secret: string];
+
+/** A host that no rule names has the certificates of the one that it stands for, unless it has one of its own. */
+function certificatePairs({ ingress, hosts }: ServedIngress, defaultCertificate?: string): readonly Pair[] {
+  const pairs = ownPairs(ingress, defaultCertificate);
+  const others = hosts.flatMap(({ host, standsFor }) =>
+    standsFor === undefined || pairs.some(([covered]) => covers(covered, host))
+      ? []
+      : pairs.flatMap(([covered, secret]): readonly Pair[] =>
+          covers(covered, standsFor) ? [[host, secret]] : [],
+        ),
+  );
+  return [...pairs, ...others];
+}
+
+/** An entry without hosts is for those of the rules. */
+function ownPairs({ spec }: Ingress, defaultCertificate?: string): readonly Pair[] {
+  const ruled = (spec.rules ?? []).map(({ host = '' }) => host);
+  const usual = ruled.length > 0 ? ruled : [''];
+  return (spec.tls ?? []).flatMap(({ hosts = [], secretName = defaultCertificate }) =>
+    secretName === undefined
+      ? []
+      : (hosts.length > 0 ? hosts : usual).map((host): Pair => [host, secretName]),
+  );
+}
+
+function covers(covered: string, host: string): boolean {
+  return covered === '' || covered === host || covered === parentOf(host);
+}
+
+function parentOf(host: string): string {
+  return `*${host.slice(host.indexOf('.'))}`;
+}
+
+export function hasCertificate(host: string, certificates: CertificatesByHost): boolean {
+  return certificates.has(host) || certificates.has(parentOf(host)) || certificates.has('');
+}
+
+/** Hosts for which no Ingress has a certificate; `''` where one serves every host. */
+export function hostsWithout(
+  certificates: CertificatesByHost,
+  ingresses: readonly ServedIngress[],
+): ReadonlySet<string> {
+  const hosts = ingresses.flatMap(({ ingress, hosts: own, traits }) => [
+    ...(traits.passesTls === true ? [] : own.map(({ host }) => host)),
+    ...(ingress.spec.defaultBackend ? [''] : []),
+  ]);
+  return new Set(hosts.filter((host) => !hasCertificate(host, certificates)));
+}
+
+/** The listener without a hostname. */
+export const EVERY_HOST = 'every-host';
+
+export function listenerNameOf(hostname: string): string {
+  return hostname === '' ? EVERY_HOST : hostname;
+}
+
+/** The listeners with TLS of one namespace: certificates lie in the namespace of their Ingress. */
+export function impliedListenerSet(
+  {
+    namespace,
+    className,
+    certificates,
+    httpsPort,
+  }: {
+    readonly namespace: string;
+    readonly className: string;
+    readonly certificates: CertificatesByHost;
+    readonly httpsPort: number;
+  },
+  oldest: Ingress,
+): ListenerSet {
+  return {
+    apiVersion: API_VERSION,
+    kind: 'ListenerSet',
+    metadata: { ...oldest.metadata, namespace, name: impliedName(className) },
+    spec: {
+      parentRef: { group: GATEWAY_GROUP, kind: 'Gateway', namespace: GATEWAY_NAMESPACE, name: className },
+      listeners: [...certificates.keys()].sort().map((hostname): Listener => ({
+        name: listenerNameOf(hostname),
+        ...(hostname !== '' && { hostname }),
+        port: httpsPort,
+        protocol: 'HTTPS',
+        tls: {
+          mode: 'Terminate',
+          certificateRefs: (certificates.get(hostname) ?? []).map(toSecretRef),
+        },
+        allowedRoutes: { namespaces: { from: 'Same' } },
+      })),
+    },
+  };
+}
+
+function toSecretRef(secret: string) {
+  const [name = '', namespace] = secret.split('/').reverse();
+  return { group: '', kind: 'Secret', name, ...(namespace !== undefined && { namespace }) };
+}

@@ -1,0 +1,63 @@
+import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
+import type { ListenerSet } from '../apis/gateway/index.js';
+import type { TlsRoute } from '../apis/gateway/tls-route.js';
+import { GATEWAY_GROUP } from '../apis/groups.js';
+import { GATEWAY_NAMESPACE, routeNameOf } from '../apis/ingress/implied-names.js';
+import { toBackendRef } from './backend-reference.js';
+import type { ServedIngress } from './served-ingress.js';
+
+interface Passthrough {
+  readonly listenerSet: ListenerSet;
+  readonly route: TlsRoute;
+}
+
+/** Hosts whose TLS ends at the backend of their path `/`, or of their first one. */
+export function impliedPassthrough(
+  { ingress, className, hosts, traits }: ServedIngress,
+  httpsPort: number,
+  services: ClusterSnapshot['Service'],
+): readonly Passthrough[] {
+  const { metadata } = ingress;
+  const serviceOf = (name: string) => services.get(`${metadata.namespace}/${name}`);
+  return (traits.passesTls === true ? hosts : []).flatMap(({ host, paths }, index) => {
+    const { backend } = paths.find(({ path }) => path === '/') ?? paths[0] ?? {};
+    if (!backend || host === '') return [];
+    const name = `${routeNameOf(metadata.name, index)}:tls`;
+    const common = { apiVersion: `${GATEWAY_GROUP}/v1`, metadata: { ...metadata, name } };
+    return [
+      {
+        listenerSet: {
+          ...common,
+          kind: 'ListenerSet',
+          spec: {
+            parentRef: {
+              group: GATEWAY_GROUP,
+              kind: 'Gateway',
+              namespace: GATEWAY_NAMESPACE,
+              name: className,
+            },
+            listeners: [
+              {
+                name: 'tls',
+                hostname: host,
+                port: httpsPort,
+                protocol: 'TLS',
+                tls: { mode: 'Passthrough' },
+                allowedRoutes: { namespaces: { from: 'Same' } },
+              },
+            ],
+          },
+        },
+        route: {
+          ...common,
+          kind: 'TLSRoute',
+          spec: {
+            parentRefs: [{ group: GATEWAY_GROUP, kind: 'ListenerSet', name }],
+            hostnames: [host],
+            rules: [{ backendRefs: [toBackendRef(backend, serviceOf)] }],
+          },
+        },
+      },
+    ];
+  });
+}

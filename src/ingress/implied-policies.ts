@@ -1,0 +1,87 @@
+import type { Gateway } from '../apis/gateway/index.js';
+import { GATEWAY_GROUP } from '../apis/groups.js';
+import type { Ingress } from '../apis/ingress/index.js';
+import { impliedName } from '../apis/ingress/implied-names.js';
+import type { TricksterTrafficPolicy } from '../apis/policy/traffic/trickster-traffic-policy.js';
+import type { TricksterCachePolicy } from '../apis/policy/trickster-cache-policy.js';
+import type { IngressTraits } from './annotations/ingress-traits.js';
+
+export const POLICY_API_VERSION = 'trickstercache.org/v1alpha1';
+
+/** What the annotations of an Ingress say in words of our policies, as policies for it. */
+export function impliedTrafficPolicy(
+  ingress: Ingress,
+  { traffic = {}, requestRewriter = [] }: IngressTraits,
+): TricksterTrafficPolicy | undefined {
+  if (Object.keys(traffic).length + requestRewriter.length === 0) return undefined;
+  const spec = {
+    targetRefs: [targetOf(ingress)],
+    ...traffic,
+    ...(requestRewriter.length > 0 && { requestRewriter }),
+  };
+  return {
+    apiVersion: POLICY_API_VERSION,
+    kind: 'TricksterTrafficPolicy',
+    metadata: metadataOf(ingress),
+    spec,
+  };
+}
+
+export function impliedMirror(
+  ingress: Ingress,
+  { mirror }: IngressTraits,
+): TricksterTrafficPolicy | undefined {
+  if (!mirror) return undefined;
+  const metadata = metadataOf(ingress);
+  return {
+    apiVersion: POLICY_API_VERSION,
+    kind: 'TricksterTrafficPolicy',
+    metadata: { ...metadata, name: `${metadata.name}:mirror` },
+    spec: { targetRefs: [targetOf(ingress)], mirror },
+  };
+}
+
+export function impliedCachePolicy(
+  ingress: Ingress,
+  { cache }: IngressTraits,
+): TricksterCachePolicy | undefined {
+  if (!cache) return undefined;
+  const spec = { targetRefs: [targetOf(ingress)], ...cache };
+  return {
+    apiVersion: POLICY_API_VERSION,
+    kind: 'TricksterCachePolicy',
+    metadata: metadataOf(ingress),
+    spec,
+  };
+}
+
+/** What ingress-nginx tells every backend besides `X-Forwarded-For`, `-Proto` and `-Host`. */
+const HEADERS = {
+  'X-Real-IP': '${client_ip}',
+  'X-Request-ID': '${request_id}',
+  'X-Forwarded-Port': '${port}',
+  'X-Forwarded-Scheme': '${scheme}',
+  'X-Scheme': '${scheme}',
+};
+
+/** Applications believe these headers, so clients must not be the ones who write them. */
+export function impliedHeaders({ metadata }: Gateway): TricksterTrafficPolicy {
+  const { name } = metadata;
+  return {
+    apiVersion: POLICY_API_VERSION,
+    kind: 'TricksterTrafficPolicy',
+    metadata,
+    spec: {
+      targetRefs: [{ group: GATEWAY_GROUP, kind: 'Gateway', name }],
+      requestRewriter: Object.entries(HEADERS).map((header) => ['header', 'expand', ...header]),
+    },
+  };
+}
+
+export function targetOf({ metadata }: Ingress) {
+  return { group: 'networking.k8s.io', kind: 'Ingress', name: metadata.name };
+}
+
+function metadataOf({ metadata }: Ingress): Ingress['metadata'] {
+  return { ...metadata, name: impliedName(metadata.name) };
+}

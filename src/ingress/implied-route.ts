@@ -1,0 +1,194 @@
+import type { Service } from '../apis/core/index.js';
+import type { HttpRoute, HttpRouteRule } from '../apis/gateway/index.js';
+import type { ParentRef } from '../apis/gateway/references.js';
+import type { HttpRouteFilter } from '../apis/gateway/http-filter.js';
+import { GATEWAY_GROUP } from '../apis/groups.js';
+import type { Ingress, IngressBackend, IngressPath } from '../apis/ingress/index.js';
+import { GATEWAY_NAMESPACE, impliedName, routeNameOf } from '../apis/ingress/implied-names.js';
+import type { HttpsRedirect, IngressTraits } from './annotations/ingress-traits.js';
+import { joinFilters, joinWithServer } from './annotations/join-filters.js';
+import { toBackendRef } from './backend-reference.js';
+import { withCanary } from './canary-rules.js';
+import { filtersAt } from './filters-at.js';
+import { EVERY_HOST, listenerNameOf } from './implied-listeners.js';
+import type { IngressHost } from './ingress-hosts.js';
+import { forOneLabel } from './one-label.js';
+import { rewriteOf, toPathMatch } from './path-match.js';
+
+interface RouteParts {
+  readonly ingress: Ingress;
+  readonly className: string;
+  readonly index: number;
+  readonly host: IngressHost;
+  /** Whether a certificate is there for the host. */
+  readonly isSecure: boolean;
+  /** Whether it is served over TLS although it has no certificate of its own: then nobody is sent there unasked. */
+  readonly hasDefault: boolean;
+  /** The listeners with TLS that are for it, when omitted all. */
+  readonly listeners?: readonly string[];
+  /** Whether its paths are regular expressions. */
+  readonly isRegexHost: boolean;
+  /** Takes what no path of the host does. */
+  readonly fallback?: IngressBackend;
+  readonly serviceOf: (name: string) => Service | undefined;
+  readonly traits: IngressTraits;
+}
+
+/** What of an Ingress's host one route serves. */
+interface Served {
+  readonly parentRefs: readonly ParentRef[];
+  readonly rules: readonly HttpRouteRule[];
+  /** Tells the routes of one host apart. */
+  readonly suffix?: string;
+}
+
+/** The routes that serve one host of an Ingress: one, or another one for requests without TLS. */
+export function impliedRoutes(parts: RouteParts): readonly HttpRoute[] {
+  const { className, traits, isSecure, listeners } = parts;
+  const plain = { group: GATEWAY_GROUP, kind: 'Gateway', namespace: GATEWAY_NAMESPACE, name: className };
+  const { httpsRedirect } = traits;
+  // Without a certificate for every host, some can't be sent to TLS.
+  const isPartlySecure = listeners?.includes(EVERY_HOST) === false;
+  const rules = rulesOf(parts);
+  const set = { group: GATEWAY_GROUP, kind: 'ListenerSet', name: impliedName(className) };
+  if (!isSecure) return routesWithoutCertificate(parts, { rules, plain, set });
+  const secure = listeners?.map((sectionName) => ({ ...set, sectionName })) ?? [set];
+  const overTls = rules.map((rule) => withStrictTransport(rule, traits.strictTransport));
+  if (!httpsRedirect || (isPartlySecure && !httpsRedirect.always)) {
+    if (traits.strictTransport === undefined)
+      return [toRoute(parts, { parentRefs: [plain, ...secure], rules })];
+    return [
+      toRoute(parts, { parentRefs: secure, rules: overTls }),
+      toRoute(parts, { parentRefs: [plain], rules, suffix: ':plain' }),
+    ];
+  }
+  const redirects = rules.map((rule) => toRedirect(rule, httpsRedirect));
+  return [
+    toRoute(parts, { parentRefs: secure, rules: overTls }),
+    toRoute(parts, { parentRefs: [plain], rules: redirects, suffix: ':redirect' }),
+  ];
+}
+
+/** Nobody is sent to TLS unless the Ingress wants it in any case; who comes by it is served where there is a default certificate. */
+function routesWithoutCertificate(
+  parts: RouteParts,
+  {
+    rules,
+    plain,
+    set,
+  }: { readonly rules: readonly HttpRouteRule[]; readonly plain: ParentRef; readonly set: ParentRef },
+): readonly HttpRoute[] {
+  const { traits, hasDefault, host } = parts;
+  const { httpsRedirect, strictTransport } = traits;
+  const served = httpsRedirect?.always === true ? onlyFromHttps(rules, httpsRedirect) : rules;
+  if (!hasDefault) return [toRoute(parts, { parentRefs: [plain], rules: served })];
+  const overTls = rules.map((rule) => withStrictTransport(rule, strictTransport));
+  return [
+    toRoute(parts, { parentRefs: [{ ...set, sectionName: listenerNameOf(host.host) }], rules: overTls }),
+    toRoute(parts, { parentRefs: [plain], rules: served, suffix: ':plain' }),
+  ];
+}
+
+function withStrictTransport(rule: HttpRouteRule, value: string | undefined): HttpRouteRule {
+  if (value === undefined) return rule;
+  const responseHeaderModifier = { set: [{ name: 'Strict-Transport-Security', value }] };
+  const filters = [
+    { type: 'ResponseHeaderModifier', responseHeaderModifier } as const,
+    ...(rule.filters ?? []),
+  ];
+  return { ...rule, filters: joinFilters(filters) };
+}
+
+function rulesOf(parts: RouteParts): readonly HttpRouteRule[] {
+  const { host, fallback, traits } = parts;
+  if (host.isRedirected === true) return [toHost(host.standsFor)];
+  const rules = host.paths.map((path) => toRule(path, parts));
+  const chosen = host.paths.flatMap(({ canary }, index) => {
+    const rule = rules[index];
+    if (!canary || !rule?.backendRefs) return [];
+    const shared = withCanary(rule, { canary, backend: toBackendRef(canary.backend, parts.serviceOf) });
+    rules[index] = shared.rule;
+    return shared.chosen;
+  });
+  // Everything else of the host.
+  if (fallback) rules.push(toRule({ path: '/', pathType: 'Prefix', backend: fallback }, parts));
+  if (traits.appRoot !== undefined) rules.push(toAppRoot(traits.appRoot));
+  // Their headers put them first, and the others keep the places of their paths.
+  return [...rules, ...chosen];
+}
+
+function toRoute(
+  { ingress: { metadata }, index, host: { host } }: RouteParts,
+  { parentRefs, rules, suffix = '' }: Served,
+): HttpRoute {
+  return {
+    apiVersion: `${GATEWAY_GROUP}/v1`,
+    kind: 'HTTPRoute',
+    metadata: { ...metadata, name: `${routeNameOf(metadata.name, index)}${suffix}` },
+    spec: { parentRefs, ...(host !== '' && { hostnames: [host] }), rules: forOneLabel(rules, host) },
+  };
+}
+
+function toRule(
+  path: IngressPath,
+  { serviceOf, isRegexHost, traits, ingress, host }: RouteParts,
+): HttpRouteRule {
+  const match = toPathMatch(path, { traits, isRegexHost });
+  const filters = host.filters ? joinWithServer(traits.filters, host.filters) : traits.filters;
+  const own = filtersAt({ ingress, backend: path.backend }, filters);
+  const isRedirect = own.some(isRedirecting);
+  const all = isRedirect ? own : [...own, ...rewriteOf(match, traits)];
+  return {
+    matches: [{ path: match }],
+    ...(all.length > 0 && { filters: all }),
+    ...(!isRedirect && { backendRefs: [toBackendRef(path.backend, serviceOf)] }),
+    ...traits.rule,
+  };
+}
+
+function toHost(hostname: string | undefined): HttpRouteRule {
+  return {
+    matches: [{ path: { type: 'PathPrefix', value: '/' } }],
+    filters: [
+      {
+        type: 'RequestRedirect',
+        requestRedirect: { ...(hostname !== undefined && { hostname }), statusCode: 308 },
+      },
+    ],
+  };
+}
+
+function toAppRoot(place: string): HttpRouteRule {
+  const path = { type: 'ReplaceFullPath', replaceFullPath: `${place}?` } as const;
+  return {
+    matches: [{ path: { type: 'Exact', value: '/' } }],
+    filters: [{ type: 'RequestRedirect', requestRedirect: { path, statusCode: 302 } }],
+  };
+}
+
+/** Something before the gateway has the certificate, and says which requests came by https. */
+function onlyFromHttps(rules: readonly HttpRouteRule[], redirect: HttpsRedirect): readonly HttpRouteRule[] {
+  const headers = [{ type: 'Exact', name: 'X-Forwarded-Proto', value: 'https' }] as const;
+  const secure = rules.map((rule) => ({
+    ...rule,
+    matches: rule.matches.map((match) => ({ ...match, headers: [...(match.headers ?? []), ...headers] })),
+  }));
+  return [...secure, ...rules.map((rule) => toRedirect(rule, redirect))];
+}
+
+/** Who asks for it wants to know whether a certificate may be made, so there may be none yet. */
+const CHALLENGES = '/.well-known/acme-challenge';
+
+/** Who is sent elsewhere anyway need not go by https first. */
+function toRedirect(rule: HttpRouteRule, { statusCode }: HttpsRedirect): HttpRouteRule {
+  const isChallenge = rule.matches.some(({ path }) => path.value.includes(CHALLENGES));
+  if (isChallenge || rule.filters?.some(isRedirecting)) return rule;
+  return {
+    matches: rule.matches,
+    filters: [{ type: 'RequestRedirect', requestRedirect: { scheme: 'https', statusCode } }],
+  };
+}
+
+function isRedirecting({ type }: HttpRouteFilter): boolean {
+  return type === 'RequestRedirect';
+}

@@ -1,0 +1,35 @@
+import type { HttpRouteFilter } from '../apis/gateway/http-filter.js';
+import type { Canary } from './canaries.js';
+import type { Ingress, IngressPath } from '../apis/ingress/index.js';
+
+/** What an Ingress asks for at one host; `''` is every host. */
+export interface IngressHost {
+  readonly host: string;
+  readonly paths: readonly PlacedPath[];
+  /** Of one that no rule names: the host of a rule that it stands for. */
+  readonly standsFor?: string;
+  /** Clients are sent to the host that it stands for. */
+  readonly isRedirected?: boolean;
+  /** Of other Ingresses, for all paths of the host. */
+  readonly filters?: readonly HttpRouteFilter[];
+}
+
+/** A path with its place in the Ingress, for messages. */
+interface PlacedPath extends IngressPath {
+  readonly field: string;
+  readonly canary?: Canary;
+}
+
+/** The hosts of an Ingress in their order; rules of one host count as one. */
+export function hostsOf({ spec }: Ingress): readonly IngressHost[] {
+  const hosts = new Map<string, PlacedPath[]>();
+  for (const [index, { host = '', http }] of (spec.rules ?? []).entries()) {
+    const paths = (http?.paths ?? []).map((path, at) => ({
+      ...path,
+      field: `spec.rules[${index}].http.paths[${at}]`,
+    }));
+    // A rule without paths sends its host to the default backend.
+    hosts.set(host, [...(hosts.get(host) ?? []), ...paths]);
+  }
+  return [...hosts].map(([host, paths]) => ({ host, paths }));
+}

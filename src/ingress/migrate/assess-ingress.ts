@@ -1,0 +1,78 @@
+import type { Ingress, IngressBackend } from '../../apis/ingress/index.js';
+import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
+import { NO_EXTERNAL_NAME } from '../../graph/references/backend-ref.js';
+import { NO_DEFAULT } from '../default-certificate.js';
+import type { ServedIngress } from '../served-ingress.js';
+
+import { assessCors } from './plain-cors.js';
+
+/** What somebody has to know or do before an Ingress behaves as it did. */
+export interface Finding {
+  /** The annotation or field. */
+  readonly what: string;
+  readonly message: string;
+  /**
+   * `closed`: its paths answer an error until it is mended; `different`: they answer, but not quite as before; `none`: they do when what
+   * it says is so.
+   */
+  readonly effect: 'closed' | 'different' | 'none';
+}
+
+/** What does not come along when an Ingress becomes objects of the Gateway API. */
+export function assessIngress(
+  { ingress, traits, withoutCertificate = [] }: ServedIngress,
+  services: ClusterSnapshot['Service'],
+): readonly Finding[] {
+  return [
+    ...(traits.problems ?? []).map(({ annotation, message, isGuard }): Finding => ({
+      what: annotation,
+      message: isGuard ? `${message}; its paths answer 503 until this is mended` : message,
+      effect: isGuard ? 'closed' : 'different',
+    })),
+    ...withoutCertificate.map((what): Finding => ({ what, message: NO_DEFAULT, effect: 'different' })),
+    ...assessCors(traits),
+    ...backendsOf(ingress).flatMap(({ field, backend }) => assessBackend(field, backend, ingress, services)),
+  ];
+}
+
+interface PlacedBackend {
+  readonly field: string;
+  readonly backend: IngressBackend;
+}
+
+function backendsOf({ spec }: Ingress): readonly PlacedBackend[] {
+  const ofRules = (spec.rules ?? []).flatMap(({ http }, rule) =>
+    (http?.paths ?? []).map(({ backend }, path) => ({
+      field: `spec.rules[${String(rule)}].http.paths[${String(path)}].backend`,
+      backend,
+    })),
+  );
+  const { defaultBackend } = spec;
+  return defaultBackend ? [...ofRules, { field: 'spec.defaultBackend', backend: defaultBackend }] : ofRules;
+}
+
+function assessBackend(
+  field: string,
+  { service, resource }: IngressBackend,
+  { metadata }: Ingress,
+  services: ClusterSnapshot['Service'],
+): readonly Finding[] {
+  if (resource)
+    return [{ what: field, message: `is a ${resource.kind}: only Services are served`, effect: 'closed' }];
+  const { port, name = '' } = service ?? {};
+  const known = services.get(`${metadata.namespace}/${name}`);
+  if (known?.spec.type === 'ExternalName')
+    return [{ what: field, message: `is a Service that ${NO_EXTERNAL_NAME}`, effect: 'closed' }];
+  if (port?.name === undefined || port.number !== undefined) return [];
+  if (known?.spec.ports.some((one) => one.name === port.name)) return [];
+  const why = known
+    ? `Service ${name} has no port of that name`
+    : `Service ${name} is not here to look up its number`;
+  return [
+    {
+      what: `${field}.service.port`,
+      message: `is "${port.name}" and a route needs a number: ${why}; add \`port\` to the route by hand`,
+      effect: 'closed',
+    },
+  ];
+}

@@ -1,0 +1,43 @@
+import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
+import type { Ingress, IngressClass } from '../../apis/ingress/index.js';
+import { NGINX_CONTROLLER } from '../settings.js';
+
+const LEGACY_ANNOTATION = 'kubernetes.io/ingress.class';
+const DEFAULT_ANNOTATION = 'ingressclass.kubernetes.io/is-default-class';
+const USUAL_CLASS = 'nginx';
+
+/**
+ * The IngressClasses that Ingresses name and that are not there: an application's own files have none. Each counts as
+ * one of ingress-nginx.
+ */
+export function withMissingClasses(cluster: ClusterSnapshot): ClusterSnapshot {
+  const classes = new Map(cluster.IngressClass);
+  const hasDefault = [...classes.values()].some(
+    ({ metadata }) => metadata.annotations?.[DEFAULT_ANNOTATION] === 'true',
+  );
+  for (const ingress of cluster.Ingress.values()) {
+    const named = classNameOf(ingress);
+    if (named === undefined && hasDefault) continue;
+    const name = named ?? USUAL_CLASS;
+    if (named !== undefined && classes.has(name)) continue;
+    classes.set(name, inventClass(name, classes.get(name), named === undefined));
+  }
+  return { ...cluster, IngressClass: classes };
+}
+
+export function classNameOf({ metadata, spec }: Ingress): string | undefined {
+  return metadata.annotations?.[LEGACY_ANNOTATION] ?? spec.ingressClassName;
+}
+
+function inventClass(name: string, known: IngressClass | undefined, isDefault: boolean): IngressClass {
+  return {
+    apiVersion: 'networking.k8s.io/v1',
+    kind: 'IngressClass',
+    spec: known?.spec ?? { controller: NGINX_CONTROLLER },
+    metadata: {
+      ...known?.metadata,
+      name,
+      ...(isDefault && { annotations: { ...known?.metadata.annotations, [DEFAULT_ANNOTATION]: 'true' } }),
+    },
+  };
+}

@@ -1,0 +1,23 @@
+import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
+import type { Ingress } from '../../apis/ingress/index.js';
+import type { Finding } from './assess-ingress.js';
+
+/** Somebody's own policies for an Ingress: its routes are others, so they have to be named as well. */
+export function lostPolicies(
+  { metadata: { namespace, name } }: Ingress,
+  routes: readonly string[],
+  { TricksterCachePolicy, TricksterTrafficPolicy }: ClusterSnapshot,
+): readonly Finding[] {
+  const policies = [...TricksterCachePolicy.values(), ...TricksterTrafficPolicy.values()];
+  return policies
+    .filter(
+      ({ metadata, spec }) =>
+        metadata.namespace === namespace &&
+        spec.targetRefs.some((target) => target.kind === 'Ingress' && target.name === name),
+    )
+    .map((policy) => ({
+      what: `${policy.kind} ${policy.metadata.name}`,
+      message: `is for this Ingress: add to its spec.targetRefs ${routes.map((route) => `{ kind: HTTPRoute, name: ${route} }`).join(', ')}`,
+      effect: 'different',
+    }));
+}

@@ -1,0 +1,154 @@
+/**
+ * Ingresses as objects of the Gateway API that somebody can apply: those by which they are served anyway, under names that
+ * a cluster takes.
+ */
+import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
+import { ingressOfRoute, isImplied } from '../../apis/ingress/implied-names.js';
+import type { Ingress } from '../../apis/ingress/index.js';
+import { type Kind, KINDS } from '../../apis/kinds.js';
+import type { KubernetesObject } from '../../apis/meta.js';
+import type { AnyObject } from '../../apis/objects.js';
+import { isRecord } from '../../util/is-record.js';
+import { chunksOf } from '../../util/collections.js';
+import { IngressExpander } from '../expand-ingresses.js';
+import type { ServedIngress } from '../served-ingress.js';
+import type { IngressSettings } from '../settings.js';
+import { assessIngress, type Finding } from './assess-ingress.js';
+import { issuersFor } from './certificate-issuers.js';
+import { withMissingClasses } from './classes-in-files.js';
+import { lostPolicies } from './lost-policies.js';
+import { MissingAuthorities } from './missing-authorities.js';
+import { withPlainCors } from './plain-cors.js';
+import { PlainNames, type Destination } from './plain-names.js';
+import { atParts, joinHosts, partListeners } from './within-bounds.js';
+
+export interface Migration {
+  /** In the order in which they are best applied. */
+  readonly objects: readonly PlainObject[];
+  /** Those that became objects, with what does not come along. */
+  readonly served: readonly MigratedIngress[];
+  /** Those of other controllers. */
+  readonly others: readonly Ingress[];
+}
+
+export interface MigratedIngress {
+  readonly ingress: Ingress;
+  readonly findings: readonly Finding[];
+}
+
+export interface PlainObject extends KubernetesObject {
+  readonly spec: unknown;
+}
+
+export interface MigrationSettings extends Destination {
+  readonly ingress: IngressSettings;
+  readonly controllerName: string;
+  /** Whether a Secret that is not given does not exist. */
+  readonly knowsSecrets: boolean;
+}
+
+/** What the API allows in `targetRefs` of a policy. */
+const MOST_TARGETS = 16;
+
+/** Made of several Ingresses, whose labels differ. */
+const SHARED: readonly string[] = ['Gateway', 'ListenerSet'];
+
+const FIRST: readonly Kind[] = ['Gateway', 'ListenerSet', 'HTTPRoute'];
+
+export function migrateIngresses(given: ClusterSnapshot, settings: MigrationSettings): Migration {
+  const { ingress, controllerName } = settings;
+  const { cluster, ingresses } = new IngressExpander(ingress, controllerName).expand(
+    withMissingClasses(given),
+  );
+  const names = new PlainNames(settings, namesIn(given));
+  const authorities = new MissingAuthorities(given.Secret, settings.knowsSecrets);
+  const toPlain = (object: Implied): PlainObject => ({
+    apiVersion: object.apiVersion,
+    kind: object.kind,
+    metadata: {
+      name: names.give(object),
+      namespace: names.namespaceOf(object.metadata),
+      ...(!SHARED.includes(object.kind) && labelsOf(object)),
+      ...(object.kind === 'ListenerSet' && issuersFor(object, ingresses)),
+    },
+    spec: names.rename(object.spec),
+  });
+  const listenerSets = new Map(
+    [...cluster.ListenerSet]
+      .filter(([, { metadata }]) => isImplied(metadata))
+      .map(([key, set]) => [key, partListeners(set)]),
+  );
+  const routes = new Map<string, PlainObject[]>();
+  for (const route of joinHosts(
+    [...cluster.HTTPRoute.values()]
+      .filter(({ metadata }) => isImplied(metadata))
+      .map((one) => withPlainCors(atParts(one, listenerSets))),
+  )) {
+    const key = `${route.metadata.namespace}/${ingressOfRoute(route.metadata.name)?.name ?? ''}`;
+    routes.set(key, [...(routes.get(key) ?? []), toPlain(route)]);
+  }
+  const namesOf = ({ metadata: { namespace, name } }: Ingress): readonly string[] =>
+    (routes.get(`${namespace}/${name}`) ?? []).map(({ metadata }) => metadata.name);
+  const others = impliedOf(cluster, (kind) => !FIRST.includes(kind) && kind !== 'GatewayClass');
+  return {
+    objects: [
+      ...[...cluster.Gateway.values()]
+        .filter(({ metadata }) => isImplied(metadata))
+        .map((gateway) => toPlain(authorities.without(gateway))),
+      ...[...listenerSets.values()].flat().map(toPlain),
+      ...[...routes.values()].flat(),
+      ...others.flatMap((object) => retarget(object, routes)).map(toPlain),
+    ],
+    served: ingresses.map((served) => ({
+      ingress: served.ingress,
+      findings: [
+        ...assessIngress(served, given.Service),
+        ...authorities.assess(served),
+        ...lostPolicies(served.ingress, namesOf(served.ingress), given),
+      ],
+    })),
+    others: notServed(given, ingresses),
+  };
+}
+
+type Implied = Extract<AnyObject, { readonly spec: unknown }>;
+
+function impliedOf(cluster: ClusterSnapshot, isWanted: (kind: Kind) => boolean): readonly Implied[] {
+  return KINDS.filter(({ kind }) => isWanted(kind)).flatMap(({ kind }) =>
+    [...cluster[kind].values()].filter(
+      (object: AnyObject): object is Implied =>
+        'spec' in object && isImplied({ namespace: '', ...object.metadata }),
+    ),
+  );
+}
+
+/** A policy for an Ingress is one for the routes that it became. */
+function retarget(policy: Implied, routes: ReadonlyMap<string, readonly PlainObject[]>): readonly Implied[] {
+  if (!('targetRefs' in policy.spec)) return [policy];
+  const { namespace = '' } = policy.metadata as KubernetesObject['metadata'];
+  const targets = policy.spec.targetRefs.flatMap((target) =>
+    target.kind === 'Ingress'
+      ? (routes.get(`${namespace}/${target.name}`) ?? []).map(({ metadata }) => ({
+          group: 'gateway.networking.k8s.io',
+          kind: 'HTTPRoute',
+          name: metadata.name,
+        }))
+      : [target],
+  );
+  return chunksOf(targets, MOST_TARGETS).map(
+    (targetRefs) => ({ ...policy, spec: { ...policy.spec, targetRefs } }) as Implied,
+  );
+}
+
+function labelsOf({ metadata: { labels } }: Implied): Pick<KubernetesObject['metadata'], 'labels'> {
+  return labels && isRecord(labels) ? { labels } : {};
+}
+
+function* namesIn(cluster: ClusterSnapshot): Iterable<string> {
+  for (const { kind } of KINDS) for (const key of cluster[kind].keys()) yield `${kind}/${key}`;
+}
+
+function notServed({ Ingress }: ClusterSnapshot, served: readonly ServedIngress[]): readonly Ingress[] {
+  const known = new Set(served.map(({ ingress }) => ingress));
+  return [...Ingress.values()].filter((ingress) => !known.has(ingress));
+}

@@ -1,0 +1,70 @@
+import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
+import type { Gateway } from '../../apis/gateway/index.js';
+import type { Ingress } from '../../apis/ingress/index.js';
+import { decodeBase64 } from '../../graph/references/certificate.js';
+import type { ServedIngress } from '../served-ingress.js';
+import type { Finding } from './assess-ingress.js';
+
+const ANNOTATION = 'nginx.ingress.kubernetes.io/auth-tls-secret';
+
+/** Key of the Secret with the CAs of the clients of an Ingress; one of another namespace counts for nothing. */
+export function authorityKeyOf({ metadata: { namespace, annotations } }: Ingress): string | undefined {
+  const [name = '', from = namespace] = (annotations?.[ANNOTATION] ?? '').trim().split('/').reverse();
+  return name === '' || from !== namespace ? undefined : `${namespace}/${name}`;
+}
+
+/**
+ * Secrets with CAs of clients that are not there. A Gateway of which no reference leads to a CA may serve no host on its port with
+ * TLS, also none that asks its clients for nothing.
+ */
+export class MissingAuthorities {
+  readonly #secrets: ClusterSnapshot['Secret'];
+  readonly #areKnown: boolean;
+
+  /** @param areKnown whether a Secret that is not among them does not exist */
+  constructor(secrets: ClusterSnapshot['Secret'], areKnown: boolean) {
+    this.#secrets = secrets;
+    this.#areKnown = areKnown;
+  }
+
+  /** The Gateway with the references that lead somewhere, as far as that is known. */
+  without(gateway: Gateway): Gateway {
+    const validation = gateway.spec.tls?.frontend?.default.validation;
+    if (!validation || !this.#areKnown) return gateway;
+    const caCertificateRefs = validation.caCertificateRefs.filter(({ namespace = '', name }) =>
+      this.#has(`${namespace}/${name}`),
+    );
+    const { tls, ...spec } = gateway.spec;
+    if (caCertificateRefs.length === 0) return { ...gateway, spec };
+    const frontend = { ...tls?.frontend, default: { validation: { ...validation, caCertificateRefs } } };
+    return { ...gateway, spec: { ...spec, tls: { ...tls, frontend } } };
+  }
+
+  assess({ ingress, certificateGuards = [] }: ServedIngress): readonly Finding[] {
+    const keys = certificateGuards.flatMap(({ caFrom }) =>
+      caFrom ? [`${ingress.metadata.namespace}/${caFrom.name}`] : [],
+    );
+    return [...new Set(keys)].flatMap((key): readonly Finding[] => {
+      if (this.#has(key)) return [];
+      const wanted = `needs Secret ${key} with a ca.crt`;
+      return [
+        this.#areKnown
+          ? {
+              what: ANNOTATION,
+              message: `${wanted}, which is not there: nobody is let in; make it and migrate again`,
+              effect: 'closed',
+            }
+          : {
+              what: ANNOTATION,
+              message: `${wanted}: see that it is there first, or its Gateway may serve no host with TLS`,
+              effect: 'none',
+            },
+      ];
+    });
+  }
+
+  #has(key: string): boolean {
+    const text = decodeBase64(this.#secrets.get(key)?.data?.['ca.crt']);
+    return text?.includes('-----BEGIN CERTIFICATE-----') === true;
+  }
+}

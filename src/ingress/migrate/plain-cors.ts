@@ -1,0 +1,43 @@
+import { type Cors, HTTP_METHODS, type HttpRouteFilter } from '../../apis/gateway/http-filter.js';
+import type { HttpRoute } from '../../apis/gateway/index.js';
+import type { IngressTraits } from '../annotations/ingress-traits.js';
+import type { Finding } from './assess-ingress.js';
+
+/** Applications have others, such as `capacitor://localhost`, and WebDAV has more methods. */
+const ORIGIN = /^(\*$|https?:\/\/)/;
+const METHODS: ReadonlySet<string> = new Set([...HTTP_METHODS, '*']);
+
+/** A route without what the API server refuses of its CORS. */
+export function withPlainCors(route: HttpRoute): HttpRoute {
+  const rules = route.spec.rules.map((rule) =>
+    rule.filters?.some(({ cors }) => cors && foreignTo(cors).length > 0)
+      ? { ...rule, filters: rule.filters.flatMap(plainFilters) }
+      : rule,
+  );
+  return { ...route, spec: { ...route.spec, rules } };
+}
+
+function plainFilters(filter: HttpRouteFilter): readonly HttpRouteFilter[] {
+  const { cors } = filter;
+  if (!cors) return [filter];
+  const allowOrigins = cors.allowOrigins?.filter((origin) => ORIGIN.test(origin)) ?? [];
+  const allowMethods = cors.allowMethods?.filter((method) => METHODS.has(method)) ?? [];
+  return allowOrigins.length === 0 ? [] : [{ ...filter, cors: { ...cors, allowOrigins, allowMethods } }];
+}
+
+export function assessCors({ filters = [] }: IngressTraits): readonly Finding[] {
+  return filters
+    .flatMap(({ cors }) => (cors ? foreignTo(cors) : []))
+    .map((what) => ({
+      what: 'nginx.ingress.kubernetes.io/enable-cors',
+      message: `allows ${what}, which no HTTPRoute can say`,
+      effect: 'different',
+    }));
+}
+
+function foreignTo({ allowOrigins = [], allowMethods = [] }: Cors): readonly string[] {
+  return [
+    ...allowOrigins.filter((origin) => !ORIGIN.test(origin)),
+    ...allowMethods.filter((method) => !METHODS.has(method)),
+  ];
+}

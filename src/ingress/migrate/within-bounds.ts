@@ -1,0 +1,70 @@
+import type { HttpRoute, ListenerSet } from '../../apis/gateway/index.js';
+import { intersectHostnames } from '../../graph/references/hostname.js';
+import { chunksOf, groupBy } from '../../util/collections.js';
+import { plainListener } from './plain-names.js';
+
+/** What the API allows in one object. */
+const MOST_HOSTNAMES = 16;
+const MOST_RULES = 16;
+const MOST_LISTENERS = 64;
+
+/** Routes of one Ingress that differ in their hosts alone are one, and none has more than the API allows. */
+export function joinHosts(routes: readonly HttpRoute[]): readonly HttpRoute[] {
+  return [...groupBy(routes, sameness).values()].flatMap((alike) => {
+    const [first] = alike;
+    if (!first) return [];
+    const hostnames = alike.flatMap(({ spec }) => spec.hostnames ?? []);
+    const shares = hostnames.length === 0 ? [undefined] : chunksOf(hostnames, MOST_HOSTNAMES);
+    return shares.flatMap((share) =>
+      chunksOf(first.spec.rules, MOST_RULES).map((rules) => ({
+        ...first,
+        spec: { ...first.spec, ...(share && { hostnames: share }), rules },
+      })),
+    );
+  });
+}
+
+function sameness({ metadata, spec }: HttpRoute): string {
+  const { hostnames = [], ...rest } = spec;
+  const [, ingress = ''] = metadata.name.split(':');
+  // Every host is no host that could be listed with others.
+  return JSON.stringify([metadata.namespace, ingress, hostnames.length === 0, rest]);
+}
+
+/** A ListenerSet as so many as the API wants of its listeners. */
+export function partListeners(set: ListenerSet): readonly ListenerSet[] {
+  return chunksOf(set.spec.listeners, MOST_LISTENERS).map((listeners, index) => ({
+    ...set,
+    metadata: {
+      ...set.metadata,
+      name: index === 0 ? set.metadata.name : `${set.metadata.name}:${String(index + 1)}`,
+    },
+    spec: {
+      ...set.spec,
+      listeners: listeners.map((listener) => ({ ...listener, name: plainListener(listener.name) })),
+    },
+  }));
+}
+
+/**
+ * A route at those parts of its ListenerSet that have a listener for it.
+ *
+ * @param partsOf by `namespace/name` of the ListenerSet
+ */
+export function atParts(route: HttpRoute, partsOf: ReadonlyMap<string, readonly ListenerSet[]>): HttpRoute {
+  const { parentRefs = [], hostnames = [''] } = route.spec;
+  const isFor = ({ sectionName }: ParentRef, { spec }: ListenerSet): boolean =>
+    spec.listeners.some(({ name, hostname = '' }) =>
+      sectionName === undefined
+        ? hostnames.some((host) => intersectHostnames(host, hostname) !== undefined)
+        : name === plainListener(sectionName),
+    );
+  const placed = parentRefs.flatMap((ref) => {
+    const parts = ref.kind === 'ListenerSet' && partsOf.get(`${route.metadata.namespace}/${ref.name}`);
+    if (!parts || parts.length === 1) return [ref];
+    return parts.filter((part) => isFor(ref, part)).map(({ metadata: { name } }) => ({ ...ref, name }));
+  });
+  return { ...route, spec: { ...route.spec, parentRefs: placed } };
+}
+
+type ParentRef = NonNullable<HttpRoute['spec']['parentRefs']>[number];

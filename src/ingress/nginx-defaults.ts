@@ -1,0 +1,55 @@
+import type { ConfigMap } from '../apis/core/index.js';
+import type { Ingress } from '../apis/ingress/index.js';
+import { readFlag } from './annotations/annotation-reader.js';
+import type { AskedObjects } from './asked-objects.js';
+
+/** What the ConfigMap of ingress-nginx says for all Ingresses. */
+export interface NginxDefaults {
+  /** `namespace/name`. */
+  readonly from: string;
+  /** Absent: the ConfigMap is not there. */
+  readonly values?: Readonly<Record<string, string>> | undefined;
+  /** Of ConfigMaps that it names: headers for clients, and for backends. */
+  readonly addHeaders?: Readonly<Record<string, string>> | undefined;
+  readonly proxySetHeaders?: Readonly<Record<string, string>> | undefined;
+}
+
+/** Settings whose value is the key of another ConfigMap. */
+const OF_CONFIG_MAPS = { addHeaders: 'add-headers', proxySetHeaders: 'proxy-set-headers' } as const;
+
+/** Keys of the ConfigMaps that the one of ingress-nginx names. */
+export function configMapKeysIn(data: ConfigMap['data']): readonly string[] {
+  return Object.values(OF_CONFIG_MAPS).flatMap((setting) => data?.[setting]?.trim() ?? []);
+}
+
+export function nginxDefaults(from: string, maps: AskedObjects<ConfigMap>): NginxDefaults {
+  const data = maps.get(from)?.data;
+  return {
+    from,
+    values: data,
+    addHeaders: named(data, OF_CONFIG_MAPS.addHeaders, maps)?.data,
+    proxySetHeaders: named(data, OF_CONFIG_MAPS.proxySetHeaders, maps)?.data,
+  };
+}
+
+function named(data: ConfigMap['data'], key: string, maps: AskedObjects<ConfigMap>): ConfigMap | undefined {
+  return maps.get(data?.[key]?.trim() ?? '');
+}
+
+const GLOBAL_AUTH = 'global-auth-';
+
+/** The same for one Ingress: who is asked about all requests is so unless the Ingress says no, or names somebody else. */
+export function defaultsFor(
+  { metadata: { annotations = {} } }: Ingress,
+  { from, values = {} }: NginxDefaults,
+  prefix: string,
+): Pick<NginxDefaults, 'from' | 'values'> {
+  const isAsked =
+    readFlag(annotations[`${prefix}enable-global-auth`]?.trim() ?? '') !== false &&
+    !annotations[`${prefix}auth-url`];
+  const entries = Object.entries(values).flatMap(([name, value]) => {
+    if (!name.startsWith(GLOBAL_AUTH)) return [[name, value] as const];
+    return isAsked ? [[name.slice('global-'.length), value] as const] : [];
+  });
+  return { from, values: Object.fromEntries(entries) };
+}

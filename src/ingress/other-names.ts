@@ -1,0 +1,42 @@
+import { groupBy } from '../util/collections.js';
+import type { ServedIngress } from './served-ingress.js';
+
+/**
+ * The Ingresses of a class with the hosts that annotations add to those of rules. An alias holds for everything that the host
+ * has, whichever Ingress brings it. A host that a rule names is no other name of anything.
+ */
+export function withOtherNames<T extends ServedIngress>(members: readonly T[]): readonly T[] {
+  const pairs = members.flatMap(aliasesOf);
+  if (pairs.length === 0 && !members.some(({ traits }) => traits.redirectsWww)) return members;
+  const ruled = new Set(members.flatMap(({ hosts }) => hosts.map(({ host }) => host)));
+  const aliases = groupBy(
+    pairs.filter(({ alias }) => !ruled.has(alias)),
+    ({ host }) => host,
+  );
+  return members.map((member) => {
+    const { hosts, traits } = member;
+    const named = hosts.filter(({ host }) => host !== '');
+    const served = named.flatMap(({ host, paths }) =>
+      [...new Set(aliases.get(host)?.map(({ alias }) => alias))].map((alias) => ({
+        host: alias,
+        paths,
+        standsFor: host,
+      })),
+    );
+    const redirected = (traits.redirectsWww === true ? named : [])
+      .filter(({ host }) => !host.startsWith('*') && !ruled.has(twinOf(host)))
+      .map(({ host }) => ({ host: twinOf(host), paths: [], standsFor: host, isRedirected: true }));
+    const others = [...served, ...redirected];
+    return others.length === 0 ? member : { ...member, hosts: [...hosts, ...others] };
+  });
+}
+
+function aliasesOf({ hosts, traits: { aliases = [] } }: ServedIngress) {
+  return hosts
+    .filter(({ host }) => host !== '')
+    .flatMap(({ host }) => aliases.map((alias) => ({ host, alias })));
+}
+
+function twinOf(host: string): string {
+  return host.startsWith('www.') ? host.slice('www.'.length) : `www.${host}`;
+}

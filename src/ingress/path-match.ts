@@ -1,0 +1,52 @@
+import type { HttpRouteFilter } from '../apis/gateway/http-filter.js';
+import type { HttpPathMatch } from '../apis/gateway/index.js';
+import type { IngressPath } from '../apis/ingress/index.js';
+import { isUnsupported } from '../apis/unsupported-value.js';
+import type { IngressTraits, PathTraits } from './annotations/ingress-traits.js';
+
+/** How the paths of a host are read. */
+export interface PathReading {
+  readonly traits: Pick<IngressTraits, 'paths' | 'ownPaths'>;
+  /** Whether an Ingress of the host has regular expressions: then all have. */
+  readonly isRegexHost: boolean;
+}
+
+/** What is left to the implementation is a prefix of whole segments. */
+export function toPathMatch(
+  { path, pathType }: Pick<IngressPath, 'path' | 'pathType'>,
+  { traits: { paths, ownPaths }, isRegexHost }: PathReading,
+): HttpPathMatch {
+  if (isUnsupported(pathType)) return { type: pathType, value: path };
+  const value = path === '' ? '/' : asSent(path);
+  if (ownPaths?.hasRegex === true && pathType === 'ImplementationSpecific')
+    return { type: 'RegularExpression', value: `(?:${value}).*` };
+  // `/` alone is every path, after all others; and only what a regular expression matches is rewritten.
+  const staysPrefix = isRewritten(value, paths) ? false : value === '/' || paths?.target === value;
+  if (isRegexHost && !staysPrefix) return { type: 'RegularExpression', value: `(?i:${value}).*` };
+  return { type: pathType === 'Exact' ? 'Exact' : 'PathPrefix', value };
+}
+
+/** Clients send `/caf%C3%A9` for `/café`. */
+function asSent(path: string): string {
+  return path.toWellFormed().replace(/[^!-~]+/g, encodeURIComponent);
+}
+
+/** Whether a path of an Ingress makes those of its host regular expressions. */
+export function wantsRegex(path: string, paths: PathTraits | undefined): boolean {
+  return paths !== undefined && (paths.areRegex || isRewritten(path === '' ? '/' : path, paths));
+}
+
+function isRewritten(path: string, paths: PathTraits | undefined): boolean {
+  return paths?.target !== undefined && paths.target !== path;
+}
+
+/** What becomes of the part of a path that a match has met; what a regular expression has met is for a rewriter. */
+export function rewriteOf({ type }: HttpPathMatch, { ownPaths }: IngressTraits): readonly HttpRouteFilter[] {
+  const replacement = ownPaths?.replacement;
+  if (replacement === undefined || type === 'RegularExpression') return [];
+  const path =
+    type === 'Exact'
+      ? ({ type: 'ReplaceFullPath', replaceFullPath: replacement } as const)
+      : ({ type: 'ReplacePrefixMatch', replacePrefixMatch: replacement } as const);
+  return [{ type: 'URLRewrite', urlRewrite: { path } }];
+}

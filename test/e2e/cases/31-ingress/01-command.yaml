@@ -1,0 +1,2 @@
+commands:
+  - run: certificate wild first "*.in.$CASE.test"

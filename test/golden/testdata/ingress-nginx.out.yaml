@@ -1,0 +1,303 @@
+configuration:
+  listeners:
+    - key: tcp/[::]:443
+      address: "::"
+      port: 443
+      transport: tcp
+      protocol: tls
+      servers:
+        - hostname: shop.test
+          listeners:
+            - ListenerSet/shop/ingress:nginx/shop.test
+          tls:
+            certificates:
+              - Secret/shop/shop-cert
+          application:
+            type: http
+            virtualHosts:
+              - tcp/[::]:443|shop.test|shop.test
+    - key: tcp/[::]:80
+      address: "::"
+      port: 80
+      transport: tcp
+      protocol: http
+      servers:
+        - hostname: ""
+          listeners:
+            - Gateway/ingress:/nginx/http
+            - Gateway/ingress:/trickster/http
+          application:
+            type: http
+            virtualHosts:
+              - tcp/[::]:80|*|closed.test
+              - tcp/[::]:80|*|open.test
+              - tcp/[::]:80|*|rewritten.test
+              - tcp/[::]:80|*|shop.test
+  virtualHosts:
+    - key: tcp/[::]:443|shop.test|shop.test
+      hostname: shop.test
+      routes:
+        - HTTPRoute/shop/ingress:web@Gateway/ingress:/nginx
+    - key: tcp/[::]:80|*|closed.test
+      hostname: closed.test
+      routes:
+        - HTTPRoute/shop/ingress:closed@Gateway/ingress:/nginx
+    - key: tcp/[::]:80|*|open.test
+      hostname: open.test
+      routes:
+        - HTTPRoute/shop/ingress:not-of-nginx@Gateway/ingress:/trickster
+    - key: tcp/[::]:80|*|rewritten.test
+      hostname: rewritten.test
+      routes:
+        - HTTPRoute/shop/ingress:rewritten@Gateway/ingress:/nginx
+    - key: tcp/[::]:80|*|shop.test
+      hostname: shop.test
+      routes:
+        - HTTPRoute/shop/ingress:web:redirect@Gateway/ingress:/nginx
+  routes:
+    - key: HTTPRoute/shop/ingress:closed@Gateway/ingress:/nginx
+      kind: HTTPRoute
+      namespace: shop
+      name: ingress:closed
+      createdAt: 0
+      rules:
+        - index: 0
+          matches:
+            - path:
+                type: prefix
+                value: ""
+              headers: []
+              queryParams: []
+          filters: []
+          backends:
+            - weight: 1
+              filters: []
+              upstream: Service/shop/web/80
+          timeouts: {}
+          accessControls:
+            - ip-acl/shop/ingress:closed
+            - rewriter/ingress:/nginx
+    - key: HTTPRoute/shop/ingress:not-of-nginx@Gateway/ingress:/trickster
+      kind: HTTPRoute
+      namespace: shop
+      name: ingress:not-of-nginx
+      createdAt: 0
+      rules:
+        - index: 0
+          matches:
+            - path:
+                type: prefix
+                value: ""
+              headers: []
+              queryParams: []
+          filters: []
+          backends:
+            - weight: 1
+              filters: []
+              upstream: Service/shop/web/80
+          timeouts: {}
+          accessControls:
+            - ip-acl/shop/ingress:not-of-nginx
+    - key: HTTPRoute/shop/ingress:rewritten@Gateway/ingress:/nginx
+      kind: HTTPRoute
+      namespace: shop
+      name: ingress:rewritten
+      createdAt: 0
+      rules:
+        - index: 0
+          matches:
+            - path:
+                type: regex
+                value: (?i:/api/(.*)).*
+              headers: []
+              queryParams: []
+          filters: []
+          backends:
+            - weight: 1
+              filters: []
+              upstream: Service/shop/web/80
+          timeouts: {}
+          accessControls:
+            - rewriter/ingress:/nginx
+            - rewriter/shop/ingress:rewritten
+        - index: 1
+          matches:
+            - path:
+                type: exact
+                value: /
+              headers: []
+              queryParams: []
+          filters:
+            - type: redirect
+              path:
+                type: full
+                value: /api/start?
+              status: 302
+          backends: []
+          timeouts: {}
+          accessControls:
+            - rewriter/ingress:/nginx
+            - rewriter/shop/ingress:rewritten
+    - key: HTTPRoute/shop/ingress:web:redirect@Gateway/ingress:/nginx
+      kind: HTTPRoute
+      namespace: shop
+      name: ingress:web:redirect
+      createdAt: 0
+      rules:
+        - index: 0
+          matches:
+            - path:
+                type: prefix
+                value: ""
+              headers: []
+              queryParams: []
+          filters:
+            - type: redirect
+              scheme: https
+              status: 308
+          backends: []
+          timeouts: {}
+          accessControls:
+            - ip-acl/shop/ingress:web
+    - key: HTTPRoute/shop/ingress:web@Gateway/ingress:/nginx
+      kind: HTTPRoute
+      namespace: shop
+      name: ingress:web
+      createdAt: 0
+      rules:
+        - index: 0
+          matches:
+            - path:
+                type: prefix
+                value: ""
+              headers: []
+              queryParams: []
+          filters:
+            - type: response-headers
+              set:
+                - name: Strict-Transport-Security
+                  value: max-age=31536000; includeSubDomains
+              add: []
+              remove: []
+          backends:
+            - weight: 1
+              filters: []
+              upstream: Service/shop/web/80
+          timeouts: {}
+          accessControls:
+            - ip-acl/shop/ingress:web
+            - rewriter/ingress:/nginx
+  upstreams:
+    - key: Service/shop/web/80
+      protocol: http
+      endpoints: []
+  certificates:
+    - key: Secret/shop/shop-cert
+      chain: CERT names=shop.test pair=1
+      privateKey: redacted
+  accessControls:
+    - key: ip-acl/shop/ingress:closed
+      type: ip-acl
+      allow: []
+      deny: []
+      match: longest
+      default: deny
+      source: client_ip
+      action: reject
+      status: 503
+    - key: ip-acl/shop/ingress:not-of-nginx
+      type: ip-acl
+      allow: []
+      deny: []
+      match: longest
+      default: deny
+      source: client_ip
+      action: reject
+      status: 503
+    - key: ip-acl/shop/ingress:web
+      type: ip-acl
+      allow:
+        - 10.0.0.0/8
+        - 192.0.2.7
+      deny:
+        - 10.6.6.0/24
+      match: ordered
+      default: deny
+      source: client_ip
+      action: reject
+      status: 403
+    - key: rewriter/ingress:/nginx
+      type: rewriter
+      instructions:
+        - - header
+          - expand
+          - X-Real-IP
+          - ${client_ip}
+        - - header
+          - expand
+          - X-Request-ID
+          - ${request_id}
+        - - header
+          - expand
+          - X-Forwarded-Port
+          - ${port}
+        - - header
+          - expand
+          - X-Forwarded-Scheme
+          - ${scheme}
+        - - header
+          - expand
+          - X-Scheme
+          - ${scheme}
+    - key: rewriter/shop/ingress:rewritten
+      type: rewriter
+      instructions:
+        - - path
+          - expand
+          - /$1
+statuses:
+  - object: Ingress shop/closed
+    generation: 1
+    shape: ingress
+    addresses:
+      - type: IPAddress
+        value: 192.0.2.1
+    conditions:
+      - "Accepted True Accepted: The route is accepted"
+      - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
+  - object: Ingress shop/not-of-nginx
+    generation: 1
+    shape: ingress
+    addresses:
+      - type: IPAddress
+        value: 192.0.2.1
+    conditions:
+      - "Accepted True Accepted: The route is accepted"
+      - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
+  - object: Ingress shop/rewritten
+    generation: 1
+    shape: ingress
+    addresses:
+      - type: IPAddress
+        value: 192.0.2.1
+    conditions:
+      - "Accepted True Accepted: The route is accepted"
+      - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
+  - object: Ingress shop/web
+    generation: 1
+    shape: ingress
+    addresses:
+      - type: IPAddress
+        value: 192.0.2.1
+    conditions:
+      - "Accepted True Accepted: The route is accepted"
+      - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
+events:
+  - 'Warning Ingress shop/closed InvalidAnnotation: metadata.annotations["nginx.ingress.kubernetes.io/no-such-thing"] is not known'
+  - 'Warning Ingress shop/closed InvalidAnnotation: metadata.annotations["nginx.ingress.kubernetes.io/whitelist-source-range"] "10.0.0.0/33" is no address or CIDR; requests are answered 503 until it is mended or removed'
+  - "Warning Ingress shop/closed NoEndpoints: Service shop/web has no ready endpoint for port 80, its share answers 503"
+  - 'Warning Ingress shop/closed UnsupportedAnnotation: metadata.annotations["nginx.ingress.kubernetes.io/enable-modsecurity"] asks for ModSecurity, which is not here; requests are answered 503 until it is mended or removed'
+  - "Warning Ingress shop/not-of-nginx NoEndpoints: Service shop/web has no ready endpoint for port 80, its share answers 503"
+  - 'Warning Ingress shop/not-of-nginx UnsupportedAnnotation: metadata.annotations["nginx.ingress.kubernetes.io/whitelist-source-range"] does not count for this class without kubernetes.ingress.nginx_annotations: true in the configuration; requests are answered 503 until it is mended or removed'
+  - "Warning Ingress shop/rewritten NoEndpoints: Service shop/web has no ready endpoint for port 80, its share answers 503"
+  - "Warning Ingress shop/web NoEndpoints: Service shop/web has no ready endpoint for port 80, its share answers 503"

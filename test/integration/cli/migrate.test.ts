@@ -1,0 +1,235 @@
+import { execFile } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+
+import { expect } from 'chai';
+import { parse, parseAllDocuments } from 'yaml';
+
+import { migrateCommand, type MigrateOptions } from '../../../src/cli/migrate-command.js';
+import { validateCommand } from '../../../src/cli/validate-command.js';
+import { FakeApiServer } from '../../support/fake-api-server.js';
+import { configFor } from '../../support/kube/connect.js';
+
+const OPTIONS: MigrateOptions = { gatewayClass: 'trickster', gatewayNamespace: 'infra', output: 'yaml' };
+
+const ingress = (name: string, className: string, annotations = '{}', port = 'number: 80'): string => `
+apiVersion: networking.k8s.io/v1
+kind: Ingress
+metadata: {name: ${name}, namespace: shop, annotations: ${annotations}}
+spec:
+  ingressClassName: ${className}
+  rules:
+    - host: ${name}.example.com
+      http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: web, port: {${port}}}}}]}
+`;
+
+const AROUND = `
+apiVersion: v1
+kind: Service
+metadata: {name: web, namespace: shop, annotations: {trickstercache.org/endpoint: '127.0.0.1:9'}}
+spec: {ports: [{name: http, port: 80}]}
+---
+apiVersion: networking.k8s.io/v1
+kind: IngressClass
+metadata: {name: traefik}
+spec: {controller: traefik.io/ingress-controller}
+`;
+
+/**
+ * What is printed for a cluster; rejects when the program says that it failed. In a process of its own: what is imported later is loaded
+ * a second time by the loader of these tests, which would spoil their coverage.
+ */
+async function migrateFrom(kubeconfig: string): Promise<{ readonly text: string; readonly report: string }> {
+  const { stdout, stderr } = await promisify(execFile)(
+    process.execPath,
+    ['--import', 'tsx', 'src/main.ts', 'migrate', '--kubeconfig', kubeconfig],
+    { env: { PATH: process.env['PATH'], NODE_V8_COVERAGE: '' } },
+  );
+  return { text: stdout, report: stderr };
+}
+
+describe('trickster-gateway migrate', function () {
+  this.timeout(60_000);
+
+  let directory: string;
+
+  beforeEach(() => {
+    directory = mkdtempSync(join(tmpdir(), 'migrate-'));
+  });
+
+  afterEach(() => {
+    rmSync(directory, { recursive: true });
+  });
+
+  const save = (name: string, ...objects: readonly string[]): string => {
+    const path = join(directory, name);
+    writeFileSync(path, objects.join('---\n'));
+    return path;
+  };
+
+  const kindsOf = (text: string): readonly string[] =>
+    parseAllDocuments(text).map((document) => String(document.get('kind')));
+
+  it('prints objects in which validate finds nothing wrong', async () => {
+    const before = save('before.yaml', AROUND, ingress('web', 'nginx'), ingress('api', 'nginx'));
+    const { text, report, exitCode } = await migrateCommand([before], OPTIONS);
+    expect(kindsOf(text)).to.have.members(['Gateway', 'HTTPRoute', 'HTTPRoute', 'TricksterTrafficPolicy']);
+    expect(report).to.equal('2 Ingresses became 1 Gateway, 2 HTTPRoute, 1 TricksterTrafficPolicy\n');
+    expect(exitCode).to.equal(0);
+
+    const gatewayClass = `
+apiVersion: gateway.networking.k8s.io/v1
+kind: GatewayClass
+metadata: {name: trickster}
+spec: {controllerName: trickstercache.org/gateway-controller}
+`;
+    const validated = validateCommand([save('after.yaml', AROUND, gatewayClass, text)]);
+    expect(validated.text).to.match(/no problem\n$/);
+    expect(validated.exitCode).to.equal(0);
+  });
+
+  it('leaves out what the API refuses, and says so', async () => {
+    const annotations = {
+      'nginx.ingress.kubernetes.io/enable-cors': 'true',
+      'nginx.ingress.kubernetes.io/cors-allow-origin': 'https://shop.example.com, capacitor://localhost',
+      'nginx.ingress.kubernetes.io/cors-allow-methods': 'get, PROPFIND',
+    };
+    const { text, report } = await migrateCommand(
+      [save('cors.yaml', AROUND, ingress('web', 'nginx', JSON.stringify(annotations)))],
+      OPTIONS,
+    );
+    expect(report).to.match(/allows capacitor:\/\/localhost, which no HTTPRoute can say\n/);
+    expect(report).to.match(/allows PROPFIND, /);
+    expect(text)
+      .to.match(/allowMethods:\s+- GET\n/)
+      .and.not.to.match(/PROPFIND|capacitor/);
+  });
+
+  it('reads standard input, and prints JSON for kubectl', async () => {
+    const standardInput = Buffer.from(ingress('web', 'nginx'));
+    const { text } = await migrateCommand(['-'], { ...OPTIONS, standardInput, output: 'json' });
+    const list = JSON.parse(text) as { readonly kind: string; readonly items: readonly { kind: string }[] };
+    expect(list.kind).to.equal('List');
+    expect(list.items.map(({ kind }) => kind)).to.deep.equal([
+      'Gateway',
+      'HTTPRoute',
+      'TricksterTrafficPolicy',
+    ]);
+  });
+
+  it('leaves Ingresses of other controllers alone, unless their class is named', async () => {
+    const path = save('all.yaml', AROUND, ingress('web', 'nginx'), ingress('old', 'traefik'));
+    expect((await migrateCommand([path], OPTIONS)).report).to.equal(
+      '1 Ingress became 1 Gateway, 1 HTTPRoute, 1 TricksterTrafficPolicy; 1 of other controllers left alone\n',
+    );
+    const { text } = await migrateCommand([path], { ...OPTIONS, class: 'traefik' });
+    expect(text).to.include('old.example.com').and.not.to.include('web.example.com');
+  });
+
+  it('says what does not come along, and counts it for --check', async () => {
+    const path = save(
+      'all.yaml',
+      AROUND,
+      ingress('fine', 'nginx'),
+      ingress('odd', 'nginx', '{nginx.ingress.kubernetes.io/no-such-thing: "1"}'),
+      ingress('closed', 'nginx', '{nginx.ingress.kubernetes.io/enable-modsecurity: "true"}'),
+      ingress('port', 'nginx', '{}', 'name: https'),
+      ingress('outside', 'nginx').replace('name: web', 'name: nas'),
+      'apiVersion: v1\nkind: Service\nmetadata: {name: nas, namespace: shop}\nspec: {type: ExternalName, externalName: nas.test}\n',
+    );
+    const { report } = await migrateCommand([path], OPTIONS);
+    expect(report).to.match(/Ingress shop\/odd: nginx.ingress.kubernetes.io\/no-such-thing /);
+    expect(report).to.match(/Ingress shop\/closed: .*enable-modsecurity .*503/);
+    expect(report).to.match(/Ingress shop\/port: .*port is "https" .*Service web has no port of that name/);
+    expect(report).to.match(/Ingress shop\/outside: .*backend is a Service that is of type ExternalName, /);
+
+    const { text } = await migrateCommand([path], { ...OPTIONS, check: true });
+    expect(text).to.match(/^5 Ingresses with 5 hosts in 1 namespace\n/);
+    expect(text).to.match(/ 1 {3}20 % {2}behave as before\n/);
+    expect(text).to.match(/ 1 {3}20 % {2}are served, but not quite as before\n/);
+    expect(text).to.match(/ 3 {3}60 % {2}are not served until something is mended\n/);
+  });
+
+  it('leads each host to its listener, however many there are', async () => {
+    const names = Array.from({ length: 65 }, (_, index) => `host-${String(index + 10)}`);
+    const withTls = names.map((name) => `${ingress(name, 'nginx')}  tls: [{secretName: ${name}}]\n`);
+    const { text } = await migrateCommand([save('many.yaml', AROUND, ...withTls)], {
+      ...OPTIONS,
+      output: 'json',
+    });
+    const { items } = JSON.parse(text) as { items: readonly { metadata: { name: string }; spec: object }[] };
+    const parentsOf = (name: string) => items.find(({ metadata }) => metadata.name === name)?.spec;
+    const set = { group: 'gateway.networking.k8s.io', kind: 'ListenerSet' };
+    expect(parentsOf('host-73')).to.have.deep.property('parentRefs', [{ ...set, name: 'nginx' }]);
+    expect(parentsOf('host-74')).to.have.deep.property('parentRefs', [{ ...set, name: 'nginx-2' }]);
+  });
+
+  it('names policies that were for an Ingress', async () => {
+    const policy = `
+apiVersion: trickstercache.org/v1alpha1
+kind: TricksterCachePolicy
+metadata: {name: shop-cache, namespace: shop}
+spec: {targetRefs: [{kind: Ingress, name: web}], handler: proxycache}
+`;
+    const path = save('all.yaml', AROUND, ingress('web', 'nginx'), ingress('api', 'nginx'), policy);
+    const { report } = await migrateCommand([path], OPTIONS);
+    expect(report.split('\n').filter((line) => line.includes('shop-cache'))).to.deep.equal([
+      'Ingress shop/web: TricksterCachePolicy shop-cache is for this Ingress: add to its spec.targetRefs { kind: HTTPRoute, name: web }',
+    ]);
+  });
+
+  it('migrates the rest beside a file that cannot be read, and ends with an error', async () => {
+    const bad = save('bad.yaml', ingress('bad', 'nginx').replace('paths:', 'paths'));
+    const { text, report, exitCode } = await migrateCommand(
+      [bad, save('good.yaml', ingress('web', 'nginx'))],
+      OPTIONS,
+    );
+    expect(text).to.include('web.example.com');
+    expect(report).to.match(/bad\.yaml:\d+/);
+    expect(exitCode).to.equal(1);
+  });
+
+  it('asks a cluster for what annotations name, and for no other Secret', async () => {
+    const api = await FakeApiServer.start();
+    const annotated = (name: string, annotation: string): void => {
+      const text = ingress(name, 'nginx', `{nginx.ingress.kubernetes.io/${annotation}}`);
+      api.put(`/apis/networking.k8s.io/v1/namespaces/shop/ingresses/${name}`, parse(text) as object);
+    };
+    try {
+      annotated('headers', 'custom-headers: shop/headers');
+      annotated('guarded', 'auth-tls-secret: shop/partners');
+      api.put('/apis/networking.k8s.io/v1/ingressclasses/nginx', {
+        apiVersion: 'networking.k8s.io/v1',
+        kind: 'IngressClass',
+        spec: { controller: 'k8s.io/ingress-nginx' },
+      });
+      api.put('/api/v1/namespaces/shop/configmaps/headers', { data: { 'X-Frame-Options': 'DENY' } });
+      api.put('/api/v1/namespaces/shop/secrets/private', { data: {} });
+      const kubeconfig = join(directory, 'kubeconfig');
+      writeFileSync(kubeconfig, configFor(api.url).exportConfig());
+
+      const { text, report } = await migrateFrom(kubeconfig);
+      expect(text).to.include('X-Frame-Options').and.not.to.include('caCertificateRefs');
+      expect(report).to.match(
+        /^Ingress shop\/guarded: .* needs Secret shop\/partners .* not there.*\n.*; 1 not served/,
+      );
+      const secrets = api.requests.filter(({ path }) => path.includes('/secrets'));
+      expect(secrets.map(({ path }) => path)).to.deep.equal(['/api/v1/namespaces/shop/secrets/partners']);
+
+      api.plan(({ path }) => path.includes('/secrets'), { status: 403 });
+      const unknown = await migrateFrom(kubeconfig);
+      expect(unknown.text).to.include('caCertificateRefs');
+      expect(unknown.report).to.match(/see that it is there first/);
+    } finally {
+      await api.stop();
+    }
+  });
+
+  it('names the outputs that there are', async () => {
+    const path = save('web.yaml', ingress('web', 'nginx'));
+    const error = await migrateCommand([path], { ...OPTIONS, output: 'xml' }).catch(String);
+    expect(error).to.match(/output xml is not one of yaml, json/);
+  });
+});

@@ -1,0 +1,58 @@
+import { expect } from 'chai';
+
+import { IngressLab, type LabIngress } from '../../support/ingress/ingress-lab.js';
+import type { Answer } from '../../support/ingress/lab-service.js';
+
+const three = ['a', 'b', 'c'].map(
+  (name): Answer =>
+    (_request, response) =>
+      void response.end(name),
+);
+
+describe('sessions of ingress-nginx', function () {
+  this.timeout(60_000);
+  const lab = new IngressLab();
+  const served = (name: string, annotations: string) =>
+    lab.ingress(name, annotations, {
+      service: lab.service(name, ...three),
+      paths: { '/': 'Prefix', '/cart': 'Prefix' },
+    });
+  const plain = served('plain', 'affinity: cookie');
+  const all = served(
+    'all',
+    `{affinity: cookie, session-cookie-name: SHOP, session-cookie-path: /, session-cookie-max-age: 600,
+      session-cookie-domain: all.test, session-cookie-samesite: lax, session-cookie-secure: true}`,
+  );
+
+  const odd = served(
+    'odd',
+    '{affinity: cookie, session-cookie-path: "/; Domain=test", session-cookie-name: "a b"}',
+  );
+
+  // Which endpoint is first depends on nothing that both forms have in common.
+  before(() => lab.start({ isMigrated: false }));
+  after(() => lab.stop());
+
+  const cookieOf = async (ingress: LabIngress) => (await ingress.ask()).headers['set-cookie']?.[0] ?? '';
+
+  it('have the cookie that they ask for', async () => {
+    expect((await cookieOf(plain)).replace(/=[^;]*/, '')).to.equal('INGRESSCOOKIE; Path=/; HttpOnly');
+    expect((await cookieOf(all)).replace(/=[^;]*/, '')).to.equal(
+      'SHOP; Path=/; Max-Age=600; Domain=all.test; HttpOnly; SameSite=Lax; Secure',
+    );
+  });
+
+  it('get nothing into their cookie that does not belong there', async () => {
+    expect((await cookieOf(odd)).replace(/=[^;]*/, '')).to.equal('INGRESSCOOKIE; Path=/; HttpOnly');
+    expect(odd.problems()).to.have.length(2);
+  });
+
+  it('stay at one endpoint on all paths', async () => {
+    const [cookie = ''] = (await cookieOf(all)).split(';', 1);
+    const answers = [];
+    for (const path of ['/', '/cart', '/', '/cart', '/', '/cart'])
+      answers.push(await all.ask(path, { headers: { cookie } }));
+    expect(new Set(answers.map(({ body }) => body)).size).to.equal(1);
+    expect(answers.flatMap(({ headers }) => headers['set-cookie'] ?? [])).to.deep.equal([]);
+  });
+});

@@ -1,0 +1,82 @@
+import { expect } from 'chai';
+
+import { type Asking } from '../../support/ingress/ask.js';
+import { IngressLab, type LabIngress } from '../../support/ingress/ingress-lab.js';
+
+describe('canaries of ingress-nginx', function () {
+  this.timeout(60_000);
+  const lab = new IngressLab();
+  /** An Ingress and its canary, which has the same host. */
+  const pair = (name: string, annotations: string, paths?: Readonly<Record<string, 'Exact' | 'Prefix'>>) => ({
+    main: lab.ingress(name, '{}'),
+    canary: lab.ingress(`${name}-canary`, `{canary: true, ${annotations}}`, {
+      host: `${name}.test`,
+      ...(paths && { paths }),
+    }),
+  });
+  const header = pair('header', 'canary-by-header: X-Canary');
+  const value = pair('value', 'canary-by-header: X-Canary, canary-by-header-value: tester');
+  const pattern = pair('pattern', 'canary-by-header: X-Canary, canary-by-header-pattern: "^(eu|us)-"');
+  const cookie = pair(
+    'cookie',
+    'canary-by-cookie: beta, canary-by-header: X-Canary, canary-weight: 100, canary-weight-total: 50',
+  );
+  const weight = pair('weight', 'canary-weight: 25');
+  const total = pair('total', 'canary-weight: 1, canary-weight-total: 1000');
+  const lost = pair('lost', 'canary-weight: 100', { '/other': 'Exact' });
+  const idle = pair('idle', 'canary-weight: 0');
+  const capital = lab.ingress('capital', '{}');
+  lab.ingress('capital-canary', '{canary: "True", canary-by-header: X-Canary}', { host: 'capital.test' });
+
+  before(() => lab.start());
+  after(() => lab.stop());
+
+  const isCanary = async ({ main }: { readonly main: LabIngress }, asking?: Asking) =>
+    (await main.ask('/some/path', asking)).body.endsWith('canary');
+  const by = (name: string, text: string): Asking => ({ headers: { [name]: text } });
+
+  it('get who asks for them by a header', async () => {
+    expect(await isCanary(header)).to.equal(false);
+    expect(await isCanary(header, by('x-canary', 'always'))).to.equal(true);
+    expect(await isCanary(header, by('x-canary', 'never'))).to.equal(false);
+    expect(await isCanary(value, by('x-canary', 'tester'))).to.equal(true);
+    expect(await isCanary(value, by('x-canary', 'always'))).to.equal(false);
+    expect(await isCanary(pattern, by('x-canary', 'eu-west'))).to.equal(true);
+    expect(await isCanary(pattern, by('x-canary', 'asia-eu-'))).to.equal(false);
+  });
+
+  it('are canaries in whichever way true is written', async () => {
+    expect(await isCanary({ main: capital })).to.equal(false);
+    expect(await isCanary({ main: capital }, by('x-canary', 'always'))).to.equal(true);
+    expect(lab.problemsOf('capital-canary')).to.deep.equal([]);
+  });
+
+  it('ask the header before the cookie and the cookie before the weight', async () => {
+    expect(await isCanary(cookie)).to.equal(true);
+    expect(await isCanary(cookie, by('cookie', 'a=b; beta=never'))).to.equal(false);
+    expect(await isCanary(cookie, by('cookie', 'alphabeta=never'))).to.equal(true);
+    expect(await isCanary(cookie, { headers: { cookie: 'beta=never; a=b', 'x-canary': 'always' } })).to.equal(
+      true,
+    );
+    expect(await isCanary(cookie, { headers: { cookie: 'beta=always', 'x-canary': 'never' } })).to.equal(
+      false,
+    );
+  });
+
+  it('get their share', async () => {
+    const shareOf = async (served: { readonly main: LabIngress }) => {
+      let canaries = 0;
+      for (let time = 0; time < 40; time += 1) canaries += (await isCanary(served)) ? 1 : 0;
+      return canaries;
+    };
+    expect(await shareOf(weight)).to.equal(10);
+    expect(await shareOf(total)).to.equal(0);
+    expect(await shareOf(idle)).to.equal(0);
+  });
+
+  it('without an Ingress beside them get nothing, and say so', async () => {
+    expect((await lost.main.ask('/other')).body).to.equal('lost');
+    expect(lost.canary.problems()).to.match(/has no other Ingress of this namespace with the same host/);
+    expect(weight.canary.problems()).to.deep.equal([]);
+  });
+});

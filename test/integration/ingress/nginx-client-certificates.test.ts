@@ -1,0 +1,214 @@
+import { expect } from 'chai';
+import { stringify } from 'yaml';
+
+import { selfSigned, TestAuthority } from '../../support/certificates.js';
+import type { Asking } from '../../support/ingress/ask.js';
+import { IngressLab } from '../../support/ingress/ingress-lab.js';
+
+const partners = new TestAuthority('Partners');
+const strangers = new TestAuthority('Strangers');
+
+function showing({ certificate, privateKey }: ReturnType<TestAuthority['client']>): Asking {
+  return { isSecure: true, tls: { cert: certificate, key: privateKey } };
+}
+
+const nobody: Asking = { isSecure: true };
+const alice = showing(partners.client('alice'));
+const mallory = showing(strangers.client('alice'));
+const server = showing(partners.server(['alice']));
+
+describe('certificates of clients, as ingress-nginx asks for them', function () {
+  this.timeout(60_000);
+  const lab = new IngressLab();
+  const addSecret = (name: string, stringData: object, namespace = 'shop'): void => {
+    lab.add(stringify({ apiVersion: 'v1', kind: 'Secret', metadata: { name, namespace }, stringData }));
+  };
+  addSecret('ca', { 'ca.crt': partners.certificate });
+  addSecret('other-ca', { 'ca.crt': strangers.certificate });
+  addSecret('revoking', { 'ca.crt': partners.certificate, 'ca.crl': 'a list' });
+  // Of alice with the password wonderland: `openssl passwd -apr1 -salt trickste wonderland`.
+  addSecret('users', { auth: 'alice:$apr1$trickste$G1fFFuLTzE6T8Kl/b.mL9.' });
+  addSecret('damaged', { 'ca.crt': 'no certificate' });
+  const hosts = ['*.test'];
+  const { certificate, privateKey } = selfSigned(hosts);
+  addSecret('cert', { 'tls.crt': certificate, 'tls.key': privateKey });
+
+  const ingress = (name: string, annotations: string, host = `${name}.test`, path = '/') =>
+    lab.ingress(name, annotations, {
+      host,
+      paths: { [path]: 'Prefix' },
+      spec: `tls: [{hosts: [${host}], secretName: cert}]`,
+    });
+  const ruleOfWider = (host: string): string =>
+    `{host: ${host}, http: {paths: [{path: /wider, pathType: Prefix, backend: {service: {name: wider, port: {number: 80}}}}]}}`;
+  const on = ingress('on', '{auth-tls-secret: shop/ca, auth-tls-pass-certificate-to-upstream: "true"}');
+  const beside = ingress('beside', '{}', 'on.test', '/beside');
+  const relaxed = ingress(
+    'relaxed',
+    '{auth-tls-secret: shop/ca, auth-tls-verify-client: optional}',
+    'on.test',
+    '/relaxed',
+  );
+  const challenge = '/.well-known/acme-challenge/abc';
+  const solver = lab.ingress('solver', '{}', { host: 'on.test', paths: { [challenge]: 'Exact' } });
+  const wider = lab.ingress('wider', '{}', {
+    host: 'on.test',
+    paths: { '/wider': 'Prefix' },
+    spec: `rules: [${['on.test', 'wider.test'].map(ruleOfWider).join()}]`,
+  });
+  const open = ingress('open', '{}');
+  const optional = ingress('optional', '{auth-tls-secret: shop/ca, auth-tls-verify-client: optional}');
+  const any = ingress('any', '{auth-tls-secret: shop/ca, auth-tls-verify-client: optional_no_ca}');
+  const strict = ingress('strict', 'auth-tls-secret: shop/ca', 'any.test', '/strict');
+  const off = ingress('off', '{auth-tls-secret: shop/ca, auth-tls-verify-client: "off"}');
+  const other = ingress('other', 'auth-tls-secret: shop/other-ca');
+  const named = ingress('named', '{auth-tls-secret: shop/ca, auth-tls-match-cn: "CN=(bob|ali)"}');
+  const plain = ingress('plain', '{auth-tls-secret: shop/ca, ssl-redirect: "false"}');
+  const bob = ingress('bob', '{auth-tls-secret: shop/ca, auth-tls-match-cn: CN=bob}');
+  const page = ingress('page', '{auth-tls-secret: shop/ca, auth-tls-error-page: "https://help.test/tls"}');
+  const either = ingress(
+    'either',
+    '{auth-tls-secret: shop/ca, satisfy: any, auth-type: basic, auth-secret: users, whitelist-source-range: 127.0.0.0/8}',
+  );
+
+  const closed = [
+    [ingress('away', 'auth-tls-secret: other/ca'), 503],
+    [ingress('strange', '{auth-tls-secret: shop/ca, auth-tls-verify-client: perhaps}'), 503],
+    [ingress('nameless', '{auth-tls-secret: shop/ca, auth-tls-match-cn: alice}'), 503],
+    [
+      ingress(
+        'unasked',
+        '{auth-tls-secret: shop/ca, auth-tls-verify-client: "off", auth-tls-match-cn: CN=alice}',
+      ),
+      503,
+    ],
+    [ingress('missing', 'auth-tls-secret: shop/nowhere'), 500],
+    [ingress('damaged', 'auth-tls-secret: shop/damaged'), 500],
+    [ingress('revoking', 'auth-tls-secret: shop/revoking'), 500],
+    [ingress('pattern', '{auth-tls-secret: shop/ca, auth-tls-match-cn: "CN=("}'), 500],
+  ] as const;
+  const besideAway = ingress('beside-away', '{}', 'away.test', '/beside');
+
+  before(() => lab.start());
+  after(() => lab.stop());
+
+  it('let in who has one of the CA, and tell the backend whose it is', async () => {
+    expect((await on.ask('/', nobody)).status).to.equal(400);
+    expect((await on.ask('/', mallory)).status).to.equal(400);
+    expect((await on.ask('/', server)).status).to.equal(400);
+    expect(on.service.asked).to.have.length(0);
+    const lying = { 'ssl-client-subject-dn': 'CN=root', ssl_client_verify: 'FAILED' };
+    expect((await on.ask('/', { ...alice, headers: lying })).status).to.equal(200);
+    const headers = on.service.asked[0]?.headers ?? {};
+    expect(headers).to.include({
+      'ssl-client-verify': 'SUCCESS',
+      'ssl-client-subject-dn': 'CN=alice',
+      'ssl-client-issuer-dn': 'CN=Partners',
+    });
+    expect(headers).not.to.have.property('ssl_client_verify');
+    expect(headers['ssl-client-cert']).to.match(/^-----BEGIN%20CERTIFICATE-----%0A.*-----%0A$/);
+  });
+
+  it('are asked for at the whole host, and at no other', async () => {
+    for (const one of [beside, relaxed, strict]) {
+      const path = `/${one.name}`;
+      expect((await one.ask(path, nobody)).status, one.name).to.equal(400);
+      expect((await one.ask(path, alice)).status, one.name).to.equal(200);
+    }
+    expect(strict.service.asked[0]?.headers['ssl-client-verify']).to.equal('SUCCESS');
+    expect((await open.ask('/', nobody)).status).to.equal(200);
+    expect((await open.ask('/', mallory)).status).to.equal(200);
+  });
+
+  it('are asked for at all hosts of an Ingress that shares one, which is said', async () => {
+    expect((await wider.ask('/wider', nobody)).status).to.equal(400);
+    expect((await lab.ask({ host: 'wider.test', path: '/wider' })).status).to.equal(400);
+    expect(wider.problems()).to.have.length(1);
+  });
+
+  it('are not asked of who makes the certificate of the host', async () => {
+    expect((await solver.ask(challenge)).status).to.equal(200);
+  });
+
+  it('are those of the CA of each host', async () => {
+    expect((await other.ask('/', alice)).status).to.equal(400);
+    expect((await other.ask('/', mallory)).status).to.equal(200);
+  });
+
+  it('may be left out where they are optional', async () => {
+    expect((await optional.ask('/', nobody)).status).to.equal(200);
+    expect((await optional.ask('/', mallory)).status).to.equal(400);
+    expect((await any.ask('/', mallory)).status).to.equal(200);
+    expect(optional.service.asked[0]?.headers['ssl-client-verify']).to.equal('NONE');
+    expect(any.service.asked[0]?.headers['ssl-client-verify']).to.match(/^FAILED:/);
+  });
+
+  it('are not made up by clients where nobody asks for them', async () => {
+    const headers = { 'ssl-client-verify': 'SUCCESS', 'ssl-client-subject-dn': 'CN=root' };
+    expect((await off.ask('/', { ...nobody, headers })).status).to.equal(200);
+    const seen = off.service.asked[0]?.headers;
+    expect(seen)
+      .to.include({ 'ssl-client-verify': 'NONE' })
+      .and.not.to.have.property('ssl-client-subject-dn');
+  });
+
+  it('can be asked for a name', async () => {
+    expect((await named.ask('/', alice)).status).to.equal(200);
+    expect((await named.ask('/', nobody)).status).to.equal(400);
+    expect((await bob.ask('/', alice)).status).to.equal(403);
+  });
+
+  it('send who has none to a page', async () => {
+    const { status, headers } = await page.ask('/', nobody);
+    expect([status, headers.location]).to.deep.equal([302, 'https://help.test/tls']);
+    expect((await page.ask('/', alice)).status).to.equal(200);
+  });
+
+  it('are not got around without TLS', async () => {
+    expect((await plain.ask('/')).status).to.equal(400);
+    expect((await plain.ask('/', alice)).status).to.equal(200);
+  });
+
+  it('are needed besides everything else', async () => {
+    expect((await either.ask('/', nobody)).status).to.equal(400);
+    expect((await either.ask('/', alice)).status).to.equal(200);
+  });
+
+  it('close what they guard when nobody can tell', async () => {
+    for (const [one, status] of closed) {
+      expect((await one.ask('/', alice)).status, one.name).to.equal(status);
+      expect(one.problems(), one.name).to.have.length(1);
+    }
+    expect((await besideAway.ask('/beside', alice)).status).to.equal(503);
+    expect(besideAway.problems()).to.have.length(1);
+  });
+});
+
+describe('a CA of clients that is not there', function () {
+  this.timeout(60_000);
+  const lab = new IngressLab();
+  const { certificate, privateKey } = selfSigned(['*.test']);
+  const secrets = {
+    cert: { 'tls.crt': certificate, 'tls.key': privateKey },
+    damaged: { 'ca.crt': 'nothing' },
+  };
+  for (const [name, stringData] of Object.entries(secrets))
+    lab.add(
+      stringify({ apiVersion: 'v1', kind: 'Secret', metadata: { name, namespace: 'shop' }, stringData }),
+    );
+  const ingress = (name: string, annotations: string) =>
+    lab.ingress(name, annotations, { spec: `tls: [{hosts: [${name}.test], secretName: cert}]` });
+  const closed = [
+    ingress('missing', 'auth-tls-secret: shop/nowhere'),
+    ingress('damaged', 'auth-tls-secret: shop/damaged'),
+  ];
+  const open = ingress('open', '{}');
+
+  before(() => lab.start());
+  after(() => lab.stop());
+
+  it('closes its host and no other, also once migrated', async () => {
+    for (const one of closed) expect((await one.ask('/', alice)).status, one.name).to.equal(500);
+    expect((await open.ask('/', nobody)).status).to.equal(200);
+  });
+});

@@ -1,0 +1,173 @@
+import { expect } from 'chai';
+
+import type { Answered } from '../../support/ingress/ask.js';
+import { IngressLab } from '../../support/ingress/ingress-lab.js';
+import { type Answer, LabService } from '../../support/ingress/lab-service.js';
+
+/** Says what it was asked for, with a status of its own. */
+const pages: Answer = (request, response) => {
+  const { method, url, headers } = request;
+  const told = Object.fromEntries(
+    TOLD.flatMap((name) => (name in headers ? [[name, String(headers[name])]] : [])),
+  );
+  response.writeHead(418, { 'content-type': 'application/json', 'x-pages': 'yes' });
+  response.end(JSON.stringify({ method, url, told }));
+};
+
+const TOLD = [
+  'x-code',
+  'x-format',
+  'x-original-uri',
+  'x-namespace',
+  'x-ingress-name',
+  'x-service-name',
+  'x-service-port',
+  'authorization',
+];
+
+interface Seen {
+  readonly method: string;
+  readonly url: string;
+  readonly told: Readonly<Record<string, string>>;
+}
+
+function seen({ body }: Answered): Seen {
+  return JSON.parse(body) as Seen;
+}
+
+/** Answers with the status that its path names. */
+const app: Answer = (request, response) => {
+  request.resume();
+  request.on('end', () => {
+    response.writeHead(Number(request.url?.slice(1, 4)) || 200, { 'x-app': 'yes' });
+    if (request.url?.endsWith('/endless')) response.write('app');
+    else response.end('app');
+  });
+};
+
+describe('error pages of ingress-nginx', function () {
+  this.timeout(60_000);
+  const lab = new IngressLab();
+  const errors = lab.service('errors', pages);
+  lab.service('broken', (_request, response) => response.destroy());
+  lab.service('silent', () => undefined);
+  lab.add(`
+apiVersion: v1
+kind: Service
+metadata: {name: idle, namespace: shop}
+spec: {ports: [{name: http, port: 80}]}
+---
+apiVersion: v1
+kind: Secret
+metadata: {name: users, namespace: shop}
+stringData: {auth: 'alice:{SHA}W6ph5Mm5Pz8GgiULbPgzG37mj9g='}
+`);
+  const named = 'custom-http-errors: "404, 413,503"';
+  const shop = lab.ingress('shop', `{${named}, default-backend: errors, proxy-body-size: 1k}`, {
+    service: lab.service('app', app),
+  });
+  const guarded = lab.ingress(
+    'guarded',
+    '{custom-http-errors: "401", default-backend: errors, auth-type: basic, auth-secret: users}',
+  );
+  const ofGateway = lab.ingress(
+    'of-gateway',
+    `{${named}, default-backend: errors, proxy-body-size: 1k, disable-proxy-intercept-errors: "true"}`,
+    { service: lab.service('other', app) },
+  );
+  const idle = lab.ingress('idle', 'default-backend: errors', { service: new LabService('idle') });
+  const gone = lab.ingress('gone', 'default-backend: errors', { service: new LabService('nobody') });
+  const limited = lab.ingress('limited', '{default-backend: errors, denylist-source-range: 127.0.0.0/8}');
+  const broken = lab.ingress('broken-pages', `{${named}, default-backend: broken}`, {
+    service: lab.service('app-2', app),
+  });
+  const silent = lab.ingress('silent-pages', `{${named}, default-backend: silent}`, {
+    service: lab.service('app-3', app),
+  });
+  const missing = lab.ingress('missing', `{${named}, default-backend: nowhere}`, {
+    service: lab.service('app-4', app),
+  });
+  const alone = lab.ingress('alone', named, { service: lab.service('app-5', app) });
+
+  before(() => lab.start());
+  after(() => lab.stop());
+
+  it('come from the default backend, which is told what went wrong', async () => {
+    const answer = await shop.ask('/404/toys?a=1', {
+      headers: { accept: 'text/html', authorization: 'Basic eDp5' },
+    });
+    expect(answer.status).to.equal(418);
+    expect([answer.headers['x-pages'], answer.headers['x-app']]).to.deep.equal(['yes', undefined]);
+    expect(seen(answer)).to.deep.equal({
+      method: 'GET',
+      url: '/?a=1',
+      told: {
+        'x-code': '404',
+        'x-format': 'text/html',
+        'x-original-uri': '/404/toys?a=1',
+        'x-namespace': 'shop',
+        'x-ingress-name': 'shop',
+        'x-service-name': 'app',
+        'x-service-port': '80',
+      },
+    });
+    expect(errors.asked.at(-1)?.headers['x-request-id']).to.match(/^[0-9a-f]{32}$/);
+  });
+
+  it('are for the named statuses, whatever the method', async () => {
+    expect((await shop.ask('/500')).body).to.equal('app');
+    expect((await shop.ask('/200')).body).to.equal('app');
+    const posted = await shop.ask('/503', { method: 'POST', body: 'text' });
+    expect(seen(posted)).to.deep.include({ method: 'GET', url: '/' });
+    const head = await shop.ask('/404', { method: 'HEAD' });
+    expect([head.status, head.body]).to.deep.equal([418, '']);
+    expect(Number(head.headers['content-length'])).to.be.greaterThan(0);
+  });
+
+  it('do not wait for the end of what they replace', async () => {
+    for (let time = 0; time < 3; time += 1) expect(seen(await shop.ask('/404/endless')).url).to.equal('/');
+  });
+
+  it('are for errors of the gateway as well', async () => {
+    const large = { method: 'POST', body: Buffer.alloc(200_000, 'x') };
+    for (const { ask } of [shop, ofGateway])
+      expect(seen(await ask('/', large)).told['x-code']).to.equal('413');
+    expect((await ofGateway.ask('/404')).body).to.equal('app');
+  });
+
+  it('leave what browsers need to ask for a password', async () => {
+    const answer = await guarded.ask();
+    expect(answer.status).to.equal(418);
+    expect(answer.headers['www-authenticate']).to.match(/^Basic realm="Restricted"/);
+  });
+
+  it('stand for a Service that nobody is behind', async () => {
+    for (const { ask, service } of [idle, gone]) {
+      const answer = await ask('/style.css?a=1');
+      expect(answer.status).to.equal(418);
+      expect(seen(answer)).to.deep.include({ url: '/style.css?a=1' });
+      expect(seen(answer).told).to.include({
+        'x-code': '503',
+        'x-service-name': service.name,
+        'x-service-port': '80',
+      });
+    }
+    expect((await limited.ask()).status).to.equal(403);
+  });
+
+  it('are plain while the default backend does not answer', async () => {
+    for (const { ask } of [broken, silent]) {
+      const answer = await ask('/404');
+      expect([answer.status, answer.body]).to.deep.equal([404, '404 Not Found\n']);
+    }
+  });
+
+  it('are told of when nobody has them', async () => {
+    for (const { ask, problems } of [missing, alone]) {
+      expect((await ask('/404')).body).to.equal('app');
+      expect(problems()).to.have.length(1);
+    }
+    expect(missing.problems()).to.match(/names nowhere, which is no Service/);
+    expect(alone.problems()).to.match(/changes nothing without default-backend/);
+  });
+});

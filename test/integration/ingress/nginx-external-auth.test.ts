@@ -1,0 +1,109 @@
+import { expect } from 'chai';
+
+import { IngressLab } from '../../support/ingress/ingress-lab.js';
+import type { Answer } from '../../support/ingress/lab-service.js';
+
+/** Knows alice by her cookie. */
+const judge: Answer = (request, response) => {
+  const isAlice = request.headers.cookie?.includes('user=alice') === true;
+  response.writeHead(isAlice ? 202 : 401, { 'x-user': 'alice', 'x-other': 'other' }).end('who are you?');
+};
+
+const alice = { headers: { cookie: 'user=alice' } };
+
+describe('external authentication of ingress-nginx', function () {
+  this.timeout(60_000);
+  const lab = new IngressLab();
+  const auth = lab.service('auth', judge);
+  lab.add(`
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: told, namespace: shop}
+data: {X-Shop: toys}
+`);
+  const url = 'auth-url: "http://auth.shop.svc.cluster.local/check?a=1"';
+  const plain = lab.ingress(
+    'plain',
+    `{${url}, auth-method: POST, auth-response-headers: X-User, auth-proxy-set-headers: told}`,
+  );
+  const signIn = lab.ingress(
+    'sign-in',
+    '{auth-url: "https://$host/oauth2/auth", auth-signin: "https://$host/oauth2/start?rd=$escaped_request_uri"}',
+  );
+  lab.ingress('oauth2', '{}', { host: 'sign-in.test', service: auth, paths: { '/oauth2': 'Prefix' } });
+  const elsewhere = lab.ingress('elsewhere', `{${url}, auth-signin: "https://login.test/"}`);
+  const remembered = lab.ingress(
+    'remembered',
+    `{${url}, auth-cache-key: "$cookie_user", auth-cache-duration: "202 401 10m"}`,
+  );
+  const nobody = lab.ingress('nobody', 'auth-url: "https://$host/oauth2/auth"', {
+    paths: { '/shop': 'Prefix' },
+  });
+  // As the documentation of Authelia and of authentik has them.
+  const authelia = lab.ingress(
+    'authelia',
+    `{${url}, auth-signin: "https://login.test?rm=$request_method", auth-snippet: "proxy_set_header X-Forwarded-Method $request_method;"}`,
+  );
+  const authentik = lab.ingress(
+    'authentik',
+    `{${url}, auth-signin: "https://login.test/start?rd=$scheme://$http_host$escaped_request_uri", auth-snippet: "proxy_set_header X-Forwarded-Host $http_host;\\r\\nproxy_set_header X-Plain text;"}`,
+  );
+  const told = lab.ingress('told', `{${url}, auth-snippet: "proxy_set_header X-Client $ssl_client_s_dn;"}`);
+  const insecure = lab.ingress('insecure', 'auth-url: http://auth.example.com/check');
+
+  before(() => lab.start());
+  after(() => lab.stop());
+
+  it('lets in whom the service lets in, and tells the backend what it says', async () => {
+    expect((await plain.ask()).status).to.equal(401);
+    expect((await plain.ask('/', { headers: { ...alice.headers, 'x-user': 'mallory' } })).status).to.equal(
+      200,
+    );
+    expect(plain.service.asked.map(({ headers }) => [headers['x-user'], headers['x-other']])).to.deep.equal([
+      ['alice', undefined],
+    ]);
+    const asked = auth.asked.at(-1);
+    expect([asked?.method, asked?.url, asked?.headers['x-shop']]).to.deep.equal([
+      'POST',
+      '/check?a=1',
+      'toys',
+    ]);
+  });
+
+  it('sends users to sign in, and asks whoever serves the path of the same host', async () => {
+    const answer = await signIn.ask('/toys?a=1');
+    expect([answer.status, answer.headers.location]).to.deep.equal([302, '/oauth2/start?rd=%2Ftoys%3Fa%3D1']);
+    expect((await signIn.ask('/toys', alice)).status).to.equal(200);
+    expect((await elsewhere.ask('/toys')).headers.location).to.equal(
+      'https://login.test/?rd=http%3A%2F%2Felsewhere.test%2Ftoys',
+    );
+  });
+
+  it('understands what its services ask for', async () => {
+    expect((await authelia.ask('/a')).headers.location).to.equal(
+      'https://login.test?rm=GET&rd=http%3A%2F%2Fauthelia.test%2Fa',
+    );
+    expect((await authentik.ask('/a')).headers.location).to.equal(
+      'https://login.test/start?rd=http%3A%2F%2Fauthentik.test%2Fa',
+    );
+    expect(auth.asked.at(-1)?.headers).to.include({
+      'x-forwarded-host': 'authentik.test',
+      'x-plain': 'text',
+    });
+    expect((await authentik.ask('/a', alice)).status).to.equal(200);
+    expect([...authelia.problems(), ...authentik.problems()]).to.deep.equal([]);
+  });
+
+  it('remembers answers', async () => {
+    const before = auth.asked.length;
+    for (let time = 0; time < 3; time += 1) expect((await remembered.ask('/', alice)).status).to.equal(200);
+    expect(auth.asked.length - before).to.equal(1);
+  });
+
+  it('closes what it guards when nobody can be asked', async () => {
+    for (const closed of [nobody, insecure, told]) {
+      expect((await closed.ask('/shop', alice)).status, closed.name).to.equal(503);
+      expect(closed.problems(), closed.name).to.have.length(1);
+    }
+  });
+});

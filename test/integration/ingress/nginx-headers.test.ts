@@ -1,0 +1,77 @@
+import { expect } from 'chai';
+
+import { IngressLab } from '../../support/ingress/ingress-lab.js';
+
+describe('headers of ingress-nginx', function () {
+  this.timeout(60_000);
+  const lab = new IngressLab();
+  lab.add(`
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: headers, namespace: shop}
+data: {X-Frame-Options: DENY, X-Price: '$5'}
+`);
+  const open = lab.ingress('open', 'enable-cors: true');
+  const some = lab.ingress(
+    'some',
+    '{enable-cors: true, cors-allow-origin: "https://a.test, https://*.b.test:8443, b a d", cors-allow-methods: "GET, PUT", cors-expose-headers: X-Total, cors-max-age: 60}',
+  );
+  const custom = lab.ingress('custom', '{custom-headers: shop/headers, proxy-buffer-size: 8k}');
+  const lost = lab.ingress('lost', 'custom-headers: other/headers');
+  const mesh = lab.ingress('mesh', 'upstream-vhost: $service_name.$namespace.svc.cluster.local');
+
+  before(() => lab.start());
+  after(() => lab.stop());
+
+  const preflight = (origin: string) => ({
+    method: 'OPTIONS',
+    headers: { origin, 'access-control-request-method': 'PUT', 'access-control-request-headers': 'range' },
+  });
+
+  it('let pages of all origins ask, without credentials', async () => {
+    const { headers } = await open.ask('/', { headers: { origin: 'https://any.test' } });
+    expect(headers['access-control-allow-origin']).to.equal('*');
+    expect(headers).not.to.have.property('access-control-allow-credentials');
+    const answer = await open.ask('/', preflight('https://any.test'));
+    expect([answer.status, answer.headers['access-control-max-age']]).to.deep.equal([204, '1728000']);
+    expect(answer.headers['access-control-allow-headers']).to.match(/Range, Authorization$/);
+  });
+
+  it('let pages of some origins ask, with credentials', async () => {
+    const { headers } = await some.ask('/', { headers: { origin: 'https://x.b.test:8443' } });
+    expect(headers['access-control-allow-origin']).to.equal('https://x.b.test:8443');
+    expect(headers['access-control-allow-credentials']).to.equal('true');
+    expect(headers['access-control-expose-headers']).to.equal('X-Total');
+    const answer = await some.ask('/', preflight('https://a.test'));
+    expect(answer.headers['access-control-allow-methods']).to.equal('GET, PUT');
+    const other = await some.ask('/', preflight('https://c.test'));
+    expect(other.headers).not.to.have.property('access-control-allow-origin');
+    expect(some.problems()).to.match(/"b a d"/);
+  });
+
+  it('are added to answers as a ConfigMap has them, or nothing is served', async () => {
+    const { headers } = await custom.ask();
+    expect([headers['x-frame-options'], headers['x-price']]).to.deep.equal(['DENY', '$5']);
+    expect((await lost.ask()).status).to.equal(503);
+    expect(custom.problems()).to.deep.equal([]);
+  });
+
+  it('tell backends the host that they want to hear', async () => {
+    await mesh.ask();
+    const [asked] = mesh.service.asked;
+    expect(asked?.headers.host).to.equal('mesh.shop.svc.cluster.local');
+    expect(asked?.headers['x-forwarded-host']).to.equal('mesh.test');
+  });
+
+  it('tell backends who asks, whatever the client says', async () => {
+    await open.ask('/', {
+      headers: { 'x-real-ip': '192.0.2.1', 'x-scheme': 'https', 'x-request-id': 'given' },
+    });
+    const headers = open.service.asked.at(-1)?.headers ?? {};
+    expect(headers['x-real-ip']).to.equal('127.0.0.1');
+    expect(headers['x-scheme']).to.equal('http');
+    expect(headers['x-forwarded-scheme']).to.equal('http');
+    expect(headers['x-request-id']).to.equal('given');
+    expect(headers['x-forwarded-port']).to.match(/^[0-9]+$/);
+  });
+});

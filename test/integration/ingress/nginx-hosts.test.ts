@@ -1,0 +1,71 @@
+import { expect } from 'chai';
+
+import { IngressLab } from '../../support/ingress/ingress-lab.js';
+import { LabService } from '../../support/ingress/lab-service.js';
+
+describe('hosts that annotations of ingress-nginx add', function () {
+  this.timeout(60_000);
+  const lab = new IngressLab();
+  const shop = lab.ingress('shop', '{server-alias: "Store.test, *.shops.test, taken.test, ~^www.+$"}');
+  lab.ingress('cart', '', { host: 'shop.test', paths: { '/cart': 'Prefix' } });
+  lab.ingress('taken', '');
+  lab.ingress('bare', 'from-to-www-redirect: true');
+  lab.ingress('www', 'from-to-www-redirect: true', { host: 'www.named.test' });
+  lab.ingress('both', 'from-to-www-redirect: true', { host: 'two.test' });
+  lab.ingress('both-www', '', { host: 'www.two.test' });
+
+  before(() => lab.start());
+  after(() => lab.stop());
+
+  const bodyAt = async (host: string, path = '/') => (await lab.ask({ host, path })).body;
+
+  it('have everything of the host that they stand for, whichever Ingress brings it', async () => {
+    expect(await bodyAt('store.test')).to.equal('shop');
+    expect(await bodyAt('eu.shops.test')).to.equal('shop');
+    expect(await bodyAt('store.test', '/cart/1')).to.equal('cart');
+  });
+
+  it('leave a host to the Ingress that has a rule for it', async () => {
+    expect(await bodyAt('taken.test')).to.equal('taken');
+    expect(await bodyAt('www.two.test')).to.equal('both-www');
+  });
+
+  it('are told of when they are none', () => {
+    expect(shop.problems()).to.match(/~\^www/);
+  });
+
+  it('redirect between a name with and without www', async () => {
+    const toBare = await lab.ask({ host: 'www.bare.test', path: '/a/?b=c' });
+    expect([toBare.status, toBare.headers.location]).to.match(/^308,http:\/\/bare\.test:\d+\/a\/\?b=c$/);
+    const toWww = await lab.ask({ host: 'named.test', path: '/' });
+    expect([toWww.status, toWww.headers.location]).to.match(/^308,http:\/\/www\.named\.test:\d+\/$/);
+  });
+});
+
+describe('a host of an Ingress', function () {
+  this.timeout(60_000);
+  const lab = new IngressLab();
+  const ours = lab.ingress('ours', '{}', { host: 'own.test', paths: { '/a': 'Prefix' } });
+  lab.addService(new LabService('theirs', [], { namespace: 'theirs' }));
+  // Objects of one age are in the order of their namespaces.
+  lab.add(`
+apiVersion: networking.k8s.io/v1
+kind: Ingress
+metadata: {name: guest, namespace: theirs}
+spec:
+  ingressClassName: nginx
+  rules:
+    - host: own.test
+      http: {paths: [{path: /b, pathType: Prefix, backend: {service: {name: theirs, port: {number: 80}}}}]}
+`);
+
+  // Whoever has a Gateway says himself which namespaces may serve there.
+  before(() => lab.start({ isMigrated: false }));
+  after(() => lab.stop());
+
+  it('belongs to one namespace, also where Gateways have addresses of their own', async () => {
+    expect((await ours.ask('/a')).status).to.equal(200);
+    expect((await lab.ask({ host: 'own.test', path: '/b' })).status).to.equal(404);
+    expect(lab.problemsOf('guest')).to.match(/own\.test belongs to the routes of namespace shop/);
+  });
+});

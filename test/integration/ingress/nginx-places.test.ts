@@ -1,0 +1,55 @@
+import { expect } from 'chai';
+
+import { IngressLab } from '../../support/ingress/ingress-lab.js';
+
+describe('redirects and cookies of backends behind ingress-nginx', function () {
+  this.timeout(60_000);
+  const lab = new IngressLab();
+  const answering = (name: string) =>
+    lab.service(name, (_request, response) => {
+      response.writeHead(302, {
+        location: 'http://inner.test/app/start',
+        refresh: '5; url=http://inner.test/app/later',
+        'set-cookie': [
+          'a=path=/app; Path=/app/x; Domain=.Inner.test; Secure',
+          'b=2; path=/other; domain=sub.inner.test',
+        ],
+      });
+      response.end();
+    });
+  const moved = lab.ingress(
+    'moved',
+    `
+proxy-redirect-from: http://inner.test/app
+proxy-redirect-to: https://shop.test
+proxy-cookie-domain: inner.test shop.test
+proxy-cookie-path: /app/ /
+`,
+    { service: answering('moved') },
+  );
+  const kept = lab.ingress(
+    'kept',
+    '{proxy-redirect-from: default, proxy-cookie-path: "off", proxy-cookie-domain: "~x $1"}',
+    { service: answering('kept') },
+  );
+
+  before(() => lab.start());
+  after(() => lab.stop());
+
+  it('are changed to the places that clients know', async () => {
+    const { headers } = await moved.ask();
+    expect(headers.location).to.equal('https://shop.test/start');
+    expect(headers['refresh']).to.equal('5; url=https://shop.test/later');
+    expect(headers['set-cookie']).to.deep.equal([
+      'a=path=/app; Path=/x; Domain=shop.test; Secure',
+      'b=2; path=/other; domain=sub.inner.test',
+    ]);
+  });
+
+  it('stay as they are where nothing can be changed', async () => {
+    const { headers } = await kept.ask();
+    expect(headers.location).to.equal('http://inner.test/app/start');
+    expect(headers['set-cookie']?.[0]).to.match(/Path=\/app\/x; Domain=.Inner.test/);
+    expect(kept.problems()).to.have.length(1);
+  });
+});

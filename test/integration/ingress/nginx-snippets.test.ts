@@ -1,0 +1,120 @@
+import { expect } from 'chai';
+
+import { IngressLab } from '../../support/ingress/ingress-lab.js';
+
+describe('snippets of ingress-nginx', function () {
+  this.timeout(60_000);
+  const lab = new IngressLab();
+  const snippet = (name: string, ...lines: readonly string[]) =>
+    lab.ingress(name, `configuration-snippet: |\n${lines.map((line) => `  ${line}`).join('\n')}`);
+  const headers = snippet(
+    'headers',
+    '# what browsers may do',
+    'more_set_headers "X-Frame-Options: DENY" "Server:";',
+    'add_header Content-Security-Policy "default-src \'self\'; img-src *" always;',
+    'proxy_set_header l5d-dst-override $service_name.$namespace.svc.cluster.local:$service_port;',
+    'proxy_set_header X-Forwarded-Proto https;',
+    'proxy_set_header X-Client "$remote_addr $request_uri";',
+    'proxy_set_header Upgrade $http_upgrade;',
+    'proxy_set_header Accept-Encoding "";',
+    'proxy_buffering off;',
+  );
+  const gone = snippet('gone', 'return 410 "no more";');
+  const calm = snippet('calm', 'add_header X-Calm yes;', 'return 200 "<b>all is well</b>";');
+  const empty = snippet('empty', 'return 204;');
+  const away = snippet('away', 'return 301 https://new.test$request_uri;');
+  const others = snippet('others', 'allow 10.0.0.0/8;', 'deny all;');
+  const friends = snippet('friends', 'deny 127.0.0.2;', 'allow 127.0.0.0/8;', 'deny all;');
+  const guard = snippet('guard', 'if ($http_x_key != "secret") { return 403; }');
+  const script = snippet('script', 'rewrite_by_lua_block { ngx.exit(ngx.HTTP_FORBIDDEN) }');
+  const harmless = snippet('harmless', 'sub_filter a b;', 'add_header X-Still here;');
+  const server = lab.ingress('server', 'server-snippet: "location /metrics { deny all; }"');
+
+  const beside = (name: string, owner: string, annotations = '{}') =>
+    lab.ingress(name, annotations, { host: `${owner}.test`, paths: { [`/${name}`]: 'Prefix' } });
+  const besideServer = beside('z-server', 'server');
+  const ruled = lab.ingress(
+    'ruled',
+    `server-snippet: 'deny 127.0.0.0/8; more_set_headers "X-Server: yes" "X-Both: server";'`,
+  );
+  const besideRuled = beside('z-ruled', 'ruled');
+  const listed = beside(
+    'z-listed',
+    'ruled',
+    `{whitelist-source-range: 127.0.0.1, configuration-snippet: 'more_set_headers "X-Both: location";'}`,
+  );
+  const moved = lab.ingress('moved', 'server-snippet: "return 301 https://new.test$request_uri;"');
+  const besideMoved = beside('z-moved', 'moved');
+  const ruleOfWider = (host: string): string =>
+    `{host: ${host}, http: {paths: [{path: /z-wider, pathType: Prefix, backend: {service: {name: z-wider, port: {number: 80}}}}]}}`;
+  const wider = lab.ingress('z-wider', '{}', {
+    host: 'ruled.test',
+    paths: { '/z-wider': 'Prefix' },
+    spec: `rules: [${['ruled.test', 'z-wider.test'].map(ruleOfWider).join()}]`,
+  });
+
+  before(() => lab.start());
+  after(() => lab.stop());
+
+  it('change headers', async () => {
+    const answer = await headers.ask('/a?b=c', { headers: { 'accept-encoding': 'gzip' } });
+    expect(answer.headers['x-frame-options']).to.equal('DENY');
+    expect(answer.headers).not.to.have.property('server');
+    expect((await harmless.ask()).headers['server']).to.equal('trickster-gateway');
+    expect(answer.headers['content-security-policy']).to.equal("default-src 'self'; img-src *");
+    const asked = headers.service.asked[0]?.headers;
+    expect(asked?.['l5d-dst-override']).to.equal('headers.shop.svc.cluster.local:80');
+    expect(asked?.['x-forwarded-proto']).to.equal('https');
+    expect(asked?.['x-client']).to.equal('127.0.0.1 /a?b=c');
+    expect(asked).not.to.have.property('accept-encoding');
+    expect(headers.problems()).to.deep.equal([]);
+  });
+
+  it('answer without a backend', async () => {
+    const answer = await gone.ask();
+    expect([answer.status, answer.body]).to.deep.equal([410, 'no more']);
+    const { status, body, headers } = await calm.ask();
+    expect([status, body]).to.deep.equal([200, '<b>all is well</b>']);
+    expect(headers).to.include({ 'content-type': 'text/html', 'x-calm': 'yes' });
+    expect((await empty.ask()).status).to.equal(204);
+    expect(calm.service.asked).to.deep.equal([]);
+    expect((await away.ask('/a?b=c')).headers.location).to.equal('https://new.test/a?b=c');
+  });
+
+  it('let in addresses', async () => {
+    expect((await others.ask()).status).to.equal(403);
+    expect((await friends.ask()).status).to.equal(200);
+  });
+
+  it('close what they guard in words that are not carried out', async () => {
+    expect((await guard.ask()).status).to.equal(503);
+    expect((await script.ask()).status).to.equal(503);
+    expect((await server.ask()).status).to.equal(503);
+    expect(server.problems()).to.match(/has "location \/metrics", which is not carried out/);
+  });
+
+  it('of servers hold for their whole hosts, whichever Ingress serves a path', async () => {
+    expect((await besideServer.ask('/z-server')).status).to.equal(503);
+    expect(besideServer.problems()).to.match(/of Ingress shop\/server holds for its whole host/);
+    expect((await ruled.ask()).status).to.equal(403);
+    expect((await besideRuled.ask('/z-ruled')).status).to.equal(403);
+    expect((await besideMoved.ask('/z-moved?a')).headers.location).to.equal('https://new.test/z-moved?a');
+    expect((await moved.ask('/b')).status).to.equal(301);
+  });
+
+  it('of servers leave lists of addresses and headers to locations that have their own', async () => {
+    const { status, headers } = await listed.ask('/z-listed');
+    expect(status).to.equal(200);
+    expect(headers).to.include({ 'x-server': 'yes', 'x-both': 'location' });
+  });
+
+  it('of servers keep out of other hosts only with a word', async () => {
+    expect((await lab.ask({ host: 'z-wider.test', path: '/z-wider' })).status).to.equal(403);
+    expect(wider.problems()).to.match(/give these an Ingress of their own/);
+  });
+
+  it('are told of when they are harmless and not carried out', async () => {
+    expect((await harmless.ask()).headers['x-still']).to.equal('here');
+    expect(harmless.problems()).to.match(/has "sub_filter a b"/);
+  });
+});

@@ -1,0 +1,48 @@
+import { type IncomingHttpHeaders, type OutgoingHttpHeaders, request as plainRequest } from 'node:http';
+import { request as tlsRequest, type RequestOptions } from 'node:https';
+
+export interface Asking {
+  readonly method?: string;
+  readonly headers?: OutgoingHttpHeaders;
+  readonly body?: string | Buffer;
+  /** With TLS; the certificate of the gateway is not looked at. */
+  readonly isSecure?: boolean;
+  /** The client's own certificate and the like. */
+  readonly tls?: Pick<RequestOptions, 'cert' | 'key' | 'ciphers' | 'maxVersion' | 'minVersion'>;
+}
+
+export interface Answered {
+  readonly status: number;
+  readonly headers: IncomingHttpHeaders;
+  readonly body: string;
+}
+
+export interface AskedPorts {
+  readonly http: number;
+  readonly https: number;
+}
+
+/** A request over a connection of its own. */
+export function ask(
+  { http, https }: AskedPorts,
+  { host, path }: { readonly host: string; readonly path: string },
+  { method = 'GET', headers = {}, body, isSecure = false, tls = {} }: Asking = {},
+): Promise<Answered> {
+  const common = { host: '127.0.0.1', path, method, headers: { host, ...headers }, agent: false } as const;
+  return new Promise((resolve, reject) => {
+    const asked = isSecure
+      ? tlsRequest({ ...common, ...tls, port: https, servername: host, rejectUnauthorized: false })
+      : plainRequest({ ...common, port: http });
+    asked.on('response', (response) => {
+      let received = '';
+      response.setEncoding('latin1');
+      response.on('data', (text: string) => (received += text));
+      response.on('error', reject);
+      response.on('end', () => {
+        resolve({ status: response.statusCode ?? 0, headers: response.headers, body: received });
+      });
+    });
+    asked.on('error', reject);
+    asked.end(body);
+  });
+}

@@ -1,0 +1,170 @@
+import { parse, stringify } from 'yaml';
+
+import { ask, type Answered, type Asking } from './ask.js';
+import { expectSameAnswer } from './same-answer.js';
+import { LabGateway } from './lab-gateway.js';
+import { type Answer, LabService } from './lab-service.js';
+import { migrated } from './migrated.js';
+
+const BASICS = `
+apiVersion: networking.k8s.io/v1
+kind: IngressClass
+metadata: {name: nginx}
+spec: {controller: k8s.io/ingress-nginx}
+---
+apiVersion: trickstercache.org/v1alpha1
+kind: AddressPool
+metadata: {name: loopback}
+spec: {addresses: [127.0.0.1]}
+`;
+
+const NGINX = 'nginx.ingress.kubernetes.io/';
+
+/** An Ingress of one host with its backend, as a client and its author see them. */
+export interface LabIngress {
+  readonly name: string;
+  readonly service: LabService;
+  readonly ask: (path?: string, asking?: Asking) => Promise<Answered>;
+  /** Messages of the Events that it got. */
+  readonly problems: () => readonly string[];
+}
+
+interface IngressParts {
+  /** When omitted, the name of the Ingress below `test`. */
+  readonly host?: string;
+  /** When omitted, a Service of its own that answers with its name. */
+  readonly service?: LabService;
+  /** Path to path type; when omitted, the prefix `/`. */
+  readonly paths?: Readonly<Record<string, 'Exact' | 'Prefix' | 'ImplementationSpecific'>>;
+  /** Of the names of its annotations; when omitted, that of ingress-nginx. */
+  readonly prefix?: string;
+  /** Further fields of `spec`, as YAML without braces. */
+  readonly spec?: string;
+}
+
+/**
+ * A running gateway that serves Ingresses of ingress-nginx's class. Beside it runs another one that serves what `migrate`
+ * makes of them: each question goes to both, and fails when their answers differ.
+ *
+ * Everything is named first, then the lab is started:
+ *
+ *     const lab = new IngressLab();
+ *     const small = lab.ingress('small', 'proxy-body-size: 1k');
+ *     before(() => lab.start());
+ *     after(() => lab.stop());
+ */
+export class IngressLab {
+  readonly #services: LabService[] = [];
+  readonly #twins: LabService[] = [];
+  readonly #manifests: string[] = [BASICS];
+  #gateway: LabGateway | undefined;
+  #migrated: LabGateway | undefined;
+
+  /** A Service of the namespace `shop` with port 80, and a server for each answer. */
+  service(name: string, ...answers: readonly Answer[]): LabService {
+    return this.addService(new LabService(name, answers));
+  }
+
+  addService(service: LabService): LabService {
+    this.#services.push(service);
+    return service;
+  }
+
+  /** Any objects, as YAML. */
+  add(manifests: string): void {
+    this.#manifests.push(manifests);
+  }
+
+  /** An Ingress of the namespace `shop`; annotations as YAML without their prefix, such as `satisfy: any`. */
+  ingress(
+    name: string,
+    annotations: string,
+    {
+      host = `${name}.test`,
+      service,
+      paths = { '/': 'Prefix' },
+      spec = '',
+      prefix = NGINX,
+    }: IngressParts = {},
+  ): LabIngress {
+    const served = service ?? this.service(name);
+    const backend = { service: { name: served.name, port: { number: 80 } } };
+    const values = Object.entries((parse(annotations) ?? {}) as Readonly<Record<string, unknown>>);
+    this.add(
+      stringify({
+        apiVersion: 'networking.k8s.io/v1',
+        kind: 'Ingress',
+        metadata: {
+          name,
+          namespace: 'shop',
+          annotations: Object.fromEntries(values.map(([key, value]) => [prefix + key, String(value)])),
+        },
+        spec: {
+          ingressClassName: 'nginx',
+          rules: [
+            {
+              host,
+              http: {
+                paths: Object.entries(paths).map(([path, pathType]) => ({ path, pathType, backend })),
+              },
+            },
+          ],
+          ...(parse(`{${spec}}`) as object),
+        },
+      }),
+    );
+    return {
+      name,
+      service: served,
+      ask: (path = '/', asking = {}) => this.ask({ host, path }, asking),
+      problems: () => this.problemsOf(name),
+    };
+  }
+
+  async ask(place: { readonly host: string; readonly path: string }, asking?: Asking): Promise<Answered> {
+    if (!this.#gateway) throw new Error('the lab is not started');
+    const [answer, afterwards] = await Promise.all([
+      ask(this.#gateway.ports, place, asking),
+      this.#migrated && ask(this.#migrated.ports, place, asking),
+    ]);
+    if (afterwards) expectSameAnswer(place, answer, afterwards);
+    return answer;
+  }
+
+  problemsOf(ingress: string): readonly string[] {
+    return (this.#gateway?.events ?? [])
+      .filter(({ object }) => object.kind === 'Ingress' && object.name === ingress)
+      .map(({ message }) => message);
+  }
+
+  /** Resolves when everything is served. To be stopped also when it fails. */
+  async start({ isMigrated = true, ...configuration }: LabOptions = {}): Promise<void> {
+    this.#gateway = await LabGateway.start(() => this.#manifestsWith(this.#services), configuration);
+    if (!isMigrated) return;
+    this.#twins.push(...this.#services.map((service) => service.twin()));
+    this.#migrated = await LabGateway.start(
+      async (ports) => migrated(await this.#manifestsWith(this.#twins), ports, { tls: configuration['tls'] }),
+      configuration,
+    );
+  }
+
+  async stop(): Promise<void> {
+    await this.#gateway?.stop();
+    await this.#migrated?.stop();
+    for (const service of [...this.#services, ...this.#twins]) service.stop();
+  }
+
+  async #manifestsWith(services: readonly LabService[]): Promise<string> {
+    const objects = await Promise.all(services.map((service) => service.start()));
+    return [...this.#manifests, ...objects.map((object) => stringify(object))].join('\n---\n');
+  }
+}
+
+/** Further keys are those of a configuration file. */
+interface LabOptions {
+  /** Whether what `migrate` makes of the Ingresses is asked as well; true when omitted. */
+  readonly isMigrated?: boolean;
+  /** Further keys of `kubernetes.ingress`. */
+  readonly ingress?: object;
+  readonly [key: string]: unknown;
+}

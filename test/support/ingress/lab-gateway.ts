@@ -1,0 +1,89 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { stringify } from 'yaml';
+
+import { GatewayProcess } from '../../../src/app/gateway-process.js';
+import { parseOptions } from '../../../src/app/options/parse-options.js';
+import type { PlannedEvent } from '../../../src/planning/events.js';
+import { freePorts } from '../free-ports.js';
+import { until } from '../until.js';
+import type { AskedPorts } from './ask.js';
+
+/** A running gateway that serves objects given as YAML. */
+export class LabGateway {
+  readonly ports: AskedPorts;
+  readonly #directory: string;
+  readonly #process: GatewayProcess;
+  readonly #events: { latest: readonly PlannedEvent[] };
+
+  private constructor(
+    ports: AskedPorts,
+    directory: string,
+    process: GatewayProcess,
+    events: { latest: readonly PlannedEvent[] },
+  ) {
+    this.ports = ports;
+    this.#directory = directory;
+    this.#process = process;
+    this.#events = events;
+  }
+
+  /** Resolves when everything is served; `manifests` gets the ports of which its listeners are to be. */
+  static async start(
+    manifests: (ports: AskedPorts) => string | Promise<string>,
+    { ingress = {}, ...configuration }: { readonly ingress?: object; readonly [key: string]: unknown },
+  ): Promise<LabGateway> {
+    const [http = 0, https = 0, mgmt = 0, metrics = 0] = await freePorts(4);
+    const ports = { http, https };
+    const directory = mkdtempSync(join(tmpdir(), 'ingress-lab-'));
+    writeFileSync(join(directory, 'all.yaml'), await manifests(ports));
+    const options = parseOptions(
+      stringify({
+        kubernetes: {
+          defaults: { addressing: 'pool' },
+          ingress: {
+            controllers: ['k8s.io/ingress-nginx'],
+            http_port: http,
+            https_port: https,
+            ...ingress,
+          },
+        },
+        mgmt: { listen_port: mgmt },
+        metrics: { listen_address: '127.0.0.1', listen_port: metrics },
+        logging: { log_level: 'silent' },
+        engine: { workers: 1 },
+        ...configuration,
+      }),
+      'test',
+    );
+    const events: { latest: readonly PlannedEvent[] } = { latest: [] };
+    const input = { type: 'files', directory } as const;
+    const process = await GatewayProcess.create({ input, options, version: '1.2.3' }, (outcome) => {
+      events.latest = outcome.events;
+    });
+    const gateway = new LabGateway(ports, directory, process, events);
+    try {
+      await process.start();
+      await until(
+        async () => (await fetch(`http://127.0.0.1:${String(mgmt)}/trickster/ready`)).ok,
+        20,
+        50_000,
+      );
+    } catch (error) {
+      await gateway.stop();
+      throw error;
+    }
+    return gateway;
+  }
+
+  get events(): readonly PlannedEvent[] {
+    return this.#events.latest;
+  }
+
+  async stop(): Promise<void> {
+    await this.#process.stop(AbortSignal.abort());
+    rmSync(this.#directory, { recursive: true });
+  }
+}

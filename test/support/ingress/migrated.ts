@@ -1,0 +1,48 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { parseAllDocuments, stringify } from 'yaml';
+
+import { migrateCommand } from '../../../src/cli/migrate-command.js';
+import type { AskedPorts } from './ask.js';
+
+const CLASS = `
+apiVersion: gateway.networking.k8s.io/v1
+kind: GatewayClass
+metadata: {name: trickster}
+spec: {controllerName: trickstercache.org/gateway-controller}
+`;
+
+/** The same objects after `trickster-gateway migrate`: no Ingress is left among them. */
+export async function migrated(
+  manifests: string,
+  { http, https }: AskedPorts,
+  { tls }: { readonly tls?: unknown } = {},
+): Promise<string> {
+  const directory = mkdtempSync(join(tmpdir(), 'migrated-'));
+  try {
+    const config = join(directory, 'configuration');
+    const kubernetes = { ingress: { http_port: http, https_port: https } };
+    writeFileSync(config, stringify({ kubernetes, tls }));
+    const given = join(directory, 'all.yaml');
+    writeFileSync(given, manifests);
+    const { text } = await migrateCommand([given], {
+      config,
+      gatewayClass: 'trickster',
+      gatewayNamespace: 'infra',
+      output: 'yaml',
+    });
+    return [CLASS, withoutIngresses(manifests), text].join('\n---\n');
+  } finally {
+    rmSync(directory, { recursive: true });
+  }
+}
+
+function withoutIngresses(manifests: string): string {
+  return parseAllDocuments(manifests)
+    .map((document) => document.toJS() as { readonly kind?: string } | null)
+    .filter((object) => object !== null && !(object.kind ?? '').startsWith('Ingress'))
+    .map((object) => stringify(object))
+    .join('---\n');
+}

@@ -1,0 +1,95 @@
+import fc from 'fast-check';
+
+type Raw = Readonly<Record<string, unknown>>;
+
+const PREFIX = 'nginx.ingress.kubernetes.io/';
+
+const annotations = fc.constantFrom<Readonly<Record<string, string>>[]>(
+  {},
+  {},
+  { 'rewrite-target': '/inside' },
+  { 'whitelist-source-range': '10.0.0.0/8' },
+  { 'whitelist-source-range': 'nonsense' },
+  { 'app-root': '/start', 'limit-rps': '5' },
+  { canary: 'true', 'canary-weight': '20' },
+  { affinity: 'cookie', 'backend-protocol': 'HTTPS' },
+);
+
+const className = fc.constantFrom('nginx', 'nginx', 'lab', undefined);
+
+/** Ingresses and their classes, which come and go like everything else. */
+export function ingresses(meta: (kind: string) => fc.Arbitrary<Raw>): fc.Arbitrary<Raw> {
+  const ingress = fc
+    .record({
+      base: meta('Ingress'),
+      annotations,
+      ingressClassName: className,
+      host: fc.constantFrom(undefined, 'a.test', 'b.a.test', '*.a.test'),
+      path: fc.constantFrom('/', '/a', '/a(/|$)(.*)'),
+      service: fc.constantFrom('n0', 'n1'),
+      isSecure: fc.boolean(),
+      hasDefault: fc.boolean(),
+    })
+    .map(({ base, annotations: own, ingressClassName, host, path, service, isSecure, hasDefault }) => {
+      const backend = { service: { name: service, port: { number: 80 } } };
+      return {
+        ...base,
+        metadata: {
+          ...(base['metadata'] as object),
+          annotations: Object.fromEntries(
+            Object.entries(own).map(([name, value]) => [`${PREFIX}${name}`, value]),
+          ),
+        },
+        spec: {
+          ...(ingressClassName !== undefined && { ingressClassName }),
+          ...(isSecure && { tls: [{ ...(host !== undefined && { hosts: [host] }), secretName: 'n0' }] }),
+          ...(hasDefault && { defaultBackend: backend }),
+          rules: [
+            {
+              ...(host !== undefined && { host }),
+              http: { paths: [{ path, pathType: 'ImplementationSpecific', backend }] },
+            },
+          ],
+        },
+      };
+    });
+  const ingressClass = fc
+    .record({
+      name: fc.constantFrom('nginx', 'nginx', 'lab'),
+      controller: fc.constantFrom(
+        'k8s.io/ingress-nginx',
+        'trickstercache.org/gateway-controller',
+        'example.net/other',
+      ),
+      isDefault: fc.boolean(),
+    })
+    .map(({ name, controller, isDefault }) => ({
+      kind: 'IngressClass',
+      metadata: {
+        name,
+        ...(isDefault && { annotations: { 'ingressclass.kubernetes.io/is-default-class': 'true' } }),
+      },
+      spec: { controller },
+    }));
+  return fc.oneof({ weight: 3, arbitrary: ingress }, { weight: 1, arbitrary: ingressClass });
+}
+
+/** Policies for routes, Gateways and Ingresses. */
+export function policies(meta: (kind: string) => fc.Arbitrary<Raw>): fc.Arbitrary<Raw> {
+  return fc
+    .record({
+      base: fc.oneof(meta('TricksterTrafficPolicy'), meta('TricksterCachePolicy')),
+      kind: fc.constantFrom('HTTPRoute', 'Gateway', 'Ingress'),
+      name: fc.constantFrom('n0', 'n1'),
+      value: fc.integer({ min: 1, max: 3 }),
+    })
+    .map(({ base, kind, name, value }) => ({
+      ...base,
+      spec: {
+        targetRefs: [{ kind, name }],
+        ...(base['kind'] === 'TricksterCachePolicy'
+          ? { handler: 'proxycache', maxTTL: `${String(value)}m` }
+          : { ipACL: { allow: [`10.${String(value)}.0.0/16`] } }),
+      },
+    }));
+}
