@@ -2,6 +2,7 @@ import { isatty } from 'node:tty';
 
 import { pino, type Logger, type LoggerOptions } from 'pino';
 
+import { mappedStack } from './mapped-stack.js';
 import { standardOutput } from './standard-output.js';
 import { textLine } from './text-lines.js';
 
@@ -24,6 +25,7 @@ export function createLog(level: LogLevel): AdjustableLog {
     level,
     base: null,
     timestamp: pino.stdTimeFunctions.isoTime,
+    serializers: { err: serializeError },
     onChild: (child) => {
       children.push(child);
     },
@@ -42,4 +44,10 @@ export function createLog(level: LogLevel): AdjustableLog {
 /** The same for who never changes it. */
 export function createLogger(level: LogLevel): Logger {
   return createLog(level).logger;
+}
+
+function serializeError(error: Error): unknown {
+  const fields = pino.stdSerializers.err(error) as unknown;
+  if (typeof fields !== 'object' || fields === null || !('stack' in fields)) return fields;
+  return { ...fields, stack: mappedStack(String(fields.stack)) };
 }

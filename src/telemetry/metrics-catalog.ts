@@ -19,6 +19,9 @@ function metric(
   return { type, name: `trickster_${name}`, labels, help };
 }
 
+/** `provider` is the tier: `memory`, and what is below it. */
+const CACHE_LABELS = ['cache_name', 'provider'];
+
 export const METRICS = {
   buildInfo: metric('gauge', 'build_info', ['version', 'nodeversion'], 'Always 1; says what runs'),
 
@@ -146,6 +149,39 @@ export const METRICS = {
     [],
     'Requests sent to a backend once more',
   ),
+  memberInFlight: metric(
+    'gauge',
+    'alb_member_inflight',
+    ['backend', 'endpoint'],
+    'Requests and connections that an endpoint is busy with, where endpoints are watched',
+  ),
+  memberAvailable: metric(
+    'gauge',
+    'alb_member_available',
+    ['backend', 'endpoint'],
+    '1 while an endpoint gets requests, 0 while it is out because of errors or its health check',
+  ),
+  memberEjections: metric(
+    'counter',
+    'alb_member_ejections_total',
+    ['backend', 'endpoint'],
+    'How often an endpoint was taken out because it failed',
+  ),
+  poolAdmitsFailing: metric(
+    'gauge',
+    'alb_pool_admits_failing',
+    ['backend'],
+    '1 while so few endpoints are well that all of them get requests',
+  ),
+  probeLatency: {
+    ...metric(
+      'histogram',
+      'healthcheck_probe_latency_seconds',
+      ['backend', 'result'],
+      'Time that health checks took, by result success or failure',
+    ),
+    buckets: [0.001, 0.005, 0.01, 0.05, 0.1, 0.5, 1, 5],
+  },
   mirrorRequests: metric(
     'counter',
     'proxy_mirror_requests_total',
@@ -158,9 +194,45 @@ export const METRICS = {
     ['cache_status'],
     'Requests handled, by what the cache had to say',
   ),
-  cacheUsageObjects: metric('gauge', 'cache_usage_objects', [], 'Stored responses'),
-  cacheUsageBytes: metric('gauge', 'cache_usage_bytes', [], 'Bytes of stored responses'),
-  cacheEvictions: metric('counter', 'cache_events_total', ['event'], 'Events of the cache, by event'),
+  proxyPoints: metric(
+    'counter',
+    'proxy_points_total',
+    ['cache_status'],
+    'Steps of range queries, by whether they were stored (hit) or asked of the backend (kmiss)',
+  ),
+  queriesRejected: metric(
+    'counter',
+    'proxy_query_range_rejected_total',
+    [],
+    'Range queries that were refused because they ask for more than their policy allows',
+  ),
+  cacheRequests: metric(
+    'counter',
+    'cache_requests_total',
+    ['route', 'gateway', 'cache_status'],
+    'Requests of routes that cache, by what the cache had to say',
+  ),
+  cacheUsageObjects: metric('gauge', 'cache_usage_objects', CACHE_LABELS, 'Stored responses'),
+  cacheUsageBytes: metric('gauge', 'cache_usage_bytes', CACHE_LABELS, 'Bytes of stored responses'),
+  cacheMaxBytes: metric('gauge', 'cache_max_usage_bytes', CACHE_LABELS, 'Most bytes that it may hold'),
+  cacheEvictions: metric(
+    'counter',
+    'cache_events_total',
+    [...CACHE_LABELS, 'event'],
+    'Events of a cache, by event',
+  ),
+  cacheOperations: metric(
+    'counter',
+    'cache_operation_objects_total',
+    [...CACHE_LABELS, 'operation', 'status'],
+    'What files or Redis below memory were asked for: get (hit, miss, error), set, del, purge (ok, error)',
+  ),
+  cacheOperationBytes: metric(
+    'counter',
+    'cache_operation_bytes_total',
+    [...CACHE_LABELS, 'operation', 'status'],
+    'Bytes that were read or written by these',
+  ),
   certificateExpiration: metric(
     'gauge',
     'tls_certificate_expiration_time_seconds',
@@ -179,6 +251,12 @@ export const METRICS = {
     'engine_worker_heap_used_bytes',
     [],
     'Memory that JavaScript objects of the worker threads take',
+  ),
+  workerDelay: metric(
+    'gauge',
+    'engine_worker_event_loop_delay_seconds',
+    [],
+    'Longest time that a worker thread kept its connections waiting since the last scrape',
   ),
   workerHeap: metric(
     'gauge',
@@ -237,6 +315,24 @@ export const METRICS = {
     'kgw_status_write_failures_total',
     ['kind'],
     'Statuses that could not be written',
+  ),
+  statusWriteConflicts: metric(
+    'counter',
+    'kgw_status_write_conflicts_total',
+    ['kind'],
+    'Statuses that somebody else had written meanwhile; they are tried again',
+  ),
+  gatewayApiAvailable: metric(
+    'gauge',
+    'gateway_api_available',
+    [],
+    '1 while the API server has the CRDs of the Gateway API',
+  ),
+  tracingSpans: metric(
+    'counter',
+    'tracing_spans_total',
+    ['result'],
+    'Spans of tracing, by result sent or dropped',
   ),
   leader: metric('gauge', 'kgw_leader', [], '1 while this process writes status and Events'),
   lastSync: metric(

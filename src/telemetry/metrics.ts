@@ -1,9 +1,13 @@
 import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client';
 
+import { EventLoopLag, LAG_GAUGES } from './event-loop-lag.js';
 import { METRICS, type MetricDescription } from './metrics-catalog.js';
 
 type Labels = Readonly<Record<string, string>>;
 type MetricName = keyof typeof METRICS;
+
+/** Between two samples that prom-client takes of the event loop: {@link EventLoopLag} does it in its place. */
+const HARDLY_EVER_MS = 2 ** 31 - 1;
 
 /** What counts something. Names are keys of the catalog, so nothing unlisted can be published. */
 export interface Metrics {
@@ -20,7 +24,9 @@ export class PrometheusMetrics implements Metrics {
   readonly #histograms = new Map<MetricName, Histogram>();
 
   constructor() {
-    collectDefaultMetrics({ register: this.registry });
+    collectDefaultMetrics({ register: this.registry, eventLoopMonitoringPrecision: HARDLY_EVER_MS });
+    for (const name of LAG_GAUGES) this.registry.removeSingleMetric(name);
+    new EventLoopLag(this.registry).start();
   }
 
   increment(metric: MetricName, labels: Labels = {}, amount = 1): void {

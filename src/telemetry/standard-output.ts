@@ -29,3 +29,20 @@ export function standardOutput(options: { readonly sync: boolean; readonly minLe
   });
   return output;
 }
+
+/** How long a reader that is slow may delay the end, in ms. */
+const ENDING_MS = 1_000;
+
+/** Resolves when all that was written has gone out, or nobody takes it. Nothing can be written afterwards. */
+export async function endOutput(output: Output): Promise<void> {
+  if (lost.signal.aborted) return;
+  await new Promise<void>((resolve) => {
+    const late = setTimeout(resolve, ENDING_MS);
+    const end = (): void => {
+      clearTimeout(late);
+      resolve();
+    };
+    output.once('close', end).once('error', end);
+    output.end();
+  });
+}

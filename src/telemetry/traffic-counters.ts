@@ -1,5 +1,8 @@
 import {
   COUNTERS_LENGTH,
+  QUERIES_REJECTED,
+  STEPS_FETCHED,
+  STEPS_STORED,
   TUNNELS_ACTIVE,
   UPSTREAM_CONNECTIONS_ACTIVE,
   UPSTREAM_CONNECTIONS_TOTAL,
@@ -52,8 +55,10 @@ const LISTENER_LAYOUT = {
   connectionsActive: 8 + DURATION_BUCKETS.length + 2,
   connectionsRefused: 8 + DURATION_BUCKETS.length + 3,
   handshakesFailed: 8 + DURATION_BUCKETS.length + 4,
+  /** Of a route that caches: one slot for each of {@link CACHE_STATUSES}. */
+  cacheResults: 8 + DURATION_BUCKETS.length + 5,
 } as const;
-const LISTENER_ROW = 8 + DURATION_BUCKETS.length + 5;
+const LISTENER_ROW = 8 + DURATION_BUCKETS.length + 5 + CACHE_STATUSES.length;
 
 const WORKER_CELLS = COUNTERS_LENGTH;
 const WORKER_LAYOUT = {
@@ -63,18 +68,20 @@ const WORKER_LAYOUT = {
   upstreamConnectionsPoisoned: UPSTREAM_POISONED_TOTAL,
   upstreamRetries: UPSTREAM_RETRIES_TOTAL,
   tunnelsActive: TUNNELS_ACTIVE,
+  stepsStored: STEPS_STORED,
+  stepsFetched: STEPS_FETCHED,
+  queriesRejected: QUERIES_REJECTED,
   mirrorsSent: WORKER_CELLS,
   mirrorsDropped: WORKER_CELLS + 1,
-  cacheObjects: WORKER_CELLS + 2,
-  cacheBytes: WORKER_CELLS + 3,
-  cacheEvictions: WORKER_CELLS + 4,
   /** Of the thread: what objects take, and what is reserved for them. */
-  heapUsedBytes: WORKER_CELLS + 5,
-  heapBytes: WORKER_CELLS + 6,
+  heapUsedBytes: WORKER_CELLS + 2,
+  heapBytes: WORKER_CELLS + 3,
+  /** Longest since it was taken. */
+  delaySeconds: WORKER_CELLS + 4,
   /** One slot for each of {@link CACHE_STATUSES}. */
-  cacheResults: WORKER_CELLS + 7,
+  cacheResults: WORKER_CELLS + 5,
 } as const;
-const WORKER_ROW = WORKER_CELLS + 7 + CACHE_STATUSES.length;
+const WORKER_ROW = WORKER_CELLS + 5 + CACHE_STATUSES.length;
 
 const LEVELS = [UPSTREAM_CONNECTIONS_ACTIVE, TUNNELS_ACTIVE];
 
@@ -122,8 +129,6 @@ export class TrafficCounters {
   /** Forgets what is a level and not a count: the worker that held it is gone. */
   resetLevels(): void {
     for (const cell of LEVELS) this.#slots[cell] = 0;
-    this.set('cacheObjects', 0);
-    this.set('cacheBytes', 0);
     this.set('heapUsedBytes', 0);
     this.set('heapBytes', 0);
     for (let row = 0; row < MAX_LISTENERS; row += 1) {
@@ -163,8 +168,12 @@ export class TrafficCounters {
 
   /** A word that is none of {@link CACHE_STATUSES} counts as `error`. */
   countCacheResult(word: string): void {
-    const at = STATUS_WORDS.indexOf(word);
-    increase(this.#slots, WORKER_LAYOUT.cacheResults + (at < 0 ? ERROR : at), 1);
+    increase(this.#slots, WORKER_LAYOUT.cacheResults + statusAt(word), 1);
+  }
+
+  countRouteCacheResult(row: number, word: string): void {
+    const base = WORKER_ROW + row * LISTENER_ROW + LISTENER_LAYOUT.cacheResults;
+    increase(this.#slots, base + statusAt(word), 1);
   }
 
   count(field: WorkerField, amount: number): void {
@@ -184,6 +193,11 @@ export class TrafficCounters {
     return this.#slots[WORKER_LAYOUT.cacheResults + CACHE_STATUSES.indexOf(status)] ?? 0;
   }
 
+  readRouteCacheResult(row: number, status: CacheStatus): number {
+    const base = WORKER_ROW + row * LISTENER_ROW + LISTENER_LAYOUT.cacheResults;
+    return this.#slots[base + CACHE_STATUSES.indexOf(status)] ?? 0;
+  }
+
   readListener(row: number): ListenerCounts {
     const base = WORKER_ROW + row * LISTENER_ROW;
     const at = (offset: number): number => this.#slots[base + offset] ?? 0;
@@ -201,6 +215,11 @@ export class TrafficCounters {
       handshakesFailed: at(LISTENER_LAYOUT.handshakesFailed),
     };
   }
+}
+
+function statusAt(word: string): number {
+  const at = STATUS_WORDS.indexOf(word);
+  return at < 0 ? ERROR : at;
 }
 
 /** What one worker counted for one listener. `durationBuckets` are not cumulative. */

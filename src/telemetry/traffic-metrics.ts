@@ -26,6 +26,12 @@ export function registerTraffic(registry: Registry, source: TrafficSource): void
       name,
       source.blocks().map((block) => block.readListener(row)),
     ]);
+  // What follows a `~` stands for the settings of a backend: with others it is the same one.
+  const backends = (): [string, ListenerCounts[]][] =>
+    [...Map.groupBy(counts('backends'), ([name]) => name.split('~')[0] ?? '')].map(([name, all]) => [
+      name,
+      all.flatMap(([, blocks]) => blocks),
+    ]);
   const listeners = (): [string, ListenerCounts[]][] => counts('listeners');
   const perListener = (description: MetricDescription, read: (counts: ListenerCounts) => number): void => {
     registerAtScrape(registry, description, () =>
@@ -51,12 +57,15 @@ export function registerTraffic(registry: Registry, source: TrafficSource): void
     labels: byRoute,
     counts: () => used(counts('routes')),
   });
+  registerAtScrape(registry, METRICS.cacheRequests, () =>
+    [...source.rows('routes')].flatMap(([name, row]) => cacheSeries(name, row, source)).filter(isCounted),
+  );
   registerAtScrape(registry, METRICS.backendRequests, () =>
-    counts('backends').flatMap(responseSeries(byBackend)).filter(isCounted),
+    backends().flatMap(responseSeries(byBackend)).filter(isCounted),
   );
   registerDurations(registry, METRICS.backendDuration, {
     labels: byBackend,
-    counts: () => used(counts('backends')),
+    counts: () => used(backends()),
   });
 }
 
@@ -101,16 +110,26 @@ function registerWorkers(registry: Registry, source: TrafficSource): void {
       ),
     ),
   );
-  publish(METRICS.cacheUsageObjects, () => [one(workers((block) => block.read('cacheObjects')))]);
-  publish(METRICS.workerHeapUsed, () => [one(workers((block) => block.read('heapUsedBytes')))]);
-  publish(METRICS.workerHeap, () => [one(workers((block) => block.read('heapBytes')))]);
-  publish(METRICS.cacheUsageBytes, () => [one(workers((block) => block.read('cacheBytes')))]);
-  publish(METRICS.cacheEvictions, () => [
+  publish(METRICS.proxyPoints, () => [
     one(
-      workers((block) => block.read('cacheEvictions')),
-      { event: 'eviction' },
+      workers((block) => block.read('stepsStored')),
+      { cache_status: 'hit' },
+    ),
+    one(
+      workers((block) => block.read('stepsFetched')),
+      { cache_status: 'kmiss' },
     ),
   ]);
+  publish(METRICS.queriesRejected, () => [one(workers((block) => block.read('queriesRejected')))]);
+  publish(METRICS.workerHeapUsed, () => [one(workers((block) => block.read('heapUsedBytes')))]);
+  publish(METRICS.workerDelay, () => [one(Math.max(0, ...source.blocks().map(takeDelay)))]);
+  publish(METRICS.workerHeap, () => [one(workers((block) => block.read('heapBytes')))]);
+}
+
+function takeDelay(block: TrafficCounters): number {
+  const seconds = block.read('delaySeconds');
+  block.set('delaySeconds', 0);
+  return seconds;
 }
 
 /** A route that nobody asked needs no series. */
@@ -131,6 +150,13 @@ const byBackend = (backend: string): Labels => ({ backend });
 function byRoute(name: string): Labels {
   const [route = '', gateway = ''] = name.split('@Gateway/');
   return { route, gateway };
+}
+
+function cacheSeries(name: string, row: number, source: TrafficSource): Series[] {
+  return CACHE_STATUSES.map((status) => ({
+    labels: { ...byRoute(name), cache_status: status },
+    value: total(source.blocks().map((block) => block.readRouteCacheResult(row, status))),
+  }));
 }
 
 function responseSeries(labels: (name: string) => Labels): (counted: [string, ListenerCounts[]]) => Series[] {

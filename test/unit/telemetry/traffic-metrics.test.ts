@@ -28,6 +28,8 @@ describe('registerTraffic', () => {
     for (const block of blocks) block.addOpenConnections(3, 1);
     blocks[0]?.countCacheResult('hit');
     blocks[0]?.countRequest(4, 200, 2, { received: 1, sent: 1 });
+    for (const block of blocks) block.countRouteCacheResult(4, 'hit');
+    blocks[0]?.countRouteCacheResult(4, 'kmiss');
     blocks[1]?.countRequest(6, 502, 20, { received: 1, sent: 1 });
 
     const lines = (await registry.metrics()).split('\n');
@@ -46,6 +48,8 @@ describe('registerTraffic', () => {
       'trickster_backend_requests_total{backend="Service/shop/cart/80",http_status="5xx"} 1',
       'trickster_backend_requests_duration_seconds_bucket{backend="Service/shop/cart/80",le="0.05"} 1',
       'trickster_proxy_requests_total{cache_status="hit"} 1',
+      'trickster_cache_requests_total{route="HTTPRoute/shop/cart",gateway="infra/edge",cache_status="hit"} 2',
+      'trickster_cache_requests_total{route="HTTPRoute/shop/cart",gateway="infra/edge",cache_status="kmiss"} 1',
     ]) {
       expect(lines).to.include(line);
     }

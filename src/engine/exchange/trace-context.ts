@@ -1,0 +1,11 @@
+/** The trace that a request belongs to (W3C Trace Context), and the spans that are made for it here. */
+export interface TraceContext {
+  readonly tracer: string;
+  readonly traceId: string;
+  /** Of the client, when it sent one. */
+  readonly parentId: string | undefined;
+  /** Of the request as a whole. */
+  readonly spanId: string;
+  /** Of what the backend is asked: the parent of the backend's own span. */
+  readonly backendSpanId: string;
+}

@@ -1,0 +1,86 @@
+import type { Span } from '../../telemetry/tracing/span.js';
+import { newSpanId, newTraceId } from '../../telemetry/tracing/trace-ids.js';
+import type { ExchangeRecord } from '../exchange/exchange-record.js';
+import { CONTINUE, type RequestStep } from '../exchange/route-entry.js';
+import { Topic, type MessageBus } from '../threads/message-bus.js';
+import { spansOf } from './spans-of-record.js';
+import { beginTrace, formatTraceParent, parseTraceParent } from './trace-parent.js';
+
+export interface SpanBatch {
+  readonly tracer: string;
+  readonly spans: readonly Span[];
+}
+
+/** Finished spans on their way to whoever sends them. */
+export const SPANS = new Topic<SpanBatch>('spans');
+
+/** What of a tracer counts where requests are served. */
+export interface Sampling {
+  readonly sampleRate: number;
+}
+
+const INTERVAL_MS = 500;
+const BATCH = 256;
+
+/** Follows the requests of rules with a tracer; others never come here. */
+export class RequestTracing {
+  readonly #bus: MessageBus;
+  readonly #random: () => number;
+  #tracers: Readonly<Record<string, Sampling>> = {};
+  readonly #finished = new Map<string, Span[]>();
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(bus: MessageBus, random: () => number = Math.random) {
+    this.#bus = bus;
+    this.#random = random;
+  }
+
+  setTracers(tracers: Readonly<Record<string, Sampling>>): void {
+    this.#tracers = tracers;
+  }
+
+  /** Decides with the first request that it sees of a trace; a client's decision holds (parent-based sampling). */
+  stepOf(tracer: string): RequestStep {
+    return {
+      run: (exchange) => {
+        const { fields } = exchange.request;
+        const given = fields.get('traceparent');
+        const parent = given === undefined ? undefined : parseTraceParent(given);
+        if (parent && !parent.isSampled) return CONTINUE; // the backend hears it from the client
+        if (!parent && !this.#isChosen(tracer)) {
+          fields.set('traceparent', formatTraceParent(newTraceId(), newSpanId(), false));
+          return CONTINUE;
+        }
+        const trace = beginTrace(tracer, parent);
+        exchange.trace = trace;
+        fields.set('traceparent', formatTraceParent(trace.traceId, trace.backendSpanId, true));
+        return CONTINUE;
+      },
+    };
+  }
+
+  #isChosen(tracer: string): boolean {
+    return this.#random() < (this.#tracers[tracer]?.sampleRate ?? 0);
+  }
+
+  /** An exchange with a trace is over. */
+  add(record: ExchangeRecord): void {
+    if (!record.trace) return;
+    const { tracer } = record.trace;
+    const spans = this.#finished.get(tracer) ?? [];
+    spans.push(...spansOf(record, record.trace));
+    this.#finished.set(tracer, spans);
+    if (spans.length >= BATCH) this.flush();
+    else
+      this.#timer ??= setTimeout(() => {
+        this.flush();
+      }, INTERVAL_MS).unref();
+  }
+
+  flush(): void {
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
+    for (const [tracer, spans] of this.#finished) this.#bus.publish(SPANS, { tracer, spans });
+    this.#finished.clear();
+  }
+}

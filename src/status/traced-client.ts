@@ -1,0 +1,38 @@
+import { passSpans, type SpanTaker } from '../telemetry/tracing/pass-spans.js';
+import type { Clock } from '../util/clock.js';
+import { messageOf } from '../util/errors.js';
+import type { StatusWriterOptions } from './status-writer-options.js';
+
+type Client = StatusWriterOptions['client'];
+
+/** The same client, with a trace for each status that is written while somebody wants it. */
+export function tracedClient(client: Client, clock: Clock, taker: SpanTaker): Client {
+  return {
+    recovered$: client.recovered$,
+    get: (path, signal) => client.get(path, signal),
+    replace: async (path, body, signal) => {
+      const take = taker();
+      if (!take) return client.replace(path, body, signal);
+      const startMs = clock.now();
+      const tell = (failure?: string): void => {
+        take(
+          passSpans({
+            name: 'kgw.status',
+            startMs,
+            endMs: clock.now(),
+            attributes: { 'url.path': path },
+            ...(failure !== undefined && { failure }),
+          }),
+        );
+      };
+      try {
+        const stored = await client.replace(path, body, signal);
+        tell();
+        return stored;
+      } catch (error) {
+        tell(messageOf(error));
+        throw error;
+      }
+    },
+  };
+}

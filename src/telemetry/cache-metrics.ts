@@ -1,0 +1,53 @@
+import type { Registry } from 'prom-client';
+
+import { METRICS, type MetricDescription } from './metrics-catalog.js';
+import { registerAtScrape, type Series } from './scraped-metric.js';
+
+/** A cache, or a tier of it. What is undefined nobody here knows. */
+export interface CacheReport {
+  readonly cache: string;
+  readonly provider: string;
+  readonly usage: {
+    readonly objects: number | undefined;
+    readonly bytes: number | undefined;
+    readonly maxBytes: number | undefined;
+    readonly evictions: number;
+  };
+  readonly operations: readonly {
+    readonly operation: string;
+    readonly status: string;
+    readonly objects: number;
+    readonly bytes: number;
+  }[];
+}
+
+/** Publishes what each tier of each cache holds and does; it is asked for when metrics are scraped. */
+export function registerCaches(registry: Registry, read: () => readonly CacheReport[]): void {
+  const publish = (
+    description: MetricDescription,
+    seriesOf: (
+      report: CacheReport,
+    ) => readonly { readonly value: number | undefined; readonly labels?: Labels }[],
+  ): void => {
+    registerAtScrape(registry, description, () =>
+      read().flatMap((report) => {
+        const { cache: cache_name, provider } = report;
+        return seriesOf(report).flatMap(({ value, labels }): readonly Series[] =>
+          value === undefined ? [] : [{ labels: { cache_name, provider, ...labels }, value }],
+        );
+      }),
+    );
+  };
+  publish(METRICS.cacheUsageObjects, ({ usage }) => [{ value: usage.objects }]);
+  publish(METRICS.cacheUsageBytes, ({ usage }) => [{ value: usage.bytes }]);
+  publish(METRICS.cacheMaxBytes, ({ usage }) => [{ value: usage.maxBytes }]);
+  publish(METRICS.cacheEvictions, ({ usage }) => [{ value: usage.evictions, labels: { event: 'eviction' } }]);
+  publish(METRICS.cacheOperations, ({ operations }) =>
+    operations.map(({ operation, status, objects }) => ({ value: objects, labels: { operation, status } })),
+  );
+  publish(METRICS.cacheOperationBytes, ({ operations }) =>
+    operations.map(({ operation, status, bytes }) => ({ value: bytes, labels: { operation, status } })),
+  );
+}
+
+type Labels = Readonly<Record<string, string>>;

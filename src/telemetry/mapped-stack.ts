@@ -1,0 +1,35 @@
+import { readFileSync } from 'node:fs';
+import { SourceMap, type SourceMapPayload } from 'node:module';
+
+const PLACE = /(file:\/\/[^\s()]+\.js):(\d+):(\d+)/g;
+
+/** By module; undefined for one without a map. */
+const maps = new Map<string, SourceMap | undefined>();
+
+/**
+ * A stack with places of the sources instead of those of compiled modules. Node could do so by itself, but would read the maps
+ * of all modules at the start of each thread, which takes 10 MB in each; here they are read for an error that is reported.
+ */
+export function mappedStack(stack: string): string {
+  return stack.replace(PLACE, (place: string, module: string, line: string, column: string) => {
+    const entry = mapOf(module)?.findEntry(Number(line) - 1, Number(column) - 1);
+    if (!entry || !('originalSource' in entry)) return place;
+    const { originalSource, originalLine, originalColumn } = entry;
+    return `${new URL(originalSource, module).href}:${String(originalLine + 1)}:${String(originalColumn + 1)}`;
+  });
+}
+
+function mapOf(module: string): SourceMap | undefined {
+  if (!maps.has(module)) maps.set(module, readMap(module));
+  return maps.get(module);
+}
+
+function readMap(module: string): SourceMap | undefined {
+  try {
+    // Written by the compiler.
+    return new SourceMap(JSON.parse(readFileSync(new URL(`${module}.map`), 'utf8')) as SourceMapPayload);
+  } catch {
+    // The npm package comes without maps.
+    return undefined;
+  }
+}

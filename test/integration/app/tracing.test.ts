@@ -1,0 +1,138 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer, type IncomingHttpHeaders, type Server } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+
+import { expect } from 'chai';
+import { stringify } from 'yaml';
+
+import { GatewayProcess } from '../../../src/app/gateway-process.js';
+import { parseOptions } from '../../../src/app/options/parse-options.js';
+import { listAt, textAt } from '../../../src/kube/json.js';
+import { siteOn } from '../../support/basic-objects.js';
+import { freePort } from '../../support/free-port.js';
+import { until } from '../../support/until.js';
+
+const TRACE = '4bf92f3577b34da6a3ce929d0e0e4736';
+const PARENT = '00f067aa0ba902b7';
+
+interface ReceivedSpan {
+  readonly name: string;
+  readonly trace: string;
+  readonly id: string;
+  readonly parent: string;
+}
+
+describe('tracing', function () {
+  this.timeout(30_000);
+
+  let directory: string;
+  let port: number;
+  let gatewayProcess: GatewayProcess;
+  let origin: Server;
+  let collector: Server;
+  let asked: IncomingHttpHeaders[];
+  let spans: ReceivedSpan[];
+
+  async function serve(answer: (headers: IncomingHttpHeaders, body: Buffer) => void): Promise<Server> {
+    const server = createServer((request, response) => {
+      const parts: Buffer[] = [];
+      request.on('data', (part: Buffer) => parts.push(part));
+      request.on('end', () => {
+        answer(request.headers, Buffer.concat(parts));
+        response.end('{}');
+      });
+    });
+    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+    return server;
+  }
+
+  const portOf = (server: Server): number => (server.address() as AddressInfo).port;
+
+  function readSpans(body: Buffer): void {
+    const sent: unknown = JSON.parse(gunzipSync(body).toString());
+    for (const resource of listAt(sent, 'resourceSpans'))
+      for (const scope of listAt(resource, 'scopeSpans'))
+        for (const span of listAt(scope, 'spans'))
+          spans.push({
+            name: textAt(span, 'name') ?? '',
+            trace: textAt(span, 'traceId') ?? '',
+            id: textAt(span, 'spanId') ?? '',
+            parent: textAt(span, 'parentSpanId') ?? '',
+          });
+  }
+
+  const ask = async (traceparent?: string): Promise<string> => {
+    const headers = traceparent === undefined ? {} : { traceparent };
+    await (await fetch(`http://127.0.0.1:${String(port)}/`, { headers })).arrayBuffer();
+    return String(asked.at(-1)?.['traceparent']);
+  };
+
+  before(async () => {
+    [asked, spans] = [[], []];
+    origin = await serve((headers) => asked.push(headers));
+    collector = await serve((_headers, body) => {
+      readSpans(body);
+    });
+    port = await freePort();
+    directory = mkdtempSync(join(tmpdir(), 'tracing-'));
+    writeFileSync(join(directory, 'all.yaml'), siteOn(port, portOf(origin)));
+    const options = parseOptions(
+      stringify({
+        kubernetes: { defaults: { addressing: 'pool', tracing_name: 'otel' } },
+        tracing: { otel: { provider: 'otlp', endpoint: `127.0.0.1:${String(portOf(collector))}` } },
+        mgmt: { listen_port: 0 },
+        metrics: { listen_address: '127.0.0.1', listen_port: 0 },
+        logging: { log_level: 'silent' },
+        engine: { workers: 1 },
+      }),
+      'test',
+    );
+    const input = { type: 'files', directory } as const;
+    await new Promise<void>((resolve, reject) => {
+      GatewayProcess.create({ input, options, version: '1.2.3' }, () => {
+        resolve();
+      })
+        .then((created) => {
+          gatewayProcess = created;
+          return created.start();
+        })
+        .catch(reject);
+    });
+  });
+
+  after(async () => {
+    await gatewayProcess.stop(AbortSignal.abort());
+    for (const server of [origin, collector]) server.close();
+    rmSync(directory, { recursive: true });
+  });
+
+  it('goes on with the trace of a client: its span, ours, then that of the backend', async () => {
+    const seen = await ask(`00-${TRACE}-${PARENT}-01`);
+    await until(() => spans.filter(({ trace }) => trace === TRACE).length === 2);
+    const [request, backend] = spans.filter(({ trace }) => trace === TRACE);
+    expect(request).to.include({ name: 'request', parent: PARENT });
+    expect(backend).to.include({ name: 'ProxyRequest', parent: request?.id });
+    expect(seen).to.equal(`00-${TRACE}-${String(backend?.id)}-01`);
+  });
+
+  it('leaves a trace alone that its client does not record', async () => {
+    const given = `00-${'a'.repeat(32)}-${PARENT}-00`;
+    expect(await ask(given)).to.equal(given);
+  });
+
+  it('begins a trace where there is none', async () => {
+    const [, trace, id] = (await ask()).split('-');
+    await until(() => spans.some((span) => span.id === id));
+    expect(spans.find((span) => span.id === id)?.trace).to.equal(trace);
+  });
+
+  it('shows the passes of the control plane with their parts', async () => {
+    await until(() => spans.some(({ name }) => name === 'kgw.reconcile'));
+    const pass = spans.find(({ name }) => name === 'kgw.reconcile');
+    const parts = spans.filter(({ parent }) => parent === pass?.id);
+    expect(parts.map(({ name }) => name)).to.deep.equal(['kgw.translate', 'kgw.apply']);
+  });
+});
