@@ -1,6 +1,6 @@
 import type { ExchangeRecord } from '../exchange/exchange-record.js';
 import { ACCESS_LOG_EXTENSIONS, ACCESS_LOG_TOKENS, needsArgument } from './access-log-tokens.js';
-import { jsonLine } from './json-line.js';
+import { jsonLine, jsonLineWithUser } from './json-line.js';
 
 /** Makes the line of one exchange, without line end. */
 export type AccessLogFormat = (record: ExchangeRecord, time: Date) => string;
@@ -14,12 +14,16 @@ const NAMED: ReadonlyMap<string, string> = new Map([
 /** `%>s` and `%<s` are Apache's for the status after and before internal redirects, which there are none of. */
 const TOKEN = /%[<>]?(?:\{([^}]*)\})?([A-Za-z%])|%/g;
 
-/** `common`, `combined`, `json` in any case, or a text with tokens. Throws a sentence about the first fault. */
-export function compileAccessLogFormat(format: string): AccessLogFormat {
+/**
+ * `common`, `combined`, `json` in any case, or a text with tokens. Throws a sentence about the first fault. Who writes `%u`
+ * wants the names of users; in the others they stand when `withUsers` says so.
+ */
+export function compileAccessLogFormat(format: string, withUsers = false): AccessLogFormat {
   const name = format.trim().toLowerCase();
-  if (name === 'json') return jsonLine;
+  if (name === 'json') return withUsers ? jsonLineWithUser : jsonLine;
   const parts: AccessLogFormat[] = [];
-  const text = NAMED.get(name) ?? format;
+  const named = NAMED.get(name);
+  const text = (withUsers ? named : named?.replace('%u', '-')) ?? format;
   let end = 0;
   for (const match of text.matchAll(TOKEN)) {
     const [token, argument = '', letter = ''] = match;

@@ -30,7 +30,10 @@ export const ACCESS_LOG_TOKENS: ReadonlyMap<string, AccessLogToken> = new Map(
     A: { meaning: 'address that the client connected to', write: ({ context }) => context.localAddress },
     p: { meaning: 'port that the client connected to', write: ({ context }) => String(context.publicPort) },
     l: { meaning: 'always `-`: nobody asks identd', write: nothing },
-    u: { meaning: 'always `-`: users are the business of backends', write: nothing },
+    u: {
+      meaning: 'who has signed in, `-` for nobody; in `common` and `combined` with `access_log.users` only',
+      write: ({ caller }) => (caller?.user ?? '') || '-',
+    },
     t: {
       meaning: 'time of the end, `[29/Nov/2026:22:12:54 +0000]`',
       write: (_record, time) => clfTime(time),

@@ -1,4 +1,4 @@
-import { standardOutput } from '../../telemetry/standard-output.js';
+import { endOutput, standardOutput } from '../../telemetry/standard-output.js';
 import type { ExchangeRecord } from '../exchange/exchange-record.js';
 import { compileAccessLogFormat, type AccessLogFormat } from './access-log-format.js';
 
@@ -8,18 +8,26 @@ export interface AccessLogOptions {
   readonly format: string;
   /** 0 to 1. */
   readonly sampleRate: number;
+  /** Names of users stand in the formats that have a name. */
+  readonly users?: boolean;
 }
 
 interface Sink {
   write(line: string): unknown;
 }
 
-let output: Sink | undefined;
+let output: ReturnType<typeof standardOutput> | undefined;
 
 /** A thread has one, however often the settings of its log change. */
-function sharedOutput(): Sink {
-  output ??= standardOutput({ sync: false, minLength: 4096 });
-  return output;
+const SHARED: Sink = {
+  write: (line) => (output ??= standardOutput({ sync: false, minLength: 4096 })).write(line),
+};
+
+/** Resolves when the lines of this thread have been written: they wait for others, and end with the thread. */
+export async function endAccessLog(): Promise<void> {
+  const ended = output;
+  output = undefined;
+  if (ended) await endOutput(ended);
 }
 
 /** Writes sampled lines to standard output in blocks, so that a request never waits for it. */
@@ -30,8 +38,8 @@ export class AccessLogWriter {
   /** Grows by the rate with each request: a line is written whenever it reaches one. */
   #due = 0;
 
-  constructor({ format, sampleRate }: AccessLogOptions, sink: Sink = sharedOutput()) {
-    this.#format = compileAccessLogFormat(format);
+  constructor({ format, sampleRate, users }: AccessLogOptions, sink: Sink = SHARED) {
+    this.#format = compileAccessLogFormat(format, users);
     this.#sampleRate = sampleRate;
     this.#sink = sink;
   }

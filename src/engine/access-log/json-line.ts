@@ -7,6 +7,7 @@ export const JSON_FIELDS = {
   time: 'when it ended',
   listener: 'socket, such as `tcp/127.0.0.1:80`',
   client: 'address of the client',
+  user: 'who has signed in, with `access_log.users`',
   method: 'as the client sent it, like the next two',
   authority: 'host and port that were asked for',
   path: 'path with the query',
@@ -28,11 +29,20 @@ export const JSON_FIELDS = {
 
 /** A line of the format `json`; what is not known is left out. */
 export function jsonLine(record: ExchangeRecord, time: Date): string {
+  return lineOf(record, time, undefined);
+}
+
+export function jsonLineWithUser(record: ExchangeRecord, time: Date): string {
+  return lineOf(record, time, record.caller?.user);
+}
+
+function lineOf(record: ExchangeRecord, time: Date, user: string | undefined): string {
   const { context, request, rule, backend, endpoint } = record;
   const entry: JsonEntry = {
     time: time.toISOString(),
     listener: context.listener,
     client: context.remoteAddress,
+    user: user === '' ? undefined : user,
     method: record.originalMethod,
     authority: record.originalAuthority,
     path: record.originalPath,

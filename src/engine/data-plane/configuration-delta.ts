@@ -1,10 +1,14 @@
+import type { AccessControl } from '../../ir/access-control.js';
+import type { PlainControl } from '../access/plain-control.js';
 import type { CachePolicy } from '../../ir/cache-policy.js';
 import type { HttpRoute, VirtualHost } from '../../ir/http.js';
 import type { Listener } from '../../ir/listener.js';
 import type { ProxyConfiguration } from '../../ir/proxy-configuration.js';
 import type { Certificate } from '../../ir/tls.js';
+import { listenersDelta, type ServerHosts } from './server-hosts.js';
 import type { Upstream } from '../../ir/upstream.js';
 import { listDifference } from '../../util/differences.js';
+import { revealed } from '../../util/revealed.js';
 
 /** A certificate as it travels to a worker: structured clones cannot carry a class that hides its text. */
 export interface PlainCertificate {
@@ -22,18 +26,27 @@ export interface SectionDelta<T> {
 /** What leads from one configuration to the next; sections without a change are absent. */
 export interface ConfigurationDelta {
   readonly listeners?: SectionDelta<Listener>;
+  /** Of listeners that have nothing else changed: the list may have tens of thousands of hosts. */
+  readonly serverHosts?: readonly ServerHosts[];
   readonly virtualHosts?: SectionDelta<VirtualHost>;
   readonly routes?: SectionDelta<HttpRoute>;
   readonly upstreams?: SectionDelta<Upstream>;
   readonly certificates?: SectionDelta<PlainCertificate>;
   readonly policies?: SectionDelta<CachePolicy>;
+  readonly accessControls?: SectionDelta<PlainControl>;
 }
 
 /** Compares by identity: an element that is the same object is not looked into. */
 export function configurationDelta(from: ProxyConfiguration, to: ProxyConfiguration): ConfigurationDelta {
+  const { listeners, serverHosts } = listenersDelta(
+    sectionDelta(from.listeners, to.listeners),
+    from.listeners,
+  );
   const certificates = sectionDelta(from.certificates, to.certificates);
+  const controls = sectionDelta(from.accessControls, to.accessControls);
   return {
-    ...present('listeners', sectionDelta(from.listeners, to.listeners)),
+    ...present('listeners', listeners),
+    ...present('serverHosts', serverHosts),
     ...present('virtualHosts', sectionDelta(from.virtualHosts, to.virtualHosts)),
     ...present('routes', sectionDelta(from.routes, to.routes)),
     ...present('upstreams', sectionDelta(from.upstreams, to.upstreams)),
@@ -42,6 +55,7 @@ export function configurationDelta(from: ProxyConfiguration, to: ProxyConfigurat
       certificates && { ...certificates, upserts: certificates.upserts.map(toPlainCertificate) },
     ),
     ...present('policies', sectionDelta(from.policies, to.policies)),
+    ...present('accessControls', controls && { ...controls, upserts: controls.upserts.map(toPlainControl) }),
   };
 }
 
@@ -65,6 +79,11 @@ function sectionDelta<T extends { readonly key: string }>(
     upserts: added,
     removals: removed.flatMap(({ key }) => (replaced.has(key) ? [] : [key])),
   };
+}
+
+/** Lists of addresses can be long, and hold no secrets. */
+function toPlainControl(control: AccessControl): PlainControl {
+  return control.type === 'authentication' ? revealed(control) : control;
 }
 
 function toPlainCertificate({ key, chain, privateKey }: Certificate): PlainCertificate {

@@ -1,10 +1,14 @@
+import type { PlainControl } from '../access/plain-control.js';
 import type { CachePolicy } from '../../ir/cache-policy.js';
 import type { HttpRoute, VirtualHost } from '../../ir/http.js';
 import type { Listener, Server } from '../../ir/listener.js';
 import type { Certificate } from '../../ir/tls.js';
 import type { Upstream } from '../../ir/upstream.js';
+import { groupBy } from '../../util/collections.js';
+import { amendMap } from '../../util/versioned-map.js';
 import { SecretBytes } from '../../util/secret-bytes.js';
 import type { ConfigurationDelta, PlainCertificate, SectionDelta } from './configuration-delta.js';
+import { type ServerHosts, withServerHosts } from './server-hosts.js';
 
 /** A worker's copy of the configuration of one revision, by key. Immutable: the next revision is another one. */
 export class ConfigurationTables {
@@ -14,6 +18,7 @@ export class ConfigurationTables {
   readonly upstreams: ReadonlyMap<string, Upstream>;
   readonly certificates: ReadonlyMap<string, Certificate>;
   readonly policies: ReadonlyMap<string, CachePolicy>;
+  readonly accessControls: ReadonlyMap<string, PlainControl>;
 
   constructor(before: ConfigurationTables | undefined, delta: ConfigurationDelta) {
     this.routes = updated(before?.routes, delta.routes);
@@ -21,7 +26,7 @@ export class ConfigurationTables {
       before?.virtualHosts,
       mapped(delta.virtualHosts, (host) => ({
         ...host,
-        routes: named(host.routes, this.routes),
+        routes: namedKeys(host.routes, this.routes),
       })),
     );
     this.listeners = updated(
@@ -31,10 +36,25 @@ export class ConfigurationTables {
         servers: listener.servers.map((server) => withNamedHosts(server, this.virtualHosts)),
       })),
     );
+    if (delta.serverHosts) this.listeners = withHosts(this.listeners, delta.serverHosts, this.virtualHosts);
     this.upstreams = updated(before?.upstreams, delta.upstreams);
     this.certificates = updated(before?.certificates, toCertificates(delta.certificates));
     this.policies = updated(before?.policies, delta.policies);
+    this.accessControls = updated(before?.accessControls, delta.accessControls);
   }
+}
+
+function withHosts(
+  listeners: ReadonlyMap<string, Listener>,
+  changes: readonly ServerHosts[],
+  hosts: ReadonlyMap<string, VirtualHost>,
+): ReadonlyMap<string, Listener> {
+  const named = changes.map((change) => ({ ...change, added: namedKeys(change.added, hosts) }));
+  const changed = [...groupBy(named, ({ listener }) => listener)].flatMap(([key, own]) => {
+    const listener = listeners.get(key);
+    return listener ? [[key, withServerHosts(listener, own)] as const] : [];
+  });
+  return amendMap(listeners, changed);
 }
 
 /** The table itself when nothing in it changed. */
@@ -43,10 +63,10 @@ function updated<T extends { readonly key: string }>(
   delta: SectionDelta<T> | undefined,
 ): ReadonlyMap<string, T> {
   if (!delta) return before;
-  const table = new Map(before);
-  for (const key of delta.removals) table.delete(key);
-  for (const element of delta.upserts) table.set(element.key, element);
-  return table;
+  return amendMap(before, [
+    ...delta.removals.map((key) => [key, undefined] as const),
+    ...delta.upserts.map((element) => [element.key, element] as const),
+  ]);
 }
 
 function mapped<T>(
@@ -57,14 +77,17 @@ function mapped<T>(
 }
 
 /** A message has as many copies of a key as there are references: one is enough, and is found faster. */
-function named(keys: readonly string[], table: ReadonlyMap<string, { readonly key: string }>): string[] {
+function namedKeys(keys: readonly string[], table: ReadonlyMap<string, { readonly key: string }>): string[] {
   return keys.map((key) => table.get(key)?.key ?? key);
 }
 
 function withNamedHosts(server: Server, hosts: ReadonlyMap<string, VirtualHost>): Server {
   const { application } = server;
   if (application.type !== 'http') return server;
-  return { ...server, application: { ...application, virtualHosts: named(application.virtualHosts, hosts) } };
+  return {
+    ...server,
+    application: { ...application, virtualHosts: namedKeys(application.virtualHosts, hosts) },
+  };
 }
 
 function toCertificates(

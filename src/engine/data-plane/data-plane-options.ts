@@ -1,6 +1,7 @@
 import type { LogLevel } from '../../telemetry/logger.js';
 import type { AccessLogOptions } from '../access-log/access-log-writer.js';
 import type { NamedCaches } from '../cache/stores/open-stores.js';
+import type { Sampling } from '../tracing/request-tracing.js';
 
 /** Settings of the data plane that can change while it serves. */
 export interface LiveOptions {
@@ -8,6 +9,8 @@ export interface LiveOptions {
   readonly accessLog: AccessLogOptions;
   /** Named negative caches: status → lifetime in ms. */
   readonly negativeCaches: Readonly<Record<string, Readonly<Record<string, number>>>>;
+  /** By name of the tracer. */
+  readonly tracers: Readonly<Record<string, Sampling>>;
 }
 
 /** What a data plane is started with. */
@@ -17,4 +20,6 @@ export interface DataPlaneOptions extends LiveOptions {
   readonly reusePort: boolean;
   /** Named caches of the configuration file. */
   readonly caches: NamedCaches;
+  /** Response fields that have tags, in lower case; absent: the usual ones. */
+  readonly tagFields?: readonly string[];
 }

@@ -7,55 +7,29 @@
 import { getHeapStatistics } from 'node:v8';
 
 import type { ListenerOutcome } from '../../ir/proxy-engine.js';
-import type { Certificate } from '../../ir/tls.js';
-import type { Upstream } from '../../ir/upstream.js';
-import type { Logger } from '../../telemetry/logger.js';
-import type { TrafficCounters } from '../../telemetry/traffic-counters.js';
-import { SharedFlightBoard } from '../cache/flights/shared-flight-board.js';
-import { ObjectCache } from '../cache/object-cache.js';
-import { type NegativeCaches, updateNegativeCaches } from '../cache/negative-caches.js';
-import { type CacheShare, type OpenStores, openStores } from '../cache/stores/open-stores.js';
-import { STORING, type StoringNews } from '../cache/storing-record.js';
-import { DeadlinePool } from '../time/deadlines.js';
-import { HttpExchangeRunner } from '../exchange/http-exchange-runner.js';
-import type { ResponseCache } from '../exchange/response-cache.js';
-import type { RuleEntry } from '../exchange/route-entry.js';
-import { TimerWheel } from '../time/timer-wheel.js';
-import { compileExternalAuth } from '../filters/external-auth/external-auth.js';
-import { MirrorClient } from '../filters/mirror-client.js';
-import { SessionTokens } from '../filters/session-token.js';
-import { Http1Connector } from '../http1/http1-connector.js';
-import { Http1UpstreamWorker } from '../http1/http1-upstream-worker.js';
-import { Http2Connector } from '../http2/connector.js';
-import {
-  ConnectionAcceptor,
-  type ConnectionCounts,
-  type ListenerRuntime,
-} from '../listeners/connection-acceptor.js';
-import type { StreamCounts } from '../l4/relay-services.js';
+import { doInTurns } from '../../util/steps.js';
+import { AccessLogWriter } from '../access-log/access-log-writer.js';
+import type { CacheAdministration } from '../cache/cache-administration.js';
+import type { TierConnection } from '../cache/tiers/tier-protocol.js';
+import { ConnectionAcceptor, type ConnectionCounts } from '../listeners/connection-acceptor.js';
 import { ListenerManager } from '../listeners/listener-manager.js';
-import { RoutingCompiler } from '../routing/routing-compiler.js';
-import { RoutingTables } from '../routing/routing-tables.js';
-import { TableRouter } from '../routing/table-router.js';
-import type { ConnectorFactory } from '../upstream/balanced-upstream.js';
-import { UpstreamRegistry } from '../upstream/upstream-registry.js';
-import type { MessageBus } from '../threads/message-bus.js';
+import { TimerWheel } from '../time/timer-wheel.js';
+import { RequestTracing } from '../tracing/request-tracing.js';
+import { EndpointStates } from '../upstream/endpoint-states.js';
+import { BufferPool, debugBuffers } from '../wire/buffer-pool.js';
 import { HandshakeGate } from '../wire/tls/handshake-gate.js';
 import { SecureContexts } from '../wire/tls/secure-contexts.js';
-import { BufferPool, debugBuffers } from '../wire/buffer-pool.js';
-import type { Wire } from '../wire/wire.js';
-import { AccessLogWriter } from '../access-log/access-log-writer.js';
-import { DeltaCache } from '../time-series/delta-cache.js';
-import { CacheSelection } from './cache-selection.js';
-import type { ConfigurationDelta } from './configuration-delta.js';
-import type { DataPlaneOptions, LiveOptions } from './data-plane-options.js';
-import { ConfigurationTables } from './configuration-tables.js';
-import { ListenerRuntimes } from './listener-runtimes.js';
-import { ProtocolServer } from './protocol-server.js';
-import { SESSION_KEYS, TICKET_KEYS } from './process-keys.js';
-import { RuleCompiler, type RuleServices } from './rule-compiler.js';
-import { StreamPlane } from './stream-plane.js';
 import { BackendWatch } from './backend-watch.js';
+import type { ConfigurationDelta } from './configuration-delta.js';
+import { connectionCounts } from './connection-counts.js';
+import type { DataPlaneInit } from './data-plane-init.js';
+import type { LiveOptions } from './data-plane-options.js';
+import { HttpPlane } from './http-plane.js';
+import { ListenerRuntimes } from './listener-runtimes.js';
+import { TICKET_KEYS } from './process-keys.js';
+import { Revisions } from './revisions.js';
+import { StreamPlane } from './stream-plane.js';
+import { ThreadCaches } from './thread-caches.js';
 import { TrafficObserver } from './traffic-observer.js';
 
 /** How often a draining worker looks whether everybody has left, in ms. */
@@ -63,171 +37,117 @@ const DRAIN_CHECK_MS = 20;
 /** How often the levels of caches and heap are published, in ms. */
 const LEVELS_MS = 1_000;
 
-export interface DataPlaneInit {
-  readonly wire: Wire;
-  readonly options: DataPlaneOptions;
-  readonly counters: TrafficCounters;
-  /** Those of the other workers. */
-  readonly peers?: readonly TrafficCounters[];
-  readonly logger: Logger;
-  /** News of the other workers and for them. */
-  readonly bus: MessageBus;
-  /** What it has in common with them; absent when it is alone. */
-  readonly share?: CacheShare;
-}
-
-interface Revision {
-  readonly number: number;
-  readonly tables: ConfigurationTables;
-  readonly routing: RoutingTables<RuleEntry>;
-  readonly runtimes: ReadonlyMap<string, ListenerRuntime>;
-}
-
-const NOTHING: Revision = {
-  number: 0,
-  tables: new ConfigurationTables(undefined, {}),
-  routing: new RoutingTables(new Map()),
-  runtimes: new Map(),
-};
-
 export class DataPlane {
   readonly #init: DataPlaneInit;
   readonly #wheel = new TimerWheel();
-  readonly #router = new TableRouter(NOTHING.routing);
+  readonly #tracing: RequestTracing;
   readonly #observer: TrafficObserver;
-  readonly #contexts = new SecureContexts();
-  readonly #sessions = new SessionTokens();
-  readonly #negativeCaches: NegativeCaches = new Map();
-  readonly #caches: OpenStores;
-  readonly #upstreams: UpstreamRegistry;
-  readonly #routing: RoutingCompiler<RuleEntry>;
-  readonly #runtimes: ListenerRuntimes;
-  readonly #protocols: ProtocolServer;
+  readonly #caches: ThreadCaches;
+  readonly #http: HttpPlane;
   readonly #streams: StreamPlane;
   readonly #listeners: ListenerManager;
+  readonly #revisions: Revisions;
   readonly #levels: NodeJS.Timeout;
-  #serving = NOTHING;
-  #prepared: Revision | undefined;
 
   constructor(init: DataPlaneInit) {
     this.#init = init;
-    const { wire, options, counters, logger } = init;
-    this.#observer = new TrafficObserver(counters, new BackendWatch(init.bus));
+    const { wire, options, counters, logger, bus } = init;
+    this.#tracing = new RequestTracing(bus);
+    this.#observer = new TrafficObserver(counters, new BackendWatch(bus), this.#tracing);
+    this.#caches = new ThreadCaches(init, () => this.#revisions.policies());
     this.adjust(options);
-    this.#caches = openStores(options.caches, init.share);
-    const buffers = new BufferPool({ debug: debugBuffers(process.env) });
-    const runner = this.#createRunner();
-    this.#upstreams = new UpstreamRegistry(this.#contexts, this.#connectors(buffers));
-    const rules = new RuleCompiler(this.#ruleServices());
-    this.#routing = new RoutingCompiler((rule, route) => rules.compile(rule, route));
-    this.#runtimes = new ListenerRuntimes({
-      contexts: this.#contexts,
+
+    const contexts = new SecureContexts();
+    bus.subscribe(TICKET_KEYS, (keys) => {
+      contexts.setTicketKeys(Buffer.from(keys, 'hex'));
+    });
+    const shared = {
+      wheel: this.#wheel,
+      buffers: new BufferPool({ debug: debugBuffers(process.env) }),
+      contexts,
+      endpoints: new EndpointStates(init.endpoints),
+      counts: connectionCounts([counters, ...(init.peers ?? [])], this.#observer),
+    };
+    this.#http = new HttpPlane(init, {
+      ...shared,
+      caches: this.#caches,
+      observer: this.#observer,
+      tracing: this.#tracing,
+    });
+    this.#streams = new StreamPlane({
+      ...shared,
+      wire,
+      counters: counters.cells,
+      runtime: (listener) => this.#revisions.runtimeOf(listener),
+      reusePort: options.reusePort,
+      onFault: (listener, error) => {
+        logger.warn({ listener, err: error }, 'UDP socket failed');
+      },
+    });
+    this.#listeners = this.#createListeners(shared.counts);
+    const runtimes = new ListenerRuntimes({
+      contexts,
       onFault: (server, problem) => {
         logger.warn({ server, problem }, 'certificates cannot be used');
       },
     });
-    const counts = connectionCounts([counters, ...(init.peers ?? [])], this.#observer);
-    this.#protocols = new ProtocolServer({ runner, wheel: this.#wheel, buffers }, counts);
-    this.#streams = this.#createStreams(buffers, counts);
-    const acceptor = new ConnectionAcceptor({
-      runtime: (listener) => this.#serving.runtimes.get(listener),
-      servers: this.#protocols,
+    this.#revisions = new Revisions({
+      http: this.#http,
       streams: this.#streams,
-      counts,
-      handshakes: new HandshakeGate(),
-      wheel: this.#wheel,
+      runtimes,
+      listeners: this.#listeners,
     });
-    this.#listeners = new ListenerManager({
-      wire,
-      reusePort: options.reusePort,
-      accept: (listener, connection) => {
-        acceptor.accept(listener, connection);
-      },
-      openDatagrams: (listener) => this.#streams.openDatagrams(listener),
-    });
-    this.#followKeys(init.bus);
     this.#wheel.start();
     this.#levels = setInterval(() => {
       this.#publishLevels();
     }, LEVELS_MS).unref();
   }
 
-  #followKeys(bus: MessageBus): void {
-    bus.subscribe(SESSION_KEYS, ([current, ...earlier]) => {
-      this.#sessions.setKeys([fromHex(current), ...earlier.map(fromHex)]);
-    });
-    bus.subscribe(TICKET_KEYS, (keys) => {
-      this.#contexts.setTicketKeys(fromHex(keys));
-    });
+  get administration(): CacheAdministration {
+    return this.#caches.administration;
   }
 
   /** For everything that begins from now on. */
-  adjust({ accessLog, negativeCaches }: LiveOptions): void {
+  adjust({ accessLog, negativeCaches, tracers }: LiveOptions): void {
+    this.#tracing.setTracers(tracers);
     this.#observer.setAccessLog(accessLog.enabled ? new AccessLogWriter(accessLog) : undefined);
-    updateNegativeCaches(this.#negativeCaches, negativeCaches);
+    this.#caches.adjust(negativeCaches);
   }
 
-  /** Compiles a revision; what is served stays. Throws when it cannot be served. */
-  prepare(number: number, delta: ConfigurationDelta, rows: readonly (readonly [string, number])[]): void {
-    for (const [listener, row] of rows) this.#observer.addRow(listener, row);
-    const before = this.#serving.tables;
-    const tables = new ConfigurationTables(before, delta);
-    if (tables.upstreams !== before.upstreams) this.#addUpstreams(before, tables);
-    this.#prepared = {
-      number,
-      tables,
-      routing: this.#compileRouting(tables),
-      runtimes:
-        tables.listeners === before.listeners && tables.certificates === before.certificates
-          ? this.#serving.runtimes
-          : this.#runtimes.compile(tables.listeners, tables.certificates),
-    };
+  connectTier(cache: string, connection: TierConnection): void {
+    this.#caches.connectTier(cache, connection);
   }
 
-  /** Rules hold their upstreams, so new ones must be there; those that exist keep their state until the commit. */
-  #addUpstreams(before: ConfigurationTables, tables: ConfigurationTables): void {
-    const added = [...tables.upstreams.values()].filter(({ key }) => !before.upstreams.has(key));
-    this.#applyUpstreams(
-      [...before.upstreams.values(), ...added],
-      new Map([...tables.certificates, ...before.certificates]),
-    );
+  /**
+   * Compiles a revision, with turns for requests in between; what is served stays. Rejects when it cannot be served.
+   *
+   * @param rows where listeners, routes and upstreams that are new are counted.
+   */
+  prepare(
+    number: number,
+    delta: ConfigurationDelta,
+    rows: readonly (readonly [string, number])[],
+  ): Promise<void> {
+    for (const [name, row] of rows) this.#observer.addRow(name, row);
+    return doInTurns(this.#revisions.prepare(number, delta));
   }
 
   /** Serves the prepared revision: requests that begin from now on see it, and only it. */
-  async commit(number: number): Promise<readonly (readonly [string, ListenerOutcome])[]> {
-    const prepared = this.#prepared;
-    if (prepared?.number !== number) throw new Error(`revision ${String(number)} was not prepared`);
-    this.#prepared = undefined;
-    const { tables: before } = this.#serving;
-    this.#serving = prepared;
-    const { tables, routing } = prepared;
-    if (tables.upstreams !== before.upstreams || tables.certificates !== before.certificates) {
-      this.#applyUpstreams([...tables.upstreams.values()], tables.certificates);
-    }
-    this.#router.swap(routing);
-    return this.#listeners.update(tables.listeners.values());
+  commit(number: number): Promise<readonly (readonly [string, ListenerOutcome])[]> {
+    return this.#revisions.commit(number);
   }
 
   discard(): void {
-    this.#prepared = undefined;
-    const { tables } = this.#serving;
-    this.#applyUpstreams([...tables.upstreams.values()], tables.certificates);
-  }
-
-  #applyUpstreams(upstreams: readonly Upstream[], certificates: ReadonlyMap<string, Certificate>): void {
-    this.#upstreams.apply(
-      upstreams.filter(({ protocol }) => protocol !== 'stream'),
-      certificates,
-    );
-    this.#streams.apply(upstreams, certificates);
+    this.#revisions.discard();
   }
 
   /** Stops accepting; resolves when every connection has ended, or after `timeoutMs` when they were ended. */
   async drain(timeoutMs: number): Promise<void> {
     const deadline = performance.now() + timeoutMs;
-    this.#protocols.drain();
+    const { protocols } = this.#http;
+    protocols.drain();
     await this.#listeners.close();
-    while (this.#protocols.size + this.#streams.size > 0 && performance.now() < deadline) {
+    while (protocols.size + this.#streams.size > 0 && performance.now() < deadline) {
       await new Promise((resolve) => setTimeout(resolve, DRAIN_CHECK_MS));
     }
     await this.close();
@@ -236,143 +156,38 @@ export class DataPlane {
   async close(): Promise<void> {
     clearInterval(this.#levels);
     await this.#listeners.close();
-    this.#protocols.close();
     this.#streams.close();
-    this.#upstreams.close();
+    await this.#http.close();
     this.#wheel.stop();
   }
 
-  #createStreams(buffers: BufferPool, counts: StreamCounts): StreamPlane {
-    const { wire, options, counters, logger } = this.#init;
-    return new StreamPlane({
-      wire,
-      wheel: this.#wheel,
-      buffers,
-      counters: counters.cells,
+  #createListeners(counts: ConnectionCounts): ListenerManager {
+    const { wire, options } = this.#init;
+    const acceptor = new ConnectionAcceptor({
+      runtime: (listener) => this.#revisions.runtimeOf(listener),
+      servers: this.#http.protocols,
+      streams: this.#streams,
       counts,
-      contexts: this.#contexts,
-      destination: (listener) => this.#serving.runtimes.get(listener)?.stream,
-      reusePort: options.reusePort,
-      onFault: (listener, error) => {
-        logger.warn({ listener, err: error }, 'UDP socket failed');
-      },
+      handshakes: new HandshakeGate(),
+      wheel: this.#wheel,
     });
-  }
-
-  #createRunner(): HttpExchangeRunner {
-    const { counters } = this.#init;
-    const services = {
-      router: this.#router,
-      // The cache fetches in the background through the runner, which asks the cache: one of them has to be later.
-      cache: undefined as ResponseCache | undefined,
-      observer: this.#observer,
-      counters: counters.cells,
-      deadlines: new DeadlinePool(this.#wheel),
-    };
-    const runner = new HttpExchangeRunner(services);
-    services.cache = this.#createCache(runner);
-    return runner;
-  }
-
-  #createCache(runner: HttpExchangeRunner): ResponseCache {
-    const { share, bus } = this.#init;
-    const options = {
-      stores: this.#caches.stores,
-      negativeCaches: this.#negativeCaches,
-      background: runner,
-      onStoring: (news: StoringNews) => {
-        bus.publish(STORING, news);
+    return new ListenerManager({
+      wire,
+      reusePort: options.reusePort,
+      accept: (listener, connection) => {
+        acceptor.accept(listener, connection);
       },
-    };
-    const board = share && new SharedFlightBoard(share.flights, share.thread);
-    return new CacheSelection(
-      new ObjectCache({ ...options, timers: this.#wheel, ...(board && { board }) }),
-      new DeltaCache({ ...options, board }),
-    );
-  }
-
-  #connectors(buffers: BufferPool): ConnectorFactory {
-    const { wire, counters } = this.#init;
-    const wheel = this.#wheel;
-    const worker = new Http1UpstreamWorker({ wire, wheel, counters: counters.cells, buffers });
-    return ({ protocol, connectTimeoutMs }, endpoint, tls) => {
-      const options = { endpoint, connectTimeoutMs, ...(tls && { tls }) };
-      return protocol === 'h2c'
-        ? new Http2Connector({ ...options, wire, wheel, counters: counters.cells })
-        : new Http1Connector(worker, options);
-    };
-  }
-
-  #ruleServices(): RuleServices {
-    return {
-      upstream: (key) => this.#upstreams.get(key),
-      policy: (key) => this.#compiling.policies.get(key),
-      mirror: new MirrorClient(this.#init.counters),
-      authorize: (filter, upstream) => compileExternalAuth(filter, upstream, this.#wheel),
-      sessions: this.#sessions,
-    };
-  }
-
-  /** The tables that rules are compiled against. */
-  #compiling = NOTHING.tables;
-
-  #compileRouting(tables: ConfigurationTables): RoutingTables<RuleEntry> {
-    this.#compiling = tables;
-    return this.#routing.compile({
-      listeners: [...tables.listeners.values()],
-      virtualHosts: [...tables.virtualHosts.values()],
-      routes: [...tables.routes.values()],
+      openDatagrams: (listener) => this.#streams.openDatagrams(listener),
     });
   }
 
   #publishLevels(): void {
+    this.#caches.publishUsage();
     const { counters } = this.#init;
-    const statistics = this.#caches.reported.map((store) => store.statistics);
-    counters.set('cacheObjects', sum(statistics.map(({ objects }) => objects)));
-    counters.set('cacheBytes', sum(statistics.map(({ bytes }) => bytes)));
     const heap = getHeapStatistics();
     counters.set('heapUsedBytes', heap.used_heap_size);
     counters.set('heapBytes', heap.total_heap_size);
-    counters.set('cacheEvictions', sum(statistics.map(({ evictions }) => evictions)));
+    const delay = this.#wheel.takeDelayMs() / 1_000;
+    if (delay > counters.read('delaySeconds')) counters.set('delaySeconds', delay);
   }
-}
-
-/** @param all counters of every worker, this one's first. */
-function connectionCounts(
-  all: readonly [TrafficCounters, ...TrafficCounters[]],
-  observer: TrafficObserver,
-): ConnectionCounts & StreamCounts {
-  const [counters] = all;
-  return {
-    bytes: (listener: string) => counters.byteCells(observer.rowOf(listener)),
-    active: (listener: string) => {
-      const row = observer.rowOf(listener);
-      return sum(all.map((each) => each.openConnections(row)));
-    },
-    opened: (listener: string) => {
-      const row = observer.rowOf(listener);
-      counters.countConnection(row, 'connectionsAccepted', 1);
-      counters.addOpenConnections(row, 1);
-    },
-    passedOn: (listener: string) => {
-      counters.addOpenConnections(observer.rowOf(listener), 1);
-    },
-    closed: (listener: string) => {
-      counters.addOpenConnections(observer.rowOf(listener), -1);
-    },
-    refused: (listener: string) => {
-      counters.countConnection(observer.rowOf(listener), 'connectionsRefused', 1);
-    },
-    handshakeFailed: (listener: string) => {
-      counters.countConnection(observer.rowOf(listener), 'handshakesFailed', 1);
-    },
-  };
-}
-
-function fromHex(text: string): Buffer {
-  return Buffer.from(text, 'hex');
-}
-
-function sum(values: readonly number[]): number {
-  return values.reduce((total, value) => total + value, 0);
 }

@@ -1,15 +1,19 @@
 import type { CachePolicy } from '../../ir/cache-policy.js';
 import type { HttpRoute, HttpRule, HttpTimeouts, WeightedBackend } from '../../ir/http.js';
-import type { Affinity, BackendEntry, RuleEntry } from '../exchange/route-entry.js';
+import type { Affinity, BackendChoice, BackendEntry, RuleEntry } from '../exchange/route-entry.js';
 import type { UpstreamTarget } from '../exchange/upstream.js';
 import {
+  type CompiledFilters,
   compileFilters,
   compilePolicyHeaders,
   type FilterServices,
   NO_FILTERS,
 } from '../filters/compile-filters.js';
-import { type AffinityOptions, SessionAffinity } from '../filters/session-affinity.js';
+import { SessionAffinity } from '../filters/session-affinity.js';
 import type { SessionTokens } from '../filters/session-token.js';
+import { KeyedBackends } from '../upstream/keyed-backends.js';
+import type { SessionTable } from '../upstream/session-table.js';
+import { TableAffinity } from '../upstream/table-affinity.js';
 import { WeightedBackends } from '../upstream/weighted-backends.js';
 
 /** Time in ms that a backend has to begin its answer when nobody says otherwise. */
@@ -18,6 +22,9 @@ const DEFAULT_AWAIT_HEAD_MS = 60_000;
 export interface RuleServices extends FilterServices {
   readonly policy: (key: string) => CachePolicy | undefined;
   readonly sessions: SessionTokens;
+  readonly sessionTable: SessionTable;
+  /** Steps that ask the access controls of these keys. */
+  readonly controls: (keys: readonly string[]) => CompiledFilters;
 }
 
 /**
@@ -33,7 +40,9 @@ export class RuleCompiler {
   }
 
   compile(rule: HttpRule, route: HttpRoute): RuleEntry {
-    const { requestSteps, responseSteps } = compileFilters(rule.filters, this.#services);
+    const { accessControls, filters } = rule;
+    const controls = accessControls ? this.#services.controls(accessControls) : NO_FILTERS;
+    const { requestSteps, responseSteps } = compileFilters(filters, this.#services, controls);
     const policy = rule.policy === undefined ? undefined : this.#services.policy(rule.policy);
     const backends = this.#backends(rule, policy);
     const { timeouts } = rule;
@@ -42,24 +51,28 @@ export class RuleCompiler {
       refusal: rule.refusal,
       requestMs: timeouts.requestMs ?? 0,
       requestSteps,
-      affinity: affinityOf(rule, route, { entries: backends.entries, tokens: this.#services.sessions }),
+      affinity: affinityOf(rule, route, backends.entries, this.#services),
       backends,
       responseSteps,
       retry: rule.retry,
       backendRequestMs: timeouts.backendRequestMs ?? 0,
       awaitHeadMs: awaitHeadMsOf(timeouts, policy),
       route: route.key,
+      namespace: route.namespace,
       index: rule.index,
       name: rule.name,
     };
   }
 
-  #backends({ backends, timeouts }: HttpRule, policy: CachePolicy | undefined): WeightedBackends {
+  #backends({ backends, timeouts, balancingKey }: HttpRule, policy: CachePolicy | undefined): BackendChoice {
     const [only, ...others] = backends;
     const upstream = only && others.length === 0 && !policy ? this.#plainUpstream(only) : undefined;
     if (!upstream) {
       const common = { policy, timeouts };
-      return new WeightedBackends(backends.map((backend) => compileBackend(backend, common, this.#services)));
+      const entries = backends.map((backend) => compileBackend(backend, common, this.#services));
+      return balancingKey && others.length > 0
+        ? new KeyedBackends(entries, balancingKey)
+        : new WeightedBackends(entries);
     }
     let shared = this.#plain.get(upstream);
     if (!shared) {
@@ -93,12 +106,16 @@ export class RuleCompiler {
 function affinityOf(
   rule: HttpRule,
   route: HttpRoute,
-  options: Pick<AffinityOptions, 'entries' | 'tokens'>,
+  entries: readonly BackendEntry[],
+  { sessions: tokens, sessionTable: table }: RuleServices,
 ): Affinity | undefined {
   const { sessionPersistence: persistence } = rule;
   if (!persistence) return undefined;
   const name = `${route.key}/${rule.name ?? String(rule.index)}`;
-  return new SessionAffinity({ ...options, persistence, rule: name, now: Date.now });
+  const common = { entries, now: Date.now };
+  return persistence.type === 'table'
+    ? new TableAffinity({ ...common, rule: name, persistence, table })
+    : new SessionAffinity({ ...common, rule: persistence.scope ?? name, persistence, tokens });
 }
 
 /** GEP-1742: what the route says holds, longer or shorter. */

@@ -6,11 +6,15 @@ import type { RelayServices } from '../l4/relay-services.js';
 import { StreamEndpoints, type StreamEndpoint } from '../l4/stream-endpoint.js';
 import { StreamRelays } from '../l4/stream-relays.js';
 import type { RelayServer } from '../listeners/connection-acceptor.js';
-import { UpstreamRegistry } from '../upstream/upstream-registry.js';
+import type { EndpointStates } from '../upstream/endpoint-states.js';
+import { type UpstreamChanges, UpstreamRegistry } from '../upstream/upstream-registry.js';
 import type { SecureContexts } from '../wire/tls/secure-contexts.js';
 
 type StreamPlaneInit = Omit<RelayServices, 'upstreams'> &
-  Omit<DatagramServices, 'upstreams'> & { readonly contexts: SecureContexts };
+  Omit<DatagramServices, 'upstreams'> & {
+    readonly contexts: SecureContexts;
+    readonly endpoints: EndpointStates;
+  };
 
 /** TCP, TLS that carries no HTTP, and UDP, side by side, with the upstreams they share. */
 export class StreamPlane implements RelayServer {
@@ -19,8 +23,10 @@ export class StreamPlane implements RelayServer {
 
   constructor(init: StreamPlaneInit) {
     const endpoints = new StreamEndpoints();
-    const upstreams = new UpstreamRegistry<StreamEndpoint>(init.contexts, (upstream, endpoint, tls) =>
-      endpoints.create(upstream, endpoint, tls),
+    const upstreams = new UpstreamRegistry<StreamEndpoint>(
+      init.contexts,
+      (...endpoint) => endpoints.create(...endpoint),
+      init.endpoints,
     );
     this.#services = { ...init, upstreams };
     this.#relays = new StreamRelays(this.#services);
@@ -32,6 +38,12 @@ export class StreamPlane implements RelayServer {
       upstreams.filter(({ protocol }) => protocol === 'stream'),
       certificates,
     );
+  }
+
+  /** Likewise; all others stay as they are. */
+  amend({ upserts, removals }: UpstreamChanges, certificates: ReadonlyMap<string, Certificate>): void {
+    const own = upserts.filter(({ protocol }) => protocol === 'stream');
+    this.#services.upstreams.amend({ upserts: own, removals }, certificates);
   }
 
   relay(...connection: Parameters<RelayServer['relay']>): void {

@@ -1,7 +1,8 @@
 import type { TrafficCounters } from '../../telemetry/traffic-counters.js';
 import type { DownstreamContext } from '../exchange/downstream.js';
-import type { BackendWatch } from './backend-watch.js';
 import type { ExchangeObserver, ExchangeRecord } from '../exchange/exchange-record.js';
+import type { RequestTracing } from '../tracing/request-tracing.js';
+import type { BackendWatch } from './backend-watch.js';
 
 /** Gets one line of the access log for each exchange. */
 export interface AccessLog {
@@ -15,6 +16,7 @@ const NO_ROW = -1;
 export class TrafficObserver implements ExchangeObserver {
   readonly #counters: TrafficCounters;
   readonly #backends: BackendWatch;
+  readonly #tracing: Pick<RequestTracing, 'add'>;
   #accessLog: AccessLog | undefined;
   readonly #rows = new Map<string, number>();
   /** Requests of one listener often follow each other. */
@@ -25,9 +27,10 @@ export class TrafficObserver implements ExchangeObserver {
   /** Reused: one object less for each request. */
   readonly #bytes = { received: 0, sent: 0 };
 
-  constructor(counters: TrafficCounters, backends: BackendWatch) {
+  constructor(counters: TrafficCounters, backends: BackendWatch, tracing: Pick<RequestTracing, 'add'>) {
     this.#counters = counters;
     this.#backends = backends;
+    this.#tracing = tracing;
   }
 
   /** Undefined: there is none from now on. */
@@ -69,6 +72,7 @@ export class TrafficObserver implements ExchangeObserver {
     this.#counters.countCacheResult(record.cacheResult === '' ? 'proxy-only' : record.cacheResult);
     this.#backends.note(record);
     this.#accessLog?.write(record);
+    if (record.trace) this.#tracing.add(record);
   }
 
   /** By route, and by backend where one was asked. */
@@ -78,8 +82,10 @@ export class TrafficObserver implements ExchangeObserver {
       this.#lastRouteRow = this.#rows.get(route) ?? NO_ROW;
     }
     const counters = this.#counters;
-    if (this.#lastRouteRow !== NO_ROW)
+    if (this.#lastRouteRow !== NO_ROW) {
       counters.countRequest(this.#lastRouteRow, status, record.endedAt - record.startedAt, this.#bytes);
+      if (record.cacheResult !== '') counters.countRouteCacheResult(this.#lastRouteRow, record.cacheResult);
+    }
     const upstream = record.attempts > 0 ? record.backend?.upstream : undefined;
     const backendRow = upstream && this.#rows.get(upstream.key);
     if (backendRow === undefined) return;

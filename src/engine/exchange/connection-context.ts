@@ -1,7 +1,9 @@
-import { BlockList, isIPv6 } from 'node:net';
+import { isIPv6 } from 'node:net';
 import type { ListenerSettings } from '../../ir/listener.js';
+import { NetworkTable } from '../../util/network-table.js';
 import type { DownstreamContext } from './downstream.js';
 import { FieldBlock, type Fields } from './fields.js';
+import type { Connection, PeerCertificate } from '../wire/wire.js';
 
 /**
  * Which fields tell a backend where a request came from: `x`: `X-Forwarded-For`, `-Proto`, `-Host`. `standard`: `Forwarded`
@@ -11,28 +13,15 @@ export type ForwardedForm = 'x' | 'standard' | 'both' | 'none';
 
 /** Addresses whose word about clients is believed. */
 export class TrustedProxies {
-  readonly #list: BlockList | undefined;
+  readonly #table: NetworkTable;
 
-  /** Ranges that are none were refused when the configuration was read; here they match nothing. */
+  /** Ranges that are none were refused when the configuration was read; here they match nothing, which is the safe reading. */
   constructor(ranges: readonly string[]) {
-    if (ranges.length === 0) return;
-    this.#list = new BlockList();
-    for (const range of ranges) addRange(this.#list, range);
+    this.#table = new NetworkTable(ranges.map((network) => ({ network, verdict: 1 })));
   }
 
   has(address: string): boolean {
-    return this.#list?.check(address, isIPv6(address) ? 'ipv6' : 'ipv4') ?? false;
-  }
-}
-
-function addRange(list: BlockList, range: string): void {
-  const [address = '', length] = range.split('/');
-  const family = isIPv6(address) ? 'ipv6' : 'ipv4';
-  try {
-    if (length === undefined) list.addAddress(address, family);
-    else list.addSubnet(address, Number(length), family);
-  } catch {
-    // Not an address: it matches nothing, which is the safe reading.
+    return this.#table.find(address) === 1;
   }
 }
 
@@ -47,6 +36,9 @@ export interface ConnectionContextInit {
   readonly publicPort: number;
   readonly trusted: boolean;
   readonly forwarded: ForwardedForm;
+  /** Who knows the client's certificate: it is read when somebody asks. */
+  readonly connection?: Pick<Connection, 'peerCertificate'>;
+  readonly isClientVerified?: boolean;
 }
 
 /** The plain implementation of {@link DownstreamContext}. */
@@ -60,6 +52,8 @@ export class ConnectionContext implements DownstreamContext {
   readonly localAddress: string;
   readonly publicPort: number;
   readonly trusted: boolean;
+  readonly isClientVerified: boolean;
+  readonly #connection: Pick<Connection, 'peerCertificate'> | undefined;
   readonly #form: ForwardedForm;
   #lastAuthority: string | undefined = undefined;
   #lastBlock: FieldBlock | undefined = undefined;
@@ -75,6 +69,12 @@ export class ConnectionContext implements DownstreamContext {
     this.publicPort = init.publicPort;
     this.trusted = init.trusted;
     this.#form = init.forwarded;
+    this.#connection = init.connection;
+    this.isClientVerified = init.isClientVerified ?? false;
+  }
+
+  get clientCertificate(): PeerCertificate | undefined {
+    return this.secure ? this.#connection?.peerCertificate() : undefined;
   }
 
   addForwarded(fields: Fields, authority: string): void {

@@ -1,5 +1,5 @@
 import type { ListenerSettings } from '../../ir/listener.js';
-import type { WriteOutcome } from '../wire/wire.js';
+import type { PeerCertificate, WriteOutcome } from '../wire/wire.js';
 import type { Fields } from './fields.js';
 import type { ResponseHead } from './heads.js';
 import type { Piece } from './piece.js';
@@ -22,6 +22,10 @@ export interface DownstreamContext {
   readonly publicPort: number;
   /** The peer is one of `trustedProxies`: its `Forwarded` and `X-Forwarded-*` are believed. */
   readonly trusted: boolean;
+  /** The certificate that the client has shown; undefined where none was asked for or given. */
+  readonly clientCertificate: PeerCertificate | undefined;
+  /** The handshake has verified it. Otherwise everybody could have made it up. */
+  readonly isClientVerified: boolean;
   /** Adds `X-Forwarded-*` or `Forwarded` to a request to this authority. */
   addForwarded(fields: Fields, authority: string): void;
 }

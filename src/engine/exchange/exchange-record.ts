@@ -2,6 +2,7 @@ import type { UpstreamEndpoint } from '../../ir/upstream.js';
 import type { DownstreamContext } from './downstream.js';
 import type { RequestHead } from './heads.js';
 import type { BackendEntry, RuleEntry } from './route-entry.js';
+import type { TraceContext } from './trace-context.js';
 
 /**
  * What is known of an exchange when it is over. The exchange itself is the record, so nothing is built for a
@@ -15,6 +16,8 @@ export interface ExchangeRecord {
   readonly originalMethod: string;
   readonly originalAuthority: string;
   readonly originalPath: string;
+  /** Undefined when nobody has asked. */
+  readonly caller: Caller | undefined;
   /** Undefined when nothing matched. */
   readonly rule: RuleEntry | undefined;
   readonly backend: BackendEntry | undefined;
@@ -33,9 +36,24 @@ export interface ExchangeRecord {
   readonly endedAt: number;
   /** Status word of `X-Trickster-Result` (`hit`, `kmiss`, …), or `''` when the cache was not asked. */
   readonly cacheResult: string;
+  /** Set when spans are wanted. */
+  readonly trace: TraceContext | undefined;
   readonly termination: Termination;
   /** One sentence for the log about what went wrong; `''` when nothing did. */
   readonly detail: string;
+}
+
+/** Who sent a request, as far as access controls have found out. */
+export interface Caller {
+  /** `''` when it has no name. */
+  readonly user: string;
+  /** name, value, …: what the backend is told. A response may depend on it as on `Authorization`. */
+  readonly identity: readonly string[];
+}
+
+/** Whether the backend is told who asks by more than what the client has sent. */
+export function isIdentified({ caller }: ExchangeRecord): boolean {
+  return caller !== undefined && caller.identity.length > 0;
 }
 
 /** How an exchange ends, and what that means for docs/configuration.md. */

@@ -8,17 +8,24 @@
  * tap → response steps (backend's, then rule's) → client.
  */
 import type { WriteOutcome } from '../wire/wire.js';
+import type { ResponsePace } from './byte-allowance.js';
 import type { DownstreamContext } from './downstream.js';
-import type { ExchangeRecord } from './exchange-record.js';
+import type { ErrorPages } from './error-pages.js';
+import type { Caller, ExchangeRecord } from './exchange-record.js';
 import type { Fields } from './fields.js';
 import type { RequestHead, ResponseHead, SharedResponseHead } from './heads.js';
 import type { Piece } from './piece.js';
 import type { BackendEntry, RouteEntry } from './route-entry.js';
 import type { ResponseTap } from './response-cache.js';
+import type { TraceContext } from './trace-context.js';
 
 /** What steps, the cache and other layers may do with an exchange. */
 export interface Exchange extends ExchangeRecord {
   readonly context: DownstreamContext;
+  /** Changed only to take a secret out of it. */
+  originalPath: string;
+  /** Set by whoever has found out. */
+  caller: Caller | undefined;
   /** The head as it will be forwarded: steps change it. */
   readonly request: RequestHead;
   readonly route: RouteEntry | undefined;
@@ -29,9 +36,20 @@ export interface Exchange extends ExchangeRecord {
   readonly isHeldUp: boolean;
   /** Set by the cache. */
   cacheResult: string;
+  trace: TraceContext | undefined;
+  /** What is left of the limits that the request counts for, as `RateLimit` says it. */
+  rateLimit: string;
   /** Hears the response of the backend before the client does; set by the cache before the attempt. */
   tap: ResponseTap | undefined;
 
+  /** Pages for errors that the client gets; set before anything can refuse the request. */
+  errorPages: ErrorPages | undefined;
+  /** A limit is never lifted. False: the body is larger, and the request was refused; a body may still become so. */
+  limitBody(maxBytes: number): boolean;
+  /** The response is no faster than this; of several limits each holds. Only before it begins. */
+  limitPace(pace: ResponsePace): void;
+  /** Calls back once, when the exchange is over, however it ends. */
+  atEnd(callback: () => void): void;
   /** Goes on after a step answered `SUSPENDED`. */
   proceed(): void;
   /** After the cache answered `TAKEN`: asks the backend after all. */
@@ -39,8 +57,14 @@ export interface Exchange extends ExchangeRecord {
 
   /** A whole answer made here; response steps are not applied. */
   answer(head: ResponseHead, body?: Buffer): void;
-  /** The gateway's own error: small, uniform, as gRPC trailers when the request is gRPC. `detail` is logged only. */
-  refuse(status: number, detail: string): void;
+  /**
+   * The gateway's own error: small, uniform, as gRPC trailers when the request is gRPC. `detail` is logged only. `fields`
+   * (name, value, …) are added to it.
+   */
+  refuse(status: number, detail: string, fields?: readonly string[]): void;
+
+  /** Ends the request without an answer, and with it the connection or stream. `detail` is logged only. */
+  drop(detail: string): void;
 
   /** Streams an answer that another layer produces (the cache); response steps are applied to the head. */
   respondHead(head: ResponseHead, piece: Piece, source: ResponseSource): WriteOutcome;

@@ -8,7 +8,7 @@ const GRPC_STATUS: ReadonlyMap<number, number> = new Map([
   [403, 7],
   [404, 12],
   [413, 8],
-  [429, 14],
+  [429, 8],
   [500, 14],
   [502, 14],
   [503, 14],

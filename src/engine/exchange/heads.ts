@@ -141,7 +141,7 @@ export class PlainRequestHead implements RequestHead {
 
 /** What a codec has made of a response, for the next who sends it. */
 class SharedForm {
-  /** The whole of it as HTTP/1.1 has it on a connection that stays open. */
+  /** The head as HTTP/1.1 has it on a connection that stays open, with the body behind it when that is small. */
   http1: Buffer | undefined = undefined;
 }
 

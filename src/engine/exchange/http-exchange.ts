@@ -77,8 +77,9 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
   }
 
   #attempt(avoided: UpstreamEndpoint | undefined): void {
-    const choice = this.backend?.upstream?.choose(this.preferred, avoided) ?? NO_UPSTREAM;
+    const choice = this.backend?.upstream?.choose(this.preferred, avoided, this) ?? NO_UPSTREAM;
     if (isUnavailable(choice)) {
+      this.isUnavailable = true;
       this.giveUp(choice.status, choice.reason);
       return;
     }
@@ -141,7 +142,7 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
   #failover(failure: UpstreamFailure): void {
     const failed = this.endpoint;
     this.preferred = undefined;
-    const choice = this.backend?.upstream?.choose(undefined, failed);
+    const choice = this.backend?.upstream?.choose(undefined, failed, this);
     if (!choice || isUnavailable(choice) || choice.endpoint === failed)
       this.giveUp(statusOf(failure), failure.detail);
     else this.#attempt(failed);
@@ -156,12 +157,11 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
   // — the body of the request —
 
   onRequestData(piece: Piece): WriteOutcome {
-    if (this.closed) return WRITTEN;
+    if (this.closed || this.awaitsPage) return WRITTEN;
     const upstream = this.#upstream;
     if (this.tunnel) return this.#sendIntoTunnel(piece);
     this.body.receive(piece, upstream && !this.#mayReplay() ? 0 : Infinity);
-    const limit = this.context.settings.maxRequestBodyBytes;
-    if (limit >= 0 && this.body.bytes > limit) {
+    if (this.maxBodyBytes >= 0 && this.body.bytes > this.maxBodyBytes) {
       this.#tooLarge();
       return WRITTEN;
     }
@@ -176,7 +176,7 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
   }
 
   onRequestTrailers(trailers: Fields): void {
-    if (this.closed) return;
+    if (this.closed || this.awaitsPage) return;
     this.body.receiveTrailers(trailers, scratch.clear(true));
     this.#upstream?.sendTrailers(trailers);
   }
@@ -256,8 +256,9 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
   /** The policy of the rule does not take this answer: another attempt follows. */
   #asksAgain(status: number, isOver: boolean): boolean {
     const policy = this.rule?.retry;
-    if (!isRetriedStatus(policy, status, this.attempts - this.#replacements) || !this.body.isComplete)
-      return false;
+    const attempts = this.attempts - this.#replacements;
+    const answered = { status, method: this.request.method, attempts };
+    if (!isRetriedStatus(policy, answered) || !this.body.isComplete) return false;
     if (budgetOf(policy)?.take() === false) return false;
     if (!isOver) this.#upstream?.abort();
     this.#upstream = undefined;
@@ -280,9 +281,13 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
   }
 
   onResponseDrain(): void {
+    if (this.paced?.drained() === false) return;
     this.isHeldUp = false;
+    // Before the source goes on, which may send the end only now.
+    const { isSent } = this;
     if (this.source) this.source.resume();
     else this.#upstream?.resume();
+    if (isSent) this.finish('complete', '');
     this.tunnel?.join(this.stream, this.#upstream);
   }
 
@@ -319,8 +324,8 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
     this.#upstream?.resume();
   }
 
-  protected override abortUpstream(): void {
-    this.#upstream?.abort();
+  protected override abortUpstream(isLate = false): void {
+    this.#upstream?.abort(isLate);
     this.#upstream = undefined;
   }
 
@@ -331,7 +336,7 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
       this.breakOff('the time of the request is over', 'timeout');
       return;
     }
-    this.abortUpstream();
+    this.abortUpstream(true);
     this.giveUp(504, 'the time of the request is over');
   }
 
@@ -340,7 +345,7 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
       this.breakOff(detail, 'timeout');
       return;
     }
-    this.abortUpstream();
+    this.abortUpstream(true);
     this.#attemptFailed({ kind: 'timeout', detail }, false);
   }
 

@@ -5,13 +5,25 @@ import type { RequestHead, ResponseHead } from './heads.js';
 /** How the gateway calls itself in `Via` (RFC 9110 section 7.6.3). */
 export const PSEUDONYM = 'trickster-gateway';
 
-const VIA_10 = new FieldBlock(['via', `1.0 ${PSEUDONYM}`]);
-const VIA_11 = new FieldBlock(['via', `1.1 ${PSEUDONYM}`]);
-const VIA_20 = new FieldBlock(['via', `2.0 ${PSEUDONYM}`]);
+/** What says that a message came through here, by the protocol that it came with. */
+interface OwnNames {
+  readonly via: FieldBlock;
+  /** With `Server`: to its clients a gateway is the origin (RFC 9110 sections 3.7 and 10.2.4). */
+  readonly serverAndVia: FieldBlock;
+}
 
-function viaOf(protocol: string): FieldBlock {
-  if (protocol === '2.0') return VIA_20;
-  return protocol === '1.0' ? VIA_10 : VIA_11;
+const NAMES_10 = namesFor('1.0');
+const NAMES_11 = namesFor('1.1');
+const NAMES_20 = namesFor('2.0');
+
+function namesFor(protocol: string): OwnNames {
+  const via = ['via', `${protocol} ${PSEUDONYM}`];
+  return { via: new FieldBlock(via), serverAndVia: new FieldBlock(['server', PSEUDONYM, ...via]) };
+}
+
+function namesOf(protocol: string): OwnNames {
+  if (protocol === '2.0') return NAMES_20;
+  return protocol === '1.0' ? NAMES_10 : NAMES_11;
 }
 
 let dateSecond = 0;
@@ -30,11 +42,16 @@ export function dateNow(): FieldBlock {
 /** Adds `Via` and what says where the request came from; the codec has removed what an untrusted client said of it. */
 export function addRequestFields(head: RequestHead, context: DownstreamContext): void {
   context.addForwarded(head.fields, head.authority);
-  head.fields.addBlock(viaOf(head.protocol));
+  head.fields.addBlock(namesOf(head.protocol).via);
 }
 
-/** Adds `Via`, and `Date` where the backend had no clock (RFC 9110 section 6.6.1). */
-export function addResponseFields(head: ResponseHead): void {
-  head.fields.addBlock(viaOf(head.protocol));
-  if (head.status >= 200 && !head.fields.has('date')) head.fields.addBlock(dateNow());
+/** Adds `Via`; `Server` where the backend does not name itself, and `Date` where it had no clock (RFC 9110 section 6.6.1). */
+export function addResponseFields({ status, protocol, fields }: ResponseHead): void {
+  const { via, serverAndVia } = namesOf(protocol);
+  if (status < 200) {
+    fields.addBlock(via);
+    return;
+  }
+  fields.addBlock(fields.has('server') ? via : serverAndVia);
+  if (!fields.has('date')) fields.addBlock(dateNow());
 }

@@ -1,13 +1,16 @@
 import { performance } from 'node:perf_hooks';
 import * as counter from '../../telemetry/engine-counters.js';
 import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../wire/wire.js';
+import type { ResponsePace } from './byte-allowance.js';
 import type { Termination } from './exchange-record.js';
 import type { Exchange, RequestBodyTap, ResponseSource } from './exchange.js';
 import type { Fields } from './fields.js';
+import type { ErrorAnswer, PageCause } from './error-pages.js';
 import { gatewayAnswer } from './gateway-answer.js';
 import { grpcAnswer, isGrpc } from './grpc-answer.js';
 import { PlainResponseHead, type ResponseHead, type SharedResponseHead } from './heads.js';
 import { addResponseFields, dateNow } from './own-fields.js';
+import { PacedStream } from './paced-stream.js';
 import { Piece } from './piece.js';
 import { SWALLOW, type ResponseTap } from './response-cache.js';
 import { applyResponseSteps, changesResponses } from './response-steps.js';
@@ -27,19 +30,45 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
   protected source: ResponseSource | undefined = undefined;
   /** A response was begun towards the client. */
   protected responded = false;
+  /** Everything was sent, and the client has not taken the end yet: it still lies with the source. */
+  protected isSent = false;
+  /** No backend could be asked at all. */
+  protected isUnavailable = false;
+  /** The error is known, and a service is asked for its page: what else comes of the request is not wanted. */
+  protected awaitsPage = false;
   /** Set with 101: what follows has two ends. */
   protected tunnel: Tunnel | undefined = undefined;
+  /** What the stream is when the response may not be as fast as it can. */
+  protected paced: PacedStream | undefined = undefined;
+  #paces: readonly ResponsePace[] = NO_PACES;
   /** The response of the backend is for the tap alone. */
   #swallowing = false;
+  #onEnd: (() => void) | undefined = undefined;
 
+  abstract limitBody(maxBytes: number): boolean;
   abstract proceed(): void;
   abstract forward(): void;
   abstract collectBody(limit: number, done: (body: Buffer | undefined) => void): void;
   abstract tapBody(tap: RequestBodyTap): void;
   /** The client has left. */
   abstract onRequestAbort(detail: string): void;
+  abstract onResponseDrain(): void;
   /** Nobody wants to hear of the backend any more. */
   protected abstract abortUpstream(): void;
+
+  limitPace(pace: ResponsePace): void {
+    this.#paces = [...this.#paces, pace];
+  }
+
+  atEnd(callback: () => void): void {
+    const earlier = this.#onEnd;
+    this.#onEnd = earlier
+      ? () => {
+          earlier();
+          callback();
+        }
+      : callback;
+  }
 
   // — a whole answer —
 
@@ -47,13 +76,40 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
     this.#answerWith(head, body, 'complete', '');
   }
 
-  refuse(status: number, detail: string): void {
-    if (isGrpc(this.request)) {
-      this.#answerWith(grpcAnswer(status, detail), EMPTY, 'gateway', detail);
-      return;
-    }
-    const { head, body } = gatewayAnswer(status);
-    this.#answerWith(head, body, 'gateway', detail);
+  refuse(status: number, detail: string, fields: readonly string[] = NO_FIELDS): void {
+    const cause = { status, isUnavailable: this.isUnavailable };
+    const page: ErrorAnswer = isGrpc(this.request)
+      ? { head: grpcAnswer(status, detail), body: EMPTY }
+      : (this.errorPages?.answer(cause) ?? gatewayAnswer(status));
+    const send = ({ head, body }: ErrorAnswer): void => {
+      for (let i = 0; i + 1 < fields.length; i += 2) head.fields.add(fields[i] ?? '', fields[i + 1] ?? '');
+      this.#answerWith(head, body, 'gateway', detail);
+    };
+    if (page.service) this.#awaitPage(page, cause, send);
+    else send(page);
+  }
+
+  /** The page is sent when its service has given it. It is never asked about its own answer. */
+  #awaitPage(page: ErrorAnswer, cause: PageCause, send: (page: ErrorAnswer) => void): void {
+    if (this.closed || this.responded) return;
+    this.responded = true;
+    this.awaitsPage = true;
+    this.abandon();
+    this.source = undefined;
+    this.stopClock();
+    void page.service?.ask(this, cause).then((given) => {
+      if (this.closed) return;
+      this.responded = false;
+      send(given ?? page);
+    });
+  }
+
+  drop(detail: string): void {
+    if (this.closed || this.responded) return;
+    this.responded = true;
+    this.abandon();
+    this.stream.abort();
+    this.finish('gateway', detail);
   }
 
   #answerWith(head: ResponseHead, body: Buffer, termination: Termination, detail: string): void {
@@ -96,7 +152,7 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
   respondTrailers(trailers: Fields): void {
     if (this.closed) return;
     this.stream.sendTrailers(trailers);
-    this.finish('complete', '');
+    this.#complete(performance.now());
   }
 
   respondAbort(detail: string): void {
@@ -161,8 +217,11 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
 
   /** Sends a head that has our own fields, as the rule wants it. */
   #transmit(head: ResponseHead, piece: Piece, now: number): WriteOutcome {
+    const page = this.errorPages?.replace(head);
+    if (page && !isGrpc(this.request)) return this.#sendPage(page, head.status, piece.last);
     const isOver = piece.last;
     applyResponseSteps(this, head);
+    if (this.#paces !== NO_PACES && head.status !== 101) this.#pace();
     this.status = head.status;
     this.responseHeadAt = now;
     this.responseBytes = piece.length;
@@ -174,9 +233,27 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
     return outcome;
   }
 
+  #pace(): void {
+    this.paced = new PacedStream(this.stream, this, this.services.deadlines.wheel, this.#paces);
+    this.stream = this.paced;
+  }
+
+  /** In place of a response that has come; what there is of it behind its head is not wanted. */
+  #sendPage(page: ErrorAnswer, status: number, isOver: boolean): WriteOutcome {
+    if (isOver) this.source = undefined;
+    this.responded = false;
+    const send = ({ head, body }: ErrorAnswer): void => {
+      applyResponseSteps(this, head);
+      this.answer(head, body);
+    };
+    if (page.service) this.#awaitPage(page, { status, isUnavailable: false }, send);
+    else send(page);
+    return isOver ? WRITTEN : FAILED;
+  }
+
   get carried(): number {
     const { received = 0, sent = 0 } = this.tunnel ?? {};
-    return this.requestBytes + this.responseBytes + received + sent;
+    return this.requestBytes + this.responseBytes + (this.paced?.sent ?? 0) + received + sent;
   }
 
   onIdle(): void {
@@ -194,7 +271,10 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
   }
 
   #complete(now: number): void {
-    this.finish('complete', '', now);
+    if (this.isHeldUp && (this.source || this.paced)) {
+      this.isSent = true;
+      this.stopClock();
+    } else this.finish('complete', '', now);
   }
 
   // — ends —
@@ -224,6 +304,7 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
     this.closed = true;
     this.stopClock();
     if (this.tunnel) this.#leaveTunnel(this.tunnel);
+    this.#onEnd?.();
     this.record(termination, detail, now === 0 ? performance.now() : now);
     this.stream.release();
   }
@@ -234,4 +315,6 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
   }
 }
 
-const EMPTY = Buffer.alloc(0);
+const NO_FIELDS: readonly string[] = [];
+const NO_PACES: readonly ResponsePace[] = [];
+const EMPTY: Buffer = Buffer.alloc(0);

@@ -69,13 +69,21 @@ export function decideRetry(policy: RetryPolicy | undefined, outcome: AttemptOut
  * acted all the same (RFC 9110 section 9.2.2).
  */
 function isRetriable({ failure: { kind }, method }: AttemptOutcome): boolean {
-  if (kind === 'connect') return true;
+  if (kind === 'connect' || kind === 'exhausted') return true;
   return (kind === 'early' || kind === 'timeout') && isIdempotent(method);
 }
 
-/** Whether an answer with this status is to be asked for again: by any method, for the author of the route names it. */
-export function isRetriedStatus(policy: RetryPolicy | undefined, status: number, attempts: number): boolean {
-  return policy !== undefined && attempts <= policy.attempts && policy.codes.includes(status);
+/** Whether an answer with this status is to be asked for again: by any method, when the author of a route names it. */
+export function isRetriedStatus(
+  policy: RetryPolicy | undefined,
+  {
+    status,
+    method,
+    attempts,
+  }: { readonly status: number; readonly method: string; readonly attempts: number },
+): boolean {
+  if (!policy || attempts > policy.attempts || !policy.codes.includes(status)) return false;
+  return !policy.onlyIdempotent || isIdempotent(method);
 }
 
 /** The status that the client gets. A connection that cannot be made is 503, never 502. */

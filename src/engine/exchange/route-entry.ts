@@ -8,7 +8,7 @@ import type { Refusal } from '../../ir/upstream.js';
 import type { DownstreamContext } from './downstream.js';
 import type { Exchange } from './exchange.js';
 import type { RequestHead, ResponseHead } from './heads.js';
-import type { UpstreamTarget } from './upstream.js';
+import type { Asker, UpstreamTarget } from './upstream.js';
 
 /** No virtual host or rule matches. */
 export const NO_ROUTE = 404;
@@ -25,11 +25,22 @@ export interface RouteEntry {
   readonly rule: RuleEntry;
   /** Value of the prefix match that was met (`''` for `/`); undefined for exact and regex matches. */
   readonly matchedPrefix: string | undefined;
+  /** Of a regex match: what its groups have caught. */
+  readonly pattern?: PathCaptures | undefined;
+}
+
+/** What the group of a number or name has caught; `''` when nothing, or when there is none. */
+export type Captures = (group: string) => string;
+
+export interface PathCaptures {
+  capture(path: string): Captures;
 }
 
 export interface RuleEntry {
   /** `HttpRoute.key`. */
   readonly route: string;
+  /** Of the route. */
+  readonly namespace: string;
   readonly index: number;
   readonly name: string | undefined;
   /** Answer this, whatever else is set. */
@@ -65,11 +76,11 @@ export interface BackendEntry {
   readonly policy: CachePolicy | undefined;
 }
 
-/** Chooses among a rule's backends by weight; `WeightedBackends` in upstream/ is the one. */
+/** Chooses among a rule's backends by weight: in turn (`WeightedBackends` in upstream/), or by who asks (`KeyedBackends`). */
 export interface BackendChoice {
   readonly entries: readonly BackendEntry[];
   /** Undefined when there is none or all weights are zero: 500. */
-  next(): BackendEntry | undefined;
+  next(asker: Asker): BackendEntry | undefined;
 }
 
 /** Go on with the next step. */

@@ -34,6 +34,18 @@ export abstract class StagedExchange extends RespondingExchange {
     } else this.#enter(found);
   }
 
+  limitBody(maxBytes: number): boolean {
+    if (this.maxBodyBytes >= 0 && this.maxBodyBytes <= maxBytes) return true;
+    this.maxBodyBytes = maxBytes;
+    return this.#fits(maxBytes);
+  }
+
+  #fits(maxBytes: number): boolean {
+    if (this.request.contentLength <= maxBytes && this.body.bytes <= maxBytes) return true;
+    this.refuse(413, 'the body of the request is too large');
+    return false;
+  }
+
   /** Steps and cache are bypassed. */
   protected skipStages(): void {
     this.#stage = ADMITTED;
@@ -43,15 +55,11 @@ export abstract class StagedExchange extends RespondingExchange {
     const { rule } = route;
     this.route = route;
     this.rule = rule;
-    const limit = this.context.settings.maxRequestBodyBytes;
     if (rule.refusal) {
       this.refuse(rule.refusal.status, rule.refusal.reason);
       return;
     }
-    if (limit >= 0 && (this.request.contentLength > limit || this.body.bytes > limit)) {
-      this.refuse(413, 'the body of the request is too large');
-      return;
-    }
+    if (this.maxBodyBytes >= 0 && !this.#fits(this.maxBodyBytes)) return;
     this.awaitRequest(rule);
     addRequestFields(this.request, this.context);
     this.#advance();
@@ -107,11 +115,13 @@ export abstract class StagedExchange extends RespondingExchange {
     if (!rule) return false;
     const kept = rule.affinity?.find(this);
     this.preferred = kept?.endpoint;
-    const backend = kept ? kept.backend : rule.backends.next();
+    const backend = kept ? kept.backend : rule.backends.next(this);
     this.backend = backend;
     if (!backend) this.refuse(500, 'the rule has no backend');
-    else if (backend.refusal) this.refuse(backend.refusal.status, backend.refusal.reason);
-    else return true;
+    else if (backend.refusal) {
+      this.isUnavailable = true;
+      this.refuse(backend.refusal.status, backend.refusal.reason);
+    } else return true;
     return false;
   }
 

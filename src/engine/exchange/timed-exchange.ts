@@ -3,7 +3,8 @@ import type { UpstreamEndpoint } from '../../ir/upstream.js';
 import type { Carrier, IdleWatch } from '../time/idle-watch.js';
 import { isDue, type DeadlineOwner, type Deadlines } from '../time/deadlines.js';
 import type { DownstreamContext, DownstreamStream } from './downstream.js';
-import type { ExchangeRecord, Termination } from './exchange-record.js';
+import type { Caller, ExchangeRecord, Termination } from './exchange-record.js';
+import type { ErrorPages } from './error-pages.js';
 import type { ExchangeServices } from './exchange-services.js';
 import { isGrpc } from './grpc-answer.js';
 import { grpcTimeoutOf } from './grpc-timeout.js';
@@ -12,6 +13,7 @@ import type { Piece } from './piece.js';
 import { InboundBody, NO_BODY } from './inbound-body.js';
 import type { BackendEntry, RouteEntry, RuleEntry } from './route-entry.js';
 import { budgetOf } from './retry-budget.js';
+import type { TraceContext } from './trace-context.js';
 
 /** The record of an exchange while it is written, and the points in time that it waits for. */
 export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Carrier {
@@ -19,7 +21,7 @@ export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Ca
   request: RequestHead;
   readonly originalMethod: string;
   readonly originalAuthority: string;
-  readonly originalPath: string;
+  originalPath: string;
   route: RouteEntry | undefined = undefined;
   rule: RuleEntry | undefined = undefined;
   backend: BackendEntry | undefined = undefined;
@@ -33,6 +35,10 @@ export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Ca
   responseHeadAt = 0;
   endedAt = 0;
   cacheResult = '';
+  rateLimit = '';
+  errorPages: ErrorPages | undefined = undefined;
+  trace: TraceContext | undefined = undefined;
+  caller: Caller | undefined = undefined;
   termination: Termination = 'complete';
   detail = '';
   /** Nothing that is sent arrives any more. */
@@ -42,6 +48,8 @@ export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Ca
   /** The client, or what stands for it once it has left. */
   protected stream: DownstreamStream;
   protected readonly body: InboundBody;
+  /** Negative: no limit. */
+  protected maxBodyBytes: number;
   /** The record was taken, though a fetch may go on. */
   protected recorded = false;
   #deadlines: Deadlines | undefined = undefined;
@@ -57,6 +65,7 @@ export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Ca
     this.originalMethod = request.method;
     this.originalAuthority = request.authority;
     this.originalPath = request.path;
+    this.maxBodyBytes = stream.context.settings.maxRequestBodyBytes;
     this.startedAt = performance.now();
     // What follows an upgrade is counted as the body.
     const hasNone = first.last && first.length === 0 && request.upgrade === '';

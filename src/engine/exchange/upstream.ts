@@ -1,5 +1,6 @@
 import type { UpstreamEndpoint } from '../../ir/upstream.js';
 import type { WriteOutcome } from '../wire/wire.js';
+import type { DownstreamContext } from './downstream.js';
 import type { Fields } from './fields.js';
 import type { RequestHead, ResponseHead } from './heads.js';
 import type { Piece } from './piece.js';
@@ -49,8 +50,11 @@ export interface UpstreamStream {
   resume(): void;
   /** As that of the downstream. */
   tunnelEnd(): TunnelEnd | undefined;
-  /** Nobody wants the response: give it up at once. The handler hears nothing more. */
-  abort(): void;
+  /**
+   * Nobody wants the response: give it up at once. The handler hears nothing more. `isLate`: because it took too long,
+   * which speaks against the endpoint.
+   */
+  abort(isLate?: boolean): void;
 }
 
 /**
@@ -75,6 +79,7 @@ export interface UpstreamHandler {
 
 /**
  * - `connect`: refused, unreachable or timed out; no byte was sent.
+ * - `exhausted`: the gateway has no socket left to connect with, which is no fault of the endpoint.
  * - `tls`: the handshake or the verification of the certificate failed; no byte of the request was sent.
  * - `early`: the connection ended before the first byte of a response.
  * - `timeout`: nothing came for longer than the connector waits.
@@ -82,21 +87,26 @@ export interface UpstreamHandler {
  * - `truncated`: the connection ended within the response.
  */
 export interface UpstreamFailure {
-  readonly kind: 'connect' | 'tls' | 'early' | 'timeout' | 'protocol' | 'truncated';
+  readonly kind: 'connect' | 'exhausted' | 'tls' | 'early' | 'timeout' | 'protocol' | 'truncated';
   /** For the access log: `ECONNREFUSED`, `bad chunk size`, … */
   readonly detail: string;
 }
+
+/** Whom an endpoint is chosen for: one may always get the same. Where nobody looks at the bytes only the address is known. */
+export type Asker =
+  { readonly context: DownstreamContext; readonly request: RequestHead } | { readonly address: string };
 
 /** A backend as rules refer to it; the same object through every revision of its endpoints. */
 export interface UpstreamTarget {
   readonly key: string;
   /**
    * The next endpoint, or what stands for it. `preferred` is `address:port` of session persistence and is used
-   * while it exists; `avoided` is the endpoint of the failed try, used only when there is no other.
+   * while it exists and works; `avoided` is the endpoint of the failed try, used only when there is no other.
    */
   choose(
     preferred: string | undefined,
     avoided: UpstreamEndpoint | undefined,
+    asker?: Asker,
   ): EndpointConnector | Unavailable;
 }
 

@@ -5,8 +5,9 @@
  * a rule without filters has empty lists. Steps know heads, never a codec, and do no I/O but through
  * {@link FilterServices}.
  *
- * Request steps run in the order of the filters, except that CORS comes first: a preflight has to be answered before
- * a redirect or an authorisation could, which browsers would take for a refusal.
+ * Request steps run in the order of the filters, except that a trace begins before all others, and that CORS comes next:
+ * a preflight has to be answered before a redirect or an authorisation could, which browsers would take for a refusal. What
+ * `guards` a rule follows.
  */
 import type { CachePolicy } from '../../ir/cache-policy.js';
 import type { ExternalAuth, HttpFilter } from '../../ir/http-filter.js';
@@ -16,6 +17,7 @@ import { CorsPolicy } from './cors.js';
 import type { CompiledAuthorization } from './external-auth/external-auth.js';
 import { HeaderOperations, modifierOperations } from './header-operations.js';
 import { Mirror, type MirrorSender } from './mirror.js';
+import { responseChangesOf } from './policy-response-headers.js';
 import { Redirect } from './redirect.js';
 import { compileUrlRewrite } from './url-rewrite.js';
 
@@ -29,20 +31,37 @@ export interface FilterServices {
   /** The upstream of a key; undefined when the configuration has none. */
   readonly upstream: (key: string) => UpstreamTarget | undefined;
   readonly mirror: MirrorSender;
+  /** Begins the trace of a request, for a tracer. */
+  readonly trace: (tracer: string) => RequestStep;
   /** Makes the steps that ask another service; the filter's own `upstream` is given resolved. */
   readonly authorize: (filter: ExternalAuth, upstream: UpstreamTarget) => CompiledAuthorization;
 }
 
 export const NO_FILTERS: CompiledFilters = { requestSteps: [], responseSteps: [] };
 
-export function compileFilters(filters: readonly HttpFilter[], services: FilterServices): CompiledFilters {
-  if (filters.length === 0) return NO_FILTERS;
-  const corsFirst = filters.toSorted((a, b) => Number(b.type === 'cors') - Number(a.type === 'cors'));
-  const compiled = corsFirst.map((filter) => compileFilter(filter, services));
+export function compileFilters(
+  filters: readonly HttpFilter[],
+  services: FilterServices,
+  guards = NO_FILTERS,
+): CompiledFilters {
+  if (filters.length === 0) return guards;
+  const sorted = filters.toSorted((a, b) => precedenceOf(a) - precedenceOf(b));
+  const compile = (filter: HttpFilter): CompiledFilters => compileFilter(filter, services);
+  const guarded = sorted.findIndex((filter) => precedenceOf(filter) === GUARDED);
+  const before = guarded < 0 ? sorted.length : guarded;
+  const compiled = [...sorted.slice(0, before).map(compile), guards, ...sorted.slice(before).map(compile)];
   return {
     requestSteps: compiled.flatMap(({ requestSteps }) => requestSteps),
     responseSteps: compiled.flatMap(({ responseSteps }) => responseSteps),
   };
+}
+
+/** Of everything that a request has to be let in for. */
+const GUARDED = 2;
+
+function precedenceOf({ type }: HttpFilter): number {
+  if (type === 'trace') return 0;
+  return type === 'cors' ? 1 : GUARDED;
 }
 
 function compileFilter(filter: HttpFilter, services: FilterServices): CompiledFilters {
@@ -51,6 +70,8 @@ function compileFilter(filter: HttpFilter, services: FilterServices): CompiledFi
       return onRequest(modifierOperations(filter).asRequestStep());
     case 'response-headers':
       return { requestSteps: [], responseSteps: [modifierOperations(filter)] };
+    case 'trace':
+      return onRequest(services.trace(filter.tracer));
     case 'redirect':
       return onRequest(new Redirect(filter));
     case 'rewrite':
@@ -93,10 +114,11 @@ const DENY: RequestStep = {
  * cache applies them itself, before it decides what to store.
  */
 export function compilePolicyHeaders(policy: CachePolicy): CompiledFilters {
-  const { requestHeaders, responseHeaders } = policy;
+  const { requestHeaders } = policy;
   const responseSteps: ResponseStep[] = [];
   if (policy.handler === 'proxy') {
-    if (responseHeaders.length > 0) responseSteps.push(new HeaderOperations(responseHeaders));
+    const changes = responseChangesOf(policy);
+    if (changes) responseSteps.push(changes);
     if (policy.resultHeader === 'expose') responseSteps.push(PROXY_ONLY);
   }
   return {

@@ -12,7 +12,7 @@ import {
   type UpstreamTarget,
 } from '../exchange/upstream.js';
 import { PENDING, WRITTEN, type WriteOutcome } from '../wire/wire.js';
-import type { MirrorSender } from './mirror.js';
+import type { CopyChange, MirrorSender } from './mirror.js';
 
 /** Copies that may be on their way at a time; more are dropped. */
 const MOST_IN_FLIGHT = 1024;
@@ -28,7 +28,7 @@ export class MirrorClient implements MirrorSender {
     this.#counters = counters;
   }
 
-  send(exchange: Exchange, upstream: UpstreamTarget): void {
+  send(exchange: Exchange, upstream: UpstreamTarget, change?: CopyChange): void {
     const connector = upstream.choose(undefined, undefined);
     if (this.#inFlight >= MOST_IN_FLIGHT || isUnavailable(connector)) {
       this.#counters.count('mirrorsDropped', 1);
@@ -39,8 +39,16 @@ export class MirrorClient implements MirrorSender {
       this.#inFlight -= 1;
       this.#counters.count(completed ? 'mirrorsSent' : 'mirrorsDropped', 1);
     });
-    copy.open(exchange, connector);
+    copy.open(exchange, connector, change);
   }
+}
+
+function apply({ authority, path, hasBody }: CopyChange, head: PlainRequestHead): void {
+  if (authority !== undefined) head.authority = authority;
+  head.path = path;
+  if (hasBody) return;
+  head.contentLength = 0;
+  head.fields.remove('content-length');
 }
 
 /** One copy of a request. */
@@ -57,8 +65,9 @@ class MirrorCopy implements UpstreamHandler, RequestBodyTap {
     this.#onOver = onOver;
   }
 
-  open(exchange: Exchange, connector: EndpointConnector): void {
+  open(exchange: Exchange, connector: EndpointConnector, change?: CopyChange): void {
     const head = PlainRequestHead.of(exchange.request);
+    if (change) apply(change, head);
     const hasBody = head.contentLength !== 0;
     const request: OutboundRequest = { head, piece: new Piece().clear(!hasBody), reuse: CERTAIN };
     this.#stream = connector.open(request, this);

@@ -7,7 +7,14 @@ import type { UpstreamTarget } from '../exchange/upstream.js';
 /** Sends copies of requests; answers are thrown away. Must neither throw nor delay the exchange. */
 export interface MirrorSender {
   /** The exchange's head as it is now; the body is heard with `exchange.tapBody`. */
-  send(exchange: Exchange, upstream: UpstreamTarget): void;
+  send(exchange: Exchange, upstream: UpstreamTarget, change?: CopyChange): void;
+}
+
+/** What is different in a copy. */
+export interface CopyChange {
+  readonly authority: string | undefined;
+  readonly path: string;
+  readonly hasBody: boolean;
 }
 
 /**

@@ -1,7 +1,11 @@
 import type { PathModifier } from '../../ir/http-filter.js';
+import { mergeSlashes } from '../../util/merge-slashes.js';
 import { toPathLiteral, toQueryLiteral } from './literal.js';
 
-/** A path with its query, changed. The replacement is literal and the query stays, behind the one of the replacement. */
+/**
+ * A path with its query, changed. The replacement is literal and the query stays, behind the one of the replacement; after a
+ * full replacement that ends with `?` nothing of it is left.
+ */
 export type PathRewrite = (target: string, queryStart: number, matchedPrefix: string | undefined) => string;
 
 export function compilePathModifier({ type, value }: PathModifier): PathRewrite {
@@ -19,6 +23,10 @@ function replaceFull(value: string): PathRewrite {
   const literal = toPathLiteral(text);
   const path = literal === '' ? '/' : literal;
   if (query === undefined) return (target, queryStart) => path + target.slice(queryStart);
+  if (`?${query}`.endsWith('?')) {
+    const alone = query === '' ? path : `${path}?${toQueryLiteral(query.slice(0, -1))}`;
+    return () => alone;
+  }
   const start = `${path}?${toQueryLiteral(query)}`;
   return (target, queryStart) => {
     const own = target.slice(queryStart + 1);
@@ -29,14 +37,26 @@ function replaceFull(value: string): PathRewrite {
 /** Element by element, with one slash at the seam and never an empty path (HTTPPathModifier.replacePrefixMatch). */
 function replacePrefix(literal: string): PathRewrite {
   const replacement = literal.replace(/\/+$/, '');
-  return (target, queryStart, matchedPrefix) => {
+  return (given, givenQueryStart, matchedPrefix) => {
     // Only prefix matches may have this modifier; anything else stays as it is.
-    if (matchedPrefix === undefined) return target;
+    if (matchedPrefix === undefined) return given;
+    const [target, queryStart] = given.startsWith(matchedPrefix)
+      ? [given, givenQueryStart]
+      : withMergedSlashes(given, givenQueryStart);
     let rest = matchedPrefix.length;
     if (rest >= queryStart) return (replacement === '' ? '/' : replacement) + target.slice(queryStart);
     while (target.charCodeAt(rest) === SLASH) rest++;
     return `${replacement}/${target.slice(rest)}`;
   };
+}
+
+/** A prefix matches without regard to how many slashes stand between elements. */
+function withMergedSlashes(
+  target: string,
+  queryStart: number,
+): readonly [target: string, queryStart: number] {
+  const merged = mergeSlashes(target.slice(0, queryStart));
+  return [merged + target.slice(queryStart), merged.length];
 }
 
 const SLASH = 47;

@@ -1,11 +1,13 @@
-import type { SessionPersistence } from '../../ir/http.js';
+import type { TokenPersistence } from '../../ir/http.js';
+import { backendNameOf } from '../../ir/upstream.js';
+import { cookieOf } from '../exchange/cookies.js';
 import type { Exchange } from '../exchange/exchange.js';
 import type { ResponseHead } from '../exchange/heads.js';
 import type { Affinity, BackendEntry } from '../exchange/route-entry.js';
 import type { OpenedSession, Session, SessionTokens } from './session-token.js';
 
 export interface AffinityOptions {
-  readonly persistence: SessionPersistence;
+  readonly persistence: TokenPersistence;
   /** Names the rule in tokens: the route's key and the rule's name or index. */
   readonly rule: string;
   readonly entries: readonly BackendEntry[];
@@ -29,7 +31,9 @@ export class SessionAffinity implements Affinity {
   find(exchange: Exchange): { readonly backend: BackendEntry; readonly endpoint: string } | undefined {
     const session = this.#sessionOf(exchange);
     if (!session) return undefined;
-    const backend = this.#options.entries.find(({ upstream }) => upstream?.key === session.upstream);
+    const backend = this.#options.entries.find(
+      ({ upstream }) => upstream && backendNameOf(upstream.key) === session.upstream,
+    );
     return backend && { backend, endpoint: session.endpoint };
   }
 
@@ -38,7 +42,10 @@ export class SessionAffinity implements Affinity {
     if (!endpoint || !backend?.upstream) return;
     const nowMs = this.#options.now();
     const known = this.#sessionOf(exchange);
-    const where = { upstream: backend.upstream.key, endpoint: `${endpoint.address}:${endpoint.port}` };
+    const where = {
+      upstream: backendNameOf(backend.upstream.key),
+      endpoint: `${endpoint.address}:${endpoint.port}`,
+    };
     const isKept = known?.upstream === where.upstream && known.endpoint === where.endpoint;
     if (isKept && !this.#needsRenewal(known, nowMs)) return;
     const createdAtMs = known?.createdAtMs ?? nowMs;
@@ -53,17 +60,26 @@ export class SessionAffinity implements Affinity {
     else head.fields.add('set-cookie', this.#cookie(exchange, token, session));
   }
 
-  #cookie(exchange: Exchange, token: string, { createdAtMs, usedAtMs }: Session): string {
-    const { name, lifetime, absoluteTimeoutMs } = this.#options.persistence;
-    const path = exchange.route?.matchedPrefix;
-    const attributes = [`${name}=${token}`, `Path=${path === undefined || path === '' ? '/' : path}`];
-    if (lifetime === 'permanent' && absoluteTimeoutMs !== undefined) {
-      const leftMs = createdAtMs + absoluteTimeoutMs - usedAtMs;
-      attributes.push(`Max-Age=${Math.max(0, Math.floor(leftMs / 1000))}`);
-    }
-    attributes.push('HttpOnly', 'SameSite=Strict');
-    if (exchange.context.secure) attributes.push('Secure');
-    return attributes.join('; ');
+  #cookie(exchange: Exchange, token: string, session: Session): string {
+    const { name, cookie = {} } = this.#options.persistence;
+    const { domain, sameSite = 'Strict', secure = exchange.context.secure } = cookie;
+    const path = cookie.path ?? exchange.route?.matchedPrefix;
+    return [
+      `${name}=${token}`,
+      `Path=${path === undefined || path === '' ? '/' : path}`,
+      ...this.#maxAge(session),
+      ...(domain === undefined ? [] : [`Domain=${domain}`]),
+      'HttpOnly',
+      ...(sameSite === 'Unset' ? [] : [`SameSite=${sameSite}`]),
+      ...(secure ? ['Secure'] : []),
+    ].join('; ');
+  }
+
+  #maxAge({ createdAtMs, usedAtMs }: Session): readonly string[] {
+    const { lifetime, absoluteTimeoutMs } = this.#options.persistence;
+    if (lifetime !== 'permanent' || absoluteTimeoutMs === undefined) return [];
+    const leftMs = createdAtMs + absoluteTimeoutMs - usedAtMs;
+    return [`Max-Age=${Math.max(0, Math.floor(leftMs / 1000))}`];
   }
 
   #sessionOf({ request }: Exchange): OpenedSession | undefined {
@@ -86,12 +102,4 @@ export class SessionAffinity implements Affinity {
     const { idleTimeoutMs } = this.#options.persistence;
     return isAging || (idleTimeoutMs !== undefined && nowMs - usedAtMs > idleTimeoutMs * RENEWAL_SHARE);
   }
-}
-
-function cookieOf(lines: readonly string[], name: string): string | undefined {
-  for (const pair of lines.join(';').split(';')) {
-    const equals = pair.indexOf('=');
-    if (equals > 0 && pair.slice(0, equals).trim() === name) return pair.slice(equals + 1).trim();
-  }
-  return undefined;
 }

@@ -4,7 +4,7 @@ import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 export interface Session {
   /** Sessions are per rule and not shared with others (GEP-1619). */
   readonly rule: string;
-  /** `UpstreamTarget.key`. */
+  /** Name of the backend, whatever its settings. */
   readonly upstream: string;
   /** `address:port`. */
   readonly endpoint: string;

@@ -32,6 +32,7 @@ export const PRAGMA = 26;
 export const ACCEPT_ENCODING = 27;
 export const ACCEPT_LANGUAGE = 28;
 export const ACCEPT = 29;
+export const SERVER = 30;
 
 /** Numbers that stand for one name, which the mask and a comparison of numbers answer alone. */
 const SINGLE: readonly (readonly [string, number])[] = [
@@ -62,6 +63,7 @@ const SINGLE: readonly (readonly [string, number])[] = [
   ['accept-encoding', ACCEPT_ENCODING],
   ['accept-language', ACCEPT_LANGUAGE],
   ['accept', ACCEPT],
+  ['server', SERVER],
 ];
 
 /**

@@ -11,5 +11,5 @@ export interface ConnectionOwner {
   onDropped(idleMs: number): void;
   onGone(connection: Http1UpstreamConnection): void;
   /** Why a connection could not be made, as a kind of failure. */
-  kindOf(error: WireError | undefined): 'connect' | 'tls';
+  kindOf(error: WireError | undefined): 'connect' | 'exhausted' | 'tls';
 }

@@ -99,7 +99,8 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
     this.#ended = true;
     if (this.#requests.phase === SERVING) {
       if (this.#requests.body.tunnel) this.#stream.endTunnelInput();
-      else this.#lose('the client closed before the response');
+      // Who has said all may still read what is on its way.
+      else if (!this.#response.done) this.#lose('the client closed before the response');
     } else if (this.#requests.phase !== CLOSED && !this.#response.pending) {
       // Nothing that was written is still on its way.
       this.#wire.destroy();

@@ -8,6 +8,7 @@ import {
   type UpstreamHandler,
   type UpstreamStream,
 } from '../exchange/upstream.js';
+import { isExhaustion } from '../wire/wire-faults.js';
 import type { ClientTlsOptions, WireError } from '../wire/wire.js';
 import { IdleAllowance } from './idle-allowance.js';
 import type { ConnectionOwner } from './connection-owner.js';
@@ -93,7 +94,8 @@ export class Http1Connector implements EndpointConnector, ConnectionOwner {
     if (at >= 0) this.#idle.splice(at, 1);
   }
 
-  kindOf(error: WireError | undefined): 'connect' | 'tls' {
+  kindOf(error: WireError | undefined): 'connect' | 'exhausted' | 'tls' {
+    if (error && isExhaustion(error)) return 'exhausted';
     if (!this.#options.tls || !error) return 'connect';
     return /^E[A-Z]+$/.test(error.code) ? 'connect' : 'tls';
   }

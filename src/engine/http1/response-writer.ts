@@ -111,8 +111,9 @@ export class ResponseWriter {
     this.begun = true;
     const { shared } = head;
     if (shared && this.#isPlain(head, piece)) {
-      const whole = (shared.http1 ??= this.#compose(head, piece));
-      if (whole) return this.#writeWhole(whole);
+      const isSmall = piece.length <= MOST_SHARED_BYTES;
+      const bytes = (shared.http1 ??= this.#compose(head, isSmall ? piece : undefined));
+      if (bytes) return this.#writeWhole(bytes, isSmall ? undefined : piece.view());
     }
     const { form } = this.#worker;
     this.#chooseFraming(head, piece);
@@ -136,27 +137,32 @@ export class ResponseWriter {
 
   /** Every client that gets the whole of it with nothing to say about the connection gets the same bytes. */
   #isPlain(head: ResponseHead, piece: Piece): boolean {
-    const isWhole = piece.last && piece.length === head.contentLength && piece.length <= MOST_SHARED_BYTES;
+    const isWhole = piece.last && piece.length > 0 && piece.length === head.contentLength;
     return isWhole && !this.#isHead && !this.close && this.#minor === 1;
   }
 
-  #writeWhole(bytes: Buffer): WriteOutcome {
+  /** `body`: what `bytes` does not have of it. */
+  #writeWhole(bytes: Buffer, body: Buffer | undefined): WriteOutcome {
     this.framing = FRAMING_LENGTH;
     this.#left = 0;
     this.done = true;
+    if (body) return this.write(bytes, body);
     const outcome = this.#wire.writeConstant(bytes);
     if (outcome === PENDING) this.pending = true;
     return outcome;
   }
 
-  #compose(head: ResponseHead, piece: Piece): Buffer | undefined {
+  /** Bytes of their own: they are sent again and again. */
+  #compose(head: ResponseHead, piece: Piece | undefined): Buffer | undefined {
     const { form, scratch } = this.#worker;
     form.framing = FRAMING_LENGTH;
     form.length = head.contentLength;
     form.close = false;
     form.announceKeepAlive = false;
     const end = encodeResponseHead(head, form, scratch, 0);
-    return end < 0 ? undefined : Buffer.concat([scratch.subarray(0, end), piece.view()]);
+    if (end < 0) return undefined;
+    const bytes = scratch.subarray(0, end);
+    return piece ? Buffer.concat([bytes, piece.view()]) : Buffer.from(bytes);
   }
 
   data(piece: Piece): WriteOutcome {

@@ -81,7 +81,9 @@ export class FrameDispatcher<T> implements FrameSink {
 
   onBadFrame(code: 'size' | 'padding'): void {
     // RFC 9113 §4.2 lets some be errors of the stream; a peer that ignores our limit is not worth the difference.
-    if (code === 'size') this.#fail(FRAME_SIZE_ERROR, 'frame of a wrong size');
+    // What speaks another protocol begins with a "length" beyond all limits.
+    const problem = this.#settingsReceived ? 'frame of a wrong size' : 'this is not HTTP/2';
+    if (code === 'size') this.#fail(FRAME_SIZE_ERROR, problem);
     else this.#fail(PROTOCOL_ERROR, 'padding longer than its frame');
   }
 

@@ -2,6 +2,7 @@ import { Piece } from '../exchange/piece.js';
 import { PlainRequestHead, PlainResponseHead, type RequestHead } from '../exchange/heads.js';
 import type { OutboundRequest, UpstreamFailure, UpstreamHandler } from '../exchange/upstream.js';
 import type { TimerWheel } from '../time/timer-wheel.js';
+import { isExhaustion } from '../wire/wire-faults.js';
 import type { Connection, WireError } from '../wire/wire.js';
 import { ConnectionWatch, type WatchLimits } from './connection-watch.js';
 import { readTrailers } from './field-rules.js';
@@ -329,7 +330,8 @@ export class Http2UpstreamConnection extends Http2Connection<Http2UpstreamStream
 /** Codes of the system have no underscore; EPROTO is what an alert of the other side becomes. */
 const SYSTEM_ERRORS = /^(?:E(?!PROTO)[A-Z0-9]+|ERR_UNKNOWN)$/;
 
-/** Which of the two ways in which no connection was made: by the system, or by TLS. */
+/** Why no connection was made. */
 function toFailure(error: WireError): UpstreamFailure {
+  if (isExhaustion(error)) return { kind: 'exhausted', detail: error.code };
   return { kind: SYSTEM_ERRORS.test(error.code) ? 'connect' : 'tls', detail: error.code };
 }

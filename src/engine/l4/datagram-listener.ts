@@ -7,81 +7,75 @@
  * With several workers each has such a socket (`reusePort`). The kernel chooses the socket by a hash of both
  * addresses and ports, so the datagrams of a client reach one worker as long as no worker comes or goes.
  */
-import type { RemoteInfo, Socket } from 'node:dgram';
 import { isUnavailable } from '../exchange/upstream.js';
-import type { Listener } from '../../ir/listener.js';
+import type { Listener, ListenerSettings } from '../../ir/listener.js';
+import { createDatagramSocket } from '../wire/datagrams/create-datagram-socket.js';
+import type { DatagramHandler, DatagramPeer, DatagramSocket } from '../wire/datagrams/datagram-socket.js';
 import { RECEIVED, SENT } from '../wire/forwarder.js';
+import type { WireError } from '../wire/wire.js';
 import { DatagramSession } from './datagram-session.js';
-import { datagramSocket, hasRoom } from './datagram-socket.js';
 import type { RelayServices } from './relay-services.js';
 import type { StreamDestination } from './stream-destination.js';
 
-const DEFAULT_MAX_SESSIONS = 1024;
+/** Busy sessions that are passed over to find a quiet one: the search must not take longer with many. */
+const SECOND_CHANCES = 64;
 
-export interface DatagramServices extends Pick<RelayServices, 'wheel' | 'counts' | 'upstreams'> {
-  /** Where a listener sends new sessions now. */
-  readonly destination: (listener: string) => StreamDestination | undefined;
-  readonly reusePort: boolean;
-  /** For each listener; one more ends the one that has been quiet the longest. Default 1024. */
-  readonly maxSessions?: number;
-  readonly onFault: (listener: string, error: Error) => void;
+/** What a listener serves with now. */
+export interface DatagramRuntime {
+  readonly listener: { readonly settings: Pick<ListenerSettings, 'udpSessionsLimit' | 'udpIdleTimeoutMs'> };
+  /** Where new sessions go; undefined: nowhere. */
+  readonly stream: StreamDestination | undefined;
 }
 
-export class DatagramListener {
+export interface DatagramServices extends Pick<RelayServices, 'wire' | 'wheel' | 'counts' | 'upstreams'> {
+  readonly runtime: (listener: string) => DatagramRuntime | undefined;
+  readonly reusePort: boolean;
+  readonly onFault: (listener: string, error: WireError) => void;
+}
+
+export class DatagramListener implements DatagramHandler {
   readonly #listener: string;
   readonly #services: DatagramServices;
-  readonly #socket: Socket;
+  readonly #socket: DatagramSocket;
   readonly #bytes: Float64Array;
-  /** The quietest first. */
+  /** Those that were looked at the longest ago come first. */
   readonly #sessions = new Map<string, DatagramSession>();
+  /** Of all clients. */
+  #datagrams = 0;
 
-  private constructor(listener: string, services: DatagramServices, socket: Socket) {
+  private constructor(listener: string, services: DatagramServices) {
     this.#listener = listener;
     this.#services = services;
-    this.#socket = socket;
+    this.#socket = createDatagramSocket(services.wire, this);
     this.#bytes = services.counts.bytes(listener);
-    socket.on('message', (datagram, client) => {
-      this.#receive(datagram, client);
-    });
-    socket.on('error', (error) => {
-      services.onFault(listener, error);
-    });
   }
 
   /** Rejects with the system's code (`EADDRINUSE`, `EACCES`, `EADDRNOTAVAIL`). */
-  static open({ key, address, port }: Listener, services: DatagramServices): Promise<DatagramListener> {
-    const socket = datagramSocket(address, { reusePort: services.reusePort });
-    return new Promise((resolve, reject) => {
-      const refuse = (error: Error): void => {
-        socket.close();
-        reject(error);
-      };
-      socket.once('error', refuse);
-      socket.once('listening', () => {
-        socket.off('error', refuse);
-        resolve(new DatagramListener(key, services, socket));
-      });
-      socket.bind({ address, port, exclusive: true });
-    });
+  static async open(listener: Listener, services: DatagramServices): Promise<DatagramListener> {
+    const opened = new DatagramListener(listener.key, services);
+    await opened.#socket.bind(listener, services.reusePort);
+    return opened;
   }
 
   /** Ends the sessions too: without the socket their replies have no way back. */
-  async close(): Promise<void> {
+  close(): Promise<void> {
     for (const session of [...this.#sessions.values()]) session.end();
-    await new Promise<void>((resolve) => {
-      this.#socket.close(() => {
-        resolve();
-      });
-    });
+    return this.#socket.close();
   }
 
-  #receive(datagram: Buffer, client: RemoteInfo): void {
-    const now = this.#services.destination(this.#listener);
+  onDatagram(datagram: Buffer, client: DatagramPeer): void {
+    const runtime = this.#services.runtime(this.#listener);
+    if (!runtime) return;
     const name = `${client.address}|${client.port}`;
-    const session = this.#known(name, now) ?? this.#begin(name, client, now);
+    const session = this.#known(name, runtime.stream) ?? this.#begin(name, client, runtime);
     if (!session) return;
+    session.lastDatagram = ++this.#datagrams;
     this.#bytes[RECEIVED] = (this.#bytes[RECEIVED] ?? 0) + datagram.length;
     session.send(datagram);
+  }
+
+  onFault(error: WireError): void {
+    this.#services.onFault(this.#listener, error);
   }
 
   /** The client's session, unless the configuration no longer sends it there. */
@@ -95,27 +89,27 @@ export class DatagramListener {
       }
       session.destination = now;
     }
-    this.#sessions.delete(name);
-    this.#sessions.set(name, session);
     return session;
   }
 
   #begin(
     name: string,
-    client: RemoteInfo,
-    destination: StreamDestination | undefined,
+    client: DatagramPeer,
+    { listener: { settings }, stream: destination }: DatagramRuntime,
   ): DatagramSession | undefined {
-    const { wheel, counts, upstreams, maxSessions = DEFAULT_MAX_SESSIONS } = this.#services;
-    const upstream = destination?.next();
+    const { wire, wheel, counts, upstreams } = this.#services;
+    const upstream = destination?.next(client.address);
     const endpoint =
-      upstream === undefined ? undefined : upstreams.get(upstream)?.choose(undefined, undefined);
+      upstream === undefined ? undefined : upstreams.get(upstream)?.choose(undefined, undefined, client);
     if (!destination || upstream === undefined || !endpoint || isUnavailable(endpoint)) return undefined;
-    if (this.#sessions.size >= maxSessions) this.#sessions.values().next().value?.end();
+    while (this.#sessions.size >= settings.udpSessionsLimit) this.#quietOne()?.end();
     counts.opened(this.#listener);
     const session = new DatagramSession({
       upstream,
       endpoint,
       destination,
+      idleMs: settings.udpIdleTimeoutMs,
+      wire,
       wheel,
       onReply: (datagram) => {
         this.#reply(datagram, client);
@@ -126,17 +120,26 @@ export class DatagramListener {
       },
     });
     if (session.over) return undefined;
+    // Who sends only one is a quiet one.
+    session.seenDatagram = this.#datagrams + 1;
     this.#sessions.set(name, session);
     return session;
   }
 
-  #reply(datagram: Buffer, client: RemoteInfo): void {
-    if (!hasRoom(this.#socket)) return;
-    this.#bytes[SENT] = (this.#bytes[SENT] ?? 0) + datagram.length;
-    this.#socket.send(datagram, client.port, client.address, ignore);
+  /** Who has sent nothing since it was looked at before; without such a one near, whoever is next. */
+  #quietOne(): DatagramSession | undefined {
+    let chances = SECOND_CHANCES;
+    for (const [name, session] of this.#sessions) {
+      if (session.lastDatagram === session.seenDatagram || chances-- === 0) return session;
+      session.seenDatagram = session.lastDatagram;
+      this.#sessions.delete(name);
+      this.#sessions.set(name, session);
+    }
+    return undefined;
   }
-}
 
-function ignore(): void {
-  // A client that cannot be reached any more is no fault of the listener.
+  #reply(datagram: Buffer, client: DatagramPeer): void {
+    this.#bytes[SENT] = (this.#bytes[SENT] ?? 0) + datagram.length;
+    this.#socket.sendTo(datagram, client);
+  }
 }

@@ -1,32 +1,37 @@
-import type { Socket } from 'node:dgram';
 import { Timer, type TimerWheel } from '../time/timer-wheel.js';
-import { datagramSocket, hasRoom } from './datagram-socket.js';
+import { createDatagramSocket } from '../wire/datagrams/create-datagram-socket.js';
+import type { DatagramHandler, DatagramSocket } from '../wire/datagrams/datagram-socket.js';
+import { isExhaustion } from '../wire/wire-faults.js';
+import type { Wire, WireError } from '../wire/wire.js';
 import type { StreamDestination } from './stream-destination.js';
 import type { EndpointUser, StreamEndpoint } from './stream-endpoint.js';
-
-/** Time in ms without a datagram in either direction after which a session is over. */
-const IDLE_MS = 60_000;
-/** Datagrams that may wait for the socket to be there: a turn of the event loop. */
-const EARLY_LIMIT = 64;
 
 export interface DatagramSessionInit {
   /** Key of the upstream that the endpoint is of. */
   readonly upstream: string;
   readonly endpoint: StreamEndpoint;
   readonly destination: StreamDestination;
+  /** Time in ms without a datagram in either direction after which it is over. */
+  readonly idleMs: number;
+  readonly wire: Wire;
   readonly wheel: TimerWheel;
   readonly onReply: (datagram: Buffer) => void;
   readonly onOver: () => void;
 }
 
 /** One client address and port with the endpoint that all its datagrams go to. */
-export class DatagramSession extends Timer implements EndpointUser {
+export class DatagramSession extends Timer implements EndpointUser, DatagramHandler {
   readonly upstream: string;
   /** What sent it here; replaced when the configuration was and still sends it here. */
   destination: StreamDestination;
+  /** Number of the last datagram of the client among all of the listener. */
+  lastDatagram = 0;
+  /** The same when a quiet session was searched for. */
+  seenDatagram = 0;
   readonly #init: DatagramSessionInit;
-  readonly #socket: Socket;
-  #early: Buffer[] | undefined = [];
+  readonly #socket: DatagramSocket;
+  readonly #startedAt = performance.now();
+  #answered = false;
   /** Nothing is sent any more. It may be so from the start, when there is no socket left. */
   over = false;
 
@@ -35,31 +40,36 @@ export class DatagramSession extends Timer implements EndpointUser {
     this.#init = init;
     this.upstream = init.upstream;
     this.destination = init.destination;
-    const { endpoint } = init.endpoint;
-    const socket = datagramSocket(endpoint.address);
-    this.#socket = socket;
-    socket.on('error', this.#fail);
-    socket.on('message', (datagram) => {
-      if (this.over) return;
-      init.wheel.arm(this, IDLE_MS);
-      init.onReply(datagram);
-    });
-    socket.on('connect', () => {
-      const early = this.#early ?? [];
-      this.#early = undefined;
-      for (const datagram of early) this.send(datagram);
-    });
+    this.#socket = createDatagramSocket(init.wire, this);
     init.endpoint.add(this);
-    // A connected socket takes replies of its endpoint only, and hears when nobody listens there.
-    socket.connect(endpoint.port, endpoint.address);
+    const fault = this.#socket.connect(init.endpoint.endpoint);
+    if (fault) this.onFault(fault);
   }
 
   send(datagram: Buffer): void {
     if (this.over) return;
-    this.#init.wheel.arm(this, IDLE_MS);
-    if (this.#early) {
-      if (this.#early.length < EARLY_LIMIT) this.#early.push(datagram);
-    } else if (hasRoom(this.#socket)) this.#socket.send(datagram, this.#sent);
+    this.#init.wheel.arm(this, this.#init.idleMs);
+    if (!this.#socket.send(datagram)) this.#fail();
+  }
+
+  onDatagram(datagram: Buffer): void {
+    const { wheel, idleMs, endpoint, onReply } = this.#init;
+    wheel.arm(this, idleMs);
+    if (!this.#answered) endpoint.report?.succeeded(performance.now() - this.#startedAt);
+    this.#answered = true;
+    onReply(datagram);
+  }
+
+  /** Nobody listens there, or there is no way. */
+  onFault(fault: WireError): void {
+    if (this.over) return;
+    if (isExhaustion(fault)) this.end();
+    else this.#fail();
+  }
+
+  #fail(): void {
+    this.#init.endpoint.report?.failed(performance.now() - this.#startedAt, 'no connection');
+    this.end();
   }
 
   end(): void {
@@ -68,7 +78,7 @@ export class DatagramSession extends Timer implements EndpointUser {
     const { wheel, endpoint, onOver } = this.#init;
     wheel.remove(this);
     endpoint.remove(this);
-    this.#socket.close();
+    void this.#socket.close();
     onOver();
   }
 
@@ -84,12 +94,4 @@ export class DatagramSession extends Timer implements EndpointUser {
   override expire(): void {
     this.end();
   }
-
-  readonly #fail = (): void => {
-    this.end();
-  };
-
-  readonly #sent = (error: Error | null): void => {
-    if (error) this.end();
-  };
 }

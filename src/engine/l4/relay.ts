@@ -2,9 +2,11 @@ import type { UpstreamEndpoint } from '../../ir/upstream.js';
 import * as counter from '../../telemetry/engine-counters.js';
 import { IdleWatch, type Carrier } from '../time/idle-watch.js';
 import { Timer } from '../time/timer-wheel.js';
-import { isUnavailable } from '../exchange/upstream.js';
+import { type Asker, isUnavailable } from '../exchange/upstream.js';
+import { type ProxyEnds, writeProxyHeader } from '../proxy-protocol/write-proxy-header.js';
 import type { BalancedUpstream } from '../upstream/balanced-upstream.js';
 import { RECEIVED, SENT, type ForwardedBytes } from '../wire/forwarder.js';
+import { isExhaustion } from '../wire/wire-faults.js';
 import { PENDING, type Connection, type WireError } from '../wire/wire.js';
 import type { RelayServices } from './relay-services.js';
 import { RelaySide, type RelayOwner } from './relay-side.js';
@@ -14,6 +16,14 @@ import type { EndpointUser, StreamEndpoint } from './stream-endpoint.js';
 const MAX_ATTEMPTS = 3;
 /** Time in ms that a relay goes on after its endpoint was removed, so that long sessions can end by themselves. */
 const REMOVED_ENDPOINT_MS = 60_000;
+
+/** Who a connection is from, and what has come with it. */
+export interface Arrival {
+  /** Both ends of the client's connection. */
+  readonly ends: ProxyEnds;
+  /** What was read already; it stays as it is. */
+  readonly received: Buffer;
+}
 
 export interface RelayInit {
   readonly listener: string;
@@ -34,19 +44,24 @@ export class Relay extends Timer implements RelayOwner, EndpointUser, Carrier {
   readonly #init: RelayInit;
   readonly #bytes: ForwardedBytes;
   readonly #client: RelaySide;
+  readonly #asker: Asker;
   /** What the client has sent before it came here. */
   #received: Buffer;
+  readonly #ends: ProxyEnds;
   #upstream: RelaySide | undefined;
   #endpoint: StreamEndpoint | undefined;
   #attempts = 0;
+  #connectingSince = 0;
   #established = false;
   #idleWatch: IdleWatch | undefined;
 
-  constructor(services: RelayServices, init: RelayInit, client: Connection, received: Buffer) {
+  constructor(services: RelayServices, init: RelayInit, client: Connection, arrival: Arrival) {
     super();
     this.#services = services;
     this.#init = init;
-    this.#received = received;
+    this.#received = arrival.received;
+    this.#ends = arrival.ends;
+    this.#asker = { address: arrival.ends.source.address };
     this.#bytes = services.counts.bytes(init.listener);
     this.#client = new RelaySide(this, {
       bytes: this.#bytes,
@@ -73,6 +88,7 @@ export class Relay extends Timer implements RelayOwner, EndpointUser, Carrier {
   sideConnected(upstream: RelaySide): void {
     const { buffers, counters } = this.#services;
     this.#established = true;
+    this.#endpoint?.report?.succeeded(performance.now() - this.#connectingSince);
     count(counters, counter.UPSTREAM_CONNECTIONS_ACTIVE, 1);
     count(counters, counter.UPSTREAM_CONNECTIONS_TOTAL, 1);
     const client = this.#client;
@@ -81,12 +97,19 @@ export class Relay extends Timer implements RelayOwner, EndpointUser, Carrier {
     const received = this.#received;
     this.#received = NOTHING;
     this.#bytes[RECEIVED] = (this.#bytes[RECEIVED] ?? 0) + received.length;
-    const isTaken = received.length === 0 || upstream.connection.write(received) !== PENDING;
+    const first = this.#introduce(received);
+    const isTaken = first.length === 0 || upstream.connection.write(first) !== PENDING;
     if (client.ended) upstream.connection.end();
     else if (isTaken) client.connection.resume();
     upstream.connection.resume();
     const { idleMs } = this.#init;
     if (idleMs > 0) this.#idleWatch = new IdleWatch(this, this.#services.wheel, idleMs);
+  }
+
+  /** Before anything of the client a backend hears who that is, where it wants to. */
+  #introduce(received: Buffer): Buffer {
+    const { proxyProtocol: version, tls } = this.#endpoint ?? {};
+    return version && !tls ? Buffer.concat([writeProxyHeader(version, this.#ends), received]) : received;
   }
 
   get carried(): number {
@@ -104,7 +127,7 @@ export class Relay extends Timer implements RelayOwner, EndpointUser, Carrier {
 
   sideClosed(side: RelaySide, error: WireError | undefined): void {
     const other = this.#otherOf(side);
-    if (side !== this.#client && !this.#established) this.#connectFailed();
+    if (side !== this.#client && !this.#established) this.#connectFailed(error);
     else if (!other || other.closed) this.#finish();
     else if (!this.#established) other.connection.destroy();
     // After both FINs each connection closes by itself, once it has sent everything.
@@ -125,7 +148,7 @@ export class Relay extends Timer implements RelayOwner, EndpointUser, Carrier {
 
   #connect(failed: UpstreamEndpoint | undefined): void {
     const { wire } = this.#services;
-    const choice = this.#init.upstream?.choose(undefined, failed);
+    const choice = this.#init.upstream?.choose(undefined, failed, this.#asker);
     const isHopeless = !choice || isUnavailable(choice) || choice.endpoint === failed;
     if (isHopeless || this.#attempts === MAX_ATTEMPTS) {
       // Not an orderly end, which might be taken for an empty answer.
@@ -135,6 +158,7 @@ export class Relay extends Timer implements RelayOwner, EndpointUser, Carrier {
     this.#attempts++;
     this.#endpoint = choice;
     choice.add(this);
+    this.#connectingSince = performance.now();
     const { endpoint, tls, connectTimeoutMs } = choice;
     this.#upstream = new RelaySide(this, {
       bytes: this.#bytes,
@@ -152,9 +176,12 @@ export class Relay extends Timer implements RelayOwner, EndpointUser, Carrier {
     });
   }
 
-  #connectFailed(): void {
+  #connectFailed(error: WireError | undefined): void {
     count(this.#services.counters, counter.UPSTREAM_CONNECT_FAILURES, 1);
     const failed = this.#endpoint;
+    // A client that leaves meanwhile ends the attempt, too.
+    if (!this.#client.closed && !(error && isExhaustion(error)))
+      failed?.report?.failed(performance.now() - this.#connectingSince, 'no connection');
     this.#leaveEndpoint();
     this.#upstream = undefined;
     if (this.#client.closed) this.#finish();

@@ -1,18 +1,27 @@
 import type { WeightedBackend } from '../../ir/http.js';
 import type { StreamApplication } from '../../ir/listener.js';
+import { backendNameOf } from '../../ir/upstream.js';
+import { hashText } from '../upstream/hash.js';
+import { MaglevTable } from '../upstream/maglev.js';
 import { WeightedBackends } from '../upstream/weighted-backends.js';
 
 /** Where the connections or sessions of a stream server go: one backend for each of them, by weight. */
 export class StreamDestination {
   readonly #backends: WeightedBackends<WeightedBackend>;
+  /** Where a client keeps its backend. */
+  readonly #table: MaglevTable<NamedBackend> | undefined;
 
-  constructor({ backends }: StreamApplication) {
+  constructor({ backends, isByClient = false }: StreamApplication) {
     this.#backends = new WeightedBackends(backends);
+    if (isByClient && backends.length > 1) this.#table = new MaglevTable(backends.map(named));
   }
 
-  /** Key of the upstream of the next connection; undefined: close it. Refusals take their share (GEP-1364). */
-  next(): string | undefined {
-    const backend = this.#backends.next();
+  /**
+   * Key of the upstream of the next connection of a client, by its address; undefined: close it. Refusals take their share
+   * (GEP-1364).
+   */
+  next(client: string): string | undefined {
+    const backend = this.#table ? this.#table.find(hashText(client))?.backend : this.#backends.next();
     return backend?.refusal ? undefined : backend?.upstream;
   }
 
@@ -22,4 +31,18 @@ export class StreamDestination {
       (backend) => backend.weight > 0 && !backend.refusal && backend.upstream === upstream,
     );
   }
+}
+
+interface NamedBackend {
+  readonly name: string;
+  readonly weight: number;
+  readonly backend: WeightedBackend;
+}
+
+function named(backend: WeightedBackend, index: number): NamedBackend {
+  return {
+    name: backendNameOf(backend.upstream ?? `refusal ${String(index)}`),
+    weight: backend.weight,
+    backend,
+  };
 }

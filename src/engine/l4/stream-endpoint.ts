@@ -1,4 +1,5 @@
 import type { UpstreamEndpoint, Upstream } from '../../ir/upstream.js';
+import type { EndpointReport } from '../upstream/endpoint-report.js';
 import { addressOf, type Connector } from '../upstream/balanced-upstream.js';
 import type { ClientTlsOptions } from '../wire/wire.js';
 
@@ -13,14 +14,20 @@ export interface EndpointUser {
 export class StreamEndpoint implements Connector {
   readonly endpoint: UpstreamEndpoint;
   readonly tls: ClientTlsOptions | undefined;
+  /** Wants to hear how connections go. */
+  report: EndpointReport | undefined;
   connectTimeoutMs: number;
+  readonly proxyProtocol: 1 | 2 | undefined;
   readonly #users = new Set<EndpointUser>();
   readonly #onIdle: (endpoint: StreamEndpoint) => void;
   readonly #onRetired: (endpoint: StreamEndpoint) => void;
   #retired = false;
 
   constructor(
-    reached: Pick<StreamEndpoint, 'endpoint' | 'tls' | 'connectTimeoutMs'>,
+    reached: Pick<StreamEndpoint, 'endpoint' | 'tls' | 'connectTimeoutMs'> & {
+      readonly proxyProtocol?: 1 | 2 | undefined;
+      readonly report?: EndpointReport | undefined;
+    },
     hooks: {
       readonly onRetired: (endpoint: StreamEndpoint) => void;
       /** It was retired, and nobody uses it any more. */
@@ -29,17 +36,20 @@ export class StreamEndpoint implements Connector {
   ) {
     this.endpoint = reached.endpoint;
     this.tls = reached.tls;
+    this.report = reached.report;
     this.connectTimeoutMs = reached.connectTimeoutMs;
+    this.proxyProtocol = reached.proxyProtocol;
     this.#onRetired = hooks.onRetired;
     this.#onIdle = hooks.onIdle;
   }
 
   add(user: EndpointUser): void {
     this.#users.add(user);
+    this.report?.begin();
   }
 
   remove(user: EndpointUser): void {
-    this.#users.delete(user);
+    if (this.#users.delete(user)) this.report?.end();
     if (this.#retired && this.#users.size === 0) this.#onIdle(this);
   }
 
@@ -51,9 +61,15 @@ export class StreamEndpoint implements Connector {
     for (const user of [...this.#users]) user.onEndpointGone();
   }
 
-  revive(): void {
+  revive(report?: EndpointReport): void {
     this.#retired = false;
-    for (const user of this.#users) user.onEndpointBack();
+    const before = this.report;
+    this.report = report;
+    for (const user of this.#users) {
+      before?.end();
+      report?.begin();
+      user.onEndpointBack();
+    }
   }
 
   close(): void {
@@ -67,9 +83,10 @@ export class StreamEndpoints {
   readonly #leaving = new Map<string, StreamEndpoint>();
 
   create(
-    { key, connectTimeoutMs }: Upstream,
+    { key, connectTimeoutMs, proxyProtocol }: Upstream,
     endpoint: UpstreamEndpoint,
     tls: ClientTlsOptions | undefined,
+    report?: EndpointReport,
   ): StreamEndpoint {
     const name = `${key}|${addressOf(endpoint)}`;
     const leaving = this.#leaving.get(name);
@@ -77,11 +94,11 @@ export class StreamEndpoints {
     if (leaving?.tls === tls && leaving) {
       this.#leaving.delete(name);
       leaving.connectTimeoutMs = connectTimeoutMs;
-      leaving.revive();
+      leaving.revive(report);
       return leaving;
     }
     return new StreamEndpoint(
-      { endpoint, tls, connectTimeoutMs },
+      { endpoint, tls, connectTimeoutMs, proxyProtocol, report },
       {
         onRetired: (retired) => this.#leaving.set(name, retired),
         onIdle: (idle) => {

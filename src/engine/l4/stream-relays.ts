@@ -7,7 +7,7 @@
 import type { Listener } from '../../ir/listener.js';
 import type { Connection } from '../wire/wire.js';
 import type { RelayServices } from './relay-services.js';
-import { Relay } from './relay.js';
+import { Relay, type Arrival } from './relay.js';
 import type { StreamDestination } from './stream-destination.js';
 
 /** The relays of a worker. A new configuration does not touch them; endpoints that go do, see {@link Relay}. */
@@ -24,20 +24,20 @@ export class StreamRelays {
     return this.#relays.size;
   }
 
-  /** Takes the connection over; `received` was read from it already and stays as it is. */
+  /** Takes the connection over. */
   relay(
     connection: Connection,
     { key: listener, settings }: Pick<Listener, 'key' | 'settings'>,
     destination: StreamDestination | undefined,
-    received: Buffer,
+    arrival: Arrival,
   ): void {
-    const key = destination?.next();
+    const key = destination?.next(arrival.ends.source.address);
     const upstream = key === undefined ? undefined : this.#services.upstreams.get(key);
     const onOver = (over: Relay): void => {
       this.#relays.delete(over);
     };
     const idleMs = settings.streamIdleTimeoutMs;
-    const relay = new Relay(this.#services, { listener, idleMs, upstream, onOver }, connection, received);
+    const relay = new Relay(this.#services, { listener, idleMs, upstream, onOver }, connection, arrival);
     this.#relays.add(relay);
     relay.start();
   }

@@ -5,6 +5,7 @@ import type { DownstreamContext } from '../exchange/downstream.js';
 import { Timer, type TimerWheel } from '../time/timer-wheel.js';
 import type { ProxyHeader } from '../proxy-protocol/parse-proxy-header.js';
 import { ProxyHeaderReader } from '../proxy-protocol/proxy-header-reader.js';
+import type { Arrival } from '../l4/relay.js';
 import type { StreamDestination } from '../l4/stream-destination.js';
 import type { HostTable } from '../routing/host-table.js';
 import { CLIENT_HELLO_LIMIT, readClientHello } from '../wire/tls/client-hello.js';
@@ -47,7 +48,7 @@ export interface RelayServer {
     connection: Connection,
     listener: Pick<Listener, 'key' | 'settings'>,
     destination: StreamDestination | undefined,
-    received: Buffer,
+    arrival: Arrival,
   ): void;
 }
 
@@ -134,7 +135,10 @@ export class ConnectionAcceptor {
       return;
     }
     if (protocol !== 'tls') {
-      this.#services.streams.relay(connection, runtime.listener, runtime.stream, received);
+      this.#services.streams.relay(connection, runtime.listener, runtime.stream, {
+        ends: endsOf(runtime, peer),
+        received,
+      });
       return;
     }
     const greeting = new TlsGreeting(connection, { runtime, peer }, this.#services);
@@ -156,6 +160,13 @@ function peerFrom({ source, destination }: ProxyHeader, connection: Connection):
   };
 }
 
+function endsOf({ listener }: ListenerRuntime, peer: Peer): Arrival['ends'] {
+  return {
+    source: { address: peer.remoteAddress, port: peer.remotePort },
+    destination: { address: peer.localAddress, port: listener.publicPort ?? peer.localPort },
+  };
+}
+
 function contextOf(
   { listener, trusted }: ListenerRuntime,
   connection: Connection,
@@ -174,6 +185,8 @@ function contextOf(
     // A trusted proxy is one that sent the bytes, not one that is named in them.
     trusted: trusted.has(connection.remoteAddress),
     forwarded: 'x',
+    connection,
+    isClientVerified: server?.tls?.clientValidation?.mode === 'require',
   });
 }
 
@@ -233,10 +246,10 @@ class TlsGreeting extends Timer implements ConnectionHandler {
   }
 
   onSecure(): void {
-    const { servers, streams } = this.#services;
+    const { servers } = this.#services;
     this.#end();
     if (this.#chosen?.stream) {
-      streams.relay(this.#connection, this.#runtime.listener, this.#chosen.stream, NOTHING);
+      this.#relay(this.#chosen.stream, NOTHING);
       return;
     }
     const context = contextOf(this.#runtime, this.#connection, this.#peer, this.#chosen?.server);
@@ -269,7 +282,12 @@ class TlsGreeting extends Timer implements ConnectionHandler {
 
   #passThrough(destination: StreamDestination, received: Buffer): void {
     this.#end();
-    this.#services.streams.relay(this.#connection, this.#runtime.listener, destination, received);
+    this.#relay(destination, received);
+  }
+
+  #relay(destination: StreamDestination, received: Buffer): void {
+    const ends = endsOf(this.#runtime, this.#peer);
+    this.#services.streams.relay(this.#connection, this.#runtime.listener, destination, { ends, received });
   }
 
   #secure(server: TlsServer, tls: ServerTlsOptions, received: Buffer): void {

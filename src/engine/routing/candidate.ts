@@ -3,7 +3,7 @@ import { compareText } from '../../util/collections.js';
 import type { RequestHead } from '../exchange/heads.js';
 import type { Fields } from '../exchange/fields.js';
 import { isPreflight } from '../filters/cors.js';
-import { compilePattern } from './pattern.js';
+import { compilePattern, PathPattern } from './pattern.js';
 import { queryParam } from './query-string.js';
 
 /** One match of one rule. `R` is what the engine makes of a rule; with `RuleEntry` this is a `RouteEntry`. */
@@ -11,6 +11,8 @@ export interface Candidate<R> {
   readonly rule: R;
   /** Value of the prefix match (`''` for `/`); undefined for exact and regex matches. */
   readonly matchedPrefix: string | undefined;
+  /** Of a regex match. */
+  readonly pattern: PathPattern | undefined;
   /** Everything but the path; undefined when there is nothing else to hold. */
   readonly predicate: Predicate | undefined;
   readonly source: MatchSource;
@@ -30,7 +32,8 @@ type Predicate = (request: RequestHead) => boolean;
 export function toCandidate<R>(rule: R, source: MatchSource): Candidate<R> {
   const { path } = source.match;
   const matchedPrefix = path.type === 'prefix' ? path.value : undefined;
-  return { rule, matchedPrefix, predicate: compilePredicate(source), source };
+  const pattern = path.type === 'regex' ? new PathPattern(path.value) : undefined;
+  return { rule, matchedPrefix, pattern, predicate: compilePredicate(source), source };
 }
 
 function compilePredicate({ rule, match }: MatchSource): Predicate | undefined {

@@ -52,7 +52,7 @@ function explainServer<R>(
   const hostTable = hosts.find(head.hostname);
   if (!hostTable) return { outcome: 'no-host', ...served };
   const hosted = { ...served, virtualHost: hostTable.virtualHost.key };
-  const found = hostTable.paths.match(head);
+  const found = hosts.match(head);
   if (!found) return { outcome: 'no-route', ...hosted };
   const { route, rule, matchIndex } = found.source;
   const named = rule.name === undefined ? {} : { ruleName: rule.name };

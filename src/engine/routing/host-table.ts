@@ -1,26 +1,55 @@
+/** A new version has its changes beside what it shares with the one before, up to so many. */
+const MOST_RECENT = 256;
+
+/** Stands for a hostname that is gone. */
+const GONE = Symbol('gone');
+
+type Names<T> = ReadonlyMap<string, T>;
+
 /**
  * Values by hostname: exact names, `*.suffix` for any number of labels on its left, and `''` for any name.
  * Only the most specific one is found; there is no fall-through to a less specific one. Immutable once built.
  */
 export class HostTable<T> {
-  readonly #exact = new Map<string, T>();
+  #exact: Names<T>;
+  /** Exact names that are otherwise than in `#exact`, which earlier versions have as well. */
+  #recent: ReadonlyMap<string, T | typeof GONE> | undefined;
   /** By what follows `*.`. */
-  readonly #wildcards = new Map<string, T>();
-  readonly #any: T | undefined;
+  #wildcards: Names<T>;
+  #any: T | undefined;
 
   constructor(entries: Iterable<readonly [hostname: string, value: T]>) {
-    let any: T | undefined;
+    const [exact, wildcards] = [new Map<string, T>(), new Map<string, T>()];
     for (const [hostname, value] of entries) {
-      if (hostname === '') any = value;
-      else if (hostname.startsWith('*.')) this.#wildcards.set(hostname.slice(2), value);
-      else this.#exact.set(hostname, value);
+      if (hostname === '') this.#any = value;
+      else if (hostname.startsWith('*.')) wildcards.set(hostname.slice(2), value);
+      else exact.set(hostname, value);
     }
-    this.#any = any;
+    this.#exact = exact;
+    this.#wildcards = wildcards;
+  }
+
+  /** Another table with some values changed, new or gone (undefined). */
+  with(changes: Iterable<readonly [hostname: string, value: T | undefined]>): HostTable<T> {
+    const wildcards = new Map(this.#wildcards);
+    const recent = new Map(this.#recent);
+    const next = new HostTable<T>([]);
+    next.#any = this.#any;
+    for (const [hostname, value] of changes) {
+      if (hostname === '') next.#any = value;
+      else if (!hostname.startsWith('*.')) recent.set(hostname, value ?? GONE);
+      else if (value === undefined) wildcards.delete(hostname.slice(2));
+      else wildcards.set(hostname.slice(2), value);
+    }
+    next.#wildcards = wildcards;
+    next.#exact = recent.size > MOST_RECENT ? merged(this.#exact, recent) : this.#exact;
+    next.#recent = recent.size > MOST_RECENT || recent.size === 0 ? undefined : recent;
+    return next;
   }
 
   /** `host` in the form of `normalizeHost`. */
   find(host: string): T | undefined {
-    const exact = this.#exact.size > 0 ? this.#exact.get(host) : undefined;
+    const exact = this.#findExact(host);
     if (exact !== undefined) return exact;
     if (this.#wildcards.size > 0) {
       // From the left: the longest suffix is the most specific one. The apex has no label for the `*`.
@@ -35,12 +64,27 @@ export class HostTable<T> {
   /** The value of the hostname itself, `''` or `*.suffix` included. */
   get(hostname: string): T | undefined {
     if (hostname === '') return this.#any;
-    return hostname.startsWith('*.') ? this.#wildcards.get(hostname.slice(2)) : this.#exact.get(hostname);
+    return hostname.startsWith('*.') ? this.#wildcards.get(hostname.slice(2)) : this.#findExact(hostname);
   }
 
   *values(): Generator<T> {
-    yield* this.#exact.values();
+    yield* (this.#recent ? merged(this.#exact, this.#recent) : this.#exact).values();
     yield* this.#wildcards.values();
     if (this.#any !== undefined) yield this.#any;
   }
+
+  #findExact(host: string): T | undefined {
+    const recent = this.#recent?.get(host);
+    if (recent !== undefined) return recent === GONE ? undefined : recent;
+    return this.#exact.size > 0 ? this.#exact.get(host) : undefined;
+  }
+}
+
+function merged<T>(exact: Names<T>, recent: ReadonlyMap<string, T | typeof GONE>): Names<T> {
+  const all = new Map(exact);
+  for (const [hostname, value] of recent) {
+    if (value === GONE) all.delete(hostname);
+    else all.set(hostname, value);
+  }
+  return all;
 }

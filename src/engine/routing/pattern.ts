@@ -1,5 +1,8 @@
 import { RE2JS, RE2Set } from 're2js';
 
+import type { Captures, PathCaptures } from '../exchange/route-entry.js';
+import { mergeSlashes } from '../../util/merge-slashes.js';
+
 /** A pattern of the Gateway API (RE2, linear time) that has to match the whole text. */
 export interface Pattern {
   test(text: string): boolean;
@@ -12,6 +15,32 @@ export function compilePattern(source: string): Pattern {
     return { test: (text) => compiled.testExact(text) };
   } catch {
     return { test: () => false };
+  }
+}
+
+/** A pattern of which somebody wants to know what its groups catch. */
+export class PathPattern implements PathCaptures {
+  readonly #source: string;
+  #compiled: RE2JS | undefined;
+
+  constructor(source: string) {
+    this.#source = source;
+  }
+
+  capture(text: string): Captures {
+    // Few rules want it, so it is not compiled before.
+    const compiled = (this.#compiled ??= RE2JS.compile(this.#source));
+    const matcher = [text, mergeSlashes(text)]
+      .map((one) => compiled.matcher(one))
+      .find((one) => one.matches());
+    if (!matcher) return () => '';
+    return (group) => {
+      const isNumber = /^[0-9]+$/.test(group);
+      const isThere = isNumber
+        ? Number(group) <= matcher.groupCount()
+        : Object.hasOwn(compiled.namedGroups(), group);
+      return isThere ? (matcher.group(isNumber ? Number(group) : group) ?? '') : '';
+    };
   }
 }
 

@@ -2,7 +2,9 @@ import type { HttpRoute, HttpRule, VirtualHost } from '../../ir/http.js';
 import type { Listener, Server } from '../../ir/listener.js';
 import type { ProxyConfiguration } from '../../ir/proxy-configuration.js';
 import { toExactLength } from '../../util/collections.js';
-import { listDifference } from '../../util/differences.js';
+import { changedKeys, listDifference } from '../../util/differences.js';
+import { Links } from '../../util/links.js';
+import { doAtOnce, type Steps } from '../../util/steps.js';
 import { type Candidate, toCandidate } from './candidate.js';
 import { HostTable } from './host-table.js';
 import { PathTable } from './path-table.js';
@@ -33,9 +35,23 @@ interface CompiledHost<R> {
 /** An element that was changed, by key; undefined when it is gone. */
 type Changes<V> = ReadonlyMap<string, V | undefined>;
 
+/** The sections by key. Versions of a map are compared by what they do not share. */
+export interface RoutingSections {
+  readonly listeners: ReadonlyMap<string, Listener>;
+  readonly virtualHosts: ReadonlyMap<string, VirtualHost>;
+  readonly routes: ReadonlyMap<string, HttpRoute>;
+}
+
+export function sectionsOf({ listeners, virtualHosts, routes }: RoutingConfiguration): RoutingSections {
+  return { listeners: byKey(listeners), virtualHosts: byKey(virtualHosts), routes: byKey(routes) };
+}
+
+/** Compiled within a few ms. */
+const FEW_HOSTS = 50;
+
 const NO_HOSTS: readonly string[] = [];
 
-const NOTHING: RoutingConfiguration = { listeners: [], virtualHosts: [], routes: [] };
+const NOTHING: RoutingSections = { listeners: new Map(), virtualHosts: new Map(), routes: new Map() };
 
 /**
  * Compiles configurations to tables, one after the other. Work is by identity: what has the same inputs (`===`)
@@ -48,9 +64,10 @@ export class RoutingCompiler<R> {
   readonly #paths = new WeakMap<HttpRoute, CompiledPaths<R>>();
   readonly #prefixSets = new PrefixSets();
   #last = NOTHING;
-  /** By key, of the last configuration; like the hosts, changed in place when all has been compiled. */
-  readonly #routes = new Map<string, HttpRoute>();
+  /** By key, of the last configuration; like who asks a route, changed in place when all has been compiled. */
   readonly #hosts = new Map<string, CompiledHost<R>>();
+  /** Keys of virtual hosts by key of a route. */
+  readonly #asking = new Links();
   #listeners: ReadonlyMap<string, ListenerTable<R>> = new Map();
 
   /** `compileRule` is called once for each rule object; what it answers is `Candidate.rule`. */
@@ -59,35 +76,42 @@ export class RoutingCompiler<R> {
   }
 
   /** When it throws, it was as if it had not been asked. */
-  compile(configuration: RoutingConfiguration): RoutingTables<R> {
-    const routes = changesOf(this.#last.routes, configuration.routes);
-    const hosts = this.#compileHosts(configuration.virtualHosts, routes);
+  compile(sections: RoutingSections): RoutingTables<R> {
+    return doAtOnce(this.compileInSteps(sections));
+  }
+
+  /** The same with pauses, in which nothing else may be compiled. */
+  *compileInSteps(sections: RoutingSections): Steps<RoutingTables<R>> {
+    const hosts = yield* this.#compileHosts(sections);
     const listeners = new Map<string, ListenerTable<R>>();
-    for (const listener of configuration.listeners) {
-      listeners.set(listener.key, this.#compileListener(listener, hosts));
+    for (const [key, listener] of sections.listeners) {
+      listeners.set(key, this.#compileListener(listener, hosts));
     }
-    this.#last = configuration;
-    amend(this.#routes, routes);
-    amend(this.#hosts, hosts);
+    for (const [key, host] of hosts) this.#keep(key, host);
+    this.#last = sections;
     this.#listeners = listeners;
     return new RoutingTables(listeners);
   }
 
+  #keep(key: string, host: CompiledHost<R> | undefined): void {
+    for (const route of this.#hosts.get(key)?.table.virtualHost.routes ?? []) this.#asking.remove(route, key);
+    for (const route of host?.table.virtualHost.routes ?? []) this.#asking.add(route, key);
+    if (host) this.#hosts.set(key, host);
+    else this.#hosts.delete(key);
+  }
+
   /** Those that are other tables than before. */
-  #compileHosts(
-    virtualHosts: readonly VirtualHost[],
-    changedRoutes: Changes<HttpRoute>,
-  ): Changes<CompiledHost<R>> {
-    const changed = changesOf(this.#last.virtualHosts, virtualHosts);
+  *#compileHosts({ virtualHosts, routes }: RoutingSections): Steps<Changes<CompiledHost<R>>> {
+    const outdated = new Set(changedKeys(this.#last.virtualHosts, virtualHosts));
+    for (const route of changedKeys(this.#last.routes, routes))
+      for (const host of this.#asking.of(route)) outdated.add(host);
     const compiled = new Map<string, CompiledHost<R> | undefined>();
-    for (const [key, virtualHost] of changed) if (!virtualHost) compiled.set(key, undefined);
-    if (changed.size === 0 && changedRoutes.size === 0) return compiled;
-    const routeOf = (key: string) =>
-      changedRoutes.has(key) ? changedRoutes.get(key) : this.#routes.get(key);
-    for (const virtualHost of virtualHosts) {
-      const { key, routes } = virtualHost;
-      if (!changed.has(key) && !routes.some((route) => changedRoutes.has(route))) continue;
-      const host = this.#compileHost(virtualHost, toExactLength(present(routes.map(routeOf))));
+    let done = 0;
+    for (const key of outdated) {
+      if (++done % FEW_HOSTS === 0) yield;
+      const virtualHost = virtualHosts.get(key);
+      const own = virtualHost?.routes.map((route) => routes.get(route)) ?? [];
+      const host = virtualHost && this.#compileHost(virtualHost, toExactLength(present(own)));
       if (host !== this.#hosts.get(key)) compiled.set(key, host);
     }
     return compiled;
@@ -112,6 +136,7 @@ export class RoutingCompiler<R> {
 
   #compileListener(listener: Listener, changed: Changes<CompiledHost<R>>): ListenerTable<R> {
     const last = this.#listeners.get(listener.key);
+    if (last?.listener === listener && changed.size === 0) return last;
     const servers = listener.servers.map((server): readonly [string, ServerTable<R>] => {
       const before = last?.servers.get(server.hostname);
       return [server.hostname, this.#compileServer(server, before, changed)];
@@ -127,13 +152,17 @@ export class RoutingCompiler<R> {
   ): ServerTable<R> {
     const keys = virtualHostsOf(server);
     const tableOf = (key: string) => (changed.has(key) ? changed.get(key) : this.#hosts.get(key))?.table;
-    const compileAll = () => ({ server, hosts: new VirtualHosts(present(keys.map(tableOf))) });
-    if (!before || keys !== virtualHostsOf(before.server)) return compileAll();
-    const own = changed.size === 0 ? [] : keys.filter((key) => changed.has(key));
-    if (own.length === 0) return before.server === server ? before : { server, hosts: before.hosts };
-    const tables = present(own.map(tableOf));
-    const hosts = tables.length === own.length ? before.hosts.with(tables) : undefined;
-    return hosts ? { server, hosts } : compileAll();
+    if (!before) return { server, hosts: VirtualHosts.of(present(keys.map(tableOf))) };
+    const { removed, added } = listDifference(virtualHostsOf(before.server), keys);
+    const own = new Set([...added, ...[...changed.keys()].filter((key) => includesSorted(keys, key))]);
+    if (own.size + removed.length === 0)
+      return before.server === server ? before : { server, hosts: before.hosts };
+    // What is listed still may be gone all the same.
+    const gone = [...removed, ...own].flatMap((key) => {
+      const isGone = !own.has(key) || !tableOf(key);
+      return isGone ? (this.#hosts.get(key)?.table.virtualHost.hostname ?? []) : [];
+    });
+    return { server, hosts: before.hosts.with(present([...own].map(tableOf)), gone) };
   }
 
   #candidatesOf(route: HttpRoute): readonly Candidate<R>[] {
@@ -157,22 +186,18 @@ function virtualHostsOf({ application }: Server): readonly string[] {
   return application.type === 'http' ? application.virtualHosts : NO_HOSTS;
 }
 
-function changesOf<V extends { readonly key: string }>(
-  before: readonly V[],
-  after: readonly V[],
-): Changes<V> {
-  const { removed, added } = listDifference(before, after);
-  return new Map([
-    ...removed.map(({ key }) => [key, undefined] as const),
-    ...added.map((element) => [element.key, element] as const),
-  ]);
+function byKey<V extends { readonly key: string }>(elements: readonly V[]): ReadonlyMap<string, V> {
+  return new Map(elements.map((element) => [element.key, element]));
 }
 
-function amend<V>(table: Map<string, V>, changes: Changes<V>): void {
-  for (const [key, value] of changes) {
-    if (value === undefined) table.delete(key);
-    else table.set(key, value);
+function includesSorted(keys: readonly string[], key: string): boolean {
+  let [low, high] = [0, keys.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if ((keys[middle] ?? '') < key) low = middle + 1;
+    else high = middle;
   }
+  return keys[low] === key;
 }
 
 function present<V>(values: readonly (V | undefined)[]): V[] {

@@ -26,6 +26,12 @@ export class TableRouter implements Router {
     const table = this.#tables.listener(context.listener);
     return table ? matchRequest(table, context.sniServer, head) : NO_ROUTE;
   }
+
+  /** The listeners of the Gateway API that a host is served by on a socket, in one name. */
+  entranceOf({ listener }: DownstreamContext, hostname: string): string {
+    const server = this.#tables.listener(listener)?.servers.find(hostname)?.server;
+    return server ? server.listeners.join() : listener;
+  }
 }
 
 /** `sniServer` is the hostname of the server that SNI chose, undefined without TLS. */

@@ -1,8 +1,8 @@
-import type { RequestHead } from '../exchange/heads.js';
+import { PlainRequestHead, type RequestHead } from '../exchange/heads.js';
+import { mergeSlashes } from '../../util/merge-slashes.js';
 import type { Candidate } from './candidate.js';
-import { HostTable } from './host-table.js';
-import { type Leaf, matchPrefixes, type SpecialPaths } from './path-table.js';
-import type { PrefixSet } from './prefix-set.js';
+import { AmendedLayout, type HostLayout, layOut } from './host-layout.js';
+import { matchPrefixes } from './path-table.js';
 import type { VirtualHostTable } from './routing-tables.js';
 
 /**
@@ -11,76 +11,69 @@ import type { VirtualHostTable } from './routing-tables.js';
  * Immutable once built.
  */
 export class VirtualHosts<R> {
-  readonly #rows: HostTable<number>;
-  /** By row, like the two after it. */
-  readonly #tables: readonly VirtualHostTable<R>[];
-  readonly #prefixes: readonly PrefixSet[];
-  /** Where the leaves of its prefixes begin. */
-  readonly #begins: readonly number[];
-  readonly #leaves: readonly Leaf<R>[];
-  /** By row; most have none. */
-  readonly #special: ReadonlyMap<number, SpecialPaths<R>>;
+  readonly #layout: HostLayout<R>;
 
-  constructor(tables: readonly VirtualHostTable<R>[], layout = layOut(tables)) {
-    this.#rows = layout.rows;
-    this.#tables = tables;
-    this.#prefixes = tables.map(({ paths }) => paths.prefixes);
-    this.#begins = layout.begins;
-    this.#leaves = layout.leaves;
-    this.#special = new Map(
-      tables.flatMap(({ paths: { special } }, row) => (special ? [[row, special] as const] : [])),
-    );
+  constructor(layout: HostLayout<R>) {
+    this.#layout = layout;
   }
 
-  /** The same hosts, some of them with another table; undefined when one of these is not here. */
-  with(changed: readonly VirtualHostTable<R>[]): VirtualHosts<R> | undefined {
-    const tables = [...this.#tables];
-    const leaves = [...this.#leaves];
-    let isInPlace = true;
-    for (const table of changed) {
-      const row = this.#rows.get(table.virtualHost.hostname);
-      const before = row === undefined ? undefined : tables[row];
-      if (row === undefined || before?.virtualHost.key !== table.virtualHost.key) return undefined;
-      tables[row] = table;
-      const { length } = table.paths.leaves;
-      isInPlace &&= length === before.paths.leaves.length;
-      if (isInPlace) leaves.splice(this.#begins[row] ?? 0, length, ...table.paths.leaves);
-    }
-    const layout = { rows: this.#rows, begins: this.#begins, leaves };
-    return new VirtualHosts(tables, isInPlace ? layout : { ...layOutLeaves(tables), rows: this.#rows });
+  static of<R>(tables: readonly VirtualHostTable<R>[]): VirtualHosts<R> {
+    return new VirtualHosts(layOut(tables));
+  }
+
+  /** The same hosts but for some that have another table, are new, or are gone; what is shared is copied as it lies. */
+  with(changed: readonly VirtualHostTable<R>[], left: readonly string[] = []): VirtualHosts<R> {
+    const staying = new Set(changed.map(({ virtualHost }) => virtualHost.hostname));
+    const layout = new AmendedLayout(this.#layout);
+    for (const hostname of left) if (!staying.has(hostname)) layout.remove(hostname);
+    for (const table of changed) layout.set(table);
+    return new VirtualHosts(layout.finish());
+  }
+
+  /** The table of the hostname itself, `''` or `*.suffix` included. */
+  get(hostname: string): VirtualHostTable<R> | undefined {
+    const row = this.#layout.rows.get(hostname);
+    return row === undefined ? undefined : this.#layout.tables[row];
   }
 
   find(hostname: string): VirtualHostTable<R> | undefined {
-    const row = this.#rows.find(hostname);
-    return row === undefined ? undefined : this.#tables[row];
+    const row = this.#layout.rows.find(hostname);
+    return row === undefined ? undefined : this.#layout.tables[row];
   }
 
-  /** What the paths of the host that is found answer. */
+  /**
+   * What the paths of the host that is found answer. Backends take `//admin` for `/admin`, so what guards one guards both: of the
+   * paths with and without repeated slashes the one with the more specific match counts.
+   */
   match(request: RequestHead): Candidate<R> | undefined {
-    const row = this.#rows.find(request.hostname);
-    const prefixes = row === undefined ? undefined : this.#prefixes[row];
-    if (row === undefined || !prefixes) return undefined;
-    const special = this.#special.size > 0 ? this.#special.get(row)?.match(request) : undefined;
-    return special ?? matchPrefixes(prefixes, this.#leaves, this.#begins[row] ?? 0, request);
+    const row = this.#layout.rows.find(request.hostname);
+    if (row === undefined) return undefined;
+    const found = this.#matchAt(row, request);
+    const repeated = request.path.indexOf('//');
+    if (repeated < 0 || repeated >= request.queryStart) return found;
+    return moreSpecific(found, this.#matchAt(row, withMergedSlashes(request)));
+  }
+
+  #matchAt(row: number, request: RequestHead): Candidate<R> | undefined {
+    const { prefixes: all, special, leaves, begins } = this.#layout;
+    const prefixes = all[row];
+    if (!prefixes) return undefined;
+    const found = special.size > 0 ? special.get(row)?.match(request) : undefined;
+    return found ?? matchPrefixes(prefixes, leaves, begins[row] ?? 0, request);
   }
 }
 
-/** Where things are; most changes leave it as it is. */
-interface Layout<R> {
-  readonly rows: HostTable<number>;
-  readonly begins: readonly number[];
-  readonly leaves: readonly Leaf<R>[];
+function withMergedSlashes(request: RequestHead): RequestHead {
+  const { method, scheme, authority, hostname, fields, path, queryStart } = request;
+  const merged = mergeSlashes(path.slice(0, queryStart)) + path.slice(queryStart);
+  return new PlainRequestHead({ method, scheme, authority, hostname, fields, path: merged });
 }
 
-function layOut<R>(tables: readonly VirtualHostTable<R>[]): Layout<R> {
-  const rows = new HostTable(tables.map(({ virtualHost }, row) => [virtualHost.hostname, row] as const));
-  return { rows, ...layOutLeaves(tables) };
-}
+const TYPES = ['exact', 'regex', 'prefix'];
 
-function layOutLeaves<R>(tables: readonly VirtualHostTable<R>[]): Omit<Layout<R>, 'rows'> {
-  let begin = 0;
-  return {
-    begins: tables.map(({ paths }) => (begin += paths.leaves.length) - paths.leaves.length),
-    leaves: tables.flatMap(({ paths }) => paths.leaves),
-  };
+function moreSpecific<R>(a: Candidate<R> | undefined, b: Candidate<R> | undefined): Candidate<R> | undefined {
+  if (!a || !b) return a ?? b;
+  const [first, second] = [a.source.match.path, b.source.match.path];
+  const order = TYPES.indexOf(first.type) - TYPES.indexOf(second.type);
+  return (order || second.value.length - first.value.length) > 0 ? b : a;
 }

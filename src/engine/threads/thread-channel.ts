@@ -5,6 +5,8 @@
  * Every question is settled once: answered, failed by who was asked, or failed by `close` when that thread is gone. An
  * answer without an open question is late, and dropped.
  */
+import type { Transferable } from 'node:worker_threads';
+
 import { messageOf } from '../../util/errors.js';
 import type { Notice, NoticeLink } from './message-bus.js';
 
@@ -30,7 +32,7 @@ type Message =
 
 /** What `Worker` and `MessagePort` have in common. */
 export interface ThreadPort {
-  postMessage(message: unknown): void;
+  postMessage(message: unknown, transfer?: readonly Transferable[]): void;
   on(event: 'message', listener: (message: unknown) => void): unknown;
 }
 
@@ -56,12 +58,19 @@ export class ThreadChannel implements NoticeLink {
     });
   }
 
-  /** Rejects with the text of what the other thread threw, or with the reason that `close` was given. */
-  ask<Asked, Answer>(question: Question<Asked, Answer>, value: NoInfer<Asked>): Promise<Answer> {
+  /**
+   * Rejects with the text of what the other thread threw, or with the reason that `close` was given. `transfer`: what is in the value
+   * and belongs to the other thread from then on.
+   */
+  ask<Asked, Answer>(
+    question: Question<Asked, Answer>,
+    value: NoInfer<Asked>,
+    transfer?: readonly Transferable[],
+  ): Promise<Answer> {
     if (this.#closed) return Promise.reject(this.#closed);
     const id = (this.#lastId += 1);
     return new Promise((resolve, reject) => {
-      this.#send({ type: 'question', id, name: question.name, value });
+      this.#send({ type: 'question', id, name: question.name, value }, transfer);
       this.#open.set(id, {
         resolve: (answer) => {
           resolve(question.readAnswer(answer));
@@ -125,7 +134,7 @@ export class ThreadChannel implements NoticeLink {
     return open;
   }
 
-  #send(message: Message): void {
-    this.#port.postMessage(message);
+  #send(message: Message, transfer?: readonly Transferable[]): void {
+    this.#port.postMessage(message, transfer);
   }
 }

@@ -37,15 +37,15 @@ const MOST_KEPT = 1024;
  * arms them by writing a number.
  */
 export class DeadlinePool {
-  readonly #wheel: TimerWheel;
+  readonly wheel: TimerWheel;
   readonly #free: Deadlines[] = [];
 
   constructor(wheel: TimerWheel) {
-    this.#wheel = wheel;
+    this.wheel = wheel;
   }
 
   take(owner: DeadlineOwner): Deadlines {
-    const deadlines = this.#free.pop() ?? new Deadlines(this.#wheel.now);
+    const deadlines = this.#free.pop() ?? new Deadlines(this.wheel.now);
     deadlines.owner = owner;
     return deadlines;
   }
@@ -54,11 +54,11 @@ export class DeadlinePool {
   arm(deadlines: Deadlines, now: number): void {
     const { request, attempt, head, retry } = deadlines;
     const due = earlier(earlier(request, attempt), earlier(head, retry));
-    if (due > 0) this.#wheel.arm(deadlines, Math.max(due - now, 0));
+    if (due > 0) this.wheel.arm(deadlines, Math.max(due - now, 0));
   }
 
   watchIdleness(carrier: Carrier, idleMs: number): IdleWatch {
-    return new IdleWatch(carrier, this.#wheel, idleMs);
+    return new IdleWatch(carrier, this.wheel, idleMs);
   }
 
   /** Nothing is awaited any more. */
@@ -69,9 +69,9 @@ export class DeadlinePool {
     deadlines.head = 0;
     deadlines.retry = 0;
     if (this.#free.length < MOST_KEPT) {
-      this.#wheel.disarm(deadlines);
+      this.wheel.disarm(deadlines);
       this.#free.push(deadlines);
-    } else this.#wheel.remove(deadlines);
+    } else this.wheel.remove(deadlines);
   }
 }
 

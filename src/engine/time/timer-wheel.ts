@@ -2,6 +2,8 @@
 export abstract class Timer {
   /** Tick at which it expires; 0: not armed. Owned by the wheel. */
   dueTick = 0;
+  /** Tick at which it was armed. Owned by the wheel. */
+  armedTick = 0;
   /** Tick of the slot that holds it. Owned by the wheel. */
   slotTick = 0;
   previousTimer: Timer | undefined = undefined;
@@ -19,17 +21,35 @@ class Ring extends Timer {
 }
 
 const SLOTS = 512;
+/** After so many ticks in which nobody armed anything, those that find nothing are left out. */
+const QUIET_TICKS = 5;
+/** So late is every tick: timers of the runtime are not more exact. */
+const TOLERANCE_MS = 2;
+/** Late ticks that are remembered: for as long as most timers wait. */
+const MOST_STALLS = 1024;
 
 /**
  * All timeouts of a worker on one coarse clock: no timer of the runtime per request. Arming again for later, which is
  * what keep-alive connections do all the time, only writes a number: the slot is looked at when its turn comes.
+ * Where nothing happens the wheel sleeps until the next slot that holds something.
  */
 export class TimerWheel {
   readonly #tickMs: number;
   readonly #rings: readonly Ring[];
   #tick = 1;
   readonly #originMs: number;
-  #interval: NodeJS.Timeout | undefined;
+  #clock: NodeJS.Timeout | undefined;
+  /** Ticks since something was armed. */
+  #quietTicks = 0;
+  #isAsleep = false;
+  /** Of the slot that it sleeps until. */
+  #wakeTick = 0;
+  /** When the next tick is due. */
+  #dueMs = Infinity;
+  #dueTick = 0;
+  #longestDelayMs = 0;
+  /** By how much a tick was late, by the one before it. */
+  readonly #stalls = new Map<number, number>();
   /** Monotonic, in ms. */
   readonly now: () => number;
 
@@ -47,26 +67,92 @@ export class TimerWheel {
 
   /** Time that has passed, in ms; at most a tick behind, and free to ask. */
   get elapsedMs(): number {
+    if (this.#isAsleep) this.#wake();
     return this.#tick * this.#tickMs;
   }
 
   /** Begins to tick. The wheel does not keep the process alive. */
   start(): void {
-    this.#interval ??= setInterval(() => {
-      this.advance();
-    }, this.#tickMs).unref();
+    if (!this.#clock && !this.#isAsleep) this.#awaitTick(this.#tick + 1);
   }
 
   stop(): void {
-    clearInterval(this.#interval);
-    this.#interval = undefined;
+    clearTimeout(this.#clock);
+    this.#clock = undefined;
+    this.#isAsleep = false;
   }
 
-  /** Expires in `ms`, at most one tick late, never early; an earlier arming is replaced. */
+  /** By how much a tick was late at most since this was asked last: so long the thread was busy with one thing. */
+  takeDelayMs(): number {
+    const longest = this.#longestDelayMs;
+    this.#longestDelayMs = 0;
+    return longest;
+  }
+
+  #awaitTick(tick: number): void {
+    const now = this.now();
+    const ms = Math.max(Math.ceil(this.#originMs + tick * this.#tickMs - now), 1);
+    this.#dueMs = now + ms;
+    this.#dueTick = tick;
+    this.#clock = tick === Infinity ? undefined : setTimeout(onTick, ms, this).unref();
+  }
+
+  /** Its time has come. */
+  turn(): void {
+    const now = this.now();
+    this.#longestDelayMs = Math.max(this.#longestDelayMs, now - this.#dueMs);
+    this.#isAsleep = false;
+    this.#noteStall(now - this.#originMs - this.#dueTick * this.#tickMs);
+    this.advance();
+    // What expired may have stopped the wheel.
+    if (!this.#clock) return;
+    if (this.#quietTicks++ < QUIET_TICKS) this.#awaitTick(this.#tick + 1);
+    else this.#sleep();
+  }
+
+  /** The thread was busy for long, and what it armed meanwhile was counted from the tick before. */
+  #noteStall(ms: number): void {
+    if (ms <= TOLERANCE_MS) return;
+    this.#stalls.set(this.#tick, Math.ceil(ms / this.#tickMs));
+    const [oldest = 0] = this.#stalls.keys();
+    if (this.#stalls.size > MOST_STALLS) this.#stalls.delete(oldest);
+  }
+
+  #sleep(): void {
+    this.#isAsleep = true;
+    this.#wakeTick = this.#nextFilledTick();
+    this.#awaitTick(this.#wakeTick);
+  }
+
+  /** Somebody needs the time: what has passed of it found nothing in its slots. */
+  #wake(): void {
+    clearTimeout(this.#clock);
+    this.#isAsleep = false;
+    this.#quietTicks = 0;
+    this.#tick = Math.max(this.#tick, Math.min(this.#currentTick(), this.#wakeTick - 1));
+    this.#awaitTick(this.#tick + 1);
+  }
+
+  #nextFilledTick(): number {
+    for (let tick = this.#tick + 1; tick < this.#tick + SLOTS; tick++) {
+      const ring = this.#rings[tick % SLOTS];
+      if (ring?.nextTimer !== ring) return tick;
+    }
+    return Infinity;
+  }
+
+  #currentTick(): number {
+    return Math.floor((this.now() - this.#originMs) / this.#tickMs);
+  }
+
+  /** Expires in `ms`, at most two ticks late and never early, but for {@link TOLERANCE_MS}; an earlier arming is replaced. */
   arm(timer: Timer, ms: number): void {
+    if (this.#isAsleep) this.#wake();
+    this.#quietTicks = 0;
     // One tick more, since the current one has partly passed.
     const due = this.#tick + Math.ceil(ms / this.#tickMs) + 1;
     timer.dueTick = due;
+    timer.armedTick = this.#tick;
     if (timer.slotTick !== 0) {
       if (timer.slotTick <= due) return;
       unlink(timer);
@@ -85,9 +171,9 @@ export class TimerWheel {
     if (timer.slotTick !== 0) unlink(timer);
   }
 
-  /** Expires everything that is due by now. Called by the interval; tests call it. */
+  /** Expires everything that is due by now. */
   advance(): void {
-    const target = Math.floor((this.now() - this.#originMs) / this.#tickMs);
+    const target = this.#currentTick();
     // After a long stall every slot needs one visit, not one per tick that was missed.
     if (target - this.#tick > SLOTS) this.#tick = target - SLOTS;
     while (this.#tick < target) {
@@ -120,12 +206,19 @@ export class TimerWheel {
   #fire(timer: Timer): void {
     // Removed or armed anew by one that expired before it.
     if (timer.dueTick === 0 || timer.slotTick !== 0) return;
+    if (timer.dueTick <= this.#tick) this.#postpone(timer);
     if (timer.dueTick > this.#tick) {
       this.#link(timer, timer.dueTick);
       return;
     }
     timer.dueTick = 0;
     timer.expire();
+  }
+
+  /** By the stall in which it was armed, once. */
+  #postpone(timer: Timer): void {
+    timer.dueTick += this.#stalls.get(timer.armedTick) ?? 0;
+    timer.armedTick = 0;
   }
 
   #link(timer: Timer, due: number): void {
@@ -139,6 +232,10 @@ export class TimerWheel {
     last.nextTimer = timer;
     ring.previousTimer = timer;
   }
+}
+
+function onTick(wheel: TimerWheel): void {
+  wheel.turn();
 }
 
 /** Scratch of the visit in progress. */

@@ -1,8 +1,8 @@
 /**
- * The shapes of libuv's handles as `process.binding` gives them on Node 24. This is the only file that touches it:
- * when Node takes it away or changes it, {@link loadBindings} says so and the `net` wire serves.
+ * The shapes of libuv's handles as `process.binding` gives them on Node 24. When Node takes it away or changes it,
+ * {@link loadBindings} says so and the `net` wire serves.
  */
-import { messageOf } from '../../util/errors.js';
+import { binding, functionOf, numberOf, recordOf, requireMethods } from './native-modules.js';
 import type { WireError } from './wire.js';
 
 /** A connection, as what it hangs on calls it. */
@@ -201,49 +201,3 @@ const TLS_METHODS = [
   ...['start', 'verifyError', 'getALPNNegotiatedProtocol', 'getProtocol', 'getCipher', 'isSessionReused'],
   ...['getPeerCertificate', 'destroySSL'],
 ];
-
-type Module = Readonly<Record<string, unknown>>;
-type AnyFunction = (...values: readonly unknown[]) => unknown;
-
-function binding(get: unknown, name: string): Module {
-  if (typeof get !== 'function') throw new Error('process.binding is gone');
-  try {
-    const module: unknown = Reflect.apply(get, process, [name]);
-    if (isRecord(module)) return module;
-  } catch (error) {
-    throw new Error(`process.binding('${name}'): ${messageOf(error)}`, { cause: error });
-  }
-  throw new Error(`process.binding('${name}') gives no object`);
-}
-
-function isRecord(value: unknown): value is Module {
-  return typeof value === 'object' && value !== null;
-}
-
-function recordOf(module: Module, name: string): Module {
-  const value = module[name];
-  if (!isRecord(value)) throw new Error(`${name} is missing`);
-  return value;
-}
-
-function functionOf(module: Module, name: string): AnyFunction {
-  const value = module[name];
-  if (!isFunction(value)) throw new Error(`${name} is missing`);
-  return value;
-}
-
-function isFunction(value: unknown): value is AnyFunction {
-  return typeof value === 'function';
-}
-
-function numberOf(module: Module, name: string): number {
-  const value = module[name];
-  if (typeof value !== 'number') throw new Error(`${name} is missing`);
-  return value;
-}
-
-function requireMethods(constructor: AnyFunction, names: readonly string[]): void {
-  const prototype: unknown = constructor.prototype;
-  const missing = names.filter((name) => !isRecord(prototype) || !isFunction(prototype[name]));
-  if (missing.length > 0) throw new Error(`${constructor.name} lacks ${missing.join(', ')}`);
-}

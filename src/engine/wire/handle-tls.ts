@@ -246,6 +246,7 @@ function clientRefusal(layer: TlsLayer): WireError | undefined {
 }
 
 function serverRefusal(layer: TlsLayer, options: ClientTlsOptions): WireError | undefined {
+  if (options.isUnverified) return undefined;
   return chainRefusal(layer) ?? identityRefusal(layer.peerCertificate(), options);
 }
 

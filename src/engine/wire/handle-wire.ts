@@ -1,5 +1,6 @@
 import { lookup } from 'node:dns';
 import { isIP } from 'node:net';
+import { loadUdpBindings } from './datagrams/datagram-bindings.js';
 import { loadBindings, type SocketName, type TcpHandle } from './handle-bindings.js';
 import { newWriteRequest } from './handle-callbacks.js';
 import { HandleConnection, type HandleContext } from './handle-connection.js';
@@ -26,6 +27,8 @@ export class HandleWire implements Wire {
   /** Throws when this Node has no such handles. */
   constructor(report: FaultReport) {
     const bindings = loadBindings();
+    // Whoever has this wire has its UDP, too.
+    loadUdpBindings();
     this.#context = {
       bindings,
       report,

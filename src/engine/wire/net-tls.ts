@@ -54,12 +54,12 @@ export class NetTls {
     owner: NetTlsOwner,
     { options, sessions }: { readonly options: ClientTlsOptions; readonly sessions: ClientSessions },
   ): NetTls {
-    const { context, serverName, alpn, sessionKey } = options;
+    const { context, serverName, alpn, sessionKey, isUnverified = false } = options;
     const known = sessions.get(context, sessionKey);
     const socket = connect({
       socket: raw,
       secureContext: context,
-      rejectUnauthorized: true,
+      rejectUnauthorized: !isUnverified,
       // The name is checked below, also on resumed sessions.
       checkServerIdentity: () => undefined,
       ...(isIP(serverName) === 0 ? { servername: serverName } : {}),
@@ -75,7 +75,7 @@ export class NetTls {
     socket.once('secureConnect', () => {
       if (owner.closed) return;
       const peer = socket.isSessionReused() ? known?.peer : peerCertificateOf(socket);
-      const refusal = identityRefusal(peer, options);
+      const refusal = isUnverified ? undefined : identityRefusal(peer, options);
       if (refusal !== undefined) sessions.drop(context, sessionKey);
       tls.#judged(peer, refusal);
     });

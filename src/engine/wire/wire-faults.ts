@@ -35,6 +35,13 @@ export function codeOf(error: unknown): string {
   return 'ERR_UNKNOWN';
 }
 
+/** The system has no socket or memory left for us: nobody else's fault. */
+export function isExhaustion({ code }: Pick<WireError, 'code'>): boolean {
+  return EXHAUSTIONS.has(code);
+}
+
+const EXHAUSTIONS: ReadonlySet<string> = new Set(['EMFILE', 'ENFILE', 'ENOBUFS', 'ENOMEM']);
+
 /** What a connection starts with: nobody wants its bytes, and it is never resumed. */
 export const NO_HANDLER: ConnectionHandler = {
   onConnect: ignore,

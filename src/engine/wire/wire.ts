@@ -74,7 +74,7 @@ export interface ConnectOptions {
   readonly tls?: ClientTlsOptions;
 }
 
-/** The chain is always verified against the CAs of `context`. */
+/** The chain is verified against the CAs of `context`, unless whoever answers is believed. */
 export interface ClientTlsOptions {
   readonly context: SecureContext;
   /** Sent as SNI, unless it is an IP address (RFC 6066 section 3). */
@@ -86,6 +86,7 @@ export interface ClientTlsOptions {
    * See `createIdentityCheck`.
    */
   readonly verify?: (certificate: PeerCertificate) => string | undefined;
+  readonly isUnverified?: boolean;
   /** Sessions are resumed among connections with an equal key and the same `context`. */
   readonly sessionKey: string;
 }

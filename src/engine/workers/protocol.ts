@@ -2,20 +2,26 @@
  * What the main thread asks a worker. A revision is put into service in two steps, so that one worker that cannot
  * serve it keeps every worker on the revision before: `PREPARE` compiles, `COMMIT` swaps.
  */
+import type { AddressReport, CacheSurvey, SurveyRequest } from '../../ir/cache-survey.js';
 import type { ListenerOutcome } from '../../ir/proxy-engine.js';
+import type { PurgeRequest } from '../../ir/purge-request.js';
 import type { CacheShare } from '../cache/stores/open-stores.js';
+import type { TierConnection } from '../cache/tiers/tier-protocol.js';
 import type { ConfigurationDelta } from '../data-plane/configuration-delta.js';
 import type { DataPlaneOptions, LiveOptions } from '../data-plane/data-plane-options.js';
 import { Question } from '../threads/thread-channel.js';
-import type { CountMemories } from './route-counts.js';
+import type { RowsOfUpstreams } from './endpoint-rows.js';
+import type { CountMemories } from './shared-memories.js';
 
 export interface PreparedRevision {
   readonly revision: number;
   readonly delta: ConfigurationDelta;
   /** Rows of the shared counters for listeners that are new. */
   readonly rows: readonly (readonly [listener: string, row: number])[];
-  /** Where the changed routes count, when they do. */
+  /** Where the changed routes and access controls count, when they do. */
   readonly counts: CountMemories;
+  /** Where endpoints of the changed upstreams are known, when they are watched. */
+  readonly endpoints: RowsOfUpstreams;
 }
 
 export type Outcomes = readonly (readonly [listener: string, outcome: ListenerOutcome])[];
@@ -26,6 +32,16 @@ export const PREPARE = new Question<PreparedRevision, undefined>('prepare');
 export const COMMIT = new Question<number, Outcomes>('commit');
 export const DISCARD = new Question<undefined, undefined>('discard');
 export const ADJUST = new Question<LiveOptions, undefined>('adjust');
+/** Of what all workers have in common: one of them is asked. Answered with how many responses that was, when none is served any more. */
+export const PURGE = new Question<PurgeRequest, number>('purge');
+/** Likewise. */
+export const SURVEY = new Question<SurveyRequest, CacheSurvey>('survey');
+/** Of one address; each worker knows of its own requests only. */
+export const INSPECT = new Question<string, AddressReport>('inspect');
+/** A way to the tier below the memory of a cache. */
+export const CONNECT_TIER = new Question<TierConnection & { readonly cache: string }, undefined>(
+  'connect tier',
+);
 export const DRAIN = new Question<{ readonly timeoutMs: number }, undefined>('drain');
 
 /** Handed to a worker when it is started. */
@@ -37,4 +53,8 @@ export interface WorkerStart {
   /** See `shareWire`. */
   readonly wireChoice: Int32Array;
   readonly share: CacheShare;
+  /** See `EndpointBoard`. */
+  readonly endpoints: SharedArrayBuffer;
+  /** See `SessionTable`. */
+  readonly sessions: SharedArrayBuffer;
 }

@@ -1,12 +1,14 @@
 import { Worker } from 'node:worker_threads';
 
 import { messageOf, OperatorError } from '../../util/errors.js';
+import type { TierConnection } from '../cache/tiers/tier-protocol.js';
 import { ThreadChannel } from '../threads/thread-channel.js';
 import { inlineMore } from './inlining.js';
 import type { LiveOptions } from '../data-plane/data-plane-options.js';
 import {
   ADJUST,
   COMMIT,
+  CONNECT_TIER,
   DISCARD,
   DRAIN,
   type Outcomes,
@@ -74,6 +76,10 @@ export class WorkerHandle {
 
   async adjust(options: LiveOptions): Promise<void> {
     await this.channel.ask(ADJUST, options);
+  }
+
+  async connectTier(cache: string, connection: TierConnection): Promise<void> {
+    await this.channel.ask(CONNECT_TIER, { cache, ...connection }, [connection.port]);
   }
 
   async drain(timeoutMs: number): Promise<void> {

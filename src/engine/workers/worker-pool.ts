@@ -1,5 +1,7 @@
 import { EMPTY_CONFIGURATION, type ProxyConfiguration } from '../../ir/proxy-configuration.js';
 import type { ApplyResult, ListenerOutcome, ProxyEngine } from '../../ir/proxy-engine.js';
+import type { AddressReport, CacheInspector, CacheOverview, SurveyRequest } from '../../ir/cache-survey.js';
+import type { CachePurger, PurgeRequest, PurgeResult } from '../../ir/purge-request.js';
 import type { Logger } from '../../telemetry/logger.js';
 import type { Metrics } from '../../telemetry/metrics.js';
 import { TrafficCounters } from '../../telemetry/traffic-counters.js';
@@ -7,11 +9,20 @@ import type { CountedKind, TrafficSource } from '../../telemetry/traffic-metrics
 import { messageOf, OperatorError } from '../../util/errors.js';
 import { configurationDelta, isEmptyDelta } from '../data-plane/configuration-delta.js';
 import { SharedCaches } from '../cache/stores/shared/shared-caches.js';
+import { LowerTiers } from '../cache/tiers/lower-tiers.js';
+import { MEMORY_STATE, type TierState } from '../cache/tiers/tier-state.js';
 import type { DataPlaneOptions, LiveOptions } from '../data-plane/data-plane-options.js';
 import { BusNode, type MessageBus } from '../threads/message-bus.js';
-import type { Outcomes, WorkerStart } from './protocol.js';
+import type { Question } from '../threads/thread-channel.js';
+import { INSPECT, type Outcomes, PURGE, SURVEY, type WorkerStart } from './protocol.js';
 import { CounterRows } from './counter-rows.js';
-import { RouteCounts } from './route-counts.js';
+import { SessionTable } from '../upstream/session-table.js';
+import { connectTiers } from './connect-tiers.js';
+import { EndpointWatch } from './endpoint-watch.js';
+import type { RedisOptions } from '../cache/tiers/tier-options.js';
+import { ReplicaCounts } from './replica-counts.js';
+import { routeHitsOf } from './route-hits.js';
+import { SharedMemories } from './shared-memories.js';
 import { WorkerHandle } from './worker-handle.js';
 
 /** A worker that dies within this time of its start is started again later and later, at most after the other. */
@@ -34,12 +45,19 @@ const WAITING_MS = 1_000;
  * The engine on worker threads. All of them serve the same revision; one that dies is replaced, and the
  * replacement has the configuration before it opens a socket.
  */
-export class WorkerPool implements ProxyEngine, TrafficSource {
+export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, TrafficSource {
   readonly #options: WorkerPoolOptions;
   readonly #slots: Slot[];
   readonly #caches: SharedCaches;
+  readonly #tiers: LowerTiers;
+  readonly #cacheStates = new Map<string, TierState>();
   readonly #rows = new CounterRows();
-  readonly #counts = new RouteCounts();
+  readonly #memories = new SharedMemories();
+  /** Absent: limits hold for this process. */
+  readonly #replicas: ReplicaCounts | undefined;
+  readonly #sessions = SessionTable.allocate();
+  /** How the endpoints are that have settings of their own. */
+  readonly endpoints: EndpointWatch;
   readonly #wireChoice = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
   readonly #bus = new BusNode();
   #dataPlane: DataPlaneOptions;
@@ -52,8 +70,20 @@ export class WorkerPool implements ProxyEngine, TrafficSource {
   constructor(options: WorkerPoolOptions) {
     this.#options = options;
     this.#dataPlane = options.dataPlane;
+    this.endpoints = new EndpointWatch(options);
     this.#caches = new SharedCaches(options.dataPlane.caches, options.workers, (cache, bytes) => {
       options.logger.warn({ cache, bytes }, 'the cache has less memory than configured');
+    });
+    const redis = redisOf(options.dataPlane.caches);
+    this.#replicas = redis && new ReplicaCounts(redis, options.logger);
+    this.#tiers = new LowerTiers({
+      caches: options.dataPlane.caches,
+      shared: this.#caches,
+      logger: options.logger,
+      logLevel: options.dataPlane.logLevel,
+      onRestart: (cache) => {
+        for (const worker of this.#liveWorkers()) void this.#connect(worker, [cache]);
+      },
     });
     this.#slots = Array.from({ length: options.workers }, (_, thread) => ({
       thread,
@@ -61,6 +91,9 @@ export class WorkerPool implements ProxyEngine, TrafficSource {
       startedAt: 0,
       shortLives: 0,
     }));
+    this.#bus.subscribe(MEMORY_STATE, (state) => {
+      this.#cacheStates.set(state.cache, state);
+    });
     for (const slot of this.#slots) this.#start(slot);
   }
 
@@ -79,13 +112,34 @@ export class WorkerPool implements ProxyEngine, TrafficSource {
     await Promise.allSettled(this.#liveWorkers().map((worker) => worker.adjust(options)));
   }
 
+  /** In the caches of all workers. */
+  async purge(request: PurgeRequest): Promise<PurgeResult> {
+    return { objects: await this.#askOne(PURGE, request) };
+  }
+
+  async survey(request: SurveyRequest): Promise<CacheOverview> {
+    return { ...(await this.#askOne(SURVEY, request)), routes: routeHitsOf(this).slice(0, request.most) };
+  }
+
+  async inspect(url: string): Promise<AddressReport> {
+    const asked = this.#liveWorkers().map(({ channel }) => channel.ask(INSPECT, url));
+    const reports = (await Promise.allSettled(asked)).flatMap(fulfilled);
+    const [last] = reports.flatMap((report) => report.last ?? []).sort((a, b) => b.atMs - a.atMs);
+    return { stored: [], ...reports[0], ...(last && { last }) };
+  }
+
   async drain(timeoutMs: number): Promise<void> {
     this.#closing = true;
     const waiting = setTimeout(() => {
-      const fields = { connections: this.#openConnections(), atMostSeconds: timeoutMs / 1000 };
-      this.#options.logger.info(fields, 'waiting for clients to finish, a second signal ends at once');
+      const connections = this.#openConnections();
+      const fields = { connections, atMostSeconds: timeoutMs / 1000 };
+      if (connections > 0)
+        this.#options.logger.info(fields, 'waiting for clients to finish, a second signal ends at once');
     }, WAITING_MS);
-    await Promise.allSettled(this.#liveWorkers().map((worker) => worker.drain(timeoutMs)));
+    await Promise.allSettled([
+      this.#tiers.leave(),
+      ...this.#liveWorkers().map((worker) => worker.drain(timeoutMs)),
+    ]);
     clearTimeout(waiting);
     await this.close();
   }
@@ -93,7 +147,14 @@ export class WorkerPool implements ProxyEngine, TrafficSource {
   async close(): Promise<void> {
     this.#closing = true;
     for (const slot of this.#slots) clearTimeout(slot.restart);
-    await Promise.all(this.#liveWorkers().map((worker) => worker.terminate()));
+    this.endpoints.close();
+    this.#replicas?.close();
+    await Promise.all([this.#tiers.close(), ...this.#liveWorkers().map((worker) => worker.terminate())]);
+  }
+
+  /** The memory of each cache, and the tiers below. */
+  caches(): readonly TierState[] {
+    return [...this.#cacheStates.values(), ...this.#tiers.states()];
   }
 
   blocks(): readonly TrafficCounters[] {
@@ -116,26 +177,46 @@ export class WorkerPool implements ProxyEngine, TrafficSource {
     if (isEmptyDelta(delta) && this.#isServed()) return this.#result;
     const revision = this.#revision + 1;
     const rows = this.#rows.assign(delta, this.blocks());
-    const counts = RouteCounts.of(delta);
+    const counts = SharedMemories.of(delta);
+    const endpoints = this.endpoints.rows.assign(delta);
     const workers = this.#liveWorkers();
     const prepared = await Promise.allSettled(
-      workers.map((worker) => worker.prepare({ revision, delta, rows, counts })),
+      workers.map((worker) => worker.prepare({ revision, delta, rows, counts, endpoints })),
     );
     const refusal = prepared.find(isRefusal);
     if (refusal) {
       await Promise.allSettled(workers.map((worker) => worker.discard()));
+      this.endpoints.rows.discard(delta, this.#serving.upstreams);
       throw refusal.reason;
     }
     // From here on a replacement starts with the new configuration.
     this.#serving = configuration;
-    this.#counts.keep(delta, counts);
+    this.#memories.keep(delta, counts);
+    this.#replicas?.follow(configuration.accessControls, (control) => this.#memories.ofControl(control));
+    this.endpoints.rows.settle(delta);
+    this.endpoints.apply(configuration.upstreams, configuration.certificates);
     this.#revision = revision;
     const outcomes = await Promise.allSettled(workers.map((worker) => this.#commit(worker, revision)));
     if (!outcomes.some(({ status }) => status === 'fulfilled')) {
+      // What still changes while everything ends is nobody's fault.
+      if (this.#closing) return this.#result;
       throw new OperatorError('ERR_WORKER_LOST', 'no worker thread is alive to serve the configuration');
     }
     this.#result = { revision, listeners: combine(outcomes.flatMap(fulfilled)) };
     return this.#result;
+  }
+
+  /** About what workers have in common. One that dies over it has not told how far it came: another one begins anew. */
+  async #askOne<Asked, Answer>(question: Question<Asked, Answer>, value: NoInfer<Asked>): Promise<Answer> {
+    for (const { worker } of this.#slots) {
+      if (!worker) continue;
+      try {
+        return await worker.channel.ask(question, value);
+      } catch (error) {
+        if (!isLoss(error)) throw error;
+      }
+    }
+    throw new OperatorError('ERR_WORKER_LOST', 'no worker thread is alive');
   }
 
   /** Otherwise the same configuration is worth another try: a port that was taken may be free now. */
@@ -162,11 +243,15 @@ export class WorkerPool implements ProxyEngine, TrafficSource {
       options: this.#dataPlane,
       share,
       wireChoice: this.#wireChoice,
+      endpoints: this.endpoints.board.memory,
+      sessions: this.#sessions,
     };
     const worker: WorkerHandle = spawn(start, (lost) => {
       if (slot.worker) this.#bus.leave(slot.worker.channel);
       slot.worker = undefined;
       slot.counters.resetLevels();
+      this.endpoints.board.forget(slot.thread);
+      this.#memories.workerLost();
       if (this.#closing) return;
       metrics.increment('workerRestarts');
       logger.error({ err: lost, cause: messageOf(lost.cause) }, 'worker thread lost, starting another');
@@ -196,17 +281,29 @@ export class WorkerPool implements ProxyEngine, TrafficSource {
   async #catchUp(worker: WorkerHandle): Promise<void> {
     try {
       await worker.started;
+      await this.#connect(worker, this.#tiers.caches);
       if (this.#revision === 0) return;
       await worker.prepare({
         revision: this.#revision,
         delta: configurationDelta(EMPTY_CONFIGURATION, this.#serving),
         rows: this.#rows.all(),
-        counts: this.#counts.all(),
+        counts: this.#memories.all(),
+        endpoints: this.endpoints.rows.of(this.#serving.upstreams),
       });
       await worker.commit(this.#revision);
     } catch (error) {
       await this.#replace(worker, error);
     }
+  }
+
+  /** Without a tier a worker serves as well. */
+  #connect(worker: WorkerHandle, caches: readonly string[]): Promise<void> {
+    return connectTiers({
+      caches,
+      connect: (cache) => this.#tiers.connect(cache),
+      attach: (cache, connection) => worker.connectTier(cache, connection),
+      logger: this.#options.logger,
+    });
   }
 
   async #commit(worker: WorkerHandle, revision: number): Promise<Outcomes> {
@@ -231,6 +328,12 @@ export class WorkerPool implements ProxyEngine, TrafficSource {
     this.#running = run.catch(() => undefined);
     return run;
   }
+}
+
+/** The Redis of a cache is there for what replicas count together as well. */
+function redisOf(caches: DataPlaneOptions['caches']): RedisOptions | undefined {
+  for (const { tier } of Object.values(caches)) if (tier?.provider === 'redis') return tier;
+  return undefined;
 }
 
 type StartWorker = (start: WorkerStart, onLost: (error: OperatorError) => void) => WorkerHandle;

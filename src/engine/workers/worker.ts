@@ -1,19 +1,34 @@
 /** Entry of a worker thread: a data plane that does what the main thread asks. */
+import { setImmediate } from 'node:timers/promises';
 import { parentPort, workerData } from 'node:worker_threads';
 
 import { createLog } from '../../telemetry/logger.js';
 import { TrafficCounters } from '../../telemetry/traffic-counters.js';
+import { endAccessLog } from '../access-log/access-log-writer.js';
 import { DataPlane } from '../data-plane/data-plane.js';
-import { joinCounts } from '../exchange/shared-counts.js';
+import { EndpointBoard, joinRows } from '../upstream/endpoint-board.js';
 import { BusNode } from '../threads/message-bus.js';
 import { ThreadChannel } from '../threads/thread-channel.js';
 import { shareWire } from '../wire/select-wire.js';
-import { ADJUST, COMMIT, DISCARD, DRAIN, PREPARE, START, type WorkerStart } from './protocol.js';
+import { joinMemories } from './shared-memories.js';
+import {
+  ADJUST,
+  COMMIT,
+  CONNECT_TIER,
+  DISCARD,
+  DRAIN,
+  INSPECT,
+  PREPARE,
+  PURGE,
+  START,
+  SURVEY,
+  type WorkerStart,
+} from './protocol.js';
 
 if (!parentPort) throw new Error('this file is the entry of a worker thread');
 
 // What the pool hands over; nobody else starts this file.
-const { counters, peers, options, share, wireChoice } = workerData as WorkerStart;
+const { counters, peers, options, share, wireChoice, endpoints, sessions } = workerData as WorkerStart;
 const log = createLog(options.logLevel);
 const logger = log.logger.child({ component: 'engine' });
 
@@ -27,6 +42,8 @@ const dataPlane = new DataPlane({
   logger,
   bus,
   share,
+  endpoints: new EndpointBoard(endpoints, share.thread),
+  sessions,
 });
 
 // Invariant 10: no input ends the process. A fault that got here is a bug: it is logged, and the thread keeps serving.
@@ -37,14 +54,12 @@ process.on('uncaughtException', (error) => {
 const channel = new ThreadChannel(parentPort);
 bus.join(channel);
 channel.respond(START, () => wire.name);
-channel.respond(PREPARE, ({ revision, delta, rows, counts }) => {
+channel.respond(PREPARE, async ({ revision, delta, rows, counts, endpoints: endpointRows }) => {
   try {
-    const memories = new Map(counts);
-    for (const route of delta.routes?.upserts ?? []) {
-      const memory = memories.get(route.key);
-      if (memory) joinCounts(route, memory);
-    }
-    dataPlane.prepare(revision, delta, rows);
+    joinMemories(delta, counts);
+    const rowsOf = new Map(endpointRows);
+    for (const upstream of delta.upstreams?.upserts ?? []) joinRows(upstream, rowsOf.get(upstream.key));
+    await dataPlane.prepare(revision, delta, rows);
   } catch (error) {
     logger.error({ err: error }, 'revision cannot be served');
     throw error;
@@ -58,6 +73,17 @@ channel.respond(ADJUST, (live) => {
   log.setLevel(live.logLevel);
   dataPlane.adjust(live);
 });
+const { administration } = dataPlane;
+channel.respond(PURGE, (request) => administration.purge(request));
+channel.respond(SURVEY, (request) => administration.survey(request));
+channel.respond(INSPECT, (url) => administration.inspect(url));
+channel.respond(CONNECT_TIER, ({ cache, ...connection }) => {
+  dataPlane.connectTier(cache, connection);
+  return undefined;
+});
 channel.respond(DRAIN, async ({ timeoutMs }) => {
   await dataPlane.drain(timeoutMs);
+  // Exchanges that were cut short end, and are logged, in the next turn.
+  await setImmediate();
+  await endAccessLog();
 });

@@ -46,6 +46,7 @@ describe('engine under stress', function () {
             reusePort: false,
             caches: { default: { maxSizeBytes: 200_000, maxObjectSizeBytes: 100_000 } },
             negativeCaches: {},
+            tracers: {},
             accessLog: { enabled: false, format: 'json', sampleRate: 1 },
           },
           logger: createLogger('silent'),

@@ -22,6 +22,7 @@ const OPTIONS: DataPlaneOptions = {
   reusePort: false,
   caches: {},
   negativeCaches: {},
+  tracers: {},
   accessLog: { enabled: false, format: 'json', sampleRate: 1 },
 };
 

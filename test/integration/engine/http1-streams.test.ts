@@ -1,4 +1,13 @@
+import { once } from 'node:events';
+import { connect } from 'node:net';
+import { buffer } from 'node:stream/consumers';
+
 import { expect } from 'chai';
+
+import { FieldList } from '../../../src/engine/exchange/fields.js';
+import { PlainResponseHead } from '../../../src/engine/exchange/heads.js';
+import { Piece } from '../../../src/engine/exchange/piece.js';
+import { ANSWERED } from '../../../src/engine/exchange/route-entry.js';
 import { labSuite } from '../../support/engine/lab-suite.js';
 import { ok } from '../../support/engine/raw-origin.js';
 import { until } from '../../support/until.js';
@@ -35,6 +44,31 @@ function unchunked(text: string): string {
 
 labSuite('HTTP/1.1 streams', ({ startLab, answering, start }) => {
   const text = pattern(2_000_000);
+
+  it('a stored answer, whole, also to a client that has ended its side', async () => {
+    const lab = await startLab();
+    const body = Buffer.alloc(20_000_000, 'a');
+    const calls: string[] = [];
+    const source = { resume: () => calls.push('taken'), cancel: () => calls.push('lost') };
+    lab.rule('/', {
+      requestSteps: [
+        {
+          run: (exchange) => {
+            const head = new PlainResponseHead(200, new FieldList(), body.length);
+            exchange.respondHead(head, new Piece().set(body, 0, body.length, true), source);
+            return ANSWERED;
+          },
+        },
+      ],
+    });
+    const socket = connect({ port: lab.port, host: '127.0.0.1', allowHalfOpen: true });
+    socket.end('GET / HTTP/1.1\r\nHost: a.test\r\n\r\n');
+    // The end has come before it reads.
+    await once(socket, 'finish');
+    const received = await buffer(socket);
+    expect(received.length - received.indexOf('\r\n\r\n') - 4).to.equal(body.length);
+    expect(calls).to.deep.equal(['taken']);
+  });
 
   it('chunked down, in chunks of many sizes', async () => {
     const lab = await startLab();

@@ -231,8 +231,8 @@ labSuite('HTTP/1.1 backends', (suite) => {
           if (connection.index === 3 && index === 1) connection.send(ok('third time'));
         });
       });
-      lab.route('/each', [origin.port], { retry, backendRequestMs: 60 });
-      lab.route('/all', [origin.port], { retry, backendRequestMs: 60, requestMs: 90 });
+      lab.route('/each', [origin.port], { retry, backendRequestMs: 200 });
+      lab.route('/all', [origin.port], { retry, backendRequestMs: 200, requestMs: 390 });
       const client = await lab.client();
       expect((await client.get('/each')).body).to.equal('third time');
       expect((await client.get('/all')).status).to.equal(504);

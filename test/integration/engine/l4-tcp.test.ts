@@ -3,6 +3,7 @@ import { once } from 'node:events';
 
 import { expect } from 'chai';
 
+import { parseProxyHeader } from '../../../src/engine/proxy-protocol/parse-proxy-header.js';
 import type { Listener } from '../../../src/ir/listener.js';
 import { freePort } from '../../support/free-port.js';
 import {
@@ -12,6 +13,7 @@ import {
   streamUpstream,
 } from '../../support/engine/stream-lab.js';
 import { echo, StreamOrigin, StreamPeer } from '../../support/engine/stream-peer.js';
+import { silentPort } from '../../support/silent-port.js';
 import { until } from '../../support/until.js';
 
 const A = 'Service/ns/a/80/relay';
@@ -47,6 +49,28 @@ streamSuite('TCP relay', ({ lab, cleanUp }) => {
     return [one, started.peers[0]!];
   }
 
+  it('keeps a client at its endpoint when others come and go, and leaves it when it is gone', async () => {
+    const origins = await Promise.all(['a', 'b', 'c', 'd'].map((name) => origin(echo(name))));
+    const ports = origins.map((one) => one.port);
+    const balancing = { method: 'hrw' } as const;
+    const serve = (among: readonly number[]): Promise<unknown> =>
+      lab().serve({ listeners: [listener], upstreams: [streamUpstream(A, among, { balancing })] });
+    const homeOf = async (): Promise<number> => {
+      const before = origins.map(({ peers }) => peers.length);
+      client();
+      await until(() => origins.some(({ peers }, index) => peers.length > before[index]!));
+      return ports[origins.findIndex(({ peers }, index) => peers.length > before[index]!)]!;
+    };
+    await serve(ports);
+    const home = await homeOf();
+    for (const gone of ports.filter((port) => port !== home)) {
+      await serve(ports.filter((port) => port !== gone));
+      expect(await homeOf()).to.equal(home);
+    }
+    await serve(ports.filter((port) => port !== home));
+    expect(await homeOf()).not.to.equal(home);
+  });
+
   it('lets the server speak first, without a byte of the client', async () => {
     const [one, server] = await relayed(echo('220 ready '));
     await one.hears('220 ready ');
@@ -54,6 +78,21 @@ streamSuite('TCP relay', ({ lab, cleanUp }) => {
     await one.hears('220 ready HELO');
     expect(server.text).to.equal('HELO');
   });
+
+  for (const version of [1, 2] as const)
+    it(`tells a backend who the client is, before its first byte (PROXY version ${version})`, async () => {
+      const started = await origin();
+      const upstream = streamUpstream(A, [started.port], { proxyProtocol: version });
+      await lab().serve({ listeners: [listener], upstreams: [upstream] });
+      const one = client();
+      one.socket.write('HELO');
+      await until(() => started.peers[0]?.text.endsWith('HELO') === true);
+      const header = parseProxyHeader(started.peers[0]?.received ?? Buffer.alloc(0));
+      expect(header).to.deep.include({
+        source: { address: '127.0.0.1', port: one.socket.localPort },
+        destination: { address: '127.0.0.1', port },
+      });
+    });
 
   it('counts connections and bytes while they flow', async () => {
     const [one] = await relayed(echo('hi '));
@@ -265,15 +304,16 @@ streamSuite('TCP relay', ({ lab, cleanUp }) => {
     expect(one.error?.code).to.equal('ECONNRESET');
   });
 
-  it('gives up the backend when the client leaves before it is connected', async () => {
-    // TEST-NET-1 answers nobody, or at once that it cannot be reached.
-    const upstream = streamUpstream(A, [{ address: '192.0.2.1', port: 9 }], { connectTimeoutMs: 200 });
+  it('keeps nothing of a client that left before its backend was connected in time', async () => {
+    const silent = await silentPort();
+    const upstream = streamUpstream(A, [silent.port], { connectTimeoutMs: 200 });
     await lab().serve({ listeners: [listener], upstreams: [upstream] });
     const one = client();
     await once(one.socket, 'connect');
     one.socket.resetAndDestroy();
     await until(() => lab().counts(listener).connectionsAccepted === 1);
     await until(() => lab().counts(listener).connectionsActive === 0);
+    await silent.close();
   });
 
   it('serves TCP beside UDP on one port', async () => {

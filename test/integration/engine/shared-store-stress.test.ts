@@ -47,7 +47,7 @@ describe('a shared store whose threads die', function () {
     await caches.forget(0);
     expect(wrong).to.deep.equal([]);
     const store = new SharedStore({ memory, thread: 0, maxObjectBytes: 0 });
-    store.purge({ by: 'everything', isSoft: false, atMs: 1 });
+    await store.purge({ by: 'everything', isSoft: false, atMs: 1 });
     expect(store.statistics).to.include({ objects: 0, bytes: 0 });
   });
 });

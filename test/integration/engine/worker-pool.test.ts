@@ -20,6 +20,7 @@ const OPTIONS: DataPlaneOptions = {
   reusePort: true,
   caches: { default: { maxSizeBytes: 1_000_000, maxObjectSizeBytes: 100_000 } },
   negativeCaches: {},
+  tracers: {},
   accessLog: { enabled: false, format: 'json', sampleRate: 1 },
 };
 
@@ -258,7 +259,7 @@ describe('WorkerPool', function () {
     pool = start(1);
     await handles[0]?.started;
     const accessLog = { enabled: false, format: 'common', sampleRate: 1 };
-    await pool.adjust({ logLevel: 'error', accessLog, negativeCaches: { a: { 404: 5 } } });
+    await pool.adjust({ logLevel: 'error', accessLog, tracers: {}, negativeCaches: { a: { 404: 5 } } });
     await handles[0]?.terminate();
     await until(() => started.length === 2);
     expect(started[1]).to.deep.equal({
@@ -266,6 +267,7 @@ describe('WorkerPool', function () {
       logLevel: 'error',
       accessLog,
       negativeCaches: { a: { 404: 5 } },
+      tracers: {},
     });
   });
 
@@ -283,6 +285,14 @@ describe('WorkerPool', function () {
     await handles[1]?.started;
     const result = await pool.apply(simpleConfiguration({ port, origins: ports.slice(0, 1) }));
     expect(result.listeners.get(keyOfPort(port))).to.deep.equal({ state: 'serving' });
+  });
+
+  it('has no complaint about changes that come while it ends', async () => {
+    pool = start(1);
+    const port = await freePort();
+    await pool.close();
+    const result = await pool.apply(simpleConfiguration({ port, origins: ports.slice(0, 1) }));
+    expect(result.listeners.size).to.equal(0);
   });
 
   it('drains: what is in flight ends, nothing new is accepted', async () => {

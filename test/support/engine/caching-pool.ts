@@ -7,8 +7,10 @@ import {
   type RequestListener,
   type Server,
 } from 'node:http';
+import type { TierOptions } from '../../../src/engine/cache/tiers/tier-options.js';
 import { WorkerHandle } from '../../../src/engine/workers/worker-handle.js';
 import { WorkerPool } from '../../../src/engine/workers/worker-pool.js';
+import type { AccessControl } from '../../../src/ir/access-control.js';
 import type { CachePolicy } from '../../../src/ir/cache-policy.js';
 import { createLogger } from '../../../src/telemetry/logger.js';
 import { PrometheusMetrics } from '../../../src/telemetry/metrics.js';
@@ -35,6 +37,10 @@ interface CachingPoolOptions {
   readonly origin: RequestListener;
   readonly policy?: Partial<CachePolicy>;
   readonly maxSizeBytes?: number;
+  /** Below memory. */
+  readonly tier?: TierOptions;
+  /** Before every request. */
+  readonly accessControls?: readonly AccessControl[];
 }
 
 /** The engine on worker threads with a cache between clients and one origin. */
@@ -43,7 +49,8 @@ export class CachingPool {
   readonly handles: WorkerHandle[] = [];
   readonly #origin: Server;
   readonly #options: CachingPoolOptions;
-  #port = 0;
+  /** Of its clients, once it has started. */
+  port = 0;
 
   constructor(options: CachingPoolOptions) {
     this.#options = options;
@@ -58,9 +65,11 @@ export class CachingPool {
           default: {
             maxSizeBytes: options.maxSizeBytes ?? 16 * 1024 * 1024,
             maxObjectSizeBytes: 1024 * 1024,
+            ...(options.tier && { tier: options.tier }),
           },
         },
         negativeCaches: {},
+        tracers: {},
         accessLog: { enabled: false, format: 'json', sampleRate: 1 },
       },
       logger: createLogger('silent'),
@@ -77,16 +86,19 @@ export class CachingPool {
     if (!this.#origin.listening) await once(this.#origin, 'listening');
     const address = this.#origin.address();
     if (typeof address !== 'object' || !address) throw new Error('the origin has no port');
-    this.#port = await freePort();
-    const configuration = simpleConfiguration({ port: this.#port, origins: [address] });
+    this.port = await freePort();
+    const configuration = simpleConfiguration({ port: this.port, origins: [address] });
     const policy = { ...CACHING_POLICY, ...this.#options.policy };
+    const { accessControls = [] } = this.#options;
     await this.pool.apply({
       ...configuration,
       policies: [policy],
+      accessControls,
       routes: configuration.routes.map((route) => ({
         ...route,
         rules: route.rules.map((rule) => ({
           ...rule,
+          accessControls: accessControls.map(({ key }) => key),
           backends: rule.backends.map((backend) => ({ ...backend, policy: policy.key })),
         })),
       })),
@@ -105,7 +117,7 @@ export class CachingPool {
       const asked = request(
         {
           host: '127.0.0.1',
-          port: this.#port,
+          port: this.port,
           path,
           method,
           headers: { host: 'a.test', ...headers },

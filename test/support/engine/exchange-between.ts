@@ -19,12 +19,12 @@ import { WRITTEN, type WriteOutcome } from '../../../src/engine/wire/wire.js';
 import { contextOf } from './exchange-fixture.js';
 
 /** The client: notes what it is told. */
-class Client implements DownstreamStream {
+export class Client implements DownstreamStream {
   readonly heard: string[] = [];
   outcome: WriteOutcome = WRITTEN;
   readonly context;
 
-  constructor({ limit = -1, streamIdleMs = 0 }: Options) {
+  constructor({ limit = -1, streamIdleMs = 0 }: Options = {}) {
     const settings = { maxRequestBodyBytes: limit, streamIdleTimeoutMs: streamIdleMs };
     this.context = contextOf({ settings: { ...DEFAULT_LISTENER_SETTINGS, ...settings } });
   }
@@ -179,6 +179,7 @@ export function exchangeBetween(options: Options = {}) {
   const rule: RuleEntry = {
     ...NO_STEPS,
     route: 'r',
+    namespace: 'ns',
     index: 0,
     name: undefined,
     refusal: undefined,

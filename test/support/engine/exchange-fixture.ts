@@ -13,6 +13,8 @@ export function contextOf(context: Partial<DownstreamContext> = {}): DownstreamC
     localAddress: '127.0.0.1',
     publicPort: 80,
     trusted: false,
+    clientCertificate: undefined,
+    isClientVerified: false,
     addForwarded: () => undefined,
     ...context,
   };

@@ -1,9 +1,11 @@
 import type { UpstreamEndpoint } from '../../../src/ir/upstream.js';
 import { WRITTEN, type WriteOutcome } from '../../../src/engine/wire/wire.js';
+import type { ResponsePace } from '../../../src/engine/exchange/byte-allowance.js';
 import type { DownstreamContext } from '../../../src/engine/exchange/downstream.js';
-import type { Termination } from '../../../src/engine/exchange/exchange-record.js';
+import type { Caller, Termination } from '../../../src/engine/exchange/exchange-record.js';
+import type { ErrorPages } from '../../../src/engine/exchange/error-pages.js';
 import type { Exchange, RequestBodyTap, ResponseSource } from '../../../src/engine/exchange/exchange.js';
-import type { Fields } from '../../../src/engine/exchange/fields.js';
+import { FieldList, type Fields } from '../../../src/engine/exchange/fields.js';
 import {
   type PlainRequestHead,
   PlainResponseHead,
@@ -13,6 +15,7 @@ import {
 import type { Piece } from '../../../src/engine/exchange/piece.js';
 import type { ResponseTap } from '../../../src/engine/exchange/response-cache.js';
 import type { BackendEntry, RouteEntry, RuleEntry } from '../../../src/engine/exchange/route-entry.js';
+import type { TraceContext } from '../../../src/engine/exchange/trace-context.js';
 import { contextOf } from './exchange-fixture.js';
 import { requestOf, type RequestFixture } from './routing-fixture.js';
 
@@ -25,11 +28,15 @@ export class FakeExchange implements Exchange {
   closed = false;
   isHeldUp = false;
   cacheResult = '';
+  rateLimit = '';
+  errorPages: ErrorPages | undefined;
+  trace: TraceContext | undefined = undefined;
+  caller: Caller | undefined;
   tap: ResponseTap | undefined;
 
   readonly originalMethod: string;
   readonly originalAuthority: string;
-  readonly originalPath: string;
+  originalPath: string;
   rule: RuleEntry | undefined = undefined;
   endpoint: UpstreamEndpoint | undefined;
   readonly attempts = 0;
@@ -49,7 +56,10 @@ export class FakeExchange implements Exchange {
   body = '';
   ended = false;
   aborted = '';
-  refusedWith: { readonly status: number; readonly detail: string } | undefined;
+  refusedWith:
+    { readonly status: number; readonly detail: string; readonly fields?: readonly string[] } | undefined;
+  readonly atEnds: (() => void)[] = [];
+  readonly paces: ResponsePace[] = [];
   proceeded = 0;
   forwarded = 0;
   source: ResponseSource | undefined;
@@ -88,9 +98,28 @@ export class FakeExchange implements Exchange {
     this.#end();
   }
 
-  refuse(status: number, detail: string): void {
-    this.refusedWith = { status, detail };
-    this.#setHead(new PlainResponseHead(status));
+  limitBody(maxBytes: number): boolean {
+    if (this.request.contentLength <= maxBytes) return true;
+    this.refuse(413, 'the body of the request is too large');
+    return false;
+  }
+
+  limitPace(pace: ResponsePace): void {
+    this.paces.push(pace);
+  }
+
+  atEnd(callback: () => void): void {
+    this.atEnds.push(callback);
+  }
+
+  refuse(status: number, detail: string, fields: readonly string[] = []): void {
+    this.refusedWith = { status, detail, ...(fields.length > 0 && { fields }) };
+    this.#setHead(new PlainResponseHead(status, new FieldList([...fields])));
+    this.#end();
+  }
+
+  drop(detail: string): void {
+    this.refusedWith = { status: 0, detail };
     this.#end();
   }
 
@@ -167,6 +196,7 @@ export function routeEntryOf(matchedPrefix: string | undefined, rule: Partial<Ru
     matchedPrefix,
     rule: {
       route: 'HTTPRoute/ns/r@Gateway/ns/gw',
+      namespace: 'ns',
       index: 0,
       name: undefined,
       refusal: undefined,

@@ -186,6 +186,7 @@ export class Http1Lab {
       entry: {
         rule: {
           route: 'HTTPRoute/test/route@Gateway/test/gateway',
+          namespace: 'test',
           index: this.#rules.length,
           name: undefined,
           refusal: undefined,

@@ -79,6 +79,7 @@ export function requestOf({
 export function ruleEntryOf(rule: HttpRule, route: HttpRoute): RuleEntry {
   return {
     route: route.key,
+    namespace: route.namespace,
     index: rule.index,
     name: rule.name,
     refusal: rule.refusal,

@@ -23,13 +23,17 @@ const { memory, thread, reads } = workerData as StoreUser;
 const store: CacheStore = new SharedStore({ memory, thread, maxObjectBytes: MAX_OBJECT });
 const counts = new Int32Array(reads);
 
+function tagOf(number: number): string {
+  return `tag-${String(number % 50)}`;
+}
+
 function write(key: string): void {
   const length = Math.floor(Math.random() ** 3 * MAX_OBJECT);
   const fill = Math.floor(Math.random() * 256);
   const isKnown = Math.random() < 0.5;
   const writer = store.begin(cacheKeyOf(key), { length: isKnown ? length : undefined, since: store.moment });
   for (let left = length; left > 0; left -= 5_000) writer?.write(Buffer.alloc(Math.min(left, 5_000), fill));
-  writer?.commit(storedOf(key, length, { status: fill }));
+  writer?.commit(storedOf(key, length, { status: fill, tags: ['all', tagOf(fill)] }));
 }
 
 function read(key: string): void {
@@ -49,7 +53,9 @@ function step(): void {
   const key = `k${String(Math.floor(Math.random() * KEYS))}`;
   if (Math.random() < 0.5) read(key);
   else if (Math.random() < 0.9) write(key);
-  else store.purge({ by: 'uri', value: `http://a.test/${key}`, isSoft: Math.random() < 0.5, atMs: 1 });
+  else if (Math.random() < 0.5)
+    void store.purge({ by: 'tag', value: tagOf(Math.floor(Math.random() * 50)), isSoft: false, atMs: 1 });
+  else void store.purge({ by: 'uri', value: `http://a.test/${key}`, isSoft: Math.random() < 0.5, atMs: 1 });
 }
 
 setInterval(() => {

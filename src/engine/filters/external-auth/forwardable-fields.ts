@@ -15,6 +15,11 @@ export function isForwardable(name: string): boolean {
   return !FRAMING.has(name);
 }
 
+/** They ask for a part of the content or for a change of it, and a question of the gateway's own is another one. */
+export function isAboutContent(name: string): boolean {
+  return /^(if-.*|range|expect|content-.*)$/.test(name);
+}
+
 /** Names as they are compared, without those that nobody may pass. */
 export function forwardableNames(names: readonly string[]): readonly string[] {
   return [...new Set(names.map((name) => name.toLowerCase()))].filter(isForwardable);

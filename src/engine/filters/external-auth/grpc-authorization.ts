@@ -13,7 +13,8 @@ import {
 import type { TimerWheel } from '../../time/timer-wheel.js';
 import { CERTAIN, isUnavailable, type UpstreamTarget } from '../../exchange/upstream.js';
 import { FAILED, WRITTEN, type WriteOutcome } from '../../wire/wire.js';
-import { AUTHORIZATION_TIMEOUT_MS, AuthorizationCall } from './authorization-call.js';
+import { ServiceCall } from '../../exchange/service-call.js';
+import { AUTHORIZATION_TIMEOUT_MS, deny, refuse } from './authorization-outcome.js';
 import {
   decodeCheckResponse,
   encodeCheckRequest,
@@ -84,7 +85,7 @@ export class GrpcAuthorization implements RequestStep {
         this.#responseHeaders.set(exchange, allowance.responseHeaders);
     });
     const piece = new Piece().set(message, 0, message.length, true);
-    call.begin(connector.open({ head, piece, reuse: CERTAIN }, call));
+    call.begin(connector, { head, piece, reuse: CERTAIN });
     return SUSPENDED;
   }
 
@@ -100,13 +101,15 @@ export class GrpcAuthorization implements RequestStep {
   }
 }
 
-class GrpcCall extends AuthorizationCall {
+class GrpcCall extends ServiceCall {
+  readonly #exchange: Exchange;
   readonly #allowed: (allowance: AuthorizedChanges) => void;
   readonly #parts: Buffer[] = [];
   #length = 0;
 
   constructor(exchange: Exchange, wheel: TimerWheel, allowed: (allowance: AuthorizedChanges) => void) {
-    super(exchange, wheel);
+    super({ wheel, timeoutMs: AUTHORIZATION_TIMEOUT_MS });
+    this.#exchange = exchange;
     this.#allowed = allowed;
   }
 
@@ -132,13 +135,18 @@ class GrpcCall extends AuthorizationCall {
 
   onUpstreamTrailers(fields: Fields): void {
     const status = fields.get('grpc-status');
+    if (!this.end()) return;
     if (status === '0') this.#decide(Buffer.concat(this.#parts));
-    else this.refuse(503, `gRPC status ${status ?? 'missing'}`);
+    else this.failed(503, `gRPC status ${status ?? 'missing'}`);
+  }
+
+  protected failed(status: number, detail: string): void {
+    if (!this.#exchange.closed) refuse(this.#exchange, status, detail);
   }
 
   #give(detail: string): typeof FAILED {
     this.abandon();
-    this.refuse(503, detail);
+    if (this.end()) this.failed(503, detail);
     return FAILED;
   }
 
@@ -147,16 +155,16 @@ class GrpcCall extends AuthorizationCall {
     const isWhole =
       bytes.length >= PREFIX_BYTES && bytes[0] === 0 && bytes.readUInt32BE(1) === bytes.length - PREFIX_BYTES;
     const answer = isWhole ? decodeCheckResponse(bytes.subarray(PREFIX_BYTES)) : undefined;
+    if (this.#exchange.closed) return;
     if (!answer) {
-      this.refuse(503, 'the answer is no CheckResponse, or asks for what is not supported');
+      this.failed(503, 'the answer is no CheckResponse, or asks for what is not supported');
     } else if (answer.allowed) {
-      this.allow(() => {
-        this.#allowed(answer);
-      });
+      this.#allowed(answer);
+      this.#exchange.proceed();
     } else {
       const fields = new FieldList();
       change(fields, answer.headers);
-      this.deny(answer.status, fields, answer.body);
+      deny(this.#exchange, answer.status, fields, answer.body);
     }
   }
 }

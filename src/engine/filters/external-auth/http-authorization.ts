@@ -1,13 +1,13 @@
 import type { ExternalAuth } from '../../../ir/http-filter.js';
 import type { Exchange } from '../../exchange/exchange.js';
 import { FieldList, type Fields } from '../../exchange/fields.js';
-import { PlainRequestHead, type ResponseHead } from '../../exchange/heads.js';
+import { PlainRequestHead } from '../../exchange/heads.js';
 import { Piece } from '../../exchange/piece.js';
 import { ANSWERED, type RequestStep, type StepOutcome, SUSPENDED } from '../../exchange/route-entry.js';
 import type { TimerWheel } from '../../time/timer-wheel.js';
 import { CERTAIN, isUnavailable, type UpstreamTarget } from '../../exchange/upstream.js';
-import { FAILED, WRITTEN, type WriteOutcome } from '../../wire/wire.js';
-import { AuthorizationCall } from './authorization-call.js';
+import { AnswerCall, type ServiceAnswer, type ServiceFault } from '../../exchange/service-call.js';
+import { AUTHORIZATION_TIMEOUT_MS, deny, refuse } from './authorization-outcome.js';
 import { askWithBody } from './forwarded-body.js';
 import { isForwardable, forwardableNames } from './forwardable-fields.js';
 
@@ -53,10 +53,18 @@ export class HttpAuthorization implements RequestStep {
     for (const name of this.#responseHeaders) request.fields.remove(name);
     // HTTPAuthConfig.AllowedResponseHeaders: an empty list is all of them.
     const isAll = this.#filter.allowedResponseHeaders.length === 0;
-    const call = new HttpCall(exchange, this.#wheel, isAll ? undefined : this.#responseHeaders);
+    const call = new AnswerCall({
+      wheel: this.#wheel,
+      timeoutMs: AUTHORIZATION_TIMEOUT_MS,
+      mostBytes: MOST_DENIAL_BYTES,
+      needsBody: (status) => status !== 200,
+      done: (outcome) => {
+        if (!exchange.closed) settle(exchange, outcome, isAll ? undefined : this.#responseHeaders);
+      },
+    });
     const piece = new Piece().clear(true);
     if (body) piece.set(body, 0, body.length, true);
-    call.begin(connector.open({ head, piece, reuse: CERTAIN }, call));
+    call.begin(connector, { head, piece, reuse: CERTAIN });
     return SUSPENDED;
   }
 
@@ -69,55 +77,27 @@ export class HttpAuthorization implements RequestStep {
   }
 }
 
-class HttpCall extends AuthorizationCall {
-  readonly #responseHeaders: readonly string[] | undefined;
-  #denial: { readonly status: number; readonly fields: FieldList } | undefined;
-  readonly #body: Buffer[] = [];
-  #bodyBytes = 0;
-
-  /** Undefined: every header of the answer is copied. */
-  constructor(exchange: Exchange, wheel: TimerWheel, responseHeaders: readonly string[] | undefined) {
-    super(exchange, wheel);
-    this.#responseHeaders = responseHeaders;
+/** Undefined names: every header of the answer is copied. */
+function settle(
+  exchange: Exchange,
+  outcome: ServiceAnswer | ServiceFault,
+  responseHeaders: readonly string[] | undefined,
+): void {
+  if ('detail' in outcome) {
+    refuse(exchange, outcome.status, outcome.detail);
+    return;
   }
-
-  onUpstreamHead(head: ResponseHead, piece: Piece): WriteOutcome {
-    if (this.isOver) return FAILED;
-    if (head.status === 200) {
-      const names = this.#responseHeaders ?? describing(head.fields);
-      this.allow(({ request }) => {
-        for (const name of names) {
-          request.fields.remove(name);
-          for (const value of head.fields.getAll(name)) request.fields.add(name, value);
-        }
-      });
-      // Nobody reads its body.
-      return piece.last ? WRITTEN : FAILED;
-    }
-    this.#denial = { status: denialStatus(head.status), fields: head.fields.toList() };
-    return this.onUpstreamData(piece);
+  const { status, fields, body } = outcome;
+  if (status !== 200) {
+    deny(exchange, denialStatus(status), fields, body);
+    return;
   }
-
-  onUpstreamData(piece: Piece): WriteOutcome {
-    if (this.isOver) return FAILED;
-    if (this.#bodyBytes + piece.length > MOST_DENIAL_BYTES) {
-      this.abandon();
-      this.#relayDenial();
-      return FAILED;
-    }
-    this.#body.push(piece.copy());
-    this.#bodyBytes += piece.length;
-    if (piece.last) this.#relayDenial();
-    return WRITTEN;
+  const { request } = exchange;
+  for (const name of responseHeaders ?? describing(fields)) {
+    request.fields.remove(name);
+    for (const value of fields.getAll(name)) request.fields.add(name, value);
   }
-
-  onUpstreamTrailers(): void {
-    this.#relayDenial();
-  }
-
-  #relayDenial(): void {
-    if (this.#denial) this.deny(this.#denial.status, this.#denial.fields, Buffer.concat(this.#body));
-  }
+  exchange.proceed();
 }
 
 /** The names in an answer, without those that speak of its own body: the request has another one. */

@@ -47,18 +47,28 @@ function hasHost(certificate: X509Certificate, name: string): boolean {
   return certificate.checkHost(name, { subject: 'never', partialWildcards: false }) !== undefined;
 }
 
+/** A name in a certificate: `DNS`, `URI`, `email`, `IP Address`. */
+export interface AlternativeName {
+  readonly type: string;
+  readonly value: string;
+}
+
 /**
- * The URIs in Node's text form. Entries are read one after the other, because a name may hold `, URI:` itself:
- * Node prints such a value as a JSON string. What cannot be read to the end has no URIs at all.
+ * The names in Node's text form. Entries are read one after the other, because a name may hold `, URI:` itself:
+ * Node prints such a value as a JSON string. What cannot be read to the end has no names at all.
  */
-function urisOf(subjectAltName: string): string[] {
+export function alternativeNamesOf(subjectAltName: string): readonly AlternativeName[] {
   const entry = /([A-Za-z ]+):("(?:[^"\\]|\\.)*"|[^",]*)(?:, |$)/y;
-  const uris: string[] = [];
+  const names: AlternativeName[] = [];
   while (entry.lastIndex < subjectAltName.length) {
     const match = entry.exec(subjectAltName);
     const [, type, value] = match ?? [];
-    if (value === undefined) return [];
-    if (type === 'URI') uris.push(value.startsWith('"') ? String(JSON.parse(value)) : value);
+    if (type === undefined || value === undefined) return [];
+    names.push({ type, value: value.startsWith('"') ? String(JSON.parse(value)) : value });
   }
-  return uris;
+  return names;
+}
+
+function urisOf(subjectAltName: string): string[] {
+  return alternativeNamesOf(subjectAltName).flatMap(({ type, value }) => (type === 'URI' ? [value] : []));
 }

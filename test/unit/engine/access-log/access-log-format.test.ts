@@ -30,6 +30,17 @@ describe('compileAccessLogFormat', () => {
     });
   }
 
+  it('names users where that is wanted only', () => {
+    const alices = exchangeRecord({ caller: { user: 'alice', identity: [] } });
+    const lineOf = (format: string, withUsers?: boolean): string =>
+      compileAccessLogFormat(format, withUsers)(alices, TIME);
+    for (const format of ['common', 'combined', 'json']) {
+      expect(lineOf(format)).to.not.contain('alice');
+      expect(lineOf(format, true)).to.contain('alice');
+    }
+    expect(lineOf('%u')).to.equal('alice');
+  });
+
   it('writes JSON without what is not known', () => {
     const line: unknown = JSON.parse(compileAccessLogFormat('json')(record, TIME));
     expect(line).to.include({

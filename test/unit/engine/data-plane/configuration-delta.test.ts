@@ -4,6 +4,7 @@ import { configurationDelta, isEmptyDelta } from '../../../../src/engine/data-pl
 import { ConfigurationTables } from '../../../../src/engine/data-plane/configuration-tables.js';
 import { EMPTY_CONFIGURATION, type ProxyConfiguration } from '../../../../src/ir/proxy-configuration.js';
 import { SecretBytes } from '../../../../src/util/secret-bytes.js';
+import { simpleConfiguration } from '../../../support/engine/simple-configuration.js';
 
 const host = (key: string, routes: readonly string[] = []) => ({ key, hostname: key, routes });
 const withHosts = (...virtualHosts: ProxyConfiguration['virtualHosts']): ProxyConfiguration => ({
@@ -23,6 +24,28 @@ describe('configurationDelta', () => {
     expect(configurationDelta(withHosts(a, b), withHosts(b2, c))).to.deep.equal({
       virtualHosts: { upserts: [b2, c], removals: ['a'] },
     });
+  });
+
+  it('holds only the hosts that come and go of a listener with many', () => {
+    const base = simpleConfiguration({ port: 80, origins: [] });
+    const withKeys = (...keys: readonly string[]): ProxyConfiguration => ({
+      ...base,
+      listeners: base.listeners.map((listener) => ({
+        ...listener,
+        servers: listener.servers.map((server) => ({
+          ...server,
+          application: { type: 'http', virtualHosts: keys },
+        })),
+      })),
+    });
+    const [before, after] = [withKeys('a', 'b', 'd'), withKeys('b', 'c', 'd')];
+    const delta = configurationDelta(before, after);
+    const [{ key } = { key: '' }] = base.listeners;
+    expect(delta).to.deep.equal({
+      serverHosts: [{ listener: key, server: '', removed: ['a'], added: ['c'] }],
+    });
+    const tables = new ConfigurationTables(undefined, configurationDelta(EMPTY_CONFIGURATION, before));
+    expect([...new ConfigurationTables(tables, delta).listeners.values()]).to.deep.equal(after.listeners);
   });
 
   it('reveals private keys only here, as plain text that can be cloned', () => {

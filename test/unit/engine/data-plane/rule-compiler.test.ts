@@ -1,7 +1,9 @@
 import { expect } from 'chai';
 import { type RuleServices, RuleCompiler } from '../../../../src/engine/data-plane/rule-compiler.js';
 import { CONTINUE } from '../../../../src/engine/exchange/route-entry.js';
+import { NO_FILTERS } from '../../../../src/engine/filters/compile-filters.js';
 import { SessionTokens } from '../../../../src/engine/filters/session-token.js';
+import { SessionTable } from '../../../../src/engine/upstream/session-table.js';
 import { toCachePolicy } from '../../../../src/translation/cache-policies.js';
 import type { HttpRule, WeightedBackend } from '../../../../src/ir/http.js';
 import { matchOf, routeOf, ruleOf } from '../../../support/engine/routing-fixture.js';
@@ -17,10 +19,14 @@ const services: RuleServices = {
   upstream: (key) => upstreams.get(key),
   policy: (key) => policies.get(key),
   mirror: { send: () => undefined },
+  trace: () => ({ run: () => CONTINUE }),
   authorize: () => ({ requestStep: { run: () => CONTINUE } }),
+  sessionTable: new SessionTable(),
   sessions: new SessionTokens(Buffer.alloc(32)),
+  controls: () => NO_FILTERS,
 };
 
+const asker = { address: '192.0.2.1' };
 const backend = (rest: Partial<WeightedBackend> = {}): WeightedBackend => ({
   weight: 1,
   upstream: 'one',
@@ -39,7 +45,7 @@ describe('RuleCompiler', () => {
   it('shares the choice of rules that send everything to one upstream', () => {
     const { first, second } = compileTwo({ backends: [backend()] });
     expect(first.backends).to.equal(second.backends);
-    expect(first.backends.next()?.upstream?.key).to.equal('one');
+    expect(first.backends.next(asker)?.upstream?.key).to.equal('one');
     expect([first.route, second.route]).to.deep.equal([routeOf('a', []).key, routeOf('b', []).key]);
   });
 
@@ -88,8 +94,8 @@ describe('RuleCompiler', () => {
   });
 
   it('chooses nothing for a weight of zero and refuses for an upstream that is not there', () => {
-    expect(compileTwo({ backends: [backend({ weight: 0 })] }).first.backends.next()).to.equal(undefined);
+    expect(compileTwo({ backends: [backend({ weight: 0 })] }).first.backends.next(asker)).to.equal(undefined);
     const { first } = compileTwo({ backends: [backend({ upstream: 'gone' })] });
-    expect(first.backends.next()?.refusal?.status).to.equal(500);
+    expect(first.backends.next(asker)?.refusal?.status).to.equal(500);
   });
 });

@@ -65,12 +65,36 @@ describe('own fields', () => {
   });
 
   it('give a response its date when it has none', () => {
-    const dated = new PlainResponseHead(200, new FieldList(['date', 'x']));
+    const dated = new PlainResponseHead(200, new FieldList(['date', 'x', 'server', 'y']));
     addResponseFields(dated);
-    expect(dated.fields.toList().toFlat()).to.deep.equal(['date', 'x', 'via', '1.1 trickster-gateway']);
+    expect(dated.fields.toList().toFlat()).to.deep.equal([
+      'date',
+      'x',
+      'server',
+      'y',
+      'via',
+      '1.1 trickster-gateway',
+    ]);
     const undated = new PlainResponseHead(200);
     addResponseFields(undated);
     expect(undated.fields.get('date')).to.match(/ GMT$/);
+  });
+
+  it('name the server of a response that names none, and of no interim one', () => {
+    const fieldsOf = (status: number): readonly string[] => {
+      const head = new PlainResponseHead(status, new FieldList(['date', 'x']));
+      addResponseFields(head);
+      return head.fields.toList().toFlat();
+    };
+    expect(fieldsOf(200)).to.deep.equal([
+      'date',
+      'x',
+      'server',
+      'trickster-gateway',
+      'via',
+      '1.1 trickster-gateway',
+    ]);
+    expect(fieldsOf(101)).to.deep.equal(['date', 'x', 'via', '1.1 trickster-gateway']);
   });
 });
 

@@ -316,6 +316,36 @@ describe('HttpExchange', () => {
     });
   });
 
+  it('ends when the client has taken the last byte of a stored answer', () => {
+    for (const [end, call, termination] of [
+      [
+        (exchange: HttpExchange) => {
+          exchange.onResponseDrain();
+        },
+        'resume',
+        'complete',
+      ],
+      [
+        (exchange: HttpExchange) => {
+          exchange.onRequestAbort('gone');
+        },
+        'cancel',
+        'client',
+      ],
+    ] as const) {
+      const { client, ended, exchange } = setUp();
+      const calls: string[] = [];
+      const source = { resume: () => calls.push('resume'), cancel: () => calls.push('cancel') };
+      client.outcome = PENDING;
+      expect(exchange.respondHead(answer(200), part('a', true), source)).to.equal(PENDING);
+      expect(ended).to.deep.equal([]);
+      end(exchange);
+      expect(calls).to.deep.equal([call]);
+      expect(ended).to.deep.equal([`${termination} 200`]);
+      expect(client.heard.at(-1)).to.equal('release');
+    }
+  });
+
   describe('an answer for the tap alone', () => {
     it('does not reach the client', () => {
       const tap = new Tap();

@@ -44,10 +44,17 @@ describe('retry rules', () => {
   }
 
   it('retries the codes of the policy only, and as often as it says', () => {
-    expect(isRetriedStatus(undefined, 500, 1)).to.equal(false);
-    expect(isRetriedStatus(policy, 500, 1)).to.equal(true);
-    expect(isRetriedStatus(policy, 500, 2)).to.equal(false);
-    expect(isRetriedStatus(policy, 503, 1)).to.equal(false);
+    const post = { status: 500, method: 'POST', attempts: 1 };
+    expect(isRetriedStatus(undefined, post)).to.equal(false);
+    expect(isRetriedStatus(policy, post)).to.equal(true);
+    expect(isRetriedStatus(policy, { ...post, attempts: 2 })).to.equal(false);
+    expect(isRetriedStatus(policy, { ...post, status: 503 })).to.equal(false);
+  });
+
+  it('retries a code of a policy for idempotent requests for them alone', () => {
+    const careful = { ...policy, onlyIdempotent: true };
+    expect(isRetriedStatus(careful, { status: 500, method: 'POST', attempts: 1 })).to.equal(false);
+    expect(isRetriedStatus(careful, { status: 500, method: 'GET', attempts: 1 })).to.equal(true);
   });
 
   it('says 503, 504 or 502', () => {

@@ -20,6 +20,7 @@ function servicesOf(services: Partial<FilterServices> = {}): FilterServices {
   return {
     upstream: (key) => (key === 'u' ? upstream : undefined),
     mirror: { send: () => undefined },
+    trace: () => ({ run: () => CONTINUE }),
     authorize: () => ({ requestStep: { run: () => CONTINUE } }),
     ...services,
   };

@@ -39,6 +39,8 @@ describe('redirect', () => {
     ['http on 443', { scheme: 'http' }, secure, 'http://a.test/x?q=1'],
     ['full path', { path: { type: 'full', value: '/y' } }, {}, 'http://a.test/y?q=1'],
     ['with a query', { path: { type: 'full', value: '/y?from=x' } }, {}, 'http://a.test/y?from=x&q=1'],
+    ['without its own query', { path: { type: 'full', value: '/y?' } }, {}, 'http://a.test/y'],
+    ['with another query alone', { path: { type: 'full', value: '/y?z=1?' } }, {}, 'http://a.test/y?z=1'],
     ['with a fragment', { path: { type: 'full', value: '/y#a b' } }, {}, 'http://a.test/y?q=1#a%20b'],
     ['prefix', { path: { type: 'prefix', value: '/y' } }, {}, 'http://a.test/y?q=1'],
   ];
@@ -53,6 +55,16 @@ describe('redirect', () => {
       expect(exchange.sent).to.deep.equal({ location, 'content-length': '0' });
     });
   }
+
+  it('replaces a prefix whose slashes are repeated', () => {
+    const locationOf = (target: string): string | undefined => {
+      const exchange = new FakeExchange({ target }, { matchedPrefix: '/x/y' });
+      redirect(exchange, { status: 302, path: { type: 'prefix', value: '/z' } });
+      return exchange.sent['location'];
+    };
+    expect(locationOf('//x//y/a?b=//c')).to.equal('http://a.test/z/a?b=//c');
+    expect(locationOf('/x/y//a//b')).to.equal('http://a.test/z/a//b');
+  });
 
   it('has what the rule says about responses', () => {
     const exchange = new FakeExchange({ target: '/x' });

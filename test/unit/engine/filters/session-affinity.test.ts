@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import type { SessionPersistence } from '../../../../src/ir/http.js';
+import type { TokenPersistence } from '../../../../src/ir/http.js';
 import { PlainResponseHead } from '../../../../src/engine/exchange/heads.js';
 import { SessionAffinity } from '../../../../src/engine/filters/session-affinity.js';
 import { SessionTokens } from '../../../../src/engine/filters/session-token.js';
@@ -13,8 +13,8 @@ describe('SessionAffinity', () => {
   const entries = [backendOf({}, 'Service/ns/a/80'), backendOf({}, 'Service/ns/b/80')];
   let nowMs = 1_000_000;
 
-  function affinityOf(persistence: Partial<SessionPersistence> = {}): SessionAffinity {
-    const base: SessionPersistence = { type: 'cookie', name: 'sid', lifetime: 'session' };
+  function affinityOf(persistence: Partial<TokenPersistence> = {}): SessionAffinity {
+    const base: TokenPersistence = { type: 'cookie', name: 'sid', lifetime: 'session' };
     return new SessionAffinity({
       persistence: { ...base, ...persistence },
       rule: 'r/0',

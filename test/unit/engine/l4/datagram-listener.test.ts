@@ -15,24 +15,26 @@ describe('DatagramListener', () => {
   let listener: DatagramListener;
   let origin: UdpPeer;
   let port: number;
+  let settings: { udpSessionsLimit: number; udpIdleTimeoutMs: number };
   const peers: UdpPeer[] = [];
 
   beforeEach(async () => {
     services = new StreamServices();
+    settings = { udpSessionsLimit: 3, udpIdleTimeoutMs: 60_000 };
     port = await freePort();
     origin = await UdpPeer.answering((datagram) => datagram);
     services.upstreams.apply([streamUpstream(KEY, [origin.port])], new Map());
-    const destination = new StreamDestination({
+    const stream = new StreamDestination({
       type: 'stream',
       backends: [{ weight: 1, upstream: KEY, filters: [] }],
     });
     listener = await DatagramListener.open(streamListener({ protocol: 'udp', port, servers: [] }), {
+      wire: services.wire,
       wheel: services.wheel,
       counts: services.counts,
       upstreams: services.upstreams,
-      destination: () => destination,
+      runtime: () => ({ listener: { settings }, stream }),
       reusePort: false,
-      maxSessions: 3,
       onFault: (_listener, error) => services.faults.push(error),
     });
   });
@@ -73,7 +75,7 @@ describe('DatagramListener', () => {
     expect(services.opened).to.equal(2);
   });
 
-  it('ends the quietest session when there are too many', async () => {
+  it('ends a quiet session when there are too many', async () => {
     const [a, b, c, d] = [await client(), await client(), await client(), await client()];
     for (const peer of [a, b, c, a, d]) await ask(peer);
     expect([services.opened, services.closed]).to.deep.equal([4, 1]);
@@ -81,6 +83,26 @@ describe('DatagramListener', () => {
     expect(sessions()).to.equal(4);
     await ask(b);
     expect([services.opened, services.closed]).to.deep.equal([5, 2]);
+  });
+
+  it('ends a session when there are too many and none is quiet', async () => {
+    settings = { ...settings, udpSessionsLimit: 80 };
+    const busy = await Promise.all(Array.from({ length: 80 }, client));
+    for (const peer of [...busy, ...busy]) await ask(peer);
+    expect([services.opened, services.closed]).to.deep.equal([80, 0]);
+    await ask(await client());
+    expect([services.opened, services.closed]).to.deep.equal([81, 1]);
+  });
+
+  it('goes by settings that have changed: more sessions, and shorter ones', async () => {
+    settings = { udpSessionsLimit: 4, udpIdleTimeoutMs: 5_000 };
+    for (let index = 0; index < 4; index++) await ask(await client());
+    expect([services.opened, services.closed]).to.deep.equal([4, 0]);
+    settings = { ...settings, udpSessionsLimit: 2 };
+    await ask(await client());
+    expect([services.opened, services.closed]).to.deep.equal([5, 3]);
+    services.pass(6_000);
+    expect(services.closed).to.equal(5);
   });
 
   it('ends a session whose endpoint cannot be sent to', async () => {
@@ -97,10 +119,11 @@ describe('DatagramListener', () => {
   it('rejects with the code of the system when the port is taken', async () => {
     const taken = streamListener({ protocol: 'udp', port, servers: [] });
     const error: unknown = await DatagramListener.open(taken, {
+      wire: services.wire,
       wheel: services.wheel,
       counts: services.counts,
       upstreams: services.upstreams,
-      destination: () => undefined,
+      runtime: () => undefined,
       reusePort: false,
       onFault: () => undefined,
     }).catch((thrown: unknown) => thrown);

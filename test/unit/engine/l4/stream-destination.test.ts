@@ -18,14 +18,14 @@ describe('StreamDestination', () => {
   it('gives each backend exactly its share; a refusal too', () => {
     const { length } = 'abcdefghij';
     const each = destination([7, 'a'], [2, 'b'], [1, undefined], [0, 'c']);
-    const chosen = Array.from({ length }, () => each.next());
+    const chosen = Array.from({ length }, () => each.next('192.0.2.1'));
     const count = (key: string | undefined): number => chosen.filter((one) => one === key).length;
     expect(['a', 'b', undefined, 'c'].map(count)).to.deep.equal([7, 2, 1, 0]);
   });
 
   it('has nothing to give without backends or weights', () => {
-    expect(destination().next()).to.equal(undefined);
-    expect(destination([0, 'a']).next()).to.equal(undefined);
+    expect(destination().next('192.0.2.1')).to.equal(undefined);
+    expect(destination([0, 'a']).next('192.0.2.1')).to.equal(undefined);
   });
 
   it('includes what connections may go to', () => {

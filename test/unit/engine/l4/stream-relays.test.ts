@@ -35,7 +35,13 @@ describe('StreamRelays', () => {
       backlog: 16,
       reusePort: false,
       accept: (connection) => {
-        relays.relay(connection, { key: 'tcp/x:1', settings }, destination, Buffer.alloc(0));
+        relays.relay(connection, { key: 'tcp/x:1', settings }, destination, {
+          ends: {
+            source: { address: '127.0.0.1', port: 1 },
+            destination: { address: '127.0.0.1', port: 2 },
+          },
+          received: Buffer.alloc(0),
+        });
       },
     });
     client = StreamPeer.connect(acceptor.port);

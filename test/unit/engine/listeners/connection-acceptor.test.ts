@@ -115,8 +115,8 @@ class Lab {
       runtime: () => runtime,
       servers: { http1: serve('http1'), http2: serve('http2') },
       streams: {
-        relay: (_connection, { key }, destination, received) => {
-          this.heard.push(`relay ${key} ${destination?.next() ?? '-'} ${received.length}`);
+        relay: (_connection, { key }, destination, { ends, received }) => {
+          this.heard.push(`relay ${key} ${destination?.next(ends.source.address) ?? '-'} ${received.length}`);
         },
       },
       counts: {

@@ -3,6 +3,7 @@ import fc from 'fast-check';
 
 import {
   RoutingCompiler,
+  sectionsOf,
   type RoutingConfiguration,
 } from '../../../../src/engine/routing/routing-compiler.js';
 import type { RoutingTables } from '../../../../src/engine/routing/routing-tables.js';
@@ -102,12 +103,12 @@ describe('incremental RoutingCompiler', () => {
       fc.property(edits, (sequence) => {
         const compiler = new RoutingCompiler(compileRule);
         let configuration: RoutingConfiguration = { listeners: [], virtualHosts: [], routes: [] };
-        let last = { tables: compiler.compile(configuration), configuration };
+        let last = { tables: compiler.compile(sectionsOf(configuration)), configuration };
         for (const pass of sequence) {
           const before = answers(last.tables, last.configuration);
           configuration = pass.reduce(edited, configuration);
-          const tables = compiler.compile(configuration);
-          const cold = new RoutingCompiler(compileRule).compile(configuration);
+          const tables = compiler.compile(sectionsOf(configuration));
+          const cold = new RoutingCompiler(compileRule).compile(sectionsOf(configuration));
           expect(answers(tables, configuration)).to.deep.equal(answers(cold, configuration));
           expect(answers(last.tables, last.configuration)).to.deep.equal(before);
           last = { tables, configuration };
@@ -125,8 +126,8 @@ describe('incremental RoutingCompiler', () => {
       if (name === 'broken') throw new Error(name);
       return name;
     });
-    expect(() => compiler.compile({ ...base, routes: [good, broken] })).to.throw('broken');
-    const tables = compiler.compile({ ...base, routes: [good] });
+    expect(() => compiler.compile(sectionsOf({ ...base, routes: [good, broken] }))).to.throw('broken');
+    const tables = compiler.compile(sectionsOf({ ...base, routes: [good] }));
     expect(
       tables.listener(base.listeners[0]!.key)?.servers.find('')?.hosts.match(requestOf())?.rule,
     ).to.equal('good');

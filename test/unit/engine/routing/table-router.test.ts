@@ -6,6 +6,7 @@ import type { RuleEntry } from '../../../../src/engine/exchange/route-entry.js';
 import { matchRequest, TableRouter } from '../../../../src/engine/routing/table-router.js';
 import {
   RoutingCompiler,
+  sectionsOf,
   type RoutingConfiguration,
 } from '../../../../src/engine/routing/routing-compiler.js';
 import {
@@ -33,7 +34,7 @@ function only<R>(tables: RoutingTables<R>): ListenerTable<R> {
 }
 
 const compile = (configuration: RoutingConfiguration): RoutingTables<RuleEntry> =>
-  new RoutingCompiler(ruleEntryOf).compile(configuration);
+  new RoutingCompiler(ruleEntryOf).compile(sectionsOf(configuration));
 
 function outcomeOf(result: ReturnType<typeof matchRequest>): string | number {
   return typeof result === 'number' ? result : result.rule.route.replace(/^HTTPRoute.ns.|@.*/g, '');
@@ -122,7 +123,9 @@ describe('TableRouter', () => {
     const compiler = new RoutingCompiler(ruleEntryOf);
     const listener = listenerOf([serverOf('', ['h'])]);
     const tablesOf = (route: HttpRoute): RoutingTables<RuleEntry> =>
-      compiler.compile({ listeners: [listener], virtualHosts: [hostOf('h', '', [route])], routes: [route] });
+      compiler.compile(
+        sectionsOf({ listeners: [listener], virtualHosts: [hostOf('h', '', [route])], routes: [route] }),
+      );
     const router = new TableRouter(tablesOf(before));
     const context = contextOf({ listener: listener.key });
     expect(outcomeOf(router.route(context, requestOf()))).to.equal('before');
@@ -156,23 +159,43 @@ describe('RoutingCompiler', () => {
       compiled.push(`${route.name}/${rule.index}`);
       return route.name;
     });
-    const first = compiler.compile(base);
+    const first = compiler.compile(sectionsOf(base));
     const newB = { ...b, rules: b.rules };
-    const second = compiler.compile({ ...base, routes: [a, newB] });
+    const second = compiler.compile(sectionsOf({ ...base, routes: [a, newB] }));
     expect(compiled).to.deep.equal(['a/0', 'b/0', 'b/0']);
     expect(tableFor(second, 'a.test')).to.equal(tableFor(first, 'a.test'));
     expect(tableFor(second, 'b.test')).to.not.equal(tableFor(first, 'b.test'));
     expect(second.listener(other.key), 'a listener without a change').to.equal(first.listener(other.key));
     expect(second.listener(listener.key)).to.not.equal(first.listener(listener.key));
-    const third = compiler.compile({ ...base, routes: [a, newB] });
+    const third = compiler.compile(sectionsOf({ ...base, routes: [a, newB] }));
     expect(third.listener(listener.key)).to.equal(second.listener(listener.key));
     expect(tableFor(third, 'b.test')?.paths.match(requestOf())?.rule).to.equal('b');
   });
 
+  it('pauses within many hosts, and serves none of them before all are compiled', () => {
+    const many = Array.from({ length: 500 }, (_, nth) => {
+      const route = routeOf(`r${nth}`, [[matchOf()]]);
+      return { route, host: hostOf(`h${nth}`, `h${nth}.test`, [route]) };
+    });
+    const compiler = new RoutingCompiler((_rule, route) => route.name);
+    const steps = compiler.compileInSteps(
+      sectionsOf({
+        listeners: [listenerOf([serverOf('', many.map(({ host }) => host.key).sort())])],
+        virtualHosts: many.map(({ host }) => host),
+        routes: many.map(({ route }) => route),
+      }),
+    );
+    let pauses = 0;
+    let step = steps.next();
+    for (; step.done !== true; step = steps.next()) pauses++;
+    expect(pauses).to.be.greaterThan(5);
+    expect(tableFor(step.value, 'h499.test')?.paths.match(requestOf())?.rule).to.equal('r499');
+  });
+
   it('leaves out keys without an element and drops what is gone', () => {
     const compiler = new RoutingCompiler((_rule, route) => route.name);
-    compiler.compile(base);
-    const tables = compiler.compile({ listeners: [listener], virtualHosts: [hostA], routes: [] });
+    compiler.compile(sectionsOf(base));
+    const tables = compiler.compile(sectionsOf({ listeners: [listener], virtualHosts: [hostA], routes: [] }));
     expect(tables.listener(other.key)).to.equal(undefined);
     expect(tableFor(tables, 'b.test')).to.equal(undefined);
     expect(tableFor(tables, 'a.test')?.paths.match(requestOf())).to.equal(undefined);

@@ -5,7 +5,7 @@ import { PathTable } from '../../../../src/engine/routing/path-table.js';
 import { PrefixSet, PrefixSets } from '../../../../src/engine/routing/prefix-set.js';
 import { VirtualHosts } from '../../../../src/engine/routing/virtual-hosts.js';
 import type { HttpMatch } from '../../../../src/ir/http.js';
-import { matchOf, requestOf, routeOf } from '../../../support/engine/routing-fixture.js';
+import { matchOf, pathMatch, requestOf, routeOf } from '../../../support/engine/routing-fixture.js';
 
 const HOSTS = ['', '*.test', '*.a.test', 'a.test', 'b.a.test'];
 const NAMES = ['a.test', 'b.a.test', 'c.a.test', 'b.test', 'other'];
@@ -28,7 +28,7 @@ describe('VirtualHosts', () => {
     const sets = new PrefixSets();
     fc.assert(
       fc.property(hosts, fc.constantFrom('GET', 'POST'), (drawn, method) => {
-        const virtualHosts = new VirtualHosts(
+        const virtualHosts = VirtualHosts.of(
           drawn.map(([hostname, matches]) => {
             const route = routeOf(hostname, [matches]);
             const candidates = matches.map((match, matchIndex) =>
@@ -50,6 +50,36 @@ describe('VirtualHosts', () => {
       }),
     );
   });
+});
+
+describe('VirtualHosts with repeated slashes', () => {
+  const matches = [
+    pathMatch('prefix', ''),
+    pathMatch('prefix', '/admin'),
+    pathMatch('exact', '/a/b'),
+    pathMatch('regex', '/get/https?://.*'),
+    pathMatch('regex', '/v[0-9]/.*'),
+  ];
+  const route = routeOf('r', [matches]);
+  const candidates = matches.map((match, matchIndex) =>
+    toCandidate(undefined, { route, rule: route.rules[0]!, match, matchIndex }),
+  );
+  const hosts = VirtualHosts.of([
+    { virtualHost: { key: '', hostname: '', routes: [route.key] }, paths: new PathTable(candidates) },
+  ]);
+
+  for (const [target, want] of [
+    ['//admin', '/admin'],
+    ['/admin//x', '/admin'],
+    ['//administrator', ''],
+    ['/a//b', '/a/b'],
+    ['//v1/x', '/v[0-9]/.*'],
+    ['/get/https://a.test/', '/get/https?://.*'],
+    ['/x?u=//admin', ''],
+  ] as const)
+    it(`finds for ${target} what guards it`, () => {
+      expect(hosts.match(requestOf({ target }))?.source.match.path.value).to.equal(want);
+    });
 });
 
 describe('PrefixSets', () => {

@@ -1,3 +1,4 @@
+import { mock } from 'node:test';
 import { expect } from 'chai';
 import fc from 'fast-check';
 import { Timer, TimerWheel } from '../../../../src/engine/time/timer-wheel.js';
@@ -100,5 +101,104 @@ describe('TimerWheel', () => {
     expect(probes.map(({ expiredAt }) => expiredAt.length)).to.deep.equal([1, 1, 1, 0]);
     pass(31_000);
     expect(probes[3]!.expiredAt).to.have.length(1);
+  });
+
+  describe('by its own clock', () => {
+    let turns = 0;
+
+    beforeEach(() => {
+      mock.timers.enable({ apis: ['setTimeout'] });
+      turns = 0;
+      wheel = new TimerWheel(20, () => {
+        turns++;
+        return time;
+      });
+      wheel.start();
+    });
+
+    afterEach(() => {
+      wheel.stop();
+      mock.timers.reset();
+    });
+
+    function passAlone(ms: number): void {
+      for (const end = time + ms; time < end;) {
+        time++;
+        mock.timers.tick(1);
+      }
+    }
+
+    it('is as punctual after any silence', () => {
+      const waits = fc.array(
+        fc.record({ silence: fc.integer({ min: 0, max: 12_000 }), ms: fc.integer({ max: 12_000, min: 0 }) }),
+        { minLength: 1, maxLength: 4 },
+      );
+      fc.assert(
+        fc.property(waits, (steps) => {
+          const probes = steps.map(({ silence, ms }) => {
+            passAlone(silence);
+            const probe = new Probe(now);
+            wheel.arm(probe, ms);
+            return { probe, due: time + ms };
+          });
+          passAlone(12_100);
+          for (const { probe, due } of probes) {
+            expect(probe.expiredAt).to.have.length(1);
+            expect(probe.expiredAt[0]! - due).to.be.within(0, 41);
+          }
+        }),
+        { numRuns: 30 },
+      );
+    });
+
+    it('is not early when it was armed while the thread was busy', () => {
+      const waits = fc.record({
+        stall: fc.integer({ min: 0, max: 15_000 }),
+        ms: fc.integer({ min: 0, max: 20_000 }),
+        isQuiet: fc.boolean(),
+      });
+      fc.assert(
+        fc.property(waits, ({ stall, ms, isQuiet }) => {
+          passAlone(isQuiet ? 500 : 40);
+          wheel.arm(new Probe(now), 50);
+          // What is read after long work comes before the timers that are due.
+          time += stall;
+          const probe = new Probe(now);
+          wheel.arm(probe, ms);
+          const due = time + ms;
+          passAlone(ms + stall + 100);
+          expect(probe.expiredAt).to.have.length(1);
+          // What was missed is made up for in whole ticks.
+          expect(probe.expiredAt[0]! - due).to.be.within(-2, Math.ceil((stall + 1) / 20) * 20 + 41);
+        }),
+        { numRuns: 30 },
+      );
+    });
+
+    it('does not turn where nothing is due, and knows the time all the same', () => {
+      const idle = new Probe(now);
+      wheel.arm(idle, 60_000);
+      passAlone(200);
+      turns = 0;
+      const before = wheel.elapsedMs;
+      passAlone(50_000);
+      expect(turns).to.be.below(40);
+      expect(wheel.elapsedMs - before).to.be.within(49_960, 50_040);
+      passAlone(10_000);
+      expect(idle.expiredAt).to.have.length(1);
+    });
+
+    it('stays silent once it was stopped, by what expires too', () => {
+      wheel.arm(
+        new Probe(now, () => {
+          wheel.stop();
+        }),
+        100,
+      );
+      const late = new Probe(now);
+      wheel.arm(late, 500);
+      passAlone(5000);
+      expect(late.expiredAt).to.deep.equal([]);
+    });
   });
 });

@@ -1,12 +1,9 @@
 import { expect } from 'chai';
 import type { ExternalAuth } from '../../../../../src/ir/http-filter.js';
-import { FieldList } from '../../../../../src/engine/exchange/fields.js';
-import { PlainResponseHead, type RequestHead } from '../../../../../src/engine/exchange/heads.js';
-import { Piece } from '../../../../../src/engine/exchange/piece.js';
 import { ANSWERED, type StepOutcome, SUSPENDED } from '../../../../../src/engine/exchange/route-entry.js';
 import { TimerWheel } from '../../../../../src/engine/time/timer-wheel.js';
-import type { UpstreamHandler, UpstreamTarget } from '../../../../../src/engine/exchange/upstream.js';
 import { compileExternalAuth } from '../../../../../src/engine/filters/external-auth/external-auth.js';
+import { PlayedService } from '../../../../support/engine/played-service.js';
 import { FakeExchange, fieldsOf } from '../../../../support/engine/fake-exchange.js';
 
 const FILTER: ExternalAuth = {
@@ -19,57 +16,13 @@ const FILTER: ExternalAuth = {
   forwardBodyBytes: 0,
 };
 
-/** A service that the test plays. */
-class Service implements UpstreamTarget {
-  readonly key = 'u';
-  asked: RequestHead | undefined;
-  body = '';
-  aborted = false;
-  handler: UpstreamHandler | undefined;
-  unavailable = false;
-
-  choose(): ReturnType<UpstreamTarget['choose']> {
-    if (this.unavailable) return { status: 503, reason: 'no endpoint' };
-    const endpoint = { address: '10.0.0.9', port: 80 };
-    return {
-      endpoint,
-      retire: () => undefined,
-      close: () => undefined,
-      open: ({ head, piece }, handler) => {
-        this.asked = head;
-        this.body = piece.view().toString();
-        this.handler = handler;
-        return {
-          reused: false,
-          endpoint,
-          sendData: () => 0,
-          sendTrailers: () => undefined,
-          resume: () => undefined,
-          tunnelEnd: () => undefined,
-          abort: () => {
-            this.aborted = true;
-          },
-        };
-      },
-    };
-  }
-
-  answer(status: number, flat: string[] = [], body = ''): void {
-    const bytes = Buffer.from(body);
-    this.handler?.onUpstreamHead(
-      new PlainResponseHead(status, new FieldList(flat)),
-      new Piece().set(bytes, 0, bytes.length, true),
-    );
-  }
-}
-
 describe('external authorization over HTTP', () => {
-  let service: Service;
+  let service: PlayedService;
   let nowMs = 0;
   let wheel: TimerWheel;
 
   beforeEach(() => {
-    service = new Service();
+    service = new PlayedService();
     nowMs = 0;
     wheel = new TimerWheel(20, () => nowMs);
   });

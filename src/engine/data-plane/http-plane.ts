@@ -1,0 +1,162 @@
+import type { Certificate } from '../../ir/tls.js';
+import type { Upstream } from '../../ir/upstream.js';
+import type { Logger } from '../../telemetry/logger.js';
+import { AccessControls } from '../access/access-controls.js';
+import { PasswordThread } from '../access/authentication/passwords/password-verifier.js';
+import { hostnameOf } from '../exchange/heads.js';
+import { HttpExchangeRunner } from '../exchange/http-exchange-runner.js';
+import type { ResponseCache } from '../exchange/response-cache.js';
+import type { RuleEntry } from '../exchange/route-entry.js';
+import { compileExternalAuth } from '../filters/external-auth/external-auth.js';
+import { MirrorClient } from '../filters/mirror-client.js';
+import { SessionTokens } from '../filters/session-token.js';
+import type { ConnectionCounts } from '../listeners/connection-acceptor.js';
+import { RoutingCompiler } from '../routing/routing-compiler.js';
+import { RoutingTables } from '../routing/routing-tables.js';
+import { TableRouter } from '../routing/table-router.js';
+import { DeadlinePool } from '../time/deadlines.js';
+import type { TimerWheel } from '../time/timer-wheel.js';
+import type { RequestTracing } from '../tracing/request-tracing.js';
+import type { EndpointStates } from '../upstream/endpoint-states.js';
+import { SessionTable } from '../upstream/session-table.js';
+import { type UpstreamChanges, UpstreamRegistry } from '../upstream/upstream-registry.js';
+import type { BufferPool } from '../wire/buffer-pool.js';
+import type { SecureContexts } from '../wire/tls/secure-contexts.js';
+import type { Steps } from '../../util/steps.js';
+import { ConfigurationTables } from './configuration-tables.js';
+import type { DataPlaneInit } from './data-plane-init.js';
+import { httpConnectors } from './http-connectors.js';
+import { SESSION_KEYS } from './process-keys.js';
+import { ProtocolServer } from './protocol-server.js';
+import { RuleCompiler, type RuleServices } from './rule-compiler.js';
+import type { ThreadCaches } from './thread-caches.js';
+import type { TrafficObserver } from './traffic-observer.js';
+
+interface HttpPlaneServices {
+  readonly wheel: TimerWheel;
+  readonly buffers: BufferPool;
+  readonly contexts: SecureContexts;
+  readonly endpoints: EndpointStates;
+  readonly caches: ThreadCaches;
+  readonly observer: TrafficObserver;
+  readonly tracing: RequestTracing;
+  readonly counts: ConnectionCounts;
+}
+
+/** HTTP from its connections to its upstreams, with the rules between them. */
+export class HttpPlane {
+  readonly protocols: ProtocolServer;
+  readonly #services: HttpPlaneServices;
+  readonly #router = new TableRouter(new RoutingTables(new Map()));
+  readonly #passwords = new PasswordThread();
+  readonly #mirror: MirrorClient;
+  readonly #controls: AccessControls;
+  readonly #upstreams: UpstreamRegistry;
+  readonly #routing: RoutingCompiler<RuleEntry>;
+  /** The tables that rules are compiled against. */
+  #compiling = new ConfigurationTables(undefined, {});
+
+  constructor(init: DataPlaneInit, services: HttpPlaneServices) {
+    this.#services = services;
+    const { wire, counters, logger } = init;
+    const { wheel, buffers, contexts, endpoints, counts } = services;
+    this.#mirror = new MirrorClient(counters);
+    this.#controls = this.#createControls(logger);
+    this.#upstreams = new UpstreamRegistry(
+      contexts,
+      httpConnectors({ wire, wheel, counters: counters.cells, buffers }),
+      endpoints,
+    );
+    const rules = new RuleCompiler(this.#ruleServices(init));
+    this.#routing = new RoutingCompiler((rule, route) => rules.compile(rule, route));
+    this.protocols = new ProtocolServer({ runner: this.#createRunner(init), wheel, buffers }, counts);
+  }
+
+  /** Rules of the tables; their upstreams must be there. */
+  compile(tables: ConfigurationTables): Steps<RoutingTables<RuleEntry>> {
+    this.#compiling = tables;
+    return this.#routing.compileInSteps(tables);
+  }
+
+  /** Requests that begin from now on follow these rules. */
+  serve({ accessControls }: ConfigurationTables, routing: RoutingTables<RuleEntry>): void {
+    this.#controls.apply(accessControls);
+    this.#router.swap(routing);
+  }
+
+  /** Upstreams of streams are left alone. */
+  apply(upstreams: readonly Upstream[], certificates: ReadonlyMap<string, Certificate>): void {
+    this.#upstreams.apply(upstreams.filter(isHttp), certificates);
+  }
+
+  /** Likewise; all others stay as they are. */
+  amend({ upserts, removals }: UpstreamChanges, certificates: ReadonlyMap<string, Certificate>): void {
+    this.#upstreams.amend({ upserts: upserts.filter(isHttp), removals }, certificates);
+  }
+
+  async close(): Promise<void> {
+    this.protocols.close();
+    this.#upstreams.close();
+    this.#services.tracing.flush();
+    this.#controls.close();
+    await this.#passwords.close();
+  }
+
+  #createControls(logger: Logger): AccessControls {
+    return new AccessControls({
+      upstream: (key) => this.#upstreams.get(key),
+      wheel: this.#services.wheel,
+      passwords: this.#passwords,
+      mirror: this.#mirror,
+      onFault: (control, problem) => {
+        logger.error({ control, problem }, 'access control cannot be used, what it guards is closed');
+      },
+      onTrouble: (control, problem) => {
+        logger.warn({ control, problem }, 'access control has trouble');
+      },
+    });
+  }
+
+  #ruleServices({ sessions, bus }: DataPlaneInit): RuleServices {
+    const { tracing, wheel } = this.#services;
+    const tokens = new SessionTokens();
+    bus.subscribe(SESSION_KEYS, ([current, ...earlier]) => {
+      tokens.setKeys([fromHex(current), ...earlier.map(fromHex)]);
+    });
+    return {
+      upstream: (key) => this.#upstreams.get(key),
+      policy: (key) => this.#compiling.policies.get(key),
+      controls: (keys) => this.#controls.steps(keys, this.#compiling.accessControls),
+      mirror: this.#mirror,
+      trace: (tracer) => tracing.stepOf(tracer),
+      authorize: (filter, upstream) => compileExternalAuth(filter, upstream, wheel),
+      sessions: tokens,
+      sessionTable: new SessionTable(sessions),
+    };
+  }
+
+  #createRunner({ counters }: DataPlaneInit): HttpExchangeRunner {
+    const { observer, wheel, caches } = this.#services;
+    const services = {
+      router: this.#router,
+      // The cache fetches in the background through the runner, which asks the cache: one of them has to be later.
+      cache: undefined as ResponseCache | undefined,
+      observer,
+      counters: counters.cells,
+      deadlines: new DeadlinePool(wheel),
+    };
+    const runner = new HttpExchangeRunner(services);
+    services.cache = caches.responses(runner, wheel, ({ context, originalAuthority }) =>
+      this.#router.entranceOf(context, hostnameOf(originalAuthority)),
+    );
+    return runner;
+  }
+}
+
+function isHttp({ protocol }: Upstream): boolean {
+  return protocol !== 'stream';
+}
+
+function fromHex(text: string): Buffer {
+  return Buffer.from(text, 'hex');
+}

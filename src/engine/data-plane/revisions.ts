@@ -1,0 +1,125 @@
+import type { CachePolicy } from '../../ir/cache-policy.js';
+import type { ListenerOutcome } from '../../ir/proxy-engine.js';
+import type { Certificate } from '../../ir/tls.js';
+import type { Upstream } from '../../ir/upstream.js';
+import { chunksOf } from '../../util/collections.js';
+import { changedKeys } from '../../util/differences.js';
+import type { Steps } from '../../util/steps.js';
+import type { RuleEntry } from '../exchange/route-entry.js';
+import type { ListenerRuntime } from '../listeners/connection-acceptor.js';
+import type { ListenerManager } from '../listeners/listener-manager.js';
+import type { RoutingTables } from '../routing/routing-tables.js';
+import type { UpstreamChanges } from '../upstream/upstream-registry.js';
+import type { ConfigurationDelta } from './configuration-delta.js';
+import { ConfigurationTables } from './configuration-tables.js';
+import type { HttpPlane } from './http-plane.js';
+import type { ListenerRuntimes } from './listener-runtimes.js';
+import type { StreamPlane } from './stream-plane.js';
+
+/** Made within a few ms. */
+const FEW_UPSTREAMS = 200;
+
+interface Revision {
+  readonly number: number;
+  readonly tables: ConfigurationTables;
+  readonly runtimes: ReadonlyMap<string, ListenerRuntime>;
+}
+
+interface PreparedRevision extends Revision {
+  readonly routing: RoutingTables<RuleEntry>;
+}
+
+/** What a revision is served by. */
+interface Servants {
+  readonly http: HttpPlane;
+  readonly streams: StreamPlane;
+  readonly runtimes: ListenerRuntimes;
+  readonly listeners: ListenerManager;
+}
+
+/** The revision that is served, and the way to the next one: prepared first, then committed or discarded. */
+export class Revisions {
+  readonly #servants: Servants;
+  #serving: Revision = { number: 0, tables: new ConfigurationTables(undefined, {}), runtimes: new Map() };
+  #prepared: PreparedRevision | undefined;
+
+  constructor(servants: Servants) {
+    this.#servants = servants;
+  }
+
+  runtimeOf(listener: string): ListenerRuntime | undefined {
+    return this.#serving.runtimes.get(listener);
+  }
+
+  policies(): Iterable<CachePolicy> {
+    return this.#serving.tables.policies.values();
+  }
+
+  /** Compiles a revision; what is served stays. Throws when it cannot be served. */
+  *prepare(number: number, delta: ConfigurationDelta): Steps<void> {
+    const before = this.#serving.tables;
+    const tables = new ConfigurationTables(before, delta);
+    for (const upserts of chunksOf(delta.upstreams?.upserts ?? [], FEW_UPSTREAMS)) {
+      this.#addUpstreams(upserts, tables);
+      if (upserts.length === FEW_UPSTREAMS) yield;
+    }
+    const routing = yield* this.#servants.http.compile(tables);
+    this.#prepared = {
+      number,
+      tables,
+      routing,
+      runtimes:
+        tables.listeners === before.listeners && tables.certificates === before.certificates
+          ? this.#serving.runtimes
+          : this.#servants.runtimes.compile(tables.listeners, tables.certificates),
+    };
+  }
+
+  /** Rules hold their upstreams, so new ones must be there; those that exist keep their state until the commit. */
+  #addUpstreams(upserts: readonly Upstream[], { certificates }: ConfigurationTables): void {
+    const before = this.#serving.tables;
+    const added = upserts.filter(({ key }) => !before.upstreams.has(key));
+    this.#amendUpstreams(
+      { upserts: added, removals: [] },
+      new Map([...certificates, ...before.certificates]),
+    );
+  }
+
+  /** Serves the prepared revision: requests that begin from now on see it, and only it. */
+  async commit(number: number): Promise<readonly (readonly [string, ListenerOutcome])[]> {
+    const prepared = this.#prepared;
+    if (prepared?.number !== number) throw new Error(`revision ${String(number)} was not prepared`);
+    this.#prepared = undefined;
+    const { tables: before } = this.#serving;
+    this.#serving = prepared;
+    const { tables, routing } = prepared;
+    if (tables.certificates !== before.certificates) this.#applyUpstreams(tables);
+    else this.#amendUpstreams(upstreamChanges(before, tables), tables.certificates);
+    this.#servants.http.serve(tables, routing);
+    return this.#servants.listeners.update(tables.listeners.values());
+  }
+
+  discard(): void {
+    this.#prepared = undefined;
+    this.#applyUpstreams(this.#serving.tables);
+  }
+
+  #applyUpstreams({ upstreams, certificates }: ConfigurationTables): void {
+    const all = [...upstreams.values()];
+    this.#servants.http.apply(all, certificates);
+    this.#servants.streams.apply(all, certificates);
+  }
+
+  #amendUpstreams(changes: UpstreamChanges, certificates: ReadonlyMap<string, Certificate>): void {
+    this.#servants.http.amend(changes, certificates);
+    this.#servants.streams.amend(changes, certificates);
+  }
+}
+
+function upstreamChanges(before: ConfigurationTables, after: ConfigurationTables): UpstreamChanges {
+  const changed = [...changedKeys(before.upstreams, after.upstreams)];
+  return {
+    upserts: changed.flatMap((key) => after.upstreams.get(key) ?? []),
+    removals: changed.filter((key) => !after.upstreams.has(key)),
+  };
+}

@@ -1,0 +1,82 @@
+import { isDeepStrictEqual } from 'node:util';
+
+import type { CachePolicy } from '../../ir/cache-policy.js';
+import { CacheAdministration } from '../cache/cache-administration.js';
+import type { EntranceOf } from '../cache/cache-keys.js';
+import { SharedFlightBoard } from '../cache/flights/shared-flight-board.js';
+import { MissReasons } from '../cache/miss-reasons.js';
+import { type NegativeCaches, updateNegativeCaches } from '../cache/negative-caches.js';
+import { ObjectCache } from '../cache/object-cache.js';
+import { type OpenStores, openStores } from '../cache/stores/open-stores.js';
+import { STORING, type StoringNews } from '../cache/storing-record.js';
+import type { TierConnection } from '../cache/tiers/tier-protocol.js';
+import { MEMORY_STATE, type TierState } from '../cache/tiers/tier-state.js';
+import type { HttpExchangeRunner } from '../exchange/http-exchange-runner.js';
+import type { ResponseCache } from '../exchange/response-cache.js';
+import type { TimerWheel } from '../time/timer-wheel.js';
+import { DeltaCache } from '../time-series/delta-cache.js';
+import { CacheSelection } from './cache-selection.js';
+import type { DataPlaneInit } from './data-plane-init.js';
+import type { LiveOptions } from './data-plane-options.js';
+
+/** The named caches of one thread: what answers requests from them, and what the main thread asks and tells them. */
+export class ThreadCaches {
+  readonly administration: CacheAdministration;
+  readonly #init: DataPlaneInit;
+  readonly #opened: OpenStores;
+  readonly #negative: NegativeCaches = new Map();
+  readonly #misses = new MissReasons();
+  /** As published last, by cache. */
+  readonly #usages = new Map<string, TierState['usage']>();
+
+  /** @param policies those that are served now. */
+  constructor(init: DataPlaneInit, policies: () => Iterable<CachePolicy>) {
+    this.#init = init;
+    this.#opened = openStores(init.options.caches, init.share);
+    this.administration = new CacheAdministration({
+      stores: this.#opened.stores.values(),
+      misses: this.#misses,
+      policies,
+    });
+  }
+
+  /** @param background fetches what is to be stored and no client waits for. */
+  responses(background: HttpExchangeRunner, timers: TimerWheel, entranceOf: EntranceOf): ResponseCache {
+    const { share, bus, counters } = this.#init;
+    const options = {
+      stores: this.#opened.stores,
+      negativeCaches: this.#negative,
+      tagFields: this.#init.options.tagFields,
+      misses: this.#misses,
+      entranceOf,
+      background,
+      onStoring: (news: StoringNews) => {
+        bus.publish(STORING, news);
+      },
+    };
+    const board = share && new SharedFlightBoard(share.flights, share.thread);
+    return new CacheSelection(
+      new ObjectCache({ ...options, timers, ...(board && { board }) }),
+      new DeltaCache({ ...options, board, counters: counters.cells }),
+    );
+  }
+
+  adjust(negativeCaches: LiveOptions['negativeCaches']): void {
+    updateNegativeCaches(this.#negative, negativeCaches);
+  }
+
+  connectTier(cache: string, connection: TierConnection): void {
+    this.#opened.links.get(cache)?.connect(connection);
+  }
+
+  /** News wake the main thread, so there are none while nothing happens. */
+  publishUsage(): void {
+    const { bus, options } = this.#init;
+    for (const [cache, { statistics }] of this.#opened.reported) {
+      const usage = { ...statistics, maxBytes: options.caches[cache]?.maxSizeBytes };
+      if (isDeepStrictEqual(usage, this.#usages.get(cache))) continue;
+      this.#usages.set(cache, usage);
+      bus.publish(MEMORY_STATE, { cache, provider: 'memory', usage, operations: [] });
+    }
+  }
+}

@@ -1,0 +1,85 @@
+import { isWatched, type Upstream } from '../../ir/upstream.js';
+import type { ConfigurationDelta } from '../data-plane/configuration-delta.js';
+import { addressOf } from '../upstream/balanced-upstream.js';
+import { type EndpointBoard, MOST_ENDPOINTS } from '../upstream/endpoint-board.js';
+import { EndpointState } from '../upstream/endpoint-state.js';
+
+/** Rows of the endpoints of an upstream, in their order; -1: there was none left. */
+export type RowsOfUpstreams = readonly (readonly [upstream: string, rows: readonly number[]])[];
+
+const NONE = -1;
+
+/** Gives endpoints of watched upstreams their rows on the board; one that stays keeps its own. */
+export class EndpointRows {
+  readonly #board: EndpointBoard;
+  readonly #states = new Map<string, ReadonlyMap<string, EndpointState>>();
+  #free: EndpointState[] = [];
+  #next = 0;
+
+  constructor(board: EndpointBoard) {
+    this.#board = board;
+  }
+
+  /** For the upstreams of a revision that is about to be served. */
+  assign({ upstreams }: ConfigurationDelta): RowsOfUpstreams {
+    const watched = (upstreams?.upserts ?? []).filter(isWatched);
+    for (const upstream of watched) {
+      const before = this.#states.get(upstream.key);
+      const states = new Map(before);
+      for (const endpoint of upstream.endpoints) {
+        const name = addressOf(endpoint);
+        const state = states.get(name) ?? this.#take();
+        if (!state || states.has(name)) continue;
+        // Of an upstream that is new no endpoint is newer than the others.
+        state.reset(before === undefined);
+        states.set(name, state);
+      }
+      this.#states.set(upstream.key, states);
+    }
+    return this.of(watched);
+  }
+
+  of(upstreams: readonly Upstream[]): RowsOfUpstreams {
+    return upstreams.filter(isWatched).map(({ key, endpoints }) => {
+      const states = this.#states.get(key);
+      return [key, endpoints.map((endpoint) => states?.get(addressOf(endpoint))?.row ?? NONE)];
+    });
+  }
+
+  /** These are served: the rows of all others are free. */
+  settle({ upstreams }: ConfigurationDelta): void {
+    for (const { key, endpoints } of upstreams?.upserts ?? []) {
+      const names = new Set(endpoints.map(addressOf));
+      const states = [...(this.#states.get(key) ?? [])];
+      this.#free.push(...states.filter(([name]) => !names.has(name)).map(([, state]) => state));
+      if (states.length > 0) this.#states.set(key, new Map(states.filter(([name]) => names.has(name))));
+    }
+    for (const key of upstreams?.removals ?? []) {
+      this.#free.push(...(this.#states.get(key)?.values() ?? []));
+      this.#states.delete(key);
+    }
+  }
+
+  /** The revision was refused: `serving` goes on. */
+  discard({ upstreams }: ConfigurationDelta, serving: readonly Upstream[]): void {
+    const refused = new Set(upstreams?.upserts.map(({ key }) => key));
+    const upserts = serving.filter(({ key }) => refused.delete(key));
+    this.settle({ upstreams: { upserts, removals: [...refused] } });
+  }
+
+  stateOf(upstream: string, endpoint: string): EndpointState | undefined {
+    return this.#states.get(upstream)?.get(endpoint);
+  }
+
+  statesOf(upstream: string): ReadonlyMap<string, EndpointState> {
+    return this.#states.get(upstream) ?? new Map<string, EndpointState>();
+  }
+
+  /** Nothing may still be going on for who had the row before. */
+  #take(): EndpointState | undefined {
+    if (this.#next < MOST_ENDPOINTS) return new EndpointState(this.#board, this.#next++);
+    const idle = this.#free.find(({ inFlight }) => inFlight <= 0);
+    this.#free = this.#free.filter((state) => state !== idle);
+    return idle;
+  }
+}

@@ -1,0 +1,170 @@
+/**
+ * The main thread's part in watching endpoints: it gives out the rows that workers count in, runs the health checks, and
+ * tells who is out. It does nothing while no upstream is watched.
+ */
+import type { EndpointHealth, UpstreamHealth, WatchedBackends } from '../../ir/endpoint-health.js';
+import type { Certificate } from '../../ir/tls.js';
+import { listDifference } from '../../util/differences.js';
+import { backendNameOf, isWatched, type Upstream } from '../../ir/upstream.js';
+import type { Logger } from '../../telemetry/logger.js';
+import { COUNTERS_LENGTH } from '../../telemetry/engine-counters.js';
+import type { Metrics } from '../../telemetry/metrics.js';
+import { httpConnectors } from '../data-plane/http-connectors.js';
+import { HealthChecks, type ProbedEndpoint } from '../health/health-checks.js';
+import { StreamEndpoints, type StreamEndpoint } from '../l4/stream-endpoint.js';
+import { TimerWheel } from '../time/timer-wheel.js';
+import { EndpointBoard } from '../upstream/endpoint-board.js';
+import type { EndpointState } from '../upstream/endpoint-state.js';
+import { UpstreamRegistry } from '../upstream/upstream-registry.js';
+import { usableOf } from '../upstream/watched-endpoints.js';
+import { BufferPool } from '../wire/buffer-pool.js';
+import { NetWire } from '../wire/net-wire.js';
+import { SecureContexts } from '../wire/tls/secure-contexts.js';
+import { EndpointRows } from './endpoint-rows.js';
+
+/** How often it is looked who is out, in ms. */
+const LOOK_MS = 1_000;
+
+export interface EndpointWatchOptions {
+  readonly workers: number;
+  readonly logger: Logger;
+  readonly metrics: Metrics;
+}
+
+export class EndpointWatch implements WatchedBackends {
+  readonly board: EndpointBoard;
+  readonly rows: EndpointRows;
+  onChange: () => void = () => undefined;
+  readonly #options: EndpointWatchOptions;
+  readonly #problems = new Map<string, string>();
+  #upstreams: readonly Upstream[] = [];
+  #watched: readonly Upstream[] = [];
+  #checks: HealthChecks | undefined;
+  #wheel: TimerWheel | undefined;
+  #timer: NodeJS.Timeout | undefined;
+  #seen = '';
+
+  constructor(options: EndpointWatchOptions) {
+    this.#options = options;
+    this.board = new EndpointBoard(EndpointBoard.allocate(options.workers), 0);
+    this.rows = new EndpointRows(this.board);
+  }
+
+  /** What is served now. */
+  apply(upstreams: readonly Upstream[], certificates: readonly Certificate[]): void {
+    this.#follow(upstreams);
+    if (this.#checks || this.#watched.some(({ health }) => health)) {
+      this.#checks ??= this.#createChecks();
+      this.#checks.apply(this.#watched, new Map(certificates.map((one) => [one.key, one])));
+    }
+    clearInterval(this.#timer);
+    if (this.#watched.length === 0) return;
+    this.#timer = setInterval(() => {
+      this.#look();
+    }, LOOK_MS).unref();
+  }
+
+  /** Mostly nobody is watched, of tens of thousands. */
+  #follow(upstreams: readonly Upstream[]): void {
+    const { removed, added } = listDifference(this.#upstreams, upstreams);
+    this.#upstreams = upstreams;
+    if ([...removed, ...added].some(isWatched)) this.#watched = upstreams.filter(isWatched);
+  }
+
+  close(): void {
+    clearInterval(this.#timer);
+    this.#checks?.close();
+    this.#wheel?.stop();
+  }
+
+  /** Of each endpoint that is watched. */
+  get endpoints(): readonly EndpointHealth[] {
+    return this.#watched.flatMap(({ key }) =>
+      [...this.rows.statesOf(key)].map(([endpoint, state]) => this.#healthOf(key, endpoint, state)),
+    );
+  }
+
+  get impaired(): readonly UpstreamHealth[] {
+    return this.#watched.flatMap((upstream) => {
+      const states = [...this.rows.statesOf(upstream.key)];
+      const out = states
+        .map(([endpoint, state]) => this.#healthOf(upstream.key, endpoint, state))
+        .filter(({ problem }) => problem !== undefined);
+      if (out.length === 0) return [];
+      const usable = usableOf(
+        states.map(([, state]) => ({ state })),
+        upstream.panicPercent,
+      );
+      const isPanic = usable.length === states.length;
+      return [{ upstream: upstream.key, endpoints: states.length, out, isPanic }];
+    });
+  }
+
+  #healthOf(upstream: string, endpoint: string, state: EndpointState): EndpointHealth {
+    const common = { upstream, endpoint, inFlight: state.inFlight, ejections: state.ejections };
+    if (state.isProbedOut) {
+      const found = this.#problems.get(`${upstream}|${endpoint}`) ?? 'no good answer';
+      return { ...common, problem: `its health check fails: ${found}` };
+    }
+    const backInMs = state.ejectedForMs;
+    if (backInMs === 0) return { ...common, problem: undefined };
+    return { ...common, problem: `it failed too often, last with ${state.lastError}`, backInMs };
+  }
+
+  /** The time that an endpoint is out ends here when nobody asks for it. */
+  #look(): void {
+    for (const { key, ejection } of this.#watched) {
+      if (!ejection) continue;
+      for (const state of this.rows.statesOf(key).values()) state.returnWhenDue(ejection.errors);
+    }
+    const { impaired } = this;
+    const seen = impaired
+      .map(({ upstream, isPanic, out }) => `${upstream} ${String(isPanic)} ${out.map(idOf).join()}`)
+      .join('\n');
+    if (seen === this.#seen) return;
+    this.#seen = seen;
+    this.onChange();
+  }
+
+  #createChecks(): HealthChecks {
+    const { logger, metrics } = this.#options;
+    const wire = new NetWire(({ code, error }) => {
+      logger.error({ code, err: error }, 'wire fault in a health check');
+    });
+    const wheel = new TimerWheel();
+    wheel.start();
+    this.#wheel = wheel;
+    const contexts = new SecureContexts();
+    const counters = new Float64Array(COUNTERS_LENGTH);
+    const streamEndpoints = new StreamEndpoints();
+    return new HealthChecks({
+      wire,
+      http: new UpstreamRegistry(
+        contexts,
+        httpConnectors({ wire, wheel, counters, buffers: new BufferPool({ debug: false }) }),
+      ),
+      streams: new UpstreamRegistry<StreamEndpoint>(contexts, (...endpoint) =>
+        streamEndpoints.create(...endpoint),
+      ),
+      onResult: ({ upstream }, { ms, problem }) => {
+        const result = problem === undefined ? 'success' : 'failure';
+        metrics.observe('probeLatency', ms / 1_000, { backend: backendNameOf(upstream), result });
+      },
+      onVerdict: (probed, problem) => {
+        this.#judge(probed, problem);
+      },
+    });
+  }
+
+  #judge({ upstream, endpoint }: ProbedEndpoint, problem: string | undefined): void {
+    const id = `${upstream}|${endpoint}`;
+    if (problem === undefined) this.#problems.delete(id);
+    else this.#problems.set(id, problem);
+    this.rows.stateOf(upstream, endpoint)?.setProbedOut(problem !== undefined);
+    this.#look();
+  }
+}
+
+function idOf({ endpoint }: EndpointHealth): string {
+  return endpoint;
+}

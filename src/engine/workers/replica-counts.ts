@@ -1,0 +1,161 @@
+import type { AccessControl, RateLimit } from '../../ir/access-control.js';
+import type { Logger } from '../../telemetry/logger.js';
+import { messageOf } from '../../util/errors.js';
+import { ToldCounts, type Untold } from '../access/rate-limit/told-counts.js';
+import { ProblemLog } from '../cache/tiers/problem-log.js';
+import type { RedisClient } from '../cache/tiers/redis/create-client.js';
+import type { RedisOptions } from '../cache/tiers/tier-options.js';
+
+/** How long a replica counts for itself before it tells the others, in ms. */
+const TURN_MS = 200;
+/** How often it is made sure that all replicas make the same keys. */
+const AGREE_MS = 10_000;
+/** Keys that are exchanged at a time: more of them would keep Redis and the process busy. */
+const MOST_KEYS = 5_000;
+/** Without a connection for so long, it is worth a word. */
+const PATIENCE_MS = 5_000;
+
+interface Shared {
+  readonly limit: RateLimit;
+  readonly counts: ToldCounts;
+}
+
+/**
+ * Rate limits that hold for all replicas: each counts for itself, and several times a second they exchange in Redis what they have
+ * counted, so no request waits for it. Without Redis each replica goes on alone.
+ */
+export class ReplicaCounts {
+  readonly #options: RedisOptions;
+  readonly #problems: ProblemLog;
+  #limits: readonly Shared[] = [];
+  #client: RedisClient | undefined;
+  #timer: NodeJS.Timeout | undefined;
+  /** What all replicas make their keys with. */
+  #seeds: readonly [number, number] | undefined;
+  #agreedAt = -Infinity;
+  #connectedAt = 0;
+  #lastError = 'it does not answer';
+  #closed = false;
+
+  constructor(options: RedisOptions, logger: Logger) {
+    this.#options = options;
+    this.#problems = new ProblemLog(logger);
+  }
+
+  /** From now on these are exchanged; `memoryOf` is where the workers count for a control. */
+  follow(
+    controls: readonly AccessControl[],
+    memoryOf: (control: string) => SharedArrayBuffer | undefined,
+  ): void {
+    this.#limits = controls.flatMap((limit) => {
+      if (limit.type !== 'rate-limit' || limit.requests === 0) return [];
+      const memory = memoryOf(limit.key);
+      return memory ? [{ limit, counts: new ToldCounts(memory) }] : [];
+    });
+    this.#useSeeds();
+    if (this.#limits.length > 0 && !this.#timer) this.#turnLater();
+  }
+
+  close(): void {
+    this.#closed = true;
+    clearTimeout(this.#timer);
+    this.#client?.disconnect();
+  }
+
+  #turnLater(): void {
+    if (this.#closed) return;
+    this.#timer = setTimeout(() => {
+      void this.#turn().finally(() => {
+        this.#turnLater();
+      });
+    }, TURN_MS).unref();
+  }
+
+  async #turn(): Promise<void> {
+    if (this.#limits.length === 0) return;
+    try {
+      const client = await this.#connect();
+      if (!client) return;
+      if (performance.now() - this.#agreedAt > AGREE_MS) await this.#agree(client);
+      await Promise.all(this.#limits.map((shared) => this.#exchange(client, shared)));
+      this.#problems.settle('rate limits hold for all replicas again');
+    } catch (error) {
+      // Agreeing is what tells whether it answers again, also when there is nothing to exchange.
+      this.#agreedAt = -Infinity;
+      if (!this.#closed) this.#report(messageOf(error));
+    }
+  }
+
+  #report(reason: string): void {
+    this.#problems.report('rate limits hold for each replica alone: Redis cannot be used', reason);
+  }
+
+  /** Undefined while there is no connection. The client takes a while to load: only who needs it pays. */
+  async #connect(): Promise<RedisClient | undefined> {
+    if (!this.#client) {
+      const { createClient } = await import('../cache/tiers/redis/create-client.js');
+      if (this.#closed) return undefined;
+      this.#client = createClient(this.#options);
+      this.#connectedAt = performance.now();
+      // It connects again by itself.
+      this.#client.on('error', (error) => (this.#lastError = messageOf(error)));
+    }
+    const now = performance.now();
+    if (this.#client.status === 'ready') {
+      this.#connectedAt = now;
+      return this.#client;
+    }
+    // Another server, or one that has lost everything, may be next.
+    this.#agreedAt = -Infinity;
+    if (now - this.#connectedAt > PATIENCE_MS) this.#report(this.#lastError);
+    return undefined;
+  }
+
+  /** The first replica says what keys are made with. */
+  async #agree(client: RedisClient): Promise<void> {
+    const key = `${this.#options.keyPrefix}:limits:seeds`;
+    const own = this.#seeds ?? this.#limits[0]?.counts.seeds ?? [0, 0];
+    await client.set(key, own.join(' '), 'NX');
+    const [a = NaN, b = NaN] = ((await client.get(key)) ?? '').split(' ').map(Number);
+    if (!Number.isInteger(a) || !Number.isInteger(b)) throw new Error(`${key} holds something else`);
+    this.#seeds = [a, b];
+    this.#useSeeds();
+    this.#agreedAt = performance.now();
+  }
+
+  #useSeeds(): void {
+    if (!this.#seeds) return;
+    for (const { counts } of this.#limits) counts.seeds = this.#seeds;
+  }
+
+  /** What is lost on the way is known to this replica alone. */
+  async #exchange(client: RedisClient, { limit, counts }: Shared): Promise<void> {
+    const now = Math.floor(Date.now() / limit.windowMs) | 0;
+    const untold = counts.take(now, MOST_KEYS);
+    await Promise.all(
+      [...new Set(untold.map(({ window }) => window))].map(async (window) => {
+        const own = untold.filter((one) => one.window === window);
+        const { totals, previous } = await this.#tell(client, limit, window, own);
+        own.forEach((one, index) => {
+          counts.learn(one, Number(totals[index]), Number(previous[index]));
+        });
+      }),
+    );
+  }
+
+  async #tell(client: RedisClient, limit: RateLimit, window: number, told: readonly Untold[]) {
+    // The braces keep the keys of a limit at one server of a cluster.
+    const keyOf = (of: number): string =>
+      `${this.#options.keyPrefix}:limits:{${limit.key}}:${String(limit.windowMs)}:${String(of)}`;
+    const pipeline = client.pipeline();
+    pipeline.hmget(keyOf(window - 1), ...told.map(({ key }) => key));
+    for (const { key, requests } of told) pipeline.hincrby(keyOf(window), key, requests);
+    pipeline.pexpire(keyOf(window), 3 * limit.windowMs);
+    const results = (await pipeline.exec()) ?? [];
+    const [previous, ...totals] = results.map(([error, result]) => {
+      if (error) throw error;
+      return result;
+    });
+    return { totals, previous: Array.isArray(previous) ? (previous as readonly unknown[]) : [] };
+  }
+}

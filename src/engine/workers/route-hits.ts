@@ -1,0 +1,25 @@
+import type { RouteHits } from '../../ir/cache-survey.js';
+import { CACHE_STATUSES, type CacheStatus } from '../../telemetry/traffic-counters.js';
+import type { TrafficSource } from '../../telemetry/traffic-metrics.js';
+
+/** Nobody waited for the backend to make an answer. */
+const HITS: ReadonlySet<CacheStatus> = new Set(['hit', 'nchit', 'rhit', 'phit', 'proxy-hit']);
+
+/** How well each route that caches does since this process began, behind all its Gateways; the busiest first. */
+export function routeHitsOf(source: TrafficSource): readonly RouteHits[] {
+  const routes = new Map<string, { requests: number; hits: number }>();
+  for (const [name, row] of source.rows('routes')) {
+    const [route = ''] = name.split('@');
+    const sum = routes.get(route) ?? { requests: 0, hits: 0 };
+    routes.set(route, sum);
+    for (const status of CACHE_STATUSES) {
+      const count = source.blocks().reduce((all, block) => all + block.readRouteCacheResult(row, status), 0);
+      sum.requests += count;
+      if (HITS.has(status)) sum.hits += count;
+    }
+  }
+  return [...routes]
+    .map(([route, sum]) => ({ route, ...sum }))
+    .filter(({ requests }) => requests > 0)
+    .sort((a, b) => b.requests - a.requests);
+}

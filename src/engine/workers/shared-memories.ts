@@ -1,0 +1,80 @@
+import { createControlMemory, joinControlMemory } from '../access/control-memory.js';
+import { forgetActive } from '../access/rate-limit/count-memory.js';
+import type { ConfigurationDelta, SectionDelta } from '../data-plane/configuration-delta.js';
+import { joinCounts, memoryOfCounts } from '../exchange/shared-counts.js';
+
+/** Memory by the key of the route or access control that counts in it. */
+export type CountMemories = readonly (readonly [key: string, memory: SharedArrayBuffer])[];
+
+/**
+ * What the workers count in together, for those that start later. A route or control that changes begins to count anew.
+ */
+export class SharedMemories {
+  readonly #ofRoutes = new Map<string, SharedArrayBuffer>();
+  readonly #ofControls = new Map<string, SharedArrayBuffer>();
+
+  /** For the routes and controls of a revision that is about to be served. */
+  static of({ routes, accessControls }: ConfigurationDelta): CountMemories {
+    return [...create(routes, memoryOfCounts), ...create(accessControls, createControlMemory)];
+  }
+
+  /** The revision is served. */
+  keep({ routes, accessControls }: ConfigurationDelta, memories: CountMemories): void {
+    const created = new Map(memories);
+    replace(this.#ofRoutes, routes, created);
+    replace(this.#ofControls, accessControls, created);
+  }
+
+  ofControl(key: string): SharedArrayBuffer | undefined {
+    return this.#ofControls.get(key);
+  }
+
+  all(): CountMemories {
+    return [...this.#ofRoutes, ...this.#ofControls];
+  }
+
+  /** Its requests have ended, and it cannot say so any more. */
+  workerLost(): void {
+    for (const memory of this.#ofControls.values()) forgetActive(memory);
+  }
+}
+
+/** In a worker: what a revision brings counts in these from now on. */
+export function joinMemories({ routes, accessControls }: ConfigurationDelta, memories: CountMemories): void {
+  const byKey = new Map(memories);
+  for (const route of routes?.upserts ?? []) {
+    const memory = byKey.get(route.key);
+    if (memory) joinCounts(route, memory);
+  }
+  for (const control of accessControls?.upserts ?? []) {
+    const memory = byKey.get(control.key);
+    if (memory) joinControlMemory(control, memory);
+  }
+}
+
+interface Keyed {
+  readonly key: string;
+}
+
+function create<T extends Keyed>(
+  section: SectionDelta<T> | undefined,
+  memoryOf: (element: T) => SharedArrayBuffer | undefined,
+): CountMemories {
+  return (section?.upserts ?? []).flatMap((element) => {
+    const memory = memoryOf(element);
+    return memory ? [[element.key, memory] as const] : [];
+  });
+}
+
+function replace(
+  kept: Map<string, SharedArrayBuffer>,
+  section: SectionDelta<Keyed> | undefined,
+  created: ReadonlyMap<string, SharedArrayBuffer>,
+): void {
+  for (const key of section?.removals ?? []) kept.delete(key);
+  for (const { key } of section?.upserts ?? []) {
+    const memory = created.get(key);
+    if (memory) kept.set(key, memory);
+    else kept.delete(key);
+  }
+}

@@ -1,0 +1,171 @@
+import { expect } from 'chai';
+import { pino } from 'pino';
+
+import { createCountMemory } from '../../../src/engine/access/rate-limit/count-memory.js';
+import { CountTable } from '../../../src/engine/access/rate-limit/count-table.js';
+import { RateGuard } from '../../../src/engine/access/rate-limit/rate-limit.js';
+import { ToldCounts } from '../../../src/engine/access/rate-limit/told-counts.js';
+import type { RedisOptions } from '../../../src/engine/cache/tiers/tier-options.js';
+import { createClient, type RedisClient } from '../../../src/engine/cache/tiers/redis/create-client.js';
+import { ReplicaCounts } from '../../../src/engine/workers/replica-counts.js';
+import { rateLimitOf } from '../../support/engine/access-fixture.js';
+import { FakeExchange } from '../../support/engine/fake-exchange.js';
+import { CachingPool } from '../../support/engine/caching-pool.js';
+import { needsRedis, RedisServer } from '../../support/redis-server.js';
+import { until } from '../../support/until.js';
+
+/** In a window that does not end before the tests do. */
+const LIMIT = rateLimitOf({ requests: 10, windowMs: 1e12 });
+
+/** One of several processes that count together. */
+class Replica {
+  readonly #memory = createCountMemory(true);
+  readonly #guard = new RateGuard(LIMIT, this.#memory);
+  readonly #counts: ReplicaCounts;
+  /** What it has logged. */
+  readonly lines: string[] = [];
+
+  constructor(redis: RedisOptions) {
+    this.#counts = new ReplicaCounts(redis, pino({ base: null }, { write: (line) => this.lines.push(line) }));
+    this.#counts.follow([LIMIT], () => this.#memory);
+  }
+
+  /** What keys are made with. */
+  get seeds(): string {
+    return new ToldCounts(this.#memory).seeds.join(' ');
+  }
+
+  /** How many of so many requests are let in. */
+  ask(requests: number, remoteAddress: string): number {
+    const exchanges = Array.from({ length: requests }, () => {
+      const exchange = new FakeExchange({}, { context: { remoteAddress } });
+      this.#guard.admit(exchange);
+      return exchange;
+    });
+    return exchanges.filter(({ refusedWith }) => refusedWith === undefined).length;
+  }
+
+  /** Requests of an address that it knows of. */
+  known(address: string): number {
+    const table = new CountTable(this.#memory);
+    table.addToKey(address);
+    return table.count(table.find(Math.floor(Date.now() / LIMIT.windowMs)), 1);
+  }
+
+  close(): void {
+    this.#counts.close();
+  }
+}
+
+describe('a rate limit of several replicas', function () {
+  this.timeout(30_000);
+  let server: RedisServer;
+  let one: Replica;
+  let other: Replica;
+  let redis: RedisClient;
+  let options: RedisOptions;
+
+  /** Waits until so many requests are known to all who ask. */
+  const told = (requests: number): Promise<void> =>
+    until(async () => {
+      const [key] = await redis.keys('test:limits:{*').catch(() => []);
+      const counts = key === undefined ? [] : await redis.hvals(key);
+      return counts.reduce((sum, count) => sum + Number(count), 0) === requests;
+    });
+
+  before(function () {
+    needsRedis(this);
+  });
+
+  beforeEach(async () => {
+    server = await RedisServer.start();
+    options = {
+      provider: 'redis',
+      client: 'standard',
+      endpoints: [{ host: '127.0.0.1', port: server.port }],
+      db: 0,
+      keyPrefix: 'test',
+      readTimeoutMs: 250,
+      writeTimeoutMs: 250,
+      connectTimeoutMs: 1_000,
+      retry: { minMs: 10, maxMs: 50 },
+    };
+    redis = createClient(options).on('error', () => undefined);
+    one = new Replica(options);
+    other = new Replica(options);
+    await until(() => one.seeds === other.seeds);
+  });
+
+  afterEach(async () => {
+    one.close();
+    other.close();
+    redis.disconnect();
+    await server.stop();
+  });
+
+  it('is one limit', async () => {
+    expect(one.ask(6, '192.0.2.1')).to.equal(6);
+    await told(6);
+    expect(other.ask(1, '192.0.2.1')).to.equal(1);
+    await until(() => other.known('192.0.2.1') === 7);
+    expect(other.ask(9, '192.0.2.1')).to.equal(3);
+    expect(other.ask(11, '192.0.2.2')).to.equal(10);
+  });
+
+  it('is what workers of several processes count with', async () => {
+    const start = async (): Promise<CachingPool> => {
+      const pool = new CachingPool({
+        workers: 1,
+        tier: options,
+        accessControls: [{ ...LIMIT, keys: ['header:x-client'] }],
+        origin: (_request, response) => response.end(),
+      });
+      await pool.start();
+      return pool;
+    };
+    const pools = await Promise.all([start(), start()]);
+    try {
+      // Who has told something makes the same keys as the others from then on.
+      for (const [index, pool] of pools.entries()) {
+        await pool.ask('/', { headers: { 'x-client': `first of ${String(index)}` } });
+        await told(index + 1);
+      }
+      const asking = { headers: { 'x-client': 'somebody' } };
+      const answers = await pools[0].askAll(6, '/', asking);
+      expect(answers.map(({ status }) => status)).to.deep.equal(Array(6).fill(200));
+      await told(8);
+      let admitted = 0;
+      while ((await pools[1].ask('/', asking)).status === 200) await told(8 + ++admitted);
+      // One more may come in before the answer of Redis.
+      expect(admitted).to.be.within(4, 5);
+    } finally {
+      await Promise.all(pools.map((pool) => pool.close()));
+    }
+  });
+
+  it('holds for each alone while Redis is gone, and for all when it is back with nothing in it', async () => {
+    await server.stop();
+    expect([one.ask(11, '192.0.2.1'), other.ask(11, '192.0.2.1')]).to.deep.equal([10, 10]);
+    expect([one.ask(6, '192.0.2.2'), other.ask(2, '192.0.2.2')]).to.deep.equal([6, 2]);
+    await server.run();
+    await told(28);
+    expect(other.ask(1, '192.0.2.2')).to.equal(1);
+    await until(() => other.known('192.0.2.2') === 9);
+    expect(other.ask(9, '192.0.2.2')).to.equal(1);
+  });
+
+  it('holds for each alone while Redis hangs, and counts nothing twice when it goes on', async () => {
+    server.signal('SIGSTOP');
+    expect(one.ask(2, '192.0.2.1')).to.equal(2);
+    await until(() => one.lines.length > 0);
+    expect(one.lines[0]).to.include('rate limits hold for each replica alone');
+    expect(one.ask(2, '192.0.2.1')).to.equal(2);
+    server.signal('SIGCONT');
+    await told(4);
+    other.ask(1, '192.0.2.1');
+    await until(() => other.known('192.0.2.1') === 5);
+    expect(other.ask(9, '192.0.2.1')).to.equal(5);
+    await until(() => one.lines.length === 2);
+    expect(one.lines[1]).to.include('rate limits hold for all replicas again');
+  });
+});

@@ -1,0 +1,48 @@
+import { FieldList } from '../../../src/engine/exchange/fields.js';
+import { PlainResponseHead, type RequestHead } from '../../../src/engine/exchange/heads.js';
+import { Piece } from '../../../src/engine/exchange/piece.js';
+import type { UpstreamHandler, UpstreamTarget } from '../../../src/engine/exchange/upstream.js';
+
+/** A service that the test plays. */
+export class PlayedService implements UpstreamTarget {
+  readonly key = 'u';
+  asked: RequestHead | undefined;
+  body = '';
+  aborted = false;
+  handler: UpstreamHandler | undefined;
+  unavailable = false;
+
+  choose(): ReturnType<UpstreamTarget['choose']> {
+    if (this.unavailable) return { status: 503, reason: 'no endpoint' };
+    const endpoint = { address: '10.0.0.9', port: 80 };
+    return {
+      endpoint,
+      retire: () => undefined,
+      close: () => undefined,
+      open: ({ head, piece }, handler) => {
+        this.asked = head;
+        this.body = piece.view().toString();
+        this.handler = handler;
+        return {
+          reused: false,
+          endpoint,
+          sendData: () => 0,
+          sendTrailers: () => undefined,
+          resume: () => undefined,
+          tunnelEnd: () => undefined,
+          abort: () => {
+            this.aborted = true;
+          },
+        };
+      },
+    };
+  }
+
+  answer(status: number, flat: string[] = [], body = ''): void {
+    const bytes = Buffer.from(body);
+    this.handler?.onUpstreamHead(
+      new PlainResponseHead(status, new FieldList(flat)),
+      new Piece().set(bytes, 0, bytes.length, true),
+    );
+  }
+}

@@ -1,0 +1,62 @@
+import { expect } from 'chai';
+
+import { EndpointBoard } from '../../../../src/engine/upstream/endpoint-board.js';
+import { EndpointRows } from '../../../../src/engine/workers/endpoint-rows.js';
+import type { Upstream } from '../../../../src/ir/upstream.js';
+
+describe('EndpointRows', () => {
+  let rows: EndpointRows;
+
+  beforeEach(() => {
+    rows = new EndpointRows(new EndpointBoard(EndpointBoard.allocate(1, 64), 0));
+  });
+
+  const upstream = (ports: readonly number[], extra: Partial<Upstream> = {}): Upstream => ({
+    key: 'u',
+    protocol: 'http',
+    endpoints: ports.map((port) => ({ address: '10.0.0.1', port })),
+    connectTimeoutMs: 1,
+    slowStartMs: 1_000,
+    ...extra,
+  });
+
+  function serve(...upserts: Upstream[]): ReturnType<EndpointRows['assign']> {
+    const delta = { upstreams: { upserts, removals: [] } };
+    const assigned = rows.assign(delta);
+    rows.settle(delta);
+    return assigned;
+  }
+
+  it('keep what is known of endpoints that stay, whoever comes and goes', () => {
+    const [[, before] = []] = serve(upstream([1, 2]));
+    rows.stateOf('u', '10.0.0.1:2')!.setProbedOut(true);
+    const [[, after] = []] = serve(upstream([2, 3]));
+    expect(after![0]).to.equal(before![1]);
+    expect(rows.stateOf('u', '10.0.0.1:2')!.isProbedOut).to.equal(true);
+    expect(rows.stateOf('u', '10.0.0.1:1')).to.equal(undefined);
+  });
+
+  it('let start slowly who comes later, and nobody of an upstream that is new', () => {
+    serve(upstream([1]));
+    expect(rows.stateOf('u', '10.0.0.1:1')!.warmth(60_000)).to.equal(1);
+    serve(upstream([1, 2]));
+    expect(rows.stateOf('u', '10.0.0.1:2')!.warmth(60_000)).to.equal(0.1);
+    expect(rows.stateOf('u', '10.0.0.1:1')!.warmth(60_000)).to.equal(1);
+  });
+
+  it('are for watched upstreams only', () => {
+    expect(serve(upstream([1], { slowStartMs: 0 }))).to.deep.equal([]);
+  });
+
+  it('forget what a refused revision would have had', () => {
+    const serving = upstream([1, 2]);
+    serve(serving);
+    const refused = {
+      upstreams: { upserts: [upstream([1, 3]), upstream([9], { key: 'new' })], removals: [] },
+    };
+    rows.assign(refused);
+    rows.discard(refused, [serving]);
+    expect([...rows.statesOf('u').keys()]).to.deep.equal(['10.0.0.1:1', '10.0.0.1:2']);
+    expect(rows.statesOf('new').size).to.equal(0);
+  });
+});
