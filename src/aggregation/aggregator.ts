@@ -40,6 +40,7 @@ export interface AggregatorInputs {
   readonly sources: readonly ResourceSource[];
   readonly installedKinds$: Observable<PassInput['installedKinds']>;
   readonly settings$: Observable<PassInput['settings']>;
+  readonly accessControls$: Observable<PassInput['accessControls']>;
 }
 
 export interface AggregatorSettings {
@@ -53,7 +54,7 @@ export class Aggregator {
   readonly outcomes$: Observable<PassOutcome>;
 
   constructor(
-    { sources, installedKinds$, settings$ }: AggregatorInputs,
+    { sources, installedKinds$, settings$, accessControls$ }: AggregatorInputs,
     pass: Pass,
     { debounceMs, scheduler = asyncScheduler }: AggregatorSettings,
   ) {
@@ -61,12 +62,13 @@ export class Aggregator {
     const snapshots$ = combineLatest(
       sources.map(({ kind, snapshots$ }) => snapshots$.pipe(map((objects) => [kind, objects] as const))),
     );
-    const input$ = combineLatest([snapshots$, installedKinds$, settings$]).pipe(
+    const input$ = combineLatest([snapshots$, installedKinds$, settings$, accessControls$]).pipe(
       debounce({ quietMs: debounceMs, maxMs: debounceMs * 5 }, scheduler),
-      map(([snapshots, installedKinds, settings]): PassInput => ({
+      map(([snapshots, installedKinds, settings, accessControls]): PassInput => ({
         cluster: toCluster(snapshots),
         installedKinds,
         settings,
+        accessControls,
       })),
     );
 

@@ -1,12 +1,15 @@
+import { setImmediate } from 'node:timers/promises';
+
+import { type ClusterSnapshot, EMPTY_CLUSTER } from '../apis/cluster-snapshot.js';
+import { approach } from './approach-cluster.js';
 import { describeChanges } from './describe-changes.js';
-import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import type { Kind } from '../apis/kinds.js';
 import { EMPTY_CONFIGURATION, type ProxyConfiguration } from '../ir/proxy-configuration.js';
 import type { ApplyResult, ProxyEngine } from '../ir/proxy-engine.js';
 import { overlayApplyResult, overlayRejection } from '../status/overlay-apply-result.js';
 import type { Logger } from '../telemetry/logger.js';
 import type { Metrics } from '../telemetry/metrics.js';
-import type { TranslationSettings } from '../translation/translate.js';
+import type { TranslationInput, TranslationSettings } from '../translation/translate.js';
 import type { Translation } from '../translation/translation.js';
 import { warning, type PlannedEvent } from '../planning/events.js';
 import type { StatusPlan, PlannedInfrastructure } from '../planning/status-plan.js';
@@ -19,6 +22,7 @@ export interface PassInput {
   /** Kinds whose objects can exist. */
   readonly installedKinds: ReadonlySet<Kind>;
   readonly settings: TranslationSettings;
+  readonly accessControls: TranslationInput['accessControls'];
 }
 
 /** What there is in, what to serve and to say out; pure but for its memory of unchanged parts. */
@@ -32,13 +36,14 @@ export interface PassOutcome {
   readonly statuses: StatusPlan;
   readonly events: readonly PlannedEvent[];
   readonly infrastructure: readonly PlannedInfrastructure[];
+  readonly obsoleteServices: readonly string[];
   /** Undefined when the engine refused the configuration: the last good one stays in service. */
   readonly result: ApplyResult | undefined;
 }
 
 export interface ControlPassDependencies {
   readonly translate: Translate;
-  readonly engine: ProxyEngine;
+  readonly engine: Pick<ProxyEngine, 'apply'>;
   readonly logger: Logger;
   readonly metrics: Metrics;
   readonly clock: Clock;
@@ -50,6 +55,7 @@ export class ControlPass {
   #served = EMPTY_CONFIGURATION;
   #revision = 0;
   #cluster: ClusterSnapshot | undefined;
+  #translated: PassInput | undefined;
 
   constructor(dependencies: ControlPassDependencies) {
     this.#dependencies = dependencies;
@@ -60,9 +66,9 @@ export class ControlPass {
     const { metrics, logger, clock } = this.#dependencies;
     const started = clock.now();
     const { cluster } = input;
-    const translation = this.#translate(input);
+    const translation = await this.#translate(input);
     if (!translation) return undefined;
-    const { configuration, statuses, events, infrastructure } = translation;
+    const { configuration, statuses, events, infrastructure, obsoleteServices } = translation;
     try {
       const result = await this.#apply(configuration);
       const seconds = (clock.now() - started) / 1000;
@@ -87,6 +93,7 @@ export class ControlPass {
         statuses: overlayApplyResult(statuses, result),
         events,
         infrastructure,
+        obsoleteServices,
         result,
       };
     } catch (error) {
@@ -100,15 +107,24 @@ export class ControlPass {
         statuses: overlayRejection(statuses, problem),
         events: [...events, ...rejections(statuses, problem)],
         infrastructure,
+        obsoleteServices,
         result: undefined,
       };
     }
   }
 
-  #translate(input: PassInput): Translation | undefined {
+  async #translate(input: PassInput): Promise<Translation | undefined> {
     const { translate, metrics, logger, clock } = this.#dependencies;
     const started = clock.now();
     try {
+      // Other settings are translated without a memory.
+      const known = this.#translated?.settings === input.settings ? this.#translated.cluster : EMPTY_CLUSTER;
+      for (const cluster of approach(known, input.cluster)) {
+        translate({ ...input, cluster });
+        // Whoever asks for something meanwhile, such as a probe, has a turn.
+        await setImmediate();
+      }
+      this.#translated = input;
       return translate(input);
     } catch (error) {
       metrics.increment('reconciles', { result: 'error' });

@@ -3,6 +3,7 @@ import type { Kind } from '../apis/kinds.js';
 import { isOfKind, type ObjectsByKind } from '../apis/objects.js';
 import { groupBy } from '../util/collections.js';
 import { changedKeys } from '../util/differences.js';
+import { amendMap } from '../util/versioned-map.js';
 import { amendDerived, derive, type ObjectChange } from './derive.js';
 import type { FileReading } from './file-reading.js';
 import type { FilesState } from './fold-files.js';
@@ -19,19 +20,18 @@ export function amendFiles(
 ): FilesState | undefined {
   const edit = readEdit(before, files);
   if (!edit) return undefined;
-  const objects = new Map(before.objects);
   const changes: ObjectChange[] = [];
   for (const [key, found] of edit.described) {
     const known = before.objects.get(key);
     const after = follow(known, found, now);
     if (after === known) continue;
-    objects.set(key, after);
     changes.push({ key, before: known, after });
   }
-  for (const key of edit.dropped) {
-    objects.delete(key);
-    changes.push({ key, before: before.objects.get(key), after: undefined });
-  }
+  for (const key of edit.dropped) changes.push({ key, before: before.objects.get(key), after: undefined });
+  const objects = amendMap(
+    before.objects,
+    changes.map(({ key, after }) => [key, after]),
+  );
   const derived = amendDerived(before.derived, objects, changes, now) ?? derive(before.derived, objects, now);
   // The problems of Services have lines.
   if (derived.problems.length > 0 || before.derived.problems.length > 0) return undefined;
@@ -117,10 +117,11 @@ function amendSnapshot<K extends Kind>(
   changes: readonly { readonly tracked: TrackedObject; readonly isGone: boolean }[],
 ): ReadonlyMap<string, ObjectsByKind[K]> {
   if (changes.length === 0) return before;
-  const amended = new Map(before);
-  for (const { tracked, isGone } of changes) {
-    if (isGone) amended.delete(tracked.id);
-    else if (isOfKind(kind, tracked.object)) amended.set(tracked.id, tracked.object);
-  }
-  return amended;
+  return amendMap(
+    before,
+    changes.map(({ tracked: { id, object }, isGone }) => [
+      id,
+      !isGone && isOfKind(kind, object) ? object : undefined,
+    ]),
+  );
 }

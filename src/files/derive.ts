@@ -96,13 +96,14 @@ function isService(tracked: TrackedObject | undefined): tracked is TrackedObject
   return tracked !== undefined && isOfKind('Service', tracked.object);
 }
 
-/** What is new is in a namespace that is known, and is nothing that could have been derived. */
-function isLocal({ before, after }: ObjectChange, { namespaces }: Derived): boolean {
+/** What is new is in a namespace that is known, and is nothing that was derived so far. */
+function isLocal({ key, before, after }: ObjectChange, { namespaces, objects }: Derived): boolean {
   if (!after) return false;
-  if (before) return true;
-  const { namespace, object } = after;
-  const isDerivable = isOfKind('EndpointSlice', object) || isOfKind('Namespace', object);
-  return !isDerivable && (namespace === '' || namespaces.has(namespace));
+  return before !== undefined || (!objects.has(key) && isKnownPlace(after, namespaces));
+}
+
+function isKnownPlace({ namespace }: TrackedObject, namespaces: Derived['namespaces']): boolean {
+  return namespace === '' || namespaces.has(namespace);
 }
 
 function followDerived(last: TrackedObject | undefined, read: ReadObject, now: string): TrackedObject {

@@ -1,8 +1,17 @@
-import { readdirSync, readFileSync, realpathSync, statSync, type Dirent, type Stats } from 'node:fs';
-import { dirname, extname, join, normalize } from 'node:path';
+import {
+  lstatSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  statSync,
+  type Dirent,
+  type Stats,
+} from 'node:fs';
+import { basename, dirname, extname, join, normalize, sep } from 'node:path';
 
 import { messageOf } from '../util/errors.js';
 import { shareStructure } from '../util/share-structure.js';
+import { amendMap } from '../util/versioned-map.js';
 import { decodeText } from './decode-text.js';
 import { joinDocuments, unreadableFile, type FileReading, type PlacedDocument } from './file-reading.js';
 import { readDocument, type DocumentReading } from './read-document.js';
@@ -56,18 +65,66 @@ export class FileReader {
     this.#options = { onDirectory: () => undefined, now: Date.now, graceMs: 250, ...options };
   }
 
-  /** `hints` are paths that may have changed; with one that is no known file, everything is looked at. */
+  /** `hints` are paths that may have changed; with one that may be more than a file, everything is looked at. */
   read(hints: readonly (string | undefined)[] = [undefined]): Contents {
-    const paths = hints.flatMap((hint) => (hint !== undefined && this.#known.has(hint) ? [hint] : []));
-    const walk = paths.length < hints.length ? this.#walk() : undefined;
+    const paths: string[] = [];
+    let isAll = false;
+    for (const hint of new Set(hints)) {
+      const files = this.#filesAt(hint);
+      if (files) paths.push(...files);
+      else isAll = true;
+    }
+    return isAll ? this.#readAll(new Set(paths)) : this.#readSome(paths);
+  }
+
+  /** The file that a hint means, if any; undefined: it may mean many. */
+  #filesAt(hint: string | undefined): readonly string[] | undefined {
+    if (hint === undefined) return undefined;
+    if (this.#known.has(hint)) return [hint];
+    const { directories, missing } = this.#contents;
+    const directory = dirname(hint);
+    // The system tells of a directory that goes or moves itself by its own name.
+    if (basename(hint) === basename(directory)) return undefined;
+    const isWithin = this.#roots.some((root) => hint.startsWith(root === '/' ? root : `${root}${sep}`));
+    if (missing || !isWithin || directories.has(hint) || !directories.has(directory)) return undefined;
+    const entry = entryOf(hint);
+    // A link may lead to a directory.
+    if (entry && !entry.isFile()) return undefined;
+    // Whoever replaces a file writes the new one beside it, under a name that is none of ours.
+    return entry && isOurs(basename(hint)) ? [hint] : [];
+  }
+
+  #readSome(paths: readonly string[]): Contents {
+    const { files, leaving } = this.#contents;
+    const before = this.#known;
+    const found = paths.map((file) => [file, this.#readFile(file, true) ?? this.#leaving(file)] as const);
+    const changes = found.filter(([file, known]) => before.get(file)?.reading !== known?.reading);
+    if (found.length > 0) this.#known = amendMap(before, found);
+    const touched = new Set(paths);
+    const stillLeaving = found.flatMap(([file, known]) => (known?.leavingSince === undefined ? [] : [file]));
+    return (this.#contents = {
+      ...this.#contents,
+      files:
+        changes.length === 0
+          ? files
+          : amendMap(
+              files,
+              changes.map(([file, known]) => [file, known?.reading]),
+            ),
+      leaving: [...leaving.filter((file) => !touched.has(file)), ...stillLeaving],
+    });
+  }
+
+  #readAll(hinted: ReadonlySet<string>): Contents {
+    const walk = this.#walk();
     // Under a root that is missing everything stays as it was.
-    const next = new Map(walk?.missing === false ? [] : this.#known);
-    for (const file of walk?.files ?? paths) {
-      const known = this.#readFile(file, paths.includes(file)) ?? this.#leaving(file);
+    const next = new Map(walk.missing ? this.#known : []);
+    for (const file of walk.files) {
+      const known = this.#readFile(file, hinted.has(file)) ?? this.#leaving(file);
       if (known) next.set(file, known);
       else next.delete(file);
     }
-    if (walk) this.#keepLeaving(next);
+    this.#keepLeaving(next);
     return this.#remember(next, walk);
   }
 
@@ -79,17 +136,15 @@ export class FileReader {
     }
   }
 
-  #remember(next: ReadonlyMap<string, KnownFile>, walk: Walk | undefined): Contents {
-    const { directories, missing: wasMissing } = this.#contents;
-    const missing = walk?.missing ?? wasMissing;
+  #remember(next: ReadonlyMap<string, KnownFile>, { directories, missing, absent }: Walk): Contents {
     const changed =
-      missing !== wasMissing ||
+      missing !== this.#contents.missing ||
       next.size !== this.#known.size ||
       [...next].some(([file, { reading }]) => this.#known.get(file)?.reading !== reading);
     this.#known = next;
     this.#contents = {
-      files: changed ? this.#readings(walk?.absent ?? []) : this.#contents.files,
-      directories: walk?.directories ?? directories,
+      files: changed ? this.#readings(absent) : this.#contents.files,
+      directories,
       missing,
       leaving: [...next].flatMap(([file, { leavingSince }]) => (leavingSince === undefined ? [] : [file])),
     };
@@ -130,11 +185,11 @@ export class FileReader {
     this.#options.onDirectory(directory);
     for (const entry of entriesOf(directory)) {
       const { name } = entry;
-      if (name.startsWith('.') || name === 'node_modules') continue;
+      if (isHidden(name)) continue;
       const path = join(directory, name);
       if (entry.isDirectory() || (entry.isSymbolicLink() && statOf(path)?.isDirectory()))
         this.#list(path, walk);
-      else if (EXTENSIONS.has(extname(name).toLowerCase())) walk.files.push(path);
+      else if (isOurs(name)) walk.files.push(path);
     }
   }
 
@@ -195,6 +250,14 @@ interface Walk {
   missing: boolean;
 }
 
+function isHidden(name: string): boolean {
+  return name.startsWith('.') || name === 'node_modules';
+}
+
+function isOurs(name: string): boolean {
+  return !isHidden(name) && EXTENSIONS.has(extname(name).toLowerCase());
+}
+
 function isSame(a: readonly PlacedDocument[], b: readonly PlacedDocument[]): boolean {
   return (
     a.length === b.length &&
@@ -209,6 +272,15 @@ function isSame(a: readonly PlacedDocument[], b: readonly PlacedDocument[]): boo
 function statOf(path: string): Stats | undefined {
   try {
     return statSync(path, { throwIfNoEntry: false });
+  } catch {
+    return undefined;
+  }
+}
+
+/** Of a link itself; undefined when there is nothing. */
+function entryOf(path: string): Stats | undefined {
+  try {
+    return lstatSync(path, { throwIfNoEntry: false });
   } catch {
     return undefined;
   }

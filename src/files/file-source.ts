@@ -1,10 +1,10 @@
-import { distinctUntilChanged, map, scan, shareReplay, type Observable } from 'rxjs';
+import { defer, distinctUntilChanged, map, scan, shareReplay, type Observable } from 'rxjs';
 
 import { KINDS, type Kind } from '../apis/kinds.js';
 import type { ObjectsByKind } from '../apis/objects.js';
 import type { ResourceSource } from '../kube/resource-source.js';
 import type { FileProblem } from './file-problem.js';
-import { inertPolicies } from './inert-policies.js';
+import { followInertPolicies } from './inert-policies.js';
 import { foldFiles, NO_FILES, type FilesState } from './fold-files.js';
 import { DEFAULT_TIMING, watchFiles, type WatchTiming } from './watch-files.js';
 
@@ -33,13 +33,16 @@ export class FileSource {
       scan((state, files) => foldFiles(state, files, appearance()), NO_FILES),
       shareReplay({ bufferSize: 1, refCount: true }),
     );
-    this.problems$ = this.state$.pipe(
-      map((state) => {
-        const inert = inertPolicies(state);
-        return inert.length === 0 ? state.problems : [...state.problems, ...inert];
-      }),
-      distinctUntilChanged(),
-    );
+    this.problems$ = defer(() => {
+      const inertPolicies = followInertPolicies();
+      return this.state$.pipe(
+        map((state) => {
+          const inert = inertPolicies(state);
+          return inert.length === 0 ? state.problems : [...state.problems, ...inert];
+        }),
+        distinctUntilChanged(),
+      );
+    });
   }
 
   sourceOf<K extends Kind>(kind: K): ResourceSource<ObjectsByKind[K]> {

@@ -56,11 +56,16 @@ export function foldAllFiles(
   const objects = new Map<string, TrackedObject>();
   const faulty = new Set<string>();
   const repeated = new Set<string>();
+  const standIns: Found[] = [];
   for (const reading of inOrder(files)) {
     problems.push(...reading.problems);
     for (const key of reading.faulty) faulty.add(key);
     for (const found of reading.objects) {
-      const { key } = found.read;
+      const { key, standsIn } = found.read;
+      if (standsIn) {
+        standIns.push(found);
+        continue;
+      }
       const earlier = objects.get(key);
       if (!earlier) objects.set(key, follow(before.objects.get(key), found, now));
       else repeated.add(key);
@@ -73,6 +78,7 @@ export function foldAllFiles(
     objects,
     (object) => faulty.has(object.key) || (files.get(object.found.file)?.unclear ?? false),
   );
+  for (const found of standIns) standIn(found, before, objects, now);
   const derived = derive(before.derived, objects, now);
   problems.push(...derived.problems);
   return {
@@ -84,6 +90,13 @@ export function foldAllFiles(
       problems.length === 0 && before.problems.length === 0 ? before.problems : sortProblems(problems),
     cluster: toCluster(before, groupBy([...objects.values(), ...derived.objects.values()], kindOf)),
   };
+}
+
+/** Puts something in the place of a faulty object of which there was no good version. */
+function standIn(found: Found, before: FilesState, objects: Map<string, TrackedObject>, now: string): void {
+  const { key } = found.read;
+  const held = objects.get(key);
+  if (!held || held.found.read.standsIn) objects.set(key, follow(before.objects.get(key), found, now));
 }
 
 function kindOf({ object }: TrackedObject): Kind {

@@ -1,11 +1,16 @@
+import { changedKeys } from '../util/differences.js';
 import { sortProblems, type FileProblem } from './file-problem.js';
+import type { FileReading } from './file-reading.js';
 import type { FilesState } from './fold-files.js';
 
 /**
  * Policies of other products for objects of ours: what they ask for (a login, a limit) does not happen here, which
  * nobody would notice before it matters.
  */
-export function inertPolicies({ files, objects }: FilesState): readonly FileProblem[] {
+export function inertPolicies({
+  files,
+  objects,
+}: Pick<FilesState, 'files' | 'objects'>): readonly FileProblem[] {
   const problems = [...files].flatMap(([file, { foreign }]) =>
     foreign.flatMap(({ line, targets, ...object }) => {
       const target = targets.find((key) => objects.has(key));
@@ -16,4 +21,19 @@ export function inertPolicies({ files, objects }: FilesState): readonly FileProb
     }),
   );
   return sortProblems(problems);
+}
+
+/** The same for one state after the other: mostly no file has such a policy. */
+export function followInertPolicies(): (state: FilesState) => readonly FileProblem[] {
+  let last: FilesState['files'] = new Map();
+  const withForeign = new Map<string, FileReading>();
+  return ({ files, objects }) => {
+    for (const file of changedKeys(last, files)) {
+      const reading = files.get(file);
+      if (reading && reading.foreign.length > 0) withForeign.set(file, reading);
+      else withForeign.delete(file);
+    }
+    last = files;
+    return withForeign.size === 0 ? [] : inertPolicies({ files: withForeign, objects });
+  };
 }

@@ -1,4 +1,5 @@
 import { isOfKind } from '../apis/objects.js';
+import { changedKeys } from '../util/differences.js';
 import { problemNameOf, type FileProblem } from './file-problem.js';
 import type { FilesState } from './fold-files.js';
 import { lineOf, type TrackedObject } from './tracked-object.js';
@@ -25,6 +26,32 @@ export function missingParents(state: FilesState): readonly FileProblem[] {
     if (!isDescribed(parent.kind, parent.key, state))
       problems.push(...problemOfMissing(parent, namedBy, state));
   return problems;
+}
+
+/** The same for one state after the other: while nobody misses a parent, only objects that changed may begin to. */
+export function followMissingParents(): (state: FilesState) => readonly FileProblem[] {
+  let complete: FilesState['objects'] | undefined;
+  return (state) => {
+    const { objects } = state;
+    const changed = complete && [...changedKeys(complete, objects)];
+    const isComplete = changed
+      ? changed.every((key) => !mayBeParent(key) && hasParents(objects.get(key), objects))
+      : [...objects.values()].every((tracked) => hasParents(tracked, objects));
+    complete = isComplete ? objects : undefined;
+    return isComplete ? [] : missingParents(state);
+  };
+}
+
+function mayBeParent(key: string): boolean {
+  return /^(?:Gateway|GatewayClass|ListenerSet)\//.test(key);
+}
+
+function hasParents(tracked: TrackedObject | undefined, objects: FilesState['objects']): boolean {
+  const parents = tracked && parentsOf(tracked);
+  return (
+    parents === undefined ||
+    (parents.length > 0 && parents.every(({ kind, key }) => objects.has(`${kind}/${key}`)))
+  );
 }
 
 const NO_PARENT = {

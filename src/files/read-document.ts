@@ -4,6 +4,7 @@ import type { AnyObject } from '../apis/objects.js';
 import { parseObject } from '../apis/validate.js';
 import { itemPath, type FieldProblem } from '../apis/validation/field-problem.js';
 import { toExactLength } from '../util/collections.js';
+import { closingPolicy } from './closing-policy.js';
 import type { FileProblem } from './file-problem.js';
 import { DEFAULT_NAMESPACE, objectKey } from './object-key.js';
 import { identify, NO_OBJECT, type RawObject } from './identify.js';
@@ -29,6 +30,8 @@ export interface ReadObject {
   /** `kind/namespace/name`, or `kind/name` for cluster-scoped kinds. */
   readonly key: string;
   readonly object: AnyObject;
+  /** The document is faulty: this counts where no version was good before. */
+  readonly standsIn?: true;
   /** Line within the document of a field of the object, or of the object for `''`. */
   readonly lineOf: (path: string) => number;
 }
@@ -162,15 +165,21 @@ function readObject(raw: RawObject, lineOf: (path: string) => number, builder: R
     return;
   }
   const { description } = identity;
-  const parsed = parseObject(description.kind, completed(raw, description), 'strict');
+  const whole = completed(raw, description);
+  const parsed = parseObject(description.kind, whole, 'strict');
   if ('problems' in parsed) {
     for (const problem of parsed.problems) report(problem);
     addFaulty(names, description, builder);
+    const object = closingPolicy(whole);
+    if (object) builder.objects.push({ key: keyOf(object), object, standsIn: true, lineOf });
     return;
   }
-  const { metadata }: KubernetesObject = parsed.object;
-  const key = objectKey(description.kind, metadata.namespace, metadata.name);
-  builder.objects.push({ key, object: parsed.object, lineOf });
+  builder.objects.push({ key: keyOf(parsed.object), object: parsed.object, lineOf });
+}
+
+function keyOf(object: AnyObject): string {
+  const { metadata }: KubernetesObject = object;
+  return objectKey(object.kind, metadata.namespace, metadata.name);
 }
 
 function addFaulty(

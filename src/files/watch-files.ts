@@ -1,6 +1,6 @@
 import { statSync, watch, type FSWatcher } from 'node:fs';
 import { join } from 'node:path';
-import { distinctUntilChanged, map, merge, Observable, of, Subject, timer } from 'rxjs';
+import { distinctUntilChanged, filter, map, merge, Observable, of, Subject, timer } from 'rxjs';
 
 import { FileReader, type Contents } from './file-reader.js';
 import type { FileReading } from './file-reading.js';
@@ -12,6 +12,10 @@ export interface WatchTiming extends BurstTimes {
   /** How soon a missing root, or a file that may be in the middle of being written, is looked at again. */
   readonly againMs: number;
 }
+
+/** Between two looks at everything there is so many times the time that one takes, which is long for thousands of files. */
+const REST = 50;
+const LONGEST_REST_MS = 60_000;
 
 export const DEFAULT_TIMING: WatchTiming = { quietMs: 10, maxMs: 250, pollMs: 10_000, againMs: 250 };
 
@@ -37,9 +41,13 @@ export function watchFiles(
     const batches = merge(
       of([undefined]),
       hints.pipe(gatherBursts(timing)),
-      timer(timing.pollMs, timing.pollMs).pipe(map(() => [undefined])),
+      timer(timing.pollMs, timing.pollMs).pipe(
+        filter(() => performance.now() >= restUntil),
+        map(() => [undefined]),
+      ),
     );
     let again: NodeJS.Timeout | undefined;
+    let restUntil = 0;
     const lookAgain = ({ missing, leaving }: Contents): void => {
       clearTimeout(again);
       if (!missing && leaving.length === 0) return;
@@ -49,7 +57,10 @@ export function watchFiles(
     };
     const reading = batches.pipe(
       map((batch) => {
+        const begun = performance.now();
         const contents = reader.read(batch);
+        const now = performance.now();
+        if (batch.includes(undefined)) restUntil = now + Math.min((now - begun) * REST, LONGEST_REST_MS);
         watches.keep(contents.directories);
         lookAgain(contents);
         return contents.files;

@@ -14,6 +14,7 @@ import {
   type PublishedAddresses,
   type PublishedPorts,
 } from './addresses/gateway-address.js';
+import { socketsOf } from './addresses/socket.js';
 import type { Verdict } from './conflicts/listener-conflicts.js';
 import {
   acceptGateway,
@@ -48,7 +49,7 @@ export class GraphBuilder {
   readonly #addresses: AddressAssigner;
   readonly #listeners = this.#memories.keep(new Memo<ListenerResolution>());
   readonly #examiner: RouteExaminer;
-  readonly #resolver = this.#memories.keep(new RouteResolver());
+  readonly #resolver = new RouteResolver();
   readonly #policies: PolicyResolver;
   readonly #gatewayResults = this.#memories.keep(new Memo<ResolvedGateway>());
   readonly #setResults = this.#memories.keep(new Memo<ResolvedListenerSet>());
@@ -167,7 +168,8 @@ function resolveEach(
   return listeners.map((node) => {
     const verdict = verdicts.get(node.key);
     if (verdict) return { node, verdict, served: false };
-    if (!address || !node.servable || node.notAccepted) return { node, served: false };
+    const isBound = address && socketsOf(node, address).length > 0;
+    if (!isBound || !node.servable || node.notAccepted) return { node, served: false };
     const unreachable = findUnreachable(node, address);
     return { node, served: true, ...(unreachable && { unreachable }) };
   });

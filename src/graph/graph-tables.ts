@@ -2,6 +2,7 @@ import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import type { BackendTrafficPolicy } from '../apis/gateway/backend-traffic-policy.js';
 import type { ReferenceGrant } from '../apis/gateway/reference-grant.js';
 import type { GraphContext } from './context.js';
+import { keepMap } from './memory/keep-map.js';
 import { RecordedMemo, type Tables } from './memory/lookup.js';
 import { Memories } from './memory/memories.js';
 import { sameItems } from './memory/memo.js';
@@ -117,11 +118,6 @@ function keepTables(before: Tables<Rows> | undefined, after: Tables<Rows>): Tabl
     listenerSets: keepMap(before.listenerSets, after.listenerSets),
   };
   return sameItems(Object.values(before), Object.values(kept)) ? before : kept;
-}
-
-function keepMap<V>(before: ReadonlyMap<string, V>, after: ReadonlyMap<string, V>): ReadonlyMap<string, V> {
-  const isSame = before.size === after.size && [...after].every(([key, value]) => before.get(key) === value);
-  return isSame ? before : after;
 }
 
 function servicesOf({ metadata, spec }: BackendTrafficPolicy): readonly string[] {

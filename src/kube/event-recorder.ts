@@ -125,7 +125,8 @@ export class EventRecorder {
     const isAway = error instanceof KubeApiError && isUnreached(error.status) && error.status !== 500;
     if (refused || (work.attempts >= MAX_ATTEMPTS && !isAway)) {
       const { kind, namespace, name } = object;
-      logger.warn({ kind, namespace, name, reason, problem: messageOf(error) }, 'event not recorded');
+      const problem = { kind, namespace, name, reason, problem: messageOf(error) };
+      logger[levelOf(error)](problem, 'event not recorded');
       return undefined;
     }
     const wanted = error instanceof KubeApiError ? (error.retryAfterMs ?? 0) : 0;
@@ -172,4 +173,9 @@ function eventName({ object, type, reason, message }: ObjectEvent): string {
 /** Kubernetes' Time has whole seconds. */
 function timestamp(ms: number): string {
   return new Date(ms).toISOString().replace(/\.\d+Z$/, 'Z');
+}
+
+/** Where everything is being deleted nobody misses an Event. */
+function levelOf(error: unknown): 'debug' | 'warn' {
+  return error instanceof KubeApiError && error.isOfLeavingNamespace ? 'debug' : 'warn';
 }

@@ -9,6 +9,7 @@ import {
 
 import type { KubernetesObject } from '../apis/meta.js';
 import { changedKeys } from '../util/differences.js';
+import { amendMap } from '../util/versioned-map.js';
 import { sameSnapshot } from './merge-snapshots.js';
 import type { ResourceSnapshot } from './resource-source.js';
 
@@ -51,13 +52,10 @@ function amend<T extends KubernetesObject>(
   if (isAllKept) return changed.size > 0 ? all : last.kept;
   const concerned = [...changed].filter((key) => accepted.has(key) || last.kept.has(key));
   if (concerned.length === 0) return last.kept;
-  const kept = new Map(last.kept);
-  for (const key of concerned) {
-    const object = accepted.get(key);
-    if (object) kept.set(key, object);
-    else kept.delete(key);
-  }
-  return kept;
+  return amendMap(
+    last.kept,
+    concerned.map((key) => [key, accepted.get(key)]),
+  );
 }
 
 /** Keeps the objects of some namespaces; waits for both. */

@@ -24,7 +24,7 @@ const CONTENT_TYPES: Readonly<Record<KubePatch['type'], string>> = {
 type Query = Readonly<Record<string, string | number | boolean | undefined>>;
 
 interface Call {
-  readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH';
+  readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
   readonly path: string;
   readonly query?: Query;
   readonly body?: object;
@@ -101,6 +101,15 @@ export class HttpKubeClient implements KubeClient {
       patch.type === 'apply' ? { fieldManager: patch.fieldManager, force: patch.force ?? false } : {};
     const contentType = CONTENT_TYPES[patch.type];
     return this.#json({ method: 'PATCH', path, query, body: patch.body, contentType, signal });
+  }
+
+  delete(
+    path: string,
+    { uid }: { readonly uid: string | undefined },
+    signal?: AbortSignal,
+  ): Promise<unknown> {
+    const body = { apiVersion: 'v1', kind: 'DeleteOptions', preconditions: { uid } };
+    return this.#json({ method: 'DELETE', path, body, signal });
   }
 
   close(): Promise<void> {

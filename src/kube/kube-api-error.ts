@@ -1,5 +1,5 @@
 import { OperatorError, type ErrorCode } from '../util/errors.js';
-import { numberAt, textAt } from './json.js';
+import { listAt, numberAt, textAt } from './json.js';
 
 export interface KubeApiFailure {
   /** HTTP status, 0 when no answer came. */
@@ -8,6 +8,8 @@ export interface KubeApiFailure {
   readonly reason: string;
   /** From the `Retry-After` header or the Status details. */
   readonly retryAfterMs?: number;
+  /** Reasons that the Status details give besides, for example `NamespaceTerminating`. */
+  readonly details?: readonly string[];
   readonly cause?: unknown;
 }
 
@@ -16,12 +18,19 @@ export class KubeApiError extends OperatorError {
   readonly status: number;
   readonly reason: string;
   readonly retryAfterMs: number | undefined;
+  readonly #details: readonly string[];
 
   constructor(message: string, failure: KubeApiFailure) {
     super(codeOf(failure.status), message, { cause: failure.cause });
     this.status = failure.status;
     this.reason = failure.reason;
     this.retryAfterMs = failure.retryAfterMs;
+    this.#details = failure.details ?? [];
+  }
+
+  /** Nothing new may be created where everything is being deleted. */
+  get isOfLeavingNamespace(): boolean {
+    return this.#details.includes('NamespaceTerminating');
   }
 }
 
@@ -44,6 +53,7 @@ export function refusal(request: string, status: number, body: unknown, retryAft
   return new KubeApiError(`${request}: ${message}`, {
     status,
     reason: reason === '' ? String(status) : reason,
+    details: listAt(body, 'details', 'causes').flatMap((cause) => textAt(cause, 'reason') ?? []),
     ...(Number.isFinite(seconds) && seconds >= 0 ? { retryAfterMs: seconds * 1000 } : {}),
   });
 }

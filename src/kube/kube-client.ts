@@ -16,6 +16,8 @@ export interface KubeClient {
   /** PUT; `body.metadata.resourceVersion` guards against lost updates. */
   replace(path: string, body: object, signal?: AbortSignal): Promise<unknown>;
   patch(path: string, patch: KubePatch, signal?: AbortSignal): Promise<unknown>;
+  /** Only while it is the object with that uid. */
+  delete(path: string, only: { readonly uid: string | undefined }, signal?: AbortSignal): Promise<unknown>;
   close(): Promise<void>;
 }
 

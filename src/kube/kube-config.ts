@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 
-import { KubeConfig } from '@kubernetes/client-node';
+import { KubeConfig } from '@kubernetes/client-node/dist/config.js';
 
 import { messageOf, OperatorError } from '../util/errors.js';
 

@@ -75,6 +75,9 @@ const WITH_STATUS: ReadonlySet<Kind> = new Set<Kind>([
   'BackendTLSPolicy',
   'XBackendTrafficPolicy',
   'TricksterCachePolicy',
+  'Ingress',
+  'TricksterTrafficPolicy',
+  'CachePurge',
 ]);
 
 const TLS_SECRETS: Selection = { fieldSelector: 'type=kubernetes.io/tls' };
@@ -121,12 +124,17 @@ export class KubeSources {
 
   #follow<K extends Kind>(kind: K): Observable<ResourceSnapshot<ObjectsByKind[K]>> {
     const description = describeKind(kind);
-    return followDiscovery(description, this.#options.discovery.served$, (served) => {
-      const inScope$ = this.#narrowed(served, this.#openAll(kind, served));
-      const published = kind === 'Service' ? (this.#options.publishedServices ?? []) : [];
-      if (this.#options.scope.mode === 'all' || published.length === 0) return inScope$;
-      return mergeSnapshots([inScope$, ...published.map((key) => this.#openOne(kind, served, key))]);
-    });
+    return followDiscovery(
+      description,
+      this.#options.discovery.served$,
+      (served) => {
+        const inScope$ = this.#narrowed(served, this.#openAll(kind, served));
+        const published = kind === 'Service' ? (this.#options.publishedServices ?? []) : [];
+        if (this.#options.scope.mode === 'all' || published.length === 0) return inScope$;
+        return mergeSnapshots([inScope$, ...published.map((key) => this.#openOne(kind, served, key))]);
+      },
+      this.#options.scheduler,
+    );
   }
 
   #openAll<K extends Kind>(kind: K, served: ServedKind): Observable<ResourceSnapshot<ObjectsByKind[K]>> {
@@ -212,6 +220,7 @@ export class KubeSources {
       onMissing: () => {
         discovery.probeSoon();
       },
+      mayBeForbidden: describeKind(kind).mayBeForbidden ?? false,
       ...(WITH_STATUS.has(kind) ? { observer: statuses.observer(kind) } : {}),
       ...(resyncMs === undefined ? {} : { resyncMs }),
       ...(backoff === undefined ? {} : { backoff }),

@@ -1,5 +1,7 @@
 import { keyOf, type KubernetesObject } from '../apis/meta.js';
 import { shareStructure } from '../util/share-structure.js';
+import { doAtOnce, doInTurns, type Steps } from '../util/steps.js';
+import { amendMap } from '../util/versioned-map.js';
 import { textAt } from './json.js';
 import type { ResourceSnapshot } from './resource-source.js';
 import type { RawObserver } from './status-cache.js';
@@ -27,6 +29,9 @@ interface StoredVersion<T> {
   readonly fault: ObjectFault | undefined;
 }
 
+/** Read within a few ms. */
+export const FEW_ITEMS = 50;
+
 const ABSENT: StoredVersion<never> = { version: '', uid: '', object: undefined, fault: undefined };
 
 /** The objects of one kind as last heard. Not a stream: the Reflector asks it after every list and event. */
@@ -34,6 +39,11 @@ export class ObjectStore<T extends KubernetesObject> {
   readonly #decode: Decode<T>;
   readonly #observer: RawObserver | undefined;
   readonly #entries = new Map<string, StoredVersion<T>>();
+  /** By key: those of the entries that have one. */
+  readonly #faults = new Map<string, ObjectFault>();
+  /** What the next snapshot has otherwise than the last. */
+  readonly #changes = new Map<string, T | undefined>();
+  #snapshot: ResourceSnapshot<T> = new Map<string, T>();
 
   constructor(decode: Decode<T>, observer: RawObserver | undefined) {
     this.#decode = decode;
@@ -42,9 +52,19 @@ export class ObjectStore<T extends KubernetesObject> {
 
   /** Makes a full list the content. Tells whether the snapshot or the faults differ from before. */
   replace(items: readonly unknown[]): boolean {
+    return doAtOnce(this.#replace(items));
+  }
+
+  /** The same for a list that takes long to read: others have their turn in between. Nothing else may be done meanwhile. */
+  replaceInTurns(items: readonly unknown[]): Promise<boolean> {
+    return doInTurns(this.#replace(items));
+  }
+
+  *#replace(items: readonly unknown[]): Steps<boolean> {
     let changed = false;
     const listed = new Set<string>();
-    for (const item of items) {
+    for (const [index, item] of items.entries()) {
+      if (index > 0 && index % FEW_ITEMS === 0) yield;
       const key = rawKey(item);
       if (key === undefined) continue;
       listed.add(key);
@@ -65,19 +85,13 @@ export class ObjectStore<T extends KubernetesObject> {
   }
 
   snapshot(): ResourceSnapshot<T> {
-    const snapshot = new Map<string, T>();
-    for (const [key, { object }] of this.#entries) {
-      if (object !== undefined) snapshot.set(key, object);
-    }
-    return snapshot;
+    this.#snapshot = amendMap(this.#snapshot, this.#changes);
+    this.#changes.clear();
+    return this.#snapshot;
   }
 
   faults(): ReadonlyMap<string, ObjectFault> {
-    const faults = new Map<string, ObjectFault>();
-    for (const [key, { fault }] of this.#entries) {
-      if (fault !== undefined) faults.set(key, fault);
-    }
-    return faults;
+    return new Map(this.#faults);
   }
 
   #put(key: string, raw: unknown): boolean {
@@ -91,8 +105,15 @@ export class ObjectStore<T extends KubernetesObject> {
 
     this.#observer?.seen(key, raw);
     const entry = { version, uid, ...this.#read(key, raw, sameOne ? before.object : undefined) };
-    this.#entries.set(key, entry);
+    this.#keep(key, entry);
     return entry.object !== before.object || entry.fault?.problem !== before.fault?.problem;
+  }
+
+  #keep(key: string, entry: StoredVersion<T>): void {
+    this.#entries.set(key, entry);
+    this.#changes.set(key, entry.object);
+    if (entry.fault) this.#faults.set(key, entry.fault);
+    else this.#faults.delete(key);
   }
 
   #read(key: string, raw: unknown, lastGood: T | undefined): Pick<StoredVersion<T>, 'object' | 'fault'> {
@@ -107,6 +128,8 @@ export class ObjectStore<T extends KubernetesObject> {
 
   #remove(key: string): boolean {
     this.#observer?.gone(key);
+    this.#changes.set(key, undefined);
+    this.#faults.delete(key);
     return this.#entries.delete(key);
   }
 }

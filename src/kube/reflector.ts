@@ -1,10 +1,12 @@
 import {
   asyncScheduler,
   BehaviorSubject,
+  catchError,
   concat,
   concatMap,
   defer,
   EMPTY,
+  from,
   mergeMap,
   of,
   repeat,
@@ -27,7 +29,7 @@ import type { BackoffLimits } from './backoff.js';
 import { isStatus, KubeApiError, WatchBrokenError } from './kube-api-error.js';
 import type { KubeMetrics, RelistReason } from './kube-metrics.js';
 import type { ListWatch } from './list-watch.js';
-import { ObjectStore, type Decode, type ObjectFault } from './object-store.js';
+import { type Decode, FEW_ITEMS, type ObjectFault, ObjectStore } from './object-store.js';
 import type { ResourceSnapshot, ResourceSource } from './resource-source.js';
 import { RetryPauses } from './retry-pauses.js';
 import type { RawObserver } from './status-cache.js';
@@ -40,6 +42,8 @@ export interface ReflectorOptions<T extends KubernetesObject> {
   readonly metrics: KubeMetrics;
   readonly logger: Logger;
   readonly observer?: RawObserver;
+  /** Without the permission to list there are no objects, until there is one. */
+  readonly mayBeForbidden?: boolean;
   /** The API server says that the kind is not there (any more). */
   readonly onMissing?: () => void;
   /** After how long everything is listed again as a backstop. 10 minutes, ±10 %. */
@@ -159,15 +163,28 @@ class ReflectorRun<T extends KubernetesObject> {
         if (resourceVersion === '') {
           return throwError(() => new WatchBrokenError('no-version', 'the list has no resourceVersion'));
         }
-        const changed = this.#store.replace(items);
-        this.#cursor = resourceVersion;
-        this.#resyncAt = this.#scheduler.now() + resyncMs * (0.9 + this.#random() / 5);
-        const first = !this.#listed;
-        this.#listed = true;
-        this.#health$.next({ synced: true });
-        return changed || first ? this.#publish() : EMPTY;
+        const replaced$ =
+          items.length > FEW_ITEMS ? from(this.#store.replaceInTurns(items)) : of(this.#store.replace(items));
+        return replaced$.pipe(
+          mergeMap((changed) => {
+            this.#cursor = resourceVersion;
+            this.#resyncAt = this.#scheduler.now() + resyncMs * (0.9 + this.#random() / 5);
+            const first = !this.#listed;
+            this.#listed = true;
+            this.#health$.next({ synced: true });
+            return changed || first ? this.#publish() : EMPTY;
+          }),
+        );
       }),
+      catchError((error: unknown) => this.#listFailed(error)),
     );
+  }
+
+  #listFailed(error: unknown): Observable<ResourceSnapshot<T>> {
+    const failure = throwError(() => (error instanceof Error ? error : new Error(messageOf(error))));
+    if (this.#listed || this.#options.mayBeForbidden !== true || !isStatus(error, 403)) return failure;
+    this.#listed = true;
+    return concat(this.#publish(), failure);
   }
 
   #watch(cursor: string): Observable<ResourceSnapshot<T>> {

@@ -7,8 +7,12 @@ export const EVENT_REASONS = {
   AddressNotAssigned: 'the published Service, or the AddressPool, has no address for the Gateway yet',
   AddressNotUsable: 'an address in `spec.addresses` is not one that can be given; the message names it',
   Conflicted: 'an older policy has the target; this one does nothing there',
+  EndpointsFailing:
+    'all endpoints of a Service fail their health checks or requests; they get requests all the same',
   HostnameConflict: 'a hostname belongs to somebody who was first; the message says to whom',
   Invalid: 'the policy has a value that cannot be used',
+  InvalidAnnotation:
+    'an annotation of an Ingress has a value that cannot be used; it counts as absent, and what it was to guard is closed',
   InvalidCACertificateRef: 'a CA of the policy is missing or unusable',
   InvalidCertificate:
     'a certificate or CA of a listener or Gateway is missing, unusable, or not permitted to be used',
@@ -29,6 +33,8 @@ export const EVENT_REASONS = {
   TargetNotFound: 'the target of a policy, the Gateway of a route or the class of a Gateway does not exist',
   TLSSecret:
     'a certificate is served, and somebody should look at it: it has expired, or it is not for the hostname',
+  UnsupportedAnnotation:
+    'an annotation of an Ingress asks for what is not done here; what it was to guard is closed',
   UnsupportedField: 'the API server knows a field that this version does not; what it asks for is not done',
   UnsupportedFilter: 'a rule has a part that cannot be honoured; its matches answer 500',
 } as const;
@@ -41,6 +47,8 @@ export interface PlannedEvent {
   readonly type: 'Warning' | 'Normal';
   readonly reason: EventReason;
   readonly message: string;
+  /** Name of the listener that it is about. */
+  readonly part?: string;
 }
 
 /** Tells of something that cannot be done, or will not do what its author expects. */

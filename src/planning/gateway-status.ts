@@ -84,7 +84,7 @@ function programmedListener(
   if (verdict) return verdict.programmed;
   if (!node.servable || node.notAccepted) return listenerConditions.notProgrammed();
   if (gateway.accepted.status !== 'True') return listenerConditions.gatewayNotAccepted();
-  return gateway.address.bind.length === 0
+  return socketKeysOf(node, gateway.address).length === 0
     ? listenerConditions.addressPending()
     : listenerConditions.notProgrammed();
 }

@@ -31,6 +31,11 @@ export function planEvents(graph: Graph, ofRoutes: readonly PlannedEvent[]): rea
       accepted.status === 'True' || gateways.length === 0 ? [] : [warningOf(ref, accepted)],
     ),
   ];
+  return inOrder(events);
+}
+
+/** Each once, as a plan has them. */
+export function inOrder(events: readonly PlannedEvent[]): readonly PlannedEvent[] {
   return distinct(events).sort(byObject);
 }
 
@@ -39,7 +44,7 @@ export function withMore(
   events: readonly PlannedEvent[],
   more: readonly PlannedEvent[],
 ): readonly PlannedEvent[] {
-  return more.length === 0 ? events : distinct([...events, ...more]).sort(byObject);
+  return more.length === 0 ? events : inOrder([...events, ...more]);
 }
 
 function classEvent(object: ObjectRef, accepted: Condition): PlannedEvent {
@@ -79,8 +84,10 @@ const CERTIFICATE_REASONS: ReadonlySet<string> = new Set([
 ]);
 
 function listenerEvents(object: ObjectRef, { node, verdict, unreachable }: ResolvedListener): PlannedEvent[] {
-  const say = (reason: EventReason, message: string): PlannedEvent =>
-    warning(object, reason, `Listener ${node.name}: ${message}`);
+  const say = (reason: EventReason, message: string): PlannedEvent => ({
+    ...warning(object, reason, `Listener ${node.name}: ${message}`),
+    part: node.name,
+  });
   const events: PlannedEvent[] = [];
   if (verdict) events.push(say(verdict.reason, verdict.conflicted.message));
   if (unreachable) events.push(say('PortUnavailable', unreachable.message));

@@ -8,11 +8,12 @@ export class InfrastructurePlanner {
   readonly #stable = new StableValues<PlannedInfrastructure>();
 
   plan({ gateways }: Graph): readonly PlannedInfrastructure[] {
-    const planned = gateways.flatMap(({ node, accepted }) => {
+    const planned = gateways.flatMap(({ node, accepted, address: { service } }) => {
       const { labels, annotations } = node.infrastructure;
       const isEmpty = Object.keys(labels).length === 0 && Object.keys(annotations).length === 0;
-      if (isEmpty || accepted.status !== 'True') return [];
-      return [this.#stable.keep(node.id, { gateway: node.ref, labels, annotations })];
+      if ((isEmpty && !service) || accepted.status !== 'True') return [];
+      const planned = { gateway: node.ref, labels, annotations, ...(service && { service }) };
+      return [this.#stable.keep(node.id, planned)];
     });
     this.#stable.endGeneration();
     return sortedBy(planned, ({ gateway }) => `${gateway.namespace}\0${gateway.name}`);

@@ -1,15 +1,17 @@
 import type { Kind } from '../apis/kinds.js';
-import { compareText } from '../util/collections.js';
-import { Interner } from '../util/interner.js';
+import { compareText, groupBy } from '../util/collections.js';
+import { shareStructure } from '../util/share-structure.js';
+import { keepMap } from '../graph/memory/keep-map.js';
 import { KeptOrder } from '../util/kept-order.js';
-import { planEvents, routeEvents, withMore } from './plan-events.js';
+import { planEvents, withMore } from './plan-events.js';
 import { PolicyStatusPlanner } from './plan-policy-statuses.js';
+import { RoutePlanner } from './route-planner.js';
 import type { ClassNode } from '../graph/nodes/gateway-class.js';
 import type { Graph, ResolvedGateway, ResolvedListenerSet } from '../graph/graph.js';
 import { gatewayConditionsOf, listenerStatusOf } from './gateway-status.js';
+import { JoinedLists } from '../graph/memory/joined-lists.js';
 import { Memories } from '../graph/memory/memories.js';
 import { Memo } from '../graph/memory/memo.js';
-import type { ResolvedRoute } from '../graph/nodes/route.js';
 import type { GraphSettings } from '../graph/settings.js';
 import type { PlannedEvent } from './events.js';
 import type { PlannedStatus } from './status-plan.js';
@@ -23,18 +25,14 @@ export interface PlannedStatuses {
   readonly events: readonly PlannedEvent[];
 }
 
-/** What is said about a route. */
-interface PlannedRoute {
-  readonly status: PlannedStatus;
-  readonly events: readonly PlannedEvent[];
-}
-
 /** What decides about listeners besides themselves. */
 interface Circumstances {
   readonly graph: Graph;
   readonly hasListenerSets: boolean;
-  /** With listeners of other Gateways. */
-  readonly overlaps: TlsOverlaps;
+  /** By Gateway. */
+  readonly siblings: ReadonlyMap<string, readonly ResolvedListenerSet[]>;
+  /** Of all listeners of a Gateway, among themselves and with those of others. */
+  readonly overlapsOf: (gateway: ResolvedGateway) => TlsOverlaps;
 }
 
 /** Says what the status of every object should be; the same object while nothing of it changed. */
@@ -44,49 +42,51 @@ export class StatusPlanner {
   readonly #classes = this.#memories.keep(new Memo<PlannedStatus>());
   readonly #gateways = this.#memories.keep(new Memo<PlannedStatus>());
   readonly #listenerSets = this.#memories.keep(new Memo<PlannedStatus>());
-  readonly #routes = this.#memories.keep(new Memo<PlannedRoute>());
+  readonly #routes: RoutePlanner;
   readonly #traffic = this.#memories.keep(new Memo<PlannedStatus>());
   readonly #events = this.#memories.keep(new Memo<readonly PlannedEvent[]>());
-  readonly #overlaps = this.#memories.keep(new Memo<TlsOverlaps>());
+  readonly #overlapsAcross = this.#memories.keep(new Memo<TlsOverlaps>(keepConditions));
+  readonly #overlaps = this.#memories.keep(new Memo<TlsOverlaps>(keepConditions));
+  readonly #statuses = new JoinedLists<PlannedStatus>();
   readonly #order = new KeptOrder(byObject);
   readonly #policies: PolicyStatusPlanner;
-  readonly #interner = new Interner();
 
   constructor(settings: GraphSettings) {
     this.#settings = settings;
+    this.#routes = new RoutePlanner(settings.controllerName);
     this.#policies = new PolicyStatusPlanner(settings.controllerName);
   }
 
   plan(graph: Graph, { installedKinds }: { readonly installedKinds: ReadonlySet<Kind> }): PlannedStatuses {
     const features = supportedFeatures(installedKinds);
-    const siblings = new Map<string, ResolvedListenerSet[]>();
-    for (const set of graph.listenerSets) {
-      const sets = siblings.get(set.node.gateway);
-      if (sets) sets.push(set);
-      else siblings.set(set.node.gateway, [set]);
-    }
+    const siblings = groupBy(graph.listenerSets, ({ node }) => node.gateway);
+    const across = this.#overlapsAcross.get('all', [...graph.gateways, ...graph.listenerSets], () =>
+      overlapsAcross(graph),
+    );
     const circumstances: Circumstances = {
       graph,
       hasListenerSets: installedKinds.has('ListenerSet'),
-      overlaps: this.#overlaps.get('all', [...graph.gateways, ...graph.listenerSets], () =>
-        overlapsAcross(graph),
-      ),
+      siblings,
+      overlapsOf: (gateway) => {
+        const sets = siblings.get(gateway.node.id) ?? [];
+        return this.#overlaps.get(gateway.node.id, [across, gateway, ...sets], () => {
+          const listeners = [gateway, ...sets].flatMap((owner) => owner.listeners);
+          return new Map([...overlapsWithin(listeners), ...across]);
+        });
+      },
     };
     const policies = this.#policies.plan(graph.policies);
-    const routes = graph.routes.map((route) => this.#planRoute(route));
-    const statuses = [
+    const ofRoutes = this.#routes.plan(graph.routes);
+    const others = [
       ...graph.classes.map((node) => this.#planClass(node, features)),
-      ...graph.gateways.map((gateway) =>
-        this.#planGateway(gateway, siblings.get(gateway.node.id) ?? [], circumstances),
-      ),
-      ...this.#planListenerSets(circumstances, siblings),
-      ...routes.map(({ status }) => status),
+      ...graph.gateways.map((gateway) => this.#planGateway(gateway, circumstances)),
+      ...this.#planListenerSets(circumstances),
       ...policies.statuses,
       ...graph.policies.traffic.map((node) => this.#planTraffic(node)),
     ];
-    const events = withMore(this.#planEvents(graph, routes), policies.events);
+    const events = withMore(this.#planEvents(graph, ofRoutes.events), policies.events);
     this.#memories.endGeneration();
-    return { statuses: this.#order.sort(statuses), events };
+    return { statuses: this.#order.sort(this.#statuses.of([ofRoutes.statuses, others])), events };
   }
 
   #planClass(node: ClassNode, features: readonly string[]): PlannedStatus {
@@ -99,10 +99,11 @@ export class StatusPlanner {
 
   #planGateway(
     gateway: ResolvedGateway,
-    sets: readonly ResolvedListenerSet[],
-    { graph, hasListenerSets, overlaps: across }: Circumstances,
+    { graph, hasListenerSets, siblings, overlapsOf }: Circumstances,
   ): PlannedStatus {
     const { node, address, listeners } = gateway;
+    const sets = siblings.get(node.id) ?? [];
+    const overlaps = overlapsOf(gateway);
     const counts = listeners.map((one) => graph.attachedRoutes.get(one.node.key) ?? 0);
     const attachedSets = hasListenerSets ? (graph.attachedListenerSets.get(node.id) ?? 0) : undefined;
     const inputs = [
@@ -110,13 +111,9 @@ export class StatusPlanner {
       attachedSets,
       ...counts,
       ...sets,
-      ...listeners.map((one) => across.get(one.node.key)),
+      ...listeners.map((one) => overlaps.get(one.node.key)),
     ];
     return this.#gateways.get(node.id, inputs, () => {
-      const overlaps = new Map([
-        ...overlapsWithin([...listeners, ...sets.flatMap((set) => set.listeners)]),
-        ...across,
-      ]);
       return {
         object: node.ref,
         generation: node.generation,
@@ -134,34 +131,25 @@ export class StatusPlanner {
     });
   }
 
-  #planListenerSets(
-    circumstances: Circumstances,
-    siblings: ReadonlyMap<string, readonly ResolvedListenerSet[]>,
-  ): readonly PlannedStatus[] {
+  #planListenerSets(circumstances: Circumstances): readonly PlannedStatus[] {
     const { gateways: all, listenerSets } = circumstances.graph;
     const gateways = new Map(all.map((gateway) => [gateway.node.id, gateway]));
     return listenerSets.flatMap((set) => {
       const gateway = gateways.get(set.node.gateway);
-      if (!gateway) return [];
-      return [
-        this.#planListenerSet(set, { gateway, sets: siblings.get(gateway.node.id) ?? [] }, circumstances),
-      ];
+      return gateway ? [this.#planListenerSet(set, gateway, circumstances)] : [];
     });
   }
 
   #planListenerSet(
     set: ResolvedListenerSet,
-    { gateway, sets }: { readonly gateway: ResolvedGateway; readonly sets: readonly ResolvedListenerSet[] },
-    { graph, overlaps: across }: Circumstances,
+    gateway: ResolvedGateway,
+    { graph, overlapsOf }: Circumstances,
   ): PlannedStatus {
     const { node, accepted, programmed, listeners } = set;
+    const overlaps = overlapsOf(gateway);
     const counts = listeners.map((one) => graph.attachedRoutes.get(one.node.key) ?? 0);
-    const inputs = [set, gateway, ...counts, ...sets, ...listeners.map((one) => across.get(one.node.key))];
+    const inputs = [set, gateway, ...counts, ...listeners.map((one) => overlaps.get(one.node.key))];
     return this.#listenerSets.get(node.id, inputs, () => {
-      const overlaps = new Map([
-        ...overlapsWithin([...gateway.listeners, ...sets.flatMap((one) => one.listeners)]),
-        ...across,
-      ]);
       return {
         object: node.ref,
         generation: node.generation,
@@ -176,25 +164,6 @@ export class StatusPlanner {
     });
   }
 
-  #planRoute(resolved: ResolvedRoute): PlannedRoute {
-    const { route, parents } = resolved;
-    return this.#routes.get(route.key, [resolved], () => ({
-      status: {
-        object: route.ref,
-        generation: route.generation,
-        status: this.#interner.of({
-          shape: 'route' as const,
-          parents: parents.map(({ ref, conditions }) => ({
-            parentRef: ref,
-            controllerName: this.#settings.controllerName,
-            conditions,
-          })),
-        }),
-      },
-      events: routeEvents(resolved),
-    }));
-  }
-
   #planTraffic(node: TrafficPolicyNode): PlannedStatus {
     const { ref, generation } = node;
     return this.#traffic.get(`${ref.namespace}/${ref.name}`, [node], () => ({
@@ -204,8 +173,7 @@ export class StatusPlanner {
     }));
   }
 
-  #planEvents(graph: Graph, routes: readonly PlannedRoute[]): readonly PlannedEvent[] {
-    const ofRoutes = routes.flatMap(({ events }) => events);
+  #planEvents(graph: Graph, ofRoutes: readonly PlannedEvent[]): readonly PlannedEvent[] {
     const inputs = [
       ...graph.classes,
       ...graph.gateways,
@@ -218,7 +186,16 @@ export class StatusPlanner {
   }
 }
 
-function byObject(a: PlannedStatus, b: PlannedStatus): number {
+/** Those that equal their predecessors are the same objects. */
+function keepConditions(before: TlsOverlaps | undefined, after: TlsOverlaps): TlsOverlaps {
+  const kept = [...after].map(
+    ([key, condition]) => [key, shareStructure(before?.get(key), condition)] as const,
+  );
+  return keepMap(before ?? after, new Map(kept));
+}
+
+/** The order of the plan. */
+export function byObject(a: PlannedStatus, b: PlannedStatus): number {
   return (
     compareText(a.object.kind, b.object.kind) ||
     compareText(a.object.namespace, b.object.namespace) ||

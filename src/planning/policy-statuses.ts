@@ -1,11 +1,12 @@
 import { GATEWAY_GROUP } from '../apis/groups.js';
 import type { CachePolicyReach } from '../graph/policies/policies.js';
 import type { TrafficPolicyNode } from '../graph/policies/traffic-policy.js';
-import type { CachePolicyNode, CachePolicyTarget } from '../graph/policies/cache-policy.js';
-import { cachingFieldsOf, type CacheSettings } from '../graph/policies/cache-settings.js';
+import type { CachePolicyNode } from '../graph/policies/cache-policy.js';
 import { cachePolicyConditions } from '../graph/conditions/cache-policy.js';
 import type { Condition } from '../apis/meta.js';
-import { describeTarget, type CachePolicyResolution } from '../graph/policies/resolve-cache-policies.js';
+import { describeTarget, type PolicyTarget } from '../graph/policies/policy-target.js';
+import type { CachePolicyResolution } from '../graph/policies/resolve-cache-policies.js';
+import type { TricksterTrafficNode } from '../graph/policies/trickster-traffic/trickster-traffic-node.js';
 import { ignoredFieldEvents } from './plan-events.js';
 import { warningOf, type PlannedEvent } from './events.js';
 import type { AncestorStatus } from './status-plan.js';
@@ -19,35 +20,41 @@ export function cachePolicyAncestors(
   controllerName: string,
 ): readonly AncestorStatus[] {
   const conditions = accepted.get(node) ?? [];
-  const entries = new Map<string, AncestorStatus>();
-  for (const [index, target] of node.targets.entries()) {
+  return entryForEach(node.targets, controllerName, (target, index) => {
     const verdict = conditions[index] ?? cachePolicyConditions.accepted();
     const effective =
       verdict.status === 'True'
-        ? effectiveOf(target, node.settings, reach)
+        ? effectiveOf(target, node.cachingFields, reach)
         : cachePolicyConditions.notAccepted();
+    return [verdict, effective, node.resolvedRefs];
+  });
+}
+
+/** A target that is named twice has one entry. */
+export function entryForEach(
+  targets: readonly PolicyTarget[],
+  controllerName: string,
+  conditionsOf: (target: PolicyTarget, index: number) => readonly Condition[],
+): readonly AncestorStatus[] {
+  const entries = new Map<string, AncestorStatus>();
+  for (const [index, target] of targets.entries()) {
     const { ancestor: ancestorRef, key } = target;
-    // A target that is named twice has one entry.
     if (!entries.has(key))
-      entries.set(key, {
-        ancestorRef,
-        controllerName,
-        conditions: [verdict, effective, node.resolvedRefs],
-      });
+      entries.set(key, { ancestorRef, controllerName, conditions: conditionsOf(target, index) });
   }
   return [...entries.values()];
 }
 
 /** Tells an inert policy from a working one. */
 function effectiveOf(
-  target: CachePolicyTarget,
-  settings: CacheSettings,
+  target: PolicyTarget,
+  cachingFields: readonly string[],
   { reached, effective, caching }: CachePolicyReach,
 ): Condition {
   const name = describeTarget(target);
   if (!reached.has(target.key)) return cachePolicyConditions.notClaimed(name);
   if (!effective.has(target.key)) return cachePolicyConditions.overridden(name);
-  const idle = caching.has(target.key) ? [] : cachingFieldsOf(settings);
+  const idle = caching.has(target.key) ? [] : cachingFields;
   return idle.length > 0
     ? cachePolicyConditions.notCaching(idle.join(', '), name)
     : cachePolicyConditions.effective();
@@ -70,7 +77,7 @@ export function trafficPolicyAncestors(
 
 /** A Warning for each ancestor at which the policy is not accepted or has a bad reference. */
 export function policyEvents(
-  node: CachePolicyNode | BackendTlsNode,
+  node: CachePolicyNode | TricksterTrafficNode | BackendTlsNode,
   ancestors: readonly AncestorStatus[],
 ): readonly PlannedEvent[] {
   if (ancestors.length === 0) return [];

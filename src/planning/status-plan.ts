@@ -1,6 +1,7 @@
 import type { Condition } from '../apis/meta.js';
 import type { ObjectRef, ParentReference } from '../apis/object-ref.js';
 import type { StatusAddress } from '../graph/addresses/gateway-address.js';
+import type { OwnService } from '../graph/addresses/own-services.js';
 
 /**
  * What the status of every object we own should say, as translation sees it: `Programmed` is as if every listener
@@ -17,7 +18,14 @@ export interface PlannedStatus {
 }
 
 export type DesiredStatus =
-  GatewayClassStatus | GatewayStatus | ListenerSetStatus | RouteStatus | PolicyStatus;
+  GatewayClassStatus | GatewayStatus | ListenerSetStatus | RouteStatus | PolicyStatus | IngressStatus;
+
+/** An Ingress has no place for conditions: they are shown by this process, and told as Events. */
+export interface IngressStatus {
+  readonly shape: 'ingress';
+  readonly addresses: readonly StatusAddress[];
+  readonly conditions: readonly Condition[];
+}
 
 export interface GatewayClassStatus {
   readonly shape: 'gatewayclass';
@@ -76,11 +84,12 @@ export interface AncestorStatus {
 }
 
 /**
- * `spec.infrastructure` of a Gateway: labels and annotations that the objects made for it must carry (GEP-1867).
- * Only of Gateways that give some.
+ * What is made for a Gateway: labels and annotations that it must carry (GEP-1867), and the Service that is the Gateway's
+ * address where its class wants one for each. Only of Gateways with any of it.
  */
 export interface PlannedInfrastructure {
   readonly gateway: ObjectRef;
   readonly labels: Readonly<Record<string, string>>;
   readonly annotations: Readonly<Record<string, string>>;
+  readonly service?: OwnService;
 }

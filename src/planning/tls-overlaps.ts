@@ -4,7 +4,9 @@ import { listenerConditions } from '../graph/conditions/listener.js';
 import { compareListeners } from '../graph/conflicts/precedence.js';
 import type { Graph, ResolvedListener } from '../graph/graph.js';
 import type { ListenerNode } from '../graph/nodes/listener.js';
-import { intersectHostnames, printHostname } from '../graph/references/hostname.js';
+import { printHostname } from '../graph/references/hostname.js';
+import { groupBy } from '../util/collections.js';
+import { NameOverlaps } from './name-overlaps.js';
 
 /** Conditions OverlappingTLSConfig by listener key. */
 export type TlsOverlaps = ReadonlyMap<string, Condition>;
@@ -16,17 +18,18 @@ export type TlsOverlaps = ReadonlyMap<string, Condition>;
 export function overlapsWithin(listeners: readonly ResolvedListener[]): TlsOverlaps {
   const overlaps = new Map<string, Condition>();
   const tls = listeners.filter(({ node, verdict }) => node.tls?.mode === 'terminate' && !verdict);
-  if (tls.length < 2) return overlaps;
-  for (const { node } of tls) {
-    const others = tls.filter((other) => other.node !== node && other.node.port === node.port);
-    const hostnames = others
-      .filter((other) => intersectHostnames(other.node.hostname, node.hostname) !== undefined)
-      .map((other) => printHostname(other.node.hostname));
-    const names = commonNames(node.tls?.certificates ?? [], others);
-    if (hostnames.length > 0) {
-      overlaps.set(node.key, listenerConditions.overlappingHostnames([...new Set(hostnames)].sort()));
-    } else if (names.length > 0) {
-      overlaps.set(node.key, listenerConditions.overlappingCertificates(names));
+  for (const onPort of groupBy(tls, ({ node }) => node.port).values()) {
+    if (onPort.length < 2) continue;
+    const hostnames = new NameOverlaps(onPort.map(({ node }) => [node.hostname]));
+    const certified = new NameOverlaps(onPort.map(namesOfCertificates));
+    for (const listener of onPort) {
+      const { key, hostname } = listener.node;
+      const met = hostnames.metBy(hostname).map(printHostname);
+      const own = namesOfCertificates(listener);
+      const shared = met.length > 0 ? [] : own.filter((name) => certified.meetsOthers(name, own));
+      if (met.length > 0) overlaps.set(key, listenerConditions.overlappingHostnames(met.sort()));
+      else if (shared.length > 0)
+        overlaps.set(key, listenerConditions.overlappingCertificates([...new Set(shared)].sort()));
     }
   }
   return overlaps;
@@ -78,20 +81,7 @@ function nameOf({ name, owner }: ListenerNode): string {
   return `listener ${name} of ${owner.kind} ${owner.namespace}/${owner.name}`;
 }
 
-type Certificates = NonNullable<ListenerNode['tls']>['certificates'];
-
-/** DNS names for which the certificates of other listeners are good as well. */
-function commonNames(own: Certificates, others: readonly ResolvedListener[]): readonly string[] {
-  const common = new Set<string>();
-  for (const { pair } of own) {
-    for (const name of pair?.names ?? []) {
-      const isShared = others.some((other) =>
-        other.node.tls?.certificates.some((one) =>
-          one.pair?.names.some((theirs) => intersectHostnames(name, theirs) !== undefined),
-        ),
-      );
-      if (isShared) common.add(name);
-    }
-  }
-  return [...common].sort();
+/** DNS names for which the certificates of a listener are good. */
+function namesOfCertificates({ node: { tls } }: ResolvedListener): readonly string[] {
+  return (tls?.certificates ?? []).flatMap(({ pair }) => pair?.names ?? []);
 }

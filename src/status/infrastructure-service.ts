@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 
+import { GATEWAY_ANNOTATION, type OwnService } from '../graph/addresses/own-services.js';
 import type { PlannedInfrastructure } from '../planning/status-plan.js';
 
 const GATEWAY_NAME_LABEL = 'gateway.networking.k8s.io/gateway-name';
@@ -28,6 +29,31 @@ export function infrastructureService(
       ownerReferences: [{ apiVersion, kind, name, uid }],
     },
     spec: { clusterIP: 'None' },
+  };
+}
+
+/**
+ * The Service that is the address of one Gateway. It is where the pods are, so the Gateway cannot own it: whoever leads
+ * deletes it when its Gateway is gone.
+ */
+export function addressService(
+  { gateway, labels, annotations }: PlannedInfrastructure,
+  { namespace, name, selector, ports }: OwnService,
+) {
+  return {
+    apiVersion: 'v1',
+    kind: 'Service',
+    metadata: {
+      name,
+      namespace,
+      labels: { ...labels, [GATEWAY_NAME_LABEL]: labelValue(gateway.name) },
+      annotations: { ...annotations, [GATEWAY_ANNOTATION]: `${gateway.namespace}/${gateway.name}` },
+    },
+    spec: {
+      type: 'LoadBalancer',
+      selector,
+      ports: ports.map((one) => ({ ...one, name: `${one.protocol.toLowerCase()}-${String(one.port)}` })),
+    },
   };
 }
 

@@ -2,6 +2,7 @@ import type { Observable, Subscription } from 'rxjs';
 
 import type { PlannedInfrastructure } from '../planning/status-plan.js';
 import { backoffMs } from '../kube/backoff.js';
+import { isStatus } from '../kube/kube-api-error.js';
 import type { KubeClient } from '../kube/kube-client.js';
 import type { Leadership, LeadershipTerm } from '../kube/leadership.js';
 import { objectPath } from '../kube/resource-path.js';
@@ -9,10 +10,10 @@ import { WorkQueue } from '../kube/work-queue.js';
 import type { Logger } from '../telemetry/logger.js';
 import type { Clock } from '../util/clock.js';
 import { messageOf } from '../util/errors.js';
-import { infrastructureService, serviceName } from './infrastructure-service.js';
+import { addressService, infrastructureService, serviceName } from './infrastructure-service.js';
 
 export interface InfrastructureWriterOptions {
-  readonly client: Pick<KubeClient, 'patch' | 'recovered$'>;
+  readonly client: Pick<KubeClient, 'patch' | 'delete' | 'recovered$'>;
   readonly leadership$: Observable<Leadership>;
   /** `group/version` by which Gateways are served. */
   readonly gatewayApiVersion: () => string;
@@ -20,8 +21,15 @@ export interface InfrastructureWriterOptions {
   readonly logger: Logger;
 }
 
+/** What is to be there, and which Services are not. */
+export interface InfrastructurePlan {
+  readonly infrastructure: readonly PlannedInfrastructure[];
+  readonly obsoleteServices: readonly string[];
+}
+
+/** Without a plan: the Service that is the key is to go. */
 interface InfrastructureWork {
-  readonly planned: PlannedInfrastructure;
+  readonly planned: PlannedInfrastructure | undefined;
   attempts: number;
 }
 
@@ -30,21 +38,21 @@ const SERVICES = { group: '', version: 'v1', plural: 'services', namespaced: tru
 const RETRY = { initialMs: 500, maxMs: 30_000 };
 
 /**
- * Makes the Services of Gateways with `spec.infrastructure`, while this process leads. In: plans, of which the newest
+ * Makes the Services of Gateways, and deletes those whose Gateway is gone, while this process leads. In: plans, of which the newest
  * counts; out: one server-side apply for each that changed.
  */
 export class InfrastructureWriter {
   readonly #options: InfrastructureWriterOptions;
   readonly #queue: WorkQueue<InfrastructureWork>;
   #applied = new Map<string, PlannedInfrastructure>();
-  #plan: readonly PlannedInfrastructure[] = [];
+  #plan: InfrastructurePlan = { infrastructure: [], obsoleteServices: [] };
   #term: LeadershipTerm | undefined;
   #subscription: Subscription | undefined;
 
   constructor(options: InfrastructureWriterOptions) {
     this.#options = options;
     this.#queue = new WorkQueue({
-      handle: (key, work) => this.#apply(key, work),
+      handle: (key, work) => this.#handle(key, work),
       concurrency: 4,
       clock: options.clock,
       recovered$: options.client.recovered$,
@@ -71,42 +79,62 @@ export class InfrastructureWriter {
     this.#queue.stop();
   }
 
-  publish(plan: readonly PlannedInfrastructure[]): void {
+  publish(plan: InfrastructurePlan): void {
     this.#plan = plan;
     if (!this.#term) return;
-    for (const planned of plan) {
+    for (const planned of plan.infrastructure) {
       const key = `${planned.gateway.namespace}/${planned.gateway.name}`;
       if (this.#applied.get(key) !== planned) this.#queue.add(key, { planned, attempts: 0 });
     }
+    for (const service of plan.obsoleteServices)
+      this.#queue.add(`Service ${service}`, { planned: undefined, attempts: 0 });
   }
 
-  async #apply(key: string, work: InfrastructureWork): Promise<number | undefined> {
-    const { client, gatewayApiVersion, logger } = this.#options;
+  async #handle(key: string, work: InfrastructureWork): Promise<number | undefined> {
     const term = this.#term;
     if (!term?.isCurrent()) return undefined;
     const { planned } = work;
-    const { namespace } = planned.gateway;
     try {
-      await client.patch(
-        objectPath(SERVICES, { namespace, name: serviceName(planned.gateway) }),
-        {
-          type: 'apply',
-          body: infrastructureService(planned, gatewayApiVersion()),
-          fieldManager: FIELD_MANAGER,
-          force: true,
-        },
-        term.signal,
-      );
-      this.#applied.set(key, planned);
+      if (planned) {
+        await this.#apply(planned, term);
+        this.#applied.set(key, planned);
+      } else await this.#delete(key.slice('Service '.length), term);
       return undefined;
     } catch (error) {
       if (!term.isCurrent()) return undefined;
-      logger.warn(
+      this.#options.logger.warn(
         { gateway: key, problem: messageOf(error) },
         'infrastructure of a Gateway could not be written',
       );
       work.attempts += 1;
       return backoffMs(work.attempts, RETRY, Math.random);
+    }
+  }
+
+  async #apply(planned: PlannedInfrastructure, term: LeadershipTerm): Promise<void> {
+    const { client, gatewayApiVersion } = this.#options;
+    const { gateway, service } = planned;
+    const name = service ?? { namespace: gateway.namespace, name: serviceName(gateway) };
+    const body = service
+      ? addressService(planned, service)
+      : infrastructureService(planned, gatewayApiVersion());
+    await client.patch(
+      objectPath(SERVICES, name),
+      { type: 'apply', body, fieldManager: FIELD_MANAGER, force: true },
+      term.signal,
+    );
+  }
+
+  async #delete(service: string, term: LeadershipTerm): Promise<void> {
+    const [namespace = '', name = ''] = service.split('/');
+    try {
+      await this.#options.client.delete(
+        objectPath(SERVICES, { namespace, name }),
+        { uid: undefined },
+        term.signal,
+      );
+    } catch (error) {
+      if (!isStatus(error, 404)) throw error;
     }
   }
 }

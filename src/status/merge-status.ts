@@ -2,6 +2,7 @@ import type {
   DesiredStatus,
   GatewayClassStatus,
   GatewayStatus,
+  IngressStatus,
   ListenerSetStatus,
   ListenerStatus,
   PlannedStatus,
@@ -62,9 +63,19 @@ function fieldsOf(before: JsonObject, desired: DesiredStatus, owner: EntryOwner)
       return listenerSetFields(before, desired, owner);
     case 'route':
       return entryFields(before, desired.parents, PARENTS, owner);
+    case 'ingress':
+      return ingressFields(desired);
     case 'policy':
       return entryFields(before, desired.ancestors, ANCESTORS, owner);
   }
+}
+
+/** It belongs to one controller as a whole. */
+function ingressFields({ addresses }: IngressStatus): JsonObject {
+  const ingress = addresses.map(({ type, value }) =>
+    type === 'IPAddress' ? { ip: value } : { hostname: value },
+  );
+  return { loadBalancer: ingress.length > 0 ? { ingress } : {} };
 }
 
 function gatewayClassFields(before: JsonObject, desired: GatewayClassStatus, time: MergeTime): JsonObject {

@@ -32,16 +32,41 @@ export function overlayRejection(plan: StatusPlan, problem: string): StatusPlan 
   }));
 }
 
+/** What has sockets; a plan is sorted by kind, so that nothing else is looked at. */
+const SERVED_KINDS = ['Gateway', 'ListenerSet'];
+
 function mapServed(
   plan: StatusPlan,
   change: <S extends GatewayStatus | ListenerSetStatus>(status: S) => S,
 ): StatusPlan {
-  return plan.map((planned): PlannedStatus => {
-    const status = planned.status;
-    if (status.shape !== 'gateway' && status.shape !== 'listenerset') return planned;
-    const changed: DesiredStatus = status.shape === 'gateway' ? change(status) : change(status);
-    return changed === status ? planned : { ...planned, status: changed };
-  });
+  let mapped: PlannedStatus[] | undefined;
+  for (const kind of SERVED_KINDS) {
+    for (let place = firstOfKind(plan, kind); plan[place]?.object.kind === kind; place++) {
+      const planned = plan[place];
+      if (!planned) continue;
+      const status = changedStatus(planned.status, change);
+      if (status !== planned.status) (mapped ??= [...plan])[place] = { ...planned, status };
+    }
+  }
+  return mapped ?? plan;
+}
+
+function changedStatus(
+  status: DesiredStatus,
+  change: <S extends GatewayStatus | ListenerSetStatus>(status: S) => S,
+): DesiredStatus {
+  if (status.shape === 'gateway') return change(status);
+  return status.shape === 'listenerset' ? change(status) : status;
+}
+
+function firstOfKind(plan: StatusPlan, kind: string): number {
+  let [low, high] = [0, plan.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if ((plan[middle]?.object.kind ?? '') < kind) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }
 
 function overlayListener(listener: ListenerStatus, { listeners }: ApplyResult): ListenerStatus {

@@ -1,3 +1,4 @@
+import { ingressOfRoute } from '../apis/ingress/implied-names.js';
 import type { Condition } from '../apis/meta.js';
 import type { ParentReference } from '../apis/object-ref.js';
 import type { StoringState } from '../ir/storing-state.js';
@@ -44,6 +45,10 @@ function isGoverned(
       return gateway === object;
     case 'HTTPRoute':
       return ownRoute === object && (sectionName === undefined || sectionName === ruleName);
+    case 'Ingress': {
+      const [, ownNamespace, ownName = ''] = ownRoute?.split('/') ?? [];
+      return ownNamespace === namespace && ingressOfRoute(ownName)?.name === name;
+    }
     default:
       return upstream.startsWith(`${object}/`);
   }

@@ -5,7 +5,10 @@ import { eventKey } from './event-changes.js';
 import type { EventSink } from './event-sink.js';
 
 /** How long in ms a problem must last that mostly passes by itself: the first pod of a new Deployment takes a while. */
-const PATIENCE: Partial<Readonly<Record<EventReason, number>>> = { NoEndpoints: 30_000 };
+const PATIENCE: Partial<Readonly<Record<EventReason, number>>> = {
+  EndpointsFailing: 10_000,
+  NoEndpoints: 30_000,
+};
 
 /** Keeps back what may be over in a moment. */
 export class PatientEventSink implements EventSink {

@@ -6,4 +6,6 @@ export interface StatusMetrics {
   written(kind: Kind): void;
   /** trickster_kgw_status_write_failures_total */
   failed(kind: Kind): void;
+  /** trickster_kgw_status_write_conflicts_total */
+  conflicted(kind: Kind): void;
 }

@@ -2,11 +2,11 @@ import type { Kind } from '../apis/kinds.js';
 import type { PlannedStatus, StatusPlan } from '../planning/status-plan.js';
 import type { ObjectRef } from '../apis/object-ref.js';
 import type { JsonObject } from '../kube/json.js';
-import { textOf } from '../kube/status-cache.js';
 import type { Clock } from '../util/clock.js';
 import { Interner } from '../util/interner.js';
 import { mergeStatus } from './merge-status.js';
-import { objectKey, planByObject } from './status-key.js';
+import { NewestPlan } from './newest-plan.js';
+import { textOfObject } from './status-key.js';
 import type { StatusSink } from './status-sink.js';
 
 export interface HeldStatus {
@@ -14,11 +14,6 @@ export interface HeldStatus {
   readonly generation: number;
   /** As the API server would store it. */
   readonly status: JsonObject;
-}
-
-interface KnownStatus {
-  readonly planned: PlannedStatus;
-  readonly status: HeldStatus;
 }
 
 /**
@@ -29,7 +24,8 @@ export class StatusStore implements StatusSink {
   readonly #controllerName: string;
   readonly #clock: Clock;
   readonly #interner = new Interner();
-  #held: ReadonlyMap<string, KnownStatus> = new Map();
+  readonly #plan = new NewestPlan();
+  readonly #held = new Map<string, HeldStatus>();
 
   constructor(controllerName: string, clock: Clock) {
     this.#controllerName = controllerName;
@@ -38,30 +34,27 @@ export class StatusStore implements StatusSink {
 
   publish(plan: StatusPlan): void {
     const now = this.#clock.now();
-    const held = new Map<string, KnownStatus>();
-    for (const [key, planned] of planByObject(plan)) {
-      const before = this.#held.get(key);
-      held.set(key, before?.planned === planned ? before : this.#merge(before, planned, now));
-    }
-    this.#held = held;
+    const { changed, gone } = this.#plan.update(plan);
+    for (const key of gone) this.#held.delete(key);
+    for (const [key, planned] of changed) this.#held.set(key, this.#merge(this.#held.get(key), planned, now));
   }
 
   get(kind: Kind, namespace: string, name: string): HeldStatus | undefined {
-    return this.#held.get(textOf({ kind, key: objectKey({ namespace, name }) }))?.status;
+    return this.#held.get(textOfObject({ kind, namespace, name }));
   }
 
   /** In the order of the plan: kind, namespace, name. */
   list(): readonly HeldStatus[] {
-    return [...this.#held.values()].map(({ status }) => status);
+    return this.#plan.statuses.flatMap(({ object }) => this.#held.get(textOfObject(object)) ?? []);
   }
 
-  #merge(before: KnownStatus | undefined, planned: PlannedStatus, now: number): KnownStatus {
+  #merge(before: HeldStatus | undefined, planned: PlannedStatus, now: number): HeldStatus {
     // An object that was made anew has no history.
-    const known = before?.planned.object.uid === planned.object.uid ? before.status : undefined;
+    const known = before?.object.uid === planned.object.uid ? before : undefined;
     const merged = mergeStatus(known?.status, planned, { controllerName: this.#controllerName, now });
     const { object, generation } = planned;
-    if (merged === undefined && known?.generation === generation) return { planned, status: known };
+    if (merged === undefined && known?.generation === generation) return known;
     const status = this.#interner.of(merged ?? known?.status ?? {});
-    return { planned, status: { object, generation, status } };
+    return { object, generation, status };
   }
 }

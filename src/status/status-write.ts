@@ -1,6 +1,7 @@
+import type { Kind } from '../apis/kinds.js';
 import type { PlannedStatus } from '../planning/status-plan.js';
 import { backoffMs } from '../kube/backoff.js';
-import type { JsonObject } from '../kube/json.js';
+import { isJsonObject, type JsonObject, valueAt } from '../kube/json.js';
 import { isStatus, KubeApiError } from '../kube/kube-api-error.js';
 import type { LeadershipTerm } from '../kube/leadership.js';
 import { objectPath, type ServedKind } from '../kube/resource-path.js';
@@ -16,6 +17,12 @@ export type StatusWriteOutcome =
   /** There is nothing to write it onto: the object went, was made anew, or has a newer generation. */
   | { readonly result: 'dropped' }
   | { readonly result: 'retry'; readonly afterMs: number };
+
+/**
+ * Kinds of Kubernetes itself, of which a write of the status also replaces labels, annotations and owners. Those of a
+ * CustomResourceDefinition keep them.
+ */
+const WITH_METADATA: ReadonlySet<Kind> = new Set(['Ingress']);
 
 const DROPPED: StatusWriteOutcome = { result: 'dropped' };
 
@@ -60,14 +67,20 @@ export class StatusWrite {
     const status = mergeStatus(current.status, planned, { controllerName, now: clock.now() });
     if (status === undefined) return { result: 'synced', stored: current.status, wrote: false };
 
+    const metadata = WITH_METADATA.has(key.kind) ? await this.#metadataAt(path, term) : undefined;
     await this.#limiter.take(term.signal);
     // The last look before the write: whoever lost the Lease meanwhile says nothing more.
     if (!term.isCurrent()) return DROPPED;
-    const body = toBody(planned, current, status);
+    const body = toBody(planned, current, { status, metadata });
     const stored = toObserved(await client.replace(`${path}/status`, body, term.signal));
     metrics.written(key.kind);
     statuses.correct(key, stored);
     return { result: 'synced', stored: stored.status, wrote: true };
+  }
+
+  async #metadataAt(path: string, term: LeadershipTerm): Promise<unknown> {
+    await this.#limiter.take(term.signal);
+    return valueAt(await this.#options.client.get(path, term.signal), 'metadata');
   }
 
   /** As the watch has it; after a conflict, or when the watch is behind the plan, it is read. */
@@ -94,6 +107,7 @@ export class StatusWrite {
     const failures = this.#failures.get(text) ?? 0;
     this.#failures.set(text, failures + 1);
     if (isStatus(error, 409)) {
+      metrics.conflicted(key.kind);
       return { result: 'retry', afterMs: backoffMs(failures, CONFLICT_BACKOFF, random) };
     }
 
@@ -116,12 +130,18 @@ function isAbout({ object, generation }: PlannedStatus, current: ObservedStatus)
   return current.uid === object.uid && current.generation === generation;
 }
 
-function toBody({ object }: PlannedStatus, current: ObservedStatus, status: JsonObject): object {
+/** The version is that of which the status was made, so metadata of another one is a conflict. */
+function toBody(
+  { object }: PlannedStatus,
+  current: ObservedStatus,
+  { status, metadata }: { readonly status: JsonObject; readonly metadata: unknown },
+): object {
   const { kind, namespace, name, uid } = object;
   return {
     apiVersion: current.apiVersion,
     kind,
     metadata: {
+      ...(isJsonObject(metadata) && metadata),
       name,
       ...(namespace === '' ? {} : { namespace }),
       uid,

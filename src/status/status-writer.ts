@@ -7,7 +7,8 @@ import { textOf, type StatusKey } from '../kube/status-cache.js';
 import { TokenBucket, type RateLimit } from '../kube/token-bucket.js';
 import { WorkQueue } from '../kube/work-queue.js';
 import { mergeStatus } from './merge-status.js';
-import { objectKey, planByObject } from './status-key.js';
+import { NewestPlan } from './newest-plan.js';
+import { objectKey } from './status-key.js';
 import type { StatusSink } from './status-sink.js';
 import { StatusWrite } from './status-write.js';
 import type { StatusWriterOptions } from './status-writer-options.js';
@@ -20,7 +21,8 @@ interface Synced {
   readonly stored: unknown;
 }
 
-const RATE_LIMIT: RateLimit = { perSecond: 200, burst: 400 };
+/** A thousand new routes at once; the number of writes at a time is what protects a slow API server. */
+const RATE_LIMIT: RateLimit = { perSecond: 400, burst: 1_000 };
 const CONCURRENCY = 8;
 const STOP_MS = 2_000;
 /** Of one object: while routes come by the hundred, the count of its Gateway need not be written for each. */
@@ -40,7 +42,14 @@ export class StatusWriter implements StatusSink {
   readonly #synced = new Map<string, Synced>();
   /** Milliseconds since 1970, of objects in the plan. */
   readonly #writtenAt = new Map<string, number>();
-  #plan: ReadonlyMap<string, PlannedStatus> | undefined;
+  readonly #plan = new NewestPlan();
+  /** What could not be written at the time; it is tried again with the next plan. */
+  readonly #dropped = new Set<string>();
+  #isPlanned = false;
+  /** Whether everything that is claimed was compared with a plan of this term. */
+  #isCompared = false;
+  /** Objects that were heard of while no plan had them: our entries in their status may have to go. */
+  readonly #strangers = new Map<string, StatusKey>();
   readonly #stop = new AbortController();
   #term: LeadershipTerm | undefined;
   #subscription: Subscription | undefined;
@@ -80,8 +89,25 @@ export class StatusWriter implements StatusSink {
   }
 
   publish(plan: StatusPlan): void {
-    this.#plan = planByObject(plan);
-    if (this.#term !== undefined) this.#enqueue();
+    this.#isPlanned = true;
+    const { changed, gone } = this.#plan.update(plan);
+    for (const text of gone) {
+      this.#synced.delete(text);
+      this.#writtenAt.delete(text);
+      this.#queue.remove(text);
+    }
+    if (this.#term === undefined) return;
+    this.#enqueue(new Map([...this.#takeDropped(), ...changed]));
+    const { statuses } = this.#options;
+    if (!this.#isCompared) {
+      this.#withdraw(statuses.claimed());
+      return;
+    }
+    const left = gone.flatMap((text): (readonly [string, StatusKey])[] => {
+      const key = statuses.claimed().get(text);
+      return key ? [[text, key]] : [];
+    });
+    this.#withdraw(new Map([...left, ...this.#strangers]));
   }
 
   /** Resolves when everything planned is written, dropped or overtaken. */
@@ -106,39 +132,51 @@ export class StatusWriter implements StatusSink {
   #lead(term: LeadershipTerm | undefined): void {
     this.#term = term && untilStopped(term, this.#stop.signal);
     this.#synced.clear();
+    this.#strangers.clear();
+    this.#dropped.clear();
+    this.#isCompared = false;
     this.#queue.clear();
-    if (term !== undefined) this.#enqueue();
+    if (term === undefined || !this.#isPlanned) return;
+    this.#enqueue(this.#plan.byObject);
+    this.#withdraw(this.#options.statuses.claimed());
   }
 
-  #enqueue(): void {
-    if (this.#plan === undefined) return;
-    for (const [key, planned] of this.#plan) {
+  #takeDropped(): readonly (readonly [string, PlannedStatus])[] {
+    const texts = [...this.#dropped];
+    this.#dropped.clear();
+    return texts.flatMap((text) => {
+      const planned = this.#plan.byObject.get(text);
+      return planned ? [[text, planned] as const] : [];
+    });
+  }
+
+  #enqueue(plan: ReadonlyMap<string, PlannedStatus>): void {
+    for (const [key, planned] of plan) {
       if (this.#synced.get(key)?.planned !== planned) this.#queue.add(key, planned);
     }
-    const plan = this.#plan;
-    for (const known of [this.#synced, this.#writtenAt]) {
-      for (const key of known.keys()) {
-        if (!plan.has(key)) known.delete(key);
-      }
-    }
-    this.#queue.retain((key) => plan.has(key));
-    this.#withdraw(plan);
   }
 
   /** Objects that name us no longer: our entries in their status go, or a reader would believe them for ever. */
-  #withdraw(plan: ReadonlyMap<string, PlannedStatus>): void {
-    for (const [text, key] of this.#options.statuses.claimed()) {
-      if (plan.has(text)) continue;
-      const observed = this.#options.statuses.get(key);
-      if (observed === undefined) continue;
-      const planned = withdrawal(key, observed);
-      if (planned !== undefined) this.#queue.add(text, planned);
+  #withdraw(objects: ReadonlyMap<string, StatusKey>): void {
+    const { statuses } = this.#options;
+    this.#isCompared = true;
+    for (const [text, key] of objects) {
+      const observed = statuses.get(key);
+      const isOurs = observed !== undefined && statuses.claimed().has(text);
+      const planned = isOurs && !this.#plan.byObject.has(text) ? withdrawal(key, observed) : undefined;
+      if (planned === undefined) this.#strangers.delete(text);
+      else {
+        // Until it is heard that the entries have gone.
+        this.#strangers.set(text, key);
+        this.#queue.add(text, planned);
+      }
     }
   }
 
   /** Somebody else changed a status that was as planned: when ours is damaged, it is written again. */
   #observed(key: StatusKey): void {
     const text = textOf(key);
+    if (this.#term !== undefined && !this.#plan.byObject.has(text)) this.#strangers.set(text, key);
     const synced = this.#synced.get(text);
     const observed = this.#options.statuses.get(key);
     if (synced === undefined || observed === undefined) return;
@@ -155,7 +193,7 @@ export class StatusWriter implements StatusSink {
     const term = this.#term;
     if (term?.isCurrent() !== true) return undefined;
     // A retry of what a newer plan has replaced.
-    const newest = this.#plan?.get(text) ?? planned;
+    const newest = this.#plan.byObject.get(text) ?? planned;
     const wait = this.#pauseBefore(text);
     if (wait > 0) return wait;
 
@@ -163,7 +201,9 @@ export class StatusWriter implements StatusSink {
     const outcome = await this.#write.attempt(key, newest, term);
     if (outcome.result === 'retry') return outcome.afterMs;
     // A change of leader meanwhile has forgotten everything, and so has this.
-    if (outcome.result === 'synced' && this.#term === term) this.#markSynced(text, newest, outcome);
+    if (this.#term !== term) return undefined;
+    if (outcome.result === 'synced') this.#markSynced(text, newest, outcome);
+    else this.#dropped.add(text);
     return undefined;
   }
 
@@ -178,7 +218,7 @@ export class StatusWriter implements StatusSink {
     { stored, wrote }: { readonly stored: unknown; readonly wrote: boolean },
   ): void {
     if (wrote) this.#writtenAt.set(text, this.#options.clock.now());
-    if (this.#plan?.get(text) === planned) this.#synced.set(text, { planned, stored });
+    if (this.#plan.byObject.get(text) === planned) this.#synced.set(text, { planned, stored });
   }
 }
 

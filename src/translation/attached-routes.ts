@@ -4,6 +4,7 @@ import { compareAge } from '../graph/conflicts/precedence.js';
 import type { RouteNode, ResolvedRoute } from '../graph/nodes/route.js';
 import { compareText } from '../util/collections.js';
 import { listDifference } from '../util/differences.js';
+import { amendMap } from '../util/versioned-map.js';
 
 /** Routes of a listener by the hostname for which they answer; the oldest first. */
 export type RoutesByHostname = ReadonlyMap<string, readonly RouteNode[]>;
@@ -65,16 +66,13 @@ function amendListeners(
 }
 
 function amendHosts(before: RoutesByHostname, changes: ReadonlyMap<string, HostChange>): RoutesByHostname {
-  let amended: Map<string, readonly RouteNode[]> | undefined;
+  const amended = new Map<string, readonly RouteNode[] | undefined>();
   for (const [hostname, change] of changes) {
     const known = before.get(hostname) ?? [];
     const routes = amend(known, change);
-    if (sameItems(known, routes)) continue;
-    amended ??= new Map(before);
-    if (routes.length > 0) amended.set(hostname, routes);
-    else amended.delete(hostname);
+    if (!sameItems(known, routes)) amended.set(hostname, routes.length > 0 ? routes : undefined);
   }
-  return amended ?? before;
+  return amended.size === 0 ? before : amendMap(before, amended);
 }
 
 function amend(known: readonly RouteNode[], { leaving, arriving }: HostChange): readonly RouteNode[] {

@@ -3,10 +3,13 @@ import type { RuleCacheSettings } from '../graph/policies/route-cache-settings.j
 import type { CachePolicy } from '../ir/cache-policy.js';
 import type { HttpRule } from '../ir/http.js';
 import { compareText } from '../util/collections.js';
+import { fingerprint } from '../util/fingerprint.js';
 
 const DEFAULTS = {
   cacheName: 'default',
   keyHeaders: [],
+  // RFC 9111 §4.2.2: what most caches do.
+  heuristicPercent: 10,
   requestHeaders: [],
   responseHeaders: [],
   collapsedForwarding: 'basic',
@@ -17,11 +20,18 @@ const DEFAULTS = {
 export function toCachePolicy(settings: CacheSettings): CachePolicy {
   const content: Omit<CachePolicy, 'key'> = {
     ...DEFAULTS,
+    ...(isGuessWanted(settings) ? {} : { heuristicPercent: 0 }),
     handler: handlerOf(settings),
     ...settings,
+    ...(settings.corsHeaders && { corsMode: settings.corsMode ?? 'merge' }),
   };
   const text = JSON.stringify(Object.entries(content).sort(([a], [b]) => compareText(a, b)));
   return { key: `${content.handler}-${fingerprint(text)}`, ...content };
+}
+
+/** Who names a lifetime for answers without one wants no other, unless they say how to guess it. */
+function isGuessWanted({ defaultTtlMs, heuristicMaxMs }: CacheSettings): boolean {
+  return defaultTtlMs === undefined || heuristicMaxMs !== undefined;
 }
 
 export interface GovernedRules {
@@ -54,25 +64,4 @@ export function governRules(
     return { ...rule, backends, ...(own.rule && { policy: name(own.rule) }) };
   });
   return { rules: governed, policies };
-}
-
-/**
- * 106 bits of a text, as two cyrb53 hashes: enough that two of a few thousand policies are never taken for one
- * another by chance. It guards against nothing: whoever writes policies may write the other one as well.
- */
-function fingerprint(text: string): string {
-  return `${hash(text, 0)}${hash(text, 1)}`;
-}
-
-function hash(text: string, seed: number): string {
-  let a = 0xdeadbeef ^ seed;
-  let b = 0x41c6ce57 ^ seed;
-  for (let index = 0; index < text.length; index++) {
-    const code = text.charCodeAt(index);
-    a = Math.imul(a ^ code, 2654435761);
-    b = Math.imul(b ^ code, 1597334677);
-  }
-  a = Math.imul(a ^ (a >>> 16), 2246822507) ^ Math.imul(b ^ (b >>> 13), 3266489909);
-  b = Math.imul(b ^ (b >>> 16), 2246822507) ^ Math.imul(a ^ (a >>> 13), 3266489909);
-  return (4294967296 * (2097151 & b) + (a >>> 0)).toString(36).padStart(11, '0');
 }

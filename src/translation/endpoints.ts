@@ -7,14 +7,17 @@ import { compareText } from '../util/collections.js';
 /** A dual-stack Service lists every pod once in each family; counting both would weigh it twice. */
 type Family = 'IPv4' | 'IPv6';
 
-interface RankedEndpoint extends UpstreamEndpoint {
+interface RankedEndpoint extends Pick<UpstreamEndpoint, 'address' | 'port'> {
   readonly family: Family;
   readonly isReady: boolean;
   /** Still answers while it ends. */
   readonly isLeaving: boolean;
 }
 
-/** The endpoints of a Service port: the ready ones, or, when there are none, those that still serve while they terminate. */
+/**
+ * The endpoints of a Service port: the ready ones, and for their sessions those that still serve while they terminate. When
+ * none is ready, these serve everybody.
+ */
 export function selectEndpoints(
   target: BackendTarget,
   service: Service | undefined,
@@ -22,10 +25,16 @@ export function selectEndpoints(
 ): readonly UpstreamEndpoint[] {
   const candidates = slices.flatMap((slice) => candidatesOf(slice, target));
   const ready = candidates.filter(({ isReady }) => isReady);
-  const usable = ready.length > 0 ? ready : candidates.filter(({ isLeaving }) => isLeaving);
-  const family = preferredFamily(service);
-  const preferred = usable.filter((one) => one.family === family);
-  return distinct(preferred.length > 0 ? preferred : usable);
+  const leaving = candidates.filter(({ isLeaving }) => isLeaving);
+  const usable = ready.length > 0 ? ready : leaving;
+  const wanted = preferredFamily(service);
+  const family = usable.some((one) => one.family === wanted) ? wanted : usable[0]?.family;
+  return distinct(
+    [
+      ...(ready.length > 0 ? leaving.map((one) => ({ ...one, isOnlyForSessions: true })) : []),
+      ...usable,
+    ].filter((one) => one.family === family),
+  );
 }
 
 function candidatesOf(slice: EndpointSlice, target: BackendTarget): readonly RankedEndpoint[] {
@@ -57,7 +66,14 @@ function preferredFamily(service: Service | undefined): Family {
 }
 
 /** Sorted by address, then port; the same endpoint may stand in two slices while they are rebalanced. */
-function distinct(candidates: readonly RankedEndpoint[]): readonly UpstreamEndpoint[] {
-  const byKey = new Map(candidates.map(({ address, port }) => [`${address}|${port}`, { address, port }]));
+function distinct(
+  candidates: readonly (RankedEndpoint & { readonly isOnlyForSessions?: boolean })[],
+): readonly UpstreamEndpoint[] {
+  const byKey = new Map(
+    candidates.map(({ address, port, isOnlyForSessions = false }) => [
+      `${address}|${port}`,
+      { address, port, ...(isOnlyForSessions && { isLeaving: true as const }) },
+    ]),
+  );
   return [...byKey.values()].sort((a, b) => compareText(a.address, b.address) || a.port - b.port);
 }

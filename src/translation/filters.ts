@@ -10,6 +10,7 @@ import type { UpstreamNames } from './upstream-request.js';
  * changed by the header filters), then where it goes, last what the answer becomes.
  */
 const ORDER: Readonly<Record<ir.HttpFilter['type'], number>> = {
+  trace: -1,
   cors: 0,
   'external-auth': 1,
   'request-headers': 2,

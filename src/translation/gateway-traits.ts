@@ -1,5 +1,7 @@
+import { controlsOfClass } from '../graph/nodes/class-controls.js';
 import { DEFAULT_CLASS_PARAMETERS } from '../graph/nodes/class-parameters.js';
 import type { Graph } from '../graph/graph.js';
+import { keepMap } from '../graph/memory/keep-map.js';
 import { StableValues } from '../graph/memory/memo.js';
 import type { UpstreamTraits } from './upstream-request.js';
 
@@ -7,24 +9,32 @@ import type { UpstreamTraits } from './upstream-request.js';
 export interface GatewayTrait extends UpstreamTraits {
   /** `timeout` of the class, when it is not the default, which is the engine's as well. */
   readonly answerMs?: number;
+  /** Name of a tracer of the configuration file. */
+  readonly tracer?: string;
+  /** Keys of the controls that the class puts before every rule; absent: none. */
+  readonly accessControls?: readonly string[];
 }
 
-/** Traits by Gateway (`namespace/name`); the same object while nothing of it changed. */
+/** Traits by Gateway (`namespace/name`); the same object while nothing of it changed, as the map is. */
 export class GatewayTraits {
   readonly #stable = new StableValues<GatewayTrait>();
+  #traits: ReadonlyMap<string, GatewayTrait> = new Map();
 
   of(graph: Graph): ReadonlyMap<string, GatewayTrait> {
     const traits = new Map<string, GatewayTrait>();
     for (const { node } of graph.gateways) {
-      const { routingMode, timeoutMs } = node.parameters;
+      const { routingMode, timeoutMs, tracingName } = node.parameters;
+      const accessControls = controlsOfClass(node.parameters);
       const trait: GatewayTrait = {
         routingMode,
         ...(node.clientCertificate && { clientCertificate: node.clientCertificate.key }),
+        ...(accessControls.length > 0 && { accessControls }),
         ...(timeoutMs !== DEFAULT_CLASS_PARAMETERS.timeoutMs && { answerMs: timeoutMs }),
+        ...(tracingName !== undefined && { tracer: tracingName }),
       };
       traits.set(node.id, this.#stable.keep(node.id, trait));
     }
     this.#stable.endGeneration();
-    return traits;
+    return (this.#traits = keepMap(this.#traits, traits));
   }
 }

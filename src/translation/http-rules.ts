@@ -1,13 +1,16 @@
-import type { SessionPersistence } from '../apis/gateway/session-persistence.js';
 import type { BackendNode, RuleFault } from '../graph/nodes/http-rule.js';
 import type { GrpcRuleNode } from '../graph/nodes/grpc-route.js';
 import type { HttpRuleNode } from '../graph/nodes/http-route.js';
 import type { RouteNode } from '../graph/nodes/route.js';
+import type { BackendSettings } from '../graph/policies/backends/backend-settings.js';
+import type { RuleBackendSettings } from '../graph/policies/backends/backend-settings-resolver.js';
 import type * as ir from '../ir/http.js';
 import { parseDuration } from '../util/duration.js';
+import { balancingOf, toRequestKey } from './backend-settings.js';
 import { toFilters } from './filters.js';
 import { toGrpcMatches, toHttpMatches, withoutBadRegex } from './matches.js';
-import { sessionName } from './session-name.js';
+import { toRetries } from './retries.js';
+import { toSession } from './sessions.js';
 import type { UpstreamNames } from './upstream-request.js';
 
 /** A route that carries HTTP. */
@@ -15,8 +18,11 @@ export type HttpCarryingRoute = Extract<RouteNode, { kind: 'HTTPRoute' | 'GRPCRo
 
 /** What of a Gateway shapes its rules. */
 interface RuleTraits {
+  /** How the endpoints of backends are chosen and watched, by the index of the rule. */
+  readonly backendSettings?: ReadonlyMap<number, RuleBackendSettings>;
   /** Time in ms that a backend has to begin its answer when the rule says nothing. */
   readonly answerMs?: number;
+  readonly tracer?: string;
   /** Undefined when RE2 takes the pattern. */
   readonly regexProblem: (pattern: string) => string | undefined;
 }
@@ -26,11 +32,15 @@ export function toRules(
   traits: RuleTraits,
   upstreams: UpstreamNames,
 ): readonly ir.HttpRule[] {
-  if (route.kind === 'HTTPRoute') {
-    return route.rules.rules.map((rule) => toHttpRule(rule, route.key, traits, upstreams));
-  }
-  const rules = route.rules.rules.map((rule) => toGrpcRule(rule, route.key, traits, upstreams));
-  return rules;
+  const rules =
+    route.kind === 'HTTPRoute'
+      ? route.rules.rules.map((rule) => toHttpRule(rule, route.key, traits, upstreams))
+      : route.rules.rules.map((rule) => toGrpcRule(rule, route.key, traits, upstreams));
+  return traits.tracer === undefined ? rules : rules.map((rule) => traced(rule, traits.tracer ?? ''));
+}
+
+function traced(rule: ir.HttpRule, tracer: string): ir.HttpRule {
+  return rule.refusal ? rule : { ...rule, filters: [{ type: 'trace', tracer }, ...rule.filters] };
 }
 
 function toHttpRule(
@@ -42,15 +52,17 @@ function toHttpRule(
   const base = describe(rule, toHttpMatches(rule.matches));
   if (rule.fault) return refuse(base, rule.fault, traits);
   const { timeouts, retry } = rule.options;
+  const settings = traits.backendSettings?.get(rule.index);
   return {
     ...base,
     filters: toFilters(rule.filters, upstreams),
-    backends: rule.backends.map((backend) =>
-      toBackend(backend, (target) => upstreams.http(target), upstreams),
+    backends: rule.backends.map((backend, index) =>
+      toBackend(backend, (target) => upstreams.http(target, settingsAt(settings, index)), upstreams),
     ),
+    ...toBalancingKey(rule, settings),
     timeouts: toTimeouts(timeouts ?? {}, traits),
-    ...(retry && { retry: toRetry(retry, rule) }),
-    ...toSession(rule, route),
+    ...toRetries(retry, rule, settings),
+    ...toSession(rule, route, settings),
   };
 }
 
@@ -62,14 +74,17 @@ function toGrpcRule(
 ): ir.HttpRule {
   const base = describe(rule, toGrpcMatches(rule.matches));
   if (rule.fault) return refuse(base, rule.fault, traits);
+  const settings = traits.backendSettings?.get(rule.index);
   return {
     ...base,
     filters: toFilters(rule.filters, upstreams),
-    backends: rule.backends.map((backend) =>
-      toBackend(backend, (target) => upstreams.grpc(target), upstreams),
+    backends: rule.backends.map((backend, index) =>
+      toBackend(backend, (target) => upstreams.grpc(target, settingsAt(settings, index)), upstreams),
     ),
+    ...toBalancingKey(rule, settings),
     timeouts: toTimeouts({}, traits),
-    ...toSession(rule, route),
+    ...toRetries(undefined, rule, settings),
+    ...toSession(rule, route, settings),
   };
 }
 
@@ -104,6 +119,21 @@ function toBackend(
     : { ...common, refusal: { status: 500, reason: backend.problem.message } };
 }
 
+/** Those of the backend's Service, or of the rule. */
+function settingsAt(settings: RuleBackendSettings | undefined, index: number): BackendSettings | undefined {
+  return settings?.backends.get(index) ?? settings?.rule;
+}
+
+/** Who keeps an endpoint keeps the backend that it is of. */
+function toBalancingKey(
+  { backends }: { readonly backends: readonly BackendNode[] },
+  settings: RuleBackendSettings | undefined,
+): Pick<ir.HttpRule, 'balancingKey'> {
+  if (backends.length < 2 || !settings) return {};
+  const { balancing, balancingKey = 'client_ip' } = balancingOf(settings.rule);
+  return balancing === 'hrw' ? { balancingKey: toRequestKey(balancingKey) } : {};
+}
+
 /** One for all rules without. */
 const NO_TIMEOUTS: ir.HttpTimeouts = {};
 
@@ -120,38 +150,5 @@ function toTimeouts(
   return {
     ...(requestMs !== undefined && { requestMs }),
     ...(backendRequestMs !== undefined && { backendRequestMs }),
-  };
-}
-
-/** GEP-1731 leaves the number of attempts to us when it is not given: one more try. */
-function toRetry(
-  { attempts = 1, codes = [], backoff }: NonNullable<HttpRuleNode['options']['retry']>,
-  { retryBudget }: HttpRuleNode,
-): ir.RetryPolicy {
-  const backoffMs = backoff === undefined ? undefined : parseDuration(backoff);
-  return {
-    attempts,
-    codes,
-    ...(backoffMs !== undefined && { backoffMs }),
-    ...(retryBudget && { budget: retryBudget }),
-  };
-}
-
-function toSession(
-  { sessionPersistence, index }: { readonly sessionPersistence?: SessionPersistence; readonly index: number },
-  route: string,
-): Pick<ir.HttpRule, 'sessionPersistence'> {
-  if (!sessionPersistence) return {};
-  const { type, cookieConfig, absoluteTimeout } = sessionPersistence;
-  const absoluteTimeoutMs = absoluteTimeout === undefined ? undefined : parseDuration(absoluteTimeout);
-  return {
-    sessionPersistence: {
-      type: type === 'Header' ? 'header' : 'cookie',
-      name:
-        sessionPersistence.sessionName ??
-        sessionName(`${route}/${index}`, type === 'Header' ? 'Header' : 'Cookie'),
-      lifetime: cookieConfig?.lifetimeType === 'Permanent' ? 'permanent' : 'session',
-      ...(absoluteTimeoutMs !== undefined && { absoluteTimeoutMs }),
-    },
   };
 }

@@ -1,16 +1,20 @@
 import { GenerationCache, sameItems } from '../graph/memory/memo.js';
 import { shareStructure } from '../util/share-structure.js';
 import type { PlannedEvent } from '../planning/events.js';
-import { printHostname } from '../graph/references/hostname.js';
+import { intersectHostnames, printHostname } from '../graph/references/hostname.js';
+import type { ListenerNode } from '../graph/nodes/listener.js';
+import { amendSorted } from '../util/amend-sorted.js';
+import { sortedBy } from '../util/collections.js';
 import { changedKeys } from '../util/differences.js';
 import { PathConflicts } from './path-conflicts.js';
 import type { VirtualHost } from '../ir/http.js';
 import type { Server } from '../ir/listener.js';
 import { mergeVirtualHosts, virtualHostKey, type AskedRoutes, type ServerDraft } from './http-servers.js';
 import { servedRouteKey } from '../graph/policies/policies.js';
+import type { RoutesByHostname } from './attached-routes.js';
 import { toServerTls } from './tls.js';
 
-interface WrittenServer {
+export interface WrittenServer {
   readonly server: Server;
   readonly virtualHosts: readonly VirtualHost[];
   readonly hosts: readonly WrittenHost[];
@@ -18,18 +22,20 @@ interface WrittenServer {
   readonly events: readonly PlannedEvent[];
 }
 
-interface WrittenHost {
-  readonly virtualHost: VirtualHost;
-  /** What it asks. */
+/** A host with the routes that answer for it. */
+export interface AskingHost {
   readonly asked: readonly AskedRoutes[];
+}
+
+interface WrittenHost extends AskingHost {
+  readonly virtualHost: VirtualHost;
   readonly events: readonly PlannedEvent[];
 }
 
 interface RememberedServer extends WrittenServer {
-  readonly draft: ServerDraft;
-  readonly inputs: readonly unknown[];
-  /** By hostname; its passes are those in which the server is written. */
-  readonly known: GenerationCache<WrittenHost>;
+  draft: ServerDraft;
+  /** By hostname. */
+  readonly known: Map<string, WrittenHost>;
 }
 
 /** Writes servers that carry HTTP, with their virtual hosts. */
@@ -38,74 +44,108 @@ export class HttpServerWriter {
   readonly #sockets = new Map<string, GenerationCache<RememberedServer>>();
 
   readonly #conflicts = new PathConflicts();
+  /** What maps of routes have otherwise than those before them; forgotten with the pass. */
+  readonly #changes = new Map<
+    RoutesByHostname,
+    { readonly before: RoutesByHostname; readonly hostnames: readonly string[] }
+  >();
 
   write(socket: string, draft: ServerDraft): WrittenServer {
     const servers = this.#sockets.get(socket) ?? new GenerationCache<RememberedServer>();
     this.#sockets.set(socket, servers);
-    const inputs = [
-      ...draft.listeners,
-      '|',
-      ...draft.answering.flatMap(({ listener, routes }) => [listener, routes]),
-    ];
     const before = servers.find(draft.hostname);
-    if (before && sameItems(before.inputs, inputs)) return before;
-    const known = before?.known ?? new GenerationCache<WrittenHost>();
-    const written =
-      (before && this.#amend(socket, draft, before)) ??
-      writeServer(draft, this.#writeHosts(socket, draft, known), before);
-    const entry = { draft, inputs, known, ...written };
+    if (before && this.#isSame(before.draft, draft)) {
+      before.draft = draft;
+      return before;
+    }
+    const entry = {
+      draft,
+      ...((before && this.#amend(socket, draft, before)) ?? this.#writeAll(socket, draft, before)),
+    };
     servers.set(draft.hostname, entry);
     return entry;
   }
 
-  #writeHosts(
+  /** Whether the same is asked for every host of the server, although its listeners may have other routes for others. */
+  #isSame(before: ServerDraft, { hostname, listeners, answering }: ServerDraft): boolean {
+    return (
+      sameItems(before.listeners, listeners) &&
+      before.answering.length === answering.length &&
+      answering.every(({ listener, routes }, index) => {
+        const was = before.answering[index];
+        if (was?.listener !== listener) return false;
+        if (was.routes === routes) return true;
+        const changed = this.#changedHostnames(was.routes, routes);
+        return changed.every((one) => intersectHostnames(one, hostname) === undefined);
+      })
+    );
+  }
+
+  /** The same question comes from thousands of servers. */
+  #changedHostnames(before: RoutesByHostname, after: RoutesByHostname): readonly string[] {
+    const known = this.#changes.get(after);
+    if (known?.before === before) return known.hostnames;
+    const hostnames = [...changedKeys(before, after)];
+    this.#changes.set(after, { before, hostnames });
+    return hostnames;
+  }
+
+  #writeAll(
     socket: string,
     draft: ServerDraft,
-    known: GenerationCache<WrittenHost>,
-  ): readonly WrittenHost[] {
+    before: RememberedServer | undefined,
+  ): Omit<RememberedServer, 'draft'> {
     const hosts = [...mergeVirtualHosts(draft)].map(([hostname, { asked }]) =>
-      this.#writeHost({ socket, server: draft.hostname, hostname }, asked, known),
+      this.#writeHost({ socket, server: draft.hostname, hostname }, asked, before?.known.get(hostname)),
     );
-    known.endGeneration();
-    return hosts;
+    const known = new Map(hosts.map((host) => [host.virtualHost.hostname, host]));
+    return { ...writeServer(draft, sortedBy(hosts, hostnameOf), before), known };
   }
 
   /**
-   * Writes only the hosts that ask other routes than before. Undefined when that would not do: the hosts are not those
-   * of one listener, or other ones, or most of them.
+   * Writes only the hosts that ask other routes than before. Undefined when that would not do: other listeners answer, or
+   * one whose hostname is not the server's, which has a say in some of the hosts only.
    */
-  #amend(socket: string, draft: ServerDraft, before: RememberedServer): WrittenServer | undefined {
-    const { hostname: server } = draft;
-    const [was, is] = [onlyAnswering(before.draft), onlyAnswering(draft)];
-    if (!was || was.listener !== is?.listener || !sameItems(before.draft.listeners, draft.listeners)) {
-      return undefined;
+  #amend(
+    socket: string,
+    draft: ServerDraft,
+    before: RememberedServer,
+  ): Omit<RememberedServer, 'draft'> | undefined {
+    const { hostname: server, answering, listeners } = draft;
+    const isSimilar =
+      sameItems(before.draft.listeners, listeners) &&
+      sameItems(before.draft.answering.map(listenerOf), answering.map(listenerOf)) &&
+      answering.every(({ listener }) => listener.hostname === server);
+    if (!isSimilar) return undefined;
+    const { known } = before;
+    const changes = new Map<string, WrittenHost | undefined>();
+    for (const hostname of changedHosts(before.draft, draft)) {
+      const asked = answering.flatMap(({ listener: { gateway }, routes }) => {
+        const own = routes.get(hostname);
+        return own ? [{ gateway, routes: own }] : [];
+      });
+      const place = { socket, server, hostname };
+      changes.set(
+        hostname,
+        asked.length > 0 ? this.#writeHost(place, asked, known.get(hostname)) : undefined,
+      );
     }
-    const changed = changedKeys(was.routes, is.routes);
-    if (changed.size > FEW) return undefined;
-    const hosts = [...before.hosts];
-    for (const hostname of changed) {
-      const place = hosts.findIndex(({ virtualHost }) => virtualHost.hostname === hostname);
-      const routes = is.routes.get(hostname);
-      if (place < 0 || !routes) return undefined;
-      const asked = [{ gateway: is.listener.gateway, routes }];
-      hosts[place] = this.#writeHost({ socket, server, hostname }, asked, before.known);
-    }
-    return { ...writtenHosts(hosts, before), server: before.server };
+    return { ...amendServer(before, changes), known };
   }
 
   endGeneration(): void {
+    this.#changes.clear();
     for (const servers of this.#sockets.values()) servers.endGeneration();
   }
 
-  #writeHost(place: Place, asked: readonly AskedRoutes[], known: GenerationCache<WrittenHost>): WrittenHost {
+  #writeHost(place: Place, asked: readonly AskedRoutes[], before: WrittenHost | undefined): WrittenHost {
     const { socket, server, hostname } = place;
-    const before = known.find(hostname);
     if (before && isSame(before.asked, asked)) return before;
     const key = virtualHostKey(socket, server, hostname);
     const routes = new Set(
       asked.flatMap(({ gateway, routes }) => routes.map((route) => servedRouteKey(route, gateway))),
     );
-    const written = {
+    return {
       virtualHost: shareStructure(before?.virtualHost, { key, hostname, routes: [...routes].sort() }),
       asked,
       events: this.#conflicts.find(
@@ -113,18 +153,25 @@ export class HttpServerWriter {
         asked.flatMap(({ routes }) => routes),
       ),
     };
-    known.set(hostname, written);
-    return written;
   }
 }
 
-/** Each of them is searched. */
-const FEW = 16;
+function listenerOf({ listener }: ServerDraft['answering'][number]): ListenerNode {
+  return listener;
+}
 
-/** The listener that answers for the server alone: then its hosts are those of the listener's routes. */
-function onlyAnswering({ hostname, answering }: ServerDraft): ServerDraft['answering'][number] | undefined {
-  const [only] = answering;
-  return answering.length === 1 && only?.listener.hostname === hostname ? only : undefined;
+function hostnameOf({ virtualHost }: Pick<WrittenHost, 'virtualHost'>): string {
+  return virtualHost.hostname;
+}
+
+/** Hostnames for which one of the same listeners has other routes than before. */
+function changedHosts(before: ServerDraft, after: ServerDraft): ReadonlySet<string> {
+  return new Set(
+    after.answering.flatMap(({ routes }, index) => {
+      const was = before.answering[index]?.routes;
+      return was ? [...changedKeys(was, routes)] : [];
+    }),
+  );
 }
 
 /** Where a virtual host is. */
@@ -153,29 +200,64 @@ function writeServer(
     hostname,
     listeners: listeners.map(({ key }) => key),
     ...(tls && { tls }),
-    application: { type: 'http', virtualHosts: keysOf(virtualHosts, before) },
+    application: { type: 'http', virtualHosts: virtualHosts.map(({ key }) => key).sort() },
   };
-  return { ...writtenHosts(hosts, before), server: shareStructure(before?.server, server) };
-}
-
-function writtenHosts(
-  hosts: readonly WrittenHost[],
-  before: WrittenServer | undefined,
-): Omit<WrittenServer, 'server'> {
-  const virtualHosts = hosts.map(({ virtualHost }) => virtualHost);
   return {
     virtualHosts: before && sameItems(before.virtualHosts, virtualHosts) ? before.virtualHosts : virtualHosts,
     hosts,
     events: hosts.flatMap(({ events }) => events),
+    server: shareStructure(before?.server, server),
   };
 }
 
-/** Sorted. What a host asks changes more often than which hosts there are. */
-function keysOf(virtualHosts: readonly VirtualHost[], before: WrittenServer | undefined): readonly string[] {
-  const isSame =
-    before?.virtualHosts.length === virtualHosts.length &&
-    virtualHosts.every(({ key }, index) => before.virtualHosts[index]?.key === key);
-  return isSame && before.server.application.type === 'http'
-    ? before.server.application.virtualHosts
-    : virtualHosts.map(({ key }) => key).sort();
+/** The server with some hosts changed, new or gone (undefined). */
+function amendServer(
+  before: RememberedServer,
+  changes: ReadonlyMap<string, WrittenHost | undefined>,
+): WrittenServer {
+  const { known, server } = before;
+  const virtualHosts = new Map(
+    [...changes].map(([hostname, host]) => [hostname, host?.virtualHost] as const),
+  );
+  const keys = changedHostKeys(known, changes);
+  const hosts = amendSorted(before.hosts, changes, hostnameOf);
+  const haveEvents = [...changes].some(
+    ([hostname, host]) => isEventful(host) || isEventful(known.get(hostname)),
+  );
+  for (const [hostname, host] of changes) {
+    if (host) known.set(hostname, host);
+    else known.delete(hostname);
+  }
+  return {
+    hosts,
+    virtualHosts: amendSorted(before.virtualHosts, virtualHosts, ({ hostname }) => hostname),
+    events: haveEvents ? hosts.flatMap(({ events }) => events) : before.events,
+    // What a host asks changes more often than which hosts there are.
+    server: keys.size === 0 ? server : withHosts(server, keys),
+  };
+}
+
+/** Keys of virtual hosts that are new, and of those that are gone (undefined). */
+function changedHostKeys(
+  known: ReadonlyMap<string, WrittenHost>,
+  changes: ReadonlyMap<string, WrittenHost | undefined>,
+): ReadonlyMap<string, string | undefined> {
+  const keys = new Map<string, string | undefined>();
+  for (const [hostname, host] of changes) {
+    const was = known.get(hostname);
+    if (host && !was) keys.set(host.virtualHost.key, host.virtualHost.key);
+    if (was && !host) keys.set(was.virtualHost.key, undefined);
+  }
+  return keys;
+}
+
+function isEventful(host: WrittenHost | undefined): boolean {
+  return host !== undefined && host.events.length > 0;
+}
+
+function withHosts(server: Server, keys: ReadonlyMap<string, string | undefined>): Server {
+  const { application } = server;
+  if (application.type !== 'http') return server;
+  const virtualHosts = amendSorted(application.virtualHosts, keys, (key) => key);
+  return { ...server, application: { ...application, virtualHosts } };
 }

@@ -1,5 +1,7 @@
 import type { BackendNode } from '../graph/nodes/http-rule.js';
 import type { ListenerNode } from '../graph/nodes/listener.js';
+import type { RuleBackendSettings } from '../graph/policies/backends/backend-settings-resolver.js';
+import type { BackendTarget } from '../graph/references/backend-ref.js';
 import type { RouteNode } from '../graph/nodes/route.js';
 import { warning, type PlannedEvent } from '../planning/events.js';
 import type { WeightedBackend } from '../ir/http.js';
@@ -52,6 +54,7 @@ export function loserEvents({
 export function toStreamApplication(
   { listener, route }: StreamServerDraft,
   upstreams: UpstreamNames,
+  settings: RuleBackendSettings | undefined,
 ): StreamApplication {
   if (!route || route.kind === 'HTTPRoute' || route.kind === 'GRPCRoute')
     return { type: 'stream', backends: [] };
@@ -59,18 +62,22 @@ export function toStreamApplication(
   return {
     type: 'stream',
     route: route.key,
-    backends: route.rules.backends.map((backend) => toBackend(backend, isTerminated, upstreams)),
+    backends: route.rules.backends.map((backend, index) =>
+      toBackend(backend, (target) => {
+        const own = settings?.backends.get(index) ?? settings?.rule;
+        return isTerminated ? upstreams.terminated(target, own) : upstreams.relayed(target, own);
+      }),
+    ),
+    ...(settings?.rule.balancing === 'hrw' && { isByClient: true }),
   };
 }
 
 function toBackend(
   { weight, backend }: BackendNode,
-  isTerminated: boolean,
-  upstreams: UpstreamNames,
+  name: (target: BackendTarget) => string,
 ): WeightedBackend {
   if (!('target' in backend)) {
     return { weight, filters: [], refusal: { status: 500, reason: backend.problem.message } };
   }
-  const upstream = isTerminated ? upstreams.terminated(backend.target) : upstreams.relayed(backend.target);
-  return { weight, filters: [], upstream };
+  return { weight, filters: [], upstream: name(backend.target) };
 }

@@ -1,14 +1,20 @@
 import type { ListenerNode } from '../graph/nodes/listener.js';
+import { JoinedLists } from '../graph/memory/joined-lists.js';
 import { Memories } from '../graph/memory/memories.js';
 import { Memo } from '../graph/memory/memo.js';
+import type {
+  BackendGovernance,
+  RuleBackendSettings,
+} from '../graph/policies/backends/backend-settings-resolver.js';
 import type { PlannedEvent } from '../planning/events.js';
 import type { VirtualHost } from '../ir/http.js';
 import type { Listener, ListenerSettings, Server } from '../ir/listener.js';
 import { compareText } from '../util/collections.js';
 import { KeptOrder } from '../util/kept-order.js';
 import type { RoutesByHostname } from './attached-routes.js';
-import { draftHttpServers, type AskedRoutes } from './http-servers.js';
-import { HttpServerWriter } from './http-server-writer.js';
+import type { ConfiguredHealthChecks } from './backend-settings.js';
+import { draftHttpServers } from './http-servers.js';
+import { type AskingHost, HttpServerWriter, type WrittenServer } from './http-server-writer.js';
 import { draftStreamServers, loserEvents, toStreamApplication, type StreamServerDraft } from './l4.js';
 import type { Socket } from './sockets.js';
 import { toServerTls } from './tls.js';
@@ -20,13 +26,17 @@ interface ListenerParts {
   readonly routesOf: (listener: ListenerNode) => RoutesByHostname;
   readonly traitsOf: (gateway: string) => UpstreamTraits;
   readonly settingsOf: (port: number) => ListenerSettings;
+  /** For clients of HTTPS ports who ask for no name that a listener has. */
+  readonly defaultServer: Server | undefined;
+  /** How the endpoints of backends are chosen and watched. */
+  readonly backends: BackendGovernance['rules'];
 }
 
 interface WrittenListeners {
   readonly listeners: readonly Listener[];
   readonly virtualHosts: readonly VirtualHost[];
-  /** The routes that virtual hosts ask, each host for itself. */
-  readonly asked: readonly AskedRoutes[];
+  /** Those that ask routes. */
+  readonly hosts: readonly AskingHost[];
   /** Upstreams of stream applications. */
   readonly requests: readonly UpstreamRequest[];
   /** About routes whose matches are never reached. */
@@ -43,16 +53,22 @@ interface StreamServer {
 
 /** Writes sockets, their servers and virtual hosts down; what did not change is the same object as in the pass before. */
 export class ListenerWriter {
+  readonly #healthChecks: ConfiguredHealthChecks;
   readonly #memories = new Memories();
-  readonly #listeners = this.#memories.keep(new Memo<Listener>());
+  readonly #listeners = this.#memories.keep(new Memo<Listener>((_, listener) => listener));
   readonly #httpServers = this.#memories.keep(new HttpServerWriter());
   readonly #streamServers = this.#memories.keep(new Memo<StreamServer>());
+  readonly #virtualHosts = new JoinedLists<VirtualHost>();
+  readonly #hosts = new JoinedLists<AskingHost>();
   readonly #hostOrder = new KeptOrder<VirtualHost>((a, b) => compareText(a.key, b.key));
+
+  constructor(healthChecks: ConfiguredHealthChecks) {
+    this.#healthChecks = healthChecks;
+  }
 
   write(parts: ListenerParts): WrittenListeners {
     const listeners: Listener[] = [];
-    const virtualHosts: (readonly VirtualHost[])[] = [];
-    const asked: AskedRoutes[] = [];
+    const written: WrittenServer[] = [];
     const requests: UpstreamRequest[] = [];
     const events: PlannedEvent[] = [];
     for (const socket of parts.sockets) {
@@ -65,25 +81,33 @@ export class ListenerWriter {
         events.push(...ofServer);
       }
       for (const draft of draftHttpServers(onlyHttp(socket), parts.routesOf)) {
-        const written = this.#httpServers.write(socket.key, draft);
-        for (const host of written.hosts) asked.push(...host.asked);
-        virtualHosts.push(written.virtualHosts);
-        events.push(...written.events);
-        servers.set(draft.hostname, written.server);
+        const server = this.#httpServers.write(socket.key, draft);
+        written.push(server);
+        events.push(...server.events);
+        servers.set(draft.hostname, server.server);
       }
-      listeners.push(this.#writeSocket(socket, servers, parts.settingsOf(socket.port)));
+      if (parts.defaultServer && !servers.has('') && endsHttps(servers)) servers.set('', parts.defaultServer);
+      listeners.push(this.#writeSocket(socket, servers, parts.settingsOf(socket.publicPort)));
     }
     this.#memories.endGeneration();
-    return { listeners, virtualHosts: this.#hostOrder.sort(virtualHosts.flat()), asked, requests, events };
+    const virtualHosts = this.#virtualHosts.of(written.map((server) => server.virtualHosts));
+    return {
+      listeners,
+      virtualHosts: this.#hostOrder.sort(virtualHosts),
+      hosts: this.#hosts.of(written.map(({ hosts }) => hosts)),
+      requests,
+      events,
+    };
   }
 
   #writeSocket(socket: Socket, servers: ReadonlyMap<string, Server>, settings: ListenerSettings): Listener {
-    const { key, address, port, protocol } = socket;
+    const { key, address, port, publicPort, protocol } = socket;
     const sorted = [...servers.keys()].sort().flatMap((hostname) => servers.get(hostname) ?? []);
-    return this.#listeners.get(key, [protocol, settings, ...sorted], () => ({
+    return this.#listeners.get(key, [protocol, publicPort, settings, ...sorted], () => ({
       key,
       address,
       port,
+      ...(publicPort !== port && { publicPort }),
       transport: protocol === 'udp' ? 'udp' : 'tcp',
       protocol,
       servers: sorted,
@@ -99,22 +123,26 @@ export class ListenerWriter {
       const { hostname, listener, route, losers } = draft;
       const traits = parts.traitsOf(listener.gateway);
       const key = `${socket.key}|${hostname}|${listener.key}`;
-      return this.#streamServers.get(key, [listener, route, traits, ...losers], () =>
-        toStreamServer(draft, traits),
+      const [settings] = (route && parts.backends.get(listener.gateway)?.get(route.key)) ?? [];
+      return this.#streamServers.get(key, [listener, route, traits, settings, ...losers], () =>
+        toStreamServer(draft, new UpstreamNames(traits, this.#healthChecks), settings),
       );
     });
   }
 }
 
-function toStreamServer(draft: StreamServerDraft, traits: UpstreamTraits): StreamServer {
-  const upstreams = new UpstreamNames(traits);
+function toStreamServer(
+  draft: StreamServerDraft,
+  upstreams: UpstreamNames,
+  settings: RuleBackendSettings | undefined,
+): StreamServer {
   const { hostname, listener } = draft;
   const tls = listener.tls && toServerTls(listener.tls);
   const server: Server = {
     hostname,
     listeners: [listener.key],
     ...(tls && { tls }),
-    application: toStreamApplication(draft, upstreams),
+    application: toStreamApplication(draft, upstreams, settings),
   };
   return {
     server,
@@ -122,6 +150,10 @@ function toStreamServer(draft: StreamServerDraft, traits: UpstreamTraits): Strea
     isOwn: hostname === listener.hostname,
     events: loserEvents(draft),
   };
+}
+
+function endsHttps(servers: ReadonlyMap<string, Server>): boolean {
+  return [...servers.values()].some(({ tls, application }) => tls && application.type === 'http');
 }
 
 function carriesHttp({ protocol, tls }: ListenerNode): boolean {

@@ -1,23 +1,33 @@
 import { warning, type PlannedEvent } from '../planning/events.js';
 import type { Upstream } from '../ir/upstream.js';
+import { listDifference } from '../util/differences.js';
 import type { WrittenRoute } from './routes.js';
 
-const NOTHING: readonly PlannedEvent[] = [];
+/** Who needs an upstream, by its key. */
+interface Users {
+  usersOf(upstream: string): readonly WrittenRoute[];
+}
 
-/** A Warning on each route that sends to an upstream without endpoints. */
-export function noEndpointsEvents(
-  routes: readonly WrittenRoute[],
-  upstreams: readonly Upstream[],
-): readonly PlannedEvent[] {
-  const empty = new Set(
-    upstreams.filter((one) => one.endpoints.length === 0 && !one.refusal).map(({ key }) => key),
-  );
-  if (empty.size === 0) return NOTHING;
-  return routes.flatMap(({ ref, requests }) =>
-    requests.flatMap(({ key, target: { namespace, service, port } }): PlannedEvent[] => {
-      if (!empty.has(key)) return [];
-      const message = `Service ${namespace}/${service} has no ready endpoint for port ${port}, its share answers 503`;
-      return [warning(ref, 'NoEndpoints', message)];
-    }),
-  );
+/** Finds upstreams without endpoints, one version of their list after the other. */
+export class NoEndpointsEvents {
+  #upstreams: readonly Upstream[] = [];
+  readonly #empty = new Set<string>();
+
+  /** A Warning on each route that sends to one of them. */
+  of(upstreams: readonly Upstream[], users: Users): readonly PlannedEvent[] {
+    const { removed, added } = listDifference(this.#upstreams, upstreams);
+    for (const { key } of removed) this.#empty.delete(key);
+    for (const { key, endpoints, refusal } of added)
+      if (endpoints.length === 0 && !refusal) this.#empty.add(key);
+    this.#upstreams = upstreams;
+    return [...this.#empty].flatMap((key) => users.usersOf(key).flatMap((user) => eventsOf(user, key)));
+  }
+}
+
+function eventsOf({ ref, requests }: WrittenRoute, upstream: string): readonly PlannedEvent[] {
+  return requests.flatMap(({ key, target: { namespace, service, port } }): PlannedEvent[] => {
+    if (key !== upstream) return [];
+    const message = `Service ${namespace}/${service} has no ready endpoint for port ${port}, its share answers 503`;
+    return [warning(ref, 'NoEndpoints', message)];
+  });
 }

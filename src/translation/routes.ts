@@ -1,18 +1,31 @@
 import type { Libraries } from '../graph/libraries.js';
-import { compareText, sortedBy } from '../util/collections.js';
+import { amendSorted } from '../util/amend-sorted.js';
+import { changedKeys, listDifference } from '../util/differences.js';
+import { shareStructure } from '../util/share-structure.js';
 import { Interner } from '../util/interner.js';
-import { KeptOrder } from '../util/kept-order.js';
-import { Memo, StableValues } from '../graph/memory/memo.js';
-import { servedRouteKey, type CacheSettingsByGateway } from '../graph/policies/policies.js';
+import { sameItems } from '../graph/memory/memo.js';
+import { servedKey, servedRouteKey, type CacheSettingsByGateway } from '../graph/policies/policies.js';
 import type { RuleCacheSettings } from '../graph/policies/route-cache-settings.js';
+import type {
+  RuleTraffic,
+  TricksterTraffic,
+} from '../graph/policies/trickster-traffic/trickster-traffic-resolver.js';
+import type {
+  BackendGovernance,
+  RuleBackendSettings,
+} from '../graph/policies/backends/backend-settings-resolver.js';
 import type { ObjectRef } from '../apis/object-ref.js';
+import type { AccessControl } from '../ir/access-control.js';
 import type { CachePolicy } from '../ir/cache-policy.js';
 import type { HttpRoute, HttpRule } from '../ir/http.js';
+import type { ConfiguredHealthChecks } from './backend-settings.js';
+import { guardRules } from './access-controls.js';
 import { governRules } from './cache-policies.js';
 import type { GatewayTrait } from './gateway-traits.js';
-import type { AskedRoutes } from './http-servers.js';
+import type { AskingHost } from './http-server-writer.js';
 import { toRules, type HttpCarryingRoute } from './http-rules.js';
-import { distinctRequests, UpstreamNames, type UpstreamRequest } from './upstream-request.js';
+import { SharedElements } from './shared-elements.js';
+import { UpstreamNames, type UpstreamRequest } from './upstream-request.js';
 
 /** A route as one Gateway serves it, and what it needs. */
 export interface WrittenRoute {
@@ -20,121 +33,181 @@ export interface WrittenRoute {
   readonly route: HttpRoute;
   readonly requests: readonly UpstreamRequest[];
   readonly policies: readonly CachePolicy[];
+  readonly controls: readonly AccessControl[];
 }
 
 /** Everything that is in a configuration because of routes; each list sorted by key. */
 interface WrittenRoutes {
-  readonly written: readonly WrittenRoute[];
+  readonly routes: readonly HttpRoute[];
   readonly requests: readonly UpstreamRequest[];
   readonly policies: readonly CachePolicy[];
+  readonly controls: readonly AccessControl[];
 }
 
 /** What shapes a route besides itself. */
 interface Shaping {
   readonly trait: GatewayTrait;
   readonly settings: readonly RuleCacheSettings[];
+  readonly traffic: readonly RuleTraffic[];
+  readonly backends: readonly RuleBackendSettings[] | undefined;
 }
 
 /** What shapes routes besides themselves, by Gateway. */
 interface Governance {
   readonly settings: CacheSettingsByGateway;
+  readonly traffic: TricksterTraffic['rules'];
+  readonly backends: BackendGovernance['rules'];
   readonly traits: ReadonlyMap<string, GatewayTrait>;
 }
 
-interface AtGateway {
-  readonly id: string;
-  /** By key of the route. */
-  readonly written: Memo<WrittenRoute>;
-  readonly trait: GatewayTrait;
-  readonly settingsOf: ReadonlyMap<string, readonly RuleCacheSettings[]> | undefined;
+/** A route at a Gateway that has hosts which ask it. */
+interface ServedRoute {
+  readonly gateway: string;
+  readonly route: HttpCarryingRoute;
+  /** By how many hosts. */
+  readonly asked: number;
+  readonly inputs: readonly unknown[];
+  readonly written?: WrittenRoute;
 }
 
 const NO_SETTINGS: readonly RuleCacheSettings[] = [];
+const NO_TRAFFIC: readonly RuleTraffic[] = [];
 
 const NO_TRAIT: GatewayTrait = { routingMode: 'endpoint' };
 
-/** Writes routes down, once for each Gateway that serves them. */
+/** Writes routes down, once for each Gateway that serves them; what hosts ask and ask no longer says which to look at. */
 export class RouteWriter {
   readonly #libraries: Libraries;
-  /** By Gateway. */
-  readonly #written = new Map<string, Memo<WrittenRoute>>();
-  readonly #requests = new Memo<readonly UpstreamRequest[]>();
-  readonly #order = new KeptOrder<WrittenRoute>((a, b) => compareText(a.route.key, b.route.key));
-  readonly #policies = new StableValues<CachePolicy>();
+  readonly #healthChecks: ConfiguredHealthChecks;
+  /** By key of the written route. */
+  readonly #served = new Map<string, ServedRoute>();
+  readonly #requests = new SharedElements<UpstreamRequest>();
+  readonly #policies = new SharedElements<CachePolicy>();
+  readonly #controls = new SharedElements<AccessControl>();
   readonly #interner = new Interner();
+  #hosts: readonly AskingHost[] = [];
+  #governance: Governance = {
+    settings: new Map(),
+    traffic: new Map(),
+    backends: new Map(),
+    traits: new Map(),
+  };
+  #routes: readonly HttpRoute[] = [];
 
-  constructor(libraries: Libraries) {
+  constructor(libraries: Libraries, healthChecks: ConfiguredHealthChecks) {
     this.#libraries = libraries;
+    this.#healthChecks = healthChecks;
   }
 
   /** Everything that virtual hosts ask, sorted by key; requests of one upstream once. */
-  write(asked: readonly AskedRoutes[], governance: Governance): WrittenRoutes {
-    const written = this.#order.sort([...this.#writeAll(asked, governance)]);
-    const requests = written.map((one) => one.requests);
-    const all = {
-      written,
-      requests: this.#requests.get('all', requests, () => distinctRequests(requests.flat())),
-      policies: this.#distinctPolicies(written),
+  write(hosts: readonly AskingHost[], governance: Governance): WrittenRoutes {
+    const touched = this.#follow(hosts);
+    for (const key of this.#governedAnew(governance)) touched.add(key);
+    this.#governance = governance;
+    const changes = new Map<string, HttpRoute | undefined>();
+    for (const key of touched) {
+      const before = this.#served.get(key);
+      if (before && this.#renew(key, before, governance))
+        changes.set(key, this.#served.get(key)?.written?.route);
+    }
+    this.#routes = amendSorted(this.#routes, changes, ({ key }) => key);
+    return {
+      routes: this.#routes,
+      requests: this.#requests.settle(),
+      policies: this.#policies.settle(),
+      controls: this.#controls.settle(),
     };
-    this.#requests.endGeneration();
-    this.#policies.endGeneration();
-    return all;
   }
 
-  #writeAll(asked: readonly AskedRoutes[], governance: Governance): ReadonlySet<WrittenRoute> {
-    const used = new Set<WrittenRoute>();
-    const gateways = new Map<string, AtGateway>();
-    // Mostly the next host is of the same Gateway.
-    let at: AtGateway | undefined;
-    for (const { gateway, routes } of asked) {
-      if (at?.id !== gateway) {
-        at = gateways.get(gateway) ?? this.#enter(gateway, governance);
-        gateways.set(gateway, at);
+  /** The routes that need an upstream. */
+  usersOf(upstream: string): readonly WrittenRoute[] {
+    return [...this.#requests.usersOf(upstream)].flatMap((key) => this.#served.get(key)?.written ?? []);
+  }
+
+  /** Keys of the routes that a host begins or ceases to ask. */
+  #follow(hosts: readonly AskingHost[]): Set<string> {
+    const { removed, added } = listDifference(this.#hosts, hosts);
+    this.#hosts = hosts;
+    const touched = new Set<string>();
+    const count = (host: AskingHost, amount: number): void => {
+      for (const { gateway, routes } of host.asked) {
+        for (const route of routes) {
+          if (route.kind !== 'HTTPRoute' && route.kind !== 'GRPCRoute') continue;
+          const key = servedRouteKey(route, gateway);
+          const known = this.#served.get(key) ?? { gateway, route, asked: 0, inputs: [] };
+          this.#served.set(key, { ...known, route, asked: known.asked + amount });
+          touched.add(key);
+        }
       }
-      for (const route of routes) {
-        if (route.kind === 'HTTPRoute' || route.kind === 'GRPCRoute') used.add(this.#writeAt(route, at));
-      }
+    };
+    for (const host of removed) count(host, -1);
+    for (const host of added) count(host, 1);
+    return touched;
+  }
+
+  /** Keys of the routes that something else governs than before. */
+  #governedAnew(governance: Governance): readonly string[] {
+    const { traits } = governance;
+    const governed = (['settings', 'traffic', 'backends'] as const).flatMap((part) => {
+      const [was, is]: readonly GovernedRoutes[] = [this.#governance[part], governance[part]];
+      return was && is && was !== is ? changedRoutes(was, is) : [];
+    });
+    const gateways = changedKeys(this.#governance.traits, traits);
+    if (gateways.size === 0) return governed;
+    const ofGateways = [...this.#served].filter(([, { gateway }]) => gateways.has(gateway));
+    return [...governed, ...ofGateways.map(([key]) => key)];
+  }
+
+  /** Whether the route is written otherwise than before. */
+  #renew(key: string, served: ServedRoute, governance: Governance): boolean {
+    const { written: before, asked, route, gateway } = served;
+    if (asked === 0) {
+      this.#served.delete(key);
+      this.#exchange(key, before, undefined);
+      return before !== undefined;
     }
-    for (const [id, written] of this.#written) {
-      written.endGeneration();
-      if (!gateways.has(id)) this.#written.delete(id);
-    }
-    return used;
-  }
-
-  #enter(id: string, { settings, traits }: Governance): AtGateway {
-    const written = this.#written.get(id) ?? new Memo<WrittenRoute>();
-    this.#written.set(id, written);
-    return { id, written, trait: traits.get(id) ?? NO_TRAIT, settingsOf: settings.get(id) };
-  }
-
-  #writeAt(route: HttpCarryingRoute, { id, written, trait, settingsOf }: AtGateway): WrittenRoute {
-    const { key, rules, createdAt } = route;
-    const settings = settingsOf?.get(key) ?? NO_SETTINGS;
-    return written.get(key, [rules, createdAt, trait, settings], () =>
-      this.#write(route, id, { trait, settings }),
+    const trait = governance.traits.get(gateway) ?? NO_TRAIT;
+    const settings = governance.settings.get(gateway)?.get(route.key) ?? NO_SETTINGS;
+    const traffic = governance.traffic.get(gateway)?.get(route.key) ?? NO_TRAFFIC;
+    const backends = governance.backends.get(gateway)?.get(route.key);
+    const inputs = [route.rules, route.createdAt, trait, settings, traffic, backends];
+    if (sameItems(served.inputs, inputs)) return false;
+    const written = shareStructure(
+      before,
+      this.#write(route, gateway, { trait, settings, traffic, backends }),
     );
+    this.#served.set(key, { ...served, inputs, written });
+    this.#exchange(key, before, written);
+    return written !== before;
   }
 
-  /** Sorted by key. */
-  #distinctPolicies(written: readonly WrittenRoute[]): readonly CachePolicy[] {
-    const byKey = new Map(written.flatMap((one) => one.policies).map((policy) => [policy.key, policy]));
-    return sortedBy(byKey.values(), ({ key }) => key).map((policy) =>
-      this.#policies.keep(policy.key, policy),
-    );
+  #exchange(user: string, before: WrittenRoute | undefined, after: WrittenRoute | undefined): void {
+    this.#requests.exchange(user, before?.requests, after?.requests);
+    this.#policies.exchange(user, before?.policies, after?.policies);
+    this.#controls.exchange(user, before?.controls, after?.controls);
   }
 
-  #write(route: HttpCarryingRoute, gateway: string, { trait, settings }: Shaping): WrittenRoute {
-    const upstreams = new UpstreamNames(trait);
+  #write(route: HttpCarryingRoute, gateway: string, shaping: Shaping): WrittenRoute {
+    const { trait, settings, traffic, backends } = shaping;
+    const upstreams = new UpstreamNames(trait, this.#healthChecks);
     const { kind, namespace, name, createdAt } = route;
-    const traits = { ...trait, regexProblem: (pattern: string) => this.#libraries.regexProblem(pattern) };
-    const { rules, policies } = governRules(toRules(route, traits, upstreams), settings);
+    const traits = {
+      ...trait,
+      regexProblem: (pattern: string) => this.#libraries.regexProblem(pattern),
+      ...(backends && { backendSettings: new Map(backends.map((one) => [one.index, one])) }),
+    };
+    const governed = governRules(toRules(route, traits, upstreams), settings);
+    const { rules, controls, requests } = guardRules(governed.rules, {
+      ofClass: trait.accessControls,
+      ofPolicies: traffic,
+    });
     const key = servedRouteKey(route, gateway);
     return {
       ref: route.ref,
       route: { key, kind, namespace, name, createdAt, rules: this.#share(rules) },
-      requests: this.#interner.of(upstreams.requests),
-      policies,
+      requests: this.#interner.of([...upstreams.requests, ...requests]),
+      policies: governed.policies,
+      controls,
     };
   }
 
@@ -146,4 +219,16 @@ export class RouteWriter {
       ...(rule.retry && { retry: rule.retry }),
     }));
   }
+}
+
+/** By Gateway, then key of the route. */
+type GovernedRoutes = ReadonlyMap<string, ReadonlyMap<string, unknown>>;
+
+const NONE: ReadonlyMap<string, unknown> = new Map();
+
+function changedRoutes(before: GovernedRoutes, after: GovernedRoutes): readonly string[] {
+  return [...changedKeys(before, after)].flatMap((gateway) => {
+    const changed = changedKeys(before.get(gateway) ?? NONE, after.get(gateway) ?? NONE);
+    return [...changed].map((route) => servedKey(route, gateway));
+  });
 }

@@ -2,13 +2,15 @@ import type { Graph, ResolvedGateway, ResolvedListener } from '../graph/graph.js
 import type { ListenerNode, PortProtocol } from '../graph/nodes/listener.js';
 import { sameItems } from '../graph/memory/memo.js';
 import { compareListeners } from '../graph/conflicts/precedence.js';
-import { socketKeysOf } from '../graph/addresses/socket.js';
+import { socketsOf } from '../graph/addresses/socket.js';
 
 /** One address and port with the listeners that share it. */
 export interface Socket {
   readonly key: string;
   readonly address: string;
   readonly port: number;
+  /** What clients connect to. */
+  readonly publicPort: number;
   readonly protocol: PortProtocol;
   /** The oldest first: it decides where two cannot both have their way. */
   readonly members: readonly ListenerNode[];
@@ -34,14 +36,16 @@ function collectSockets(graph: Graph): readonly Socket[] {
   const place = (gateway: ResolvedGateway, listeners: readonly ResolvedListener[]): void => {
     for (const { node, served } of listeners) {
       if (!served || node.protocol === undefined) continue;
-      for (const [index, key] of socketKeysOf(node, gateway.address).entries()) {
-        const known = sockets.get(key);
-        if (known) {
-          known.members.push(node);
-          continue;
-        }
-        const address = gateway.address.bind[index] ?? '';
-        sockets.set(key, { key, address, port: node.port, protocol: node.protocol, members: [node] });
+      for (const socket of socketsOf(node, gateway.address)) {
+        const known = sockets.get(socket.key);
+        if (known) known.members.push(node);
+        else
+          sockets.set(socket.key, {
+            ...socket,
+            publicPort: node.port,
+            protocol: node.protocol,
+            members: [node],
+          });
       }
     }
   };

@@ -5,42 +5,53 @@
  * remembers the pass before: what did not change is the same object (`===`), which is how the engine and the status
  * writer find out what did. The result equals that of a translator that remembers nothing.
  */
-import type { EndpointSlice } from '../apis/core/endpoint-slice.js';
-import { SERVICE_NAME_LABEL } from '../apis/core/endpoint-slice.js';
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import type { Kind } from '../apis/kinds.js';
+import { IngressTranslation } from '../ingress/ingress-translation.js';
+import type { DefaultCertificate } from '../ingress/default-certificate.js';
+import type { IngressSettings } from '../ingress/settings.js';
 import type { PublishedAddresses, PublishedPorts } from '../graph/addresses/gateway-address.js';
-import { backendTlsOf, type BackendTlsResolution } from '../graph/policies/resolve-backend-tls.js';
+import { LeavingObjects } from '../graph/conflicts/leaving-objects.js';
 import { GraphBuilder } from '../graph/build-graph.js';
 import type { CertificateNode } from '../graph/references/certificate.js';
 import type { Graph } from '../graph/graph.js';
+import { ObsoleteServices } from '../planning/obsolete-services.js';
 import { InfrastructurePlanner } from '../planning/plan-infrastructure.js';
 import type { Libraries } from '../graph/libraries.js';
-import { Memo, sameItems } from '../graph/memory/memo.js';
-import { ObjectIndex } from '../graph/memory/object-index.js';
+import { Memo } from '../graph/memory/memo.js';
 import { withMore } from '../planning/plan-events.js';
 import { StatusPlanner, type PlannedStatuses } from '../planning/plan-statuses.js';
 import type { PlannedInfrastructure } from '../planning/status-plan.js';
 import type { GraphSettings } from '../graph/settings.js';
+import { controlsOfClass } from '../graph/nodes/class-controls.js';
+import type { AccessControl } from '../ir/access-control.js';
 import type { ListenerSettings } from '../ir/listener.js';
 import type { ProxyConfiguration } from '../ir/proxy-configuration.js';
 import type { Certificate } from '../ir/tls.js';
-import type { Upstream } from '../ir/upstream.js';
+import type { HealthCheck } from '../ir/upstream.js';
 import { sortedBy } from '../util/collections.js';
 import { AttachedRoutes, type RoutesByHostname } from './attached-routes.js';
+import { DefaultServers } from './default-certificate.js';
 import { GatewayTraits } from './gateway-traits.js';
 import { ListenerWriter } from './listeners.js';
-import { noEndpointsEvents } from './no-endpoints-events.js';
-import { RouteWriter, type WrittenRoute } from './routes.js';
+import { NoEndpointsEvents } from './no-endpoints-events.js';
+import { OutsideUpstreams } from './outside-upstreams.js';
+import { RouteWriter } from './routes.js';
 import { SocketCollector } from './sockets.js';
 import { toCertificate } from './tls.js';
 import type { Translation } from './translation.js';
 import { distinctRequests, type UpstreamRequest } from './upstream-request.js';
-import { toUpstream } from './upstreams.js';
+import { UpstreamWriter } from './upstream-writer.js';
 
 export interface TranslationSettings extends GraphSettings {
   /** Tuning of the sockets of a port; the same object for the same port. */
   readonly listenerSettings: (port: number) => ListenerSettings;
+  readonly defaultCertificate?: DefaultCertificate;
+  /** `healthchecks` of the configuration file, by name. */
+  readonly healthChecks: ReadonlyMap<string, HealthCheck>;
+  /** `healthcheck` of the configuration file. */
+  readonly defaultHealthCheck?: HealthCheck;
+  readonly ingress: IngressSettings;
 }
 
 export interface TranslationInput {
@@ -50,6 +61,8 @@ export interface TranslationInput {
   readonly publishedPorts?: PublishedPorts;
   /** Kinds whose CRD is there. */
   readonly installedKinds: ReadonlySet<Kind>;
+  /** Those of the configuration file, by key; what has not changed is the same object. */
+  readonly accessControls: ReadonlyMap<string, AccessControl>;
 }
 
 /** Translates one input after the other; remembers what it can use again. */
@@ -57,7 +70,12 @@ export type Translator = (input: TranslationInput) => Translation;
 
 export function createTranslator(settings: TranslationSettings, libraries: Libraries): Translator {
   const state = new TranslatorState(settings, libraries);
-  return (input) => state.translate(input);
+  const ingresses = new IngressTranslation(settings);
+  const leaving = new LeavingObjects();
+  return (input) =>
+    ingresses.translate({ ...input, cluster: leaving.mark(input.cluster) }, (expanded) =>
+      state.translate(expanded),
+    );
 }
 
 /** One pass without a memory. */
@@ -77,14 +95,9 @@ interface Written {
   readonly installedKinds: ReadonlySet<Kind>;
   readonly planned: PlannedStatuses;
   readonly configuration: Omit<ProxyConfiguration, 'upstreams'>;
-  readonly routes: readonly WrittenRoute[];
   readonly requests: readonly UpstreamRequest[];
   readonly infrastructure: readonly PlannedInfrastructure[];
-}
-
-interface WrittenUpstreams {
-  readonly shaping: readonly unknown[];
-  readonly upstreams: readonly Upstream[];
+  readonly obsoleteServices: readonly string[];
 }
 
 class TranslatorState {
@@ -92,22 +105,26 @@ class TranslatorState {
   readonly #graph: GraphBuilder;
   readonly #statuses: StatusPlanner;
   readonly #infrastructure = new InfrastructurePlanner();
+  readonly #obsoleteServices = new ObsoleteServices();
   readonly #traits = new GatewayTraits();
   readonly #routes: RouteWriter;
   readonly #attached = new AttachedRoutes();
   readonly #sockets = new SocketCollector();
-  readonly #listeners = new ListenerWriter();
-  readonly #upstreams = new Memo<Upstream>();
+  readonly #listeners: ListenerWriter;
+  readonly #upstreams = new UpstreamWriter();
+  readonly #outside = new OutsideUpstreams();
+  readonly #noEndpoints = new NoEndpointsEvents();
   readonly #certificates = new Memo<Certificate | undefined>();
-  readonly #slices = new ObjectIndex<EndpointSlice>(serviceOf);
-  #lastUpstreams: WrittenUpstreams | undefined;
+  readonly #defaultServers: DefaultServers;
   #last: Written | undefined;
 
   constructor(settings: TranslationSettings, libraries: Libraries) {
     this.#settings = settings;
+    this.#listeners = new ListenerWriter(settings);
     this.#graph = new GraphBuilder(settings, libraries);
     this.#statuses = new StatusPlanner(settings);
-    this.#routes = new RouteWriter(libraries);
+    this.#defaultServers = new DefaultServers(settings.defaultCertificate, libraries);
+    this.#routes = new RouteWriter(libraries, settings);
   }
 
   translate(input: TranslationInput): Translation {
@@ -116,77 +133,88 @@ class TranslatorState {
     const isSame = last?.graph === graph && last.installedKinds === input.installedKinds;
     const written = isSame ? last : this.#write(graph, input);
     this.#last = written;
-    const { configuration, planned, requests, infrastructure } = written;
+    const { configuration, planned, requests, infrastructure, obsoleteServices } = written;
     const { listeners, virtualHosts, routes, certificates, policies } = configuration;
-    const upstreams = this.#writeUpstreams(requests, input.cluster, graph.policies.backendTls.winners);
+    const ofClasses = this.#operatorControls(graph, input.accessControls);
+    const accessControls =
+      ofClasses.length === 0
+        ? configuration.accessControls
+        : sortedBy([...ofClasses, ...configuration.accessControls], ({ key }) => key);
+    const services = this.#upstreams.write(requests, input.cluster, graph.policies.backendTls.winners);
+    const outside = this.#outside.of(accessControls);
+    const upstreams = outside.length === 0 ? services : sortedBy([...services, ...outside], ({ key }) => key);
     return {
-      configuration: { listeners, virtualHosts, routes, upstreams, certificates, policies },
+      configuration: {
+        listeners,
+        virtualHosts,
+        routes,
+        upstreams,
+        certificates,
+        policies,
+        accessControls,
+      },
       statuses: planned.statuses,
-      events: withMore(planned.events, noEndpointsEvents(written.routes, upstreams)),
+      events: withMore(planned.events, this.#noEndpoints.of(upstreams, this.#routes)),
       infrastructure,
+      obsoleteServices,
     };
   }
 
   /** Everything but upstreams, which alone depend on endpoints. */
-  #write(graph: Graph, { installedKinds }: TranslationInput): Written {
+  #write(graph: Graph, { installedKinds, cluster }: TranslationInput): Written {
     const planned = this.#statuses.plan(graph, { installedKinds });
     const traits = this.#traits.of(graph);
     const attached = this.#attached.collect(graph);
+    const defaultServer = this.#defaultServers.of(cluster.Secret);
     const listeners = this.#listeners.write({
       sockets: this.#sockets.collect(graph),
       routesOf: ({ key }) => attached.get(key) ?? NO_ROUTES,
       traitsOf: (gateway) => traits.get(gateway) ?? { routingMode: 'endpoint' },
       settingsOf: this.#settings.listenerSettings,
+      defaultServer: defaultServer?.server,
+      backends: graph.policies.backends.rules,
     });
-    const routes = this.#routes.write(listeners.asked, { settings: graph.policies.cacheSettings, traits });
-    const certificates = this.#writeCertificates(graph);
+    const routes = this.#routes.write(listeners.hosts, {
+      settings: graph.policies.cacheSettings,
+      traffic: graph.policies.tricksterTraffic.rules,
+      backends: graph.policies.backends.rules,
+      traits,
+    });
+    const certificates = this.#writeCertificates(graph, defaultServer?.certificate);
+    const events = [...listeners.events, ...this.#defaultServers.events(cluster.Secret, graph.classes)];
     this.#certificates.endGeneration();
     return {
       graph,
       installedKinds,
-      planned: { ...planned, events: withMore(planned.events, listeners.events) },
+      planned: { ...planned, events: withMore(planned.events, events) },
       configuration: {
         listeners: listeners.listeners,
         virtualHosts: listeners.virtualHosts,
-        routes: routes.written.map(({ route }) => route),
+        routes: routes.routes,
         certificates,
         policies: routes.policies,
+        accessControls: routes.controls,
       },
-      routes: routes.written,
       requests:
         listeners.requests.length === 0
           ? routes.requests
           : distinctRequests([...listeners.requests, ...routes.requests]),
       infrastructure: this.#infrastructure.plan(graph),
+      obsoleteServices: this.#obsoleteServices.find(graph, cluster),
     };
   }
 
-  #writeUpstreams(
-    requests: readonly UpstreamRequest[],
-    cluster: ClusterSnapshot,
-    winners: BackendTlsResolution['winners'],
-  ): readonly Upstream[] {
-    const shaping = [requests, cluster.Service, cluster.EndpointSlice, winners];
-    const last = this.#lastUpstreams;
-    if (last && sameItems(last.shaping, shaping)) return last.upstreams;
-    const slices = this.#slices.of(cluster.EndpointSlice);
-    const upstreams = requests.map((request) => {
-      const id = `${request.target.namespace}/${request.target.service}`;
-      const parts = {
-        service: cluster.Service.get(id),
-        slices: slices.get(id) ?? [],
-        backendTls: request.allowsTls ? backendTlsOf(winners.get(id), request.target.portName) : undefined,
-      };
-      const inputs = [request, parts.service, parts.slices, parts.backendTls];
-      return this.#upstreams.get(request.key, inputs, () => toUpstream(request, parts));
-    });
-    this.#upstreams.endGeneration();
-    this.#lastUpstreams = { shaping, upstreams };
-    return upstreams;
+  /** Those that a class has chosen: a long list that nobody uses is no worker's business. */
+  #operatorControls(
+    { gateways }: Graph,
+    configured: TranslationInput['accessControls'],
+  ): readonly AccessControl[] {
+    const chosen = new Set(gateways.flatMap(({ node }) => controlsOfClass(node.parameters)));
+    return [...chosen].flatMap((key) => configured.get(key) ?? []);
   }
 
-  /** Of all listeners that are served, and those that Gateways show to backends. */
-  #writeCertificates(graph: Graph): readonly Certificate[] {
+  /** Of all listeners that are served, those that Gateways and policies show to backends, and one for everybody else. */
+  #writeCertificates(graph: Graph, another: CertificateNode | undefined): readonly Certificate[] {
     const nodes = new Map<string, CertificateNode>();
     const add = (node: CertificateNode): void => {
       nodes.set(node.key, node);
@@ -195,13 +223,10 @@ class TranslatorState {
       for (const { node, served } of owner.listeners) if (served) node.tls?.certificates.forEach(add);
     }
     for (const { node } of graph.gateways) if (node.clientCertificate) add(node.clientCertificate);
+    for (const { certificate } of graph.policies.backendTls.policies) if (certificate) add(certificate);
+    if (another) add(another);
     return sortedBy(nodes.values(), ({ key }) => key).flatMap(
       (node) => this.#certificates.get(node.key, [node], () => toCertificate(node)) ?? [],
     );
   }
-}
-
-function serviceOf({ metadata }: EndpointSlice): readonly string[] {
-  const service = metadata.labels?.[SERVICE_NAME_LABEL];
-  return service === undefined ? [] : [`${metadata.namespace}/${service}`];
 }

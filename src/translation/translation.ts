@@ -10,4 +10,6 @@ export interface Translation {
   readonly events: readonly PlannedEvent[];
   /** Of Gateways that are served and have `spec.infrastructure`; sorted by namespace and name. */
   readonly infrastructure: readonly PlannedInfrastructure[];
+  /** Services, `namespace/name`, that are to go. */
+  readonly obsoleteServices: readonly string[];
 }

@@ -1,6 +1,8 @@
 import type { BackendTarget } from '../graph/references/backend-ref.js';
+import type { BackendSettings as MergedSettings } from '../graph/policies/backends/backend-settings.js';
 import { sortedBy } from '../util/collections.js';
-import type { Upstream } from '../ir/upstream.js';
+import type { BackendSettings, Upstream } from '../ir/upstream.js';
+import { type ConfiguredHealthChecks, suffixOf, toBackendSettings } from './backend-settings.js';
 
 /** An upstream that something refers to; what it consists of is found out apart from routes, so that endpoints can change alone. */
 export interface UpstreamRequest {
@@ -13,6 +15,8 @@ export interface UpstreamRequest {
   readonly allowsTls: boolean;
   /** Key of the certificate to present when TLS is spoken. */
   readonly clientCertificate?: string;
+  /** How its endpoints are chosen and watched; nothing of it is the default. */
+  readonly settings?: BackendSettings;
 }
 
 /** Each upstream once, sorted by key. */
@@ -26,13 +30,23 @@ export interface UpstreamTraits {
   readonly clientCertificate?: string;
 }
 
+const NONE: ConfiguredHealthChecks = { healthChecks: new Map() };
+
+interface Naming {
+  readonly suffix: string;
+  readonly allowsTls: boolean;
+  readonly settings: MergedSettings | undefined;
+}
+
 /** Names upstreams for one user of them and remembers which were named. */
 export class UpstreamNames {
   readonly #traits: UpstreamTraits;
+  readonly #healthChecks: ConfiguredHealthChecks;
   readonly #requests = new Map<string, UpstreamRequest>();
 
-  constructor(traits: UpstreamTraits) {
+  constructor(traits: UpstreamTraits, healthChecks: ConfiguredHealthChecks = NONE) {
     this.#traits = traits;
+    this.#healthChecks = healthChecks;
   }
 
   /** Sorted by key. */
@@ -40,41 +54,45 @@ export class UpstreamNames {
     return [...this.#requests.keys()].sort().flatMap((key) => this.#requests.get(key) ?? []);
   }
 
-  /** For HTTPRoutes: appProtocol decides (GEP-1911). */
-  http(target: BackendTarget): string {
-    return target.protocol === 'h2c'
-      ? this.#name(target, 'h2c', { suffix: '/h2c', allowsTls: true })
-      : this.#name(target, 'http', { suffix: '', allowsTls: true });
+  /** For HTTPRoutes: appProtocol decides (GEP-1911), unless a policy does. */
+  http(target: BackendTarget, settings?: MergedSettings): string {
+    const protocol = settings?.protocol ?? (target.protocol === 'h2c' ? 'http2' : 'http1');
+    return protocol === 'http2'
+      ? this.#name(target, 'h2c', { suffix: '/h2c', allowsTls: true, settings })
+      : this.#name(target, 'http', { suffix: '', allowsTls: true, settings });
   }
 
   /** gRPC is HTTP/2 whatever appProtocol says. */
-  grpc(target: BackendTarget): string {
-    return this.#name(target, 'h2c', { suffix: '/h2c', allowsTls: true });
+  grpc(target: BackendTarget, settings?: MergedSettings): string {
+    return this.#name(target, 'h2c', { suffix: '/h2c', allowsTls: true, settings });
   }
 
   /** TLS has ended at the gateway: bytes may be encrypted again. */
-  terminated(target: BackendTarget): string {
-    return this.#name(target, 'stream', { suffix: '/stream', allowsTls: true });
+  terminated(target: BackendTarget, settings?: MergedSettings): string {
+    return this.#name(target, 'stream', { suffix: '/stream', allowsTls: true, settings });
   }
 
   /** Bytes or datagrams as they came. */
-  relayed(target: BackendTarget): string {
-    return this.#name(target, 'stream', { suffix: '/relay', allowsTls: false });
+  relayed(target: BackendTarget, settings?: MergedSettings): string {
+    return this.#name(target, 'stream', { suffix: '/relay', allowsTls: false, settings });
   }
 
   #name(
     target: BackendTarget,
     protocol: Upstream['protocol'],
-    { suffix, allowsTls }: { readonly suffix: string; readonly allowsTls: boolean },
+    { suffix, allowsTls, settings: merged }: Naming,
   ): string {
-    const { routingMode } = this.#traits;
+    const routingMode = merged?.routingMode ?? this.#traits.routingMode;
     const clientCertificate = allowsTls ? this.#traits.clientCertificate : undefined;
+    const isUdp = target.transport === 'UDP';
+    const settings = merged && toBackendSettings(merged, { protocol, isUdp }, this.#healthChecks);
     const key = [
       `Service/${target.namespace}/${target.service}/${target.port}`,
       suffix,
-      target.transport === 'UDP' ? '/udp' : '',
+      isUdp ? '/udp' : '',
       routingMode === 'service' ? '/cluster-ip' : '',
       clientCertificate === undefined ? '' : `/as/${clientCertificate}`,
+      settings ? suffixOf(settings) : '',
     ].join('');
     this.#requests.set(key, {
       key,
@@ -83,6 +101,7 @@ export class UpstreamNames {
       routingMode,
       allowsTls,
       ...(clientCertificate !== undefined && { clientCertificate }),
+      ...(settings && { settings }),
     });
     return key;
   }

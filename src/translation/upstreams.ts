@@ -21,7 +21,7 @@ export function toUpstream(
   { service, slices, backendTls }: UpstreamParts,
 ): Upstream {
   const { key, protocol, target } = request;
-  const common = { key, protocol, connectTimeoutMs: CONNECT_TIMEOUT_MS } as const;
+  const common = { key, protocol, connectTimeoutMs: CONNECT_TIMEOUT_MS, ...request.settings } as const;
   const endpoints =
     request.routingMode === 'service'
       ? toClusterIp(request, service, slices)
@@ -33,7 +33,7 @@ export function toUpstream(
     return { ...common, endpoints, refusal: { status: 500, reason } };
   }
   if (!backendTls?.tls) return { ...common, endpoints };
-  const { clientCertificate } = request;
+  const clientCertificate = backendTls.tls.clientCertificate ?? request.clientCertificate;
   const tls = { ...backendTls.tls, ...(clientCertificate !== undefined && { clientCertificate }) };
   return { ...common, endpoints, tls };
 }

@@ -10,6 +10,7 @@ import { listenerSetConditions } from '../../src/graph/conditions/listener-set.j
 import { listenerConditions } from '../../src/graph/conditions/listener.js';
 import { trafficPolicyConditions } from '../../src/graph/conditions/policy.js';
 import { routeConditions } from '../../src/graph/conditions/route.js';
+import { tricksterTrafficConditions } from '../../src/graph/conditions/trickster-traffic-policy.js';
 import { EVENT_REASONS } from '../../src/planning/events.js';
 import { readCase, runCase } from './golden-case.js';
 
@@ -24,12 +25,13 @@ const GROUPS = {
   backendTlsConditions,
   cachePolicyConditions,
   trafficPolicyConditions,
+  tricksterTrafficConditions,
 } as unknown as Readonly<Record<string, Record<string, Constructor>>>;
 
 const folder = new URL('./testdata/', import.meta.url);
 
 /** Said elsewhere: when a problem is over, and for what is no part of the snapshot. */
-const FROM_OTHERS = ['Resolved', 'PolicyNotApplied'];
+const FROM_OTHERS = ['Resolved', 'PolicyNotApplied', 'EndpointsFailing'];
 
 describe('every condition constructor and every reason of an Event appears in a golden case', () => {
   const called = new Set<string>();

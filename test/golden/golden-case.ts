@@ -16,6 +16,8 @@ interface CaseOptions {
   /** Objects are not checked as the API server would: an older CRD let them through. */
   readonly invalid?: boolean;
   readonly defaults?: Partial<ClassParameters>;
+  /** A Secret, `namespace/name`. */
+  readonly defaultCertificate?: string;
   /** `null`: no published Service is configured. */
   readonly published?: readonly StatusAddress[] | null;
   /** Of the published Service. */
@@ -49,6 +51,9 @@ function withUid(raw: Record<string, unknown>): Record<string, unknown> {
 export function runCase({ options }: GoldenCase, objects: readonly AnyObject[]): Translation {
   const settings = testSettings({
     defaults: { ...DEFAULT_CLASS_PARAMETERS, ...options.defaults },
+    ...(options.defaultCertificate !== undefined && {
+      defaultCertificate: { secret: options.defaultCertificate },
+    }),
   });
   const libraries = fakeLibraries({ lastGoodCertificate: (secret) => options.lastGood?.[secret] });
   const { published, ports } = options;
@@ -60,7 +65,13 @@ export function runCase({ options }: GoldenCase, objects: readonly AnyObject[]):
 }
 
 /** Readable and the same for equal translations: empty sections and defaults that every case has are left out. */
-export function printCase({ configuration, statuses, events, infrastructure }: Translation): string {
+export function printCase({
+  configuration,
+  statuses,
+  events,
+  infrastructure,
+  obsoleteServices,
+}: Translation): string {
   const sections: readonly [string, readonly unknown[]][] = Object.entries(configuration);
   const filled = sections.filter(([, section]) => section.length > 0);
   return stringify(
@@ -72,6 +83,7 @@ export function printCase({ configuration, statuses, events, infrastructure }: T
         ...shorten(status.shape === 'gatewayclass' ? { conditions: status.conditions } : status),
       })),
       ...(infrastructure.length > 0 && { infrastructure }),
+      ...(obsoleteServices.length > 0 && { obsoleteServices }),
       events: events.map(
         ({ object, type, reason, message }) =>
           `${type} ${object.kind} ${object.namespace}/${object.name} ${reason}: ${message}`,

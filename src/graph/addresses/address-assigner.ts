@@ -5,6 +5,7 @@ import { Memo, StableValues } from '../memory/memo.js';
 import type { Rows } from '../memory/rows.js';
 import type { GatewayNode } from '../nodes/gateway.js';
 import { assignPoolAddresses, type HeldAddresses } from './address-pool.js';
+import { assignOwnServices } from './own-services.js';
 import {
   sharedAddress,
   type AddressOutcome,
@@ -37,6 +38,9 @@ export class AddressAssigner {
     const { cluster, publishedAddresses, publishedPorts } = input;
     const pools = [...cluster.AddressPool.values()];
     const pooled = gateways.filter(({ parameters, refused }) => parameters.addressing === 'pool' && !refused);
+    const owning = gateways.filter(
+      ({ parameters, refused }) => parameters.addressing === 'service' && !refused,
+    );
     const held = new Map(pooled.map(({ id }) => [id, this.#heldBy(id, cluster)]));
     const inputs = [
       publishedAddresses,
@@ -47,16 +51,25 @@ export class AddressAssigner {
       ...pools,
       '|',
       ...held.values(),
+      // Services change often, and matter to those alone that have one.
+      ...(owning.length > 0 ? [cluster.Service, ...input.tables.listenerSets.values()] : []),
     ];
     const assigned = this.#assigned.get('all', inputs, () => {
       const lookup = {
         find: <K extends keyof Rows>(table: K, key: string) => input.tables[table].get(key),
       };
+      const ownServices = assignOwnServices(owning, {
+        services: cluster.Service,
+        listenerSets: input.tables.listenerSets.values(),
+        published: publishedPorts,
+        libraries: this.#libraries,
+      });
       const fromPools = assignPoolAddresses(pooled, pools, held, { lookup, libraries: this.#libraries });
       return this.#settle(
         gateways,
         (node) =>
-          fromPools.get(node.id) ?? {
+          fromPools.get(node.id) ??
+          ownServices.get(node.id) ?? {
             ...sharedAddress(node, publishedAddresses, this.#libraries),
             ...(publishedPorts && { reachable: publishedPorts }),
           },

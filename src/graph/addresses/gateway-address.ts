@@ -5,6 +5,8 @@ import { listenerConditions } from '../conditions/listener.js';
 import type { GatewayNode } from '../nodes/gateway.js';
 import type { ListenerNode } from '../nodes/listener.js';
 import type { Libraries } from '../libraries.js';
+import type { OwnService } from './own-services.js';
+import { placeOf } from './socket.js';
 
 export interface StatusAddress {
   readonly type: 'IPAddress' | 'Hostname';
@@ -20,6 +22,10 @@ export interface AddressOutcome {
   readonly problem?: Condition;
   /** The only ports that clients reach at these addresses; absent: all. */
   readonly reachable?: PublishedPorts;
+  /** Ports of the pod by what clients connect to, `80/TCP`; absent: the same ones. */
+  readonly podPorts?: Readonly<Record<string, number>>;
+  /** What the Gateway is to have for itself. */
+  readonly service?: OwnService;
 }
 
 /** The address of mode `shared`: that of the published Service. Undefined: none is configured, nothing is published. */
@@ -40,6 +46,7 @@ export function sharedAddress(
   node: GatewayNode,
   published: PublishedAddresses,
   libraries: Libraries,
+  source = 'The published Service',
 ): AddressOutcome {
   const available = published ?? [];
   if (node.requestedAddresses.length === 0) {
@@ -48,7 +55,7 @@ export function sharedAddress(
       bind: EVERYWHERE,
       addresses: available,
       ...(missing && {
-        problem: gatewayConditions.addressNotAssigned('The published Service has no address yet'),
+        problem: gatewayConditions.addressNotAssigned(`${source} has no address yet`),
       }),
     };
   }
@@ -62,7 +69,9 @@ export function sharedAddress(
   return {
     bind: EVERYWHERE,
     addresses: chosen,
-    ...(missing.length > 0 && { problem: notUsable(missing, 'is not one of the published Service') }),
+    ...(missing.length > 0 && {
+      problem: notUsable(missing, `is not one of ${source.replace(/^The/, 'the')}`),
+    }),
   };
 }
 
@@ -88,10 +97,10 @@ export function notUsable(addresses: readonly GatewayAddress[], why: string): Co
 
 /** Why clients do not get to a listener at the address of its Gateway. */
 export function findUnreachable(
-  { port, protocol }: ListenerNode,
+  listener: ListenerNode,
   { reachable }: AddressOutcome,
 ): Condition | undefined {
-  const place = `${port}/${protocol === 'udp' ? 'UDP' : 'TCP'}`;
+  const place = placeOf(listener);
   return reachable && !reachable.ports.includes(place)
     ? listenerConditions.portNotPublished(place, reachable.service, reachable.ports)
     : undefined;

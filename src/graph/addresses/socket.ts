@@ -1,8 +1,34 @@
-import type { AddressOutcome } from './gateway-address.js';
 import type { ListenerNode } from '../nodes/listener.js';
+import type { AddressOutcome } from './gateway-address.js';
 
-/** Keys of the IR listeners that carry a listener, one for each address of its Gateway: `tcp/127.0.0.1:80`. */
-export function socketKeysOf({ protocol, port }: ListenerNode, { bind }: AddressOutcome): readonly string[] {
-  const transport = protocol === 'udp' ? 'udp' : 'tcp';
-  return bind.map((address) => `${transport}/${address.includes(':') ? `[${address}]` : address}:${port}`);
+/** One address and port that a listener is bound to. */
+export interface BoundSocket {
+  /** Of the IR listener: `tcp/127.0.0.1:80`. */
+  readonly key: string;
+  readonly address: string;
+  readonly port: number;
+}
+
+/** What clients connect to, as Services name it: `80/TCP`. */
+export function placeOf({ protocol, port }: Pick<ListenerNode, 'protocol' | 'port'>): string {
+  return `${port}/${protocol === 'udp' ? 'UDP' : 'TCP'}`;
+}
+
+/** One for each address of its Gateway; none while the port leads to none of the pod. */
+export function socketsOf(
+  listener: ListenerNode,
+  { bind, podPorts }: AddressOutcome,
+): readonly BoundSocket[] {
+  const port = podPorts ? podPorts[placeOf(listener)] : listener.port;
+  if (port === undefined) return [];
+  const transport = listener.protocol === 'udp' ? 'udp' : 'tcp';
+  return bind.map((address) => ({
+    key: `${transport}/${address.includes(':') ? `[${address}]` : address}:${port}`,
+    address,
+    port,
+  }));
+}
+
+export function socketKeysOf(listener: ListenerNode, address: AddressOutcome): readonly string[] {
+  return socketsOf(listener, address).map(({ key }) => key);
 }

@@ -1,109 +1,129 @@
-import { compareText } from '../../util/collections.js';
-import { coversHostname, hostnameChain } from '../references/hostname.js';
+import { hostnameChain } from '../references/hostname.js';
+import {
+  byPrecedence,
+  type ClaimRefusal,
+  type HostClaim,
+  isSameOwner,
+  type Owner,
+  ownerAfter,
+  refusalByOwner,
+  refusalByWildcard,
+} from './host-owner.js';
+
+/** Who wants a hostname on a port, and who has it. */
+interface ClaimedHost<C extends HostClaim> {
+  readonly claims: Set<C>;
+  owner: Owner | undefined;
+}
+
+type Hosts<C extends HostClaim> = Map<string, ClaimedHost<C>>;
 
 /**
- * Who wants a hostname on a port of the shared address. Nothing in a request says which object it was meant for, so a
- * hostname belongs to the namespace that claimed it first, and a wildcard keeps newer claims of other namespaces from
- * the hostnames below it.
+ * Grants hostnames, to the oldest claims first, while claims come and go. A claim concerns the others of its hostname, and
+ * the owner of a wildcard those below it: nobody else is looked at.
  */
-export interface HostClaim {
-  readonly port: number;
-  readonly hostname: string;
-  /** Namespace of the Gateway or ListenerSet. */
-  readonly gatewayNamespace: string;
-  /** Namespace of the routes that serve the hostname; absent while only a listener claims it. */
-  readonly routeNamespace?: string;
-  /** The hostname within which the Gateway decides who serves: its owner has claimed it before. `''`: none. */
-  readonly delegatedBelow: string;
-  /** Whether routes of several namespaces may serve a hostname together. */
-  readonly mayShare: boolean;
-  /** Serves beside the owner and never becomes it: whoever comes later finds the hostname free. */
-  readonly isGuest?: boolean;
-  readonly createdAt: number;
-  /** Decides between claims of one age. */
-  readonly id: string;
+export class HostClaims<C extends HostClaim> {
+  /** By port and address. */
+  readonly #sockets = new Map<string, Hosts<C>>();
+  readonly #refusals = new Map<C, ClaimRefusal>();
+  readonly #touched = new Map<string, Set<string>>();
+
+  add(claim: C): void {
+    this.#touch(claim).claims.add(claim);
+  }
+
+  remove(claim: C): void {
+    this.#touch(claim).claims.delete(claim);
+    this.#refusals.delete(claim);
+  }
+
+  /** Why a claim fails, as it was settled last. */
+  refusalOf(claim: C): ClaimRefusal | undefined {
+    return this.#refusals.get(claim);
+  }
+
+  /** Decides about what was touched since the last time; gives the claims whose refusal is another one. */
+  settle(): readonly C[] {
+    const changed: C[] = [];
+    for (const [socket, touched] of this.#touched) {
+      const hosts = this.#sockets.get(socket) ?? new Map<string, never>();
+      /** Wildcards that others have than before. */
+      const moved = new Set<string>();
+      const isConcerned = (hostname: string): boolean =>
+        touched.has(hostname) || (moved.size > 0 && wildcardsAbove(hostname).some((one) => moved.has(one)));
+      const wildcards = [...touched].some(isWildcard) ? [...hosts.keys()].filter(isWildcard) : [];
+      // Broader ones first: they decide about those below.
+      for (const wildcard of wildcards.sort((a, b) => a.length - b.length))
+        if (isConcerned(wildcard) && this.#decide(wildcard, hosts, changed)) moved.add(wildcard);
+      for (const hostname of moved.size > 0 ? hosts.keys() : touched)
+        if (!isWildcard(hostname) && isConcerned(hostname)) this.#decide(hostname, hosts, changed);
+    }
+    this.#touched.clear();
+    return changed;
+  }
+
+  #touch({ port, address, hostname }: C): ClaimedHost<C> {
+    const socket = `${port} ${address}`;
+    const touched = this.#touched.get(socket) ?? new Set<string>();
+    this.#touched.set(socket, touched.add(hostname));
+    const hosts = this.#sockets.get(socket) ?? new Map<string, ClaimedHost<C>>();
+    this.#sockets.set(socket, hosts);
+    const host = hosts.get(hostname) ?? { claims: new Set<C>(), owner: undefined };
+    hosts.set(hostname, host);
+    return host;
+  }
+
+  /** Tells whether those below see another owner than before. */
+  #decide(hostname: string, hosts: Hosts<C>, changed: C[]): boolean {
+    const host = hosts.get(hostname);
+    if (!host) return false;
+    const { owner: before, claims } = host;
+    if (claims.size === 0) hosts.delete(hostname);
+    const above = ownersAbove(hostname, hosts);
+    host.owner = undefined;
+    for (const claim of claims.size > 1 ? [...claims].sort(byPrecedence) : claims) {
+      const refusal = refuse(claim, host.owner, above);
+      if (!refusal) host.owner = ownerAfter(host.owner, claim);
+      if (this.#keep(claim, refusal)) changed.push(claim);
+    }
+    return !isSameOwner(before, host.owner);
+  }
+
+  /** Tells whether the refusal is another one than before. */
+  #keep(claim: C, refusal: ClaimRefusal | undefined): boolean {
+    const before = this.#refusals.get(claim);
+    if (before?.message === refusal?.message) return false;
+    if (refusal) this.#refusals.set(claim, refusal);
+    else this.#refusals.delete(claim);
+    return true;
+  }
 }
 
-/** Why a claim fails, as the end of a sentence that begins with the hostname. */
-export interface ClaimRefusal {
-  readonly reason: 'HostnameConflict' | 'NotAllowedByListeners';
-  readonly message: string;
+type OwnedWildcard = readonly [wildcard: string, owner: Owner];
+
+function refuse(
+  claim: HostClaim,
+  owner: Owner | undefined,
+  above: readonly OwnedWildcard[],
+): ClaimRefusal | undefined {
+  for (const [wildcard, its] of above) {
+    const refusal = refusalByWildcard(wildcard, its, claim);
+    if (refusal) return refusal;
+  }
+  return refusalByOwner(owner, claim);
 }
 
-interface FailedClaim<C extends HostClaim> {
-  readonly claim: C;
-  readonly refusal: ClaimRefusal;
-}
-
-/** The claims that fail; the oldest are granted first. */
-export function refuseClaims<C extends HostClaim>(claims: readonly C[]): readonly FailedClaim<C>[] {
-  const ports = new Map<number, PortOwners>();
-  return [...claims].sort(byPrecedence).flatMap((claim) => {
-    const owners = ports.get(claim.port) ?? new PortOwners();
-    ports.set(claim.port, owners);
-    const refusal = owners.claim(claim);
-    return refusal ? [{ claim, refusal }] : [];
+function ownersAbove<C extends HostClaim>(hostname: string, hosts: Hosts<C>): readonly OwnedWildcard[] {
+  return wildcardsAbove(hostname).flatMap((wildcard) => {
+    const owner = hosts.get(wildcard)?.owner;
+    return owner ? [[wildcard, owner] as const] : [];
   });
 }
 
-function byPrecedence(a: HostClaim, b: HostClaim): number {
-  return a.createdAt - b.createdAt || compareText(a.id, b.id);
+function wildcardsAbove(hostname: string): readonly string[] {
+  return hostnameChain(hostname).filter((one) => one !== hostname && one !== '');
 }
 
-interface Owner {
-  readonly gatewayNamespace: string;
-  routeNamespace: string | undefined;
-}
-
-class PortOwners {
-  readonly #owners = new Map<string, Owner>();
-
-  claim(claim: HostClaim): ClaimRefusal | undefined {
-    const { hostname, gatewayNamespace, routeNamespace } = claim;
-    const wildcard = this.#wildcardAbove(claim);
-    if (wildcard !== undefined) {
-      return {
-        reason: 'NotAllowedByListeners',
-        message: `is under ${wildcard}, which another namespace owns`,
-      };
-    }
-    const owner = this.#owners.get(hostname);
-    if (!owner) {
-      if (claim.isGuest !== true) this.#owners.set(hostname, { gatewayNamespace, routeNamespace });
-      return undefined;
-    }
-    if (owner.gatewayNamespace !== gatewayNamespace) {
-      return conflict(`belongs to a Gateway of namespace ${owner.gatewayNamespace}`);
-    }
-    if (routeNamespace === undefined || claim.isGuest === true) return undefined;
-    owner.routeNamespace ??= routeNamespace;
-    if (owner.routeNamespace === routeNamespace || claim.mayShare) return undefined;
-    return conflict(`belongs to the routes of namespace ${owner.routeNamespace}`);
-  }
-
-  /** The wildcard of another namespace that keeps the claim out. */
-  #wildcardAbove(claim: HostClaim): string | undefined {
-    return wildcardsAbove(claim).find((wildcard) => {
-      const owner = this.#owners.get(wildcard);
-      return owner !== undefined && keepsOut(owner, claim);
-    });
-  }
-}
-
-function conflict(message: string): ClaimRefusal {
-  return { reason: 'HostnameConflict', message };
-}
-
-/** The wildcards over a hostname whose owners have a say. */
-function wildcardsAbove({ hostname, delegatedBelow }: HostClaim): readonly string[] {
-  const above = hostnameChain(hostname).filter((one) => one !== hostname && one !== '');
-  return delegatedBelow === ''
-    ? above
-    : above.filter((wildcard) => !coversHostname(wildcard, delegatedBelow));
-}
-
-function keepsOut(owner: Owner, { gatewayNamespace, routeNamespace, mayShare }: HostClaim): boolean {
-  if (owner.gatewayNamespace !== gatewayNamespace) return true;
-  if (routeNamespace === undefined || owner.routeNamespace === undefined) return false;
-  return owner.routeNamespace !== routeNamespace && !mayShare;
+function isWildcard(hostname: string): boolean {
+  return hostname.startsWith('*.');
 }

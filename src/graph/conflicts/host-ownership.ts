@@ -1,158 +1,144 @@
-import { hostnameChain } from '../references/hostname.js';
-import { refuseClaims, type HostClaim } from './host-claims.js';
-import { hostnameConflict, type Verdict } from './listener-conflicts.js';
+import { GATEWAY_NAMESPACE, isImplied } from '../../apis/ingress/implied-names.js';
+import type { ListDifference } from '../../util/differences.js';
 import type { ListenerNode } from '../nodes/listener.js';
 import type { HostRefusal, RouteNode } from '../nodes/route.js';
+import { hostnameChain } from '../references/hostname.js';
 import { answersChallenges } from './challenge-routes.js';
+import { HostClaims } from './host-claims.js';
+import type { HostClaim } from './host-owner.js';
 
-/** Which listeners and routes do not get a hostname that they want on the shared address. */
-export interface Ownership {
-  /** By listener key. */
-  readonly listeners: ReadonlyMap<string, Verdict>;
-  /** By route key, only for routes that lost something. */
-  readonly routes: ReadonlyMap<string, readonly HostRefusal[]>;
-}
-
-/** What takes part: a listener that is served on the shared address. */
+/** What takes part: a listener that is served on the shared address, or on one that all Ingresses of a class have. */
 export interface SharedListener {
   readonly listener: ListenerNode;
+  /** `''` is the shared one. */
+  readonly address: string;
   /** Of the class: lifts the rules between route namespaces. */
   readonly crossNamespacePaths: boolean;
 }
 
+export type SharedListeners = ReadonlyMap<string, SharedListener>;
+
 /** A claim of a listener, or of a route at a listener. */
 interface Claim extends HostClaim {
-  readonly listener: ListenerNode;
-  readonly route?: RouteNode;
+  readonly listener: string;
+  /** Key of the route. */
+  readonly route?: string;
 }
 
-/**
- * A listener that loses its hostname is gone, and with it what it kept from the Gateway's broader listeners: their
- * routes then claim as well, so everything is resolved again without it.
- */
-export function resolveOwnership(
-  shared: ReadonlyMap<string, SharedListener>,
-  routes: readonly RouteNode[],
-): Ownership {
-  const lost = new Map<string, string>();
-  let left = shared;
-  for (;;) {
-    const outcome = resolveClaims(left, routes);
-    if (outcome.listeners.size === 0) {
-      return {
-        listeners: new Map([...lost].map(([key, problem]) => [key, hostnameConflict(problem)])),
-        routes: withLostListeners(outcome.routes, routes, lost),
-      };
+/** Which listeners and routes do not get a hostname that they want, while these listeners take part. */
+export class HostOwnership {
+  readonly listeners: SharedListeners;
+  readonly #isolation: Isolation;
+  readonly #claims = new HostClaims<Claim>();
+  readonly #ofRoutes = new Map<string, readonly Claim[]>();
+  /** By listener key: what is wrong with it. */
+  readonly #lost = new Map<string, string>();
+
+  constructor(listeners: SharedListeners) {
+    this.listeners = listeners;
+    this.#isolation = new Isolation([...listeners.values()].map(({ listener }) => listener));
+    for (const member of listeners.values())
+      if (member.listener.hostname !== '') this.#claims.add(claimOfListener(member));
+  }
+
+  get lostListeners(): ReadonlyMap<string, string> {
+    return this.#lost;
+  }
+
+  /** Takes up routes that came and went; gives the keys of those for which something else holds than before. */
+  follow({ removed, added }: ListDifference<RouteNode>): ReadonlySet<string> {
+    for (const { key } of removed) {
+      for (const claim of this.#ofRoutes.get(key) ?? []) this.#claims.remove(claim);
+      this.#ofRoutes.delete(key);
     }
-    for (const [key, problem] of outcome.listeners) lost.set(key, problem);
-    left = new Map([...left].filter(([key]) => !lost.has(key)));
-  }
-}
-
-interface ClaimResults {
-  /** What is wrong with a listener, by its key. */
-  readonly listeners: ReadonlyMap<string, string>;
-  readonly routes: ReadonlyMap<string, readonly HostRefusal[]>;
-}
-
-function resolveClaims(
-  shared: ReadonlyMap<string, SharedListener>,
-  routes: readonly RouteNode[],
-): ClaimResults {
-  const listeners = new Map<string, string>();
-  const lost = new Map<string, HostRefusal[]>();
-  for (const { claim, refusal } of refuseClaims(collectClaims(shared, routes))) {
-    const { listener, route, hostname } = claim;
-    if (route) append(lost, route.key, { listener: listener.key, hostname, ...refusal });
-    else listeners.set(listener.key, `Hostname ${hostname} ${refusal.message}`);
-  }
-  return { listeners, routes: lost };
-}
-
-/** What attaches to a listener that lost is not served there. */
-function withLostListeners(
-  refusals: ClaimResults['routes'],
-  routes: readonly RouteNode[],
-  lost: ReadonlyMap<string, string>,
-): ClaimResults['routes'] {
-  if (lost.size === 0) return refusals;
-  const all = new Map([...refusals].map(([key, list]) => [key, [...list]]));
-  for (const route of routes) {
-    for (const { listener, hostname } of hostsOf(route)) {
-      const problem = lost.get(listener.key);
-      if (problem === undefined) continue;
-      const message = `goes with listener ${listener.name}: ${problem}`;
-      append(all, route.key, { listener: listener.key, hostname, reason: 'HostnameConflict', message });
+    for (const route of this.listeners.size > 0 ? added : []) {
+      const claims = this.#claimsOf(route);
+      for (const claim of claims) this.#claims.add(claim);
+      if (claims.length > 0) this.#ofRoutes.set(route.key, claims);
     }
+    const changed = new Set<string>();
+    for (const claim of this.#claims.settle()) {
+      if (claim.route === undefined) this.#noteListener(claim);
+      else changed.add(claim.route);
+    }
+    return changed;
   }
-  return all;
-}
 
-function append<V>(map: Map<string, V[]>, key: string, value: V): void {
-  const list = map.get(key);
-  if (list) list.push(value);
-  else map.set(key, [value]);
-}
-
-function collectClaims(
-  shared: ReadonlyMap<string, SharedListener>,
-  routes: readonly RouteNode[],
-): readonly Claim[] {
-  const isolation = new Isolation([...shared.values()].map(({ listener }) => listener));
-  const claims: Claim[] = [];
-  for (const member of shared.values()) {
-    if (member.listener.hostname !== '') claims.push(claimOfListener(member));
+  /** The hostnames that a route does not get. */
+  refusalsOf(route: string): readonly HostRefusal[] {
+    return (this.#ofRoutes.get(route) ?? []).flatMap((claim) => {
+      const refusal = this.#claims.refusalOf(claim);
+      return refusal ? [{ listener: claim.listener, hostname: claim.hostname, ...refusal }] : [];
+    });
   }
-  for (const route of routes) {
-    for (const { listener, hostname } of hostsOf(route)) {
-      const member = shared.get(listener.key);
+
+  #noteListener(claim: Claim): void {
+    const refusal = this.#claims.refusalOf(claim);
+    if (refusal) this.#lost.set(claim.listener, `Hostname ${claim.hostname} ${refusal.message}`);
+    else this.#lost.delete(claim.listener);
+  }
+
+  #claimsOf(route: RouteNode): readonly Claim[] {
+    const attached = route.parents.flatMap((parent) => parent.attached);
+    const wanted = attached.flatMap(({ listener, hostnames }) => {
+      const member = this.listeners.get(listener.key);
       // Where a more specific listener of the Gateway answers the hostname is never served, so nothing is claimed.
-      if (!member || isolation.listenerFor(listener, hostname) !== listener.hostname) continue;
-      claims.push(claimOfRoute(route, hostname, member));
-    }
+      const served = hostnames.filter(
+        (hostname) => member && this.#isolation.listenerFor(listener, hostname) === listener.hostname,
+      );
+      return member ? served.map((hostname) => ({ member, hostname })) : [];
+    });
+    return wanted.map(({ member, hostname }, place) => claimOfRoute(route, { hostname, place }, member));
   }
-  return claims;
 }
 
-function claimOfListener({ listener, crossNamespacePaths }: SharedListener): Claim {
-  const { createdAt, namespace, name } = listener.owner;
+/** Of claims of one age those of Ingresses come before all others. */
+const FIRST = '-';
+
+function gatewayNamespaceOf({ owner }: ListenerNode): string {
+  return isImplied(owner) ? GATEWAY_NAMESPACE : owner.namespace;
+}
+
+function claimOfListener({ listener, address, crossNamespacePaths }: SharedListener): Claim {
+  const { createdAt, namespace, name, kind } = listener.owner;
+  const isOfIngresses = isImplied(listener.owner);
   return {
     port: listener.port,
+    address,
     hostname: listener.hostname,
-    gatewayNamespace: namespace,
+    gatewayNamespace: gatewayNamespaceOf(listener),
+    // Certificates of Ingresses lie in the namespace of those.
+    ...(isOfIngresses && { routeNamespace: namespace }),
     delegatedBelow: '',
     mayShare: crossNamespacePaths,
     createdAt,
-    id: `0/${namespace}/${name}/${listener.name}`, // Gateways before routes
-    listener,
+    id: `${isOfIngresses ? FIRST : '0'}/${namespace}/${name}/${listener.name}`, // Gateways before routes
+    place: kind === 'Gateway' ? 0 : 1,
+    listener: listener.key,
   };
 }
 
 function claimOfRoute(
   route: RouteNode,
-  hostname: string,
-  { listener, crossNamespacePaths }: SharedListener,
+  { hostname, place }: Pick<Claim, 'hostname' | 'place'>,
+  { listener, address, crossNamespacePaths }: SharedListener,
 ): Claim {
   const isGuest = route.namespace === listener.owner.namespace && answersChallenges(route);
   return {
     port: listener.port,
+    address,
     hostname,
     isGuest,
-    gatewayNamespace: listener.owner.namespace,
+    gatewayNamespace: gatewayNamespaceOf(listener),
     routeNamespace: route.namespace,
     delegatedBelow: listener.hostname,
     mayShare: crossNamespacePaths || isGuest,
     createdAt: route.createdAt,
-    id: `1/${route.id}/${route.kind}`,
-    listener,
-    route,
+    id: `${isImplied(route) ? FIRST : '1'}/${route.id}/${route.kind}`,
+    place,
+    listener: listener.key,
+    route: route.key,
   };
-}
-
-function hostsOf({ parents }: RouteNode) {
-  return parents.flatMap(({ attached }) =>
-    attached.flatMap(({ listener, hostnames }) => hostnames.map((hostname) => ({ listener, hostname }))),
-  );
 }
 
 /** The hostnames of the listeners of each Gateway and port: the most specific one answers for a host alone. */

@@ -1,4 +1,5 @@
 import type { Condition } from '../../apis/meta.js';
+import { groupBy } from '../../util/collections.js';
 import { listenerConditions } from '../conditions/listener.js';
 import { printHostname } from '../references/hostname.js';
 import type { ListenerNode, TerminationSpec } from '../nodes/listener.js';
@@ -35,26 +36,29 @@ export function protocolConflict(problem: string): Verdict {
  */
 export function conflictsWithin(listeners: readonly ListenerNode[]): ReadonlyMap<string, Verdict> {
   const verdicts = new Map<string, Verdict>();
-  for (const a of listeners) {
-    for (const b of listeners) {
-      const verdict = a !== b && canConflict(a) ? compare(a, b) : undefined;
-      if (verdict) {
-        verdicts.set(a.key, verdict);
-        break;
-      }
+  for (const onPort of groupBy(listeners.filter(canConflict), transportPortOf).values()) {
+    const byHostname = groupBy(onPort, ({ protocol, hostname }) => `${protocol ?? ''} ${hostname}`);
+    const [first] = onPort;
+    const other = onPort.find(({ protocol }) => protocol !== first?.protocol);
+    for (const listener of onPort) {
+      const { protocol, hostname, key, port } = listener;
+      const stranger = protocol === first?.protocol ? other : first;
+      const twin = byHostname.get(`${protocol ?? ''} ${hostname}`)?.find((one) => one !== listener);
+      // The message names the first of them.
+      const rival = (stranger ?? twin) && onPort.find((one) => one === stranger || one === twin);
+      if (rival)
+        verdicts.set(key, rival === twin ? sameHostname(listener, rival) : otherProtocol(port, rival));
     }
   }
   return verdicts;
 }
 
-function compare(a: ListenerNode, b: ListenerNode): Verdict | undefined {
-  if (!canConflict(b) || !sharesPort(a, b)) return undefined;
-  if (a.protocol !== b.protocol) {
-    return protocolConflict(`Port ${a.port} is also used by ${nameOf(b)} with another protocol`);
-  }
-  return a.hostname === b.hostname
-    ? hostnameConflict(`${describePlace(a)} is also used by ${nameOf(b)}`)
-    : undefined;
+function otherProtocol(port: number, rival: ListenerNode): Verdict {
+  return protocolConflict(`Port ${port} is also used by ${nameOf(rival)} with another protocol`);
+}
+
+function sameHostname(listener: ListenerNode, rival: ListenerNode): Verdict {
+  return hostnameConflict(`${describePlace(listener)} is also used by ${nameOf(rival)}`);
 }
 
 /** A listener of a protocol that is not served takes part in nothing. */
@@ -62,8 +66,8 @@ function canConflict(listener: ListenerNode): boolean {
   return listener.protocol !== undefined && listener.notAccepted?.reason !== 'PortUnavailable';
 }
 
-function sharesPort(a: ListenerNode, b: ListenerNode): boolean {
-  return a.port === b.port && (a.protocol === 'udp') === (b.protocol === 'udp');
+function transportPortOf({ protocol, port }: ListenerNode): string {
+  return `${protocol === 'udp' ? 'udp' : 'tcp'}/${port}`;
 }
 
 /**

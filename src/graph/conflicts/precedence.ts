@@ -4,7 +4,7 @@ import type { ListenerNode } from '../nodes/listener.js';
 
 /** What decides between objects that want the same: the older wins, then the first in `namespace/name` order. */
 export interface Aged {
-  /** Ms since 1970. */
+  /** Ms since 1970; `LEAVING` for what is being deleted. */
   readonly createdAt: number;
   /** `namespace/name`. */
   readonly id: string;
@@ -23,8 +23,12 @@ function agedOf({ owner, key }: ListenerNode): Aged {
   return { createdAt: owner.createdAt, id: `${owner.namespace}/${owner.name}/${key}` };
 }
 
+/** The last moment there is: what is being deleted keeps nothing from anybody. */
+const LEAVING = 8.64e15;
+
 /** Creation time in ms since 1970; 0 when the object carries none, so such objects are the oldest. */
-export function createdAtOf(object: KubernetesObject): number {
-  const time = Date.parse(object.metadata.creationTimestamp ?? '');
+export function createdAtOf({ metadata }: KubernetesObject): number {
+  if (metadata.deletionTimestamp !== undefined) return LEAVING;
+  const time = Date.parse(metadata.creationTimestamp ?? '');
   return Number.isNaN(time) ? 0 : time;
 }

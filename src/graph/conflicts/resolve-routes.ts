@@ -1,11 +1,15 @@
+import { isImplied } from '../../apis/ingress/implied-names.js';
 import type { GatewayNode } from '../nodes/gateway.js';
-import { resolveOwnership, type SharedListener } from './host-ownership.js';
-import { answersChallenges } from './challenge-routes.js';
-import type { Verdict } from './listener-conflicts.js';
-import { Memories } from '../memory/memories.js';
-import { Memo, StableValues } from '../memory/memo.js';
-import { findMixedRoutes } from './mixed-routes.js';
+import { amendSorted } from '../../util/amend-sorted.js';
+import { listDifference, type ListDifference } from '../../util/differences.js';
+import { shareStructure } from '../../util/share-structure.js';
 import { resolveRoute, type HostRefusal, type RouteNode, type ResolvedRoute } from '../nodes/route.js';
+import { AttachedCounts } from './attached-counts.js';
+import { answersChallenges } from './challenge-routes.js';
+import type { SharedListener, SharedListeners } from './host-ownership.js';
+import { hostnameConflict, type Verdict } from './listener-conflicts.js';
+import { MixedRoutes } from './mixed-routes.js';
+import { OwnershipRounds } from './ownership-rounds.js';
 import type { ListenerResolution } from './resolve-listeners.js';
 
 export interface RouteResolution {
@@ -18,66 +22,127 @@ export interface RouteResolution {
 
 const NONE: readonly HostRefusal[] = [];
 
-/** Compares routes with each other: who owns a hostname, which kind answers for it. */
-export class RouteResolver {
-  readonly #memories = new Memories();
-  readonly #outcome = this.#memories.keep(new Memo<RouteConflicts>());
-  readonly #counts = this.#memories.keep(new Memo<ReadonlyMap<string, number>>());
-  readonly #refusals = new StableValues<readonly HostRefusal[]>();
-  readonly #resolved = this.#memories.keep(new Memo<ResolvedRoute>());
+/** What follows from the listeners alone. */
+interface Contest {
+  readonly resolution: ListenerResolution;
+  readonly shared: SharedListeners;
+  readonly mayMix: (listener: string) => boolean;
+}
 
+/** Compares routes with each other: who owns a hostname, which kind answers for it. Only who meets a changed route is. */
+export class RouteResolver {
+  readonly #counts = new AttachedCounts();
+  readonly #ownership = new OwnershipRounds();
+  readonly #resolved = new Map<string, ResolvedRoute>();
+  #mixed = new MixedRoutes();
+  #contest: Contest | undefined;
+  #routes: readonly RouteNode[] = [];
+  #sorted: readonly ResolvedRoute[] = [];
+  #verdicts: {
+    readonly parts: readonly ReadonlyMap<string, unknown>[];
+    readonly all: ReadonlyMap<string, Verdict>;
+  } = { parts: [], all: new Map() };
+
+  /** The routes are sorted by key. */
   resolve(routes: readonly RouteNode[], resolution: ListenerResolution): RouteResolution {
-    // Where routes attach and how old they are decides; of their rules only whether they are for challenges.
-    const inputs = [
-      resolution,
-      ...routes.map(({ parents }) => parents),
-      ...routes.map(({ createdAt }) => createdAt),
-      ...routes.map(answersChallenges),
-    ];
-    const outcome = this.#outcome.get('all', inputs, () => this.#compare(routes, resolution));
-    const resolved = routes.map((route) => {
-      const refusals = outcome.refusals.get(route.key) ?? NONE;
-      return this.#resolved.get(route.key, [route, refusals], () => resolveRoute(route, refusals));
-    });
-    const attached = resolved.map(({ parents }) => parents);
+    const difference = listDifference(this.#routes, routes);
+    this.#routes = routes;
+    const changes = new Map<string, RouteNode | undefined>();
+    for (const { key } of difference.removed) changes.set(key, undefined);
+    for (const route of difference.added) changes.set(route.key, route);
+    for (const key of this.#compare(difference, resolution))
+      if (!changes.has(key)) changes.set(key, this.#resolved.get(key)?.route);
+    this.#sorted = amendSorted(this.#sorted, this.#renew(changes), ({ route }) => route.key);
     return {
-      routes: resolved,
-      verdicts: outcome.verdicts,
-      attachedRoutes: this.#counts.get('all', attached, () => countAttached(resolved)),
+      routes: this.#sorted,
+      verdicts: this.#mergeVerdicts(resolution.verdicts),
+      attachedRoutes: this.#counts.of(this.#sorted),
     };
   }
 
-  #compare(routes: readonly RouteNode[], resolution: ListenerResolution): RouteConflicts {
-    const ownership = resolveOwnership(sharedListeners(resolution), routes);
-    const mixed = findMixedRoutes(routes, {
-      refused: (route, listener, hostname) =>
-        (ownership.routes.get(route.key) ?? NONE).some(
-          (one) => one.listener === listener && one.hostname === hostname,
-        ),
-      mayMix: mixingListeners(resolution),
-    });
-    const refusals = new Map<string, readonly HostRefusal[]>();
-    for (const key of new Set([...ownership.routes.keys(), ...mixed.keys()])) {
-      const both = [...(ownership.routes.get(key) ?? NONE), ...(mixed.get(key) ?? NONE)];
-      refusals.set(key, this.#refusals.keep(key, both));
+  /** Gives the keys of routes whose refusals may be others than before, besides those that changed themselves. */
+  #compare(difference: ListDifference<RouteNode>, resolution: ListenerResolution): Iterable<string> {
+    const routes = this.#routes;
+    const isSame = this.#contest?.resolution === resolution;
+    const contest = this.#contest && isSame ? this.#contest : contestOf(resolution);
+    this.#contest = contest;
+    const wanting = withoutSameWants(difference);
+    const decided = [...this.#ownership.follow(contest.shared, routes, wanting)];
+    if (!isSame) this.#mixed = new MixedRoutes();
+    const mixed = this.#mixed.follow(
+      routes,
+      isSame ? wanting : { removed: [], added: routes },
+      decided.flatMap((key) => this.#resolved.get(key)?.route ?? []),
+      {
+        refused: (route, listener, hostname) =>
+          this.#ownership
+            .refusalsOf(route)
+            .some((one) => one.listener === listener && one.hostname === hostname),
+        mayMix: contest.mayMix,
+      },
+    );
+    return isSame ? [...decided, ...mixed] : routes.map(({ key }) => key);
+  }
+
+  #renew(changes: ReadonlyMap<string, RouteNode | undefined>): Map<string, ResolvedRoute | undefined> {
+    const renewed = new Map<string, ResolvedRoute | undefined>();
+    for (const [key, route] of changes) {
+      const before = this.#resolved.get(key);
+      const after = route && this.#renewRoute(route, before);
+      if (after === before) continue;
+      renewed.set(key, after);
+      if (after) this.#resolved.set(key, after);
+      else this.#resolved.delete(key);
     }
-    this.#refusals.endGeneration();
-    return { refusals, verdicts: new Map([...resolution.verdicts, ...ownership.listeners]) };
+    return renewed;
   }
 
-  endGeneration(): void {
-    this.#memories.endGeneration();
+  #renewRoute(route: RouteNode, before: ResolvedRoute | undefined): ResolvedRoute {
+    const refusals = [...this.#ownership.refusalsOf(route), ...this.#mixed.refusalsOf(route)];
+    const own = refusals.length === 0 ? NONE : shareStructure(before?.refusals, refusals);
+    return before?.route === route && before.refusals === own
+      ? before
+      : shareStructure(before, resolveRoute(route, own));
+  }
+
+  #mergeVerdicts(ofListeners: ReadonlyMap<string, Verdict>): ReadonlyMap<string, Verdict> {
+    const { lostListeners } = this.#ownership;
+    const [before, lostBefore] = this.#verdicts.parts;
+    if (before === ofListeners && lostBefore === lostListeners) return this.#verdicts.all;
+    const lost = [...lostListeners].map(([key, problem]) => [key, hostnameConflict(problem)] as const);
+    const all = new Map([...ofListeners, ...lost]);
+    this.#verdicts = { parts: [ofListeners, lostListeners], all };
+    return all;
   }
 }
 
-/** What the comparison of routes gives. */
-interface RouteConflicts {
-  /** By route key. */
-  readonly refusals: ReadonlyMap<string, readonly HostRefusal[]>;
-  readonly verdicts: ReadonlyMap<string, Verdict>;
+/** Of their rules only whether routes are for challenges counts: who wants the same as before needs no comparison. */
+function withoutSameWants({ removed, added }: ListDifference<RouteNode>): ListDifference<RouteNode> {
+  const before = new Map(removed.map((route) => [route.key, route]));
+  const same = new Set(
+    added.flatMap((is) => {
+      const was = before.get(is.key);
+      const isSame =
+        is.parents === was?.parents &&
+        is.createdAt === was.createdAt &&
+        answersChallenges(is) === answersChallenges(was);
+      return isSame ? [is.key] : [];
+    }),
+  );
+  return {
+    removed: removed.filter(({ key }) => !same.has(key)),
+    added: added.filter(({ key }) => !same.has(key)),
+  };
 }
 
-/** The listeners that are served on the shared address, in a stable order. */
+function contestOf(resolution: ListenerResolution): Contest {
+  return { resolution, shared: sharedListeners(resolution), mayMix: mixingListeners(resolution) };
+}
+
+/**
+ * The listeners that are served on the shared address, in a stable order; those of Ingresses also elsewhere, for whoever owns
+ * the address has named nobody who may serve there.
+ */
 function sharedListeners({
   gateways,
   listenerSets,
@@ -87,13 +152,15 @@ function sharedListeners({
   const members = new Map<string, SharedListener>();
   const parents = new Map<string, GatewayNode>();
   const add = (node: { readonly listeners: GatewayNode['listeners'] }, parent: GatewayNode): void => {
-    if (parent.refused || parent.parameters.addressing !== 'shared') return;
+    const isShared = parent.parameters.addressing === 'shared';
+    if (parent.refused || !(isShared || isImplied(parent.ref))) return;
+    const address = isShared ? '' : parent.id;
     for (const listener of node.listeners) {
       // A TCP or UDP port is one listener's, and of its routes the oldest serves: no hostname to own.
       const hasHostnames = listener.protocol === 'http' || listener.protocol === 'tls';
       if (!hasHostnames || !listener.servable || verdicts.has(listener.key)) continue;
       const { crossNamespacePaths } = parent.parameters;
-      members.set(listener.key, { listener, crossNamespacePaths });
+      members.set(listener.key, { listener, address, crossNamespacePaths });
     }
   };
   for (const gateway of gateways) {
@@ -117,15 +184,4 @@ function mixingListeners({ gateways, listenerSets }: ListenerResolution): (liste
     if (classes.get(gateway)?.allowMixedRoutes === true) for (const { key } of listeners) mixing.add(key);
   }
   return (listener) => mixing.has(listener);
-}
-
-/** A route counts once on each listener, however many of its parentRefs lead there. */
-function countAttached(routes: readonly ResolvedRoute[]): ReadonlyMap<string, number> {
-  const counts = new Map<string, number>();
-  for (const { parents } of routes) {
-    const attached = parents.flatMap((parent) => (parent.accepted ? parent.attached : []));
-    for (const key of new Set(attached.map(({ listener }) => listener.key)))
-      counts.set(key, (counts.get(key) ?? 0) + 1);
-  }
-  return counts;
 }

@@ -77,11 +77,17 @@ interface Stamped<E> {
  */
 export class Memo<T> {
   readonly #cache = new GenerationCache<Remembered<T>>();
+  readonly #share: (before: T | undefined, after: T) => T;
+
+  /** `share` looks for parts that equal those of before. Who makes results of parts that are kept anyway need not. */
+  constructor(share: (before: T | undefined, after: T) => T = shareStructure) {
+    this.#share = share;
+  }
 
   get(key: string, inputs: readonly unknown[], compute: () => T): T {
     const known = this.#cache.find(key);
     if (known && sameItems(known.inputs, inputs)) return known.result;
-    const result = shareStructure(known?.result, compute());
+    const result = this.#share(known?.result, compute());
     this.#cache.set(key, { inputs, result });
     return result;
   }

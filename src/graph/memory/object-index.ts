@@ -1,14 +1,15 @@
 import type { KubernetesObject } from '../../apis/meta.js';
-import { compareText } from '../../util/collections.js';
-import { sameItems } from './memo.js';
+import { amendSorted } from '../../util/amend-sorted.js';
+import { changedKeys } from '../../util/differences.js';
+import { amendMap } from '../../util/versioned-map.js';
 
 /**
- * Objects by something they point to. A list whose members did not change is the same list (`===`), and nothing is
- * done at all while the objects are the same map.
+ * Objects by something they point to, kept up with one version of them after the other: only objects that are others than
+ * before are looked at. A list whose members did not change is the same list (`===`).
  */
 export class ObjectIndex<V extends KubernetesObject> {
   readonly #keysOf: (object: V) => readonly string[];
-  #source: ReadonlyMap<string, V> | undefined;
+  #source: ReadonlyMap<string, V> = new Map();
   #groups: ReadonlyMap<string, readonly V[]> = new Map();
 
   constructor(keysOf: (object: V) => readonly string[]) {
@@ -17,29 +18,28 @@ export class ObjectIndex<V extends KubernetesObject> {
 
   of(source: ReadonlyMap<string, V>): ReadonlyMap<string, readonly V[]> {
     if (source === this.#source) return this.#groups;
-    const groups = new Map<string, V[]>();
-    for (const object of source.values()) {
+    const changes = new Map<string, Map<string, V | undefined>>();
+    const note = (object: V | undefined, isThere: boolean): void => {
+      if (!object) return;
       for (const key of this.#keysOf(object)) {
-        const group = groups.get(key);
-        if (group) group.push(object);
-        else groups.set(key, [object]);
+        const members = changes.get(key) ?? new Map<string, V | undefined>();
+        changes.set(key, members.set(nameOf(object), isThere ? object : undefined));
       }
+    };
+    for (const key of changedKeys(this.#source, source)) {
+      note(this.#source.get(key), false);
+      note(source.get(key), true);
     }
-    const kept = new Map<string, readonly V[]>();
-    for (const [key, group] of groups) {
-      const before = this.#groups.get(key);
-      if (group.length > 1) group.sort(byName);
-      kept.set(key, before && sameItems(before, group) ? before : group);
-    }
+    const groups = [...changes].map(([key, members]) => {
+      const group = amendSorted(this.#groups.get(key) ?? [], members, nameOf);
+      return [key, group.length > 0 ? group : undefined] as const;
+    });
     this.#source = source;
-    this.#groups = kept;
-    return kept;
+    return (this.#groups = amendMap(this.#groups, groups));
   }
 }
 
-function byName(a: KubernetesObject, b: KubernetesObject): number {
-  return (
-    compareText(a.metadata.namespace ?? '', b.metadata.namespace ?? '') ||
-    compareText(a.metadata.name, b.metadata.name)
-  );
+/** Sorts by namespace, then name. */
+function nameOf({ metadata: { namespace = '', name } }: KubernetesObject): string {
+  return `${namespace}\0${name}`;
 }

@@ -9,6 +9,7 @@ import { selects } from '../references/label-selector.js';
 import type { GatewayNode } from './gateway.js';
 import type { ListenerNode, RouteKind } from './listener.js';
 import type { ParentReference } from '../../apis/object-ref.js';
+import { listenersFor } from './listeners-by-hostname.js';
 
 /** A `parentRefs` entry that names one of our Gateways or ListenerSets. */
 export interface ParentNode {
@@ -96,26 +97,26 @@ function attach(
   scope: Scope,
 ): readonly AttachedListener[] | Condition {
   const { sectionName, port } = parentRef;
-  const selected = listeners.filter(
-    (listener) =>
-      (sectionName === undefined || listener.name === sectionName) &&
-      (port === undefined || listener.port === port),
-  );
+  const isNarrowed = sectionName !== undefined || port !== undefined;
+  const selected = !isNarrowed
+    ? listeners
+    : listeners.filter(
+        (listener) =>
+          (sectionName === undefined || listener.name === sectionName) &&
+          (port === undefined || listener.port === port),
+      );
   if (selected.length === 0) return routeConditions.noMatchingParent(describeMiss(parentRef));
 
-  const allowing = selected.filter(
-    (listener) =>
-      listener.supportedKinds.includes(route.kind) && allowsNamespace(listener, route.namespace, scope),
-  );
-  if (allowing.length === 0) return routeConditions.notAllowedByListeners(describeRefusal(selected, route));
-
-  const attached: AttachedListener[] = [];
-  for (const listener of allowing) {
-    const hostnames = commonHostnames(listener.hostname, route.hostnames);
-    if (hostnames.length > 0) attached.push({ listener, hostnames });
-  }
+  const allows = (listener: ListenerNode): boolean =>
+    listener.supportedKinds.includes(route.kind) && allowsNamespace(listener, route.namespace, scope);
+  const attached = listenersFor(route.hostnames, selected).flatMap((listener) => {
+    const hostnames = allows(listener) ? commonHostnames(listener.hostname, route.hostnames) : [];
+    return hostnames.length > 0 ? [{ listener, hostnames }] : [];
+  });
   if (attached.length > 0) return toExactLength(attached);
-  return routeConditions.noMatchingListenerHostname(route.hostnames ?? []);
+  return selected.some(allows)
+    ? routeConditions.noMatchingListenerHostname(route.hostnames ?? [])
+    : routeConditions.notAllowedByListeners(describeRefusal(selected, route));
 }
 
 /** Every hostname for which the route answers through the listener, sorted, each once. */

@@ -1,8 +1,17 @@
 import { parseDuration } from '../../util/duration.js';
 import { nearest } from '../../util/nearest.js';
+import {
+  type ClassBackendSettings,
+  mergeBackendSettings,
+  stickyKeyProblem,
+} from '../policies/backends/backend-settings.js';
+import { BACKEND_PARAMETERS } from './class-backend-parameters.js';
+import type { ClassControls } from './class-controls.js';
+import { SERIES_PARAMETERS } from './class-series-parameters.js';
+import type { SeriesParameters } from './series-parameters.js';
 
 /** `kubernetes.defaults` and the ConfigMap of `GatewayClass.spec.parametersRef`: the same keys, the same meaning. */
-export interface ClassParameters {
+export interface ClassParameters extends ClassControls, ClassBackendSettings, SeriesParameters {
   /** `service` dials the ClusterIP, `endpoint` the addresses of the EndpointSlices. */
   readonly routingMode: 'endpoint' | 'service';
   readonly addressing: Addressing;
@@ -14,10 +23,12 @@ export interface ClassParameters {
   readonly negativeCacheName?: string;
   /** Time in ms an upstream has to answer. */
   readonly timeoutMs: number;
+  /** Who gets the spans of requests; as a default also those of passes. */
+  readonly tracingName?: string;
 }
 
-/** Where a Gateway's address comes from: that of the published Service, or one of an AddressPool. */
-type Addressing = 'shared' | 'pool';
+/** Where a Gateway's address comes from: the published Service, a Service of its own, or an AddressPool. */
+type Addressing = 'shared' | 'service' | 'pool';
 
 export const DEFAULT_CLASS_PARAMETERS: ClassParameters = {
   routingMode: 'endpoint',
@@ -31,6 +42,10 @@ export const DEFAULT_CLASS_PARAMETERS: ClassParameters = {
 export interface ConfiguredNames {
   readonly caches: ReadonlySet<string>;
   readonly negativeCaches: ReadonlySet<string>;
+  readonly tracers: ReadonlySet<string>;
+  readonly healthChecks: ReadonlySet<string>;
+  /** Those that a class can put before its routes, as `section/name`. */
+  readonly controls: ReadonlySet<string>;
 }
 
 type ParsedParameters =
@@ -54,8 +69,10 @@ export function parseClassParameters(
     const parameter = CLASS_PARAMETERS.get(key);
     const result = parameter ? parameter.read((values[key] ?? '').trim(), names) : unknownKey(key);
     if (typeof result === 'string') problems.push({ key, problem: result });
-    else parameters = { ...parameters, ...result };
+    else parameters = mergeBackendSettings(parameters, result);
   }
+  const stickyProblem = stickyKeyProblem(parameters.sticky, parameters.stickyKey);
+  if (stickyProblem !== undefined) problems.push({ key: 'sticky_key', problem: stickyProblem });
   return problems.length === 0 ? { ok: true, parameters } : { ok: false, problems };
 }
 
@@ -64,8 +81,8 @@ type Reader = (text: string, names: ConfiguredNames) => Partial<ClassParameters>
 
 interface ClassParameter {
   readonly read: Reader;
-  /** For docs/configuration.md. Absent: the key is known, but this build honours one value at most. */
-  readonly meaning?: string;
+  /** For docs/configuration.md. */
+  readonly meaning: string;
   readonly default?: string;
 }
 
@@ -82,9 +99,10 @@ export const CLASS_PARAMETERS: ReadonlyMap<string, ClassParameter> = new Map<str
   [
     'addressing',
     {
-      read: oneOf(['shared', 'pool'], (addressing) => ({ addressing })),
+      read: oneOf(['shared', 'service', 'pool'], (addressing) => ({ addressing })),
       default: 'shared',
-      meaning: "where a Gateway's address comes from: `shared` the published Service, `pool` an AddressPool",
+      meaning:
+        "where a Gateway's address comes from: `shared` the published Service, `service` one of its own ([addresses](install.md#addresses)), `pool` an AddressPool",
     },
   ],
   [
@@ -112,6 +130,14 @@ export const CLASS_PARAMETERS: ReadonlyMap<string, ClassParameter> = new Map<str
     },
   ],
   [
+    'tracing_name',
+    {
+      read: (text, { tracers }) => named(text, tracers, 'tracing') ?? { tracingName: text },
+      meaning:
+        'tracer of all requests of the class; in `kubernetes.defaults` also of what the gateway does itself ([tracing](tracing.md))',
+    },
+  ],
+  [
     'cross_namespace_paths',
     {
       read: flag((crossNamespacePaths) => ({ crossNamespacePaths })),
@@ -127,23 +153,58 @@ export const CLASS_PARAMETERS: ReadonlyMap<string, ClassParameter> = new Map<str
       meaning: 'HTTPRoutes and GRPCRoutes may share a host',
     },
   ],
-  // What follows has one value that this build can honour. The others are refused: a class that asks for a control
-  // must not be served without it.
-  ['health_mode', { read: only('provider') }],
-  ['load_balancing', { read: only('rr') }],
-  ['sticky', { read: only('none') }],
-  ...[
-    'load_balancing_key',
-    'sticky_key',
-    'sticky_ttl',
-    'sticky_idle',
-    'sticky_secret',
-    'tracing_name',
-    'req_rewriter_name',
-    'authenticator_name',
+  [
     'ip_acl_name',
+    {
+      read: control('ip_acls', (ipAclName) => ({ ipAclName })),
+      meaning: 'which addresses are let in, on all routes of the class ([access](access.md))',
+    },
+  ],
+  [
+    'error_pages_name',
+    {
+      read: control('error_pages', (errorPagesName) => ({ errorPagesName })),
+      meaning: 'what clients see instead of errors; policies have the first say about each status',
+    },
+  ],
+  [
+    'req_rewriter_name',
+    {
+      read: control('request_rewriters', (requestRewriterName) => ({ requestRewriterName })),
+      meaning: 'changes of all requests that were let in',
+    },
+  ],
+  [
+    'rule_name',
+    {
+      read: control('rules', (ruleName) => ({ ruleName })),
+      meaning: 'what becomes of requests by something that they say ([rules](access.md#rules))',
+    },
+  ],
+  [
     'rate_limiter_name',
-  ].map((key): [string, ClassParameter] => [key, { read: unsupported }]),
+    {
+      read: control('rate_limiters', (rateLimiterName) => ({ rateLimiterName })),
+      meaning: 'how much may be asked, of all routes of the class together',
+    },
+  ],
+  [
+    'response_rate_name',
+    {
+      read: control('response_rates', (responseRateName) => ({ responseRateName })),
+      meaning: 'how fast each response is, on all routes of the class',
+    },
+  ],
+  [
+    'authenticator_name',
+    {
+      read: control('authenticators', (authenticatorName) => ({ authenticatorName })),
+      meaning:
+        'who has to say who they are, on all routes of the class ([authentication](authentication.md))',
+    },
+  ],
+  ...BACKEND_PARAMETERS,
+  ...SERIES_PARAMETERS,
 ]);
 
 function oneOf<const V extends string>(
@@ -160,14 +221,6 @@ function flag(set: (value: boolean) => Partial<ClassParameters>): Reader {
   return oneOf(['true', 'false'], (text) => set(text === 'true'));
 }
 
-function only(value: string): Reader {
-  return (text) => (text === value ? {} : `"${text}" is not supported, only "${value}" is`);
-}
-
-function unsupported(): string {
-  return 'is not supported';
-}
-
 function timeout(text: string): Partial<ClassParameters> | string {
   const timeoutMs = parseDuration(text);
   return timeoutMs === undefined ? `"${text}" is not a duration with a unit, such as 30s` : { timeoutMs };
@@ -175,6 +228,14 @@ function timeout(text: string): Partial<ClassParameters> | string {
 
 function named(name: string, known: ReadonlySet<string>, section: string): string | undefined {
   return known.has(name) ? undefined : `"${name}" is not in ${section} of the configuration file`;
+}
+
+/** An entry of a section whose entries stand before routes. */
+function control(section: string, set: (name: string) => ClassControls): Reader {
+  return (text, { controls }) =>
+    controls.has(`${section}/${text}`)
+      ? set(text)
+      : `"${text}" is not in ${section} of the configuration file`;
 }
 
 function unknownKey(key: string): string {

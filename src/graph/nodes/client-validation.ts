@@ -7,6 +7,7 @@ import type { ObjectReference } from '../../apis/gateway/references.js';
 import { listenerConditions } from '../conditions/listener.js';
 import type { Scope } from '../context.js';
 import { GATEWAY_GROUP } from '../../apis/groups.js';
+import { isImplied } from '../../apis/ingress/implied-names.js';
 import { isPermitted } from '../references/reference-grant.js';
 import { describeUnsupported, narrowingFields } from './unsupported-fields.js';
 
@@ -61,13 +62,14 @@ export function resolveClientValidation(
   const validation = demandOf(gateway, listener);
   if (!validation) return {};
 
-  const bundles: string[] = [];
-  let problem: Condition | undefined;
-  for (const ref of validation.caCertificateRefs) {
-    const found = resolveCaBundle(ref, validation.field, gateway, scope);
-    if (typeof found === 'string') bundles.push(found);
-    else problem ??= found;
-  }
+  const found = validation.caCertificateRefs.map((ref) =>
+    resolveCaBundle(ref, validation.field, gateway, scope),
+  );
+  const bundles = found.filter((one) => typeof one === 'string');
+  // Ingresses share the port, and each verifies what it wants: what one of them lacks is no matter of the others.
+  const isShared = isImplied(gateway.metadata);
+  if (isShared && bundles.length === 0) return {};
+  const problem = isShared ? undefined : found.find((one) => typeof one !== 'string');
   const resolvedRefs = problem && { resolvedRefs: problem };
   if (bundles.length === 0) {
     const message = `${validation.field} has no usable CA certificate for the port`;

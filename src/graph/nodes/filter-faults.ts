@@ -36,6 +36,9 @@ function findIncompatible(filters: readonly HttpRouteFilter[], field: string): R
   if (types.includes('RequestRedirect') && types.includes('URLRewrite')) {
     return incompatible(`${field}: RequestRedirect and URLRewrite exclude each other`);
   }
+  if (types.includes('RequestRedirect') && filters.some(changesLocation)) {
+    return incompatible(`${field}: ResponseHeaderModifier changes Location, which RequestRedirect makes`);
+  }
   const setsHost = filters.some(({ requestHeaderModifier }) =>
     requestHeaderModifier?.set?.some(({ name }) => name.toLowerCase() === 'host'),
   );
@@ -43,6 +46,12 @@ function findIncompatible(filters: readonly HttpRouteFilter[], field: string): R
   return setsHost && rewritesHost
     ? incompatible(`${field}: RequestHeaderModifier and URLRewrite both set the host`)
     : undefined;
+}
+
+function changesLocation({ responseHeaderModifier }: HttpRouteFilter): boolean {
+  const { set = [], add = [], remove = [] } = responseHeaderModifier ?? {};
+  const names = [...set, ...add].map(({ name }) => name).concat(remove);
+  return names.some((name) => name.toLowerCase() === 'location');
 }
 
 function findUnsupported(

@@ -192,6 +192,8 @@ const EVERYWHERE: ReadonlySet<string | undefined> = new Set([undefined, '0.0.0.0
 
 /** Whether the operator itself listens on the port where the Gateway would have to. */
 function isReserved(port: number, { settings, parameters }: GatewayScope): boolean {
+  // The pod's port is another one.
+  if (parameters.addressing === 'service') return false;
   // A pool's addresses are bound one by one, so only who listens on all addresses is in the way.
   return settings.reservedPorts.some(
     (reserved) =>

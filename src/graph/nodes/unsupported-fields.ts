@@ -25,6 +25,11 @@ export function narrowingFields(
   );
 }
 
+/** Everything that is not known here, for objects of which any part may narrow. */
+export function unknownFields({ unsupportedFields = [] }: KubernetesObject): readonly string[] {
+  return unsupportedFields;
+}
+
 /** What the nodes of objects have in common. */
 export interface WithIgnoredFields {
   /** Fields that are not known here and do not narrow: all is served as if they were not there. */

@@ -4,19 +4,22 @@ import { examineCachePolicy, type CachePolicyNode } from './cache-policy.js';
 import type { GraphContext } from '../context.js';
 import type { GatewayNode } from '../nodes/gateway.js';
 import type { Tables } from '../memory/lookup.js';
+import { keepMap } from '../memory/keep-map.js';
 import { Memories } from '../memory/memories.js';
 import { Memo, StableValues } from '../memory/memo.js';
 import type { RouteNode, ResolvedRoute } from '../nodes/route.js';
-import {
-  routeCacheSettings,
-  type GovernedRoute,
-  type RouteCacheSettings,
-  type RuleCacheSettings,
-} from './route-cache-settings.js';
+import { routeCacheSettings, type RuleCacheSettings } from './route-cache-settings.js';
 import { Interner } from '../../util/interner.js';
 import type { Rows } from '../memory/rows.js';
 import type { BackendTlsResolution } from './resolve-backend-tls.js';
 import { examineTrafficPolicy, type TrafficPolicyNode } from './traffic-policy.js';
+import {
+  TricksterTrafficResolver,
+  type TricksterTraffic,
+} from './trickster-traffic/trickster-traffic-resolver.js';
+import { BackendSettingsResolver, type BackendGovernance } from './backends/backend-settings-resolver.js';
+import { GovernedRoutes, type RulesByGateway } from './governed-routes.js';
+import { targetObject } from './policy-target.js';
 import { resolveCachePolicies, type CachePolicyResolution } from './resolve-cache-policies.js';
 
 /** The policies of the cluster, compared with each other and with what they govern. */
@@ -30,6 +33,8 @@ export interface Policies {
   readonly cacheResolution: CachePolicyResolution;
   readonly cacheReach: CachePolicyReach;
   readonly cacheSettings: CacheSettingsByGateway;
+  readonly tricksterTraffic: TricksterTraffic;
+  readonly backends: BackendGovernance;
 }
 
 /** Keys of targets, over all routes. */
@@ -40,12 +45,15 @@ export interface CachePolicyReach {
   readonly caching: ReadonlySet<string>;
 }
 
-/** By Gateway (`namespace/name`), then key of the route; routes that nothing governs are not there. */
-export type CacheSettingsByGateway = ReadonlyMap<string, ReadonlyMap<string, readonly RuleCacheSettings[]>>;
+export type CacheSettingsByGateway = RulesByGateway<RuleCacheSettings>;
 
-/** An HTTPRoute as one Gateway serves it. */
+/** A route as one Gateway serves it. */
 export function servedRouteKey(route: RouteNode, gateway: string): string {
-  return `${route.key}@Gateway/${gateway}`;
+  return servedKey(route.key, gateway);
+}
+
+export function servedKey(route: string, gateway: string): string {
+  return `${route}@Gateway/${gateway}`;
 }
 
 export interface PolicyInput {
@@ -56,13 +64,7 @@ export interface PolicyInput {
   readonly backendTls: BackendTlsResolution;
 }
 
-/** A route at one Gateway, with what governs it there. */
-interface GovernedAt {
-  readonly gateway: string;
-  readonly settings: RouteCacheSettings;
-}
-
-const UNGOVERNED: readonly GovernedAt[] = [];
+const NO_ROUTES: readonly ResolvedRoute[] = [];
 
 const UNUSED: BackendUse = { gatewaysOf: () => new Set() };
 
@@ -72,13 +74,22 @@ export class PolicyResolver {
   readonly #memories = new Memories();
   readonly #cacheNodes = this.#memories.keep(new Memo<CachePolicyNode>());
   readonly #cacheResolution = this.#memories.keep(new Memo<CachePolicyResolution>());
-  readonly #governed = this.#memories.keep(new Memo<readonly GovernedAt[]>());
+  readonly #governed = new GovernedRoutes<RuleCacheSettings, keyof CachePolicyReach>(
+    'reached',
+    'effective',
+    'caching',
+  );
   readonly #traffic = this.#memories.keep(new StableValues<TrafficPolicyNode>());
+  readonly #tricksterTraffic: TricksterTrafficResolver;
+  readonly #backends: BackendSettingsResolver;
   readonly #interner = new Interner();
   readonly #use = new BackendUseFinder();
+  #winners: CachePolicyResolution['winners'] = new Map();
 
   constructor(context: GraphContext) {
     this.#context = context;
+    this.#tricksterTraffic = this.#memories.keep(new TricksterTrafficResolver(context));
+    this.#backends = this.#memories.keep(new BackendSettingsResolver());
   }
 
   resolve(input: PolicyInput): Policies {
@@ -89,13 +100,26 @@ export class PolicyResolver {
     const cacheResolution = this.#resolveCache(cache, cluster);
     const isAsked = backendTls.policies.length > 0 || cluster.XBackendTrafficPolicy.size > 0;
     const backendUse = isAsked ? this.#use.find(routes) : UNUSED;
+    const tricksterTraffic = this.#tricksterTraffic.resolve(input);
+    const backends = this.#backends.resolve({ ...input, cache: cacheResolution, traffic: tricksterTraffic });
+    const { cacheReach, cacheSettings } = this.#mergeSettings(input, cacheResolution);
     return {
       backendTls,
       backendUse,
       traffic: this.#examineTraffic(input, backendUse),
       cache,
       cacheResolution,
-      ...this.#mergeSettings(input, cacheResolution),
+      cacheSettings,
+      cacheReach: {
+        ...cacheReach,
+        reached: joined(cacheReach.reached, backends.reached),
+        effective: joined(cacheReach.effective, backends.reached),
+      },
+      tricksterTraffic: {
+        ...tricksterTraffic,
+        reached: joined(tricksterTraffic.reached, backends.reached),
+      },
+      backends,
     };
   }
 
@@ -116,13 +140,10 @@ export class PolicyResolver {
   }
 
   #resolveCache(nodes: readonly CachePolicyNode[], cluster: ClusterSnapshot): CachePolicyResolution {
+    // Of a Gateway nothing counts but that it is there.
     const targets = nodes.flatMap((node) =>
-      node.targets.map(({ kind, id }) =>
-        kind === 'Gateway'
-          ? cluster.Gateway.has(id)
-          : kind === 'Service'
-            ? cluster.Service.get(id)
-            : cluster.HTTPRoute.get(id),
+      node.targets.map((target) =>
+        target.kind === 'Gateway' ? cluster.Gateway.has(target.id) : targetObject(target, cluster),
       ),
     );
     return this.#cacheResolution.get('all', [...nodes, ...targets], () =>
@@ -134,48 +155,21 @@ export class PolicyResolver {
     { gateways, routes }: PolicyInput,
     resolution: CachePolicyResolution,
   ): Pick<Policies, 'cacheReach' | 'cacheSettings'> {
-    const cacheSettings = new Map<string, Map<string, readonly RuleCacheSettings[]>>();
-    const [reached, effective, caching] = [new Set<string>(), new Set<string>(), new Set<string>()];
     const named = [...gateways.values()].some(({ parameters }) => namesCache(parameters));
-    const governable = resolution.winners.size > 0 || named ? routes : [];
-    for (const { route, parents } of governable) {
-      if (route.kind !== 'HTTPRoute') continue;
-      const inputs = [route.rules, parents, resolution, gateways];
-      const governed = this.#governed.get(route.key, inputs, () =>
-        this.#interner.of(governAtGateways({ route, parents }, gateways, resolution)),
-      );
-      for (const { gateway, settings } of governed) {
-        settings.reached.forEach((key) => reached.add(key));
-        settings.effective.forEach((key) => effective.add(key));
-        settings.caching.forEach((key) => caching.add(key));
-        const known = cacheSettings.get(gateway);
-        if (known) known.set(route.key, settings.rules);
-        else cacheSettings.set(gateway, new Map([[route.key, settings.rules]]));
-      }
-    }
-    return { cacheReach: { reached, effective, caching }, cacheSettings };
+    const winners = (this.#winners = keepMap(this.#winners, resolution.winners));
+    const governable = winners.size > 0 || named ? routes : NO_ROUTES;
+    const { rules, reach } = this.#governed.follow(governable, [winners, gateways], (route, gateway) => {
+      if (route.kind !== 'HTTPRoute' && route.kind !== 'GRPCRoute') return undefined;
+      const parameters = gateways.get(gateway)?.parameters ?? {};
+      const settings = routeCacheSettings({ route, gateway, parameters }, resolution);
+      return settings.rules.length + settings.reached.length > 0 ? this.#interner.of(settings) : undefined;
+    });
+    return { cacheReach: reach, cacheSettings: rules };
   }
 }
 
-/** What governs a route at each Gateway that serves it; nothing for those where nothing does. */
-function governAtGateways(
-  { route, parents }: GovernableRoute,
-  gateways: ReadonlyMap<string, GatewayNode>,
-  resolution: CachePolicyResolution,
-): readonly GovernedAt[] {
-  const serving = new Set(
-    parents.flatMap(({ attached }) => attached.map(({ listener }) => listener.gateway)),
-  );
-  const governed = [...serving].flatMap((gateway): GovernedAt[] => {
-    const parameters = gateways.get(gateway)?.parameters ?? {};
-    const settings = routeCacheSettings({ route, gateway, parameters }, resolution);
-    return settings.rules.length > 0 || settings.reached.length > 0 ? [{ gateway, settings }] : [];
-  });
-  return governed.length > 0 ? governed : UNGOVERNED;
-}
-
-interface GovernableRoute extends Pick<ResolvedRoute, 'parents'> {
-  readonly route: GovernedRoute['route'];
+function joined(one: ReadonlySet<string>, other: ReadonlySet<string>): ReadonlySet<string> {
+  return other.size === 0 ? one : new Set([...one, ...other]);
 }
 
 function namesCache({ cacheName, negativeCacheName }: Partial<GatewayNode['parameters']>): boolean {

@@ -1,9 +1,10 @@
-import type { CachePolicyNode } from './cache-policy.js';
-import { handlerOf, mergeCacheSettings, type CacheSettings } from './cache-settings.js';
+import { FOLDED, handlerOf, mergeCacheSettings, type CacheSettings } from './cache-settings.js';
 import type { ClassParameters } from '../nodes/class-parameters.js';
+import { type SeriesParameters, seriesParametersOf } from '../nodes/series-parameters.js';
 import type { ResolvedBackend } from '../references/backend-ref.js';
 import type { HttpRuleNode } from '../nodes/http-route.js';
 import type { RouteNode } from '../nodes/route.js';
+import { targetKeysOf } from './policy-target.js';
 import type { CachePolicyResolution } from './resolve-cache-policies.js';
 
 /** The settings that all policies together give for one rule of a route as one Gateway serves it. */
@@ -17,10 +18,10 @@ export interface RuleCacheSettings {
 
 /** A route with what governs it at one Gateway. */
 export interface GovernedRoute {
-  readonly route: Extract<RouteNode, { kind: 'HTTPRoute' }>;
+  readonly route: Extract<RouteNode, { kind: 'HTTPRoute' | 'GRPCRoute' }>;
   /** `namespace/name`. */
   readonly gateway: string;
-  readonly parameters: Pick<ClassParameters, 'cacheName' | 'negativeCacheName'>;
+  readonly parameters: Pick<ClassParameters, 'cacheName' | 'negativeCacheName'> & SeriesParameters;
 }
 
 /** The settings of each rule, and whose say they are. */
@@ -37,20 +38,25 @@ export interface RouteCacheSettings {
 
 /**
  * Merges what governs a route, least specific first: class parameters, Gateway, HTTPRoute, rule, Service, port. A
- * Service's policy touches only the backends that are this Service, so the siblings of a weighted rule may differ.
+ * Service's policy touches only the backends that are this Service, so the siblings of a weighted rule may differ. Answers to gRPC
+ * are never stored, so of policies that reach a GRPCRoute only the rest holds.
  */
 export function routeCacheSettings(
   { route, gateway, parameters }: GovernedRoute,
-  { winners }: CachePolicyResolution,
+  resolution: CachePolicyResolution,
 ): RouteCacheSettings {
   const reached = new Set<string>();
   const effective = new Set<string>();
   const caching = new Set<string>();
   const rules: RuleCacheSettings[] = [];
-  const above = find([`Gateway/${gateway}`, route.key], winners);
+  const isGrpc = route.kind === 'GRPCRoute';
+  const winners = new Winners(resolution.winners, isGrpc);
+  const base = isGrpc ? {} : settingsOfClass(parameters);
+  const series = seriesParametersOf(parameters);
+  const above = winners.find([`Gateway/${gateway}`, ...targetKeysOf(route)]);
   for (const rule of route.rules.rules) {
-    const own = rule.name === undefined ? [] : find([`${route.key}/${rule.name}`], winners);
-    const layers = new Layers(parameters, [...above, ...own]);
+    const own = rule.name === undefined ? [] : winners.find([`${route.key}/${rule.name}`]);
+    const layers = new Layers({ base, series }, [...above, ...own]);
     const backends = backendLayers(rule, layers, winners);
     const governsRule = rule.backends.length === 0 || backends.size < rule.backends.length;
     for (const one of [...backends.values(), ...(governsRule ? [layers] : [])]) {
@@ -82,9 +88,9 @@ function addAll(set: Set<string>, keys: readonly string[]): void {
 }
 
 function backendLayers(
-  { backends }: HttpRuleNode,
+  { backends }: Pick<HttpRuleNode, 'backends'>,
   layers: Layers,
-  winners: CachePolicyResolution['winners'],
+  winners: Winners,
 ): ReadonlyMap<number, Layers> {
   const result = new Map<number, Layers>();
   for (const [index, { backend }] of backends.entries()) {
@@ -94,67 +100,90 @@ function backendLayers(
   return result;
 }
 
-function policiesOfService(
-  backend: ResolvedBackend,
-  winners: CachePolicyResolution['winners'],
-): readonly Governing[] {
+function policiesOfService(backend: ResolvedBackend, winners: Winners): readonly Governing[] {
   if (!('target' in backend)) return [];
   const { namespace, service, portName } = backend.target;
   const key = `Service/${namespace}/${service}`;
-  return find(portName === '' ? [key] : [key, `${key}/${portName}`], winners);
+  return winners.find(portName === '' ? [key] : [key, `${key}/${portName}`]);
 }
 
 /** A policy and the target through which it governs. */
 interface Governing {
   readonly key: string;
-  readonly node: CachePolicyNode;
+  readonly settings: CacheSettings;
 }
 
-function find(keys: readonly string[], winners: CachePolicyResolution['winners']): readonly Governing[] {
-  return keys.flatMap((key) => {
-    const node = winners.get(key);
-    return node ? [{ key, node }] : [];
-  });
+/** The policies that govern routes of one kind, by their targets. */
+class Winners {
+  readonly #nodes: CachePolicyResolution['winners'];
+  readonly #isGrpc: boolean;
+
+  constructor(nodes: CachePolicyResolution['winners'], isGrpc: boolean) {
+    this.#nodes = nodes;
+    this.#isGrpc = isGrpc;
+  }
+
+  find(keys: readonly string[]): readonly Governing[] {
+    return keys.flatMap((key) => {
+      const node = this.#nodes.get(key);
+      if (!node) return [];
+      if (!this.#isGrpc) return [{ key, settings: node.settings }];
+      const { forwarding } = node;
+      // X-Trickster-Result is about the cache.
+      return Object.keys(forwarding).length > 0
+        ? [{ key, settings: { ...forwarding, resultHeader: 'hide' } }]
+        : [];
+    });
+  }
+}
+
+/** What the class says to all its routes, and what it says to those whose backend is a time series database. */
+interface ClassSettings {
+  readonly base: CacheSettings;
+  readonly series: SeriesParameters;
 }
 
 /** What governs one thing, least specific first. */
 class Layers {
-  readonly #base: CacheSettings;
+  readonly #ofClass: ClassSettings;
   readonly policies: readonly Governing[];
 
-  constructor(base: CacheSettings, policies: readonly Governing[]) {
-    const { cacheName, negativeCacheName } = base;
-    this.#base = {
-      ...(cacheName !== undefined && { cacheName }),
-      ...(negativeCacheName !== undefined && { negativeCacheName }),
-    };
+  constructor(ofClass: ClassSettings, policies: readonly Governing[]) {
+    this.#ofClass = ofClass;
     this.policies = policies;
   }
 
   get isEmpty(): boolean {
-    return this.policies.length === 0 && Object.keys(this.#base).length === 0;
+    return this.policies.length === 0 && Object.keys(this.#ofClass.base).length === 0;
   }
 
   with(policies: readonly Governing[]): Layers {
-    return new Layers(this.#base, [...this.policies, ...policies]);
+    return new Layers(this.#ofClass, [...this.policies, ...policies]);
   }
 
   merged(): CacheSettings {
-    return this.policies.reduce((base, { node }) => mergeCacheSettings(base, node.settings), this.#base);
+    const { base, series } = this.#ofClass;
+    const merged = this.policies.reduce((below, { settings }) => mergeCacheSettings(below, settings), base);
+    return merged.provider === undefined ? merged : { ...series, ...merged };
   }
 
   /** The policies of which a setting is left after all that is more specific. */
   contributors(): readonly Governing[] {
-    return this.policies.filter(({ node }, index) => {
+    return this.policies.filter(({ settings }, index) => {
       const later = this.policies.slice(index + 1);
-      return Object.keys(node.settings).some(
-        (field) => !later.some((one) => replaces(one.node.settings, field)),
-      );
+      return Object.keys(settings).some((field) => !later.some((one) => replaces(one.settings, field)));
     });
   }
 }
 
 /** Header changes of both sides stand beside each other. */
 function replaces(settings: CacheSettings, field: string): boolean {
-  return field !== 'requestHeaders' && field !== 'responseHeaders' && Object.hasOwn(settings, field);
+  return !FOLDED.some((name) => name === field) && Object.hasOwn(settings, field);
+}
+
+function settingsOfClass({ cacheName, negativeCacheName }: GovernedRoute['parameters']): CacheSettings {
+  return {
+    ...(cacheName !== undefined && { cacheName }),
+    ...(negativeCacheName !== undefined && { negativeCacheName }),
+  };
 }

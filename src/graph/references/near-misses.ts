@@ -4,7 +4,7 @@ import { objectRefOf, type ObjectRef } from '../../apis/object-ref.js';
 import { nearestKey } from '../../util/nearest-key.js';
 import type { Tables } from '../memory/lookup.js';
 import type { Rows } from '../memory/rows.js';
-import type { AnyRoute } from '../nodes/route-examiner.js';
+import type { AnyRoute } from '../nodes/kind-examiner.js';
 
 /** A reference to something that does not exist, while one of our objects is called nearly so. */
 export interface NearMiss {

@@ -4,7 +4,7 @@ statuses:
     generation: 1
     shape: gateway
     conditions:
-      - 'Accepted False InvalidParameters: GatewayClass bad-keys has invalid parameters: ConfigMap infra/bad-keys: addressing: "everywhere" is not one of shared, pool; allow_mixed_routes: "yes" is not one of true, false; authenticator_name: is not supported; cache_name: "tiny" is not in caches of the configuration file; frobnicate: unknown key; load_balancing: "p2c" is not supported, only "rr" is; negative_cache_name: "tiny" is not in negative_caches of the configuration file; routing_mod: unknown key, did you mean routing_mode?; timeout: "5" is not a duration with a unit, such as 30s'
+      - 'Accepted False InvalidParameters: GatewayClass bad-keys has invalid parameters: ConfigMap infra/bad-keys: addressing: "everywhere" is not one of shared, service, pool; allow_mixed_routes: "yes" is not one of true, false; authenticator_name: "staff" is not in authenticators of the configuration file; cache_name: "tiny" is not in caches of the configuration file; frobnicate: unknown key; negative_cache_name: "tiny" is not in negative_caches of the configuration file; routing_mod: unknown key, did you mean routing_mode?; timeout: "5" is not a duration with a unit, such as 30s'
       - "Programmed False Invalid: The Gateway is not accepted, so nothing of it is served"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
     addresses: []
@@ -22,7 +22,7 @@ statuses:
   - object: GatewayClass bad-keys
     generation: 1
     conditions:
-      - 'Accepted False InvalidParameters: ConfigMap infra/bad-keys: addressing: "everywhere" is not one of shared, pool; allow_mixed_routes: "yes" is not one of true, false; authenticator_name: is not supported; cache_name: "tiny" is not in caches of the configuration file; frobnicate: unknown key; load_balancing: "p2c" is not supported, only "rr" is; negative_cache_name: "tiny" is not in negative_caches of the configuration file; routing_mod: unknown key, did you mean routing_mode?; timeout: "5" is not a duration with a unit, such as 30s'
+      - 'Accepted False InvalidParameters: ConfigMap infra/bad-keys: addressing: "everywhere" is not one of shared, service, pool; allow_mixed_routes: "yes" is not one of true, false; authenticator_name: "staff" is not in authenticators of the configuration file; cache_name: "tiny" is not in caches of the configuration file; frobnicate: unknown key; negative_cache_name: "tiny" is not in negative_caches of the configuration file; routing_mod: unknown key, did you mean routing_mode?; timeout: "5" is not a duration with a unit, such as 30s'
   - object: GatewayClass plain
     generation: 1
     conditions:
@@ -44,8 +44,8 @@ statuses:
     conditions:
       - "Accepted True Accepted: The GatewayClass is accepted by this controller"
 events:
-  - 'Warning Gateway infra/edge Rejected: GatewayClass bad-keys has invalid parameters: ConfigMap infra/bad-keys: addressing: "everywhere" is not one of shared, pool; allow_mixed_routes: "yes" is not one of true, false; authenticator_name: is not supported; cache_name: "tiny" is not in caches of the configuration file; frobnicate: unknown key; load_balancing: "p2c" is not supported, only "rr" is; negative_cache_name: "tiny" is not in negative_caches of the configuration file; routing_mod: unknown key, did you mean routing_mode?; timeout: "5" is not a duration with a unit, such as 30s'
-  - 'Warning GatewayClass /bad-keys InvalidParameters: ConfigMap infra/bad-keys: addressing: "everywhere" is not one of shared, pool; allow_mixed_routes: "yes" is not one of true, false; authenticator_name: is not supported; cache_name: "tiny" is not in caches of the configuration file; frobnicate: unknown key; load_balancing: "p2c" is not supported, only "rr" is; negative_cache_name: "tiny" is not in negative_caches of the configuration file; routing_mod: unknown key, did you mean routing_mode?; timeout: "5" is not a duration with a unit, such as 30s'
+  - 'Warning Gateway infra/edge Rejected: GatewayClass bad-keys has invalid parameters: ConfigMap infra/bad-keys: addressing: "everywhere" is not one of shared, service, pool; allow_mixed_routes: "yes" is not one of true, false; authenticator_name: "staff" is not in authenticators of the configuration file; cache_name: "tiny" is not in caches of the configuration file; frobnicate: unknown key; negative_cache_name: "tiny" is not in negative_caches of the configuration file; routing_mod: unknown key, did you mean routing_mode?; timeout: "5" is not a duration with a unit, such as 30s'
+  - 'Warning GatewayClass /bad-keys InvalidParameters: ConfigMap infra/bad-keys: addressing: "everywhere" is not one of shared, service, pool; allow_mixed_routes: "yes" is not one of true, false; authenticator_name: "staff" is not in authenticators of the configuration file; cache_name: "tiny" is not in caches of the configuration file; frobnicate: unknown key; negative_cache_name: "tiny" is not in negative_caches of the configuration file; routing_mod: unknown key, did you mean routing_mode?; timeout: "5" is not a duration with a unit, such as 30s'
   - "Normal GatewayClass /plain Accepted: The GatewayClass is accepted by this controller"
   - "Warning GatewayClass /ref-missing InvalidParameters: spec.parametersRef: ConfigMap infra/ghost does not exist"
   - 'Warning GatewayClass /ref-of-other-kind InvalidParameters: spec.parametersRef: Settings of group "example.net" is not supported, only a core ConfigMap is'

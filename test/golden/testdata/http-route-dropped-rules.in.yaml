@@ -113,3 +113,8 @@ spec:
         - {type: CORS, cors: {}}
         - {type: CORS, cors: {}}
       backendRefs: [{name: v1, port: 80}]
+    # A redirect makes the Location; nothing may change it on the way.
+    - matches: [{path: {value: /moved}}]
+      filters:
+        - {type: RequestRedirect, requestRedirect: {hostname: new.test}}
+        - {type: ResponseHeaderModifier, responseHeaderModifier: {remove: [LOCATION]}}

@@ -104,6 +104,19 @@ configuration:
           refusal:
             status: 500
             reason: "Dropped Rule 1: filters: CORS stands there twice"
+        - index: 2
+          matches:
+            - path:
+                type: prefix
+                value: /moved
+              headers: []
+              queryParams: []
+          filters: []
+          backends: []
+          timeouts: {}
+          refusal:
+            status: 500
+            reason: "Dropped Rule 2: filters: ResponseHeaderModifier changes Location, which RequestRedirect makes"
     - key: HTTPRoute/infra/some@Gateway/infra/edge
       kind: HTTPRoute
       namespace: infra
@@ -448,7 +461,7 @@ statuses:
         conditions:
           - "Accepted True Accepted: The route is accepted"
           - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
-          - "PartiallyInvalid True IncompatibleFilters: Dropped Rule 1: filters: CORS stands there twice"
+          - "PartiallyInvalid True IncompatibleFilters: Dropped Rule 1: filters: CORS stands there twice; Rule 2: filters: ResponseHeaderModifier changes Location, which RequestRedirect makes"
   - object: HTTPRoute infra/some
     generation: 1
     shape: route
@@ -468,6 +481,6 @@ events:
   - "Warning HTTPRoute infra/all-incompatible UnsupportedFilter: Dropped Rule 0: filters: URLRewrite stands there twice"
   - "Warning HTTPRoute infra/all-unsupported UnsupportedFilter: Dropped Rule 0: filters: ExtensionRef Limiter is not supported"
   - "Warning HTTPRoute infra/one-incompatible NoEndpoints: Service infra/v1 has no ready endpoint for port 80, its share answers 503"
-  - "Warning HTTPRoute infra/one-incompatible UnsupportedFilter: Dropped Rule 1: filters: CORS stands there twice"
+  - "Warning HTTPRoute infra/one-incompatible UnsupportedFilter: Dropped Rule 1: filters: CORS stands there twice; Rule 2: filters: ResponseHeaderModifier changes Location, which RequestRedirect makes"
   - "Warning HTTPRoute infra/some NoEndpoints: Service infra/v1 has no ready endpoint for port 80, its share answers 503"
   - 'Warning HTTPRoute infra/some UnsupportedFilter: Dropped Rule 1: matches[0].path: "/admin/(?=x)" is no RE2 expression (error parsing regexp: invalid or unsupported Perl syntax: `(?=`); Rule 2: matches[0].path: "(?=x)|/y" is no RE2 expression (error parsing regexp: invalid or unsupported Perl syntax: `(?=`); Rule 3: matches[0].headers[X-A]: "(?=x)" is no RE2 expression (error parsing regexp: invalid or unsupported Perl syntax: `(?=`); Rule 4: matches[0].queryParams[q]: "(?!x)" is no RE2 expression (error parsing regexp: invalid or unsupported Perl syntax: `(?!`); Rule 5: filters: ExtensionRef Limiter is not supported; Rule 6: filters: RequestRedirect stands there twice; Rule 7: filters: RequestRedirect and URLRewrite exclude each other; Rule 8: filters: RequestRedirect excludes backendRefs; Rule 9: filters: URLRewrite: ReplacePrefixMatch needs matches of type PathPrefix only; Rule 10: filters: RequestHeaderModifier: the value of X-A holds a control character; Rule 11: filters: RequestHeaderModifier must not change Content-Length; Rule 12: filters: RequestHeaderModifier may only set Host, not add or remove it; Rule 13: filters: RequestHeaderModifier and URLRewrite both set the host; Rule 14: filters: RequestMirror: the numerator is greater than the denominator; Rule 15: timeouts: backendRequest is longer than request; Rule 16: backendRefs[0].filters: ExtensionRef Limiter is not supported; Rule 17: sessionPersistence: lifetimeType Permanent needs absoluteTimeout; Rule 18: filters: URLRewrite: the replacement of a prefix cannot hold "?" or "#"; Rule 19: filters: URLRewrite: a backend is never sent a fragment ("#")'

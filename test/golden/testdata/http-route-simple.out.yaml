@@ -72,6 +72,9 @@ configuration:
           port: 8080
         - address: 10.0.0.2
           port: 8080
+        - address: 10.0.0.3
+          port: 8080
+          isLeaving: true
   certificates:
     - key: Secret/infra/wild
       chain: CERT names=*.example.test pair=1

@@ -25,3 +25,7 @@ spec:
       timeouts: {request: 0s, backendRequest: 0s}
       retry: {}
       backendRefs: [{name: v1, port: 80}]
+    # Ten at most.
+    - matches: [{path: {value: /eager}}]
+      retry: {attempts: 50}
+      backendRefs: [{name: v1, port: 80}]

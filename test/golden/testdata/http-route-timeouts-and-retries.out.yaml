@@ -64,6 +64,22 @@ configuration:
           retry:
             attempts: 1
             codes: []
+        - index: 2
+          matches:
+            - path:
+                type: prefix
+                value: /eager
+              headers: []
+              queryParams: []
+          filters: []
+          backends:
+            - weight: 1
+              filters: []
+              upstream: Service/infra/v1/80
+          timeouts: {}
+          retry:
+            attempts: 10
+            codes: []
   upstreams:
     - key: Service/infra/v1/80
       protocol: http

@@ -128,7 +128,7 @@ configuration:
             type: cookie
             name: trickster_session_5648fc23
             lifetime: session
-          policy: proxycache-0ns6gwu0xm709t3blg3wlm
+          policy: proxycache-26l5z72t0tk15jrj5o5g43
         - index: 1
           matches:
             - path:
@@ -199,7 +199,7 @@ configuration:
                 status: 500
                 reason: "spec.rules[5].backendRefs[0]: no ReferenceGrant in namespace other permits Service other/lent"
           timeouts: {}
-          policy: proxycache-0ns6gwu0xm709t3blg3wlm
+          policy: proxycache-26l5z72t0tk15jrj5o5g43
         - index: 6
           matches:
             - path:
@@ -213,7 +213,7 @@ configuration:
               filters: []
               upstream: Service/infra/secure/443
           timeouts: {}
-          policy: proxycache-0ns6gwu0xm709t3blg3wlm
+          policy: proxycache-26l5z72t0tk15jrj5o5g43
   upstreams:
     - key: Service/infra/secure/443
       protocol: http
@@ -228,9 +228,10 @@ configuration:
       protocol: h2c
       endpoints: []
   policies:
-    - key: proxycache-0ns6gwu0xm709t3blg3wlm
+    - key: proxycache-26l5z72t0tk15jrj5o5g43
       cacheName: default
       keyHeaders: []
+      heuristicPercent: 10
       requestHeaders: []
       responseHeaders: []
       collapsedForwarding: basic

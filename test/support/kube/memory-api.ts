@@ -43,7 +43,7 @@ export class MemoryApi {
         throw refusal(`PUT ${path}`, 409, { reason: 'Conflict' });
       }
     }
-    return this.put(key, key === path ? body : { ...before, status: valueAt(body, 'status') });
+    return this.put(key, key === path ? body : withStatus(key, before, body));
   }
 
   async patch(path: string, patch: { readonly body: object }, signal?: AbortSignal): Promise<unknown> {
@@ -51,6 +51,16 @@ export class MemoryApi {
     const before = this.objects.get(path);
     if (before === undefined) throw refusal(`PATCH ${path}`, 404, { reason: 'NotFound' });
     return this.put(path, { ...before, ...patch.body });
+  }
+
+  async delete(path: string, { uid }: { uid: string | undefined }, signal?: AbortSignal): Promise<unknown> {
+    await this.#enter(`DELETE ${path}`, signal);
+    const before = this.objects.get(path);
+    if (before === undefined) throw refusal(`DELETE ${path}`, 404, { reason: 'NotFound' });
+    if (uid !== textAt(before, 'metadata', 'uid'))
+      throw refusal(`DELETE ${path}`, 409, { reason: 'Conflict' });
+    this.objects.delete(path);
+    return before;
   }
 
   /** As somebody else would. */
@@ -74,6 +84,13 @@ export class MemoryApi {
     await Promise.resolve();
     if (signal?.aborted === true) throw new KubeApiError(call, { status: 0, reason: 'network' });
   }
+}
+
+/** As the API server does it: of its own kinds, the metadata of the request counts as well. */
+export function withStatus(path: string, before: JsonObject, body: object): JsonObject {
+  const status = valueAt(body, 'status');
+  if (!path.startsWith('/apis/networking.k8s.io/')) return { ...before, status };
+  return { ...before, status, metadata: valueAt(body, 'metadata') };
 }
 
 function aborted(signal: AbortSignal | undefined): Promise<void> {

@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import { keyOf } from '../../../src/apis/meta.js';
 import type { AnyObject } from '../../../src/apis/objects.js';
 import { objectFrom } from './cluster.js';
+import { ingresses, policies } from './random-ingresses.js';
 import { CONTROLLER_NAME } from './settings.js';
 
 /** One change of a cluster: an object takes a variant, or goes. */
@@ -101,6 +102,8 @@ export function arbitraryChange(): fc.Arbitrary<Change> {
         { weight: 2, arbitrary: streamRoute() },
         { weight: 4, arbitrary: backends() },
         { weight: 3, arbitrary: others() },
+        { weight: 4, arbitrary: ingresses(meta) },
+        { weight: 2, arbitrary: policies(meta) },
       ),
       fc.integer({ min: 0, max: 9 }),
     )
@@ -337,8 +340,15 @@ function others(): fc.Arbitrary<Raw> {
       },
     }));
   const space = fc
-    .record({ name: namespace, team: fc.constantFrom('red', 'blue') })
-    .map(({ name: own, team }) => ({ kind: 'Namespace', metadata: { name: own, labels: { team } } }));
+    .record({ name: namespace, team: fc.constantFrom('red', 'blue'), isLeaving: fc.boolean() })
+    .map(({ name: own, team, isLeaving }) => ({
+      kind: 'Namespace',
+      metadata: {
+        name: own,
+        labels: { team },
+        ...(isLeaving && { deletionTimestamp: '2026-02-01T00:00:00Z' }),
+      },
+    }));
   const secret = fc
     .record({ base: meta('Secret'), pair: fc.constantFrom('1', '2') })
     .map(({ base, pair }) => ({

@@ -1,5 +1,5 @@
 import { assert } from 'chai';
-import { defer, map, type Observable } from 'rxjs';
+import { defer, map, type Observable, of } from 'rxjs';
 import { TestScheduler } from 'rxjs/testing';
 
 import { Aggregator, type Pass } from '../../../src/aggregation/aggregator.js';
@@ -21,6 +21,7 @@ const outcome = (listener: ListenerOutcome): PassOutcome => ({
   statuses: [],
   events: [],
   infrastructure: [],
+  obsoleteServices: [],
   result: { revision: 1, listeners: new Map([['tcp/127.0.0.1:80', listener]]) },
 });
 
@@ -83,6 +84,7 @@ describe('Aggregator', () => {
           sources: [source('Gateway', gateways), source('HTTPRoute', routes)],
           installedKinds$: hot(installed).pipe(map(() => new Set<Kind>())),
           settings$: hot(changed).pipe(map(() => testSettings())),
+          accessControls$: of(new Map()),
         },
         pass,
         {

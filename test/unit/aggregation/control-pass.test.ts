@@ -10,6 +10,8 @@ import { createLogger } from '../../../src/telemetry/logger.js';
 import { PrometheusMetrics } from '../../../src/telemetry/metrics.js';
 import { OperatorError } from '../../../src/util/errors.js';
 import { systemClock } from '../../../src/util/clock.js';
+import type { HttpRoute } from '../../../src/apis/gateway/http-route.js';
+import { objectFrom } from '../../support/translation/cluster.js';
 import { testSettings } from '../../support/translation/settings.js';
 
 const gateway: PlannedStatus = {
@@ -53,7 +55,12 @@ class FakeEngine implements ProxyEngine {
   }
 }
 
-const input = { cluster: EMPTY_CLUSTER, installedKinds: new Set<Kind>(), settings: testSettings() };
+const input = {
+  cluster: EMPTY_CLUSTER,
+  installedKinds: new Set<Kind>(),
+  settings: testSettings(),
+  accessControls: new Map(),
+};
 
 describe('ControlPass', () => {
   const setup = (translate: Translate) => {
@@ -73,6 +80,7 @@ describe('ControlPass', () => {
       statuses: [gateway],
       events: [],
       infrastructure: [],
+      obsoleteServices: [],
     });
   const programmed = (statuses: readonly PlannedStatus[] | undefined) => {
     const status = statuses?.[0]?.status;
@@ -113,5 +121,34 @@ describe('ControlPass', () => {
     broken = false;
     expect(await pass.run(input)).not.to.equal(undefined);
     expect(await metrics.text()).to.include('trickster_kgw_reconcile_errors_total{stage="compile"} 1');
+  });
+
+  it('translates thousands of new routes in slices, between which others have a turn, and serves them at once', async () => {
+    const routes = new Map(
+      Array.from({ length: 1_000 }, (_, index) => {
+        const raw = { kind: 'HTTPRoute', metadata: { name: `r${String(index)}`, namespace: 'a' }, spec: {} };
+        const route = objectFrom(raw, 'tolerant');
+        return [`a/r${String(index)}`, route as HttpRoute] as const;
+      }),
+    );
+    const sizes: number[] = [];
+    let turns = 0;
+    const good = translateTo({ ...EMPTY_CONFIGURATION });
+    const { pass, engine } = setup((one) => {
+      sizes.push(one.cluster.HTTPRoute.size);
+      setImmediate(() => turns++);
+      return good(one);
+    });
+    const cluster = { ...EMPTY_CLUSTER, HTTPRoute: routes };
+    const outcome = await pass.run({ ...input, cluster });
+    const steps = sizes.map((size, index) => size - (sizes[index - 1] ?? 0));
+    expect(Math.max(...steps)).to.be.at.most(20);
+    expect(sizes.at(-1)).to.equal(1_000);
+    expect(turns).to.be.at.least(steps.length - 1);
+    expect(engine.applied).to.have.length(1);
+    expect(outcome?.cluster).to.equal(cluster);
+    sizes.length = 0;
+    await pass.run({ ...input, cluster: { ...cluster } });
+    expect(sizes).to.deep.equal([1_000]);
   });
 });

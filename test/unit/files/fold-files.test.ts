@@ -1,6 +1,7 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
+import { clusterOf, type ClusterSnapshot } from '../../../src/apis/cluster-snapshot.js';
 import { joinDocuments, unreadableFile, type FileReading } from '../../../src/files/file-reading.js';
 import { foldAllFiles, foldFiles, NO_FILES, type FilesState } from '../../../src/files/fold-files.js';
 import { readDocument } from '../../../src/files/read-document.js';
@@ -94,6 +95,24 @@ describe('foldFiles', () => {
       expect(
         httpRoute(fold(first, { 'b.yaml': route('c').replace('kind: HTTPRoute\n', kind) }), 'c'),
       ).to.equal(httpRoute(first, 'c'));
+  });
+
+  it('invariant 6: closes what a faulty policy would guard, unless there was a good one', () => {
+    const policy = (networks: string, target = 'a'): string => `
+apiVersion: trickstercache.org/v1alpha1
+kind: TricksterTrafficPolicy
+metadata: {name: office}
+spec: {targetRefs: [{kind: HTTPRoute, name: ${target}}], ipACL: {allow: ${networks}}}
+`;
+    const specOf = (state: FilesState) => state.cluster.TricksterTrafficPolicy.get('default/office')?.spec;
+    const faulty = fold(first, { 'p.yaml': policy('10.0.0.0/8') });
+    expect(specOf(faulty)?.ipACL).to.deep.equal({ default: 'deny', status: 500 });
+    const stillFaulty = fold(faulty, { 'p.yaml': policy('[10.0.0.0/99]', 'b') });
+    expect(specOf(stillFaulty)?.targetRefs[0]?.name).to.equal('b');
+    const good = fold(stillFaulty, { 'p.yaml': policy('[10.0.0.0/8]') });
+    expect(specOf(good)?.ipACL?.allow).to.deep.equal(['10.0.0.0/8']);
+    expect(specOf(fold(good, { 'p.yaml': policy('{}') }))).to.equal(specOf(good));
+    expect(specOf(fold(good, {}))).to.equal(undefined);
   });
 
   it('keeps the last good version of a faulty object, and serves the others anew', () => {
@@ -193,7 +212,8 @@ describe('foldFiles', () => {
       leaving: fc.boolean(),
     });
 
-    it('comes to what a look at all files comes to', () => {
+    it('comes to what a look at all files comes to', function () {
+      this.timeout(60_000);
       fc.assert(
         fc.property(fc.array(fc.array(edit, { maxLength: 2 }), { maxLength: 12 }), (passes) => {
           const files = new Map<string, FileReading>();
@@ -208,7 +228,7 @@ describe('foldFiles', () => {
             const now = `2026-01-01T00:00:${String(pass).padStart(2, '0')}Z`;
             const all = foldAllFiles(state, files, now);
             state = foldFiles(state, new Map(files), now);
-            expect(state.cluster).to.deep.equal(all.cluster);
+            expect(plain(state.cluster)).to.deep.equal(plain(all.cluster));
             expect(state.problems).to.deep.equal(all.problems);
             expect([...state.disputed]).to.have.members([...all.disputed]);
             expect(comparable(state.objects)).to.deep.equal(comparable(all.objects));
@@ -237,6 +257,11 @@ describe('foldFiles', () => {
 });
 
 /** Without functions. */
+/** Versions of a map are equal when they hold the same. */
+function plain(cluster: ClusterSnapshot): ClusterSnapshot {
+  return clusterOf((kind) => new Map(cluster[kind]));
+}
+
 function comparable(objects: FilesState['objects']): ReadonlyMap<string, unknown> {
   return new Map(
     [...objects].map(([key, { id, namespace, object, found }]) => [

@@ -245,7 +245,9 @@ describe('readFiles', () => {
       {
         name: 'a kind that the group does not have',
         text: 'apiVersion: trickstercache.org/v1alpha1\nkind: Something\n',
-        want: ['a.yaml:2: Something: kind must be one of TricksterCachePolicy, AddressPool, not Something'],
+        want: [
+          'a.yaml:2: Something: kind must be one of TricksterCachePolicy, TricksterTrafficPolicy, AddressPool, CachePurge, not Something',
+        ],
       },
       {
         name: 'a version that nobody reads',

@@ -11,6 +11,7 @@ const SECTIONS: Readonly<Record<string, readonly string[]>> = {
   Routes: ['route'],
   BackendTLSPolicy: ['backend-tls-policy'],
   TricksterCachePolicy: ['cache-policy'],
+  TricksterTrafficPolicy: ['trickster-traffic-policy'],
   XBackendTrafficPolicy: ['policy'],
 };
 const DIRECTORY = 'src/graph/conditions/';

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { EventRecorder } from '../../../src/kube/event-recorder.js';
-import { KubeApiError } from '../../../src/kube/kube-api-error.js';
+import { KubeApiError, refusal } from '../../../src/kube/kube-api-error.js';
 import { valueAt } from '../../../src/kube/json.js';
 import type { LeadershipTerm } from '../../../src/kube/leadership.js';
 import type { ObjectEvent } from '../../../src/kube/object-event.js';
@@ -164,6 +164,14 @@ describe('kube/event-recorder', () => {
     await recorder.idle();
     expect(logs.filter(({ msg }) => msg === 'event not recorded')).to.have.length(2);
     expect(stored()).to.have.length(0);
+  });
+
+  it('does not complain that nothing is created in a namespace that is being deleted', async () => {
+    const causes = [{ reason: 'NamespaceTerminating', field: 'metadata.namespace' }];
+    api.intercept = () => refusal('POST', 403, { reason: 'Forbidden', details: { causes } });
+    recorder.record(event(), { term });
+    await recorder.idle();
+    expect(logs.map(({ level, msg }) => [level, msg])).to.deep.equal([[20, 'event not recorded']]);
   });
 
   it('keeps what the API server did not answer until it is back', async () => {

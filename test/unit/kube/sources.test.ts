@@ -182,4 +182,14 @@ describe('kube/follow-discovery', () => {
       expectObservable(source$.pipe(print), '^--------!').toBe('----a-----', { a: 'ns/a=red' });
     }),
   );
+
+  it(
+    'does without a kind of the Gateway API that never comes, so that Ingresses are served',
+    marbles(({ hot, cold, scheduler, expectObservable }) => {
+      const late = hot('n 19s o', served);
+      const kind = { ...description, group: 'gateway.networking.k8s.io', required: true };
+      const source$ = followDiscovery<Thing>(kind, late, () => cold('-a', { a: things(a) }), scheduler);
+      expectObservable(source$.pipe(print), '^ 30s !').toBe('15s e 4001ms a', { e: '', a: 'ns/a=red' });
+    }),
+  );
 });

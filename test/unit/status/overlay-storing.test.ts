@@ -57,6 +57,14 @@ describe('overlayStoring', () => {
     });
   }
 
+  it('says it of an Ingress as well', () => {
+    const state = { ...STATE, route: 'HTTPRoute/ns/ingress:web@Gateway/ingress:/trickster' };
+    const said = ['web', 'we'].map((name) =>
+      reasonOf(overlayStoring([planned(target('Ingress', name))], [state])),
+    );
+    expect(said).to.deep.equal(['NothingStored', 'Planned']);
+  });
+
   it('says why, and what to do', () => {
     const [policy] = overlayStoring([planned(target('HTTPRoute', 'shop'))], [STATE]);
     expect(JSON.stringify(policy)).to.include('no-lifetime').and.include('freshness.defaultTTL');

@@ -80,6 +80,7 @@ describe('status/status-writer', () => {
       metrics: {
         written: (kind) => counted.push(`written ${kind}`),
         failed: (kind) => counted.push(`failed ${kind}`),
+        conflicted: (kind) => counted.push(`conflicted ${kind}`),
       },
       random: () => 0,
       rateLimit,
@@ -210,7 +211,7 @@ describe('status/status-writer', () => {
     await writer.idle();
     const parents = listAt(api.objects.get(pathOf('x')), 'status', 'parents');
     expect(parents.map((entry) => textAt(entry, 'controllerName'))).to.deep.equal([OTHER, CONTROLLER]);
-    expect(counted).to.deep.equal(['written HTTPRoute']);
+    expect(counted).to.deep.equal(['conflicted HTTPRoute', 'written HTTPRoute']);
   });
 
   it('does not spin while every write meets a conflict, nor wait for minutes', async () => {

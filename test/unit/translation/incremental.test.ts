@@ -1,12 +1,17 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import { EMPTY_CLUSTER } from '../../../src/apis/cluster-snapshot.js';
+import { type ClusterSnapshot, EMPTY_CLUSTER } from '../../../src/apis/cluster-snapshot.js';
 import { KINDS, type Kind } from '../../../src/apis/kinds.js';
 import { isOfKind, type AnyObject } from '../../../src/apis/objects.js';
 import type { StatusAddress } from '../../../src/graph/addresses/gateway-address.js';
+import { configurationDelta } from '../../../src/engine/data-plane/configuration-delta.js';
+import { ConfigurationTables } from '../../../src/engine/data-plane/configuration-tables.js';
+import { EMPTY_CONFIGURATION } from '../../../src/ir/proxy-configuration.js';
 import { createTranslator, translate } from '../../../src/translation/translate.js';
 import type { Translation } from '../../../src/translation/translation.js';
+import { sortedBy } from '../../../src/util/collections.js';
+import { amendMap } from '../../../src/util/versioned-map.js';
 import { clusterFrom } from '../../support/translation/cluster.js';
 import { fakeLibraries } from '../../support/translation/fake-libraries.js';
 import { arbitraryChange, healthyCluster, type Change } from '../../support/translation/random-cluster.js';
@@ -15,6 +20,11 @@ import { testInput, testSettings } from '../../support/translation/settings.js';
 const settings = testSettings();
 const libraries = fakeLibraries();
 const changes = fc.array(arbitraryChange(), { minLength: 10, maxLength: 30 });
+/** A pass takes up what happened since the one before: mostly one thing, sometimes several. */
+const passes = fc.array(fc.array(arbitraryChange(), { minLength: 1, maxLength: 4 }), {
+  minLength: 10,
+  maxLength: 30,
+});
 
 /** One object for all passes, so that only the cluster differs. */
 const input = testInput(EMPTY_CLUSTER);
@@ -22,24 +32,36 @@ const input = testInput(EMPTY_CLUSTER);
 /** The short form; `make stress` runs thousands. */
 const numRuns = Number(process.env['STRESS_CLUSTERS'] ?? '8');
 
+const SECTIONS = ['listeners', 'virtualHosts', 'routes', 'upstreams', 'policies', 'accessControls'] as const;
+
+function contentOf(table: ReadonlyMap<string, { readonly key: string }>): readonly unknown[] {
+  return sortedBy(table.values(), ({ key }) => key);
+}
+
 describe('incremental translation', function () {
   this.timeout(15_000 + numRuns * 1_000);
 
-  it('equals a cold rebuild after every change', () => {
+  it('equals a cold rebuild after every change, and so does what workers have of it', () => {
     fc.assert(
-      fc.property(changes, (sequence) => {
+      fc.property(passes, (sequence) => {
         const translator = createTranslator(settings, libraries);
         const objects = new Map(healthyCluster());
         let held = new Map<string, readonly StatusAddress[]>();
         let cluster = clusterFrom([...objects.values()]);
-        for (const change of sequence) {
-          apply(change, objects);
-          // As from the sources: the maps of the other kinds stay the same.
-          const kind = kindOf(change);
-          cluster = { ...cluster, [kind]: clusterFrom([...objects.values()])[kind] };
+        let served = EMPTY_CONFIGURATION;
+        let tables: ConfigurationTables | undefined;
+        for (const pass of sequence) {
+          for (const change of pass) {
+            apply(change, objects);
+            cluster = amendCluster(cluster, change);
+          }
           const incremental = translator({ ...input, cluster });
           const cold = translate(settings, libraries, testInput(clusterFrom(withStatus(objects, held))));
           expect(incremental).to.deep.equal(cold);
+          tables = new ConfigurationTables(tables, configurationDelta(served, incremental.configuration));
+          served = incremental.configuration;
+          for (const section of SECTIONS)
+            expect(contentOf(tables[section])).to.deep.equal(cold.configuration[section]);
           held = addressesOf(incremental);
         }
       }),
@@ -78,6 +100,15 @@ describe('incremental translation', function () {
     );
   });
 });
+
+/** As from the sources: a map has its changes only, and those of the other kinds stay the same. */
+function amendCluster(cluster: ClusterSnapshot, change: Change): ClusterSnapshot {
+  const kind = kindOf(change);
+  const [[key, object] = [change.key.slice(kind.length + 1).replace(/^\//, ''), undefined]] = change.object
+    ? [...clusterFrom([change.object])[kind]]
+    : [];
+  return { ...cluster, [kind]: amendMap<unknown>(cluster[kind], [[key, object]]) };
+}
 
 function kindOf({ key }: Change): Kind {
   const kind = KINDS.find((one) => key.startsWith(`${one.kind}/`))?.kind;

@@ -7,7 +7,13 @@ import {
   parseClassParameters,
 } from '../../../../src/graph/nodes/class-parameters.js';
 
-const names = { caches: new Set(['default']), negativeCaches: new Set(['default']) };
+const names = {
+  caches: new Set(['default']),
+  negativeCaches: new Set(['default']),
+  healthChecks: new Set(['ping']),
+  tracers: new Set(['otel']),
+  controls: new Set(['ip_acls/office']),
+};
 
 describe('class parameters', () => {
   it('are read over a base', () => {
@@ -17,6 +23,24 @@ describe('class parameters', () => {
       ok: true,
       parameters: { ...base, timeoutMs: 90_000, addressing: 'pool' },
     });
+  });
+
+  it('can name caches, a timeout and controls together', () => {
+    const known = {
+      ...names,
+      caches: new Set(['objects']),
+      negativeCaches: new Set(['api-errors']),
+      controls: new Set(['authenticators/gateway-auth', 'request_rewriters/tidy', 'rate_limiters/fair']),
+    };
+    const values = {
+      cache_name: 'objects',
+      negative_cache_name: 'api-errors',
+      timeout: '45s',
+      authenticator_name: 'gateway-auth',
+      req_rewriter_name: 'tidy',
+      rate_limiter_name: 'fair',
+    };
+    expect(parseClassParameters(values, DEFAULT_CLASS_PARAMETERS, known).ok).to.equal(true);
   });
 
   it('default to endpoint routing', () => {
@@ -45,7 +69,7 @@ describe('class parameters', () => {
 
   it('are all reported when they are bad', () => {
     const parsed = parseClassParameters(
-      { timeout: '5', adressing: 'pool', ip_acl_name: 'office' },
+      { timeout: '5', adressing: 'pool', ip_acl_name: 'home' },
       DEFAULT_CLASS_PARAMETERS,
       names,
     );
@@ -53,14 +77,14 @@ describe('class parameters', () => {
       ok: false,
       problems: [
         { key: 'adressing', problem: 'unknown key, did you mean addressing?' },
-        { key: 'ip_acl_name', problem: 'is not supported' },
+        { key: 'ip_acl_name', problem: '"home" is not in ip_acls of the configuration file' },
         { key: 'timeout', problem: '"5" is not a duration with a unit, such as 30s' },
       ],
     });
   });
 
-  for (const key of ['authenticator_name', 'rate_limiter_name', 'req_rewriter_name', 'sticky_secret']) {
-    it(`refuse ${key}: a class that asks for a control is not served without it`, () => {
+  for (const key of ['authenticator_name', 'ip_acl_name', 'req_rewriter_name']) {
+    it(`refuse ${key} that names nothing: a class that asks for a control is not served without it`, () => {
       expect(parseClassParameters({ [key]: 'x' }, DEFAULT_CLASS_PARAMETERS, names).ok).to.equal(false);
     });
   }

@@ -1,12 +1,9 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import {
-  mergeCacheSettings,
-  parseCacheSettings,
-  type CacheSettings,
-  type HeaderEdit,
-} from '../../../../src/graph/policies/cache-settings.js';
+import { mergeCacheSettings, type CacheSettings } from '../../../../src/graph/policies/cache-settings.js';
+import type { HeaderEdit } from '../../../../src/graph/policies/header-edits.js';
+import { parseCacheSettings } from '../../../../src/graph/policies/parse-cache-settings.js';
 import { toCachePolicy } from '../../../../src/translation/cache-policies.js';
 import { objectOf } from '../../../support/apis.js';
 
@@ -24,7 +21,7 @@ describe('parseCacheSettings', () => {
   it('reads every field that is honoured', () => {
     expect(
       parse(
-        'handler: proxycache, cacheName: c, negativeCacheName: n, maxTTL: 1h30m, freshness: {defaultTTL: 1m, overrideTTL: 1d, heuristicPercent: 10}, timeout: 500ms, collapsedForwarding: progressive, cacheKeyParams: [b, a], cacheKeyHeaders: [X-B, accept, ACCEPT], requestHeaders: {+B: c, A: b, -C: ""}, responseHeaders: {}, resultHeader: Hide, healthMode: provider, loadBalancing: rr, sticky: none',
+        'handler: proxycache, cacheName: c, negativeCacheName: n, maxTTL: 1h30m, freshness: {defaultTTL: 1m, overrideTTL: 1d, heuristicPercent: 10}, timeout: 500ms, collapsedForwarding: progressive, cacheKeyParams: [b, a], cacheKeyHeaders: [X-B, accept, ACCEPT], requestHeaders: {+B: c, A: b, -C: ""}, responseHeaders: {}, resultHeader: Hide',
       ),
     ).to.deep.equal({
       handler: 'proxycache',
@@ -36,7 +33,7 @@ describe('parseCacheSettings', () => {
       heuristicPercent: 10,
       timeoutMs: 500,
       collapsedForwarding: 'progressive',
-      keyParams: ['a', 'b'],
+      keyQuery: { mode: 'include', names: ['a', 'b'], isSorted: false },
       keyHeaders: ['accept', 'x-b'],
       requestHeaders: [
         { operation: 'set', name: 'A', value: 'b' },
@@ -48,12 +45,13 @@ describe('parseCacheSettings', () => {
     });
   });
 
+  for (const provider of ['prometheus', 'influxdb', 'clickhouse', 'graphite']) {
+    it(`knows the provider ${provider}`, () => {
+      expect(parse(`provider: ${provider}`)).to.deep.equal({ provider });
+    });
+  }
+
   for (const [yaml, problem] of [
-    ['provider: influxdb', 'spec.provider: "influxdb" is not supported, only prometheus'],
-    ['cors: {mode: merge}', 'spec.cors is not supported'],
-    ['healthMode: probe', 'spec.healthMode: "probe" is not supported, only provider'],
-    ['sticky: cookie', 'spec.sticky: "cookie" is not supported, only none'],
-    ['stickyTTL: 5s', 'spec.stickyTTL is not supported'],
     ['cacheKeyHeaders: ["a b"]', 'spec.cacheKeyHeaders: "a b" is no header name'],
     ['requestHeaders: {A: "x\\ny"}', 'spec.requestHeaders: the value of "A" has a control character'],
   ] as const) {
@@ -71,10 +69,10 @@ describe('mergeCacheSettings', () => {
   it('lets the more specific value win, and a list replace the whole list', () => {
     expect(
       mergeCacheSettings(
-        { cacheName: 'a', maxTtlMs: 1, keyParams: ['a'], keyHeaders: ['b'] },
-        { maxTtlMs: 2, keyParams: [] },
+        { cacheName: 'a', maxTtlMs: 1, vary: 'ignore', keyHeaders: ['b'] },
+        { maxTtlMs: 2, keyHeaders: [] },
       ),
-    ).to.deep.equal({ cacheName: 'a', maxTtlMs: 2, keyParams: [], keyHeaders: ['b'] });
+    ).to.deep.equal({ cacheName: 'a', maxTtlMs: 2, vary: 'ignore', keyHeaders: [] });
   });
 
   const cases: readonly {

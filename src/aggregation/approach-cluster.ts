@@ -1,0 +1,33 @@
+import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
+import { chunksOf } from '../util/collections.js';
+import { changedKeys } from '../util/differences.js';
+import { amendMap } from '../util/versioned-map.js';
+
+/** Kinds of which a cluster has thousands, and how many of them are a few ms of work. */
+const SLICES = [
+  ['Service', 500],
+  ['EndpointSlice', 500],
+  ['HTTPRoute', 20],
+  ['GRPCRoute', 20],
+] as const;
+/** For each kind: a step costs something by itself. */
+const MOST_STEPS = 250;
+
+/**
+ * Clusters on the way from one to another, each with some more of the objects in which they differ. Who remembers what it has
+ * seen takes up a large change piece by piece with them. What is left is for the cluster itself.
+ */
+export function* approach(before: ClusterSnapshot, after: ClusterSnapshot): Generator<ClusterSnapshot> {
+  let cluster = after;
+  for (const [kind] of SLICES) cluster = { ...cluster, [kind]: before[kind] };
+  for (const [kind, atOnce] of SLICES) {
+    const changed = [...changedKeys<unknown>(before[kind], after[kind])];
+    const size = Math.max(atOnce, Math.ceil(changed.length / MOST_STEPS));
+    for (const keys of chunksOf(changed, size).slice(0, -1)) {
+      const changes = keys.map((key) => [key, after[kind].get(key)] as const);
+      cluster = { ...cluster, [kind]: amendMap<unknown>(cluster[kind], changes) };
+      yield cluster;
+    }
+    cluster = { ...cluster, [kind]: after[kind] };
+  }
+}

@@ -1,0 +1,155 @@
+import type { Service, ServicePort } from '../../apis/core/index.js';
+import { gatewayConditions } from '../conditions/gateway.js';
+import { fingerprint } from '../../util/fingerprint.js';
+import { compareAge } from '../conflicts/precedence.js';
+import type { Libraries } from '../libraries.js';
+import type { GatewayNode } from '../nodes/gateway.js';
+import type { ListenerNode } from '../nodes/listener.js';
+import type { ListenerSetNode } from '../nodes/listener-set.js';
+import { sharedAddress, type AddressOutcome, type PublishedPorts } from './gateway-address.js';
+import { serviceAddresses } from './service-addresses.js';
+import { placeOf } from './socket.js';
+
+/** The Service that a Gateway is to have for itself; it selects the pods that the published Service selects. */
+export interface OwnService {
+  readonly namespace: string;
+  readonly name: string;
+  readonly selector: Readonly<Record<string, string>>;
+  readonly ports: readonly OwnPort[];
+  /** Whether it leads to all of these ports now: what somebody deletes is made again. */
+  readonly isComplete: boolean;
+}
+
+interface OwnPort {
+  readonly protocol: 'TCP' | 'UDP';
+  readonly port: number;
+  /** The port of the pod that is this listener's alone. */
+  readonly targetPort: number;
+}
+
+/** Ports of a pod that are handed out: above those of services, below those that the kernel gives to clients. */
+const FIRST_PORT = 10_000;
+const LAST_PORT = 32_767;
+
+const PREFIX = 'gateway-address-';
+
+/** On a Service that is the address of a Gateway: whose, as `namespace/name`. */
+export const GATEWAY_ANNOTATION = 'trickstercache.org/address-of';
+
+export interface OwnServiceInput {
+  readonly services: ReadonlyMap<string, Service>;
+  readonly listenerSets: Iterable<ListenerSetNode>;
+  readonly published: PublishedPorts | undefined;
+  readonly libraries: Libraries;
+}
+
+/**
+ * Mode `service`: every Gateway has a Service, and with it an address, of its own. What the Service says is the truth for
+ * all replicas: they listen on the ports that it leads to, so a port is served once the Service has it.
+ */
+export function assignOwnServices(
+  gateways: readonly GatewayNode[],
+  input: OwnServiceInput,
+): ReadonlyMap<string, AddressOutcome> {
+  const { services, published } = input;
+  if (gateways.length === 0) return new Map();
+  const selector = published && services.get(published.service)?.spec.selector;
+  if (!published || !selector) return new Map(gateways.map(({ id }) => [id, WITHOUT_PODS]));
+  const namespace = published.service.slice(0, published.service.indexOf('/'));
+  const taken = takenPorts(namespace, services);
+  const sets = [...input.listenerSets];
+  return new Map(
+    [...gateways].sort(compareAge).map((node) => {
+      const name = serviceNameOf(node.id);
+      const existing = services.get(`${namespace}/${name}`);
+      const listeners = [
+        ...node.listeners,
+        ...sets.filter((set) => set.gateway === node.id && set.allowed).flatMap((set) => set.listeners),
+      ];
+      const ports = portsOf(listeners, existing, taken);
+      const isComplete = existing !== undefined && hasPorts(existing, ports);
+      const service = { namespace, name, selector, ports, isComplete };
+      return [node.id, outcomeOf(node, service, existing, input.libraries)];
+    }),
+  );
+}
+
+const WITHOUT_PODS: AddressOutcome = {
+  bind: [],
+  addresses: [],
+  problem: gatewayConditions.addressNotAssigned(
+    'addressing: service needs kubernetes.published_service, whose pods the Service of the Gateway selects',
+  ),
+};
+
+/** Distinct for each Gateway of the cluster: the Services of all are in one namespace. */
+function serviceNameOf(gateway: string): string {
+  const [, name = ''] = gateway.split('/');
+  const readable = name.replaceAll(/[^a-z0-9-]/g, '-').slice(0, 30);
+  return `${PREFIX}${readable.replace(/-+$/, '')}-${fingerprint(gateway).slice(0, 10)}`;
+}
+
+function takenPorts(namespace: string, services: OwnServiceInput['services']): Set<number> {
+  const own = [...services.values()].filter(
+    ({ metadata }) => metadata.namespace === namespace && metadata.name.startsWith(PREFIX),
+  );
+  return new Set(own.flatMap(({ spec }) => spec.ports.flatMap((port) => targetOf(port) ?? [])));
+}
+
+function targetOf({ targetPort }: ServicePort): number | undefined {
+  return typeof targetPort === 'number' && targetPort >= FIRST_PORT && targetPort <= LAST_PORT
+    ? targetPort
+    : undefined;
+}
+
+/** Each port keeps what it leads to; `taken` grows by what is new. */
+function portsOf(
+  listeners: readonly ListenerNode[],
+  existing: Service | undefined,
+  taken: Set<number>,
+): readonly OwnPort[] {
+  const wanted = new Map(listeners.map((listener) => [placeOf(listener), listener]));
+  return [...wanted.keys()].sort().flatMap((place) => {
+    const [port = '', protocol = ''] = place.split('/');
+    const known = existing?.spec.ports.find((one) => `${one.port}/${one.protocol}` === place);
+    const targetPort = (known && targetOf(known)) ?? takeFree(taken);
+    if (targetPort === undefined) return [];
+    return [{ protocol: protocol === 'UDP' ? 'UDP' : 'TCP', port: Number(port), targetPort }];
+  });
+}
+
+function hasPorts({ spec }: Service, ports: readonly OwnPort[]): boolean {
+  return ports.every(({ port, protocol, targetPort }) =>
+    spec.ports.some((one) => one.port === port && one.protocol === protocol && one.targetPort === targetPort),
+  );
+}
+
+function takeFree(taken: Set<number>): number | undefined {
+  for (let port = FIRST_PORT; port <= LAST_PORT; port++) {
+    if (taken.has(port)) continue;
+    taken.add(port);
+    return port;
+  }
+  return undefined;
+}
+
+function outcomeOf(
+  node: GatewayNode,
+  service: OwnService,
+  existing: Service | undefined,
+  libraries: Libraries,
+): AddressOutcome {
+  const id = `${service.namespace}/${service.name}`;
+  if (!existing) {
+    const problem = gatewayConditions.addressNotAssigned(`Service ${id} of the Gateway is not there yet`);
+    return { bind: [], addresses: [], problem, service };
+  }
+  const podPorts = Object.fromEntries(
+    existing.spec.ports.flatMap((port) => {
+      const target = targetOf(port);
+      return target === undefined ? [] : [[`${port.port}/${port.protocol}`, target] as const];
+    }),
+  );
+  const address = sharedAddress(node, serviceAddresses(existing), libraries, `Service ${id}`);
+  return { ...address, podPorts, service };
+}

@@ -1,0 +1,116 @@
+import { GATEWAY_NAMESPACE } from '../../apis/ingress/implied-names.js';
+import { compareText } from '../../util/collections.js';
+import { coversHostname } from '../references/hostname.js';
+
+/**
+ * Who wants a hostname on a port of an address that several have. Nothing in a request says which object it was meant for, so a
+ * hostname belongs to the namespace that claimed it first, and a wildcard keeps newer claims of other namespaces from
+ * the hostnames below it.
+ */
+export interface HostClaim {
+  readonly port: number;
+  /** `''` is the shared one; Ingresses of a class may have another. */
+  readonly address: string;
+  readonly hostname: string;
+  /** Namespace of the Gateway or ListenerSet; Ingresses have one for all, so they share hosts with no Gateway. */
+  readonly gatewayNamespace: string;
+  /** Namespace of the routes that serve the hostname; absent while only a listener claims it. */
+  readonly routeNamespace?: string;
+  /** The hostname within which the Gateway decides who serves: its owner has claimed it before. `''`: none. */
+  readonly delegatedBelow: string;
+  /** Whether routes of several namespaces may serve a hostname together. */
+  readonly mayShare: boolean;
+  /** Serves beside the owner and never becomes it: whoever comes later finds the hostname free. */
+  readonly isGuest?: boolean;
+  readonly createdAt: number;
+  /** Decides between claims of one age. */
+  readonly id: string;
+  /** Decides between claims of one id. */
+  readonly place: number;
+}
+
+/** Why a claim fails, as the end of a sentence that begins with the hostname. */
+export interface ClaimRefusal {
+  readonly reason: 'HostnameConflict' | 'NotAllowedByListeners';
+  readonly message: string;
+}
+
+/** Who has a hostname, by the claims that settled it: an older claim sees nothing of them. */
+export interface Owner {
+  readonly first: HostClaim;
+  /** Whose namespace is that of the routes. */
+  readonly routes: HostClaim | undefined;
+}
+
+export function byPrecedence(a: HostClaim, b: HostClaim): number {
+  return a.createdAt - b.createdAt || compareText(a.id, b.id) || a.place - b.place;
+}
+
+/** What a claim makes of the owner of its hostname. */
+export function ownerAfter(owner: Owner | undefined, claim: HostClaim): Owner | undefined {
+  if (claim.isGuest === true || owner?.routes) return owner;
+  const routes = claim.routeNamespace === undefined ? undefined : claim;
+  return owner && !routes ? owner : { first: owner?.first ?? claim, routes };
+}
+
+/** Whether all others fare with one owner as with the other. */
+export function isSameOwner(a: Owner | undefined, b: Owner | undefined): boolean {
+  return isSameClaim(a?.first, b?.first) && isSameClaim(a?.routes, b?.routes);
+}
+
+function isSameClaim(a: HostClaim | undefined, b: HostClaim | undefined): boolean {
+  if (!a || !b) return a === b;
+  const isSameTenant = a.gatewayNamespace === b.gatewayNamespace && a.routeNamespace === b.routeNamespace;
+  return isSameTenant && byPrecedence(a, b) === 0;
+}
+
+/** Because of who has the hostname itself. */
+export function refusalByOwner(owner: Owner | undefined, claim: HostClaim): ClaimRefusal | undefined {
+  if (!owner) return undefined;
+  const { gatewayNamespace, routeNamespace, mayShare, isGuest } = claim;
+  if (owner.first.gatewayNamespace !== gatewayNamespace) {
+    const kind = owner.first.gatewayNamespace === GATEWAY_NAMESPACE ? 'an Ingress' : 'a Gateway';
+    return conflict(`belongs to ${kind} of namespace ${tenantOf(owner, claim) ?? ''}`);
+  }
+  const known = owner.routes?.routeNamespace;
+  if (routeNamespace === undefined || known === undefined || isGuest === true) return undefined;
+  return known === routeNamespace || mayShare
+    ? undefined
+    : conflict(`belongs to the routes of namespace ${known}`);
+}
+
+function conflict(message: string): ClaimRefusal {
+  return { reason: 'HostnameConflict', message };
+}
+
+/** Because of who has a wildcard above the hostname. */
+export function refusalByWildcard(
+  wildcard: string,
+  owner: Owner,
+  claim: HostClaim,
+): ClaimRefusal | undefined {
+  const { delegatedBelow, gatewayNamespace, routeNamespace, mayShare } = claim;
+  const isDelegated = delegatedBelow !== '' && coversHostname(wildcard, delegatedBelow);
+  if (isDelegated || byPrecedence(owner.first, claim) > 0) return undefined;
+  const known = routesSeenBy(owner, claim);
+  const isKeptOut =
+    owner.first.gatewayNamespace === gatewayNamespace
+      ? routeNamespace !== undefined && known !== undefined && known !== routeNamespace && !mayShare
+      : tenantOf(owner, claim) !== tenant(gatewayNamespace, routeNamespace);
+  if (!isKeptOut) return undefined;
+  return { reason: 'NotAllowedByListeners', message: `is under ${wildcard}, which another namespace owns` };
+}
+
+/** Namespace of the routes that had the hostname before the claim. */
+function routesSeenBy({ routes }: Owner, claim: HostClaim): string | undefined {
+  return routes && byPrecedence(routes, claim) < 0 ? routes.routeNamespace : undefined;
+}
+
+function tenantOf(owner: Owner, claim: HostClaim): string | undefined {
+  return tenant(owner.first.gatewayNamespace, routesSeenBy(owner, claim));
+}
+
+/** Who an owner is to others: behind an Ingress there is no Gateway of somebody else. */
+function tenant(gatewayNamespace: string, routeNamespace: string | undefined): string | undefined {
+  return gatewayNamespace === GATEWAY_NAMESPACE ? routeNamespace : gatewayNamespace;
+}

@@ -1,0 +1,63 @@
+import type { ListDifference } from '../../util/differences.js';
+import type { HostRefusal, RouteNode } from '../nodes/route.js';
+import { HostOwnership, type SharedListeners } from './host-ownership.js';
+
+const NONE: ReadonlyMap<string, string> = new Map();
+
+/**
+ * Who owns the hosts of the shared address. A listener that loses its hostname is gone, and with it what it kept from the
+ * Gateway's broader listeners: their routes then claim as well, so there is another round without it.
+ */
+export class OwnershipRounds {
+  #rounds: readonly HostOwnership[] = [];
+  #lost: ReadonlyMap<string, string> = NONE;
+
+  /** By listener key: why it has lost its hostname. The same map while nothing of it changed. */
+  get lostListeners(): ReadonlyMap<string, string> {
+    return this.#lost;
+  }
+
+  /** Takes up what changed; gives the keys of routes for which something else holds than before. */
+  follow(
+    listeners: SharedListeners,
+    routes: readonly RouteNode[],
+    difference: ListDifference<RouteNode>,
+  ): Iterable<string> {
+    const rounds: HostOwnership[] = [];
+    const lost = new Map<string, string>();
+    const last = this.#rounds.at(-1);
+    for (let left = listeners; ; left = new Map([...listeners].filter(([key]) => !lost.has(key)))) {
+      const known = this.#rounds[rounds.length];
+      const isKnown = known !== undefined && isSame(known.listeners, left);
+      const round = isKnown ? known : new HostOwnership(left);
+      const changed = round.follow(isKnown ? difference : { removed: [], added: routes });
+      rounds.push(round);
+      for (const [key, problem] of round.lostListeners) lost.set(key, problem);
+      if (round.lostListeners.size > 0) continue;
+      this.#rounds = rounds;
+      if (round === last && isSame(this.#lost, lost)) return changed;
+      this.#lost = lost;
+      return routes.map(({ key }) => key);
+    }
+  }
+
+  /** The hostnames that a route does not get. What attaches to a listener that lost is not served there. */
+  refusalsOf({ key, parents }: RouteNode): readonly HostRefusal[] {
+    const refusals = this.#rounds.at(-1)?.refusalsOf(key) ?? [];
+    if (this.#lost.size === 0) return refusals;
+    const attached = parents.flatMap((parent) => parent.attached);
+    const withListeners = attached.flatMap(({ listener, hostnames }): readonly HostRefusal[] => {
+      const problem = this.#lost.get(listener.key);
+      if (problem === undefined) return [];
+      const message = `goes with listener ${listener.name}: ${problem}`;
+      const reason = 'HostnameConflict';
+      return hostnames.map((hostname) => ({ listener: listener.key, hostname, reason, message }));
+    });
+    return [...refusals, ...withListeners];
+  }
+}
+
+function isSame<V>(a: ReadonlyMap<string, V>, b: ReadonlyMap<string, V>): boolean {
+  if (a === b) return true;
+  return a.size === b.size && [...a].every(([key, value]) => b.get(key) === value);
+}

@@ -1,0 +1,32 @@
+import { hostnameChain, normalizeHostname } from '../references/hostname.js';
+import type { ListenerNode } from './listener.js';
+
+/** Fewer are looked at one by one. */
+const MANY = 16;
+
+/** Places of listeners by their hostname; an object with thousands of them has thousands of routes that ask. */
+const places = new WeakMap<readonly ListenerNode[], ReadonlyMap<string, readonly number[]>>();
+
+/** Those that may have hosts in common with these hostnames, in their order. */
+export function listenersFor(
+  hostnames: readonly string[] | undefined,
+  listeners: readonly ListenerNode[],
+): readonly ListenerNode[] {
+  const wanted = (hostnames ?? []).map(normalizeHostname);
+  const isExact = wanted.length > 0 && !wanted.some((one) => one === '' || one.startsWith('*.'));
+  if (!isExact || listeners.length < MANY) return listeners;
+  const byHostname = places.get(listeners) ?? indexPlaces(listeners);
+  places.set(listeners, byHostname);
+  const near = new Set(wanted.flatMap(hostnameChain).flatMap((hostname) => byHostname.get(hostname) ?? []));
+  return [...near].sort((a, b) => a - b).flatMap((place) => listeners[place] ?? []);
+}
+
+function indexPlaces(listeners: readonly ListenerNode[]): ReadonlyMap<string, readonly number[]> {
+  const index = new Map<string, number[]>();
+  for (const [place, { hostname }] of listeners.entries()) {
+    const known = index.get(hostname);
+    if (known) known.push(place);
+    else index.set(hostname, [place]);
+  }
+  return index;
+}

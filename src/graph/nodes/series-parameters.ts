@@ -1,0 +1,22 @@
+import type { CacheSettings } from '../policies/cache-settings.js';
+
+/** How range queries are stored where no policy says so. */
+export type SeriesParameters = Pick<CacheSettings, (typeof NAMES)[number]>;
+
+const NAMES = [
+  'stepAlignment',
+  'volatileMs',
+  'seriesTtlMs',
+  'retentionMs',
+  'retentionPoints',
+  'servePartial',
+  'maxQueryRangeMs',
+  'maxQueryPoints',
+] as const;
+
+/** Of the parameters of a class those that are about range queries. */
+export function seriesParametersOf(parameters: SeriesParameters): SeriesParameters {
+  return Object.fromEntries(
+    NAMES.flatMap((name) => (parameters[name] === undefined ? [] : [[name, parameters[name]]])),
+  );
+}

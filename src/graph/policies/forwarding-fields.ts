@@ -1,0 +1,30 @@
+import { duration, edits, field, type SettingField } from './setting-field.js';
+
+/** Fields of a policy that hold whether or not anything is stored, and for gRPC as well. */
+export const FORWARDING_FIELDS: readonly SettingField[] = [
+  field(
+    'timeout',
+    ({ timeout }) => timeout,
+    duration((timeoutMs) => ({ timeoutMs })),
+  ),
+  field(
+    'requestHeaders',
+    (spec) => spec.requestHeaders,
+    edits((requestHeaders) => ({ requestHeaders })),
+  ),
+  field(
+    'responseHeaders',
+    (spec) => spec.responseHeaders,
+    edits((responseHeaders) => ({ responseHeaders })),
+  ),
+  field(
+    'cors.mode',
+    ({ cors }) => cors?.mode,
+    (corsMode) => ({ corsMode }),
+  ),
+  field(
+    'cors.headers',
+    ({ cors }) => cors?.headers,
+    edits((corsHeaders) => ({ corsHeaders })),
+  ),
+];

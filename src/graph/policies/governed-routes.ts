@@ -1,0 +1,109 @@
+import { listDifference } from '../../util/differences.js';
+import { shareStructure } from '../../util/share-structure.js';
+import { amendMap } from '../../util/versioned-map.js';
+import { sameItems } from '../memory/memo.js';
+import type { ResolvedRoute, RouteNode } from '../nodes/route.js';
+import { CountedKeys } from './counted-keys.js';
+
+/** By Gateway (`namespace/name`), then key of the route; routes that nothing governs are not there. */
+export type RulesByGateway<Rule> = ReadonlyMap<string, ReadonlyMap<string, readonly Rule[]>>;
+
+/** What governs a route at one Gateway, and keys of targets by what is so of them because of it. */
+export type Governed<Rule, Reach extends string> = Readonly<Record<Reach, readonly string[]>> & {
+  readonly rules: readonly Rule[];
+};
+
+interface Governance<Rule, Reach extends string> {
+  readonly rules: RulesByGateway<Rule>;
+  /** Over all routes. */
+  readonly reach: Readonly<Record<Reach, ReadonlySet<string>>>;
+}
+
+/** What governs routes at the Gateways that serve them: who changed is asked, and everybody when it is governed anew. */
+export class GovernedRoutes<Rule, Reach extends string> {
+  readonly #names: readonly Reach[];
+  readonly #targets: Readonly<Record<Reach, CountedKeys>>;
+  /** By key of the route, then Gateway. */
+  readonly #governed = new Map<string, ReadonlyMap<string, Governed<Rule, Reach>>>();
+  #routes: readonly ResolvedRoute[] = [];
+  #circumstances: readonly unknown[] = [];
+  #rules: RulesByGateway<Rule> = new Map();
+
+  constructor(...names: readonly Reach[]) {
+    this.#names = names;
+    this.#targets = recordOf(names, () => new CountedKeys());
+  }
+
+  /**
+   * @param circumstances what decides besides a route and the name of its Gateway
+   * @param govern undefined: nothing does
+   */
+  follow(
+    routes: readonly ResolvedRoute[],
+    circumstances: readonly unknown[],
+    govern: (route: RouteNode, gateway: string) => Governed<Rule, Reach> | undefined,
+  ): Governance<Rule, Reach> {
+    const isSame = sameItems(this.#circumstances, circumstances);
+    const { removed, added } = isSame
+      ? listDifference(this.#routes, routes)
+      : { removed: this.#routes, added: routes };
+    this.#routes = routes;
+    this.#circumstances = circumstances;
+    const now = new Map<string, ResolvedRoute | undefined>();
+    for (const { route } of removed) now.set(route.key, undefined);
+    for (const resolved of added) now.set(resolved.route.key, resolved);
+    const changes = new Map<string, Map<string, readonly Rule[] | undefined>>();
+    for (const [key, resolved] of now) {
+      const before = this.#governed.get(key) ?? new Map<string, never>();
+      const after = new Map<string, Governed<Rule, Reach>>();
+      for (const gateway of resolved ? gatewaysOf(resolved) : []) {
+        const governed = resolved && govern(resolved.route, gateway);
+        if (governed) after.set(gateway, shareStructure(before.get(gateway), governed));
+      }
+      if (after.size > 0) this.#governed.set(key, after);
+      else this.#governed.delete(key);
+      this.#exchange(key, before, after, changes);
+    }
+    this.#rules = amendRules(this.#rules, changes);
+    return { rules: this.#rules, reach: recordOf(this.#names, (name) => this.#targets[name].keys) };
+  }
+
+  #exchange(
+    route: string,
+    before: ReadonlyMap<string, Governed<Rule, Reach>>,
+    after: ReadonlyMap<string, Governed<Rule, Reach>>,
+    changes: Map<string, Map<string, readonly Rule[] | undefined>>,
+  ): void {
+    for (const gateway of new Set([...before.keys(), ...after.keys()])) {
+      const [was, is] = [before.get(gateway), after.get(gateway)];
+      if (was === is) continue;
+      for (const name of this.#names) this.#targets[name].exchange(was?.[name], is?.[name]);
+      const ofGateway = changes.get(gateway) ?? new Map<string, readonly Rule[] | undefined>();
+      changes.set(gateway, ofGateway.set(route, is && is.rules.length > 0 ? is.rules : undefined));
+    }
+  }
+}
+
+/** Those that serve a route, each once. */
+export function gatewaysOf({ parents }: ResolvedRoute): ReadonlySet<string> {
+  return new Set(parents.flatMap(({ attached }) => attached.map(({ listener }) => listener.gateway)));
+}
+
+function amendRules<Rule>(
+  rules: RulesByGateway<Rule>,
+  changes: ReadonlyMap<string, ReadonlyMap<string, readonly Rule[] | undefined>>,
+): RulesByGateway<Rule> {
+  if (changes.size === 0) return rules;
+  return amendMap(
+    rules,
+    [...changes].map(([gateway, ofGateway]) => {
+      const amended = amendMap(rules.get(gateway) ?? new Map<string, never>(), ofGateway);
+      return [gateway, amended.size > 0 ? amended : undefined] as const;
+    }),
+  );
+}
+
+function recordOf<K extends string, V>(names: readonly K[], valueOf: (name: K) => V): Record<K, V> {
+  // Each name gets its value: what `fromEntries` cannot tell the compiler.
+  return Object.fromEntries(names.map((name) => [name, valueOf(name)])) as Record<K, V>;
+}

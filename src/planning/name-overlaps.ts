@@ -1,0 +1,40 @@
+import { coversHostname, hostnameChain } from '../graph/references/hostname.js';
+
+/** Which of many have names with hosts in common: by names and what covers them, so that nobody is compared with all others. */
+export class NameOverlaps {
+  /** How many have exactly this name. */
+  readonly #owners = new Map<string, number>();
+  /** How many have this name or one below it. */
+  readonly #within = new Map<string, number>();
+
+  constructor(owners: Iterable<readonly string[]>) {
+    for (const names of owners) {
+      for (const name of new Set(names)) count(this.#owners, name);
+      for (const name of new Set(names.flatMap(hostnameChain))) count(this.#within, name);
+    }
+  }
+
+  /** Whether anybody else has a name with hosts in common with this one of somebody's names. */
+  meetsOthers(name: string, own: readonly string[]): boolean {
+    if ((this.#within.get(name) ?? 0) > 1) return true;
+    return hostnameChain(name).some((above) => this.#othersWith(above, own));
+  }
+
+  /** Names of others that have hosts in common with this one, which is the only one of its owner. Each once. */
+  metBy(name: string): readonly string[] {
+    const own = [name];
+    const above = hostnameChain(name).filter((one) => this.#othersWith(one, own));
+    const isBroad = name === '' || name.startsWith('*.');
+    if (!isBroad || (this.#within.get(name) ?? 0) < 2) return above;
+    const below = [...this.#owners.keys()].filter((one) => one !== name && coversHostname(name, one));
+    return [...above, ...below];
+  }
+
+  #othersWith(name: string, own: readonly string[]): boolean {
+    return (this.#owners.get(name) ?? 0) > Number(own.includes(name));
+  }
+}
+
+function count(counts: Map<string, number>, name: string): void {
+  counts.set(name, (counts.get(name) ?? 0) + 1);
+}

@@ -1,0 +1,79 @@
+import type { ResolvedRoute } from '../graph/nodes/route.js';
+import { amendSorted } from '../util/amend-sorted.js';
+import { listDifference } from '../util/differences.js';
+import { Interner } from '../util/interner.js';
+import { shareStructure } from '../util/share-structure.js';
+import type { PlannedEvent } from './events.js';
+import { routeEvents } from './plan-events.js';
+import type { PlannedStatus } from './status-plan.js';
+
+interface PlannedRoutes {
+  /** Sorted by kind, namespace and name. */
+  readonly statuses: readonly PlannedStatus[];
+  readonly events: readonly PlannedEvent[];
+}
+
+/** Says what is said about routes, one version of their list after the other: others than before are looked at. */
+export class RoutePlanner {
+  readonly #controllerName: string;
+  readonly #interner = new Interner();
+  /** By key of the route. */
+  readonly #statuses = new Map<string, PlannedStatus>();
+  /** Likewise; most routes have none. */
+  readonly #events = new Map<string, readonly PlannedEvent[]>();
+  #routes: readonly ResolvedRoute[] = [];
+  #planned: PlannedRoutes = { statuses: [], events: [] };
+
+  constructor(controllerName: string) {
+    this.#controllerName = controllerName;
+  }
+
+  /** The routes are sorted by key. What did not change is the same object. */
+  plan(routes: readonly ResolvedRoute[]): PlannedRoutes {
+    const { removed, added } = listDifference(this.#routes, routes);
+    this.#routes = routes;
+    const changes = new Map<string, ResolvedRoute | undefined>();
+    for (const { route } of removed) changes.set(route.key, undefined);
+    for (const resolved of added) changes.set(resolved.route.key, resolved);
+    const statuses = [...changes].map(([key, resolved]) => [key, this.#planStatus(key, resolved)] as const);
+    const haveEvents = [...changes].map(([key, resolved]) => this.#planEvents(key, resolved)).includes(true);
+    return (this.#planned = {
+      statuses: amendSorted(this.#planned.statuses, statuses, keyOf),
+      events: haveEvents ? [...this.#events.values()].flat() : this.#planned.events,
+    });
+  }
+
+  #planStatus(key: string, resolved: ResolvedRoute | undefined): PlannedStatus | undefined {
+    const status = resolved && shareStructure(this.#statuses.get(key), this.#statusOf(resolved));
+    if (status) this.#statuses.set(key, status);
+    else this.#statuses.delete(key);
+    return status;
+  }
+
+  #statusOf({ route, parents }: ResolvedRoute): PlannedStatus {
+    return {
+      object: route.ref,
+      generation: route.generation,
+      status: this.#interner.of({
+        shape: 'route' as const,
+        parents: parents.map(({ ref, conditions }) => ({
+          parentRef: ref,
+          controllerName: this.#controllerName,
+          conditions,
+        })),
+      }),
+    };
+  }
+
+  /** Tells whether there are or were any. */
+  #planEvents(key: string, resolved: ResolvedRoute | undefined): boolean {
+    const had = this.#events.delete(key);
+    const events = resolved ? routeEvents(resolved) : [];
+    if (events.length > 0) this.#events.set(key, events);
+    return had || events.length > 0;
+  }
+}
+
+function keyOf({ object: { kind, namespace, name } }: PlannedStatus): string {
+  return `${kind}/${namespace}/${name}`;
+}

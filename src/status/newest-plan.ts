@@ -1,0 +1,35 @@
+import type { PlannedStatus, StatusPlan } from '../planning/status-plan.js';
+import { listDifference } from '../util/differences.js';
+import { textOfObject } from './status-key.js';
+
+/** What a plan has otherwise than the one before, by the text of the object. */
+interface PlanChanges {
+  readonly changed: ReadonlyMap<string, PlannedStatus>;
+  readonly gone: readonly string[];
+}
+
+/** The newest of many plans by object: of thousands of statuses a plan changes a few, and only those are looked at. */
+export class NewestPlan {
+  #plan: StatusPlan = [];
+  readonly #byObject = new Map<string, PlannedStatus>();
+
+  /** By the text of its object. */
+  get byObject(): ReadonlyMap<string, PlannedStatus> {
+    return this.#byObject;
+  }
+
+  /** In the order of the plan. */
+  get statuses(): StatusPlan {
+    return this.#plan;
+  }
+
+  update(plan: StatusPlan): PlanChanges {
+    const { removed, added } = listDifference(this.#plan, plan);
+    this.#plan = plan;
+    const changed = new Map(added.map((planned) => [textOfObject(planned.object), planned]));
+    const gone = removed.map(({ object }) => textOfObject(object)).filter((text) => !changed.has(text));
+    for (const text of gone) this.#byObject.delete(text);
+    for (const [text, planned] of changed) this.#byObject.set(text, planned);
+    return { changed, gone };
+  }
+}

@@ -1,0 +1,30 @@
+import { StableValues } from '../graph/memory/memo.js';
+import type { AccessControl } from '../ir/access-control.js';
+import type { ServiceAddress } from '../ir/authentication.js';
+import type { Upstream } from '../ir/upstream.js';
+
+const CONNECT_TIMEOUT_MS = 5_000;
+
+/** Upstreams for whom access controls ask that is no Service. */
+export class OutsideUpstreams {
+  readonly #stable = new StableValues<Upstream>();
+
+  of(controls: readonly AccessControl[]): readonly Upstream[] {
+    const upstreams = controls.flatMap(addressesOf).flatMap(({ upstream: key, outside }) => {
+      if (!outside) return [];
+      const upstream: Upstream = { key, protocol: 'http', ...outside, connectTimeoutMs: CONNECT_TIMEOUT_MS };
+      return [this.#stable.keep(key, upstream)];
+    });
+    this.#stable.endGeneration();
+    return upstreams;
+  }
+}
+
+function addressesOf(control: AccessControl): readonly ServiceAddress[] {
+  if (control.type === 'request-copies') return [control.service];
+  if (control.type !== 'authentication') return [];
+  return control.ways.flatMap((way) => {
+    if (way.type === 'auth-request') return [way.service];
+    return way.type === 'jwt' && typeof way.keys !== 'string' ? [way.keys] : [];
+  });
+}

@@ -1,0 +1,46 @@
+import type { HttpRuleNode } from '../graph/nodes/http-route.js';
+import type { RuleBackendSettings } from '../graph/policies/backends/backend-settings-resolver.js';
+import type * as ir from '../ir/http.js';
+import { parseDuration } from '../util/duration.js';
+
+/** A route that asks for more would turn one request into a flood at a backend that is down. */
+const MOST_ATTEMPTS = 10;
+
+type Retry = HttpRuleNode['options']['retry'];
+type Budget = Pick<HttpRuleNode, 'retryBudget'>;
+
+/** What the rule says itself, else policies: those for it, or for the first of its Services that has one. */
+export function toRetries(
+  own: Retry,
+  rule: Budget,
+  settings: RuleBackendSettings | undefined,
+): Pick<ir.HttpRule, 'retry'> {
+  if (own) return { retry: toRetry(own, rule) };
+  const all = settings ? [settings.rule, ...settings.backends.values()] : [];
+  const retry = all.find((one) => one.retry)?.retry;
+  if (!retry) return {};
+  const { attempts = 1, statuses: codes = [], methods = 'idempotent' } = retry;
+  const { retryBudget } = rule;
+  return {
+    retry: {
+      attempts,
+      codes,
+      ...(methods === 'idempotent' && { onlyIdempotent: true }),
+      ...(retryBudget && { budget: retryBudget }),
+    },
+  };
+}
+
+/** GEP-1731 leaves the number of attempts to us when it is not given: one more try. */
+function toRetry(
+  { attempts = 1, codes = [], backoff }: NonNullable<Retry>,
+  { retryBudget }: Budget,
+): ir.RetryPolicy {
+  const backoffMs = backoff === undefined ? undefined : parseDuration(backoff);
+  return {
+    attempts: Math.min(attempts, MOST_ATTEMPTS),
+    codes,
+    ...(backoffMs !== undefined && { backoffMs }),
+    ...(retryBudget && { budget: retryBudget }),
+  };
+}

@@ -1,0 +1,31 @@
+import type { ServiceSettings } from '../graph/policies/trickster-traffic/service-address.js';
+import type { ServiceAddress } from '../ir/authentication.js';
+import type { UpstreamNames } from './upstream-request.js';
+
+/** @param outside key of the upstream, when it is no Service */
+export function toServiceAddress(
+  settings: ServiceSettings,
+  outside: string,
+  upstreams: Pick<UpstreamNames, 'http'>,
+): ServiceAddress {
+  if ('target' in settings) {
+    const { target, path = '/' } = settings;
+    const authority = `${target.service}.${target.namespace}:${target.port}`;
+    return { upstream: upstreams.http(target), scheme: 'http', authority, path };
+  }
+  return toOutsideAddress(new URL(settings.url), outside, settings.caBundle);
+}
+
+function toOutsideAddress(url: URL, upstream: string, caBundle: string | undefined): ServiceAddress {
+  const isSecure = url.protocol === 'https:';
+  const address = url.hostname.replace(/^\[|\]$/g, '');
+  const port = Number(url.port) || (isSecure ? 443 : 80);
+  const tls = { serverName: address, subjectAltNames: [], ...(caBundle !== undefined && { caBundle }) };
+  return {
+    upstream,
+    scheme: isSecure ? 'https' : 'http',
+    authority: url.host,
+    path: url.pathname + url.search,
+    outside: { endpoints: [{ address, port }], ...(isSecure && { tls }) },
+  };
+}

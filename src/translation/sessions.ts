@@ -1,0 +1,59 @@
+import type { SessionPersistence } from '../apis/gateway/session-persistence.js';
+import type { BackendSettings } from '../graph/policies/backends/backend-settings.js';
+import type { RuleBackendSettings } from '../graph/policies/backends/backend-settings-resolver.js';
+import type * as ir from '../ir/http.js';
+import { parseDuration } from '../util/duration.js';
+import { toStickySession } from './backend-settings.js';
+import { sessionName } from './session-name.js';
+
+/** A rule has one way to keep sessions: its own, or that of the first Service that has one. */
+function stickySettings({ rule, backends }: RuleBackendSettings): BackendSettings {
+  if (rule.sticky !== undefined) return rule;
+  return [...backends.values()].find(({ sticky }) => sticky !== undefined) ?? rule;
+}
+
+/** What policies say of the cookie, whoever wants it. */
+function withCookie(
+  session: ir.SessionPersistence,
+  settings: RuleBackendSettings | undefined,
+): ir.SessionPersistence {
+  const all = settings ? [settings.rule, ...settings.backends.values()] : [];
+  const cookie = all.find((one) => one.sessionCookie)?.sessionCookie;
+  return cookie && session.type === 'cookie' ? { ...session, cookie } : session;
+}
+
+/** How a rule keeps clients on one endpoint: as it says itself, else as policies do. */
+export function toSession(
+  { sessionPersistence, index }: { readonly sessionPersistence?: SessionPersistence; readonly index: number },
+  route: string,
+  settings: RuleBackendSettings | undefined,
+): Pick<ir.HttpRule, 'sessionPersistence'> {
+  if (!sessionPersistence) return settings ? ofPolicies(settings, { route, index }) : {};
+  const { type, cookieConfig, absoluteTimeout } = sessionPersistence;
+  const absoluteTimeoutMs = absoluteTimeout === undefined ? undefined : parseDuration(absoluteTimeout);
+  return {
+    sessionPersistence: withCookie(
+      {
+        type: type === 'Header' ? 'header' : 'cookie',
+        name:
+          sessionPersistence.sessionName ??
+          sessionName(`${route}/${index}`, type === 'Header' ? 'Header' : 'Cookie'),
+        lifetime: cookieConfig?.lifetimeType === 'Permanent' ? 'permanent' : 'session',
+        ...(absoluteTimeoutMs !== undefined && { absoluteTimeoutMs }),
+      },
+      settings,
+    ),
+  };
+}
+
+function ofPolicies(
+  settings: RuleBackendSettings,
+  { route, index }: { readonly route: string; readonly index: number },
+): Pick<ir.HttpRule, 'sessionPersistence'> {
+  const chosen = stickySettings(settings);
+  const sticky = toStickySession(chosen, `${route}/${index}`);
+  if (!sticky || sticky.type === 'table') return sticky ? { sessionPersistence: sticky } : {};
+  // Whoever names a cookie has one for all rules, so its sessions are those of the route.
+  const scope = chosen.stickyKey === undefined ? {} : { scope: route };
+  return { sessionPersistence: withCookie({ ...sticky, ...scope }, settings) };
+}

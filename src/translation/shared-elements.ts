@@ -1,0 +1,50 @@
+import { amendSorted } from '../util/amend-sorted.js';
+import { Links } from '../util/links.js';
+import { shareStructure } from '../util/share-structure.js';
+
+interface Keyed {
+  readonly key: string;
+}
+
+/**
+ * What several routes need, each thing once and sorted by key, for as long as somebody needs it. Who is told of every
+ * change need not look at thousands of routes for what they have in common.
+ */
+export class SharedElements<V extends Keyed> {
+  readonly #users = new Links();
+  readonly #elements = new Map<string, V>();
+  readonly #touched = new Map<string, V | undefined>();
+  #sorted: readonly V[] = [];
+
+  /** What a user needs now, and needed before. Of one key the newest element counts. */
+  exchange(user: string, before: readonly V[] = [], after: readonly V[] = []): void {
+    if (before === after) return;
+    for (const { key } of before) {
+      this.#users.remove(key, user);
+      if (!this.#touched.has(key)) this.#touched.set(key, undefined);
+    }
+    for (const element of after) {
+      this.#users.add(element.key, user);
+      this.#touched.set(element.key, element);
+    }
+  }
+
+  /** What equals its predecessor is the same object. */
+  settle(): readonly V[] {
+    const changes = new Map<string, V | undefined>();
+    for (const [key, newest] of this.#touched) {
+      const before = this.#elements.get(key);
+      const after = this.#users.has(key) ? shareStructure(before, newest ?? before) : undefined;
+      if (after === before) continue;
+      changes.set(key, after);
+      if (after) this.#elements.set(key, after);
+      else this.#elements.delete(key);
+    }
+    this.#touched.clear();
+    return (this.#sorted = amendSorted(this.#sorted, changes, ({ key }) => key));
+  }
+
+  usersOf(key: string): Iterable<string> {
+    return this.#users.of(key);
+  }
+}

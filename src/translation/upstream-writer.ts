@@ -1,0 +1,92 @@
+import { type EndpointSlice, SERVICE_NAME_LABEL } from '../apis/core/endpoint-slice.js';
+import type { Service } from '../apis/core/service.js';
+import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
+import { ObjectIndex } from '../graph/memory/object-index.js';
+import { backendTlsOf, type BackendTlsResolution } from '../graph/policies/resolve-backend-tls.js';
+import type { Upstream } from '../ir/upstream.js';
+import { amendSorted } from '../util/amend-sorted.js';
+import { changedKeys, listDifference } from '../util/differences.js';
+import { Links } from '../util/links.js';
+import { shareStructure } from '../util/share-structure.js';
+import { toUpstream } from './upstreams.js';
+import type { UpstreamRequest } from './upstream-request.js';
+
+/** What upstreams consist of, by `namespace/name` of the Service. */
+interface Parts {
+  readonly services: ReadonlyMap<string, Service>;
+  readonly slices: ReadonlyMap<string, readonly EndpointSlice[]>;
+  readonly winners: BackendTlsResolution['winners'];
+}
+
+const NOTHING: Parts = { services: new Map(), slices: new Map(), winners: new Map() };
+
+/** Writes upstreams: those that are asked for anew, and those of Services of which something changed. */
+export class UpstreamWriter {
+  readonly #slices = new ObjectIndex<EndpointSlice>(serviceOf);
+  /** By key of the upstream. */
+  readonly #requested = new Map<string, UpstreamRequest>();
+  readonly #written = new Map<string, Upstream>();
+  /** Keys of upstreams by Service. */
+  readonly #ofServices = new Links();
+  #requests: readonly UpstreamRequest[] = [];
+  #parts = NOTHING;
+  #upstreams: readonly Upstream[] = [];
+
+  /** Sorted by key, as the requests are. */
+  write(
+    requests: readonly UpstreamRequest[],
+    { Service: services, EndpointSlice: slices }: Pick<ClusterSnapshot, 'Service' | 'EndpointSlice'>,
+    winners: BackendTlsResolution['winners'],
+  ): readonly Upstream[] {
+    const parts = { services, slices: this.#slices.of(slices), winners };
+    const outdated = this.#follow(requests);
+    for (const name of ['services', 'slices', 'winners'] as const)
+      for (const service of changedKeys<unknown>(this.#parts[name], parts[name]))
+        for (const key of this.#ofServices.of(service)) outdated.add(key);
+    this.#parts = parts;
+    const changes = new Map<string, Upstream | undefined>();
+    for (const key of outdated) {
+      const request = this.#requested.get(key);
+      const before = this.#written.get(key);
+      const after = request && shareStructure(before, write(request, parts));
+      if (after === before) continue;
+      changes.set(key, after);
+      if (after) this.#written.set(key, after);
+      else this.#written.delete(key);
+    }
+    return (this.#upstreams = amendSorted(this.#upstreams, changes, ({ key }) => key));
+  }
+
+  /** Keys of what is asked for otherwise than before. */
+  #follow(requests: readonly UpstreamRequest[]): Set<string> {
+    const { removed, added } = listDifference(this.#requests, requests);
+    for (const request of removed) {
+      this.#ofServices.remove(serviceIdOf(request), request.key);
+      this.#requested.delete(request.key);
+    }
+    for (const request of added) {
+      this.#ofServices.add(serviceIdOf(request), request.key);
+      this.#requested.set(request.key, request);
+    }
+    this.#requests = requests;
+    return new Set([...removed, ...added].map(({ key }) => key));
+  }
+}
+
+function write(request: UpstreamRequest, { services, slices, winners }: Parts): Upstream {
+  const id = serviceIdOf(request);
+  return toUpstream(request, {
+    service: services.get(id),
+    slices: slices.get(id) ?? [],
+    backendTls: request.allowsTls ? backendTlsOf(winners.get(id), request.target.portName) : undefined,
+  });
+}
+
+function serviceIdOf({ target: { namespace, service } }: UpstreamRequest): string {
+  return `${namespace}/${service}`;
+}
+
+function serviceOf({ metadata }: EndpointSlice): readonly string[] {
+  const service = metadata.labels?.[SERVICE_NAME_LABEL];
+  return service === undefined ? [] : [`${metadata.namespace}/${service}`];
+}

@@ -1,0 +1,51 @@
+configuration:
+  listeners:
+    - key: tcp/[::]:443
+      address: "::"
+      port: 443
+      transport: tcp
+      protocol: tls
+      servers:
+        - hostname: shop.test
+          listeners:
+            - Gateway/shop/edge/https
+          tls:
+            certificates:
+              - Secret/shop/shop
+          application:
+            type: http
+            virtualHosts: []
+  certificates:
+    - key: Secret/shop/shop
+      chain: CERT names=shop.test pair=1
+      privateKey: redacted
+statuses:
+  - object: Gateway shop/edge
+    generation: 1
+    shape: gateway
+    conditions:
+      - "Accepted True Accepted: The Gateway is accepted"
+      - "Programmed True Programmed: The Gateway is served"
+      - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
+    addresses:
+      - type: IPAddress
+        value: 192.0.2.1
+    listeners:
+      - name: https
+        supportedKinds: GRPCRoute, HTTPRoute
+        attachedRoutes: 0
+        conditions:
+          - "Accepted True Accepted: The listener is accepted"
+          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
+          - "Programmed True Programmed: The listener is served"
+        sockets:
+          - tcp/[::]:443
+    attachedListenerSets: 0
+  - object: GatewayClass lab
+    generation: 1
+    conditions:
+      - "Accepted True Accepted: The GatewayClass is accepted by this controller"
+events:
+  - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
+  - "Warning GatewayClass /lab InvalidCertificate: The default certificate cannot be used: Secret infra/default does not exist"

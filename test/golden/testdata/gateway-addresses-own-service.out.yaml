@@ -1,0 +1,140 @@
+configuration:
+  listeners:
+    - key: tcp/[::]:10007
+      address: "::"
+      port: 10007
+      publicPort: 80
+      transport: tcp
+      protocol: http
+      servers:
+        - hostname: ""
+          listeners:
+            - Gateway/shop/served/http
+          application:
+            type: http
+            virtualHosts: []
+    - key: udp/[::]:10001
+      address: "::"
+      port: 10001
+      publicPort: 53
+      transport: udp
+      protocol: udp
+      servers:
+        - hostname: ""
+          listeners:
+            - Gateway/shop/served/dns
+          application:
+            type: stream
+            backends: []
+statuses:
+  - object: Gateway shop/begun
+    generation: 1
+    shape: gateway
+    conditions:
+      - "Accepted True Accepted: The Gateway is accepted"
+      - "Programmed False AddressNotAssigned: Service infra/gateway-address-begun-0jn92vnxep of the Gateway is not there yet"
+      - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
+    addresses: []
+    listeners:
+      - name: http
+        supportedKinds: GRPCRoute, HTTPRoute
+        attachedRoutes: 0
+        conditions:
+          - "Accepted True Accepted: The listener is accepted"
+          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
+          - "Programmed False Pending: The Gateway has no usable address yet"
+        sockets: []
+    attachedListenerSets: 0
+  - object: Gateway shop/served
+    generation: 1
+    shape: gateway
+    conditions:
+      - "Accepted True Accepted: The Gateway is accepted"
+      - "Programmed True Programmed: The Gateway is served"
+      - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
+    addresses:
+      - type: IPAddress
+        value: 198.51.100.7
+    listeners:
+      - name: http
+        supportedKinds: GRPCRoute, HTTPRoute
+        attachedRoutes: 0
+        conditions:
+          - "Accepted True Accepted: The listener is accepted"
+          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
+          - "Programmed True Programmed: The listener is served"
+        sockets:
+          - tcp/[::]:10007
+      - name: new
+        supportedKinds: GRPCRoute, HTTPRoute
+        attachedRoutes: 0
+        conditions:
+          - "Accepted True Accepted: The listener is accepted"
+          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
+          - "Programmed False Pending: The Gateway has no usable address yet"
+        sockets: []
+      - name: dns
+        supportedKinds: UDPRoute
+        attachedRoutes: 0
+        conditions:
+          - "Accepted True Accepted: The listener is accepted"
+          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
+          - "Programmed True Programmed: The listener is served"
+        sockets:
+          - udp/[::]:10001
+    attachedListenerSets: 0
+  - object: GatewayClass lab
+    generation: 1
+    conditions:
+      - "Accepted True Accepted: The GatewayClass is accepted by this controller"
+infrastructure:
+  - gateway:
+      kind: Gateway
+      namespace: shop
+      name: begun
+      uid: ""
+    labels: {}
+    annotations: {}
+    service:
+      namespace: infra
+      name: gateway-address-begun-0jn92vnxep
+      selector:
+        app: trickster-gateway
+      ports:
+        - protocol: TCP
+          port: 80
+          targetPort: 10003
+      isComplete: false
+  - gateway:
+      kind: Gateway
+      namespace: shop
+      name: served
+      uid: ""
+    labels: {}
+    annotations:
+      example.com/scheme: internal
+    service:
+      namespace: infra
+      name: gateway-address-served-23l8gy8cmn
+      selector:
+        app: trickster-gateway
+      ports:
+        - protocol: UDP
+          port: 53
+          targetPort: 10001
+        - protocol: TCP
+          port: 80
+          targetPort: 10007
+        - protocol: TCP
+          port: 8484
+          targetPort: 10004
+      isComplete: false
+obsoleteServices:
+  - infra/gateway-address-left-00000000
+events:
+  - "Warning Gateway shop/begun AddressNotAssigned: Service infra/gateway-address-begun-0jn92vnxep of the Gateway is not there yet"
+  - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"

@@ -1,0 +1,156 @@
+configuration:
+  listeners:
+    - key: tcp/[::]:80
+      address: "::"
+      port: 80
+      transport: tcp
+      protocol: http
+      servers:
+        - hostname: ""
+          listeners:
+            - Gateway/ingress:/trickster/http
+          application:
+            type: http
+            virtualHosts:
+              - tcp/[::]:80|*|old.test
+              - tcp/[::]:80|*|shop.test
+    - key: tcp/[::]:8080
+      address: "::"
+      port: 8080
+      transport: tcp
+      protocol: http
+      servers:
+        - hostname: api.test
+          listeners:
+            - Gateway/new/edge/http
+          application:
+            type: http
+            virtualHosts: []
+  virtualHosts:
+    - key: tcp/[::]:80|*|old.test
+      hostname: old.test
+      routes:
+        - HTTPRoute/old/ingress:web:1@Gateway/ingress:/trickster
+    - key: tcp/[::]:80|*|shop.test
+      hostname: shop.test
+      routes:
+        - HTTPRoute/new/ingress:web@Gateway/ingress:/trickster
+  routes:
+    - key: HTTPRoute/new/ingress:web@Gateway/ingress:/trickster
+      kind: HTTPRoute
+      namespace: new
+      name: ingress:web
+      createdAt: 1769904005000
+      rules:
+        - index: 0
+          matches:
+            - path:
+                type: prefix
+                value: ""
+              headers: []
+              queryParams: []
+          filters: []
+          backends:
+            - weight: 1
+              filters: []
+              upstream: Service/new/web/80
+          timeouts: {}
+    - key: HTTPRoute/old/ingress:web:1@Gateway/ingress:/trickster
+      kind: HTTPRoute
+      namespace: old
+      name: ingress:web:1
+      createdAt: 8640000000000000
+      rules:
+        - index: 0
+          matches:
+            - path:
+                type: prefix
+                value: ""
+              headers: []
+              queryParams: []
+          filters: []
+          backends:
+            - weight: 1
+              filters: []
+              upstream: Service/old/web/80
+          timeouts: {}
+  upstreams:
+    - key: Service/new/web/80
+      protocol: http
+      endpoints: []
+    - key: Service/old/web/80
+      protocol: http
+      endpoints: []
+statuses:
+  - object: Gateway new/edge
+    generation: 1
+    shape: gateway
+    conditions:
+      - "Accepted True Accepted: The Gateway is accepted"
+      - "Programmed True Programmed: The Gateway is served"
+      - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
+    addresses:
+      - type: IPAddress
+        value: 192.0.2.1
+    listeners:
+      - name: http
+        supportedKinds: GRPCRoute, HTTPRoute
+        attachedRoutes: 0
+        conditions:
+          - "Accepted True Accepted: The listener is accepted"
+          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
+          - "Programmed True Programmed: The listener is served"
+        sockets:
+          - tcp/[::]:8080
+    attachedListenerSets: 0
+  - object: Gateway old/edge
+    generation: 1
+    shape: gateway
+    conditions:
+      - "Accepted False ListenersNotValid: No listener of the Gateway is valid"
+      - "Programmed False Invalid: The Gateway is not accepted, so nothing of it is served"
+      - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
+    addresses:
+      - type: IPAddress
+        value: 192.0.2.1
+    listeners:
+      - name: http
+        supportedKinds: GRPCRoute, HTTPRoute
+        attachedRoutes: 0
+        conditions:
+          - "Accepted False HostnameConflict: Port 8080 with hostname api.test is held by listener http of Gateway new/edge"
+          - "Conflicted True HostnameConflict: Port 8080 with hostname api.test is held by listener http of Gateway new/edge"
+          - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
+          - "Programmed False HostnameConflict: Port 8080 with hostname api.test is held by listener http of Gateway new/edge"
+        sockets: []
+    attachedListenerSets: 0
+  - object: GatewayClass lab
+    generation: 1
+    conditions:
+      - "Accepted True Accepted: The GatewayClass is accepted by this controller"
+  - object: Ingress new/web
+    generation: 1
+    shape: ingress
+    addresses:
+      - type: IPAddress
+        value: 192.0.2.1
+    conditions:
+      - "Accepted True Accepted: The route is accepted"
+      - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
+  - object: Ingress old/web
+    generation: 1
+    shape: ingress
+    addresses:
+      - type: IPAddress
+        value: 192.0.2.1
+    conditions:
+      - "Accepted False HostnameConflict: Hostname shop.test belongs to the routes of namespace new"
+      - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
+events:
+  - "Warning Gateway old/edge HostnameConflict: Listener http: Port 8080 with hostname api.test is held by listener http of Gateway new/edge"
+  - "Warning Gateway old/edge Rejected: No listener of the Gateway is valid"
+  - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
+  - "Warning Ingress new/web NoEndpoints: Service new/web has no ready endpoint for port 80, its share answers 503"
+  - "Warning Ingress old/web HostnameConflict: Hostname shop.test belongs to the routes of namespace new"
+  - "Warning Ingress old/web NoEndpoints: Service old/web has no ready endpoint for port 80, its share answers 503"
