@@ -7,7 +7,8 @@ endOnSignals();
 
 const problem = nodeVersionProblem(process.versions.node);
 if (problem === undefined) {
-  process.setSourceMapsEnabled(true);
+  // Whoever reports an error maps its stack (telemetry/mapped-stack), whatever the command line says.
+  process.setSourceMapsEnabled(false);
   await import('./cli/start.js');
 } else {
   process.stderr.write(`${problem}\n`);

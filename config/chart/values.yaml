@@ -20,6 +20,10 @@ gatewayClass:
   # Keys of a ConfigMap for parametersRef (docs/configuration.md, class parameters), such as cache_name: default.
   parameters: {}
 
+ingressClass:
+  create: true
+  name: trickster
+
 # Serve these namespaces only, with a Role in each instead of a ClusterRole. Empty: all of them.
 watchNamespaces: []
 # Routes of several namespaces may share a hostname.

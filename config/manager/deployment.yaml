@@ -43,6 +43,8 @@ spec:
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
             - name: POD_NAMESPACE
               valueFrom: { fieldRef: { fieldPath: metadata.namespace } }
+            # For `trickster-gateway purge` in this container.
+            - { name: TRICKSTER_TOKEN_FILE, value: /etc/trickster-gateway-token/token }
           ports:
             - { name: mgmt, containerPort: 8484 }
             - { name: metrics, containerPort: 8481 }
@@ -67,6 +69,10 @@ spec:
               drop: [ALL]
           volumeMounts:
             - { name: config, mountPath: /etc/trickster-gateway, readOnly: true }
+            - { name: token, mountPath: /etc/trickster-gateway-token, readOnly: true }
       volumes:
         - name: config
           configMap: { name: trickster-gateway }
+        # Without it nobody may purge by the management port.
+        - name: token
+          secret: { secretName: trickster-gateway-token, optional: true }

@@ -2,6 +2,7 @@ apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
   - gateway-class.yaml
+  - ingress-class.yaml
   - deployment.yaml
   - service.yaml
   - metrics-service.yaml

@@ -21,7 +21,7 @@ rules:
     resources: [xbackendtrafficpolicies]
     verbs: [list, watch]
   - apiGroups: [trickstercache.org]
-    resources: [trickstercachepolicies, addresspools]
+    resources: [trickstercachepolicies, trickstertrafficpolicies, addresspools, cachepurges]
     verbs: [list, watch]
   - apiGroups: ['']
     resources: [services, secrets, configmaps, namespaces]
@@ -29,6 +29,14 @@ rules:
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices]
     verbs: [list, watch]
+  - apiGroups: [networking.k8s.io]
+    resources: [ingresses, ingressclasses]
+    verbs: [list, watch]
+  # Which version of the Gateway API is installed.
+  - apiGroups: [apiextensions.k8s.io]
+    resources: [customresourcedefinitions]
+    resourceNames: [gateways.gateway.networking.k8s.io]
+    verbs: [get]
   # Policies of other products: when one is for a route or Gateway that is served here, an Event warns that it does not
   # apply. What is listed here is what is looked at; without these rules there is no warning.
   - apiGroups: [gateway.envoyproxy.io]

@@ -1,4 +1,5 @@
-# What replicas agree by: the Lease of who writes, and the keys that all of them sign sessions with.
+# In the namespace of the pods: what replicas agree by (the Lease of who writes, the keys that all of them sign sessions with,
+# and which of them there are), and the end of Services that were a Gateway's own address.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -18,6 +19,12 @@ rules:
     resources: [secrets]
     resourceNames: [trickster-gateway-session-keys]
     verbs: [get, update]
+  - apiGroups: [discovery.k8s.io]
+    resources: [endpointslices]
+    verbs: [list]
+  - apiGroups: ['']
+    resources: [services]
+    verbs: [delete]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -1,5 +1,5 @@
-# What is written: status of what we own, Events, and a Service for each Gateway with `spec.infrastructure`. Left out by overlays/read-only. `get` is for a status
-# that somebody else has changed in between.
+# What is written: status of what we own, Events, and Services of Gateways (`spec.infrastructure`, `addressing: service`). Left out by
+# overlays/read-only. `get` is for a status that somebody else has changed in between.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -36,10 +36,20 @@ rules:
     resources: [xbackendtrafficpolicies/status]
     verbs: [update]
   - apiGroups: [trickstercache.org]
-    resources: [trickstercachepolicies]
+    resources: [trickstercachepolicies, trickstertrafficpolicies]
     verbs: [get]
   - apiGroups: [trickstercache.org]
-    resources: [trickstercachepolicies/status]
+    resources: [trickstercachepolicies/status, trickstertrafficpolicies/status, cachepurges/status]
+    verbs: [update]
+  # A CachePurge is deleted when its ttlSecondsAfterFinished is over.
+  - apiGroups: [trickstercache.org]
+    resources: [cachepurges]
+    verbs: [get, delete]
+  - apiGroups: [networking.k8s.io]
+    resources: [ingresses]
+    verbs: [get]
+  - apiGroups: [networking.k8s.io]
+    resources: [ingresses/status]
     verbs: [update]
   - apiGroups: ['']
     resources: [services]

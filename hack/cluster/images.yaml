@@ -6,7 +6,7 @@ coredns:
   command: ['{bin}/testcluster', dns]
 trickster-gateway:
   # As in the Dockerfile, with the working tree in the place of the image's /app.
-  command: [/app/node_modules/node/bin/node, --enable-source-maps, /app/dist/src/main.js]
+  command: [/app/node_modules/node/bin/node, /app/dist/src/main.js]
   user: 65532
   mounts: { /app: '{repo}' }
 # The origin of test/e2e: a script that Node.js runs as it is.
@@ -14,3 +14,12 @@ e2e-origin:
   command: [/app/node_modules/node/bin/node, /app/test/e2e/tools/origin.ts]
   user: 65532
   mounts: { /app: '{repo}' }
+# Where users of the cases sign in.
+e2e-identity-provider:
+  command: [/app/node_modules/node/bin/node, /app/test/e2e/tools/identity-provider.ts]
+  user: 65532
+  mounts: { /app: '{repo}' }
+# Debian's redis-server, which cases share a cache by.
+redis:
+  command: [redis-server]
+  user: 65532

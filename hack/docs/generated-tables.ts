@@ -1,5 +1,7 @@
 import { readFileSync } from 'node:fs';
 
+import { Type, type TSchema } from '@sinclair/typebox';
+
 import { CLASS_PARAMETERS } from '../../src/graph/nodes/class-parameters.js';
 import { OptionsSchema } from '../../src/app/options/schema.js';
 import {
@@ -10,6 +12,8 @@ import {
 import { JSON_FIELDS } from '../../src/engine/access-log/json-line.js';
 import { TERMINATIONS } from '../../src/engine/exchange/exchange-record.js';
 import { EVENT_REASONS } from '../../src/planning/events.js';
+import { cachePolicySettings } from '../../src/apis/policy/trickster-cache-policy.js';
+import { fieldRows } from './field-rows.js';
 import { optionRows } from './option-rows.js';
 
 interface Boundary {
@@ -21,6 +25,9 @@ interface Boundary {
 const BOUNDARIES = JSON.parse(
   readFileSync(new URL('../boundaries.json', import.meta.url), 'utf8'),
 ) as Readonly<Record<'layers' | 'engine', Readonly<Record<string, Boundary>>>>;
+
+/** Everything that a policy can say but what it governs. */
+const POLICY_SETTINGS: TSchema = Type.Object(cachePolicySettings);
 
 /** What is generated of the documentation, by page and by the name that its place there has. */
 export const GENERATED_TABLES: Readonly<Record<string, Readonly<Record<string, () => string>>>> = {
@@ -38,14 +45,12 @@ export const GENERATED_TABLES: Readonly<Record<string, Readonly<Record<string, (
     'class parameters': () =>
       table(
         ['key', 'default', 'meaning'],
-        [...CLASS_PARAMETERS].flatMap(([key, { meaning, default: value }]) =>
-          meaning === undefined ? [] : [[`\`${key}\``, value === undefined ? '' : `\`${value}\``, meaning]],
-        ),
+        [...CLASS_PARAMETERS].map(([key, { meaning, default: value }]) => [
+          `\`${key}\``,
+          value === undefined ? '' : `\`${value}\``,
+          meaning,
+        ]),
       ),
-    'refused class parameters': () =>
-      [...CLASS_PARAMETERS]
-        .flatMap(([key, { meaning }]) => (meaning === undefined ? [`\`${key}\``] : []))
-        .join(', '),
     'access log tokens': () =>
       table(
         ['token', 'value'],
@@ -60,6 +65,13 @@ export const GENERATED_TABLES: Readonly<Record<string, Readonly<Record<string, (
       ),
     'access log fields': () => pairs(['field', 'value'], JSON_FIELDS),
     terminations: () => pairs(['termination', 'what happened'], TERMINATIONS),
+  },
+  'docs/caching.md': {
+    'policy fields': () =>
+      table(
+        ['field', 'value', 'meaning'],
+        fieldRows(POLICY_SETTINGS).map(({ path, value, meaning }) => [`\`${path}\``, value, meaning]),
+      ),
   },
   'ARCHITECTURE.md': {
     layers: () => boundaries(BOUNDARIES.layers),

@@ -14,11 +14,15 @@ import { LeaderElector } from '../kube/leader-elector.js';
 import { type Leadership, type LeaderElection, neverLeading, withoutElection } from '../kube/leadership.js';
 import { apiVersionOf } from '../kube/resource-path.js';
 import { type ForeignPolicy, foreignPolicyEvents } from '../planning/foreign-policy-events.js';
+import { NO_REPORTS, type PurgeReports } from '../purges/purge-report.js';
+import { PurgeStatusWriter } from '../purges/purge-status-writer.js';
+import { replicaNames } from '../purges/replica-names.js';
 import { InfrastructureWriter } from '../status/infrastructure-writer.js';
 import { KubeEventSink } from '../status/kube-event-sink.js';
 import { PatientEventSink } from '../status/patient-event-sink.js';
 import type { StatusMetrics } from '../status/status-metrics.js';
 import { StatusWriter } from '../status/status-writer.js';
+import { tracedClient } from '../status/traced-client.js';
 import type { Metrics } from '../telemetry/metrics.js';
 import type { ClusterAccess, ClusterConnection } from './connect-cluster.js';
 import { watchForeignPolicies } from './foreign-policy-watch.js';
@@ -33,19 +37,21 @@ export class ClusterWriters implements OutcomeWriters {
   readonly #events: KubeEventSink;
   readonly #patientEvents: PatientEventSink;
   readonly #infrastructure: InfrastructureWriter;
+  /** Undefined where nothing is written. */
+  readonly #purges: PurgeStatusWriter | undefined;
   readonly #foreign$: Observable<readonly ForeignPolicy[]>;
   #foreign: readonly ForeignPolicy[] = [];
   #foreignSubscription: Subscription | undefined;
   #outcome: PassOutcome | undefined;
 
   constructor(connection: ClusterConnection, { client, discovery, statuses }: ClusterAccess) {
-    const { options, clock, logger, metrics } = connection;
+    const { options, clock, logger, metrics, spanTaker } = connection;
     const identity = `${hostname()}_${randomUUID()}`;
     this.#election = electionOf(connection, client, identity);
     const { leadership$ } = this.#election;
     this.leadership$ = leadership$;
     this.#statuses = new StatusWriter({
-      client,
+      client: tracedClient(client, clock, spanTaker),
       findKind: (kind) => discovery.find(kind),
       statuses,
       leadership$,
@@ -70,6 +76,19 @@ export class ClusterWriters implements OutcomeWriters {
       clock,
       logger: logger.child({ component: 'infrastructure' }),
     });
+    this.#purges = options.isReadOnly
+      ? undefined
+      : new PurgeStatusWriter({
+          client,
+          statuses,
+          findKind: () => discovery.find('CachePurge'),
+          leadership$,
+          replica: process.env['POD_NAME'] ?? hostname(),
+          replicas: async () => options.publishedService && replicaNames(client, options.publishedService),
+          recorder: this.#recorder,
+          clock,
+          logger: logger.child({ component: 'purges' }),
+        });
     this.#foreign$ = watchForeignPolicies(leadership$, {
       client,
       namespace: ownNamespace(loadKubeConfig(connection.input)),
@@ -77,17 +96,23 @@ export class ClusterWriters implements OutcomeWriters {
     });
   }
 
+  get purges(): PurgeReports {
+    return this.#purges ?? NO_REPORTS;
+  }
+
   publish(outcome: PassOutcome): void {
     this.#outcome = outcome;
+    this.#purges?.follow(outcome.cluster.CachePurge);
     this.#statuses.publish(outcome.statuses);
     this.#publishEvents(outcome);
-    this.#infrastructure.publish(outcome.infrastructure);
+    this.#infrastructure.publish(outcome);
   }
 
   start(): void {
     this.#infrastructure.start();
     this.#statuses.start();
     this.#events.start();
+    this.#purges?.start();
     this.#election.start();
     this.#foreignSubscription = this.#foreign$.subscribe({
       next: (policies) => {
@@ -103,6 +128,7 @@ export class ClusterWriters implements OutcomeWriters {
     this.#infrastructure.stop();
     this.#patientEvents.stop();
     this.#events.stop();
+    this.#purges?.stop();
     this.#recorder.stop();
     await this.#statuses.stop();
     await this.#election.stop();
@@ -145,6 +171,9 @@ function statusMetrics(metrics: Metrics): StatusMetrics {
     },
     failed: (kind) => {
       metrics.increment('statusWriteFailures', { kind });
+    },
+    conflicted: (kind) => {
+      metrics.increment('statusWriteConflicts', { kind });
     },
   };
 }

@@ -1,10 +1,12 @@
 import { EMPTY } from 'rxjs';
 
+import type { SpanTaker } from '../telemetry/tracing/pass-spans.js';
 import { Discovery } from '../kube/discovery.js';
 import { HttpKubeClient } from '../kube/http-kube-client.js';
 import { KubeAuthentication } from '../kube/kube-authentication.js';
 import { sharedKeys } from '../kube/key-secret.js';
 import { loadKubeConfig, ownNamespace } from '../kube/kube-config.js';
+import { reviewToken } from '../kube/token-access.js';
 import { StatusCache } from '../kube/status-cache.js';
 import { findMissingListeners } from '../status/missing-listeners.js';
 import type { Logger } from '../telemetry/logger.js';
@@ -13,6 +15,7 @@ import type { Clock } from '../util/clock.js';
 import { clusterSources } from './cluster-sources.js';
 import { ClusterWriters } from './cluster-writers.js';
 import type { KubernetesOptions } from './options/sections/kubernetes.js';
+import { reportGatewayApi } from './report-gateway-api.js';
 import type { Input } from './run-options.js';
 import type { Surroundings } from './surroundings.js';
 
@@ -23,6 +26,7 @@ export interface ClusterConnection {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly metrics: Metrics;
+  readonly spanTaker: SpanTaker;
 }
 
 /** What reading and writing share. */
@@ -35,7 +39,7 @@ export interface ClusterAccess {
 
 /** The cluster mode. Throws ERR_ENVIRONMENT when there is no configuration for a connection. */
 export function connectCluster(connection: ClusterConnection): Surroundings {
-  const { input, options, version, clock, logger } = connection;
+  const { input, options, version, clock, logger, metrics } = connection;
   const authentication = new KubeAuthentication(() => loadKubeConfig(input), clock);
   const client = new HttpKubeClient(authentication, `trickster-gateway/${version}`);
   const access: ClusterAccess = {
@@ -43,6 +47,11 @@ export function connectCluster(connection: ClusterConnection): Surroundings {
     discovery: new Discovery({ client, logger: logger.child({ component: 'discovery' }) }),
     statuses: new StatusCache(options.controllerName),
   };
+  const report = reportGatewayApi(access.discovery.served$, {
+    client,
+    logger: logger.child({ component: 'discovery' }),
+    metrics,
+  });
   return {
     sources: clusterSources(connection, access),
     writers: new ClusterWriters(connection, access),
@@ -55,9 +64,18 @@ export function connectCluster(connection: ClusterConnection): Surroundings {
           clock,
           logger: logger.child({ component: 'session-keys' }),
         }),
-    // Who never writes could wait for a status that nobody takes back.
-    findMissing: (statuses) =>
-      options.isReadOnly ? [] : findMissingListeners(statuses, (key) => access.statuses.get(key)),
-    close: () => client.close(),
+    tokens: { review: (token, namespace) => reviewToken(client, token, namespace) },
+    findMissing: (statuses, isLeading) => {
+      if (!access.discovery.find('Gateway') && !statuses.some(({ object }) => object.kind === 'Ingress'))
+        return ['the CRDs of the Gateway API are not installed, and there is no Ingress'];
+      // What the leader says itself holds; who never writes could wait for a status that nobody takes back.
+      return isLeading || options.isReadOnly
+        ? []
+        : findMissingListeners(statuses, (key) => access.statuses.get(key));
+    },
+    close: () => {
+      report.unsubscribe();
+      return client.close();
+    },
   };
 }

@@ -4,9 +4,10 @@ import { existsIn } from '../apis/cluster-snapshot.js';
 import { type Kind, KINDS } from '../apis/kinds.js';
 import { formatProblem } from '../files/file-problem.js';
 import { FileSource } from '../files/file-source.js';
-import { missingParents } from '../files/missing-parents.js';
+import { followMissingParents } from '../files/missing-parents.js';
 import { DEFAULT_TIMING, type WatchTiming } from '../files/watch-files.js';
 import { neverLeading } from '../kube/leadership.js';
+import { NO_REPORTS } from '../purges/purge-report.js';
 import { EventLog } from '../status/event-log.js';
 import type { Logger } from '../telemetry/logger.js';
 import type { Clock } from '../util/clock.js';
@@ -29,13 +30,14 @@ export function connectFiles({ directory, debounceMs, clock, logger }: FilesOpti
       sourceOf: (kind) => source.sourceOf(kind),
       debounceMs: 0, // the source waits until nothing is written any more
       installedKinds$: of(new Set<Kind>(KINDS.map(({ kind }) => kind))),
-      problems$: combineLatest([source.problems$, source.state$.pipe(map(missingParents))]).pipe(
+      problems$: combineLatest([source.problems$, source.state$.pipe(map(followMissingParents()))]).pipe(
         map((problems) => problems.flat().map(formatProblem)),
       ),
       requestSecrets: () => undefined, // every Secret is in the files
     },
     writers: {
       leadership$: neverLeading().leadership$,
+      purges: NO_REPORTS,
       publish: (outcome) => {
         events.publish(outcome.events, existsIn(outcome.cluster));
       },

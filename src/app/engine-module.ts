@@ -3,11 +3,15 @@ import { type BehaviorSubject, skip } from 'rxjs';
 
 import { StoringReport } from '../engine/cache/storing-report.js';
 import { WorkerPool } from '../engine/workers/worker-pool.js';
+import { registerCaches } from '../telemetry/cache-metrics.js';
 import type { Logger } from '../telemetry/logger.js';
 import type { PrometheusMetrics } from '../telemetry/metrics.js';
 import { registerTraffic } from '../telemetry/traffic-metrics.js';
+import type { Tracing } from '../telemetry/tracing/tracing.js';
+import { SPANS } from '../engine/tracing/request-tracing.js';
 import { TOKENS } from '../tokens.js';
 import type { Options } from './options/options.js';
+import { registerEndpoints } from './report-endpoints.js';
 import { reportBackends } from './report-backends.js';
 import { dataPlaneOptions, liveOptions, workersOf } from './run-options.js';
 
@@ -16,7 +20,7 @@ export function engineModule(options$: BehaviorSubject<Options>): ContainerModul
   return new ContainerModule(({ bind }) => {
     bind(TOKENS.Engine)
       .toResolvedValue(
-        (logger: Logger, metrics: PrometheusMetrics) => {
+        (logger: Logger, metrics: PrometheusMetrics, tracing: Tracing) => {
           const options = options$.value;
           const pool = new WorkerPool({
             workers: workersOf(options),
@@ -31,10 +35,15 @@ export function engineModule(options$: BehaviorSubject<Options>): ContainerModul
             },
           });
           registerTraffic(metrics.registry, pool);
+          registerCaches(metrics.registry, () => pool.caches());
           reportBackends(pool.bus, logger);
+          registerEndpoints(metrics.registry, pool.endpoints);
+          pool.bus.subscribe(SPANS, ({ tracer, spans }) => {
+            tracing.add(tracer, spans);
+          });
           return pool;
         },
-        [TOKENS.Logger, TOKENS.Metrics],
+        [TOKENS.Logger, TOKENS.Metrics, TOKENS.Tracing],
       )
       .inSingletonScope();
     bind(TOKENS.StoringReport)

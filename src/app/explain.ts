@@ -1,8 +1,10 @@
 import { FieldList } from '../engine/exchange/fields.js';
-import { PlainRequestHead } from '../engine/exchange/heads.js';
+import { PlainRequestHead, type RequestHead } from '../engine/exchange/heads.js';
 import { normalisePath } from '../engine/http/normalise-path.js';
 import { explainRoute } from '../engine/routing/explain-route.js';
-import { RoutingCompiler } from '../engine/routing/routing-compiler.js';
+import { RoutingCompiler, sectionsOf } from '../engine/routing/routing-compiler.js';
+import { explainQuery } from '../engine/time-series/explain-query.js';
+import type { CachePolicy } from '../ir/cache-policy.js';
 import type { HttpRule } from '../ir/http.js';
 import type { Listener } from '../ir/listener.js';
 import type { ProxyConfiguration } from '../ir/proxy-configuration.js';
@@ -33,7 +35,7 @@ export function explainRequest(
   if (listeners.length === 0) {
     return { problem: `no ${secure ? 'HTTPS' : 'HTTP'} listener is on port ${String(port)}` };
   }
-  const tables = new RoutingCompiler((rule: HttpRule) => rule).compile(configuration);
+  const tables = new RoutingCompiler((rule: HttpRule) => rule).compile(sectionsOf(configuration));
   const fields = new FieldList();
   for (const header of headers) {
     const [name = '', ...value] = header.split(':');
@@ -50,7 +52,7 @@ export function explainRequest(
     request: { method, authority: url.host, path: path.path },
     answers: listeners.map(({ key }) => {
       const explained = explainRoute(tables, { listener: key, ...(secure && { sni: url.hostname }) }, head);
-      return { ...explained, ...consequence(configuration, explained, storing) };
+      return { ...explained, ...consequence(configuration, explained, { head, storing }) };
     }),
   };
 }
@@ -63,18 +65,22 @@ function isEntrance({ port, protocol }: Listener, wanted: number, secure: boolea
 function consequence(
   { routes, policies }: ProxyConfiguration,
   { route, ruleIndex }: { readonly route?: string; readonly ruleIndex?: number },
-  storing: readonly StoringState[],
+  { head, storing }: { readonly head: RequestHead; readonly storing: readonly StoringState[] },
 ) {
   const rule = routes.find(({ key }) => key === route)?.rules.find(({ index }) => index === ruleIndex);
   if (!rule) return {};
   return {
     ...(rule.refusal && { refusal: rule.refusal }),
+    ...(rule.accessControls && { accessControls: rule.accessControls }),
     filters: rule.filters.map(({ type }) => type),
     backends: rule.backends.map(({ weight, upstream, refusal, policy = rule.policy }) => ({
       weight,
       ...(upstream !== undefined && { upstream }),
       ...(refusal && { refusal }),
-      cached: policies.find(({ key }) => key === policy)?.handler === 'proxycache',
+      ...explainCaching(
+        policies.find(({ key }) => key === policy),
+        head,
+      ),
       ...nothingStored(
         storing.find(
           (state) => state.route === route && state.ruleIndex === ruleIndex && state.upstream === upstream,
@@ -82,6 +88,15 @@ function consequence(
       ),
     })),
   };
+}
+
+function explainCaching(
+  policy: CachePolicy | undefined,
+  head: RequestHead,
+): { readonly cached: boolean; readonly query?: string } {
+  if (policy?.handler !== 'proxycache') return { cached: false };
+  const query = explainQuery(policy, head, { askedAtMs: Date.now(), describeReason: describeRefusal });
+  return { cached: true, ...(query !== undefined && { query }) };
 }
 
 function nothingStored(state: StoringState | undefined): { readonly nothingStored?: string } {

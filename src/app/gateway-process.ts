@@ -4,37 +4,45 @@ import { BehaviorSubject, EMPTY, NEVER, type Observable, Subscription } from 'rx
 import type { PassOutcome, Translate } from '../aggregation/control-pass.js';
 import { registerOutcome } from '../aggregation/outcome-metrics.js';
 import { ManagementServer } from '../management/management-server.js';
+import { TokenGate } from '../management/action-gate.js';
+import { cacheHandler } from '../management/cache-handler.js';
+import { purgeAction } from '../management/purge-action.js';
 import { managementHandlers } from '../management/management-handlers.js';
 import { overlayStoring } from '../status/overlay-storing.js';
 import { Readiness } from '../management/readiness.js';
+import { loadClientOf } from './client-library.js';
 import type { Logger } from '../telemetry/logger.js';
 import { TOKENS } from '../tokens.js';
 import { createTranslator, type TranslationSettings, type Translator } from '../translation/translate.js';
-import { HeapTrimmer } from '../util/heap-trimmer.js';
+import { followControls } from './access-controls/follow-controls.js';
+import { readUsableControls } from './access-controls/read-usable-controls.js';
+import { ClassSessionKeys } from './class-session-keys.js';
 import { connectFiles } from './connect-files.js';
+import { readDefaultCertificate, secretsOf } from './default-certificate.js';
 import { DemoOrigin } from './demo-origin.js';
+import { withMore } from '../planning/plan-events.js';
+import { failingBackendEvents } from '../status/failing-backends.js';
 import { engineModule } from './engine-module.js';
 import { explainRequest } from './explain.js';
 import { createLibraries } from './libraries.js';
 import type { OptionsState } from './options/options-file.js';
 import type { Options } from './options/options.js';
 import { pipelineModule } from './pipeline-module.js';
+import { ingressSecrets } from './ingress-secrets.js';
 import { publishKeys } from './publish-keys.js';
 import { publishedService } from './published-service.js';
 import { referencedSecrets } from './referenced-secrets.js';
 import { ListenerReport } from './listener-report.js';
+import { describeImpaired, EndpointLog } from './report-endpoints.js';
 import { ReloadReport } from './reload-report.js';
 import type { RunOptions } from './run-options.js';
 import { sessionKeyOf } from './session-key.js';
 import type { Surroundings } from './surroundings.js';
+import { CachePurges } from '../purges/cache-purges.js';
 import { telemetryModule } from './telemetry-module.js';
+import { spanTaker, tracingModule } from './tracing-module.js';
 import { ServedCertificates } from './served-certificates.js';
 import { translationSettings$ } from './translation-settings.js';
-
-/** Without a pass for so long, a burst of changes is over. */
-const QUIET_MS = 2_000;
-/** Changes that never pause so long are one burst for no longer than this. */
-const BURST_MS = 60_000;
 
 interface Parts {
   readonly container: Container;
@@ -44,15 +52,18 @@ interface Parts {
   readonly onApplied: (outcome: PassOutcome) => void;
 }
 
-async function connect({ input, options, version }: RunOptions, container: Container): Promise<Surroundings> {
+async function connect(
+  { input, options, version }: RunOptions,
+  container: Container,
+  options$: BehaviorSubject<Options>,
+): Promise<Surroundings> {
   const clock = container.get(TOKENS.Clock);
   const logger = container.get(TOKENS.Logger);
   if (input.type === 'files') {
     const { debounceMs } = options.kubernetes;
     return connectFiles({ directory: input.directory, debounceMs, clock, logger });
   }
-  // The client of the API server takes half a second and a hundred megabytes to load: only who needs it pays.
-  const { connectCluster } = await import('./connect-cluster.js');
+  const { connectCluster } = await loadClientOf(() => import('./connect-cluster.js'));
   return connectCluster({
     input,
     options: options.kubernetes,
@@ -60,6 +71,7 @@ async function connect({ input, options, version }: RunOptions, container: Conta
     clock,
     logger,
     metrics: container.get(TOKENS.Metrics),
+    spanTaker: spanTaker(container, options$),
   });
 }
 
@@ -70,6 +82,8 @@ export class GatewayProcess {
   readonly #reloads$: Observable<OptionsState>;
   readonly #reloadReport: ReloadReport;
   readonly #listenerReport: ListenerReport;
+  readonly #classKeys: ClassSessionKeys;
+  readonly #purges: CachePurges;
   readonly #container: Container;
   readonly #surroundings: Surroundings;
   readonly #logger: Logger;
@@ -79,7 +93,6 @@ export class GatewayProcess {
   readonly #subscriptions = new Subscription();
   readonly #onApplied: (outcome: PassOutcome) => void;
   readonly #endpoints: ManagementServer[] = [];
-  readonly #heap = new HeapTrimmer({ quietMs: QUIET_MS, maxMs: BURST_MS });
   #origin: DemoOrigin | undefined;
   #outcome: PassOutcome | undefined;
   #problems: readonly string[] = [];
@@ -92,10 +105,12 @@ export class GatewayProcess {
     run: RunOptions,
     onApplied: (outcome: PassOutcome) => void = () => undefined,
   ): Promise<GatewayProcess> {
+    readUsableControls(run.options);
+    readDefaultCertificate(run.options.tls.defaultCertificate);
     const container = new Container();
     const options$ = new BehaviorSubject(run.options);
-    container.load(telemetryModule(run.version, options$));
-    const surroundings = await connect(run, container);
+    container.load(telemetryModule(run.version, options$), tracingModule(run.version, options$));
+    const surroundings = await connect(run, container, options$);
     return new GatewayProcess({
       container,
       surroundings,
@@ -115,13 +130,22 @@ export class GatewayProcess {
       engineModule(options$),
       pipelineModule({
         controllerName: options$.value.kubernetes.controllerName,
-        settings$: translationSettings$(options$),
+        settings$: translationSettings$(options$, container.get(TOKENS.Logger)),
+        accessControls$: followControls(options$, container.get(TOKENS.Logger)),
         translate: this.#createTranslate(),
         sources: surroundings.sources,
+        spanTaker: spanTaker(container, options$),
       }),
     );
     this.#logger = container.get(TOKENS.Logger);
     this.#listenerReport = new ListenerReport(this.#logger);
+    this.#classKeys = new ClassSessionKeys(this.#logger);
+    this.#purges = new CachePurges({
+      purger: container.get(TOKENS.Engine),
+      reports: surroundings.writers.purges,
+      clock: container.get(TOKENS.Clock),
+      logger: this.#logger,
+    });
     this.#reloadReport = new ReloadReport({
       logger: this.#logger,
       metrics: container.get(TOKENS.Metrics),
@@ -166,6 +190,7 @@ export class GatewayProcess {
     this.#container.get(TOKENS.StoringReport).onChange = () => {
       if (this.#outcome) this.#publishStatuses(this.#outcome);
     };
+    this.#followEndpoints();
     this.#surroundings.writers.start();
   }
 
@@ -183,11 +208,12 @@ export class GatewayProcess {
     await engine.close();
     this.#subscriptions.unsubscribe();
     this.#options$.complete();
-    this.#heap.stop();
+    this.#purges.stop();
     await this.#surroundings.writers.stop();
     await this.#surroundings.close();
     await this.#origin?.close();
     await Promise.all(this.#endpoints.map((endpoint) => endpoint.close()));
+    await this.#container.get(TOKENS.Tracing).close();
     this.#logger.info({}, 'stopped');
   }
 
@@ -213,17 +239,30 @@ export class GatewayProcess {
     registerOutcome(registry.registry, () => this.#outcome);
     const statuses = this.#container.get(TOKENS.StatusStore);
     const storing = this.#container.get(TOKENS.StoringReport);
+    const engine = this.#container.get(TOKENS.Engine);
     this.#endpoints.push(
       await ManagementServer.listen({
         address: management.address,
         port: management.port,
-        handlers: managementHandlers({
-          readiness: this.#readiness,
-          configuration: () => this.#outcome?.configuration,
-          statuses: () => statuses.list(),
-          problems: () => [...this.#reloadReport.problems, ...this.#problems],
-          explain: (request) =>
-            this.#outcome && explainRequest(this.#outcome.configuration, request, storing.states),
+        handlers: {
+          ...managementHandlers({
+            readiness: this.#readiness,
+            configuration: () => this.#outcome?.configuration,
+            statuses: () => [...statuses.list(), ...this.#purges.statuses()],
+            problems: () => [
+              ...this.#reloadReport.problems,
+              ...this.#problems,
+              ...engine.endpoints.impaired.flatMap(describeImpaired),
+            ],
+            explain: (request) =>
+              this.#outcome && explainRequest(this.#outcome.configuration, request, storing.states),
+          }),
+          '/trickster/cache': cacheHandler(engine),
+        },
+        actions: { '/trickster/purge': purgeAction(engine, this.#logger) },
+        gate: new TokenGate({
+          tokenFile: management.tokenFile,
+          reviewer: management.kubernetesTokens ? this.#surroundings.tokens : undefined,
         }),
       }),
       await ManagementServer.listen({
@@ -251,8 +290,18 @@ export class GatewayProcess {
       sessionKey: sessionKeyOf(file),
       // Who gives the replicas a file has seen to it.
       sharedKeys$: file === undefined ? this.#surroundings.sharedKeys$ : EMPTY,
+      classKeys$: this.#classKeys.keys$,
       onError,
     });
+  }
+
+  #followEndpoints(): void {
+    const { endpoints } = this.#container.get(TOKENS.Engine);
+    const log = new EndpointLog(this.#logger);
+    endpoints.onChange = () => {
+      log.update(endpoints.impaired);
+      if (this.#outcome) this.#publishStatuses(this.#outcome);
+    };
   }
 
   #followLeadership(error: (problem: unknown) => void): Subscription {
@@ -275,27 +324,33 @@ export class GatewayProcess {
   }
 
   #publish(outcome: PassOutcome): void {
-    const { controllerName } = this.#options$.value.kubernetes;
+    const { kubernetes, tls } = this.#options$.value;
     const { sources } = this.#surroundings;
     this.#outcome = outcome;
     this.#certificates.update(outcome.configuration.certificates, this.#container.get(TOKENS.Clock).now());
     if (outcome.result) {
       this.#readiness.programmed();
       this.#listenerReport.add(outcome.result);
+      this.#purges.publish(outcome);
     }
     this.#publishStatuses(outcome);
-    sources.requestSecrets(referencedSecrets(outcome.cluster, controllerName));
+    this.#classKeys.update(outcome.cluster, kubernetes.controllerName);
+    sources.requestSecrets(
+      new Set([
+        ...referencedSecrets(outcome.cluster, kubernetes.controllerName),
+        ...secretsOf(tls.defaultCertificate),
+        ...ingressSecrets(outcome),
+      ]),
+    );
     if (outcome.result) this.#onApplied(outcome);
-    this.#heap.worked();
   }
 
-  /** What the leader says itself holds: what it cannot serve it has taken back. */
   #findMissing(): readonly string[] {
     const { result, statuses } = this.#outcome ?? {};
     const opened = [...(result?.listeners.values() ?? [])];
     if (opened.length > 0 && opened.every(({ state }) => state === 'failed'))
       return ['no port can be opened, see /trickster/status'];
-    return this.#isLeading || !statuses ? [] : this.#surroundings.findMissing(statuses);
+    return statuses ? this.#surroundings.findMissing(statuses, this.#isLeading) : [];
   }
 
   /** Again when requests have shown something that is worth saying. */
@@ -303,7 +358,9 @@ export class GatewayProcess {
     const { states } = this.#container.get(TOKENS.StoringReport);
     const statuses = overlayStoring(outcome.statuses, states);
     this.#container.get(TOKENS.StatusStore).publish(statuses);
-    this.#surroundings.writers.publish({ ...outcome, statuses });
+    const { impaired } = this.#container.get(TOKENS.Engine).endpoints;
+    const events = withMore(outcome.events, failingBackendEvents(impaired, outcome.cluster));
+    this.#surroundings.writers.publish({ ...outcome, statuses, events });
   }
 }
 

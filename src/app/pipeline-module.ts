@@ -2,8 +2,10 @@ import { ContainerModule, type ServiceIdentifier } from 'inversify';
 import type { Observable } from 'rxjs';
 
 import { RECONCILERS } from '../../controllers/reconcilers.js';
-import { Aggregator } from '../aggregation/aggregator.js';
+import { Aggregator, type AggregatorInputs } from '../aggregation/aggregator.js';
 import { ControlPass, type Translate } from '../aggregation/control-pass.js';
+import { TracedPass } from '../aggregation/traced-pass.js';
+import type { SpanTaker } from '../telemetry/tracing/pass-spans.js';
 import { KINDS } from '../apis/kinds.js';
 import type { ProxyEngine } from '../ir/proxy-engine.js';
 import type { ResourceSource } from '../kube/resource-source.js';
@@ -18,16 +20,20 @@ import type { ObjectSources } from './surroundings.js';
 interface PipelineParts {
   readonly controllerName: string;
   readonly settings$: Observable<TranslationSettings>;
+  readonly accessControls$: AggregatorInputs['accessControls$'];
   readonly translate: Translate;
   readonly sources: ObjectSources;
+  readonly spanTaker: SpanTaker;
 }
 
 /** Sources, reconcilers, and what folds their snapshots into what is served. */
 export function pipelineModule({
   controllerName,
   settings$,
+  accessControls$,
   translate,
   sources: input,
+  spanTaker: taker,
 }: PipelineParts): ContainerModule {
   return new ContainerModule(({ bind }) => {
     for (const { kind } of KINDS) {
@@ -45,8 +51,12 @@ export function pipelineModule({
       .toResolvedValue(
         (sources: ResourceSource[], engine: ProxyEngine, { logger, metrics, clock }: Tools) =>
           new Aggregator(
-            { sources, installedKinds$: input.installedKinds$, settings$ },
-            new ControlPass({ translate, engine, logger, metrics, clock }),
+            { sources, installedKinds$: input.installedKinds$, settings$, accessControls$ },
+            new TracedPass(
+              { translate, engine },
+              { clock, taker },
+              (parts) => new ControlPass({ ...parts, logger, metrics, clock }),
+            ),
             { debounceMs: input.debounceMs },
           ),
         [{ serviceIdentifier: TOKENS.Reconciler, isMultiple: true }, TOKENS.Engine, TOOLS],

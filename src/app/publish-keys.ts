@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 
-import { interval, type Observable, startWith, Subscription } from 'rxjs';
+import { combineLatest, interval, type Observable, of, startWith, Subscription } from 'rxjs';
 
 import { SESSION_KEYS, TICKET_KEYS } from '../engine/data-plane/process-keys.js';
 import type { MessageBus } from '../engine/threads/message-bus.js';
@@ -12,6 +12,8 @@ export interface KeysToPublish {
   readonly sessionKey: Buffer;
   /** Of all replicas: those of the process only open tokens from then on. */
   readonly sharedKeys$: Observable<SharedKeys>;
+  /** Of the Secrets that classes name: they come first. */
+  readonly classKeys$?: Observable<readonly Buffer[]>;
   readonly onError: (error: unknown) => void;
   /** RFC 9325 §3.4: who learns a ticket key can read every connection that was resumed with it. */
   readonly ticketKeysMs?: number;
@@ -22,15 +24,21 @@ const TICKET_KEYS_MS = 12 * 60 * 60 * 1000;
 /** Gives the workers the keys that they share, and new ones in time. */
 export function publishKeys(
   bus: MessageBus,
-  { sessionKey, sharedKeys$, onError: error, ticketKeysMs = TICKET_KEYS_MS }: KeysToPublish,
+  {
+    sessionKey,
+    sharedKeys$,
+    classKeys$ = of([]),
+    onError: error,
+    ticketKeysMs = TICKET_KEYS_MS,
+  }: KeysToPublish,
 ): Subscription {
   const own = sessionKey.toString('hex');
-  bus.publish(SESSION_KEYS, [own]);
   const subscriptions = new Subscription();
   subscriptions.add(
-    sharedKeys$.subscribe({
-      next: ([current, ...others]) => {
-        bus.publish(SESSION_KEYS, [toHex(current), ...others.map(toHex), own]);
+    combineLatest([classKeys$, sharedKeys$.pipe(startWith([]))]).subscribe({
+      next: ([ofClasses, shared]) => {
+        const [current, ...others] = [...[...ofClasses, ...shared].map(toHex), own];
+        bus.publish(SESSION_KEYS, [current, ...others]);
       },
       error,
     }),

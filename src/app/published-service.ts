@@ -1,11 +1,6 @@
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
-import type { Service } from '../apis/core/index.js';
-import type {
-  PublishedAddresses,
-  PublishedPorts,
-  StatusAddress,
-} from '../graph/addresses/gateway-address.js';
-import { parseIp } from '../util/ip-range.js';
+import type { PublishedAddresses, PublishedPorts } from '../graph/addresses/gateway-address.js';
+import { serviceAddresses } from '../graph/addresses/service-addresses.js';
 
 interface PublishedService {
   readonly publishedAddresses: PublishedAddresses;
@@ -22,27 +17,10 @@ export function publishedService(
   const service = Service.get(id);
   if (!service) return { publishedAddresses: [] };
   return {
-    publishedAddresses: addressesOf(service).filter(isAddress).map(toStatusAddress),
+    publishedAddresses: serviceAddresses(service),
     publishedPorts: {
       service: id,
       ports: service.spec.ports.map(({ protocol, port }) => `${port}/${protocol}`),
     },
   };
-}
-
-/** What its load balancer says, else its external IPs, else, when no load balancer is to come, its cluster IPs. */
-function addressesOf({ spec, status }: Service): readonly string[] {
-  const ingress = (status?.loadBalancer?.ingress ?? []).flatMap(({ ip, hostname }) => ip ?? hostname ?? []);
-  if (ingress.length > 0) return ingress;
-  const { type, externalIPs = [] } = spec;
-  if (externalIPs.length > 0 || type === 'LoadBalancer') return externalIPs;
-  return spec.clusterIPs ?? [spec.clusterIP ?? ''];
-}
-
-function isAddress(address: string): boolean {
-  return address !== '' && address !== 'None';
-}
-
-function toStatusAddress(value: string): StatusAddress {
-  return { type: parseIp(value) ? 'IPAddress' : 'Hostname', value };
 }

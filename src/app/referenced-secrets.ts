@@ -1,9 +1,10 @@
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import { backendCertificateRef } from '../apis/gateway/gateway.js';
 import { keyOf } from '../apis/meta.js';
+import { stickySecrets } from './class-session-keys.js';
 
 /**
- * Secrets (`namespace/name`) that Gateways of our classes, their ListenerSets and BackendTLSPolicies refer to. They are
+ * Secrets (`namespace/name`) that Gateways of our classes, their ListenerSets and policies refer to. They are
  * watched by name when they are not of the type kubernetes.io/tls, which all are watched.
  */
 export function referencedSecrets(cluster: ClusterSnapshot, controllerName: string): ReadonlySet<string> {
@@ -15,6 +16,7 @@ export function referencedSecrets(cluster: ClusterSnapshot, controllerName: stri
     ours.has(`${spec.parentRef.namespace ?? metadata.namespace}/${spec.parentRef.name}`),
   );
   return new Set([
+    ...stickySecrets(cluster, controllerName),
     ...gateways.flatMap((gateway) => keysOf(gateway.metadata.namespace, backendCertificateRef(gateway).ref)),
     ...[...gateways, ...listenerSets].flatMap(({ metadata, spec }) =>
       spec.listeners.flatMap(({ tls }) => keysOf(metadata.namespace, ...(tls?.certificateRefs ?? []))),
@@ -29,6 +31,16 @@ export function referencedSecrets(cluster: ClusterSnapshot, controllerName: stri
     ...[...cluster.BackendTLSPolicy.values()].flatMap(({ metadata, spec }) =>
       caSecrets(metadata.namespace, spec.validation.caCertificateRefs),
     ),
+    ...[...cluster.TricksterTrafficPolicy.values()].flatMap(({ metadata, spec }) => {
+      const { basic, jwt, clientCertificate } = spec.authentication ?? {};
+      const authorities = clientCertificate?.caFrom;
+      return keysOf(
+        metadata.namespace,
+        basic?.usersFrom,
+        jwt?.keys.secret,
+        authorities?.kind === 'Secret' ? authorities : undefined,
+      );
+    }),
   ]);
 }
 

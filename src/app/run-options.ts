@@ -31,10 +31,18 @@ export function dataPlaneOptions(options: Options): DataPlaneOptions {
     wire: options.engine.wire,
     reusePort: workersOf(options) > 1,
     caches: options.caches,
+    tagFields: options.purge.tagFields,
   };
 }
 
 /** What of them can change while the data plane serves. */
-export function liveOptions({ logging, accessLog, negativeCaches }: Options): LiveOptions {
-  return { logLevel: logging.level, accessLog, negativeCaches };
+export function liveOptions({ logging, accessLog, negativeCaches, tracing }: Options): LiveOptions {
+  return { logLevel: logging.level, accessLog, negativeCaches, tracers: samplingOf(tracing) };
+}
+
+/** Where spans go is nothing for workers, and may hold a credential. */
+function samplingOf(tracers: Options['tracing']): LiveOptions['tracers'] {
+  return Object.fromEntries(
+    Object.entries(tracers).map(([tracer, { sampleRate }]) => [tracer, { sampleRate }]),
+  );
 }

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 
 import { OperatorError } from '../util/errors.js';
 
-const LEAST_SECRET_BYTES = 32;
+export const LEAST_SECRET_BYTES = 32;
 
 /**
  * Signs session tokens. From the file, they survive a restart and are understood by every replica that has the same

@@ -5,6 +5,8 @@ import type { Kind } from '../apis/kinds.js';
 import type { SharedKeys } from '../kube/key-secret.js';
 import type { Leadership } from '../kube/leadership.js';
 import type { ResourceSource } from '../kube/resource-source.js';
+import type { TokenReviewer } from '../management/action-gate.js';
+import type { PurgeReports } from '../purges/purge-report.js';
 import type { StatusPlan } from '../planning/status-plan.js';
 
 /** What differs between a cluster and a directory of files; everything between the two halves is the same. */
@@ -13,8 +15,10 @@ export interface Surroundings {
   readonly writers: OutcomeWriters;
   /** Keys that all replicas know, for sessions. State; nothing where there are no others, or none is known yet. */
   readonly sharedKeys$: Observable<SharedKeys>;
-  /** What another replica serves and these statuses say cannot be served here, for people. */
-  findMissing(statuses: StatusPlan): readonly string[];
+  /** Asks whose token it is, and whether that user may purge; absent where there is no cluster to ask. */
+  readonly tokens?: TokenReviewer;
+  /** What should be served and is not, by these statuses, for people: another replica may serve it. */
+  findMissing(statuses: StatusPlan, isLeading: boolean): readonly string[];
   /** After the writers have stopped. */
   close(): Promise<void>;
 }
@@ -36,6 +40,8 @@ export interface ObjectSources {
 export interface OutcomeWriters {
   /** Whether this replica writes. */
   readonly leadership$: Observable<Leadership>;
+  /** Hears what this replica has done about CachePurges. */
+  readonly purges: PurgeReports;
   /** State: what is published later replaces it. */
   publish(outcome: PassOutcome): void;
   start(): void;

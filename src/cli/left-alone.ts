@@ -22,6 +22,6 @@ export function leftAlone({ files }: FilesState): string {
 }
 
 /** `1 object`, `2 objects`. */
-export function count(number: number, noun: string): string {
-  return `${String(number)} ${noun}${number === 1 ? '' : 's'}`;
+export function count(number: number, noun: string, plural = `${noun}s`): string {
+  return `${String(number)} ${number === 1 ? noun : plural}`;
 }

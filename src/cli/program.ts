@@ -10,12 +10,16 @@ import { integerWithin, type Reader } from '../app/options/readers.js';
 import { MOST_WORKERS, readWire } from '../app/options/sections/engine.js';
 import { readLogLevel } from '../app/options/sections/logging.js';
 import { STANDARD_INPUT } from '../files/read-files.js';
+import { mappedStack } from '../telemetry/mapped-stack.js';
 import { messageOf, OperatorError } from '../util/errors.js';
 import { isOutputLost } from '../util/output-lost.js';
 import { productVersion } from '../util/version.js';
 import { EXIT, exitCodeOf } from './exit-codes.js';
+import { cacheCommand, type CacheOptions } from './cache-command.js';
 import { demoOriginCommand, type DemoOriginFlags } from './demo-origin-command.js';
 import { explainCommand, type ExplainOptions } from './explain-command.js';
+import { migrateCommand, type MigrateOptions } from './migrate-command.js';
+import { purgeCommand, type PurgeOptions } from './purge-command.js';
 import { runCommand, type RunFlags } from './run-command.js';
 import { statusCommand, type StatusOptions } from './status-command.js';
 import { translateCommand, type TranslateOptions } from './translate-command.js';
@@ -44,7 +48,9 @@ function createProgram(exit: Exit): Command {
     .showHelpAfterError();
   addRun(program, exit);
   addOffline(program, exit);
+  addMigrate(program, exit);
   addQuestions(program);
+  addPurge(program);
   addDemoOrigin(program);
   return program;
 }
@@ -60,6 +66,12 @@ function addRun(program: Command, exit: Exit): void {
     .addOption(fromEnvironment('--source <dir>', 'serve the objects of this directory, without a cluster'))
     .addOption(
       fromEnvironment('--workers <n>', 'worker threads').argParser(readBy(integerWithin(1, MOST_WORKERS))),
+    )
+    .addOption(
+      fromEnvironment(
+        '--default-ssl-certificate <source>',
+        'for clients who ask for no served name: Secret namespace/name, or file',
+      ),
     )
     .addOption(fromEnvironment('--wire <wire>', 'transport: auto, handle or net').argParser(readBy(readWire)))
     .addOption(
@@ -111,6 +123,31 @@ function addOffline(program: Command, exit: Exit): void {
     });
 }
 
+function addMigrate(program: Command, exit: Exit): void {
+  program
+    .command('migrate')
+    .description(
+      'print Ingresses as Gateway, HTTPRoutes and policies that do the same, and say what does not come along',
+    )
+    .argument('[paths...]', `${PATHS}; without any, the Ingresses of the cluster`)
+    .option('--check', 'only say in numbers how ready everything is')
+    .option('--class <name>', 'only Ingresses of this class, whichever controller serves it')
+    .option('--gateway-class <name>', 'class of the Gateways', 'trickster')
+    .option('--gateway-namespace <namespace>', 'where the Gateways go', 'trickster-gateway')
+    .option('-o, --output <format>', 'yaml or json', 'yaml')
+    .addOption(config())
+    .addOption(fromEnvironment('--kubeconfig <file>', 'the cluster to read'))
+    .action(async (paths: string[], options: MigrateOptions) => {
+      const { text, report, exitCode } = await migrateCommand(paths, {
+        ...options,
+        ...(await standardInputFor(paths)),
+      });
+      process.stdout.write(text);
+      process.stderr.write(report);
+      exit(exitCode);
+    });
+}
+
 /** A backend to try the gateway with, so that a first route needs no other image. */
 function addDemoOrigin(program: Command): void {
   program
@@ -147,10 +184,40 @@ function addQuestions(program: Command): void {
       process.stdout.write(await statusCommand(kind, options));
     });
   program
+    .command('cache')
+    .description('say what is stored, by host, largest and most used; or why an address is a hit or none')
+    .argument('[url]', 'a whole address, query included')
+    .option('--host <host>', 'only this host')
+    .option('--most <n>', 'lines in each list', '10')
+    .option('-o, --output <format>', 'json')
+    .addOption(mgmt())
+    .action(async (url: string | undefined, options: CacheOptions) => {
+      process.stdout.write(await cacheCommand(url, options));
+    });
+  program
     .command('version')
     .description('print the version')
     .action(() => {
       process.stdout.write(`trickster-gateway ${productVersion()} (Node ${process.version})\n`);
+    });
+}
+
+function addPurge(program: Command): void {
+  program
+    .command('purge')
+    .description('forget stored responses, in a running process or in all replicas')
+    .argument('[urls...]', 'whole addresses, query included; all variants of each')
+    .option('--prefix <url>', 'addresses that begin like this; may be repeated', collect, [])
+    .option('--host <host>', 'everything of a host; may be repeated', collect, [])
+    .option('--tag <tag>', 'what has this tag in Cache-Tag or Surrogate-Key; may be repeated', collect, [])
+    .option('--everything', 'all that is stored')
+    .option('--soft', 'mark it as stale instead: it is validated, and still stands in for errors')
+    .option('-n, --namespace <namespace>', 'only what routes of this namespace serve')
+    .option('--all-replicas', 'ask every address that the host name of --mgmt has, as for a headless Service')
+    .addOption(fromEnvironment('--token-file <file>', 'the token that permits it; - for standard input'))
+    .addOption(mgmt())
+    .action(async (urls: string[], options: PurgeOptions) => {
+      process.stdout.write(await purgeCommand(urls, options));
     });
 }
 
@@ -195,7 +262,7 @@ function toPort(text: string): number {
 /** For errors nobody has caught: a bug, reported in one line, and the process goes on (invariant 10). */
 export function reportBug(error: unknown): void {
   if (isOutputLost(error)) return;
-  const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
+  const text = error instanceof Error ? mappedStack(error.stack ?? error.message) : String(error);
   const code = error instanceof OperatorError ? ` (${error.code})` : '';
   process.stderr.write(`unexpected error${code}: ${text}\n`);
 }

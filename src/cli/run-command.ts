@@ -6,6 +6,7 @@ import type { Options } from '../app/options/options.js';
 import type { Input } from '../app/run-options.js';
 import type { PassOutcome } from '../aggregation/control-pass.js';
 import { OperatorError } from '../util/errors.js';
+import { limitHeapGrowth } from '../util/heap-growth.js';
 import { productVersion } from '../util/version.js';
 import { EXIT } from './exit-codes.js';
 import { listenToSignals } from './signals.js';
@@ -17,11 +18,13 @@ export interface RunFlags {
   readonly source?: string;
   readonly workers?: number;
   readonly wire?: Options['engine']['wire'];
+  readonly defaultSslCertificate?: string;
   readonly logLevel?: string;
 }
 
 /** `trickster-gateway run`: serves until it is told to stop. Resolves with the exit status. */
 export async function runCommand(flags: RunFlags): Promise<number> {
+  limitHeapGrowth();
   const file = new OptionsFile(flags.config, valuesOf(flags));
   const { options } = file;
   const input = inputOf(flags, options);
@@ -52,9 +55,10 @@ function inputOf({ source, kubeconfig }: RunFlags, { kubernetes }: Options): Inp
 }
 
 /** Flags that are keys of the configuration file as well, in its form. */
-function valuesOf({ workers, wire, logLevel }: RunFlags): OptionValues {
+function valuesOf({ workers, wire, logLevel, defaultSslCertificate }: RunFlags): OptionValues {
   return {
     engine: { ...(workers !== undefined && { workers }), ...(wire !== undefined && { wire }) },
+    tls: { ...(defaultSslCertificate !== undefined && { default_certificate: defaultSslCertificate }) },
     logging: { ...(logLevel !== undefined && { log_level: logLevel }) },
   };
 }

@@ -5,6 +5,7 @@ import type { ObjectRef, ParentReference } from '../apis/object-ref.js';
 import { isBad } from '../planning/condition-state.js';
 import { OperatorError } from '../util/errors.js';
 import { askManagement } from './ask-management.js';
+import { kindNamed } from './kind-names.js';
 
 export interface StatusOptions {
   /** Base URL of the management port. */
@@ -21,7 +22,8 @@ interface ShownStatus {
 }
 
 /** `trickster-gateway status`: the conditions of everything a running process knows, worst first. */
-export async function statusCommand(kind: string | undefined, options: StatusOptions): Promise<string> {
+export async function statusCommand(name: string | undefined, options: StatusOptions): Promise<string> {
+  const kind = name === undefined ? undefined : kindNamed(name);
   const planned = (await fetchStatuses(options.mgmt)).filter((each) => isAsked(each, kind, options));
   switch (options.output) {
     case 'json':
@@ -49,7 +51,7 @@ async function problemLines(mgmt: string): Promise<string> {
 }
 
 function isAsked({ object }: ShownStatus, kind: string | undefined, options: StatusOptions): boolean {
-  if (kind !== undefined && object.kind.toLowerCase() !== kind.toLowerCase().replace(/s$/, '')) return false;
+  if (kind !== undefined && object.kind !== kind) return false;
   if (options.allNamespaces === true || options.namespace === undefined) return true;
   return object.namespace === '' || object.namespace === options.namespace;
 }
@@ -66,6 +68,10 @@ interface Conditioned {
   readonly listeners?: readonly Part[];
   readonly parents?: readonly Part[];
   readonly ancestors?: readonly Part[];
+  /** All that an Ingress has. */
+  readonly loadBalancer?: {
+    readonly ingress?: readonly { readonly ip?: string; readonly hostname?: string }[];
+  };
 }
 
 interface Part {
@@ -78,8 +84,9 @@ interface Part {
 
 function rowsOf({ object, status }: ShownStatus): Row[] {
   const name = `${object.kind} ${object.namespace === '' ? '' : `${object.namespace}/`}${object.name}`;
-  const { conditions, listeners = [], parents = [], ancestors = [] } = status;
+  const { conditions, listeners = [], parents = [], ancestors = [], loadBalancer } = status;
   return [
+    ...(loadBalancer ? [{ name, part: describeAddresses(loadBalancer), conditions: [] }] : []),
     ...(conditions ? [{ name, part: '', conditions }] : []),
     ...[...listeners, ...parents, ...ancestors].map((part) => ({
       name,
@@ -87,6 +94,11 @@ function rowsOf({ object, status }: ShownStatus): Row[] {
       conditions: part.conditions ?? [],
     })),
   ];
+}
+
+function describeAddresses({ ingress = [] }: NonNullable<Conditioned['loadBalancer']>): string {
+  const addresses = ingress.flatMap(({ ip, hostname }) => ip ?? hostname ?? []);
+  return addresses.length === 0 ? 'without an address' : `at ${addresses.join(', ')}`;
 }
 
 function describePart({ name, attachedRoutes = 0, parentRef, ancestorRef }: Part): string {

@@ -80,6 +80,7 @@ function partsOf(
 ): readonly { readonly part: string; readonly conditions: readonly Condition[] }[] {
   switch (status.shape) {
     case 'gatewayclass':
+    case 'ingress':
       return [{ part: '', conditions: status.conditions }];
     case 'gateway':
     case 'listenerset':

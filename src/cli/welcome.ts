@@ -2,6 +2,7 @@ import type { PassOutcome } from '../aggregation/control-pass.js';
 import type { Options } from '../app/options/options.js';
 import type { HttpRoute } from '../ir/http.js';
 import type { Listener } from '../ir/listener.js';
+import { servedRules } from './served-rules.js';
 
 /** What serves where, for a person who has just started the standalone mode. */
 export function welcome({ configuration, result }: PassOutcome, options: Options): string {
@@ -12,9 +13,7 @@ export function welcome({ configuration, result }: PassOutcome, options: Options
     const names = listener.servers.flatMap((server) => server.listeners);
     return [`  ${urlOf(listener)}${problem}`, ...names.map((name) => `      ${name}`)];
   });
-  const rules = configuration.routes.flatMap((route) =>
-    route.rules.map((rule) => `      ${ruleLine(route, rule)}`),
-  );
+  const rules = servedRules(configuration).map((line) => `      ${line}`);
   lines.push(...shortened(listeners), '', '  routes', ...shortened(rules), '', ...operatorPorts(options));
   const first = configuration.listeners.find(({ protocol }) => protocol === 'http');
   if (options.demoOrigin && first) {
@@ -67,13 +66,4 @@ function urlOf({ address, port, protocol }: Listener): string {
 function hostOf(address: string): string {
   if (address === '' || address === '::' || address === '0.0.0.0') return '127.0.0.1';
   return address.includes(':') ? `[${address}]` : address;
-}
-
-function ruleLine({ kind, namespace, name }: HttpRoute, rule: HttpRoute['rules'][number]): string {
-  const paths = rule.matches.map(({ path }) => (path.type === 'prefix' ? `${path.value}/*` : path.value));
-  const cached = rule.backends.some(({ policy }) => policy !== undefined) || rule.policy !== undefined;
-  const what = rule.refusal
-    ? `${String(rule.refusal.status)} ${rule.refusal.reason}`
-    : `${kind} ${namespace}/${name}`;
-  return `${paths.join(' ').padEnd(16)} ${what}${rule.name === undefined ? '' : ` (${rule.name})`}${cached ? ', cached' : ''}`;
 }

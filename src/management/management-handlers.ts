@@ -1,5 +1,6 @@
 import type { ProxyConfiguration } from '../ir/proxy-configuration.js';
 import type { HeldStatus } from '../status/status-store.js';
+import { certificateInventory } from './certificate-inventory.js';
 import { type Handler, json } from './management-server.js';
 import type { Readiness } from './readiness.js';
 
@@ -26,6 +27,12 @@ export function managementHandlers(view: ManagementView): Record<string, Handler
       const configuration = view.configuration();
       // Private keys print themselves as "redacted".
       return configuration ? json(configuration) : { status: 503, body: 'not programmed\n' };
+    },
+    '/trickster/certificates': () => {
+      const configuration = view.configuration();
+      return configuration
+        ? json(certificateInventory(configuration))
+        : { status: 503, body: 'not programmed\n' };
     },
     '/trickster/status': () => json(view.statuses()),
     '/trickster/explain': ({ searchParams }) => {

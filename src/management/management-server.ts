@@ -1,10 +1,14 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
+import type { ActionGate } from './action-gate.js';
 import { OperatorError, messageOf } from '../util/errors.js';
 
 /** Answers GET (and HEAD) requests of one path. */
 export type Handler = (url: URL) => Promise<Reply> | Reply;
+
+/** Changes something, for a caller who may. */
+export type Action = (parameters: URLSearchParams, caller: string) => Promise<Reply>;
 
 export interface Reply {
   readonly status: number;
@@ -18,11 +22,20 @@ export interface ManagementServerOptions {
   /** 0 lets the system choose. */
   readonly port: number;
   readonly handlers: Readonly<Record<string, Handler>>;
+  /** Answer POST. What they change is limited to the parameter `namespace`, when there is one. */
+  readonly actions?: Readonly<Record<string, Action>>;
+  /** Asked before each action; without it there is none for anybody. */
+  readonly gate?: ActionGate;
 }
+
+type Paths = Pick<ManagementServerOptions, 'handlers' | 'actions' | 'gate'>;
+
+/** Longer forms are refused. */
+const MOST_FORM_BYTES = 1024 * 1024;
 
 /**
  * A small HTTP server for operators: health, metrics, configuration. It is not the data plane and never carries
- * its traffic. Anything but a known path is 404, anything but GET and HEAD is 405.
+ * its traffic. Anything but a known path is 404. Whoever reaches it may look; who changes something needs a token.
  */
 export class ManagementServer {
   readonly #server: Server;
@@ -32,9 +45,9 @@ export class ManagementServer {
   }
 
   /** Rejects with ERR_ENVIRONMENT when the port cannot be had. */
-  static async listen({ address, port, handlers }: ManagementServerOptions): Promise<ManagementServer> {
+  static async listen({ address, port, ...paths }: ManagementServerOptions): Promise<ManagementServer> {
     const server = createServer((request, response) => {
-      void respond(handlers, request, response);
+      void respond(paths, request, response);
     });
     await new Promise<void>((resolve, reject) => {
       server.once('error', (error) => {
@@ -61,32 +74,59 @@ export class ManagementServer {
   }
 }
 
-async function respond(
-  handlers: ManagementServerOptions['handlers'],
-  request: IncomingMessage,
-  response: ServerResponse,
-): Promise<void> {
-  const reply = await replyTo(handlers, request);
+async function respond(paths: Paths, request: IncomingMessage, response: ServerResponse): Promise<void> {
+  const reply = await replyTo(paths, request);
   response.writeHead(reply.status, {
     'content-type': reply.contentType ?? 'text/plain; charset=utf-8',
     'cache-control': 'no-store',
+    ...(reply.status === 401 && { 'www-authenticate': 'Bearer' }),
   });
   response.end(request.method === 'HEAD' ? undefined : reply.body);
 }
 
-async function replyTo(
-  handlers: ManagementServerOptions['handlers'],
-  request: IncomingMessage,
-): Promise<Reply> {
-  if (request.method !== 'GET' && request.method !== 'HEAD') return { status: 405, body: 'only GET\n' };
+async function replyTo(paths: Paths, request: IncomingMessage): Promise<Reply> {
+  const { handlers, actions = {} } = paths;
   try {
     const url = new URL(request.url ?? '/', 'http://management');
+    const action = Object.hasOwn(actions, url.pathname) ? actions[url.pathname] : undefined;
+    if (action) return await act(action, paths, { request, url });
+    if (request.method !== 'GET' && request.method !== 'HEAD') return { status: 405, body: 'only GET\n' };
     const handler = Object.hasOwn(handlers, url.pathname) ? handlers[url.pathname] : undefined;
-    if (!handler) return { status: 404, body: `known paths: ${Object.keys(handlers).join(' ')}\n` };
+    const known = [...Object.keys(handlers), ...Object.keys(actions)];
+    if (!handler) return { status: 404, body: `known paths: ${known.join(' ')}\n` };
     return await handler(url);
   } catch (error) {
     return { status: 500, body: `${messageOf(error)}\n` };
   }
+}
+
+async function act(
+  action: Action,
+  { gate }: Paths,
+  { request, url }: { readonly request: IncomingMessage; readonly url: URL },
+): Promise<Reply> {
+  if (request.method !== 'POST') return { status: 405, body: 'only POST\n' };
+  const form = await readForm(request);
+  if (form === undefined) return { status: 413, body: 'the form is too long\n' };
+  const parameters = new URLSearchParams([...url.searchParams, ...new URLSearchParams(form)]);
+  const { authorization } = request.headers;
+  const admission = await gate?.admit(authorization, parameters.get('namespace') ?? undefined);
+  if (!admission) return { status: 403, body: 'nobody may change anything here\n' };
+  if ('status' in admission) return { status: admission.status, body: `${admission.reason}\n` };
+  return action(parameters, admission.caller);
+}
+
+/** Undefined: it is too long. */
+async function readForm(request: IncomingMessage): Promise<string | undefined> {
+  if (Number(request.headers['content-length']) > MOST_FORM_BYTES) return undefined;
+  const parts: Buffer[] = [];
+  let bytes = 0;
+  for await (const part of request as AsyncIterable<Buffer>) {
+    bytes += part.length;
+    if (bytes > MOST_FORM_BYTES) return undefined;
+    parts.push(part);
+  }
+  return Buffer.concat(parts).toString();
 }
 
 export function json(value: unknown): Reply {

@@ -74,7 +74,6 @@ async function launchLocally(cluster: Cluster, text: string, folder: string): Pr
   const child = launch(
     cluster.inside([
       process.execPath,
-      '--enable-source-maps',
       main,
       'run',
       '--kubeconfig',

@@ -3,6 +3,7 @@ import { renameSync, unlinkSync, writeFileSync } from 'node:fs';
 import { expect } from 'chai';
 import type { Observer, Subscription } from 'rxjs';
 
+import { KINDS } from '../../src/apis/kinds.js';
 import { FileSource } from '../../src/files/file-source.js';
 import type { FilesState } from '../../src/files/fold-files.js';
 import { TemporaryDirectory } from '../support/temporary-directory.js';
@@ -91,7 +92,7 @@ describe('FileSource', () => {
     directory.write('a.yaml', `${route('a')}---\n${route('b')}`);
     await until(() => seen.length === 3);
     expect(seen).to.deep.equal(['HTTPRoute 1', 'Gateway 0', 'HTTPRoute 2']);
-    expect(source.sources()).to.have.length(18);
+    expect(source.sources()).to.have.length(KINDS.length);
   });
 
   it('keeps serving through a broken edit, and tells', async () => {

@@ -10,7 +10,10 @@ export function celViolations(schema: OpenApiSchema, value: unknown, path = ''):
   const rules = schema['x-kubernetes-validations'];
   const own = Array.isArray(rules)
     ? rules
-        .filter(({ rule }: { rule: string }) => environment.evaluate(rule, { self: value }) !== true)
+        .filter(
+          ({ rule }: { rule: string }) =>
+            environment.evaluate(rule, { self: value, oldSelf: value }) !== true,
+        )
         .map(() => path)
     : [];
   return [...own, ...inner(schema, value, path)];

@@ -14,6 +14,8 @@ const CONTEXT: DownstreamContext = {
   localAddress: '127.0.0.1',
   publicPort: 80,
   trusted: false,
+  clientCertificate: undefined,
+  isClientVerified: false,
   addForwarded: () => undefined,
 };
 
@@ -36,6 +38,7 @@ export function exchangeRecord(difference: Partial<ExchangeRecord>): ExchangeRec
     originalPath: '/',
     rule: {
       route: 'HTTPRoute/a/b@Gateway/a/g',
+      namespace: 'a',
       index: 0,
       name: undefined,
       refusal: undefined,
@@ -48,6 +51,7 @@ export function exchangeRecord(difference: Partial<ExchangeRecord>): ExchangeRec
       retry: undefined,
       affinity: undefined,
     },
+    caller: undefined,
     backend: undefined,
     endpoint: undefined,
     attempts: 1,
@@ -60,6 +64,7 @@ export function exchangeRecord(difference: Partial<ExchangeRecord>): ExchangeRec
     responseHeadAt: 0,
     endedAt: 1,
     cacheResult: '',
+    trace: undefined,
     termination: 'complete',
     detail: '',
     ...difference,

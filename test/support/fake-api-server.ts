@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 
 import { isJsonObject, textAt, valueAt, type JsonObject } from '../../src/kube/json.js';
+import { withStatus } from './kube/memory-api.js';
 
 /** What a request gets in place of an answer. */
 export type Fault =
@@ -62,6 +63,8 @@ export class FakeApiServer {
   readonly #changes: Change[] = [];
   readonly #watchers = new Set<Watcher>();
   readonly #faults: Planned[] = [];
+  /** The last that was listed: its pages are asked for one after the other. */
+  #listing: { readonly id: string; readonly objects: readonly JsonObject[] } | undefined;
   #version = 100;
   #oldest = 0;
 
@@ -212,11 +215,7 @@ export class FakeApiServer {
   }
 
   #list({ path, query }: SeenRequest, response: ServerResponse): void {
-    const selects = selector(query);
-    const all = [...this.#objects]
-      .filter(([key, object]) => belongs(key, path) && selects(object))
-      .sort(([a], [b]) => (a < b ? -1 : 1))
-      .map(([, object]) => object);
+    const all = this.#select(path, query);
     const limit = Number(query.get('limit') ?? Infinity);
     const from = Number(query.get('continue') ?? 0);
     const rest = all.length > from + limit ? { continue: String(from + limit) } : {};
@@ -231,6 +230,20 @@ export class FakeApiServer {
           Object.fromEntries(Object.entries(object).filter(([field]) => !TYPE_FIELDS.has(field))),
         ),
     });
+  }
+
+  #select(path: string, query: URLSearchParams): readonly JsonObject[] {
+    const selects = selector(query);
+    const selection = [query.get('fieldSelector'), query.get('labelSelector')].join();
+    const id = [path, selection, this.#version].join();
+    if (this.#listing?.id !== id) {
+      const objects = [...this.#objects]
+        .filter(([key, object]) => belongs(key, path) && selects(object))
+        .sort(([a], [b]) => (a < b ? -1 : 1))
+        .map(([, object]) => object);
+      this.#listing = { id, objects };
+    }
+    return this.#listing.objects;
   }
 
   #watch({ path, query }: SeenRequest, response: ServerResponse, garbage: string | undefined): void {
@@ -277,9 +290,7 @@ export class FakeApiServer {
       }
     }
     const merged = method === 'PATCH' ? { ...before, ...body } : body;
-    const next = isStatus
-      ? { ...before, status: merged['status'] }
-      : { ...merged, metadata: { ...known, ...given } };
+    const next = isStatus ? withStatus(key, before, merged) : { ...merged, metadata: { ...known, ...given } };
     // The API server does not write what changes nothing.
     const same =
       JSON.stringify({ ...next, metadata: known }) === JSON.stringify({ ...before, metadata: known });

@@ -1,13 +1,31 @@
+import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 
-/** A port of the loopback address that nobody listens on at the moment. */
+/** Below the ports that systems give to outgoing connections, which could take a port before its listener does. */
+const LOWEST = 12_000;
+const HIGHEST = 32_000;
+
+const given = new Set<number>();
+
+/** A port of the loopback address that nobody listens on, and that no other test of this process was given. */
 export async function freePort(address = '127.0.0.1'): Promise<number> {
-  const server = createServer().listen(0, address);
-  await once(server, 'listening');
-  const bound = server.address();
+  for (;;) {
+    const port = randomInt(LOWEST, HIGHEST);
+    if (given.has(port) || !(await isFree(port, address))) continue;
+    given.add(port);
+    return port;
+  }
+}
+
+async function isFree(port: number, address: string): Promise<boolean> {
+  const server = createServer();
+  try {
+    await once(server.listen(port, address), 'listening');
+  } catch {
+    return false;
+  }
   server.close();
   await once(server, 'close');
-  if (typeof bound !== 'object' || bound === null) throw new Error('not a TCP address');
-  return bound.port;
+  return true;
 }

@@ -58,6 +58,15 @@ spec:
               type: object
             spec:
               description: What is governed, and how. A field that is omitted is inherited from a less specific target.
+              x-kubernetes-validations:
+                - rule: "!has(self.maxTTL) || !has(self.freshness) || !has(self.freshness.maxTTL)"
+                  message: "maxTTL and freshness.maxTTL are one setting: give one of them"
+                - rule: "!has(self.collapsedForwarding) || !has(self.collapse) || !has(self.collapse.mode)"
+                  message: "collapsedForwarding and collapse.mode are one setting: give one of them"
+                - rule: "!has(self.cacheKeyParams) || !has(self.key) || !has(self.key.query)"
+                  message: "cacheKeyParams and key.query are one setting: give one of them"
+                - rule: "!has(self.cacheKeyHeaders) || !has(self.key) || !has(self.key.headers)"
+                  message: "cacheKeyHeaders and key.headers are one setting: give one of them"
               type: object
               properties:
                 targetRefs:
@@ -127,14 +136,83 @@ spec:
                   maxLength: 253
                   type: string
                 maxTTL:
-                  description: Upper bound of the freshness of what is stored.
+                  description: The same as freshness.maxTTL.
                   maxLength: 64
                   pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
                   type: string
+                key:
+                  description: Which requests have one answer.
+                  type: object
+                  properties:
+                    query:
+                      description: The part that the query string has in the key.
+                      x-kubernetes-validations:
+                        - rule: has(self.names) == (has(self.mode) && self.mode in ['Include', 'Exclude'])
+                          message: names must be given for mode Include and Exclude, and for no other
+                      type: object
+                      properties:
+                        mode:
+                          description: "Which query parameters make a difference: Include only those named, Exclude all but those named.
+                            All when omitted."
+                          type: string
+                          enum:
+                            - All
+                            - None
+                            - Include
+                            - Exclude
+                        names:
+                          description: Names of parameters; one that ends with * stands for all that begin so.
+                          maxItems: 64
+                          x-kubernetes-list-type: atomic
+                          type: array
+                          items:
+                            minLength: 1
+                            maxLength: 256
+                            type: string
+                        sort:
+                          description: Whether the order of the parameters makes no difference.
+                          type: boolean
+                    headers:
+                      description: "Request headers in the key. Omitted: inherited; empty: none."
+                      maxItems: 64
+                      x-kubernetes-list-type: atomic
+                      type: array
+                      items:
+                        minLength: 1
+                        maxLength: 256
+                        pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                        type: string
+                    cookies:
+                      description: "Cookies in the key, each by its name. Omitted: inherited; empty: none."
+                      maxItems: 64
+                      x-kubernetes-list-type: atomic
+                      type: array
+                      items:
+                        minLength: 1
+                        maxLength: 256
+                        type: string
+                    vary:
+                      description: "Ignore: of the request headers that Vary names only Accept-Encoding makes variants. Honor when
+                        omitted."
+                      type: string
+                      enum:
+                        - Honor
+                        - Ignore
                 freshness:
                   description: How long answers are fresh beyond what backends say.
                   type: object
                   properties:
+                    maxTTL:
+                      description: Upper bound of the freshness of what is stored.
+                      maxLength: 64
+                      pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
+                      type: string
+                    minTTL:
+                      description: Lower bound of the lifetime that good answers give themselves. Private, no-cache and no-store
+                        ones keep theirs.
+                      maxLength: 64
+                      pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
+                      type: string
                     defaultTTL:
                       description: Lifetime of good answers that give none. Errors, private and no-store answers are never stored by
                         it.
@@ -147,12 +225,154 @@ spec:
                       maxLength: 64
                       pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
                       type: string
+                    statusTTLs:
+                      description: 'Lifetime of answers with a status, whatever lifetime they give: {"404": 10s}. It counts before a
+                        negative cache.'
+                      maxProperties: 64
+                      x-kubernetes-validations:
+                        - rule: self.all(k, k.matches("^[2-5][0-9][0-9]$"))
+                          message: keys must be status codes from 200 to 599, in quotes
+                      type: object
+                      additionalProperties:
+                        maxLength: 64
+                        pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
+                        type: string
                     heuristicPercent:
-                      description: "Share of the time since Last-Modified for which an answer without a lifetime is fresh, a day at
-                        most. 0: none."
+                      description: Share of the time since Last-Modified for which an answer without a lifetime is fresh; when
+                        omitted 10, or 0 with a defaultTTL.
                       minimum: 0
                       maximum: 100
                       type: integer
+                    heuristicMax:
+                      description: Longest lifetime that comes from heuristicPercent; 1d when omitted.
+                      maxLength: 64
+                      pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
+                      type: string
+                stale:
+                  description: When expired answers are given (RFC 5861), unless must-revalidate and the like forbid it.
+                  type: object
+                  properties:
+                    whileRevalidate:
+                      description: How long an expired answer is still given while it is fetched anew, where the backend gives no
+                        stale-while-revalidate.
+                      maxLength: 64
+                      pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
+                      type: string
+                    ifError:
+                      description: How long an expired answer stands in for an error, where the backend gives no stale-if-error.
+                      maxLength: 64
+                      pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
+                      type: string
+                    ifErrorCodes:
+                      description: What is an error; 500, 502, 503 and 504 when omitted.
+                      maxItems: 32
+                      x-kubernetes-list-type: atomic
+                      type: array
+                      items:
+                        minimum: 400
+                        maximum: 599
+                        type: integer
+                    serveOnOriginDown:
+                      description: Whether an expired answer also stands in for a backend that cannot be reached; true when omitted.
+                      type: boolean
+                bypass:
+                  description: What the cache leaves to the backend.
+                  x-kubernetes-validations:
+                    - rule: has(self.allowFrom) == (has(self.requestCacheControl) && self.requestCacheControl == 'AllowFrom')
+                      message: allowFrom must be given for requestCacheControl AllowFrom, and for no other
+                  type: object
+                  properties:
+                    requestCacheControl:
+                      description: "Whether clients may reload with Cache-Control and Pragma: all, none, or those of allowFrom.
+                        Honor when omitted."
+                      type: string
+                      enum:
+                        - Honor
+                        - Ignore
+                        - AllowFrom
+                    allowFrom:
+                      description: Addresses of clients, such as 10.0.0.0/8.
+                      maxItems: 64
+                      x-kubernetes-list-type: atomic
+                      type: array
+                      items:
+                        minLength: 1
+                        maxLength: 64
+                        type: string
+                    cookies:
+                      description: Requests with one of these cookies are left to the backend; a name that ends with * stands for
+                        all that begin so.
+                      maxItems: 64
+                      x-kubernetes-list-type: atomic
+                      type: array
+                      items:
+                        minLength: 1
+                        maxLength: 256
+                        type: string
+                    headers:
+                      description: Requests with one of these headers are left to the backend.
+                      maxItems: 64
+                      x-kubernetes-list-type: atomic
+                      type: array
+                      items:
+                        minLength: 1
+                        maxLength: 256
+                        pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                        type: string
+                    setCookie:
+                      description: "Whether an answer that sets a cookie is for its client alone. Ignore: it is stored without the
+                        cookie, which only that client gets. Honor when omitted."
+                      type: string
+                      enum:
+                        - Honor
+                        - Ignore
+                collapse:
+                  description: Requests for one thing at the same time.
+                  type: object
+                  properties:
+                    mode:
+                      description: Whether requests that wait for the same response get it whole (basic), as it arrives
+                        (progressive), or do not wait (off).
+                      type: string
+                      enum:
+                        - basic
+                        - progressive
+                        - off
+                    waitTimeout:
+                      description: How long a request waits for another one's answer before it asks the backend itself; as long as
+                        for an answer of its own when omitted.
+                      maxLength: 64
+                      pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
+                      type: string
+                    hitForMissTTL:
+                      description: How long nobody waits for a key whose answer could not be stored; 5s when omitted.
+                      maxLength: 64
+                      pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
+                      type: string
+                limits:
+                  description: What is too large.
+                  type: object
+                  properties:
+                    maxObjectSize:
+                      description: Larger answers are not stored, nor parts of them. The cache's own max_object_size_bytes holds as
+                        well.
+                      maxLength: 32
+                      pattern: ^[0-9]+(\.[0-9]+)?(k|K|M|G|Ki|Mi|Gi)?$
+                      type: string
+                invalidation:
+                  description: What purges find answers by.
+                  type: object
+                  properties:
+                    tagHeaders:
+                      description: Response headers that name the tags of an answer; Cache-Tag and Surrogate-Key when omitted.
+                      maxItems: 64
+                      x-kubernetes-list-type: atomic
+                      type: array
+                      items:
+                        minLength: 1
+                        maxLength: 256
+                        pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                        type: string
                 timeSeries:
                   description: How range queries of a provider are stored.
                   type: object
@@ -168,20 +388,37 @@ spec:
                       maxLength: 64
                       pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
                       type: string
+                    retention:
+                      description: Points that are older are not stored; all are when omitted.
+                      maxLength: 64
+                      pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
+                      type: string
+                    servePartial:
+                      description: "With the backend down: answers with what is stored of a window, and a warning, instead of an
+                        error."
+                      type: boolean
+                    maxQueryRange:
+                      description: "Range queries over a longer time are refused with 400; 0s, or omitted: none."
+                      maxLength: 64
+                      pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
+                      type: string
+                    maxPoints:
+                      description: "Range queries with more steps are refused with 400; 0, or omitted: none."
+                      minimum: 0
+                      type: integer
                 timeout:
                   description: How long a backend may take to begin its answer; 0s is no limit. Timeouts of a route win.
                   maxLength: 64
                   pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
                   type: string
                 collapsedForwarding:
-                  description: Whether requests that wait for the same response get it whole (basic) or as it arrives
-                    (progressive).
+                  description: The same as collapse.mode.
                   type: string
                   enum:
                     - basic
                     - progressive
                 cacheKeyParams:
-                  description: 'Query parameters in the key. Omitted: inherited; empty: none; "*": all.'
+                  description: 'The same as key.query with mode Include; empty: None; "*": All.'
                   maxItems: 64
                   x-kubernetes-list-type: atomic
                   type: array
@@ -190,7 +427,7 @@ spec:
                     maxLength: 256
                     type: string
                 cacheKeyHeaders:
-                  description: "Request headers in the key. Omitted: inherited; empty: none."
+                  description: The same as key.headers.
                   maxItems: 64
                   x-kubernetes-list-type: atomic
                   type: array
@@ -219,11 +456,17 @@ spec:
                     maxLength: 4096
                     type: string
                 cors:
-                  description: Headers of cross-origin requests.
+                  description: Headers that tell browsers what pages of other origins may read.
+                  x-kubernetes-validations:
+                    - rule: "!has(self.headers) || !has(self.mode) || self.mode in ['merge', 'replace']"
+                      message: headers must only be given for mode merge and replace
+                    - rule: "!has(self.headers) || self.headers.all(k, k.matches('^[+-]?(?i:access-control-)'))"
+                      message: "headers must be Access-Control headers: others belong to responseHeaders"
                   type: object
                   properties:
                     mode:
-                      description: What becomes of the upstream's own CORS headers.
+                      description: "What becomes of the backend's own Access-Control headers: they stay, stay below those of
+                        headers, give way to them, or go. merge when omitted."
                       type: string
                       enum:
                         - preserve
@@ -231,7 +474,7 @@ spec:
                         - replace
                         - disable
                     headers:
-                      description: Response headers of cross-origin requests.
+                      description: Access-Control headers. Name sets, +Name appends, -Name removes.
                       maxProperties: 64
                       x-kubernetes-validations:
                         - rule: self.all(k, k.matches("^[A-Za-z0-9!#$%&'*+.^_`|~-]+$") && k.size() <= 256)
@@ -256,9 +499,9 @@ spec:
                     - lt
                     - hrw
                 loadBalancingKey:
-                  description: "What hrw hashes: client_ip, host, header:NAME, cookie:NAME or query:NAME."
+                  description: "What hrw hashes: client_ip, host, uri, header:NAME, cookie:NAME or query:NAME."
                   maxLength: 256
-                  pattern: ^(client_ip|host|(header|cookie|query):[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+)$
+                  pattern: ^(client_ip|host|uri|(header|cookie|query):[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+)$
                   type: string
                 sticky:
                   description: How a client is kept on one endpoint.
@@ -284,16 +527,27 @@ spec:
                   pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
                   type: string
                 stepAlignment:
-                  description: How the steps of range queries are aligned.
-                  minLength: 1
-                  maxLength: 253
+                  description: "What becomes of range queries that begin or end within a step: truncate answers from the step
+                    before to the last whole one, drop whole steps only, partial_start and partial_end keep
+                    the part at that end (of InfluxDB and ClickHouse), partial and off the whole window. off
+                    when omitted."
                   type: string
+                  enum:
+                    - truncate
+                    - drop
+                    - partial
+                    - partial_start
+                    - partial_end
+                    - off
                 resultHeader:
                   description: Whether clients see X-Trickster-Result; exposed when omitted.
                   type: string
                   enum:
                     - Expose
                     - Hide
+                explain:
+                  description: Whether X-Trickster-Result also says why, from which cache and under which key.
+                  type: boolean
               required:
                 - targetRefs
             status:

@@ -15,6 +15,13 @@ rules:
     verbs:
       - update
   - apiGroups:
+      - networking.k8s.io
+    resources:
+      - ingressclasses
+    verbs:
+      - list
+      - watch
+  - apiGroups:
       - trickstercache.org
     resources:
       - addresspools

@@ -27,7 +27,9 @@ rules:
       - trickstercache.org
     resources:
       - trickstercachepolicies
+      - trickstertrafficpolicies
       - addresspools
+      - cachepurges
     verbs:
       - list
       - watch
@@ -48,6 +50,22 @@ rules:
     verbs:
       - list
       - watch
+  - apiGroups:
+      - networking.k8s.io
+    resources:
+      - ingresses
+      - ingressclasses
+    verbs:
+      - list
+      - watch
+  - apiGroups:
+      - apiextensions.k8s.io
+    resources:
+      - customresourcedefinitions
+    resourceNames:
+      - gateways.gateway.networking.k8s.io
+    verbs:
+      - get
   - apiGroups:
       - gateway.envoyproxy.io
     resources:

@@ -44,12 +44,34 @@ rules:
       - trickstercache.org
     resources:
       - trickstercachepolicies
+      - trickstertrafficpolicies
     verbs:
       - get
   - apiGroups:
       - trickstercache.org
     resources:
       - trickstercachepolicies/status
+      - trickstertrafficpolicies/status
+      - cachepurges/status
+    verbs:
+      - update
+  - apiGroups:
+      - trickstercache.org
+    resources:
+      - cachepurges
+    verbs:
+      - get
+      - delete
+  - apiGroups:
+      - networking.k8s.io
+    resources:
+      - ingresses
+    verbs:
+      - get
+  - apiGroups:
+      - networking.k8s.io
+    resources:
+      - ingresses/status
     verbs:
       - update
   - apiGroups:

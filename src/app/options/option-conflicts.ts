@@ -21,7 +21,12 @@ export function optionConflicts({ kubernetes }: DecodedSections): readonly KeyPr
       'in_cluster and kubeconfig',
     ],
   ];
+  const stickySecret = {
+    key: 'kubernetes.defaults.sticky_secret',
+    problem: 'only a class can name a Secret; here it is sticky_secret_file, a file',
+  };
   return [
+    ...(Object.hasOwn(kubernetes.classParameters, 'sticky_secret') ? [stickySecret] : []),
     ...excluding.flatMap(([both, key, keys]) =>
       both ? [{ key, problem: `${keys} exclude each other` }] : [],
     ),

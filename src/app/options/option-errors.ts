@@ -1,18 +1,31 @@
 import { type TSchema, TypeGuard } from '@sinclair/typebox';
-import { type ValueError, ValueErrorType } from '@sinclair/typebox/value';
+import { Value, type ValueError, ValueErrorType, ValuePointer } from '@sinclair/typebox/value';
 
 import { nearest } from '../../util/nearest.js';
 import { isValueSchema, memberOf, type NameFacts } from './fields.js';
 
 /** One sentence for each faulty key: `mgmt.listen_prt: unknown key, did you mean listen_port?` */
-export function describeErrors(root: TSchema, errors: readonly ValueError[]): readonly string[] {
+export function describeErrors(root: TSchema, values: unknown): readonly string[] {
   const problems = new Map<string, string>();
-  for (const error of errors) {
-    // The first error of a place says what is wrong, the others what follows from it.
-    if (problems.has(error.path)) continue;
-    problems.set(error.path, `${placeOf(error.path)}: ${describe(root, error)}`);
+  for (const error of Value.Errors(root, values)) {
+    for (const path of placesOf(error, values)) {
+      // The first error of a place says what is wrong, the others what follows from it.
+      if (problems.has(path)) continue;
+      problems.set(path, `${placeOf(path)}: ${describe(root, { ...error, path })}`);
+    }
   }
   return [...problems.values()];
+}
+
+/** Of names that must not be, TypeBox reports the first one of a section only. */
+function placesOf({ type, path, schema }: ValueError, values: unknown): readonly string[] {
+  if (type !== ValueErrorType.ObjectAdditionalProperties || !TypeGuard.IsRecord(schema)) return [path];
+  const section = path.slice(0, path.lastIndexOf('/'));
+  const names = Object.keys(Object(ValuePointer.Get(values, section)) as object);
+  const patterns = Object.keys(schema.patternProperties).map((pattern) => new RegExp(pattern));
+  return names
+    .filter((name) => !patterns.some((pattern) => pattern.test(name)))
+    .map((name) => `${section}/${name.replaceAll('~', '~0').replaceAll('/', '~1')}`);
 }
 
 function placeOf(path: string): string {

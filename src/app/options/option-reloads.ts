@@ -3,7 +3,7 @@ import { debounceTime, map, merge, NEVER, type Observable } from 'rxjs';
 import { fileChanges } from '../../util/file-changes.js';
 import type { OptionsFile, OptionsState } from './options-file.js';
 
-const POLL_MS = 1_000;
+const POLL_MS = 2_000;
 /** A file that is written in place is empty for a moment. */
 const QUIET_MS = 100;
 

@@ -24,7 +24,7 @@ export function readOptionValues(
   // Defaults of defaults (a record whose default has members with defaults) take a second round.
   const given: unknown = Value.Default(OptionsSchema, overlaid(present, overrides));
   const values: unknown = Value.Default(OptionsSchema, given);
-  const problems = describeErrors(OptionsSchema, [...Value.Errors(OptionsSchema, values)]);
+  const problems = describeErrors(OptionsSchema, values);
   return isRecord(values) && problems.length === 0 ? { values } : { problems };
 }
 

@@ -2,6 +2,7 @@ import { Value } from '@sinclair/typebox/value';
 
 import { DEFAULT_CLASS_PARAMETERS, parseClassParameters } from '../../graph/nodes/class-parameters.js';
 import { OperatorError } from '../../util/errors.js';
+import { configuredNames } from './configured-names.js';
 import { optionConflicts } from './option-conflicts.js';
 import { type OptionValues, readOptionValues } from './option-values.js';
 import type { Options } from './options.js';
@@ -42,10 +43,9 @@ export function decodeOptions(
   values: OptionValues,
 ): { readonly options: Options } | { readonly problems: readonly KeyProblem[] } {
   const sections = Value.Decode(OptionsSchema, values);
-  const defaults = parseClassParameters(sections.kubernetes.classParameters, DEFAULT_CLASS_PARAMETERS, {
-    caches: new Set(Object.keys(sections.caches)),
-    negativeCaches: new Set(Object.keys(sections.negativeCaches)),
-  });
+  const { classParameters } = sections.kubernetes;
+  const names = configuredNames(sections);
+  const defaults = parseClassParameters(classParameters, DEFAULT_CLASS_PARAMETERS, names);
   const conflicts = optionConflicts(sections);
   if (defaults.ok && conflicts.length === 0) {
     return { options: { ...sections, classDefaults: defaults.parameters } };

@@ -1,18 +1,22 @@
 /**
  * The origin of the cases, run as the pod image `e2e-origin`. The query says how to answer:
- * `status=`, `delay=` (milliseconds), `cc=` (Cache-Control), `set=Name:value`. The body tells who
+ * `status=`, `delay=` (milliseconds), `cc=` (Cache-Control), `set=Name:value`; `always=` is the status of
+ * this and every further answer of the pod but that of `/ready`. The body tells who
  * answered, how often it was asked for this path, and the request's x-revision.
  */
 import { createServer } from 'node:http';
 import { hostname } from 'node:os';
 
 const served = new Map<string, number>();
+let usualStatus = 200;
 
 const server = createServer((request, response) => {
   const url = new URL(request.url ?? '/', 'http://origin');
   const count = (served.get(url.pathname) ?? 0) + 1;
   served.set(url.pathname, count);
   const query = url.searchParams;
+  usualStatus = Number(query.get('always') ?? usualStatus);
+  const status = url.pathname === '/ready' ? 200 : usualStatus;
   const headers: Record<string, string> = { 'content-type': 'application/json' };
   const cacheControl = query.get('cc');
   if (cacheControl !== null) headers['cache-control'] = cacheControl;
@@ -24,7 +28,7 @@ const server = createServer((request, response) => {
   const body = { pod: hostname(), path: request.url, host, revision, served: count };
   setTimeout(
     () => {
-      response.writeHead(Number(query.get('status') ?? 200), headers);
+      response.writeHead(Number(query.get('status') ?? status), headers);
       response.end(`${JSON.stringify(body)}\n`);
     },
     Number(query.get('delay') ?? 0),

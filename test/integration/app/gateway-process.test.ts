@@ -12,19 +12,8 @@ import { statusCommand } from '../../../src/cli/status-command.js';
 import { welcome } from '../../../src/cli/welcome.js';
 import type { PassOutcome } from '../../../src/aggregation/control-pass.js';
 import { METRICS } from '../../../src/telemetry/metrics-catalog.js';
+import { BASICS } from '../../support/basic-objects.js';
 import { freePort } from '../../support/free-port.js';
-
-const CLASS = `
-apiVersion: gateway.networking.k8s.io/v1
-kind: GatewayClass
-metadata: {name: trickster}
-spec: {controllerName: trickstercache.org/gateway-controller}
----
-apiVersion: trickstercache.org/v1alpha1
-kind: AddressPool
-metadata: {name: loopback}
-spec: {addresses: [127.0.0.1]}
-`;
 
 const gateway = (port: number): string => `
 apiVersion: gateway.networking.k8s.io/v1
@@ -104,7 +93,7 @@ describe('GatewayProcess on files', function () {
     directory = mkdtempSync(join(tmpdir(), 'gateway-'));
     [port, mgmtPort, originPort] = [await freePort(), await freePort(), await freePort()];
     metricsPort = await freePort();
-    writeFileSync(join(directory, 'class.yaml'), CLASS);
+    writeFileSync(join(directory, 'class.yaml'), BASICS);
     writeFileSync(join(directory, 'gateway.yaml'), gateway(port));
     writeFileSync(join(directory, 'route.yaml'), route(originPort, 'first'));
     outcomes = [];
@@ -271,10 +260,14 @@ spec:
     const NOT_HERE: readonly (keyof typeof METRICS)[] = [
       // There is no API server,
       ...(['watchEvents', 'relists', 'watchErrors', 'statusWrites', 'statusWriteFailures'] as const),
-      // no TLS,
-      'certificateExpiration',
+      ...(['statusWriteConflicts', 'gatewayApiAvailable'] as const),
+      // no TLS, no route that caches and nothing below memory,
+      ...(['certificateExpiration', 'cacheRequests', 'cacheOperations', 'cacheOperationBytes'] as const),
+      // no backend that is probed, or balanced by load,
+      ...(['memberInFlight', 'memberAvailable', 'memberEjections'] as const),
+      ...(['poolAdmitsFailing', 'probeLatency'] as const),
       // no configuration file that was changed, and nothing went wrong.
-      ...(['configRestartRequired', 'workerRestarts', 'reconcileErrors'] as const),
+      ...(['configRestartRequired', 'workerRestarts', 'reconcileErrors', 'tracingSpans'] as const),
     ];
     await ask();
     let text = '';

@@ -9,43 +9,10 @@ import { GatewayProcess } from '../../../src/app/gateway-process.js';
 import { optionReloads } from '../../../src/app/options/option-reloads.js';
 import { OptionsFile } from '../../../src/app/options/options-file.js';
 import { statusCommand } from '../../../src/cli/status-command.js';
+import { siteOn } from '../../support/basic-objects.js';
 import { freePorts } from '../../support/free-ports.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
 import { until } from '../../support/until.js';
-
-const objects = (port: number, origin: number): string => `
-apiVersion: gateway.networking.k8s.io/v1
-kind: GatewayClass
-metadata: {name: trickster}
-spec: {controllerName: trickstercache.org/gateway-controller}
----
-apiVersion: trickstercache.org/v1alpha1
-kind: AddressPool
-metadata: {name: loopback}
-spec: {addresses: [127.0.0.1]}
----
-apiVersion: gateway.networking.k8s.io/v1
-kind: Gateway
-metadata: {name: gw, namespace: shop}
-spec:
-  gatewayClassName: trickster
-  listeners: [{name: http, port: ${String(port)}, protocol: HTTP}]
----
-apiVersion: gateway.networking.k8s.io/v1
-kind: HTTPRoute
-metadata: {name: web, namespace: shop}
-spec:
-  parentRefs: [{name: gw}]
-  rules: [{backendRefs: [{name: web, port: 80}]}]
----
-apiVersion: v1
-kind: Service
-metadata:
-  name: web
-  namespace: shop
-  annotations: {trickstercache.org/endpoint: "127.0.0.1:${String(origin)}"}
-spec: {ports: [{port: 80}]}
-`;
 
 describe('the configuration file of a running gateway', function () {
   this.timeout(30_000);
@@ -93,7 +60,7 @@ ${more}`,
     directory = new TemporaryDirectory();
     const [http = 0, mgmt = 0, metrics = 0, origin = 0] = await freePorts(4);
     ports = { http, mgmt, metrics, origin };
-    directory.write('objects/all.yaml', objects(http, origin));
+    directory.write('objects/all.yaml', siteOn(http, origin));
     mount('engine: {workers: 1}');
     symlinkSync('..data/config.yaml', directory.at('config.yaml'));
     const file = new OptionsFile(directory.at('config.yaml'), {});

@@ -35,7 +35,12 @@ const allowed = new Set(
     ),
 );
 
-const VERBS: Readonly<Record<string, string>> = { POST: 'create', PUT: 'update', PATCH: 'patch' };
+const VERBS: Readonly<Record<string, string>> = {
+  POST: 'create',
+  PUT: 'update',
+  PATCH: 'patch',
+  DELETE: 'delete',
+};
 
 /** What RBAC calls a request; undefined for discovery and for questions about oneself, which everybody may ask. */
 function permissionFor({ method, path, query }: SeenRequest): string | undefined {
@@ -61,6 +66,11 @@ kind: TricksterCachePolicy
 metadata: {name: cache}
 spec: {targetRefs: [{kind: HTTPRoute, name: more}], handler: proxycache}
 ---
+apiVersion: trickstercache.org/v1alpha1
+kind: TricksterTrafficPolicy
+metadata: {name: access}
+spec: {targetRefs: [{kind: HTTPRoute, name: more}], ipACL: {allow: [127.0.0.0/8]}}
+---
 `;
 
 const WITH_STATUS: readonly (readonly [Kind, string])[] = [
@@ -75,6 +85,7 @@ const WITH_STATUS: readonly (readonly [Kind, string])[] = [
   ['BackendTLSPolicy', 'backend'],
   ['XBackendTrafficPolicy', 'traffic'],
   ['TricksterCachePolicy', 'cache'],
+  ['TricksterTrafficPolicy', 'access'],
 ];
 
 describe('config/rbac', function () {

@@ -10,6 +10,7 @@ import { parseOptions } from '../../../src/app/options/parse-options.js';
 import { TestAuthority } from '../../support/certificates.js';
 import { echo, StreamOrigin, StreamPeer } from '../../support/engine/stream-peer.js';
 import { UdpPeer } from '../../support/engine/udp-peer.js';
+import { BASIC_OBJECTS } from '../../support/basic-objects.js';
 import { freePort } from '../../support/free-port.js';
 import { until } from '../../support/until.js';
 
@@ -137,18 +138,7 @@ function objects(
     rules: [{ backendRefs: [{ name, port: 80 }] }],
   });
   return [
-    {
-      apiVersion: `${gateway}/v1`,
-      kind: 'GatewayClass',
-      metadata: { name: 'trickster' },
-      spec: { controllerName: 'trickstercache.org/gateway-controller' },
-    },
-    {
-      apiVersion: 'trickstercache.org/v1alpha1',
-      kind: 'AddressPool',
-      metadata: { name: 'loopback' },
-      spec: { addresses: ['127.0.0.1'] },
-    },
+    ...BASIC_OBJECTS,
     {
       apiVersion: 'v1',
       kind: 'Secret',

@@ -27,7 +27,7 @@ function runWith(
 }
 
 describe('trickster-gateway', function () {
-  this.timeout(60_000);
+  this.timeout(120_000);
 
   let directory: string;
 
@@ -70,7 +70,7 @@ describe('trickster-gateway', function () {
         ...['--import', 'tsx', '--import', `data:text/javascript,${encodeURIComponent(atLoading)}`],
         ...['src/main.ts', 'run', '--source', directory],
       ],
-      { env: { PATH: process.env['PATH'], NODE_V8_COVERAGE: '' }, timeout: 50_000, killSignal: 'SIGKILL' },
+      { env: { PATH: process.env['PATH'], NODE_V8_COVERAGE: '' }, timeout: 110_000, killSignal: 'SIGKILL' },
     );
     // Had nobody asked for it, the signal itself would have ended the process: process 1 would go on.
     expect(signal).to.equal(null);

@@ -11,19 +11,10 @@ import { textAt } from '../../../src/kube/json.js';
 import { apiVersionOf, objectPath } from '../../../src/kube/resource-path.js';
 import { configFor } from '../kube/connect.js';
 import { FakeApiServer } from '../fake-api-server.js';
+import { BASICS } from '../basic-objects.js';
 import { freePort } from '../free-port.js';
 
-const BASICS = `
-apiVersion: gateway.networking.k8s.io/v1
-kind: GatewayClass
-metadata: {name: trickster}
-spec: {controllerName: trickstercache.org/gateway-controller}
----
-apiVersion: trickstercache.org/v1alpha1
-kind: AddressPool
-metadata: {name: loopback}
-spec: {addresses: [127.0.0.1]}
----
+const NAMESPACE = `---
 apiVersion: v1
 kind: Namespace
 metadata: {name: shop}
@@ -38,20 +29,23 @@ export class ClusterGateway {
   readonly #replicas: Replica[] = [];
   readonly #directory: string;
 
-  private constructor(api: FakeApiServer, directory: string) {
+  readonly #kubernetes: object;
+
+  private constructor(api: FakeApiServer, directory: string, kubernetes: object) {
     this.api = api;
+    this.#kubernetes = kubernetes;
     this.#directory = directory;
   }
 
-  /** Resolves when the objects are served. */
-  static async start(yaml: string): Promise<ClusterGateway> {
+  /** Resolves when the objects are served. `kubernetes`: more of that section of the configuration file. */
+  static async start(yaml: string, kubernetes: object = {}): Promise<ClusterGateway> {
     const api = await FakeApiServer.start();
     for (const { group, versions, plural } of KINDS) {
       const apiVersion = apiVersionOf({ group, version: versions[0] ?? '' });
       api.served.set(apiVersion, [...(api.served.get(apiVersion) ?? []), plural]);
     }
-    const gateway = new ClusterGateway(api, mkdtempSync(join(tmpdir(), 'cluster-gateway-')));
-    gateway.apply(BASICS + yaml);
+    const gateway = new ClusterGateway(api, mkdtempSync(join(tmpdir(), 'cluster-gateway-')), kubernetes);
+    gateway.apply(BASICS + NAMESPACE + yaml);
     const first = await gateway.addReplica();
     while (!(await first.answer()).startsWith('200')) await first.moment();
     return gateway;
@@ -64,8 +58,9 @@ export class ClusterGateway {
       join(this.#directory, name),
     );
     writeFileSync(kubeconfig ?? '', configFor(this.api.url).exportConfig());
-    writeFileSync(config ?? '', configuration(port));
-    const replica = new Replica(port, ['--config', config ?? '', '--kubeconfig', kubeconfig ?? '']);
+    writeFileSync(config ?? '', configuration(port, this.#kubernetes));
+    const name = `replica-${String(this.#replicas.length + 1)}`;
+    const replica = new Replica({ port, name }, ['--config', config ?? '', '--kubeconfig', kubeconfig ?? '']);
     this.#replicas.push(replica);
     return replica;
   }
@@ -97,12 +92,12 @@ class Replica {
   readonly #port: number;
   readonly #process: ChildProcess;
 
-  constructor(port: number, flags: readonly string[]) {
+  constructor({ port, name }: { readonly port: number; readonly name: string }, flags: readonly string[]) {
     this.#port = port;
     this.#process = spawn(process.execPath, ['--import', 'tsx', 'src/main.ts', 'run', ...flags], {
       stdio: ['ignore', 'inherit', 'inherit'],
       // What another loader makes of the same files cannot be merged into the coverage of this process.
-      env: { PATH: process.env['PATH'], NODE_V8_COVERAGE: '' },
+      env: { PATH: process.env['PATH'], NODE_V8_COVERAGE: '', POD_NAME: name },
     });
   }
 
@@ -127,9 +122,9 @@ class Replica {
   }
 }
 
-function configuration(managementPort: number): string {
+function configuration(managementPort: number, kubernetes: object): string {
   return stringify({
-    kubernetes: { defaults: { addressing: 'pool' } },
+    kubernetes: { defaults: { addressing: 'pool' }, ...kubernetes },
     mgmt: { listen_port: managementPort },
     metrics: { listen_address: '127.0.0.1', listen_port: 0 },
     logging: { log_level: 'error' },

@@ -32,10 +32,16 @@ export const accessLogSection = section(
       isLive: true,
       meaning: 'share of the requests that are logged, 0 to 1',
     }),
+    users: value(readFlag, {
+      default: false,
+      isLive: true,
+      meaning: 'lines have the name of who has signed in ([authentication](authentication.md))',
+    }),
   },
   (given): AccessLogOptions => ({
     enabled: given.enabled,
     format: given.format,
     sampleRate: given.sample_rate,
+    users: given.users,
   }),
 );

@@ -1,15 +1,20 @@
 import { Type } from '@sinclair/typebox';
 
+import type { TierOptions } from '../../../engine/cache/tiers/tier-options.js';
 import { processLimits } from '../../../util/process-limits.js';
 import { defaultCacheBytes } from '../../default-sizes.js';
 import { named, section, value } from '../fields.js';
 import { oneOf, readDuration, sizeFrom } from '../readers.js';
+import { filesystemSection, indexSection } from './filesystem.js';
+import { redisSection } from './redis.js';
 
 /** A cache that policies and classes name. */
 export interface CacheOptions {
   /** Of the whole process. */
   readonly maxSizeBytes: number;
   readonly maxObjectSizeBytes: number;
+  /** Below memory. */
+  readonly tier?: TierOptions;
 }
 
 const memorySection = section(
@@ -26,15 +31,27 @@ const memorySection = section(
 
 const cacheSection = section(
   {
-    provider: value(oneOf(['memory']), { default: 'memory', meaning: 'the only one so far' }),
+    provider: value(oneOf(['memory', 'filesystem', 'redis']), {
+      default: 'memory',
+      meaning:
+        'where responses are kept besides memory, which is always in front ([caching](caching.md#keep-it-over-restarts))',
+    }),
     memory: memorySection,
+    filesystem: filesystemSection,
+    index: indexSection,
+    redis: redisSection,
     max_object_size_bytes: value(sizeFrom(0), {
       default: 8_388_608,
       meaning:
         'larger responses are streamed and not stored; of those that clients want ranges of, the parts are',
     }),
   },
-  (given): CacheOptions => ({ ...given.memory, maxObjectSizeBytes: given.max_object_size_bytes }),
+  ({ provider, memory, filesystem, index, redis, max_object_size_bytes }): CacheOptions => ({
+    ...memory,
+    maxObjectSizeBytes: max_object_size_bytes,
+    ...(provider === 'filesystem' && { tier: { ...filesystem, ...index } }),
+    ...(provider === 'redis' && { tier: redis }),
+  }),
 );
 
 export const cachesSection = named(cacheSection, { named: 'name', default: { default: {} } });

@@ -2,12 +2,16 @@ import { Type } from '@sinclair/typebox';
 
 import { list, named, section, value } from '../fields.js';
 import { readDuration, readFlag, readName, type Reader } from '../readers.js';
+import { type IngressOptions, ingressSection } from './ingress.js';
 import { leaderElectionSection, type LeaderElectionOptions } from './leader-election.js';
 
 export interface KubernetesOptions {
   readonly connection: { readonly inCluster?: boolean; readonly kubeconfig?: string };
   /** `spec.controllerName` of the GatewayClasses that are ours. */
   readonly controllerName: string;
+  /** Only Ingresses of this class are served. */
+  readonly ingressClass?: string;
+  readonly ingress: IngressOptions;
   readonly watchNamespaces?: readonly string[];
   readonly namespaceSelector?: Readonly<Record<string, string>>;
   readonly resyncMs: number;
@@ -62,8 +66,17 @@ export const kubernetesSection = section(
     connection: connectionSection,
     gateway_class_controller_name: value(readControllerName, {
       default: 'trickstercache.org/gateway-controller',
-      meaning: '`spec.controllerName` of the GatewayClasses that are ours',
+      meaning:
+        '`spec.controllerName` of the GatewayClasses, and `spec.controller` of the IngressClasses, that are ours',
     }),
+    ingress_class: Type.Optional(
+      value(readName, {
+        otherwise: 'each of the controller',
+        meaning:
+          'the only class whose Ingresses are served, also where just the annotation `kubernetes.io/ingress.class` names it',
+      }),
+    ),
+    ingress: ingressSection,
     watch_namespaces: Type.Optional(
       list(value(readName, { meaning: '' }), {
         minItems: 1,
@@ -103,6 +116,8 @@ export const kubernetesSection = section(
   }): KubernetesOptions => ({
     connection: given.connection,
     controllerName: given.gateway_class_controller_name,
+    ...(given.ingress_class !== undefined && { ingressClass: given.ingress_class }),
+    ingress: given.ingress,
     ...(given.watch_namespaces && { watchNamespaces: given.watch_namespaces }),
     ...(given.namespace_selector && { namespaceSelector: given.namespace_selector }),
     resyncMs: given.resync_interval,

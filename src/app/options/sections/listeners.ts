@@ -31,6 +31,16 @@ const listenerSection = section(
       meaning:
         'WebSockets, answers that have begun (such as server-sent events) and TCP connections end after so long without a byte; `0s` is no limit. Peers that are gone are noticed without it',
     }),
+    udp_sessions_limit: value(integerWithin(1, 1_000_000), {
+      default: 1024,
+      meaning:
+        'clients of a UDPRoute that a worker knows at a time, each with a socket of its own; one more ends a [session](streams.md#udp) that is quiet',
+    }),
+    udp_idle_timeout: value(readTimeLimit, {
+      default: '60s',
+      meaning:
+        'such a session ends after so long without a datagram; `0s` is no limit. A few seconds are enough for DNS',
+    }),
     max_request_body_size_bytes: value(sizeFrom(-1), {
       default: 10_485_760,
       meaning: 'larger bodies are 413; -1 is no limit',
@@ -49,6 +59,8 @@ const listenerSection = section(
     readHeaderTimeoutMs: given.read_header_timeout,
     keepAliveTimeoutMs: given.keep_alive_timeout,
     streamIdleTimeoutMs: given.stream_idle_timeout,
+    udpSessionsLimit: given.udp_sessions_limit,
+    udpIdleTimeoutMs: given.udp_idle_timeout,
     maxRequestBodyBytes: given.max_request_body_size_bytes,
     proxyProtocol: given.proxy_protocol,
     trustedProxies: given.trusted_proxies,

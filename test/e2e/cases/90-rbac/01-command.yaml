@@ -1,6 +1,7 @@
-# Comes last: it judges what the product asked for in all the other cases. Session keys are changed once a month, and an
-# XBackendTrafficPolicy is read only when somebody else has written its status in between.
+# Comes last: it judges what the product asked for in all the other cases. Session keys are changed once a month, and some
+# policies are read only when somebody else has written their status in between.
 commands:
   - run: >-
       rbac-use "$STATE/logs/audit.log" trickster-gateway trickster-gateway
       'update secrets (core)' 'get xbackendtrafficpolicies (gateway.networking.x-k8s.io)'
+      'get cachepurges (trickstercache.org)' 'get trickstertrafficpolicies (trickstercache.org)'

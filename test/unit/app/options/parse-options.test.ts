@@ -9,10 +9,13 @@ describe('parseOptions', () => {
     expect(options.management).to.deep.equal({
       address: '127.0.0.1',
       port: 8484,
+      tokenFile: undefined,
+      kubernetesTokens: false,
       shutdownDelayMs: 0,
       drainTimeoutMs: 30_000,
     });
     expect(options.caches['default']?.maxSizeBytes).to.equal(512 * 1024 * 1024);
+    expect(options.purge.tagFields).to.deep.equal(['cache-tag', 'surrogate-key']);
     expect(options.listeners['default']).to.deep.equal(DEFAULT_LISTENER_SETTINGS);
   });
 
@@ -79,6 +82,11 @@ describe('parseOptions', () => {
       `negative_caches: {main: {"${status}": 1s}}`,
       [`negative_caches.main.${status}: unknown key (must be a status from 300 to 599, such as 404)`],
     ]),
+    [
+      'every name of a section that must not be',
+      'negative_caches: {main: {"a/b": 1s, 404: 1s, abc: 1s}}',
+      ['negative_caches.main.a/b: unknown key', 'negative_caches.main.abc: unknown key'],
+    ],
     [
       'a size that is none, with an example',
       'caches: {default: {memory: {max_size_bytes: 10m}}}',

@@ -1,0 +1,23 @@
+import { registerHooks } from 'node:module';
+
+/** Where the configuration of the Kubernetes client takes all models of the API from. */
+const CONFIGURATION = '/@kubernetes/client-node/dist/config.js';
+const MODELS = './gen/index.js';
+
+/**
+ * Loads a module that reads the configuration of the API client. The library brings a thousand models with it, which take
+ * 45 MB and most of a second; here objects are plain data, so its configuration gets only the two parts that it names.
+ */
+export async function loadClientOf<T>(load: () => Promise<T>): Promise<T> {
+  const hooks = registerHooks({
+    resolve: (specifier, context, nextResolve) =>
+      specifier === MODELS && context.parentURL?.endsWith(CONFIGURATION) === true
+        ? nextResolve('./client-models.js', { ...context, parentURL: import.meta.url })
+        : nextResolve(specifier, context),
+  });
+  try {
+    return await load();
+  } finally {
+    hooks.deregister();
+  }
+}

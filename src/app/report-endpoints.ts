@@ -1,0 +1,90 @@
+import type { Registry } from 'prom-client';
+
+import type { EndpointHealth, UpstreamHealth, WatchedBackends } from '../ir/endpoint-health.js';
+import { backendNameOf } from '../ir/upstream.js';
+import type { Logger } from '../telemetry/logger.js';
+import { METRICS } from '../telemetry/metrics-catalog.js';
+import { registerAtScrape, type Series } from '../telemetry/scraped-metric.js';
+
+export function registerEndpoints(registry: Registry, watched: Omit<WatchedBackends, 'onChange'>): void {
+  const perEndpoint = (read: (health: EndpointHealth) => number): readonly Series[] =>
+    watched.endpoints.map((health) => ({ labels: labelsOf(health), value: read(health) }));
+  registerAtScrape(registry, METRICS.memberInFlight, () => perEndpoint(({ inFlight }) => inFlight));
+  registerAtScrape(registry, METRICS.memberAvailable, () =>
+    perEndpoint(({ problem }) => (problem === undefined ? 1 : 0)),
+  );
+  registerAtScrape(registry, METRICS.memberEjections, () => perEndpoint(({ ejections }) => ejections));
+  registerAtScrape(registry, METRICS.poolAdmitsFailing, () =>
+    watched.impaired.map(({ upstream, isPanic }) => ({
+      labels: { backend: backendNameOf(upstream) },
+      value: isPanic ? 1 : 0,
+    })),
+  );
+}
+
+function labelsOf({ upstream, endpoint }: EndpointHealth): Record<string, string> {
+  return { backend: backendNameOf(upstream), endpoint };
+}
+
+/** Says once when an endpoint is out and when it is back; to be called when something has changed. */
+export class EndpointLog {
+  readonly #logger: Logger;
+  #out: ReadonlyMap<string, EndpointHealth> = new Map();
+  #panicking: ReadonlySet<string> = new Set();
+
+  constructor(logger: Logger) {
+    this.#logger = logger;
+  }
+
+  update(impaired: readonly UpstreamHealth[]): void {
+    const out = new Map(impaired.flatMap((one) => one.out.map((health) => [idOf(health), health] as const)));
+    for (const [id, health] of out) {
+      const { problem, backInMs } = health;
+      const again = backInMs === undefined ? {} : { againInSeconds: Math.ceil(backInMs / 1_000) };
+      if (!this.#out.has(id))
+        this.#logger.warn({ ...labelsOf(health), problem, ...again }, 'endpoint is out');
+    }
+    for (const [id, health] of this.#out)
+      if (!out.has(id)) this.#logger.info(labelsOf(health), 'endpoint is back');
+    this.#out = out;
+    this.#updatePanic(new Set(impaired.filter(({ isPanic }) => isPanic).map(({ upstream }) => upstream)));
+  }
+
+  #updatePanic(panicking: ReadonlySet<string>): void {
+    for (const upstream of panicking) {
+      if (!this.#panicking.has(upstream))
+        this.#logger.error(
+          { backend: backendNameOf(upstream) },
+          'too few endpoints of the backend are well, all of them get requests',
+        );
+    }
+    for (const upstream of this.#panicking)
+      if (!panicking.has(upstream))
+        this.#logger.info(
+          { backend: backendNameOf(upstream) },
+          'enough endpoints of the backend are well again',
+        );
+    this.#panicking = panicking;
+  }
+}
+
+function idOf({ upstream, endpoint }: EndpointHealth): string {
+  return `${upstream}|${endpoint}`;
+}
+
+/** For people who look at the status of the process. */
+export function describeImpaired({ upstream, endpoints, out, isPanic }: UpstreamHealth): readonly string[] {
+  const backend = backendNameOf(upstream);
+  const lines = out.map(({ endpoint, problem = '', backInMs }) => {
+    const again = backInMs === undefined ? '' : `; tried again in ${String(Math.ceil(backInMs / 1_000))} s`;
+    return `endpoint ${endpoint} of ${backend} gets no requests: ${problem}${again}`;
+  });
+  return isPanic
+    ? [
+        `${backend}: ${String(out.length)} of ${String(endpoints)} endpoints are not well, so all of them get requests`,
+        ...out.map(
+          ({ endpoint, problem = '' }) => `endpoint ${endpoint} of ${backend} is not well: ${problem}`,
+        ),
+      ]
+    : lines;
+}

@@ -1,0 +1,87 @@
+import { createHash, timingSafeEqual } from 'node:crypto';
+import { readFile } from 'node:fs/promises';
+
+/** Who asks for a change, or why it is not made. */
+export type Admission =
+  { readonly caller: string } | { readonly status: 401 | 403 | 503; readonly reason: string };
+
+/** Decides who may change something by the management port. */
+export interface ActionGate {
+  /** `namespace`: what the change is limited to. */
+  admit(authorization: string | undefined, namespace: string | undefined): Promise<Admission>;
+}
+
+/** Asks the cluster whose token it is, and what that user may do. Rejects when it cannot be asked. */
+export interface TokenReviewer {
+  review(token: string, namespace: string | undefined): Promise<Admission>;
+}
+
+export interface TokenGateOptions {
+  /** A token in each line; who has one may do everything. */
+  readonly tokenFile: string | undefined;
+  readonly reviewer: TokenReviewer | undefined;
+}
+
+const OFF =
+  'changes are off: mgmt.token_file or mgmt.kubernetes_tokens in the configuration file turns them on';
+
+/** The API server is not to be flooded with tokens that anybody makes up. */
+const MOST_REVIEWS = 8;
+
+/** Lets nobody in unless a token proves it. Whatever fails on the way counts as no. */
+export class TokenGate implements ActionGate {
+  readonly #options: TokenGateOptions;
+  #reviews = 0;
+
+  constructor(options: TokenGateOptions) {
+    this.#options = options;
+  }
+
+  async admit(authorization: string | undefined, namespace: string | undefined): Promise<Admission> {
+    const { tokenFile, reviewer } = this.#options;
+    if (tokenFile === undefined && !reviewer) return { status: 403, reason: OFF };
+    const [, token] = /^bearer +(\S+)$/i.exec(authorization ?? '') ?? [];
+    if (token === undefined) return { status: 401, reason: 'a token is needed: Authorization: Bearer …' };
+    const known = tokenFile === undefined ? [] : await readTokens(tokenFile);
+    if (known?.some((each) => isSame(each, token)) === true) return { caller: 'token file' };
+    if (reviewer) return this.#ask(reviewer, token, namespace);
+    return known
+      ? { status: 401, reason: 'the token is not the right one' }
+      : { status: 503, reason: 'mgmt.token_file cannot be read, so nobody is let in' };
+  }
+
+  async #ask(reviewer: TokenReviewer, token: string, namespace: string | undefined): Promise<Admission> {
+    if (this.#reviews >= MOST_REVIEWS) return { status: 503, reason: 'too many ask at once, try again' };
+    this.#reviews++;
+    try {
+      return await reviewer.review(token, namespace);
+    } catch {
+      // Its words may be about the request, which has the token in it.
+      return { status: 503, reason: 'the API server cannot be asked about the token, so nobody is let in' };
+    } finally {
+      this.#reviews--;
+    }
+  }
+}
+
+/** Read each time, so that a new Secret counts at once. Undefined: it cannot be read. */
+async function readTokens(file: string): Promise<readonly string[] | undefined> {
+  try {
+    const text = await readFile(file, 'utf8');
+    return text
+      .split('\n')
+      .map((line) => line.trim())
+      .filter((line) => line !== '');
+  } catch {
+    return undefined;
+  }
+}
+
+/** In a time that says nothing about where they differ, nor about their length. */
+function isSame(one: string, other: string): boolean {
+  return timingSafeEqual(digestOf(one), digestOf(other));
+}
+
+function digestOf(text: string): Buffer {
+  return createHash('sha256').update(text).digest();
+}

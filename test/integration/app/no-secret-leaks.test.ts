@@ -1,0 +1,226 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { expect } from 'chai';
+import { stringify } from 'yaml';
+
+import { TestAuthority } from '../../support/certificates.js';
+import { BASIC_OBJECTS } from '../../support/basic-objects.js';
+import { freePort } from '../../support/free-port.js';
+import { until } from '../../support/until.js';
+
+/** Secrets that nobody may see again, each with where it is given. */
+const SECRETS = {
+  'a password of the configuration file': 'canary-configured-password',
+  'a password of Redis': 'canary-redis-password',
+  'a header for a service that is asked': 'canary-set-header',
+  'a header for a collector of traces': 'canary-trace-header',
+  'a hash in a Secret': '$2b$04$canaryCanaryCanaryCanarOKxGnUYyQ0f1Q9GWYbT2m3i1xGz5ca',
+  'a password that a client sends': 'canary-sent-password',
+  'a token that a client sends': 'canary-sent-token',
+  'a token in a query': 'canary-query-token',
+} as const;
+
+describe('invariant 9: no secret appears', function () {
+  this.timeout(120_000);
+
+  const directory = mkdtempSync(join(tmpdir(), 'secrets-'));
+  const certificate = new TestAuthority().server(['shop.test']);
+  /** All that the process and its clients have been told, by who has said it. */
+  const heard = new Map<string, string>();
+  let gateway: ChildProcess;
+  let ended: Promise<unknown>;
+
+  const hear = (who: string, text: string): void => void heard.set(who, (heard.get(who) ?? '') + text);
+
+  async function ask(who: string, url: string, headers: Record<string, string> = {}): Promise<number> {
+    const response = await fetch(url, { headers, redirect: 'manual' });
+    hear(who, `${JSON.stringify([...response.headers])}${await response.text()}`);
+    return response.status;
+  }
+
+  function objects(port: number, tlsPort: number, origin: number): readonly object[] {
+    const metadata = (name: string) => ({ name, namespace: 'shop' });
+    const policy = (name: string, spec: object) => ({
+      apiVersion: 'trickstercache.org/v1alpha1',
+      kind: 'TricksterTrafficPolicy',
+      metadata: metadata(name),
+      spec: { targetRefs: [{ kind: 'HTTPRoute', name: 'web', sectionName: name }], authentication: spec },
+    });
+    const rule = (name: string) => ({
+      name,
+      matches: [{ path: { value: `/${name}` } }],
+      backendRefs: [{ name: 'web', port: 80 }],
+    });
+    const base64 = (text: string): string => Buffer.from(text).toString('base64');
+    return [
+      ...BASIC_OBJECTS,
+      {
+        apiVersion: 'gateway.networking.k8s.io/v1',
+        kind: 'Gateway',
+        metadata: metadata('edge'),
+        spec: {
+          gatewayClassName: 'trickster',
+          listeners: [
+            { name: 'http', port, protocol: 'HTTP' },
+            {
+              name: 'https',
+              port: tlsPort,
+              protocol: 'HTTPS',
+              tls: { certificateRefs: [{ name: 'certificate' }] },
+            },
+          ],
+        },
+      },
+      {
+        apiVersion: 'gateway.networking.k8s.io/v1',
+        kind: 'HTTPRoute',
+        metadata: metadata('web'),
+        spec: { parentRefs: [{ name: 'edge' }], rules: ['users', 'tokens', 'service'].map(rule) },
+      },
+      {
+        apiVersion: 'v1',
+        kind: 'Service',
+        metadata: {
+          ...metadata('web'),
+          annotations: { 'trickstercache.org/endpoint': `127.0.0.1:${String(origin)}` },
+        },
+        spec: { ports: [{ port: 80 }] },
+      },
+      {
+        apiVersion: 'v1',
+        kind: 'Secret',
+        metadata: metadata('certificate'),
+        type: 'kubernetes.io/tls',
+        data: { 'tls.crt': base64(certificate.certificate), 'tls.key': base64(certificate.privateKey) },
+      },
+      {
+        apiVersion: 'v1',
+        kind: 'Secret',
+        metadata: metadata('users'),
+        data: {
+          auth: base64(`alice:${SECRETS['a hash in a Secret']}\nbob:${SECRETS['a hash in a Secret']}x\n`),
+        },
+      },
+      policy('users', { basic: { usersFrom: { name: 'users' } } }),
+      policy('tokens', {
+        jwt: {
+          keys: { url: `https://127.0.0.1:${String(origin)}/` },
+          tokenFrom: ['header:Authorization', 'query:token'],
+        },
+      }),
+      policy('service', {
+        service: {
+          url: `https://127.0.0.1:${String(origin)}/`,
+          setHeaders: { 'X-Key': SECRETS['a header for a service that is asked'] },
+        },
+      }),
+    ];
+  }
+
+  before(async () => {
+    const [port, tlsPort, management, metrics, closed] = await Promise.all(
+      [1, 2, 3, 4, 5].map(() => freePort()),
+    );
+    const at = (on: number | undefined, path = ''): string => `http://127.0.0.1:${String(on)}${path}`;
+    const configuration = {
+      kubernetes: { defaults: { addressing: 'pool', authenticator_name: 'staff', tracing_name: 'spans' } },
+      mgmt: { listen_port: management },
+      metrics: { listen_address: '127.0.0.1', listen_port: metrics },
+      logging: { log_level: 'trace' },
+      access_log: { enabled: true, users: true },
+      engine: { workers: 1 },
+      caches: {
+        default: {
+          provider: 'redis',
+          redis: { endpoint: `127.0.0.1:${String(closed)}`, password: SECRETS['a password of Redis'] },
+        },
+      },
+      tracing: {
+        spans: {
+          provider: 'otlp',
+          endpoint: at(closed),
+          headers: { Authorization: SECRETS['a header for a collector of traces'] },
+        },
+      },
+      authenticators: {
+        staff: {
+          users: { carol: SECRETS['a password of the configuration file'] },
+          observe_only: true,
+        },
+      },
+    };
+    const file = join(directory, 'trickster.yaml');
+    writeFileSync(file, stringify(configuration));
+    const source = mkdtempSync(join(directory, 'objects-'));
+    // Nobody listens there: what is asked over the network fails, and is written about.
+    const written = objects(port ?? 0, tlsPort ?? 0, closed ?? 0).map((object) => stringify(object));
+    writeFileSync(join(source, 'all.yaml'), written.join('---\n'));
+    const flags = ['--import', 'tsx', 'src/main.ts', 'run', '--config', file, '--source', source];
+    gateway = spawn(process.execPath, flags, {
+      stdio: ['ignore', 'pipe', 'pipe'],
+      env: { PATH: process.env['PATH'], NODE_V8_COVERAGE: '' },
+    });
+    // When its outputs have been read to their ends.
+    ended = once(gateway, 'close');
+    for (const output of [gateway.stdout, gateway.stderr])
+      output?.setEncoding('utf8').on('data', (text: string) => {
+        hear('the log', text);
+      });
+    await until(
+      () =>
+        fetch(at(management, '/trickster/ready')).then(
+          ({ status }) => status === 200,
+          () => false,
+        ),
+      50,
+      100_000,
+    );
+
+    const password = SECRETS['a password that a client sends'];
+    const basic = { authorization: `Basic ${btoa(`alice:${password}`)}` };
+    const bearer = { authorization: `Bearer ${SECRETS['a token that a client sends']}` };
+    const query = `?token=${SECRETS['a token in a query']}`;
+    const statuses = [
+      await ask('an error page', at(port, '/users/'), basic),
+      await ask('an error page', at(port, '/tokens/'), bearer),
+      await ask('an error page', at(port, `/tokens/${query}`)),
+      await ask('an error page', at(port, '/service/'), bearer),
+      await ask('an error page', at(port, '/nowhere'), basic),
+    ];
+    expect(statuses).to.deep.equal([401, 401, 401, 503, 404]);
+    for (const path of ['config', 'certificates', 'status', 'problems'])
+      expect(await ask(path, at(management, `/trickster/${path}`))).to.equal(200);
+    const explained = new URLSearchParams({
+      url: at(port, '/users/'),
+      header: `authorization:${basic.authorization}`,
+    });
+    expect(await ask('explain', at(management, `/trickster/explain?${String(explained)}`))).to.equal(200);
+    expect(await ask('a metric', at(metrics, '/metrics'))).to.equal(200);
+    gateway.kill('SIGTERM');
+    await ended;
+  });
+
+  after(async () => {
+    gateway.kill('SIGKILL');
+    await ended;
+    rmSync(directory, { recursive: true });
+  });
+
+  const [, , key = ''] = certificate.privateKey.split('\n');
+  for (const [what, secret] of [...Object.entries(SECRETS), ['a private key', key] as const])
+    it(what, () => {
+      expect(secret).to.have.length.greaterThan(10);
+      for (const [who, text] of heard)
+        for (const form of [secret, btoa(secret).slice(0, -4), encodeURIComponent(secret)])
+          expect(text.includes(form), `${what} in ${who}`).to.equal(false);
+    });
+
+  it('though there is something to read', () => {
+    expect(heard.get('the log')).to.include('"path":"/tokens/"');
+    expect(heard.get('config')).to.include('redacted').and.to.include('authentication/shop/users');
+  });
+});

@@ -1,0 +1,49 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+
+import { expect } from 'chai';
+
+import { siteOn } from '../../support/basic-objects.js';
+import { freePort } from '../../support/free-port.js';
+import { TemporaryDirectory } from '../../support/temporary-directory.js';
+import { until } from '../../support/until.js';
+
+describe('The access log at the end of the process', function () {
+  this.timeout(60_000);
+
+  const directory = new TemporaryDirectory();
+
+  after(() => {
+    directory.remove();
+  });
+
+  it('has the last request', async () => {
+    const [port, origin, management, metrics] = await Promise.all([1, 2, 3, 4].map(() => freePort()));
+    const source = directory.write('site.yaml', siteOn(port ?? 0, origin ?? 0));
+    const config = directory.write(
+      'config.yaml',
+      `{mgmt: {listen_port: ${String(management)}}, metrics: {listen_port: ${String(metrics)}}, access_log: {enabled: true}}`,
+    );
+    const gateway = spawn(
+      process.execPath,
+      [...['--import', 'tsx', 'src/main.ts', 'run'], ...['--config', config, '--source', source]],
+      { stdio: ['ignore', 'pipe', 'inherit'], env: { PATH: process.env['PATH'], NODE_V8_COVERAGE: '' } },
+    );
+    const ended = once(gateway, 'close');
+    let log = '';
+    gateway.stdout.setEncoding('utf8').on('data', (text: string) => (log += text));
+    const statusOf = (path: string): Promise<number> =>
+      fetch(`http://127.0.0.1:${String(port)}${path}`).then(
+        ({ status }) => status,
+        () => 0,
+      );
+    try {
+      await until(async () => (await statusOf('/first')) === 503, 50, 50_000);
+      await statusOf('/last');
+    } finally {
+      gateway.kill('SIGTERM');
+    }
+    expect(await ended).to.deep.equal([0, null]);
+    expect(log).to.include('/first').and.to.include('/last');
+  });
+});
