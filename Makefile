@@ -26,7 +26,7 @@ build: dist/.built ## compile to dist/
 .PHONY: run
 run: build ## start the standalone sample of examples/standalone
 	@npx --no-install tsx hack/generate-example-certificate.ts
-	@$(NODE) --enable-source-maps dist/src/main.js run --config examples/standalone.yaml --source examples/standalone
+	@$(NODE) dist/src/main.js run --config examples/standalone.yaml --source examples/standalone
 
 .PHONY: test
 test: install ## lint, types, boundaries, dead code, all tests without a cluster, coverage
@@ -37,7 +37,7 @@ format: install ## format every file
 	@npm run --silent format
 
 .PHONY: measure-scale
-measure-scale: build ## time to serve 2,000 routes from files, and one change
+measure-scale: build ## what a change costs, by the number of routes; SIZES="1000 5000" INPUTS="files cluster kube-apiserver"
 	@npx --no-install tsx hack/measure-scale.ts
 
 include $(wildcard mk/*.mk)

@@ -9,8 +9,8 @@ bench-guard: build ## fail when CPU time per request has grown
 	@npx --no-install tsx hack/bench/guard.ts
 
 .PHONY: bench-engine
-bench-engine: install ## JavaScript of one request, without a kernel
-	@npx --no-install tsx hack/bench/engine-cost.ts
+bench-engine: install ## JavaScript of one request, without a kernel; TARGETS=…
+	@npx --no-install tsx hack/bench/engine-cost.ts $(TARGETS)
 
 # Sockets that take the least the kernel has, in a network of their own: nearly every write is a partial one. What they
 # receive into is small but not the smallest: there the kernel drops what it had promised to take, and a client that does

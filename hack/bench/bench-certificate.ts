@@ -14,13 +14,19 @@ export interface BenchCertificate {
   readonly bothFile: string;
 }
 
-/** ECDSA P-256 for `bench.test`, the same for every contender. */
-export function makeCertificate(directory: string): BenchCertificate {
+/** For `bench.test`, the same for every contender: ECDSA P-256, or RSA 2048. */
+export function makeCertificate(directory: string, keyType: 'ec' | 'rsa' = 'ec'): BenchCertificate {
   const now = Date.now();
   const validity = { notBefore: new Date(now - DAY_MS), notAfter: new Date(now + 30 * DAY_MS) };
   const authority = issueCertificate({ ...validity, commonName: 'Bench CA', usage: 'authority' });
   const leaf = issueCertificate(
-    { ...validity, commonName: 'bench.test', dnsNames: ['bench.test', 'localhost'], usage: 'server' },
+    {
+      ...validity,
+      commonName: 'bench.test',
+      dnsNames: ['bench.test', 'localhost'],
+      usage: 'server',
+      keyType,
+    },
     authority,
   );
   mkdirSync(directory, { recursive: true });

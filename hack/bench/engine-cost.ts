@@ -1,26 +1,34 @@
 /**
  * `make bench-engine`: what the JavaScript of one request takes, without a kernel: a data plane whose sockets are
- * objects, 64 clients with HTTP/1.1, 1 KB bodies. Prints the best of nine rounds in ns, and the median.
+ * objects, 64 clients with HTTP/1.1, 1 KB bodies, and each access control before a rule of its own. Taken by turns, medians of the
+ * rounds; `TARGETS="plain jwt"` measures these only.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { exportJWK, generateKeyPair, SignJWT } from 'jose';
+
 import type { CacheShare } from '../../src/engine/cache/stores/open-stores.js';
 import { SharedCaches } from '../../src/engine/cache/stores/shared/shared-caches.js';
 import { DataPlane } from '../../src/engine/data-plane/data-plane.js';
 import { type Connection, type Wire, type WriteOutcome, WRITTEN } from '../../src/engine/wire/wire.js';
 import { configurationDelta } from '../../src/engine/data-plane/configuration-delta.js';
 import { inlineMore } from '../../src/engine/workers/inlining.js';
+import type { AccessControl } from '../../src/ir/access-control.js';
 import { EMPTY_CONFIGURATION, type ProxyConfiguration } from '../../src/ir/proxy-configuration.js';
 import { BusNode } from '../../src/engine/threads/message-bus.js';
 import { createLogger } from '../../src/telemetry/logger.js';
 import { TrafficCounters } from '../../src/telemetry/traffic-counters.js';
+import { toAuthentication } from '../../src/translation/authentication.js';
+import { UpstreamNames } from '../../src/translation/upstream-request.js';
+import { spreadOf } from './spread.js';
+import { ipAclOf, rateLimitOf } from '../../test/support/engine/access-fixture.js';
 import { CACHING_POLICY } from '../../test/support/engine/cache-harness.js';
 import { FakeConnection } from '../../test/support/engine/fake-connection.js';
 import { keyOfPort, simpleConfiguration } from '../../test/support/engine/simple-configuration.js';
 
 const PORT = 8080;
 const CLIENTS = 64;
-const ROUNDS = 9;
-const TURNS_PER_ROUND = 5_000;
+const ROUNDS = 15;
+const TURNS_PER_ROUND = 3_000;
 const RESPONSE = Buffer.from(
   'HTTP/1.1 200 OK\r\nServer: origin\r\nDate: Sun, 29 Nov 2026 10:00:00 GMT\r\nContent-Type: text/plain\r\n' +
     'Content-Length: 1024\r\nCache-Control: public, max-age=31536000\r\nETag: "abc-1024"\r\n' +
@@ -65,6 +73,37 @@ class Socket extends FakeConnection {
   }
 }
 
+const { publicKey, privateKey } = await generateKeyPair('ES256');
+const TOKEN = await new SignJWT({ sub: 'alice', scope: 'orders' })
+  .setProtectedHeader({ alg: 'ES256' })
+  .setExpirationTime('1h')
+  .sign(privateKey);
+
+/** Networks of 256 addresses, side by side; the client is in none of them. */
+const networks = (count: number): readonly string[] =>
+  Array.from(
+    { length: count },
+    (_, i) => `${String(11 + (i >> 16))}.${String((i >> 8) & 255)}.${String(i & 255)}.0/24`,
+  );
+
+/** Each stands before a rule of its own. */
+const CONTROLS: readonly AccessControl[] = [
+  ipAclOf({ key: 'ip-acl-10', deny: networks(10), default: 'allow' }),
+  ipAclOf({ key: 'ip-acl-100000', deny: networks(100_000), default: 'allow' }),
+  rateLimitOf({ key: 'rate-limit', requests: 1_000_000_000 }),
+  rateLimitOf({ key: 'rate-limit-silent', requests: 1_000_000_000, headers: false }),
+  toAuthentication(
+    {
+      jwt: {
+        keys: JSON.stringify({ keys: [await exportJWK(publicKey)] }),
+        requiredScopes: ['orders'],
+        claimHeaders: { sub: 'X-User' },
+      },
+    },
+    { key: 'jwt', upstreams: new UpstreamNames({ routingMode: 'endpoint' }), addresses: undefined },
+  ),
+];
+
 /** Backends that were asked and have not answered yet. */
 const asked: Socket[] = [];
 
@@ -101,9 +140,20 @@ function configuration(): ProxyConfiguration {
       retry: { codes: [503], attempts: 2, backoffMs: 10 },
     },
     { ...rule, index: 1, matches: [{ ...prefix('/cached'), headers: [] }], policy: CACHING_POLICY.key },
-    { ...rule, index: 2 },
+    ...CONTROLS.map((control, position) => ({
+      ...rule,
+      index: 2 + position,
+      matches: [{ ...prefix(`/${control.key}`), headers: [] }],
+      accessControls: [control.key],
+    })),
+    { ...rule, index: 2 + CONTROLS.length },
   ];
-  return { ...base, policies: [CACHING_POLICY], routes: [{ ...route, rules }] };
+  return {
+    ...base,
+    policies: [CACHING_POLICY],
+    accessControls: CONTROLS,
+    routes: [{ ...route, rules }],
+  };
 }
 
 const CACHES = { default: { maxSizeBytes: 100_000_000, maxObjectSizeBytes: 1_000_000 } };
@@ -134,6 +184,7 @@ async function serve(share?: CacheShare): Promise<(connection: Connection) => vo
       reusePort: false,
       caches: CACHES,
       negativeCaches: {},
+      tracers: {},
       accessLog: { enabled: false, format: 'json', sampleRate: 1 },
     },
     counters: new TrafficCounters(),
@@ -141,7 +192,7 @@ async function serve(share?: CacheShare): Promise<(connection: Connection) => vo
     bus: new BusNode(),
     ...(share && { share }),
   });
-  plane.prepare(1, configurationDelta(EMPTY_CONFIGURATION, configuration()), [[keyOfPort(PORT), 0]]);
+  await plane.prepare(1, configurationDelta(EMPTY_CONFIGURATION, configuration()), [[keyOfPort(PORT), 0]]);
   await plane.commit(1);
   if (!accept) throw new Error('nothing listens');
   return accept;
@@ -174,34 +225,78 @@ async function round(clients: readonly Socket[], request: Buffer): Promise<numbe
   return ((spent.user + spent.system) * 1000) / (TURNS_PER_ROUND * CLIENTS);
 }
 
-async function measure(
-  accept: (connection: Connection) => void,
-  target: string,
-  expected: RegExp,
-): Promise<void> {
-  const request = Buffer.from(
-    `GET ${target} HTTP/1.1\r\nHost: a.test:8080\r\nX-Bench: yes\r\n\r\n`,
-    'latin1',
-  );
-  const clients = await connect(accept, request);
-  // One for the compiler.
-  await round(clients, request);
-  const times: number[] = [];
-  for (let i = 0; i < ROUNDS; i++) times.push(await round(clients, request));
-  const answer = clients[0]?.last?.toString('latin1') ?? '';
-  if (!answer.startsWith('HTTP/1.1 200 OK\r\n') || !expected.test(answer)) {
-    throw new Error(`${target} was answered with ${answer.slice(0, 300)}`);
+/** A load of one kind. */
+class Target {
+  readonly #name: string;
+  readonly #request: Buffer;
+  readonly #expected: RegExp;
+  readonly #clients: readonly Socket[];
+  readonly times: number[] = [];
+
+  private constructor(name: string, request: Buffer, expected: RegExp, clients: readonly Socket[]) {
+    this.#name = name;
+    this.#request = request;
+    this.#expected = expected;
+    this.#clients = clients;
   }
-  const best = Math.min(...times).toFixed(0);
-  const median = times.sort((one, other) => one - other)[ROUNDS >> 1]?.toFixed(0);
-  console.log(`${target}: best ${best} ns, median ${median} ns`);
+
+  static async start(
+    accept: (connection: Connection) => void,
+    name: string,
+    expected: RegExp,
+  ): Promise<Target> {
+    const request = Buffer.from(
+      `GET ${name} HTTP/1.1\r\nHost: a.test:8080\r\nX-Bench: yes\r\nAuthorization: Bearer ${TOKEN}\r\n\r\n`,
+      'latin1',
+    );
+    const clients = await connect(accept, request);
+    // One for the compiler.
+    await round(clients, request);
+    return new Target(name, request, expected, clients);
+  }
+
+  async run(): Promise<void> {
+    this.times.push(await round(this.#clients, this.#request));
+    // Soon, before the buffer that the answer lies in is used again.
+    this.#check();
+  }
+
+  #check(): void {
+    const answer = this.#clients[0]?.last?.toString('latin1') ?? '';
+    if (!answer.startsWith('HTTP/1.1 200 OK\r\n') || !this.#expected.test(answer)) {
+      throw new Error(`${this.#name} was answered with ${answer.slice(0, 300)}`);
+    }
+  }
+
+  /** Beside the first, round by round: what disturbs the machine for a while disturbs both. */
+  report(first: Target): string {
+    const more = spreadOf(this.times.map((time, index) => time - (first.times[index] ?? NaN)));
+    const beside = this === first ? '' : `, ${more.median.toFixed(0)} ns more than ${first.#name}`;
+    return `${this.#name}: ${spreadOf(this.times).median.toFixed(0)} ns${beside}`;
+  }
 }
 
+/** What is asked for, and what the answer has in it. */
+const CACHED = ['/cached', /status=hit/] as const;
+const TARGETS: readonly (readonly [target: string, expected: RegExp])[] = [
+  ['/plain', /via: 1\.1 trickster-gateway/],
+  ['/filtered', /x-served-by: bench/],
+  CACHED,
+  ...CONTROLS.map(({ key }) => [`/${key}`, /via: 1\.1 trickster-gateway/] as const),
+];
+
 inlineMore();
+const wanted = process.argv.slice(2);
 const accept = await serve();
-await measure(accept, '/plain', /via: 1\.1 trickster-gateway/);
-await measure(accept, '/filtered', /x-served-by: bench/);
-await measure(accept, '/cached', /status=hit/);
-console.log('with a store that workers share:');
-await measure(await serve(new SharedCaches(CACHES, 2).shareOf(0)), '/cached', /status=hit/);
+const targets: Target[] = [];
+for (const [name, expected] of TARGETS)
+  if (wanted.length === 0 || wanted.includes(name.slice(1)))
+    targets.push(await Target.start(accept, name, expected));
+for (let i = 0; i < ROUNDS; i++) for (const target of targets) await target.run();
+for (const target of targets) console.log(target.report(targets[0] ?? target));
+if (wanted.length === 0) {
+  const shared = await Target.start(await serve(new SharedCaches(CACHES, 2).shareOf(0)), ...CACHED);
+  for (let i = 0; i < ROUNDS; i++) await shared.run();
+  console.log(`with a store that workers share: ${shared.report(shared)}`);
+}
 process.exit(0);

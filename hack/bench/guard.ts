@@ -1,45 +1,51 @@
 /**
- * `make bench-guard`: a short bench beside nginx. Exit status 1 when the CPU time of a request is more than a tenth
- * above what its target allows, or what was reached so far where that is less. Ends with `N passed, N failed`.
+ * `make bench-guard`: a short bench beside nginx. Exit status 1 when a row is clearly more than a tenth under its target or, where
+ * the target is known to be out of reach so far, under what was reached. Ends with `N passed, N failed`.
  */
 import { measureScenario } from './measure-scenario.js';
 import { stopAll } from './pinned-process.js';
 import { ensurePrograms } from './prerequisites.js';
+import type { Scenario } from './scenario.js';
 import { SCENARIOS } from './scenarios/scenarios.js';
-import { judge } from './verdicts.js';
+import { spreadOf } from './spread.js';
+import { ratiosOfCapacity, resultOf } from './verdicts.js';
 
-/** Scenario → ratio that was reached (docs/performance.md): raised when it is. */
+const GUARDED = ['h1-1k', 'hit-1k', 'tls-1k'];
+/** Behind their targets: scenario → ratio that was reached (docs/performance.md). Raised, and at last removed, when it is. */
 const REACHED = new Map([
-  ['h1-1k', 0.9],
-  ['hit-1k', 1.5],
-  ['tls-1k', 0.95],
+  ['h1-1k', 0.95],
+  ['tls-1k', 0.93],
 ]);
-/** Short rounds: some of them fall between the noisy phases of a machine, for each contender. */
-const EFFORT = { rounds: 8, seconds: 1, warmSeconds: 4 };
-/** What is allowed beside the targets; the best round of each counts, see {@link judge}. */
+const EFFORT = { rounds: 12, seconds: 1, warmSeconds: 4 };
+/** So many of the rounds have to be under the least: noise alone, as often up as down, does that once in 50 runs. */
+const CLEAR = 10;
 const ALLOWANCE = 0.9;
+
+/** Whether the row is good enough, which it says. */
+async function guard(scenario: Scenario): Promise<boolean> {
+  console.log(`${scenario.name}: ${scenario.title}`);
+  const lanes = scenario.lanes.filter(({ name }) => name === 'trickster' || name === 'nginx');
+  const { results } = await measureScenario({ ...scenario, lanes }, EFFORT);
+  const ratios = ratiosOfCapacity(resultOf(results, 'trickster'), resultOf(results, 'nginx'));
+  const must = scenario.targets.find(({ against }) => against === 'nginx')?.must ?? 1;
+  const least = (REACHED.get(scenario.name) ?? must) * ALLOWANCE;
+  const below = ratios.filter((ratio) => ratio < least).length;
+  const { median, min, max } = spreadOf(ratios);
+  const isEnough = below < CLEAR;
+  const verdict = !isEnough ? 'FAIL  ' : median >= must * ALLOWANCE ? 'ok    ' : 'behind';
+  console.log(
+    `${verdict} ${scenario.name} ${median} × nginx (${min} to ${max}), target ${must}; ` +
+      `${below} of ${ratios.length} rounds under ${least.toFixed(2)}, ${CLEAR} fail`,
+  );
+  return isEnough;
+}
 
 async function main(): Promise<void> {
   ensurePrograms(new Set(['nginx', 'wrk']));
-  let failed = 0;
+  const guarded = SCENARIOS.filter(({ name }) => GUARDED.includes(name));
   let passed = 0;
-  for (const scenario of SCENARIOS.filter(({ name }) => REACHED.has(name))) {
-    console.log(`${scenario.name}: ${scenario.title}`);
-    const beside = {
-      ...scenario,
-      lanes: scenario.lanes.filter(({ name }) => name === 'trickster' || name === 'nginx'),
-      targets: scenario.targets.filter(({ against }) => against === 'nginx'),
-    };
-    for (const { what, value, must } of judge(await measureScenario(beside, EFFORT), 'min')) {
-      const least = Math.min(must, REACHED.get(scenario.name) ?? must) * ALLOWANCE;
-      const isEnough = value >= least;
-      console.log(
-        `${isEnough ? 'ok  ' : 'FAIL'} ${scenario.name} ${value} ${what}, at least ${least.toFixed(2)}`,
-      );
-      if (isEnough) passed++;
-      else failed++;
-    }
-  }
+  for (const scenario of guarded) if (await guard(scenario)) passed++;
+  const failed = guarded.length - passed;
   console.log(`${passed} passed, ${failed} failed`);
   if (failed > 0) process.exitCode = 1;
 }

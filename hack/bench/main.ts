@@ -2,7 +2,7 @@
  * `make bench`: the product as shipped beside its peers. In: names of scenarios (none: all). Out:
  * `build/bench/results.json` and `build/bench/report.md`. Exit status 1 when a target is missed.
  *
- * ROUNDS (4) and SECONDS_EACH (3) are the effort, CONTENDERS limits who takes part, WIRE chooses the product's, and
+ * ROUNDS (4), SECONDS_EACH (3) and WARM_SECONDS (4) are the effort, CONTENDERS limits who takes part, WIRE chooses the product's, and
  * BASELINE=DIRECTORY has another build of the product (a `dist`) take part as `baseline`.
  */
 import { writeFileSync } from 'node:fs';
@@ -52,7 +52,7 @@ async function main(): Promise<void> {
   const effort = {
     rounds: Number(process.env['ROUNDS'] ?? 4),
     seconds: Number(process.env['SECONDS_EACH'] ?? 3),
-    warmSeconds: 4,
+    warmSeconds: Number(process.env['WARM_SECONDS'] ?? 4),
   };
   const contenders = scenarios.flatMap(({ lanes }) => lanes.map(({ contender }) => contender));
   ensurePrograms(
@@ -60,6 +60,7 @@ async function main(): Promise<void> {
       'wrk',
       'h2load',
       'openssl',
+      ...(scenarios.some(({ traffic }) => traffic === 'streams') ? ['ngx_stream_module.so'] : []),
       ...contenders.map((name) => (name === 'varnish' ? 'varnishd' : name)),
     ]),
   );

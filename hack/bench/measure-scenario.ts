@@ -2,6 +2,7 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { makeCertificate } from './bench-certificate.js';
 import type { Contender, ContenderName, Setup } from './contenders/contender.js';
+import { startSeries } from './contenders/prometheus.js';
 import { CONTENDERS } from './contenders/contenders.js';
 import { freePorts } from '../../test/support/free-ports.js';
 import type { LoadResult } from './load/load-result.js';
@@ -17,6 +18,8 @@ export interface Result {
   readonly wire: string | null;
   readonly requestsPerSecond: Spread;
   readonly cpuMicrosPerRequest: Spread;
+  /** The same, each round: those of one round were taken one after the other, and belong together. */
+  readonly cpuMicrosOfRounds: readonly number[];
   readonly p50Micros: Spread | null;
   readonly p99Micros: Spread | null;
   readonly residentBytes: Spread;
@@ -51,7 +54,7 @@ export async function measureScenario(scenario: Scenario, effort: Effort): Promi
   chmodSync(directory, 0o755);
   const origin = await startOrigin(scenario);
   const contenders = new Map<ContenderName, Contender>();
-  const certificate = makeCertificate(directory);
+  const certificate = makeCertificate(directory, scenario.keyType);
   const { traffic, hosts = 0 } = scenario;
   for (const name of new Set(scenario.lanes.map(({ contender }) => contender))) {
     const own = path.join(directory, name);
@@ -70,6 +73,7 @@ export async function measureScenario(scenario: Scenario, effort: Effort): Promi
 }
 
 async function startOrigin({ traffic }: Scenario): Promise<{ port: number; process: PinnedProcess }> {
+  if (traffic === 'series') return startSeries('series-origin', LOAD_CORE);
   const [port = 0] = await freePorts(1);
   const name = traffic === 'grpc' ? 'grpc-origin' : 'origin';
   const command = [path.join(BINARIES, name), String(port)];
@@ -122,12 +126,14 @@ function summarise(
     const values = taken.map(pick).filter((value) => value !== undefined);
     return values.length === 0 ? null : spreadOf(values);
   };
+  const cpuMicrosOfRounds = taken.map(({ cpuMicros: micros, count }) => micros / count);
   return {
     scenario: scenario.name,
     contender: lane.name,
     wire: contenderOf(lane, contenders).wire,
     requestsPerSecond: spreadOf(taken.map(({ perSecond }) => perSecond)),
-    cpuMicrosPerRequest: spreadOf(taken.map(({ cpuMicros: micros, count }) => micros / count)),
+    cpuMicrosPerRequest: spreadOf(cpuMicrosOfRounds),
+    cpuMicrosOfRounds,
     p50Micros: latencies(({ p50 }) => p50),
     p99Micros: latencies(({ p99 }) => p99),
     residentBytes: spreadOf(taken.map((sample) => sample.residentBytes)),

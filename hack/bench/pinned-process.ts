@@ -4,7 +4,7 @@ import { mkdirSync, openSync } from 'node:fs';
 import { connect } from 'node:net';
 import path from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
-import { BUILD } from './paths.js';
+import { BUILD, TLS_ENVIRONMENT } from './paths.js';
 import { family } from './process-meter.js';
 
 /** What is measured runs on one core, what measures it (load and origins) on another. */
@@ -52,12 +52,12 @@ export class PinnedProcess {
     const [first, ...rest] = pinned(core, command);
     const child = spawn(first, rest, {
       stdio: ['ignore', log, log],
-      env: { ...process.env, ...environment },
+      env: { ...process.env, ...TLS_ENVIRONMENT, ...environment },
     });
     const started = new PinnedProcess(name, child);
     running.add(started);
     try {
-      await started.#listens(port, deadlineMs);
+      await started.listens(port, deadlineMs);
     } catch (error) {
       await started.stop();
       throw error;
@@ -91,7 +91,8 @@ export class PinnedProcess {
     return this.#child.exitCode !== null || this.#child.signalCode !== null;
   }
 
-  async #listens(port: number, deadlineMs: number): Promise<void> {
+  /** Resolves when it accepts connections at this port, too. */
+  async listens(port: number, deadlineMs: number): Promise<void> {
     const deadline = performance.now() + deadlineMs;
     while (!(await isOpen(port))) {
       if (this.#hasEnded) throw new Error(`${this.name} ended, see build/bench/log/${this.name}.log`);

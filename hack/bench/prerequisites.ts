@@ -5,9 +5,10 @@ import { BINARIES, BUILD, ENVOY } from './paths.js';
 
 const NATIVE = path.join(import.meta.dirname, 'native');
 
-/** Programs, and the Debian packages that bring them. */
+/** Programs and a module of nginx, and the Debian packages that bring them. */
 const PACKAGES: Readonly<Record<string, string>> = {
   nginx: 'nginx-light',
+  'ngx_stream_module.so': 'libnginx-mod-stream',
   haproxy: 'haproxy',
   varnishd: 'varnish',
   wrk: 'wrk',
@@ -59,6 +60,6 @@ function compile(): void {
 }
 
 function isInstalled(program: string): boolean {
-  const places = [...(process.env['PATH'] ?? '').split(':'), '/usr/sbin'];
+  const places = [...(process.env['PATH'] ?? '').split(':'), '/usr/sbin', '/usr/lib/nginx/modules'];
   return places.some((place) => existsSync(path.join(place, program)));
 }

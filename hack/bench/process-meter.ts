@@ -24,6 +24,19 @@ export function residentBytes(pid: number): number {
   return kilobytes * 1024;
 }
 
+/** The most memory that a process had resident at any time. */
+export function mostResidentBytes(pid: number): number {
+  return Number(/VmHWM:\s+(\d+)/.exec(read(`/proc/${pid}/status`))?.[1] ?? 0) * 1024;
+}
+
+/** How often each thread of the given name has waited for something and gone on, in the order of their start. */
+export function wakeUps(pid: number, threadName: string): number[] {
+  const threads = entries(`/proc/${pid}/task`).map((thread) => `/proc/${pid}/task/${thread}`);
+  return threads
+    .filter((thread) => read(`${thread}/comm`).trim() === threadName)
+    .map((thread) => Number(/^voluntary_ctxt_switches:\s+(\d+)/m.exec(read(`${thread}/status`))?.[1]));
+}
+
 /** A process and all that descend from it, ancestors first. */
 export function family(pid: number): number[] {
   const found = [pid];

@@ -1,4 +1,4 @@
-import type { Contender, ContenderName } from './contenders/contender.js';
+import type { Contender, ContenderName, Traffic } from './contenders/contender.js';
 import type { LoadResult } from './load/load-result.js';
 
 /** Something measured: a contender under a load. */
@@ -30,9 +30,11 @@ export interface Scenario {
   readonly title: string;
   /** Which ratio counts: of capacity per core (CPU time of a request), or of latency. */
   readonly measure: 'cpu' | 'p99';
-  readonly traffic: 'http' | 'grpc';
+  readonly traffic: Traffic;
   /** Virtual hosts to configure. */
   readonly hosts?: number;
+  /** Of the certificate; `ec` unless said. */
+  readonly keyType?: 'ec' | 'rsa';
   readonly lanes: readonly Lane[];
   readonly targets: readonly Target[];
   /** Lane that the targets are for; `trickster` unless said. */

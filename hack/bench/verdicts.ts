@@ -1,4 +1,5 @@
 import type { Measured, Result } from './measure-scenario.js';
+import { spreadOf } from './spread.js';
 
 /** How the product did against one target. */
 export interface Verdict {
@@ -21,13 +22,7 @@ export function reachesStretch({ value, stretch, rising }: Verdict): boolean {
   return rising ? value >= stretch : value <= stretch;
 }
 
-/**
- * `median`: what to expect of a machine as it is. `min`: the best round of each, for a machine that others use as
- * well, since what they do only ever adds to the CPU time of a request.
- */
-export type Statistic = 'median' | 'min';
-
-export function judge({ scenario, results, facts }: Measured, statistic: Statistic = 'median'): Verdict[] {
+export function judge({ scenario, results, facts }: Measured): Verdict[] {
   const subject = results.find(({ contender }) => contender === (scenario.subject ?? 'trickster'));
   // CONTENDERS has left it out: nothing is judged.
   if (!subject) return [];
@@ -35,7 +30,7 @@ export function judge({ scenario, results, facts }: Measured, statistic: Statist
   const verdicts: Verdict[] = scenario.targets.map(({ against, must, stretch }) => {
     const rising = scenario.measure === 'cpu';
     const peer = resultOf(results, against);
-    const value = rising ? capacity(subject, peer, statistic) : latency(subject, peer);
+    const value = rising ? spreadOf(ratiosOfCapacity(subject, peer)).median : latency(subject, peer);
     return { ...common, what: `× ${against}`, value, must, stretch, rising };
   });
   if (scenario.surcharge) {
@@ -65,9 +60,12 @@ export function judge({ scenario, results, facts }: Measured, statistic: Statist
   return verdicts;
 }
 
-/** How many times the peer's capacity of a core. */
-function capacity(subject: Result, peer: Result, statistic: Statistic): number {
-  return round(peer.cpuMicrosPerRequest[statistic] / subject.cpuMicrosPerRequest[statistic]);
+/**
+ * How many times the peer's capacity of a core, for each round: a machine that others use as well is slow for minutes
+ * and fast for minutes, which both contenders of one round meet.
+ */
+export function ratiosOfCapacity(subject: Result, peer: Result): number[] {
+  return subject.cpuMicrosOfRounds.map((micros, index) => (peer.cpuMicrosOfRounds[index] ?? NaN) / micros);
 }
 
 /** How many times the peer's p99. */
@@ -75,7 +73,7 @@ function latency(subject: Result, peer: Result): number {
   return round((subject.p99Micros?.median ?? NaN) / (peer.p99Micros?.median ?? NaN));
 }
 
-function resultOf(results: readonly Result[], name: string): Result {
+export function resultOf(results: readonly Result[], name: string): Result {
   const found = results.find(({ contender }) => contender === name);
   if (!found) throw new Error(`nothing was measured for ${name}`);
   return found;

@@ -1,7 +1,7 @@
 /**
  * `make cache-tests DIR=…`: the public HTTP cache suite (http-tests/cache-tests, in `DIR`) against the gateway as shipped,
  * once for each number of worker threads in `WORKERS` (1,2). `ID=…` runs one test and shows what was sent; `HEURISTICS=0` keeps
- * the policy from guessing lifetimes (RFC 9111 §4.2.2).
+ * the policy from guessing lifetimes (RFC 9111 §4.2.2), which it does by default.
  *
  * Writes every result to build/cache-tests/results.json and prints each test that did not pass. It has failed when
  * docs/caching.md does not explain it, or when it passes with one number of workers and not with another.
@@ -37,14 +37,15 @@ const TESTS = {
   },
 };
 
-const policy = (heuristicPercent: number) => ({
+/** The default policy, unless `heuristics` says for what share of its age an answer without a lifetime is fresh. */
+const policy = (heuristics: string | undefined) => ({
   apiVersion: 'trickstercache.org/v1alpha1',
   kind: 'TricksterCachePolicy',
   metadata: { name: 'suite', namespace: 'default' },
   spec: {
     targetRefs: [{ group: 'gateway.networking.k8s.io', kind: 'HTTPRoute', name: 'tests' }],
     handler: 'proxycache',
-    freshness: { heuristicPercent },
+    ...(heuristics !== undefined && { freshness: { heuristicPercent: Number(heuristics) } }),
   },
 });
 
@@ -74,7 +75,7 @@ async function runWith(
   const backend: Backend = { name: 'origin', hostnames: [], port: origin.port, kind: 'HTTPRoute' };
   try {
     const product = await startProduct(path.join(BUILD, 'gateway'), [backend], {
-      objects: [TESTS, policy(Number(process.env['HEURISTICS'] ?? 10))],
+      objects: [TESTS, policy(process.env['HEURISTICS'])],
       configuration: { engine: { workers } },
     });
     try {

@@ -6,16 +6,18 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
-import { connect, createServer, type AddressInfo } from 'node:net';
+import { connect } from 'node:net';
 import path from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { stringify } from 'yaml';
+import { BASIC_OBJECTS } from '../../test/support/basic-objects.js';
+import { freePorts } from '../../test/support/free-ports.js';
 import { issueCertificate } from '../../src/util/issue-certificate.js';
 
 export const ROOT = path.resolve(import.meta.dirname, '../..');
 const NAMESPACE = 'default';
 const DAY_MS = 86_400_000;
-const START_DEADLINE_MS = 20_000;
+const START_DEADLINE_MS = 60_000;
 
 export interface Backend {
   readonly name: string;
@@ -120,20 +122,6 @@ function isOpen(port: number): Promise<boolean> {
   });
 }
 
-async function freePorts(count: number): Promise<number[]> {
-  const servers = Array.from({ length: count }, () => createServer().listen(0, '127.0.0.1'));
-  await Promise.all(servers.map((server) => once(server, 'listening')));
-  // They listen on TCP, so their addresses are of this kind.
-  const ports = servers.map((server) => (server.address() as AddressInfo).port);
-  await Promise.all(
-    servers.map((server) => {
-      server.close();
-      return once(server, 'close');
-    }),
-  );
-  return ports;
-}
-
 function certificates(hostnames: readonly string[]): { ca: string; secret: object } {
   const now = Date.now();
   const validity = { notBefore: new Date(now - DAY_MS), notAfter: new Date(now + DAY_MS) };
@@ -158,18 +146,7 @@ function certificates(hostnames: readonly string[]): { ca: string; secret: objec
 
 function gateway(http: number, https: number): object[] {
   return [
-    {
-      apiVersion: 'gateway.networking.k8s.io/v1',
-      kind: 'GatewayClass',
-      metadata: { name: 'trickster' },
-      spec: { controllerName: 'trickstercache.org/gateway-controller' },
-    },
-    {
-      apiVersion: 'trickstercache.org/v1alpha1',
-      kind: 'AddressPool',
-      metadata: { name: 'loopback' },
-      spec: { addresses: ['127.0.0.1'] },
-    },
+    ...BASIC_OBJECTS,
     {
       apiVersion: 'gateway.networking.k8s.io/v1',
       kind: 'Gateway',

@@ -1,18 +1,21 @@
 /** The resources that make the product do what its peers' configuration files say. */
+import { BASIC_OBJECTS } from '../../../test/support/basic-objects.js';
 import type { BenchCertificate } from '../bench-certificate.js';
-import { hostName, PREFIXES } from './contender.js';
+import { hostName, PREFIXES, type Traffic } from './contender.js';
+import { streamListeners } from './stream-objects.js';
 
 const NAMESPACE = 'bench';
 const GATEWAY_API = 'gateway.networking.k8s.io/v1';
 const OWN_API = 'trickstercache.org/v1alpha1';
 const BACKEND = [{ name: 'origin', port: 80 }];
 const PARENT = [{ name: 'bench' }];
+const UDP_PORT = { name: 'udp', port: 80, protocol: 'UDP' };
 
 export interface GatewayOptions {
   readonly http: number;
   readonly https: number;
   readonly origin: number;
-  readonly traffic: 'http' | 'grpc';
+  readonly traffic: Traffic;
   readonly certificate: BenchCertificate;
 }
 
@@ -20,28 +23,14 @@ export interface GatewayOptions {
 export function gatewayObjects({ http, https, origin, traffic, certificate }: GatewayOptions): object[] {
   const base64 = (text: string): string => Buffer.from(text).toString('base64');
   return [
-    {
-      apiVersion: GATEWAY_API,
-      kind: 'GatewayClass',
-      metadata: { name: 'trickster' },
-      spec: { controllerName: 'trickstercache.org/gateway-controller' },
-    },
-    {
-      apiVersion: OWN_API,
-      kind: 'AddressPool',
-      metadata: { name: 'loopback' },
-      spec: { addresses: ['127.0.0.1'] },
-    },
+    ...BASIC_OBJECTS,
     {
       apiVersion: GATEWAY_API,
       kind: 'Gateway',
       metadata: { name: 'bench', namespace: NAMESPACE },
       spec: {
         gatewayClassName: 'trickster',
-        listeners: [
-          { name: 'http', port: http, protocol: 'HTTP' },
-          { name: 'https', port: https, protocol: 'HTTPS', tls: { certificateRefs: [{ name: 'bench' }] } },
-        ],
+        listeners: traffic === 'streams' ? streamListeners(http) : httpListeners(http, https),
       },
     },
     {
@@ -55,16 +44,31 @@ export function gatewayObjects({ http, https, origin, traffic, certificate }: Ga
   ];
 }
 
+function httpListeners(http: number, https: number): object[] {
+  return [
+    { name: 'http', port: http, protocol: 'HTTP' },
+    { name: 'https', port: https, protocol: 'HTTPS', tls: { certificateRefs: [{ name: 'bench' }] } },
+  ];
+}
+
 function backend(port: number, protocol: { readonly appProtocol?: string }): object[] {
   const metadata = { name: 'origin', namespace: NAMESPACE };
   return [
-    { apiVersion: 'v1', kind: 'Service', metadata, spec: { ports: [{ port: 80, ...protocol }] } },
+    {
+      apiVersion: 'v1',
+      kind: 'Service',
+      metadata,
+      spec: { ports: [{ name: 'tcp', port: 80, ...protocol }, UDP_PORT] },
+    },
     {
       apiVersion: 'discovery.k8s.io/v1',
       kind: 'EndpointSlice',
       metadata: { ...metadata, labels: { 'kubernetes.io/service-name': 'origin' } },
       addressType: 'IPv4',
-      ports: [{ port, protocol: 'TCP', ...protocol }],
+      ports: [
+        { name: 'tcp', port, protocol: 'TCP', ...protocol },
+        { ...UDP_PORT, port },
+      ],
       endpoints: [{ addresses: ['127.0.0.1'], conditions: { ready: true } }],
     },
   ];
@@ -112,6 +116,27 @@ export function httpRoutes(): object[] {
           { group: 'gateway.networking.k8s.io', kind: 'HTTPRoute', name: 'all', sectionName: 'cached' },
         ],
         handler: 'proxycache',
+      },
+    },
+  ];
+}
+
+/** Everything to a Prometheus, through the time series cache. */
+export function seriesRoute(): object[] {
+  return [
+    {
+      apiVersion: GATEWAY_API,
+      kind: 'HTTPRoute',
+      metadata: { name: 'all', namespace: NAMESPACE },
+      spec: { parentRefs: PARENT, rules: [{ backendRefs: BACKEND }] },
+    },
+    {
+      apiVersion: OWN_API,
+      kind: 'TricksterCachePolicy',
+      metadata: { name: 'series', namespace: NAMESPACE },
+      spec: {
+        targetRefs: [{ group: 'gateway.networking.k8s.io', kind: 'HTTPRoute', name: 'all' }],
+        provider: 'prometheus',
       },
     },
   ];

@@ -1,7 +1,10 @@
 import type { BenchCertificate } from '../bench-certificate.js';
 import type { PinnedProcess } from '../pinned-process.js';
 
-export type ContenderName = 'trickster' | 'baseline' | 'nginx' | 'haproxy' | 'varnish' | 'envoy';
+export type ContenderName =
+  'trickster' | 'baseline' | 'nginx' | 'haproxy' | 'varnish' | 'envoy' | 'prometheus';
+
+export type Traffic = 'http' | 'grpc' | 'series' | 'streams';
 
 /** What a contender shall serve. */
 export interface Setup {
@@ -12,8 +15,10 @@ export interface Setup {
   /**
    * `http`: everything goes to an HTTP/1.1 origin, and what is below `/c/` through a cache.
    * `grpc`: calls go to an h2c origin.
+   * `series`: everything goes to a Prometheus, through the time series cache.
+   * `streams`: connections and datagrams go to the origin as they are.
    */
-  readonly traffic: 'http' | 'grpc';
+  readonly traffic: Traffic;
   readonly certificate: BenchCertificate;
   /** Virtual hosts `h0.bench.test`, `h1.bench.test`, … with five prefixes each, beside everything else. */
   readonly hosts: number;
@@ -25,7 +30,7 @@ export interface Contender {
   readonly wire: string | null;
   /** Port of its backend. */
   readonly origin: number;
-  /** HTTP/1.1; with gRPC h2c. */
+  /** HTTP/1.1; with gRPC h2c; of streams TCP and UDP. */
   readonly http: number;
   /** HTTP/1.1 and h2; 0 when it has no such listener. */
   readonly https: number;

@@ -2,6 +2,7 @@ import type { ContenderName, StartContender } from './contender.js';
 import { startEnvoy } from './envoy.js';
 import { startHaproxy } from './haproxy.js';
 import { startNginx } from './nginx.js';
+import { startPrometheus } from './prometheus.js';
 import { startBaseline, startTrickster } from './trickster.js';
 import { startVarnish } from './varnish.js';
 
@@ -12,4 +13,5 @@ export const CONTENDERS: Readonly<Record<ContenderName, StartContender>> = {
   haproxy: startHaproxy,
   varnish: startVarnish,
   envoy: startEnvoy,
+  prometheus: startPrometheus,
 };

@@ -8,7 +8,7 @@ import { hostName, PREFIXES, type Contender, type Setup } from './contender.js';
 export async function startHaproxy(setup: Setup): Promise<Contender> {
   const [http = 0, https = 0] = await freePorts(2);
   const file = path.join(setup.directory, 'haproxy.cfg');
-  const body = setup.traffic === 'grpc' ? grpcFrontend(setup, http) : httpFrontend(setup, http, https);
+  const body = sectionsOf(setup, http, https);
   writeFileSync(file, frame(body));
   const process = await PinnedProcess.start({
     name: 'haproxy',
@@ -17,6 +17,17 @@ export async function startHaproxy(setup: Setup): Promise<Contender> {
     port: http,
   });
   return { name: 'haproxy', wire: null, origin: setup.origin, http, https, process };
+}
+
+function sectionsOf(setup: Setup, http: number, https: number): string {
+  switch (setup.traffic) {
+    case 'grpc':
+      return grpcFrontend(setup, http);
+    case 'streams':
+      return tcpFrontend(setup, http);
+    default:
+      return httpFrontend(setup, http, https);
+  }
 }
 
 function frame(sections: string): string {
@@ -72,4 +83,12 @@ frontend f
   default_backend origin
 backend origin
   server s1 127.0.0.1:${origin} proto h2`;
+}
+
+function tcpFrontend({ origin }: Setup, port: number): string {
+  return `
+listen f
+  mode tcp
+  bind 127.0.0.1:${port}
+  server s1 127.0.0.1:${origin}`;
 }

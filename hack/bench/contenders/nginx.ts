@@ -11,8 +11,7 @@ const START_DEADLINE_MS = 120_000;
 export async function startNginx(setup: Setup): Promise<Contender> {
   const [http = 0, https = 0] = await freePorts(2);
   const file = path.join(setup.directory, 'nginx.conf');
-  const body = setup.traffic === 'grpc' ? grpcServers(setup, http) : httpServers(setup, http, https);
-  writeFileSync(file, frame(setup, body));
+  writeFileSync(file, frame(setup, sectionOf(setup, http, https)));
   const process = await PinnedProcess.start({
     name: 'nginx',
     core: PROXY_CORE,
@@ -33,8 +32,20 @@ export async function startNginx(setup: Setup): Promise<Contender> {
   };
 }
 
-function frame({ directory }: Setup, servers: string): string {
+function sectionOf(setup: Setup, http: number, https: number): string {
+  switch (setup.traffic) {
+    case 'grpc':
+      return httpSection(setup, grpcServers(setup, http));
+    case 'streams':
+      return streamSection(setup, http);
+    default:
+      return httpSection(setup, httpServers(setup, http, https));
+  }
+}
+
+function frame({ directory, traffic }: Setup, section: string): string {
   return `
+${traffic === 'streams' ? 'load_module modules/ngx_stream_module.so;' : ''}
 worker_processes 1;
 daemon off;
 user root;
@@ -42,6 +53,20 @@ pid ${directory}/nginx.pid;
 error_log ${directory}/nginx.err;
 worker_rlimit_nofile 40000;
 events { worker_connections 20000; }
+${section}
+`;
+}
+
+function streamSection({ origin }: Setup, port: number): string {
+  return `
+stream {
+  server { listen 127.0.0.1:${port}; proxy_pass 127.0.0.1:${origin}; }
+  server { listen 127.0.0.1:${port} udp; proxy_pass 127.0.0.1:${origin}; }
+}`;
+}
+
+function httpSection({ directory }: Setup, servers: string): string {
+  return `
 http {
   access_log off;
   server_tokens off;
@@ -56,8 +81,7 @@ http {
   uwsgi_temp_path ${directory}/uwsgi;
   scgi_temp_path ${directory}/scgi;
 ${servers}
-}
-`;
+}`;
 }
 
 function httpServers(setup: Setup, http: number, https: number): string {

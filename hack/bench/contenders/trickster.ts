@@ -4,10 +4,19 @@ import { stringify } from 'yaml';
 import { freePorts } from '../../../test/support/free-ports.js';
 import { ROOT } from '../paths.js';
 import { PinnedProcess, PROXY_CORE } from '../pinned-process.js';
-import { changingRoute, gatewayObjects, grpcRoute, hostRoutes, httpRoutes } from './bench-objects.js';
+import {
+  changingRoute,
+  gatewayObjects,
+  grpcRoute,
+  hostRoutes,
+  httpRoutes,
+  seriesRoute,
+} from './bench-objects.js';
 import type { Contender, Setup } from './contender.js';
+import { streamRoutes } from './stream-objects.js';
 
 const START_DEADLINE_MS = 60_000;
+const ROUTES = { http: httpRoutes, grpc: grpcRoute, series: seriesRoute, streams: streamRoutes } as const;
 
 /**
  * The product as shipped: built, started by its own command, configured by files, metrics on, access log off. One
@@ -39,7 +48,7 @@ async function start(name: 'trickster' | 'baseline', build: string, setup: Setup
     }),
   );
   write(source, 'gateway.yaml', gatewayObjects({ http, https, ...setup }));
-  write(source, 'routes.yaml', setup.traffic === 'grpc' ? grpcRoute() : httpRoutes());
+  write(source, 'routes.yaml', ROUTES[setup.traffic]());
   if (setup.hosts > 0) write(source, 'hosts.yaml', hostRoutes(setup.hosts));
   const main = path.join(build, 'src/main.js');
   const child = await PinnedProcess.start({
@@ -49,6 +58,7 @@ async function start(name: 'trickster' | 'baseline', build: string, setup: Setup
     port: http,
     deadlineMs: START_DEADLINE_MS,
   });
+  if (setup.traffic !== 'streams') await child.listens(https, START_DEADLINE_MS);
   return {
     name,
     wire,

@@ -25,8 +25,14 @@ export async function openLoop(options: OpenLoopOptions): Promise<LoadResult> {
   return JSON.parse(report) as LoadResult;
 }
 
-/** WebSocket round trips of 1 KiB, one at a time on each connection. */
-export async function echoLoad(port: number, connections: number, seconds: number): Promise<LoadResult> {
+/** Round trips of 1 KiB, one at a time on each connection: WebSocket messages, or datagrams. */
+export async function echoLoad(
+  port: number,
+  connections: number,
+  seconds: number,
+  kind: 'websocket' | 'udp' = 'websocket',
+): Promise<LoadResult> {
   const command = [path.join(BINARIES, 'echo-load'), String(port), String(connections), String(seconds)];
+  if (kind === 'udp') command.push(kind);
   return JSON.parse(await runProgram(command)) as LoadResult;
 }

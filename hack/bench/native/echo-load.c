@@ -1,8 +1,9 @@
 /*
  * WebSocket round trips: every connection upgrades, then sends one masked binary message of 1 KiB at a time and waits
- * until as many bytes have come back, each of which is compared.
+ * until as many bytes have come back, each of which is compared. With "udp" the messages are datagrams, and nothing is
+ * upgraded.
  *
- * Usage: echo-load PORT CONNECTIONS SECONDS. Prints one object of JSON; times are in microseconds.
+ * Usage: echo-load PORT CONNECTIONS SECONDS [udp]. Prints one object of JSON; times are in microseconds.
  */
 #define _GNU_SOURCE
 #include <netinet/in.h>
@@ -42,14 +43,19 @@ static void fail(const char *what) {
   exit(1);
 }
 
+static int connected(int type, int port) {
+  struct sockaddr_in address = {
+      .sin_family = AF_INET, .sin_port = htons(port), .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
+  int fd = socket(AF_INET, type, 0);
+  if (connect(fd, (void *)&address, sizeof address)) fail("cannot connect");
+  return fd;
+}
+
 static int upgrade(int port) {
   static const char request[] = "GET /echo HTTP/1.1\r\nHost: bench.test\r\nUpgrade: websocket\r\n"
                                 "Connection: Upgrade\r\nSec-WebSocket-Version: 13\r\n"
                                 "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n";
-  struct sockaddr_in address = {
-      .sin_family = AF_INET, .sin_port = htons(port), .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
-  int fd = socket(AF_INET, SOCK_STREAM, 0), on = 1;
-  if (connect(fd, (void *)&address, sizeof address)) fail("cannot connect");
+  int fd = connected(SOCK_STREAM, port), on = 1;
   setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
   if (write(fd, request, sizeof request - 1) < 0) fail("cannot write");
   char head[4096];
@@ -72,8 +78,9 @@ static void send_message(struct connection *c) {
 }
 
 int main(int count, char **arguments) {
-  if (count != 4) {
-    fprintf(stderr, "usage: echo-load PORT CONNECTIONS SECONDS\n");
+  int is_udp = count == 5 && !strcmp(arguments[4], "udp");
+  if (count != 4 && !is_udp) {
+    fprintf(stderr, "usage: echo-load PORT CONNECTIONS SECONDS [udp]\n");
     return 2;
   }
   signal(SIGPIPE, SIG_IGN);
@@ -85,7 +92,7 @@ int main(int count, char **arguments) {
   float *latencies = malloc(SAMPLES * sizeof *latencies);
   struct connection *all = calloc(connections, sizeof *all);
   for (int i = 0; i < connections; i++) {
-    all[i].fd = upgrade(port);
+    all[i].fd = is_udp ? connected(SOCK_DGRAM, port) : upgrade(port);
     struct epoll_event event = {.events = EPOLLIN, .data.ptr = &all[i]};
     epoll_ctl(poller, EPOLL_CTL_ADD, all[i].fd, &event);
   }
@@ -94,7 +101,8 @@ int main(int count, char **arguments) {
   for (int i = 0; i < connections; i++) send_message(&all[i]);
   struct epoll_event events[EVENTS];
   while (now() - start < seconds) {
-    int ready = epoll_wait(poller, events, EVENTS, 100);
+    int ready = epoll_wait(poller, events, EVENTS, 1000);
+    if (ready == 0) fail("no answer within a second");
     double t = now();
     for (int i = 0; i < ready; i++) {
       struct connection *c = events[i].data.ptr;

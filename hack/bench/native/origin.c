@@ -2,9 +2,10 @@
  * The origin of the benchmarks: HTTP/1.1 with keep-alive on one thread, as cheap as epoll allows, so that what is
  * measured is the proxy. Paths that end in /1k, /100k and /10m choose the size of the body. A request with an Upgrade
  * field is answered 101, after which every byte is sent back. One to /open-loop/PORT/CONNECTIONS/RATE/SECONDS/PATH is
- * answered when such a load (open-loop.h) has ended, with its result, or with nothing when it cannot begin.
+ * answered when such a load (open-loop.h) has ended, with its result, or with nothing when it cannot begin. Datagrams to
+ * the same port of UDP are sent back.
  *
- * Usage: origin PORT
+ * Usage: origin PORT [any]: on the loopback address, or on all that its network has.
  */
 #define _GNU_SOURCE
 #include <errno.h>
@@ -200,9 +201,22 @@ static void accept_all(struct watched *self, uint32_t events) {
   }
 }
 
+static void echo_datagrams(struct watched *self, uint32_t events) {
+  (void)events;
+  static char bytes[INPUT];
+  int fd = ((struct listener *)self)->fd;
+  for (;;) {
+    struct sockaddr_in from;
+    socklen_t length = sizeof from;
+    ssize_t n = recvfrom(fd, bytes, sizeof bytes, 0, (void *)&from, &length);
+    if (n < 0) return;
+    sendto(fd, bytes, n, 0, (void *)&from, length);
+  }
+}
+
 int main(int count, char **arguments) {
-  if (count != 2) {
-    fprintf(stderr, "usage: origin PORT\n");
+  if (count != 2 && (count != 3 || strcmp(arguments[2], "any"))) {
+    fprintf(stderr, "usage: origin PORT [any]\n");
     return 2;
   }
   signal(SIGPIPE, SIG_IGN);
@@ -219,12 +233,18 @@ int main(int count, char **arguments) {
   setsockopt(listener.fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
   struct sockaddr_in address = {.sin_family = AF_INET,
                                 .sin_port = htons(atoi(arguments[1])),
-                                .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
+                                .sin_addr.s_addr = htonl(count == 3 ? INADDR_ANY : INADDR_LOOPBACK)};
   if (bind(listener.fd, (void *)&address, sizeof address) || listen(listener.fd, BACKLOG)) {
     perror("origin");
     return 1;
   }
+  struct listener datagrams = {.watched = {echo_datagrams}, .fd = socket(AF_INET, SOCK_DGRAM | SOCK_NONBLOCK, 0)};
+  if (bind(datagrams.fd, (void *)&address, sizeof address)) {
+    perror("origin: UDP");
+    return 1;
+  }
   poller = epoll_create1(0);
+  watch(&datagrams.watched, datagrams.fd, EPOLL_CTL_ADD, EPOLLIN);
   watch(&listener.watched, listener.fd, EPOLL_CTL_ADD, EPOLLIN);
   for (;;) {
     struct epoll_event events[EVENTS];

@@ -14,7 +14,7 @@ export const cacheHits: readonly Scenario[] = [
     traffic: 'http',
     lanes: lanes(['trickster', 'nginx', 'haproxy', 'varnish'], hit('/1k')),
     targets: [
-      { against: 'nginx', must: 1.5, stretch: 1.8 },
+      { against: 'nginx', must: 1.6, stretch: 2 },
       { against: 'haproxy', must: 1.9 },
       { against: 'varnish', must: 2.2 },
     ],
@@ -26,7 +26,7 @@ export const cacheHits: readonly Scenario[] = [
     traffic: 'http',
     lanes: lanes(['trickster', 'nginx', 'haproxy', 'varnish'], hit('/100k')),
     targets: [
-      { against: 'nginx', must: 0.9, stretch: 0.95 },
+      { against: 'nginx', must: 1.05, stretch: 1.3 },
       { against: 'varnish', must: 1.25 },
     ],
   },

@@ -7,6 +7,8 @@ import { hosts10k } from './hosts-10k.js';
 import { http2 } from './http2.js';
 import { latency } from './latency.js';
 import { newConnection } from './new-connection.js';
+import { relays } from './relays.js';
+import { series } from './series.js';
 import { tlsHandshakes } from './tls-handshakes.js';
 import { tlsKeepAlive } from './tls.js';
 import { websocket } from './websocket.js';
@@ -22,6 +24,8 @@ export const SCENARIOS: readonly Scenario[] = [
   grpcUnary,
   hosts10k,
   websocket,
+  ...relays,
   ...latency,
   filters,
+  ...series,
 ];

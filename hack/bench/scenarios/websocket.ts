@@ -9,6 +9,5 @@ export const websocket: Scenario = {
   lanes: lanes(['trickster', 'nginx', 'haproxy', 'envoy'], ({ http }, seconds) =>
     echoLoad(http, 64, seconds),
   ),
-  // The relay of TCP is held to this; a WebSocket after its upgrade is the same.
-  targets: [{ against: 'nginx', must: 0.85, stretch: 1 }],
+  targets: [{ against: 'nginx', must: 1, stretch: 1.1 }],
 };

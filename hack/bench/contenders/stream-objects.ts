@@ -1,0 +1,19 @@
+const PROTOCOLS = ['TCP', 'UDP'] as const;
+
+/** TCP and UDP at the same port. */
+export function streamListeners(port: number): object[] {
+  return PROTOCOLS.map((protocol) => ({ name: protocol.toLowerCase(), port, protocol }));
+}
+
+/** Connections and datagrams to the origin. */
+export function streamRoutes(): object[] {
+  return PROTOCOLS.map((protocol) => ({
+    apiVersion: 'gateway.networking.k8s.io/v1alpha2',
+    kind: `${protocol}Route`,
+    metadata: { name: protocol.toLowerCase(), namespace: 'bench' },
+    spec: {
+      parentRefs: [{ name: 'bench', sectionName: protocol.toLowerCase() }],
+      rules: [{ backendRefs: [{ name: 'origin', port: 80 }] }],
+    },
+  }));
+}

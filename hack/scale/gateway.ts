@@ -1,0 +1,115 @@
+import { spawn, type ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
+import { Agent, get } from 'node:http';
+import path from 'node:path';
+import { setTimeout as wait } from 'node:timers/promises';
+import { stringify } from 'yaml';
+import { freePorts } from '../../test/support/free-ports.js';
+import type { ScaleInput } from './inputs.js';
+import { addressOf, GATEWAYS, hostOf, PORT } from './objects.js';
+
+/** What a route answers: the marker of the route and the name of the origin. */
+export interface Answer {
+  readonly marker: string;
+  readonly origin: string;
+}
+
+/** How long something may take to be served; a large start on a busy machine takes minutes. */
+const PATIENCE_MS = 600_000;
+
+/** The product as shipped, started by its own command. */
+export class MeasuredGateway {
+  readonly #process: ChildProcess;
+  readonly #metricsPort: number;
+  readonly #agent = new Agent({ keepAlive: true });
+
+  private constructor(process: ChildProcess, metricsPort: number) {
+    this.#process = process;
+    this.#metricsPort = metricsPort;
+  }
+
+  static async start(input: ScaleInput, directory: string): Promise<MeasuredGateway> {
+    const [management = 0, metrics = 0] = await freePorts(2);
+    const configuration = path.join(directory, 'config.yaml');
+    writeFileSync(
+      configuration,
+      stringify({
+        kubernetes: { defaults: { addressing: 'pool' } },
+        mgmt: { listen_port: management },
+        metrics: { listen_address: '127.0.0.1', listen_port: metrics },
+        logging: { log_level: 'warn' },
+      }),
+    );
+    const profile = process.env['CPU_PROFILE'];
+    const profiling = profile === undefined ? [] : ['--cpu-prof', '--cpu-prof-dir', profile];
+    const command = [
+      // As in the image.
+      '--max-semi-space-size=8',
+      ...profiling,
+      path.join(process.env['BUILD'] ?? 'dist', 'src/main.js'),
+      'run',
+      '--config',
+      configuration,
+      ...input.flags,
+    ];
+    return new MeasuredGateway(
+      spawn(process.execPath, command, { stdio: ['ignore', 'ignore', 'inherit'] }),
+      metrics,
+    );
+  }
+
+  get pid(): number {
+    return this.#process.pid ?? 0;
+  }
+
+  /** Undefined while the route does not serve. */
+  ask(route: number): Promise<Answer | undefined> {
+    return new Promise((resolve) => {
+      const fail = (): void => {
+        resolve(undefined);
+      };
+      const host = addressOf(route % GATEWAYS);
+      const options = { host, port: PORT, headers: { host: hostOf(route) }, agent: this.#agent };
+      get(options, (response) => {
+        let origin = '';
+        response.setEncoding('utf8');
+        response.on('data', (text: string) => (origin += text));
+        response.on('error', fail);
+        response.on('end', () => {
+          const marker = String(response.headers['x-marker']);
+          resolve(response.statusCode === 200 ? { marker, origin } : undefined);
+        });
+      }).on('error', fail);
+    });
+  }
+
+  /** Resolves when the route answers as expected: with the time in ms that it took. */
+  async until(route: number, isExpected: (answer: Answer) => boolean, pauseMs = 1): Promise<number> {
+    const started = performance.now();
+    for (;;) {
+      const answer = await this.ask(route);
+      const elapsed = performance.now() - started;
+      if (answer && isExpected(answer)) return elapsed;
+      if (this.#process.exitCode !== null) throw new Error('the product has ended');
+      if (elapsed > PATIENCE_MS) throw new Error(`route ${String(route)} does not serve what it should`);
+      await wait(pauseMs);
+    }
+  }
+
+  /** The sum over all series of a metric. */
+  async metric(name: string): Promise<number> {
+    const response = await fetch(`http://127.0.0.1:${String(this.#metricsPort)}/metrics`);
+    const lines = (await response.text()).split('\n').filter((line) => /^[\w:]+/.exec(line)?.[0] === name);
+    return lines.reduce((sum, line) => sum + Number(line.slice(line.lastIndexOf(' '))), 0);
+  }
+
+  /** In order, so that a profile is written. */
+  async stop(): Promise<void> {
+    this.#agent.destroy();
+    const ended = once(this.#process, 'exit');
+    this.#process.kill('SIGTERM');
+    this.#process.kill('SIGTERM');
+    await ended;
+  }
+}
