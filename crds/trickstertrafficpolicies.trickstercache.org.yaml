@@ -1192,6 +1192,24 @@ spec:
                       enum:
                         - http1
                         - http2
+                        - fastcgi
+                    fastCGI:
+                      description: "What an application is told besides the request, with protocol: fastcgi."
+                      type: object
+                      properties:
+                        index:
+                          description: Is added to SCRIPT_NAME where the path ends with a slash.
+                          maxLength: 255
+                          pattern: ^[A-Za-z0-9_][A-Za-z0-9._-]*$
+                          type: string
+                        params:
+                          description: "Further variables, in which ${NAME} is one of the request: SCRIPT_FILENAME:
+                            /var/www${SCRIPT_NAME}."
+                          maxProperties: 64
+                          type: object
+                          additionalProperties:
+                            maxLength: 4096
+                            type: string
                     proxyProtocol:
                       description: "Of TCPRoutes and TLSRoutes: connections begin with a PROXY header that names the client. Not
                         where a BackendTLSPolicy encrypts them."

@@ -8,7 +8,7 @@ export interface Upstream extends BackendSettings {
    */
   readonly key: string;
   /** `http`: HTTP/1.1. `h2c`: HTTP/2 by prior knowledge, or by ALPN when `tls` is given. `stream`: bytes. */
-  readonly protocol: 'http' | 'h2c' | 'stream';
+  readonly protocol: 'http' | 'h2c' | 'fastcgi' | 'stream';
   /** Sorted by address, then port. Empty: 503. */
   readonly endpoints: readonly UpstreamEndpoint[];
   readonly tls?: UpstreamTls;
@@ -45,6 +45,15 @@ export interface BackendSettings {
   readonly proxyProtocol?: 1 | 2;
   /** With a smaller share of usable endpoints, in percent, all of them are used. With none they always are. */
   readonly panicPercent?: number;
+  readonly fastCgi?: FastCgi;
+}
+
+/** What a FastCGI application is told besides the request. */
+export interface FastCgi {
+  /** The script for paths that end with a slash. */
+  readonly index?: string;
+  /** They win over the variables of the request, for which `${NAME}` stands in them. */
+  readonly params?: Readonly<Record<string, string>>;
 }
 
 /**

@@ -34,6 +34,7 @@ export function toBackendSettings(
   return {
     ...toBalancing(settings),
     ...toProxyProtocol(settings, spoken),
+    ...toRequestSettings(settings, spoken),
     ...(health && { health }),
     ...(ejection && { ejection }),
     ...(connectTimeoutMs > 0 && { connectTimeoutMs }),
@@ -47,6 +48,13 @@ function toBalancing(settings: BackendSettings): Pick<ir.BackendSettings, 'balan
   if (!balancing || balancing === 'rr') return {};
   const isKeyed = balancing === 'hrw' && balancingKey !== undefined;
   return { balancing: { method: balancing, ...(isKeyed && { key: toRequestKey(balancingKey) }) } };
+}
+
+/** How requests are sent, as far as it concerns the protocol. */
+function toRequestSettings({ fastCGI }: BackendSettings, { protocol }: SpokenWith): ir.BackendSettings {
+  return {
+    ...(protocol === 'fastcgi' && fastCGI && { fastCgi: fastCGI }),
+  };
 }
 
 /** Other connections are used for one client after another. */

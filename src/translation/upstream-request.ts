@@ -57,6 +57,8 @@ export class UpstreamNames {
   /** For HTTPRoutes: appProtocol decides (GEP-1911), unless a policy does. */
   http(target: BackendTarget, settings?: MergedSettings): string {
     const protocol = settings?.protocol ?? (target.protocol === 'h2c' ? 'http2' : 'http1');
+    if (protocol === 'fastcgi')
+      return this.#name(target, protocol, { suffix: '/fastcgi', allowsTls: true, settings });
     return protocol === 'http2'
       ? this.#name(target, 'h2c', { suffix: '/h2c', allowsTls: true, settings })
       : this.#name(target, 'http', { suffix: '', allowsTls: true, settings });

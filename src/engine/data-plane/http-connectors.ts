@@ -1,4 +1,6 @@
 import type { Counters } from '../../telemetry/engine-counters.js';
+import type { EndpointConnector } from '../exchange/upstream.js';
+import { FastCgiConnector } from '../fastcgi/fastcgi-connector.js';
 import { Http1Connector } from '../http1/http1-connector.js';
 import { Http1UpstreamWorker } from '../http1/http1-upstream-worker.js';
 import { Http2Connector } from '../http2/connector.js';
@@ -6,7 +8,7 @@ import type { TimerWheel } from '../time/timer-wheel.js';
 import type { ConnectorFactory } from '../upstream/balanced-upstream.js';
 import { WatchedConnector } from '../upstream/watched-connector.js';
 import type { BufferPool } from '../wire/buffer-pool.js';
-import type { Wire } from '../wire/wire.js';
+import type { ClientTlsOptions, Wire } from '../wire/wire.js';
 
 interface ConnectorServices {
   readonly wire: Wire;
@@ -15,16 +17,20 @@ interface ConnectorServices {
   readonly buffers: BufferPool;
 }
 
-/** What reaches endpoints that speak HTTP, in the version of their upstream. */
+/** What reaches endpoints that answer requests, in the protocol of their upstream. */
 export function httpConnectors(services: ConnectorServices): ConnectorFactory {
   const { wire, wheel, counters } = services;
   const worker = new Http1UpstreamWorker(services);
-  return ({ protocol, connectTimeoutMs }, endpoint, tls, report) => {
-    const options = { endpoint, connectTimeoutMs, ...(tls && { tls }) };
-    const connector =
-      protocol === 'h2c'
-        ? new Http2Connector({ ...options, wire, wheel, counters })
-        : new Http1Connector(worker, options);
+  return (upstream, endpoint, tls, report) => {
+    const { protocol, connectTimeoutMs, fastCgi = {} } = upstream;
+    const create = (transport: { readonly tls?: ClientTlsOptions }): EndpointConnector => {
+      const options = { endpoint, connectTimeoutMs, ...transport };
+      if (protocol === 'h2c') return new Http2Connector({ ...options, wire, wheel, counters });
+      if (protocol === 'fastcgi')
+        return new FastCgiConnector({ ...options, wire, counters, settings: fastCgi });
+      return new Http1Connector(worker, options);
+    };
+    const connector = create(tls ? { tls } : {});
     return report ? new WatchedConnector(connector, report) : connector;
   };
 }

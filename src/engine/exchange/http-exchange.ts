@@ -88,7 +88,7 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
     const { body, request } = this;
     body.fill(scratch);
     const reuse = this.#replaced ? FRESH : isIdempotent(request.method) ? ANY : CERTAIN;
-    const upstream = choice.open({ head: request, piece: scratch, reuse }, this);
+    const upstream = choice.open({ head: request, piece: scratch, reuse, client: this.context }, this);
     this.#upstream = upstream;
     if (this.#mayReplay()) body.keepFirst();
     else body.forget();

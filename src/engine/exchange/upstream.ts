@@ -35,6 +35,8 @@ export interface OutboundRequest {
   /** First part of the body; `last` when it is the whole. */
   readonly piece: Piece;
   readonly reuse: Reuse;
+  /** Absent: the gateway itself asks. */
+  readonly client?: DownstreamContext;
 }
 
 /** The codec's end of one request towards a backend. */

@@ -1,4 +1,5 @@
 import type { UpstreamEndpoint } from '../../ir/upstream.js';
+import { connectFailureOf } from '../exchange/connect-failure.js';
 import {
   ANY,
   CERTAIN,
@@ -8,7 +9,6 @@ import {
   type UpstreamHandler,
   type UpstreamStream,
 } from '../exchange/upstream.js';
-import { isExhaustion } from '../wire/wire-faults.js';
 import type { ClientTlsOptions, WireError } from '../wire/wire.js';
 import { IdleAllowance } from './idle-allowance.js';
 import type { ConnectionOwner } from './connection-owner.js';
@@ -95,9 +95,7 @@ export class Http1Connector implements EndpointConnector, ConnectionOwner {
   }
 
   kindOf(error: WireError | undefined): 'connect' | 'exhausted' | 'tls' {
-    if (error && isExhaustion(error)) return 'exhausted';
-    if (!this.#options.tls || !error) return 'connect';
-    return /^E[A-Z]+$/.test(error.code) ? 'connect' : 'tls';
+    return connectFailureOf(error, this.#options.tls !== undefined);
   }
 
   #connect(): Http1UpstreamConnection {

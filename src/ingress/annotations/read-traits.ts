@@ -39,7 +39,7 @@ export type ConfigMapsByName = ReadonlyMap<string, ConfigMap>;
 const NONE: IngressTraits = {};
 
 /** Names of annotations whose value is the name of a ConfigMap. */
-const OF_CONFIG_MAPS = ['custom-headers', 'auth-proxy-set-headers'].map(
+const OF_CONFIG_MAPS = ['custom-headers', 'auth-proxy-set-headers', 'fastcgi-params-configmap'].map(
   (name) => NGINX_DIALECT.prefix + name,
 );
 

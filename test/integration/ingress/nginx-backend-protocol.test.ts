@@ -33,7 +33,7 @@ describe('protocols of backends of ingress-nginx', function () {
   const https = served('https', 'backend-protocol: HTTPS');
   const grpc = served('grpc', 'backend-protocol: GRPC');
   const grpcs = served('grpcs', 'backend-protocol: grpcs');
-  const fcgi = served('fcgi', 'backend-protocol: FCGI');
+  const ajp = served('ajp', 'backend-protocol: AJP');
   const verified = served(
     'verified',
     '{backend-protocol: HTTPS, proxy-ssl-secret: shop/both, proxy-ssl-verify: "on", proxy-ssl-name: backend.test}',
@@ -65,8 +65,8 @@ describe('protocols of backends of ingress-nginx', function () {
   });
 
   it('are said to be missing or unverified', async () => {
-    expect((await fcgi.ask()).body).to.equal('1.1 plain nobody');
-    expect(fcgi.problems()).to.match(/"FCGI" is not here/);
+    expect((await ajp.ask()).body).to.equal('1.1 plain nobody');
+    expect(ajp.problems()).to.match(/"AJP" is not here/);
     expect((await unproven.ask()).body).to.equal('1.1 TLS nobody');
     expect(unproven.problems()).to.match(/verifies nobody without proxy-ssl-secret/);
   });

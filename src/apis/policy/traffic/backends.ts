@@ -3,6 +3,7 @@ import { Type } from '@sinclair/typebox';
 import { atomicList, type Described, mapOf, oneOf } from '../../schema.js';
 import { balancingMethod, requestKey } from '../balancing.js';
 import { tricksterDuration } from '../cache-policy-parts.js';
+import { fastCgi } from './fast-cgi.js';
 
 const text = (maxLength: number, description: string) =>
   Type.Optional(Type.String({ minLength: 1, maxLength, description }));
@@ -187,11 +188,12 @@ const backendsGroup = Type.Object(
       }),
     ),
     protocol: Type.Optional(
-      oneOf(['http1', 'http2'], {
+      oneOf(['http1', 'http2', 'fastcgi'], {
         description:
           "What requests of HTTPRoutes are sent as; what the port's appProtocol says when omitted.",
       }),
     ),
+    fastCGI: fastCgi,
     proxyProtocol: Type.Optional(
       oneOf(['v1', 'v2'], {
         description:

@@ -18,7 +18,8 @@ export interface BackendSettings {
   readonly retry?: NonNullable<BackendsSpec['retry']>;
   readonly slowStartMs?: number;
   readonly routingMode?: 'service' | 'endpoint';
-  readonly protocol?: 'http1' | 'http2';
+  readonly protocol?: NonNullable<BackendsSpec['protocol']>;
+  readonly fastCGI?: NonNullable<BackendsSpec['fastCGI']>;
   readonly proxyProtocol?: 'v1' | 'v2';
   readonly panicPercent?: number;
   readonly sessionCookie?: NonNullable<BackendsSpec['sessionCookie']>;

@@ -1,12 +1,19 @@
 import type { Ingress } from '../../../apis/ingress/index.js';
 import type { AnnotationReader } from '../annotation-reader.js';
 import type { BackendTlsTraits, IngressTraits } from '../ingress-traits.js';
+import type { ReadingContext } from '../read-traits.js';
+import { readFastCgi } from './fast-cgi.js';
 import { readLocalName } from './local-name.js';
 
-/** `backend-protocol`, and `proxy-ssl-…`, which count where it asks for TLS. */
-export function readBackendProtocol(annotations: AnnotationReader, ingress: Ingress): IngressTraits {
+/** `backend-protocol`, and `proxy-ssl-…` and `fastcgi-…`, which count where it asks for them. */
+export function readBackendProtocol(
+  annotations: AnnotationReader,
+  ingress: Ingress,
+  { configMaps }: ReadingContext,
+): IngressTraits {
   const protocol = annotations.text('backend-protocol')?.toUpperCase() ?? 'HTTP';
   const backendTls = readBackendTls(annotations, ingress);
+  annotations.ignore('fastcgi-index', 'fastcgi-params-configmap');
   switch (protocol) {
     case 'HTTP':
       return {};
@@ -16,10 +23,16 @@ export function readBackendProtocol(annotations: AnnotationReader, ingress: Ingr
       return { traffic: { backends: { protocol: 'http2' } } };
     case 'GRPCS':
       return { traffic: { backends: { protocol: 'http2' } }, backendTls };
+    case 'FCGI':
+      return {
+        traffic: {
+          backends: { protocol: 'fastcgi', fastCGI: readFastCgi(annotations, ingress, configMaps) },
+        },
+      };
     default:
       annotations.unsupported(
         'backend-protocol',
-        `"${protocol}" is not here, only HTTP, HTTPS, GRPC and GRPCS are`,
+        `"${protocol}" is not here, only HTTP, HTTPS, GRPC, GRPCS and FCGI are`,
       );
       return {};
   }

@@ -11,8 +11,6 @@ const NAMES = [
   'enable-opentelemetry',
   'enable-opentracing',
   'enable-rewrite-log',
-  'fastcgi-index',
-  'fastcgi-params-configmap',
   'http2-push-preload',
   'influxdb-host',
   'influxdb-measurement',

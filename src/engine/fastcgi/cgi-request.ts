@@ -1,0 +1,44 @@
+import type { FastCgi } from '../../ir/upstream.js';
+import { BodyStore } from '../exchange/body-store.js';
+import type { DownstreamContext } from '../exchange/downstream.js';
+import { PlainRequestHead } from '../exchange/heads.js';
+import type { Piece } from '../exchange/piece.js';
+import type { OutboundRequest } from '../exchange/upstream.js';
+import { cgiVariables } from './cgi-variables.js';
+import { encodeBeginning, encodeBody } from './records.js';
+
+const MOST_HELD_BYTES = 16 * 1024 * 1024;
+
+/** Writes a request as records. CGI says the length of a body first, so one that comes without is held until its end. */
+export class CgiRequest {
+  readonly #head: PlainRequestHead;
+  readonly #client: DownstreamContext | undefined;
+  readonly #settings: FastCgi;
+  /** Undefined once the head is written. */
+  #held: BodyStore | undefined = new BodyStore();
+
+  constructor({ head, client }: OutboundRequest, settings: FastCgi) {
+    this.#head = PlainRequestHead.of(head);
+    this.#client = client;
+    this.#settings = settings;
+  }
+
+  /** The body has no length, and no more of it is held. */
+  get isTooLong(): boolean {
+    return (this.#held?.bytes ?? 0) > MOST_HELD_BYTES;
+  }
+
+  /** What can be sent with this piece, in memory of its own. */
+  encode(piece: Piece): Buffer {
+    const [head, held] = [this.#head, this.#held];
+    if (!held) return encodeBody(piece.view(), piece.last);
+    held.add(piece);
+    if (head.contentLength < 0) {
+      if (!piece.last) return Buffer.alloc(0);
+      head.contentLength = held.bytes;
+    }
+    this.#held = undefined;
+    const variables = cgiVariables(head, this.#client, this.#settings);
+    return Buffer.concat([encodeBeginning(variables), encodeBody(held.join(), piece.last)]);
+  }
+}

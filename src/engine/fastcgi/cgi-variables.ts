@@ -1,0 +1,74 @@
+import { posix } from 'node:path';
+
+import type { FastCgi } from '../../ir/upstream.js';
+import { clientAddress } from '../exchange/client-address.js';
+import type { DownstreamContext } from '../exchange/downstream.js';
+import type { RequestHead } from '../exchange/heads.js';
+import { PSEUDONYM } from '../exchange/own-fields.js';
+
+/** A request as the meta-variables of RFC 3875 section 4.1, and those that applications know from web servers. */
+export function cgiVariables(
+  head: RequestHead,
+  client: DownstreamContext | undefined,
+  { index = '', params = {} }: FastCgi,
+): ReadonlyMap<string, string> {
+  const path = decodePath(head.path.slice(0, head.queryStart));
+  const variables = new Map([
+    ...fieldVariables(head),
+    ...Object.entries({
+      GATEWAY_INTERFACE: 'CGI/1.1',
+      SERVER_SOFTWARE: PSEUDONYM,
+      SERVER_PROTOCOL: `HTTP/${head.protocol}`,
+      SERVER_NAME: head.hostname,
+      REQUEST_METHOD: head.method,
+      REQUEST_SCHEME: head.scheme,
+      REQUEST_URI: head.path,
+      DOCUMENT_URI: path,
+      SCRIPT_NAME: path.endsWith('/') ? path + index : path,
+      QUERY_STRING: head.path.slice(head.queryStart + 1),
+      CONTENT_TYPE: head.fields.get('content-type') ?? '',
+      CONTENT_LENGTH: head.contentLength > 0 ? String(head.contentLength) : '',
+      HTTP_HOST: head.authority,
+      // PHP refuses requests without it.
+      REDIRECT_STATUS: '200',
+      ...(head.scheme === 'https' && { HTTPS: 'on' }),
+      ...(client && {
+        REMOTE_ADDR: clientAddress({ context: client, request: head }),
+        REMOTE_PORT: String(client.remotePort),
+        SERVER_ADDR: client.localAddress,
+        SERVER_PORT: String(client.publicPort),
+      }),
+    }),
+  ]);
+  const expand = (text: string): string =>
+    Buffer.from(text)
+      .toString('latin1')
+      .replace(/\$\{(\w+)\}/g, (_all, name: string) => variables.get(name) ?? '');
+  return new Map([
+    ...variables,
+    ...Object.entries(params).map(([name, text]) => [name, expand(text)] as const),
+  ]);
+}
+
+/** It may name a file, so it has the segments that routes and access controls saw, and none that leads upwards. */
+function decodePath(path: string): string {
+  const decoded = path.replace(/%(?!2f|00)([0-9a-f]{2})/gi, (_all, hex: string) =>
+    String.fromCharCode(parseInt(hex, 16)),
+  );
+  return posix.normalize(`/${decoded}`);
+}
+
+function fieldVariables({ fields }: RequestHead): ReadonlyMap<string, string> {
+  const variables = new Map<string, string>();
+  fields.forEach((name, value) => {
+    // `x_user` would pass for `x-user`, and libraries take HTTP_PROXY for a setting (CVE-2016-5385).
+    if (/[^a-z0-9-]/.test(name) || name === 'proxy') return;
+    const variable = `HTTP_${name.toUpperCase().replaceAll('-', '_')}`;
+    const before = variables.get(variable);
+    variables.set(
+      variable,
+      before === undefined ? value : `${before}${name === 'cookie' ? ';' : ','} ${value}`,
+    );
+  });
+  return variables;
+}

@@ -1,0 +1,37 @@
+import type { UpstreamEndpoint } from '../../ir/upstream.js';
+import type {
+  EndpointConnector,
+  OutboundRequest,
+  UpstreamHandler,
+  UpstreamStream,
+} from '../exchange/upstream.js';
+import { type FastCgiOptions, FastCgiStream } from './fastcgi-stream.js';
+
+/** Asks one FastCGI application. No connection is kept: an idle one would keep a process of PHP-FPM from everybody else. */
+export class FastCgiConnector implements EndpointConnector {
+  readonly endpoint: UpstreamEndpoint;
+  readonly #options: FastCgiOptions;
+  readonly #streams = new Set<FastCgiStream>();
+
+  constructor(options: FastCgiOptions) {
+    this.#options = options;
+    this.endpoint = options.endpoint;
+  }
+
+  open(request: OutboundRequest, handler: UpstreamHandler): UpstreamStream {
+    const stream: FastCgiStream = new FastCgiStream(this.#options, request, handler, () =>
+      this.#streams.delete(stream),
+    );
+    this.#streams.add(stream);
+    return stream;
+  }
+
+  retire(): void {
+    // Each connection ends with its request.
+  }
+
+  close(): void {
+    for (const stream of [...this.#streams])
+      stream.fail({ kind: 'truncated', detail: 'the gateway shuts down' });
+  }
+}

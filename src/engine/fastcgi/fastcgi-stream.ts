@@ -1,0 +1,169 @@
+import type { FastCgi, UpstreamEndpoint } from '../../ir/upstream.js';
+import * as counter from '../../telemetry/engine-counters.js';
+import { connectFailureOf } from '../exchange/connect-failure.js';
+import { gatewayAnswer } from '../exchange/gateway-answer.js';
+import { Piece } from '../exchange/piece.js';
+import type {
+  OutboundRequest,
+  UpstreamFailure,
+  UpstreamHandler,
+  UpstreamStream,
+} from '../exchange/upstream.js';
+import {
+  type ClientTlsOptions,
+  type Connection,
+  type ConnectionHandler,
+  FAILED,
+  PENDING,
+  type Wire,
+  type WireError,
+  type WriteOutcome,
+  WRITTEN,
+} from '../wire/wire.js';
+import { CgiRequest } from './cgi-request.js';
+import { CgiResponse, type ResponsePart } from './cgi-response.js';
+import { BadResponse } from './records.js';
+
+/** How an application is reached. */
+export interface FastCgiOptions {
+  readonly wire: Wire;
+  readonly counters: counter.Counters;
+  readonly endpoint: UpstreamEndpoint;
+  readonly connectTimeoutMs: number;
+  readonly tls?: ClientTlsOptions;
+  readonly settings: FastCgi;
+}
+
+/** Where all connections of a thread read: what lands there is copied at once. */
+const LANDING = Buffer.allocUnsafeSlow(64 * 1024);
+
+/** One request to a FastCGI application, on a connection of its own. */
+export class FastCgiStream implements UpstreamStream, ConnectionHandler {
+  readonly reused = false;
+  readonly endpoint: UpstreamEndpoint;
+  readonly #options: FastCgiOptions;
+  readonly #request: CgiRequest;
+  readonly #response: CgiResponse;
+  readonly #onOver: () => void;
+  /** Undefined once it has heard the last. */
+  #handler: UpstreamHandler | undefined;
+  /** Made when there is something to send: it occupies a process of the application. */
+  #connection: Connection | undefined;
+  #isConnected = false;
+
+  constructor(
+    options: FastCgiOptions,
+    request: OutboundRequest,
+    handler: UpstreamHandler,
+    onOver: () => void,
+  ) {
+    this.#options = options;
+    this.endpoint = options.endpoint;
+    this.#request = new CgiRequest(request, options.settings);
+    this.#response = new CgiResponse(request.head.method);
+    this.#handler = handler;
+    this.#onOver = onOver;
+    this.sendData(request.piece);
+  }
+
+  sendData(piece: Piece): WriteOutcome {
+    if (!this.#handler || this.#request.isTooLong) return WRITTEN;
+    const bytes = this.#request.encode(piece);
+    if (bytes.length === 0) {
+      this.#refuseWhenTooLong();
+      return WRITTEN;
+    }
+    const { wire, endpoint, connectTimeoutMs: timeoutMs, tls } = this.#options;
+    this.#connection ??= wire.connect({ ...endpoint, timeoutMs, ...(tls && { tls }) }, this);
+    return this.#connection.write(bytes);
+  }
+
+  /** CGI has no trailers. */
+  sendTrailers(): void {
+    this.sendData(new Piece().clear(true));
+  }
+
+  resume(): void {
+    this.#connection?.resume();
+  }
+
+  tunnelEnd(): undefined {
+    return undefined;
+  }
+
+  abort(): void {
+    this.#handler = undefined;
+    this.#connection?.destroy();
+    this.#onOver();
+  }
+
+  fail(failure: UpstreamFailure): void {
+    const handler = this.#handler;
+    this.abort();
+    handler?.onUpstreamFailure(failure);
+  }
+
+  onConnect(): void {
+    this.#isConnected = true;
+    this.#count(counter.UPSTREAM_CONNECTIONS_ACTIVE, 1);
+    this.#count(counter.UPSTREAM_CONNECTIONS_TOTAL, 1);
+    this.#connection?.readInto(LANDING);
+    this.resume();
+  }
+
+  onSecure(): void {
+    // Only connections that were accepted have it.
+  }
+
+  onRead(buffer: Buffer, length: number): void {
+    try {
+      const part = this.#response.read(buffer.subarray(0, length));
+      if (part) this.#deliver(part);
+    } catch (error) {
+      if (!(error instanceof BadResponse)) throw error;
+      this.fail({ kind: 'protocol', detail: error.message });
+    }
+  }
+
+  onEnd(): void {
+    this.#connection?.destroy();
+  }
+
+  onDrain(): void {
+    this.#handler?.onUpstreamDrain();
+  }
+
+  onClose(error: WireError | undefined): void {
+    const detail = error?.code ?? 'the backend closed the connection';
+    if (this.#isConnected) {
+      this.#count(counter.UPSTREAM_CONNECTIONS_ACTIVE, -1);
+      this.fail({ kind: this.#response.isBegun ? 'truncated' : 'early', detail });
+    } else if (this.#handler) {
+      this.#count(counter.UPSTREAM_CONNECT_FAILURES, 1);
+      this.fail({ kind: connectFailureOf(error, this.#options.tls !== undefined), detail });
+    }
+  }
+
+  #refuseWhenTooLong(): void {
+    if (!this.#request.isTooLong) return;
+    // The handler hears nothing within a call of its own.
+    queueMicrotask(() => {
+      this.#deliver({ ...gatewayAnswer(411), isLast: true });
+    });
+  }
+
+  #deliver({ head, body, isLast }: ResponsePart): void {
+    const handler = this.#handler;
+    if (!handler || (!head && !isLast && body.length === 0)) return;
+    if (isLast) this.abort();
+    const piece = new Piece().set(body, 0, body.length, isLast);
+    const outcome = head ? handler.onUpstreamHead(head, piece) : handler.onUpstreamData(piece);
+    if (outcome === PENDING) this.#connection?.pause();
+    else if (outcome === FAILED) this.abort();
+  }
+
+  #count(cell: number, by: number): void {
+    const { counters } = this.#options;
+    counters[cell] = (counters[cell] ?? 0) + by;
+  }
+}

@@ -1,0 +1,99 @@
+import { randomBytes } from 'node:crypto';
+
+import { expect } from 'chai';
+
+import { type CgiCall, output, record, startApplication } from '../../support/fastcgi-application.js';
+import type { Asking } from '../../support/ingress/ask.js';
+import { IngressLab } from '../../support/ingress/ingress-lab.js';
+import { LabService } from '../../support/ingress/lab-service.js';
+
+describe('FastCGI applications behind Ingresses', function () {
+  this.timeout(60_000);
+  const lab = new IngressLab();
+  const served = (name: string, params: string) =>
+    lab.ingress(
+      name,
+      `{backend-protocol: FCGI, fastcgi-index: index.php, fastcgi-params-configmap: ${params}}`,
+      {
+        service: new LabService('php'),
+      },
+    );
+  const blog = served('blog', 'params');
+  const lost = served('lost', 'missing');
+  let application: Awaited<ReturnType<typeof startApplication>>;
+  let latest: CgiCall['variables'] = {};
+
+  function answer({ variables, body }: CgiCall): Buffer {
+    latest = variables;
+    if (variables['REQUEST_URI'] === '/http') return Buffer.from('HTTP/1.1 400 Bad Request\r\n\r\n');
+    if (variables['REQUEST_URI'] === '/crash') return record(6, 'X-A: 1\r\n\r\nhalf');
+    return output(`Status: 201 Created\r\n\r\n${body.toString('latin1')}`);
+  }
+
+  async function told(path: string, asking?: Asking): Promise<CgiCall['variables']> {
+    expect((await blog.ask(path, asking)).status).to.equal(201);
+    return latest;
+  }
+
+  before(async () => {
+    application = await startApplication(answer);
+    lab.add(`
+apiVersion: v1
+kind: Service
+metadata: {name: php, namespace: shop, annotations: {trickstercache.org/endpoint: '127.0.0.1:${application.port}'}}
+spec: {ports: [{port: 80}]}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: params, namespace: shop}
+data: {SCRIPT_FILENAME: /www$fastcgi_script_name}`);
+    await lab.start();
+  });
+  after(async () => {
+    await lab.stop();
+    application.stop();
+  });
+
+  it('are told the request, and which script is meant', async () => {
+    const long = 'x'.repeat(300);
+    expect(await told('/a%20b/?q=1', { headers: { 'x-long': [long, 'y'] } })).to.include({
+      SCRIPT_FILENAME: '/www/a b/index.php',
+      REQUEST_URI: '/a%20b/?q=1',
+      QUERY_STRING: 'q=1',
+      HTTP_HOST: 'blog.test',
+      HTTP_X_LONG: `${long}, y`,
+      REMOTE_ADDR: '127.0.0.1',
+    });
+    expect(blog.problems()).to.deep.equal([]);
+  });
+
+  it('run no script of another folder than the routes saw', async () => {
+    expect((await told('/admin%2Fa.php'))['SCRIPT_FILENAME']).to.equal('/www/admin%2Fa.php');
+  });
+
+  it('get no variable that a client has disguised', async () => {
+    const variables = await told('/', { headers: { proxy: 'a.test', x_user: 'root' } });
+    expect(variables).not.to.have.any.keys('HTTP_PROXY', 'HTTP_X_USER');
+  });
+
+  for (const [how, headers] of Object.entries({ with: {}, without: { 'transfer-encoding': 'chunked' } }))
+    it(`get and give every byte of a large body ${how} a length`, async () => {
+      const body = randomBytes(6_000_000);
+      const echoed = await blog.ask('/', { method: 'POST', headers, body });
+      expect(Buffer.from(echoed.body, 'latin1').equals(body)).to.equal(true);
+      expect(latest['CONTENT_LENGTH']).to.equal('6000000');
+    });
+
+  it('are 502 when they speak something else', async () => {
+    expect((await blog.ask('/http')).status).to.equal(502);
+  });
+
+  it('do not give half an answer for a whole one', async () => {
+    expect(await blog.ask('/crash').catch((error: unknown) => error)).to.be.instanceOf(Error);
+  });
+
+  it('are not asked without their parameters', async () => {
+    expect((await lost.ask()).status).to.equal(503);
+    expect(lost.problems()).to.match(/names no ConfigMap: "missing"/);
+  });
+});
