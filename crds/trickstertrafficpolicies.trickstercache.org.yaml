@@ -1046,6 +1046,11 @@ spec:
                           maxLength: 256
                           pattern: ^(client_ip|host|uri|(header|cookie|query):[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+)$
                           type: string
+                        subsetSize:
+                          description: "With hrw: how many endpoints share the requests of a key; 1 when omitted."
+                          minimum: 1
+                          maximum: 100
+                          type: integer
                     healthCheck:
                       description: Asks every endpoint again and again; those that do not answer well get no requests.
                       x-kubernetes-validations:
@@ -1222,6 +1227,14 @@ spec:
                       maxLength: 64
                       pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
                       type: string
+                    sendTimeout:
+                      description: "How long an endpoint may take no more of the body of a request. Omitted: no limit."
+                      maxLength: 64
+                      pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
+                      type: string
+                    keepAlive:
+                      description: Whether a connection of HTTP/1.1 carries more than one request; true when omitted.
+                      type: boolean
                     retry:
                       description: When a request is sent again, where the rule of the route has no retry of its own.
                       type: object
@@ -1240,6 +1253,11 @@ spec:
                             minimum: 400
                             maximum: 599
                             type: integer
+                        within:
+                          description: "A request that came longer ago is not sent again. Omitted: no limit."
+                          maxLength: 64
+                          pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
+                          type: string
                         methods:
                           description: "Whether statuses also hold for requests that may have changed something, such as POST;
                             idempotent when omitted: they do not."
@@ -1269,6 +1287,9 @@ spec:
                             - Lax
                             - None
                             - Unset
+                        conditionalSameSite:
+                          description: Whether SameSite=None is left out for old browsers that misread it; false when omitted.
+                          type: boolean
                         secure:
                           description: Whether only https carries it; as it was set when omitted.
                           type: boolean

@@ -99,6 +99,8 @@ export interface RetryPolicy {
   readonly codes: readonly number[];
   /** Whether the codes are for requests alone that may be sent twice (RFC 9110 section 9.2.2). */
   readonly onlyIdempotent?: boolean;
+  /** A request that came longer ago, in ms, is not sent again. */
+  readonly withinMs?: number;
   /** Pause in ms before the first retry; absent means the engine's default. */
   readonly backoffMs?: number;
   /** Share of the active requests that may be retries, in percent, over `intervalMs`. */
@@ -126,6 +128,8 @@ export interface SessionCookie {
   readonly path?: string;
   readonly domain?: string;
   readonly sameSite?: 'Strict' | 'Lax' | 'None' | 'Unset';
+  /** `None` is left out for browsers that misread it. */
+  readonly conditionalSameSite?: boolean;
   readonly secure?: boolean;
 }
 

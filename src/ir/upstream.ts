@@ -36,6 +36,10 @@ export interface Refusal {
 export interface BackendSettings {
   /** Time in ms to open a connection. */
   readonly connectTimeoutMs?: number;
+  /** Time in ms that an endpoint may take no more of a body; 0 or absent: any. */
+  readonly sendTimeoutMs?: number;
+  /** A connection of HTTP/1.1 carries one request. */
+  readonly isSingleUse?: boolean;
   readonly balancing?: Balancing;
   readonly health?: HealthCheck;
   readonly ejection?: Ejection;
@@ -67,6 +71,8 @@ export interface Balancing {
   readonly method: 'rr' | 'p2c' | 'lc' | 'lt' | 'hrw';
   /** For `hrw`; absent: the client's address. */
   readonly key?: RequestKey;
+  /** For `hrw`: so many endpoints share the requests of a key. */
+  readonly subsetSize?: number;
 }
 
 /** What tells clients apart. Without the field, or where there are no fields, it is the client's address. */

@@ -46,13 +46,25 @@ export function toBackendSettings(
 function toBalancing(settings: BackendSettings): Pick<ir.BackendSettings, 'balancing'> {
   const { balancing, balancingKey } = balancingOf(settings);
   if (!balancing || balancing === 'rr') return {};
-  const isKeyed = balancing === 'hrw' && balancingKey !== undefined;
-  return { balancing: { method: balancing, ...(isKeyed && { key: toRequestKey(balancingKey) }) } };
+  if (balancing !== 'hrw') return { balancing: { method: balancing } };
+  const { subsetSize = 1 } = settings;
+  return {
+    balancing: {
+      method: balancing,
+      ...(balancingKey !== undefined && { key: toRequestKey(balancingKey) }),
+      ...(subsetSize > 1 && { subsetSize }),
+    },
+  };
 }
 
 /** How requests are sent, as far as it concerns the protocol. */
-function toRequestSettings({ fastCGI }: BackendSettings, { protocol }: SpokenWith): ir.BackendSettings {
+function toRequestSettings(
+  { fastCGI, sendTimeout, keepAlive }: BackendSettings,
+  { protocol }: SpokenWith,
+): ir.BackendSettings {
   return {
+    ...(protocol !== 'stream' && sendTimeout !== undefined && { sendTimeoutMs: msOf(sendTimeout, 0) }),
+    ...(protocol === 'http' && keepAlive === false && { isSingleUse: true }),
     ...(protocol === 'fastcgi' && fastCGI && { fastCgi: fastCGI }),
   };
 }

@@ -18,16 +18,21 @@ export function toRetries(
   if (own) return { retry: toRetry(own, rule) };
   const all = settings ? [settings.rule, ...settings.backends.values()] : [];
   const retry = all.find((one) => one.retry)?.retry;
-  if (!retry) return {};
-  const { attempts = 1, statuses: codes = [], methods = 'idempotent' } = retry;
-  const { retryBudget } = rule;
+  return retry ? { retry: toRetryOfPolicy(retry, rule) } : {};
+}
+
+function toRetryOfPolicy(
+  retry: NonNullable<RuleBackendSettings['rule']['retry']>,
+  { retryBudget }: Budget,
+): ir.RetryPolicy {
+  const { attempts = 1, statuses: codes = [], methods = 'idempotent', within = '' } = retry;
+  const withinMs = parseDuration(within) ?? 0;
   return {
-    retry: {
-      attempts,
-      codes,
-      ...(methods === 'idempotent' && { onlyIdempotent: true }),
-      ...(retryBudget && { budget: retryBudget }),
-    },
+    attempts,
+    codes,
+    ...(methods === 'idempotent' && { onlyIdempotent: true }),
+    ...(withinMs > 0 && { withinMs }),
+    ...(retryBudget && { budget: retryBudget }),
   };
 }
 

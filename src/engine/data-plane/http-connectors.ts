@@ -22,13 +22,13 @@ export function httpConnectors(services: ConnectorServices): ConnectorFactory {
   const { wire, wheel, counters } = services;
   const worker = new Http1UpstreamWorker(services);
   return (upstream, endpoint, tls, report) => {
-    const { protocol, connectTimeoutMs, fastCgi = {} } = upstream;
+    const { protocol, connectTimeoutMs, fastCgi = {}, isSingleUse = false } = upstream;
     const create = (transport: { readonly tls?: ClientTlsOptions }): EndpointConnector => {
       const options = { endpoint, connectTimeoutMs, ...transport };
       if (protocol === 'h2c') return new Http2Connector({ ...options, wire, wheel, counters });
       if (protocol === 'fastcgi')
         return new FastCgiConnector({ ...options, wire, counters, settings: fastCgi });
-      return new Http1Connector(worker, options);
+      return new Http1Connector(worker, { ...options, isSingleUse });
     };
     const connector = create(tls ? { tls } : {});
     return report ? new WatchedConnector(connector, report) : connector;

@@ -10,7 +10,6 @@ import type { Fields } from './fields.js';
 import { PlainRequestHead, type RequestHead, type ResponseHead } from './heads.js';
 import { Piece } from './piece.js';
 import type { ResponseTap } from './response-cache.js';
-import { budgetOf } from './retry-budget.js';
 import {
   DEFAULT_BACKOFF_MS,
   decideRetry,
@@ -123,8 +122,7 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
 
   #attemptFailed(failure: UpstreamFailure, reused: boolean): void {
     const decision = this.#decide(failure, reused);
-    const isOverBudget = decision === 'retry' && budgetOf(this.rule?.retry)?.take() === false;
-    if (decision === 'give-up' || isOverBudget) {
+    if (decision === 'give-up' || (decision === 'retry' && !this.takeRetry())) {
       this.giveUp(statusOf(failure), failure.detail);
       return;
     }
@@ -170,8 +168,14 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
       return WRITTEN;
     }
     if (piece.last) this.requestSent();
+    return this.#sendBody(upstream, piece);
+  }
+
+  #sendBody(upstream: UpstreamStream, piece: Piece): WriteOutcome {
     const outcome = upstream.sendData(piece);
-    if (outcome === PENDING) this.#owesResume = true;
+    if (outcome !== PENDING) return outcome;
+    this.#owesResume = true;
+    if (!piece.last && !this.isCommitted) this.awaitDrain();
     return outcome;
   }
 
@@ -182,6 +186,7 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
   }
 
   onUpstreamDrain(): void {
+    this.drainReceived();
     if (this.closed || !(this.#owesResume || this.tunnel?.joined)) return;
     this.#owesResume = false;
     this.stream.resumeBody();
@@ -259,7 +264,7 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
     const attempts = this.attempts - this.#replacements;
     const answered = { status, method: this.request.method, attempts };
     if (!isRetriedStatus(policy, answered) || !this.body.isComplete) return false;
-    if (budgetOf(policy)?.take() === false) return false;
+    if (!this.takeRetry()) return false;
     if (!isOver) this.#upstream?.abort();
     this.#upstream = undefined;
     this.count(counter.UPSTREAM_RETRIES_TOTAL, 1);

@@ -111,6 +111,13 @@ export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Ca
     this.#awaitAttempt(now);
   }
 
+  /** Whether there is time and budget for a retry; it is taken from the budget then. */
+  protected takeRetry(): boolean {
+    const policy = this.rule?.retry;
+    if (performance.now() - this.startedAt > (policy?.withinMs ?? Infinity)) return false;
+    return budgetOf(policy)?.take() !== false;
+  }
+
   /** How long a response may take to begin. */
   get #headMs(): number {
     return this.#mayBeQuiet ? 0 : (this.backend?.awaitHeadMs ?? this.rule?.awaitHeadMs ?? 0);
@@ -122,6 +129,7 @@ export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Ca
     if (backendMs === 0 && headMs === 0 && !this.#deadlines) return;
     const deadlines = this.#awaited();
     deadlines.retry = 0;
+    deadlines.drain = 0;
     deadlines.attempt = backendMs > 0 ? now + backendMs : 0;
     deadlines.head = headMs > 0 ? now + headMs : 0;
     this.services.deadlines.arm(deadlines, now);
@@ -146,17 +154,34 @@ export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Ca
     const deadlines = this.#awaited();
     deadlines.attempt = 0;
     deadlines.head = 0;
+    deadlines.drain = 0;
     deadlines.retry = now + ms;
     this.services.deadlines.arm(deadlines, now);
   }
 
   /** A head is awaited from the last byte of the request on. */
   protected requestSent(): void {
+    this.drainReceived();
     const deadlines = this.#deadlines;
     if (deadlines && deadlines.head > 0) deadlines.head = performance.now() + this.#headMs;
   }
 
+  /** The backend takes no more of the body for now. */
+  protected awaitDrain(): void {
+    const ms = this.backend?.upstream?.sendTimeoutMs ?? 0;
+    if (ms === 0) return;
+    const now = performance.now();
+    const deadlines = this.#awaited();
+    deadlines.drain = now + ms;
+    this.services.deadlines.arm(deadlines, now);
+  }
+
+  protected drainReceived(): void {
+    if (this.#deadlines) this.#deadlines.drain = 0;
+  }
+
   protected headReceived(): void {
+    this.drainReceived();
     if (this.#deadlines) this.#deadlines.head = 0;
   }
 
@@ -183,6 +208,7 @@ export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Ca
       deadlines.retry = 0;
       this.retry();
     } else if (isDue(deadlines.attempt, now)) this.attemptTimedOut('the backend took too long');
+    else if (isDue(deadlines.drain, now)) this.attemptTimedOut('the backend does not take the body');
     else if (isDue(deadlines.head, now) && this.body.done)
       this.attemptTimedOut('the backend does not answer');
     else {

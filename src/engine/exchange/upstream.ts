@@ -101,6 +101,8 @@ export type Asker =
 /** A backend as rules refer to it; the same object through every revision of its endpoints. */
 export interface UpstreamTarget {
   readonly key: string;
+  /** As in its `BackendSettings`. */
+  readonly sendTimeoutMs?: number | undefined;
   /**
    * The next endpoint, or what stands for it. `preferred` is `address:port` of session persistence and is used
    * while it exists and works; `avoided` is the endpoint of the failed try, used only when there is no other.

@@ -1,4 +1,4 @@
-import type { TokenPersistence } from '../../ir/http.js';
+import type { SessionCookie, TokenPersistence } from '../../ir/http.js';
 import { backendNameOf } from '../../ir/upstream.js';
 import { cookieOf } from '../exchange/cookies.js';
 import type { Exchange } from '../exchange/exchange.js';
@@ -62,7 +62,7 @@ export class SessionAffinity implements Affinity {
 
   #cookie(exchange: Exchange, token: string, session: Session): string {
     const { name, cookie = {} } = this.#options.persistence;
-    const { domain, sameSite = 'Strict', secure = exchange.context.secure } = cookie;
+    const { domain, secure = exchange.context.secure } = cookie;
     const path = cookie.path ?? exchange.route?.matchedPrefix;
     return [
       `${name}=${token}`,
@@ -70,7 +70,7 @@ export class SessionAffinity implements Affinity {
       ...this.#maxAge(session),
       ...(domain === undefined ? [] : [`Domain=${domain}`]),
       'HttpOnly',
-      ...(sameSite === 'Unset' ? [] : [`SameSite=${sameSite}`]),
+      ...sameSiteOf(cookie, exchange),
       ...(secure ? ['Secure'] : []),
     ].join('; ');
   }
@@ -102,4 +102,18 @@ export class SessionAffinity implements Affinity {
     const { idleTimeoutMs } = this.#options.persistence;
     return isAging || (idleTimeoutMs !== undefined && nowMs - usedAtMs > idleTimeoutMs * RENEWAL_SHARE);
   }
+}
+
+/** Chrome before version 70, iOS 12 and Safari of macOS 10.14: they may drop such a cookie, or take it for `Strict`. */
+const MISREADS_NONE = /Chrome\/[4-6]\d\.|CPU (iPhone )?OS 12_|Mac OS X 10_14.{0,80} Version\//;
+
+function sameSiteOf(
+  { sameSite = 'Strict', conditionalSameSite }: SessionCookie,
+  { request }: Exchange,
+): readonly string[] {
+  const isMisread =
+    sameSite === 'None' &&
+    conditionalSameSite === true &&
+    MISREADS_NONE.test(request.fields.get('user-agent') ?? '');
+  return sameSite === 'Unset' || isMisread ? [] : [`SameSite=${sameSite}`];
 }

@@ -3,6 +3,8 @@ import type { Http1UpstreamConnection } from './upstream-connection.js';
 
 /** What its pool does for a connection. */
 export interface ConnectionOwner {
+  /** A connection carries one request. */
+  readonly isSingleUse: boolean;
   /** The response is complete and the connection can take another request. */
   onIdle(connection: Http1UpstreamConnection): void;
   /** An idle connection is still there after so long, in ms. */

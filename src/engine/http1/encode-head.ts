@@ -5,20 +5,19 @@ import type { RequestHead } from '../exchange/heads.js';
 import { RawRequestHead } from './raw-heads.js';
 
 const VERSION = Buffer.from(' HTTP/1.1\r\n', 'latin1');
-const KEEP_ALIVE = Buffer.from('connection: keep-alive\r\n', 'latin1');
 const CHUNKED = Buffer.from('transfer-encoding: chunked\r\n', 'latin1');
 /** The lines that frame a head take less. */
 const FRAMING_BYTES = 512;
 
 /**
  * Writes the head of a request in HTTP/1.1 with the framing that its length asks for. Answers the offset behind it, or -1
- * when it does not fit. `asksKeepAlive`: some servers say only then for how long they keep the connection.
+ * when it does not fit. `connection` is the line of that field, unless the request upgrades.
  */
 export function encodeRequestHead(
   head: RequestHead,
   target: Buffer,
   offset: number,
-  asksKeepAlive: boolean,
+  connection: Buffer | undefined,
 ): number {
   let at = offset;
   const raw = head instanceof RawRequestHead ? head : undefined;
@@ -34,7 +33,7 @@ export function encodeRequestHead(
   at = head.fields.writeHttp1(target, at);
   if (at < 0 || at + FRAMING_BYTES > target.length) return -1;
   if (head.upgrade !== '') at = writeUpgrade(head, target, at);
-  else if (asksKeepAlive) at = writeBytes(target, at, KEEP_ALIVE);
+  else if (connection) at = writeBytes(target, at, connection);
   if (head.contentLength < 0) at = writeBytes(target, at, CHUNKED);
   else if (announcesLength(head) && !head.fields.has('content-length')) {
     at = writeText(target, at, `content-length: ${head.contentLength}\r\n`);

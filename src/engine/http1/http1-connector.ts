@@ -19,6 +19,8 @@ import { Http1UpstreamConnection } from './upstream-connection.js';
 export interface ConnectorOptions {
   readonly endpoint: UpstreamEndpoint;
   readonly connectTimeoutMs: number;
+  /** A connection carries one request. */
+  readonly isSingleUse?: boolean;
   readonly tls?: ClientTlsOptions;
 }
 
@@ -32,6 +34,7 @@ const IDLE_MS = 60_000;
  */
 export class Http1Connector implements EndpointConnector, ConnectionOwner {
   readonly endpoint: UpstreamEndpoint;
+  readonly isSingleUse: boolean;
   readonly #worker: Http1UpstreamWorker;
   readonly #options: ConnectorOptions;
   readonly #idle: Http1UpstreamConnection[] = [];
@@ -43,6 +46,7 @@ export class Http1Connector implements EndpointConnector, ConnectionOwner {
     this.#worker = worker;
     this.#options = options;
     this.endpoint = options.endpoint;
+    this.isSingleUse = options.isSingleUse ?? false;
   }
 
   open(request: OutboundRequest, handler: UpstreamHandler): UpstreamStream {
@@ -63,7 +67,7 @@ export class Http1Connector implements EndpointConnector, ConnectionOwner {
 
   onIdle(connection: Http1UpstreamConnection): void {
     const { length } = this.#idle;
-    if (this.#retired || length >= MAX_IDLE) {
+    if (this.#retired || this.isSingleUse || length >= MAX_IDLE) {
       connection.retire();
       return;
     }

@@ -11,6 +11,9 @@ import {
 } from './encode-head.js';
 import type { Http1UpstreamWorker } from './http1-upstream-worker.js';
 
+/** Some servers say only then for how long they keep the connection. */
+const KEEP_ALIVE = Buffer.from('connection: keep-alive\r\n', 'latin1');
+const CLOSE = Buffer.from('connection: close\r\n', 'latin1');
 const CRLF = Buffer.from('\r\n', 'latin1');
 const LAST_CHUNK = Buffer.from('0\r\n\r\n', 'latin1');
 const DATA_END_AND_LAST_CHUNK = Buffer.from('\r\n0\r\n\r\n', 'latin1');
@@ -24,11 +27,14 @@ export class RequestWriter {
   tunnel = false;
   connected = false;
   readonly #worker: Http1UpstreamWorker;
+  /** What the first request says of the connection. */
+  readonly #connectionField: Buffer;
   #wire: Connection | undefined;
   #chunked = false;
   #queue: Buffer[] = [];
 
-  constructor(worker: Http1UpstreamWorker) {
+  constructor(worker: Http1UpstreamWorker, isSingleUse: boolean) {
+    this.#connectionField = isSingleUse ? CLOSE : KEEP_ALIVE;
     this.#worker = worker;
   }
 
@@ -58,7 +64,7 @@ export class RequestWriter {
     this.done = piece.last;
     this.tunnel = false;
     this.#chunked = head.contentLength < 0;
-    let end = encodeRequestHead(head, scratch, 0, !this.connected);
+    let end = encodeRequestHead(head, scratch, 0, this.connected ? undefined : this.#connectionField);
     if (end < 0) return FAILED;
     const { length } = piece;
     if (end + CHUNK_SIZE_BYTES + length + CHUNK_END_BYTES > scratch.length) {

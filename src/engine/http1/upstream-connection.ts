@@ -69,7 +69,7 @@ export class Http1UpstreamConnection extends Timer implements UpstreamStream, Tu
     this.#worker = worker;
     this.#owner = owner;
     this.endpoint = endpoint;
-    this.#request = new RequestWriter(worker);
+    this.#request = new RequestWriter(worker, owner.isSingleUse);
     this.#response = new ResponseReader(worker);
   }
 

@@ -14,6 +14,8 @@ export class Deadlines extends Timer {
   attempt = 0;
   /** Of the attempt's response head. */
   head = 0;
+  /** By when the backend has to take more of the body. */
+  drain = 0;
   /** End of the pause before a retry. */
   retry = 0;
   owner: DeadlineOwner | undefined = undefined;
@@ -52,8 +54,8 @@ export class DeadlinePool {
 
   /** Waits for the earliest. */
   arm(deadlines: Deadlines, now: number): void {
-    const { request, attempt, head, retry } = deadlines;
-    const due = earlier(earlier(request, attempt), earlier(head, retry));
+    const { request, attempt, head, drain, retry } = deadlines;
+    const due = earlier(earlier(request, attempt), earlier(earlier(head, drain), retry));
     if (due > 0) this.wheel.arm(deadlines, Math.max(due - now, 0));
   }
 
@@ -67,6 +69,7 @@ export class DeadlinePool {
     deadlines.request = 0;
     deadlines.attempt = 0;
     deadlines.head = 0;
+    deadlines.drain = 0;
     deadlines.retry = 0;
     if (this.#free.length < MOST_KEPT) {
       this.wheel.disarm(deadlines);

@@ -58,6 +58,10 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> {
     this.#rebuild(state);
   }
 
+  get sendTimeoutMs(): number | undefined {
+    return this.#state.upstream.sendTimeoutMs;
+  }
+
   /** Takes over a new state of the same key. */
   update(state: UpstreamState): void {
     const before = this.#state;

@@ -2,7 +2,7 @@ import type { Balancing } from '../../ir/upstream.js';
 import type { Asker } from '../exchange/upstream.js';
 import type { EndpointState } from './endpoint-state.js';
 import { MaglevTable } from './maglev.js';
-import { highest } from './rendezvous.js';
+import { highest, highestOnes } from './rendezvous.js';
 import { hashOf } from './request-key.js';
 
 /** An endpoint that can be chosen. */
@@ -30,7 +30,7 @@ export interface PickerOptions {
 
 export function createPicker<M extends Member>(
   members: readonly M[],
-  { method, key }: Balancing,
+  { method, key, subsetSize = 1 }: Balancing,
   options: PickerOptions,
 ): Picker<M> {
   const { slowStartMs, random } = options;
@@ -55,14 +55,28 @@ export function createPicker<M extends Member>(
         (member) => (member.state.latencyMs || fastestOf(members)) * requests(member),
       );
     case 'hrw': {
-      const table = options.usesTable ? new MaglevTable(members) : undefined;
-      const find = (hash: number, avoided: M | undefined): M | undefined =>
-        table ? table.find(hash, avoided) : highest(members, hash, avoided);
+      const find = finderOf(members, subsetSize, options);
       return {
         pick: (avoided, asker) => (asker ? find(hashOf(asker, key), avoided) : inTurn.pick(avoided)),
       };
     }
   }
+}
+
+/** Finds a member by the hash of a key. */
+function finderOf<M extends Member>(
+  members: readonly M[],
+  subsetSize: number,
+  { usesTable, random }: PickerOptions,
+): (hash: number, avoided: M | undefined) => M | undefined {
+  if (subsetSize > 1) {
+    return (hash, avoided) => {
+      const subset = highestOnes(members, hash, subsetSize).filter((member) => member !== avoided);
+      return subset[Math.floor(random() * subset.length)] ?? avoided;
+    };
+  }
+  const table = usesTable ? new MaglevTable(members) : undefined;
+  return (hash, avoided) => (table ? table.find(hash, avoided) : highest(members, hash, avoided));
 }
 
 /** What is taken for the latency of who has not answered yet, in ms: nobody may get everything until the first answer. */

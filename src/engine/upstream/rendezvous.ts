@@ -25,6 +25,15 @@ export function highest<T extends Ranked>(members: readonly T[], key: number, av
   return best ?? avoided;
 }
 
+/** The members that rank first for the key. */
+export function highestOnes<T extends Ranked>(
+  members: readonly T[],
+  key: number,
+  count: number,
+): readonly T[] {
+  return members.toSorted((a, b) => combine(key, b.hash) - combine(key, a.hash)).slice(0, count);
+}
+
 const SPAN = 2 ** 32;
 
 /** The same with shares: over all keys each member gets its part of the sum of the weights. Weight 0 gets nothing. */

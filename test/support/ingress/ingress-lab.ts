@@ -1,6 +1,6 @@
 import { parse, stringify } from 'yaml';
 
-import { ask, type Answered, type Asking } from './ask.js';
+import { ask, type Answered, type AskedPorts, type Asking } from './ask.js';
 import { expectSameAnswer } from './same-answer.js';
 import { LabGateway } from './lab-gateway.js';
 import { type Answer, LabService } from './lab-service.js';
@@ -121,10 +121,14 @@ export class IngressLab {
     };
   }
 
-  async ask(place: { readonly host: string; readonly path: string }, asking?: Asking): Promise<Answered> {
+  get ports(): AskedPorts {
     if (!this.#gateway) throw new Error('the lab is not started');
+    return this.#gateway.ports;
+  }
+
+  async ask(place: { readonly host: string; readonly path: string }, asking?: Asking): Promise<Answered> {
     const [answer, afterwards] = await Promise.all([
-      ask(this.#gateway.ports, place, asking),
+      ask(this.ports, place, asking),
       this.#migrated && ask(this.#migrated.ports, place, asking),
     ]);
     if (afterwards) expectSameAnswer(place, answer, afterwards);

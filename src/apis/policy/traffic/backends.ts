@@ -126,6 +126,7 @@ const retry = Type.Object(
           'Answers after which it is, besides connections that fail and answers that do not begin.',
       }),
     ),
+    within: tricksterDuration('A request that came longer ago is not sent again. Omitted: no limit.'),
     methods: Type.Optional(
       oneOf(['idempotent', 'all'], {
         description:
@@ -159,6 +160,12 @@ const sessionCookie = Type.Object(
         description: 'Whether it comes along with requests from other sites; Strict when omitted.',
       }),
     ),
+    conditionalSameSite: Type.Optional(
+      Type.Boolean({
+        description:
+          'Whether SameSite=None is left out for old browsers that misread it; false when omitted.',
+      }),
+    ),
     secure: Type.Optional(
       Type.Boolean({ description: 'Whether only https carries it; as it was set when omitted.' }),
     ),
@@ -175,6 +182,7 @@ const backendsGroup = Type.Object(
           key: requestKey(
             "What hrw tells clients apart by; the client's address when omitted, and where a request lacks it.",
           ),
+          subsetSize: threshold('With hrw: how many endpoints share the requests of a key; 1 when omitted.'),
         },
         { description: 'How an endpoint is chosen.' },
       ),
@@ -201,6 +209,14 @@ const backendsGroup = Type.Object(
       }),
     ),
     connectTimeout: tricksterDuration('How long connecting to an endpoint may take; 5s when omitted.'),
+    sendTimeout: tricksterDuration(
+      'How long an endpoint may take no more of the body of a request. Omitted: no limit.',
+    ),
+    keepAlive: Type.Optional(
+      Type.Boolean({
+        description: 'Whether a connection of HTTP/1.1 carries more than one request; true when omitted.',
+      }),
+    ),
     retry: Type.Optional(retry),
     sessionCookie: Type.Optional(sessionCookie),
     slowStart: tricksterDuration('Time in which an endpoint that comes, or comes back, gets its full share.'),

@@ -8,6 +8,7 @@ export interface BackendSettings {
   readonly balancing?: BalancingMethod;
   /** `client_ip`, `host`, `uri`, `header:NAME`, `cookie:NAME` or `query:NAME`. */
   readonly balancingKey?: string;
+  readonly subsetSize?: number;
   readonly healthMode?: 'probe' | 'provider';
   /** A health check of the configuration file. */
   readonly healthCheckName?: string;
@@ -15,6 +16,8 @@ export interface BackendSettings {
   readonly healthCheck?: NonNullable<BackendsSpec['healthCheck']>;
   readonly ejection?: NonNullable<BackendsSpec['ejection']>;
   readonly connectTimeoutMs?: number;
+  readonly sendTimeout?: string;
+  readonly keepAlive?: boolean;
   readonly retry?: NonNullable<BackendsSpec['retry']>;
   readonly slowStartMs?: number;
   readonly routingMode?: 'service' | 'endpoint';
@@ -88,12 +91,23 @@ export function settingsOfBackends(spec: BackendsSpec): BackendSettings {
   const slowStartMs = parseDuration(slowStart ?? '');
   return {
     ...same,
-    ...(balancing?.algorithm && { balancing: balancing.algorithm }),
-    ...(balancing?.key !== undefined && { balancingKey: balancing.key }),
+    ...(balancing && settingsOfBalancing(balancing)),
     ...(healthCheck && { healthMode: 'probe', healthCheck }),
     ...(connectTimeoutMs !== undefined && { connectTimeoutMs }),
     ...(slowStartMs !== undefined && { slowStartMs }),
     ...(panicThreshold !== undefined && { panicPercent: panicThreshold }),
+  };
+}
+
+function settingsOfBalancing({
+  algorithm,
+  key,
+  ...same
+}: NonNullable<BackendsSpec['balancing']>): BackendSettings {
+  return {
+    ...same,
+    ...(algorithm && { balancing: algorithm }),
+    ...(key !== undefined && { balancingKey: key }),
   };
 }
 

@@ -11,11 +11,7 @@ const SAME_SITES = ['None', 'Lax', 'Strict'] as const;
 export function readAffinity(annotations: AnnotationReader): IngressTraits {
   const isOn = annotations.oneOf('affinity', ['cookie']) !== undefined;
   // A client stays while its endpoint is there, and moves once when it is not.
-  annotations.ignore(
-    'affinity-mode',
-    'session-cookie-change-on-failure',
-    'session-cookie-conditional-samesite-none',
-  );
+  annotations.ignore('affinity-mode', 'session-cookie-change-on-failure');
   const name =
     annotations.matching('session-cookie-name', { form: TOKEN, what: 'name of a cookie' }) ?? 'INGRESSCOOKIE';
   const expires = annotations.integer('session-cookie-expires');
@@ -45,6 +41,9 @@ function readAttributes(annotations: AnnotationReader): SessionCookie {
     annotations.refuse('session-cookie-samesite', `must be None, Lax or Strict, not "${sameSite}"`);
   return {
     sameSite: known ?? 'Unset',
+    ...(annotations.flag('session-cookie-conditional-samesite-none') === true && {
+      conditionalSameSite: true,
+    }),
     ...(path !== undefined && { path }),
     ...(domain !== undefined && { domain }),
     ...(secure !== undefined && { secure }),

@@ -19,12 +19,12 @@ export function readBalancing(annotations: AnnotationReader): IngressTraits {
 }
 
 function readHash(annotations: AnnotationReader): Balancing | undefined {
-  // One endpoint instead of a group of them: more than was asked for.
-  annotations.ignore('upstream-hash-by-subset', 'upstream-hash-by-subset-size');
+  const isSubset = annotations.flag('upstream-hash-by-subset') === true;
+  const subsetSize = annotations.integer('upstream-hash-by-subset-size', { min: 1, max: 100 }) ?? 3;
   const text = annotations.text('upstream-hash-by');
   if (text === undefined) return undefined;
   const key = toRequestKey(text);
-  if (key !== undefined) return { algorithm: 'hrw', key };
+  if (key !== undefined) return { algorithm: 'hrw', key, ...(isSubset && { subsetSize }) };
   annotations.unsupported(
     'upstream-hash-by',
     `"${text}" is not one of $remote_addr, $host, $request_uri, $http_NAME, $cookie_NAME and $arg_NAME`,

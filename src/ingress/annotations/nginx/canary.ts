@@ -10,8 +10,11 @@ export function readCanary(annotations: AnnotationReader): IngressTraits {
   const total = Math.max(LEAST_TOTAL, annotations.integer('canary-weight-total') ?? LEAST_TOTAL);
   const header = readHeader(annotations);
   const cookie = readToken(annotations, 'canary-by-cookie');
-  // Sessions stay where they began, canary or not.
-  annotations.ignore('affinity-canary-behavior');
+  if (annotations.oneOf('affinity-canary-behavior', ['sticky', 'legacy']) === 'legacy')
+    annotations.unsupported(
+      'affinity-canary-behavior',
+      'is not honoured: sessions stay where they began, canary or not',
+    );
   if (!isOn) return {};
   return {
     canary: {

@@ -4,7 +4,6 @@ import type { IngressTraits } from '../ingress-traits.js';
 /** Buffers, logs and traces of nginx: no client sees a difference. */
 const NAMES = [
   'client-body-buffer-size',
-  'connection-proxy-header',
   'enable-access-log',
   // Only ever looked at together with the ConfigMap, which whoever reads that does.
   'enable-global-auth',
@@ -23,7 +22,6 @@ const NAMES = [
   'proxy-buffering',
   'proxy-buffers-number',
   'proxy-busy-buffers-size',
-  'proxy-http-version',
   'proxy-max-temp-file-size',
   'proxy-request-buffering',
   'use-port-in-redirects',

@@ -10,9 +10,8 @@ const WORDS = new Set(['error', 'timeout', 'invalid_header', 'non_idempotent', '
 export function readNextUpstream(annotations: AnnotationReader): IngressTraits {
   const tries = annotations.integer('proxy-next-upstream-tries');
   const words = readConditions(annotations);
-  if (annotations.text('proxy-next-upstream-timeout') !== '0')
-    annotations.unsupported('proxy-next-upstream-timeout', 'is not here: proxy-next-upstream-tries is');
-  if (words === undefined && tries === undefined) return {};
+  const seconds = annotations.integer('proxy-next-upstream-timeout') ?? 0;
+  if (words === undefined && tries === undefined && seconds === 0) return {};
   const conditions = words ?? ['error', 'timeout'];
   const statuses = conditions.flatMap((word) => (word.startsWith('http_') ? [Number(word.slice(5))] : []));
   const attempts = conditions.includes('off')
@@ -24,6 +23,7 @@ export function readNextUpstream(annotations: AnnotationReader): IngressTraits {
       backends: {
         retry: {
           attempts,
+          ...(seconds > 0 && { within: `${seconds}s` }),
           ...(statuses.length > 0 && { statuses }),
           ...(conditions.includes('non_idempotent') && { methods: 'all' }),
         },

@@ -14,6 +14,7 @@ import { readHeaders } from './headers.js';
 import { readHosts } from './hosts.js';
 import { readHttpsRedirect } from './https-redirect.js';
 import { readIgnored } from './ignored.js';
+import { readKeepAlive } from './keep-alive.js';
 import { readLimits } from './limits.js';
 import { readMirror } from './mirror.js';
 import { readNextUpstream } from './next-upstream.js';
@@ -43,6 +44,7 @@ export const NGINX_DIALECT: Dialect = {
     readHosts,
     readHttpsRedirect,
     readIgnored,
+    readKeepAlive,
     readLimits,
     readMirror,
     readNextUpstream,

@@ -17,7 +17,7 @@ function setUp() {
     buffers: new BufferPool({ debug: true }),
   });
   const wire = new FakeConnection();
-  const writer = new RequestWriter(worker);
+  const writer = new RequestWriter(worker, false);
   writer.attach(wire);
   return { worker, wire, writer };
 }

@@ -67,6 +67,7 @@ function setUp(request: RequestOptions = {}, connect = true) {
   const connection = new Http1UpstreamConnection(
     worker,
     {
+      isSingleUse: false,
       onIdle: () => pool.push('idle'),
       onKept: () => pool.push('kept'),
       onDropped: () => pool.push('dropped'),

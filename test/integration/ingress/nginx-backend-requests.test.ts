@@ -1,0 +1,90 @@
+import { request } from 'node:http';
+
+import { expect } from 'chai';
+
+import { IngressLab } from '../../support/ingress/ingress-lab.js';
+import type { Answer } from '../../support/ingress/lab-service.js';
+
+describe('requests to backends of ingress-nginx', function () {
+  this.timeout(60_000);
+  const lab = new IngressLab();
+  const served = (name: string, annotations: string, ...answers: readonly Answer[]) =>
+    lab.ingress(name, annotations, { service: lab.service(name, ...answers) });
+  const closing = [
+    served('close', 'connection-proxy-header: close'),
+    served('old', 'proxy-http-version: "1.0"'),
+  ];
+  served('deaf', 'proxy-send-timeout: 1', () => undefined);
+  const retried = (name: string, seconds: number, ms: number) =>
+    served(
+      name,
+      `{proxy-next-upstream: http_503, proxy-next-upstream-timeout: ${seconds}}`,
+      (_request, response) => {
+        setTimeout(() => response.writeHead(503).end(), ms);
+      },
+    );
+  const [late, early] = [retried('late', 1, 1100), retried('early', 50, 0)];
+  const subset = served(
+    'subset',
+    '{upstream-hash-by: $arg_user, upstream-hash-by-subset: true, upstream-hash-by-subset-size: 2}',
+    ...['a', 'b', 'c', 'd', 'e'].map(
+      (name): Answer =>
+        (_request, response) =>
+          response.end(name),
+    ),
+  );
+  const sticky = served(
+    'sticky',
+    '{affinity: cookie, session-cookie-samesite: None, session-cookie-conditional-samesite-none: true}',
+  );
+
+  before(() =>
+    lab.start({ isMigrated: false, listeners: { default: { max_request_body_size_bytes: '1Gi' } } }),
+  );
+  after(() => lab.stop());
+
+  it('have a connection each where that is asked for', async () => {
+    for (const { ask, service } of closing) {
+      await ask();
+      await ask();
+      expect(service.asked.map(({ headers }) => headers.connection)).to.deep.equal(['close', 'close']);
+    }
+  });
+
+  it('end with 504 when the backend takes no more of the body', async () => {
+    const upload = request({
+      host: '127.0.0.1',
+      port: lab.ports.http,
+      method: 'POST',
+      headers: { host: 'deaf.test' },
+    });
+    const status = await new Promise((resolve, reject) => {
+      upload.on('error', reject).on('response', ({ statusCode }) => {
+        resolve(statusCode);
+      });
+      // More than all buffers on the way take.
+      upload.write(Buffer.alloc(64 * 1024 * 1024));
+    });
+    upload.destroy();
+    expect(status).to.equal(504);
+  });
+
+  it('are sent again within their time only', async () => {
+    await Promise.all([late.ask(), early.ask()]);
+    expect([late.service.asked.length, early.service.asked.length]).to.deep.equal([1, 3]);
+  });
+
+  it('go to a subset of the endpoints for one key', async () => {
+    const answers = await Promise.all(Array.from({ length: 50 }, () => subset.ask('/?user=alice')));
+    expect(new Set(answers.map(({ body }) => body)).size).to.equal(2);
+  });
+
+  it('bring SameSite=None only to browsers that know it', async () => {
+    const cookieFor = async (agent: string) =>
+      String((await sticky.ask('/', { headers: { 'user-agent': agent } })).headers['set-cookie']);
+    expect(await cookieFor('Chrome/131.0')).to.include('SameSite=None');
+    expect(await cookieFor('Chrome/65.0'))
+      .to.include('INGRESSCOOKIE')
+      .and.not.to.include('SameSite');
+  });
+});
