@@ -37,6 +37,7 @@ import {
   impliedClass,
   impliedGateway,
   impliedListenerSet,
+  tlsOptionsOf,
 } from './implied-listeners.js';
 import { impliedBackendTls } from './implied-backend-tls.js';
 import { impliedPassthrough } from './implied-passthrough.js';
@@ -251,7 +252,7 @@ export class IngressExpander {
       if (certificates.size + unsecured.size > 0) {
         const usual = [...unsecured].map((host) => [host, [defaultCertificate ?? '']] as const);
         const all = new Map([...certificates, ...usual]);
-        const parts = { namespace, className, certificates: all, httpsPort };
+        const parts = { namespace, className, certificates: all, options: tlsOptionsOf(ordered), httpsPort };
         const listenerSet = impliedListenerSet(parts, oldest.ingress);
         this.#add(into.listenerSets, this.#listenerSets, listenerSet);
         this.#add(into.grants, this.#grants, grantForDefault(listenerSet, defaultCertificate));

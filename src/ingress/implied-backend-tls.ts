@@ -62,6 +62,7 @@ function toPolicy(
 ): BackendTlsPolicy {
   const { isVerified, serverName, secret } = tls;
   const options = {
+    ...tls.options,
     ...(!isVerified && { [UNVERIFIED]: 'true' }),
     ...(secret !== undefined && { [CLIENT_CERTIFICATE]: secret }),
   };

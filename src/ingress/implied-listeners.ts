@@ -1,6 +1,7 @@
 import type { Gateway, GatewayClass, Listener, ListenerSet } from '../apis/gateway/index.js';
 import { GATEWAY_GROUP } from '../apis/groups.js';
 import type { Ingress } from '../apis/ingress/index.js';
+import type { TlsOptions } from '../graph/references/tls-options.js';
 import type { IngressClaim } from './claim-ingress.js';
 import { GATEWAY_NAMESPACE, impliedName } from '../apis/ingress/implied-names.js';
 import type { ServedIngress } from './served-ingress.js';
@@ -126,35 +127,53 @@ export function listenerNameOf(hostname: string): string {
   return hostname === '' ? EVERY_HOST : hostname;
 }
 
+/** What annotations say of the handshakes of each host; of several Ingresses, the oldest first, the first that has an option. */
+export function tlsOptionsOf(ingresses: readonly ServedIngress[]): ReadonlyMap<string, TlsOptions> {
+  const options = new Map<string, TlsOptions>();
+  for (const { ingress, hosts, traits } of ingresses) {
+    if (!traits.tlsOptions || traits.passesTls === true) continue;
+    for (const { host } of ingress.spec.defaultBackend && hosts.length === 0 ? [{ host: '' }] : hosts)
+      options.set(host, { ...traits.tlsOptions, ...options.get(host) });
+  }
+  return options;
+}
+
 /** The listeners with TLS of one namespace: certificates lie in the namespace of their Ingress. */
 export function impliedListenerSet(
   {
     namespace,
     className,
     certificates,
+    options,
     httpsPort,
   }: {
     readonly namespace: string;
     readonly className: string;
     readonly certificates: CertificatesByHost;
+    readonly options: ReadonlyMap<string, TlsOptions>;
     readonly httpsPort: number;
   },
   oldest: Ingress,
 ): ListenerSet {
+  // A host with options has a listener of its own, also where its certificate is one for many.
+  const special = [...options.keys()].filter((host) => hasCertificate(host, certificates));
+  const secretsOf = (host: string): readonly string[] =>
+    certificates.get(host) ?? certificates.get(parentOf(host)) ?? certificates.get('') ?? [];
   return {
     apiVersion: API_VERSION,
     kind: 'ListenerSet',
     metadata: { ...oldest.metadata, namespace, name: impliedName(className) },
     spec: {
       parentRef: { group: GATEWAY_GROUP, kind: 'Gateway', namespace: GATEWAY_NAMESPACE, name: className },
-      listeners: [...certificates.keys()].sort().map((hostname): Listener => ({
+      listeners: [...new Set([...certificates.keys(), ...special])].sort().map((hostname): Listener => ({
         name: listenerNameOf(hostname),
         ...(hostname !== '' && { hostname }),
         port: httpsPort,
         protocol: 'HTTPS',
         tls: {
           mode: 'Terminate',
-          certificateRefs: (certificates.get(hostname) ?? []).map(toSecretRef),
+          certificateRefs: secretsOf(hostname).map(toSecretRef),
+          ...(options.has(hostname) && { options: { ...options.get(hostname) } }),
         },
         allowedRoutes: { namespaces: { from: 'Same' } },
       })),

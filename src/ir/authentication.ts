@@ -118,6 +118,10 @@ export interface ClientCertificateAuth {
   readonly unverifiedStatus: number;
   /** PEM bundle of those who issue them, where the handshake has not asked for that. */
   readonly caBundle?: string;
+  /** Their revocation lists, PEM. */
+  readonly crl?: string;
+  /** How many certificates of the client may stand between its own and those; none when absent. */
+  readonly intermediates?: number;
   /** One of these alternative names has to be in it; `*.a.test` is any name below. Empty: any. */
   readonly names: readonly string[];
   /** RE2 for the whole subject, as RFC 4514 writes it. */

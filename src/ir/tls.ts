@@ -1,4 +1,5 @@
 import type { SecretBytes } from '../util/secret-bytes.js';
+import type { TlsParameters } from '../util/tls-parameters.js';
 
 /** A certificate chain with its key. */
 export interface Certificate {
@@ -14,6 +15,7 @@ export interface ServerTls {
   /** Keys into `ProxyConfiguration.certificates`: of those for the name that the client asks for, the first whose key type suits it. */
   readonly certificates: readonly string[];
   readonly clientValidation?: ClientValidation;
+  readonly parameters?: TlsParameters;
 }
 
 /** Client certificates of the Gateway's `tls.frontend` (GEP-91). */
@@ -34,6 +36,9 @@ export interface UpstreamTls {
   readonly subjectAltNames: readonly SubjectAltName[];
   /** Whoever answers is believed. */
   readonly isUnverified?: boolean;
+  /** Requests that came without TLS go on without. */
+  readonly isForHttpsOnly?: boolean;
+  readonly parameters?: TlsParameters;
   /** Key into `ProxyConfiguration.certificates` of the certificate to present. */
   readonly clientCertificate?: string;
 }

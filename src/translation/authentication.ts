@@ -162,16 +162,22 @@ const PARTS: readonly (readonly [
 ];
 
 function toClientCertificate(settings: ClientCertificateSettings): ClientCertificateAuth {
-  const { required = true, names = [], subject, caBundle, headers = {}, refusalURL } = settings;
-  const { refuseInvalid = false, unverifiedStatus = 403 } = settings;
+  const {
+    required = true,
+    names = [],
+    headers = {},
+    refusalURL,
+    refuseInvalid = false,
+    unverifiedStatus = 403,
+    ...same
+  } = settings;
   return {
     type: 'client-certificate',
     isRequired: required,
     refusesInvalid: refuseInvalid,
     unverifiedStatus,
-    ...(caBundle !== undefined && { caBundle }),
+    ...same,
     names,
-    ...(subject !== undefined && { subject }),
     headers: PARTS.flatMap(([name, part]) => {
       const header = headers[name];
       return header === undefined ? [] : [{ part, header }];

@@ -7,11 +7,13 @@ export function toServerTls({
   mode,
   certificates,
   clientValidation,
+  parameters,
 }: TerminationSpec): ServerTls | undefined {
   if (mode === 'passthrough') return undefined;
   return {
     certificates: certificates.map(({ key }) => key),
     ...(clientValidation && { clientValidation }),
+    ...(parameters && { parameters }),
   };
 }
 

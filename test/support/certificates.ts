@@ -17,8 +17,8 @@ type Details = Partial<Omit<CertificateRequest, 'usage'>>;
 export class TestAuthority {
   readonly self: IssuedCertificate;
 
-  constructor(commonName = 'Test CA', details: Details = {}) {
-    this.self = issueCertificate({ ...validity(), commonName, ...details, usage: 'authority' });
+  constructor(commonName = 'Test CA', details: Details = {}, issuer?: TestAuthority) {
+    this.self = issueCertificate({ ...validity(), commonName, ...details, usage: 'authority' }, issuer?.self);
   }
 
   /** The CA's certificate, PEM. */

@@ -302,8 +302,9 @@ spec:
                           maximum: 499
                           type: integer
                         caFrom:
-                          description: "ConfigMap or Secret of the same namespace whose ca.crt issues the certificates. Omitted: the
-                            Gateway has verified them (spec.tls.frontend)."
+                          description: "ConfigMap or Secret of the same namespace whose ca.crt issues the certificates, and whose
+                            ca.crl, if any, revokes some. Omitted: the Gateway has verified them
+                            (spec.tls.frontend)."
                           type: object
                           properties:
                             kind:
@@ -318,6 +319,12 @@ spec:
                               type: string
                           required:
                             - name
+                        intermediates:
+                          description: How many certificates that a client sends along may stand between its own and those of caFrom; 0
+                            when omitted.
+                          minimum: 0
+                          maximum: 100
+                          type: integer
                         names:
                           description: One of these subjectAltNames has to be in the certificate; *.users.example.com is any name below.
                           maxItems: 64

@@ -6,6 +6,7 @@ import { Http1UpstreamWorker } from '../http1/http1-upstream-worker.js';
 import { Http2Connector } from '../http2/connector.js';
 import type { TimerWheel } from '../time/timer-wheel.js';
 import type { ConnectorFactory } from '../upstream/balanced-upstream.js';
+import { SchemeConnector } from '../upstream/scheme-connector.js';
 import { WatchedConnector } from '../upstream/watched-connector.js';
 import type { BufferPool } from '../wire/buffer-pool.js';
 import type { ClientTlsOptions, Wire } from '../wire/wire.js';
@@ -30,7 +31,8 @@ export function httpConnectors(services: ConnectorServices): ConnectorFactory {
         return new FastCgiConnector({ ...options, wire, counters, settings: fastCgi });
       return new Http1Connector(worker, { ...options, isSingleUse });
     };
-    const connector = create(tls ? { tls } : {});
+    const usual = create(tls ? { tls } : {});
+    const connector = upstream.tls?.isForHttpsOnly ? new SchemeConnector(create({}), usual) : usual;
     return report ? new WatchedConnector(connector, report) : connector;
   };
 }

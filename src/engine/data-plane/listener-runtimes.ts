@@ -86,7 +86,7 @@ export class ListenerRuntimes {
       const alpn = application.type === 'http' ? ['h2', 'http/1.1'] : [];
       const clientCertificate = clientCertificateOf(validation?.mode);
       return new CertificateChoice(keyPairs, (suited) => {
-        const context = contexts.server({ keyPairs: suited, ...clients });
+        const context = contexts.server({ keyPairs: suited, ...clients, parameters: tls.parameters });
         return { context, alpn, clientCertificate };
       });
     } catch (error) {

@@ -121,6 +121,7 @@ export class UpstreamRegistry<C extends Connector = EndpointConnector> {
 
   #clientTls(upstream: Upstream, tls: UpstreamTls, certificate: Certificate | undefined): ClientTlsOptions {
     const context = this.#contexts.client({
+      parameters: tls.parameters,
       ...(tls.caBundle !== undefined && { ca: tls.caBundle }),
       ...(certificate && {
         keyPair: { chain: certificate.chain, privateKey: certificate.privateKey.reveal() },

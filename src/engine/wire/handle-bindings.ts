@@ -3,6 +3,7 @@
  * {@link loadBindings} says so and the `net` wire serves.
  */
 import { binding, functionOf, numberOf, recordOf, requireMethods } from './native-modules.js';
+import type { DescribedCertificate } from './tls/shown-issuers.js';
 import type { WireError } from './wire.js';
 
 /** A connection, as what it hangs on calls it. */
@@ -103,7 +104,7 @@ export interface TlsHandle extends StreamHandle {
   getCipher(): { readonly name: string };
   isSessionReused(): boolean;
   /** Never `getPeerX509Certificate`: on a client that one takes the leaf out of the chain, so it works once. */
-  getPeerCertificate(detailed: boolean): { readonly raw?: Buffer } | undefined;
+  getPeerCertificate(detailed: boolean): DescribedCertificate | undefined;
   destroySSL(): void;
 }
 

@@ -12,6 +12,7 @@ import type {
 import type { ClientSessions } from './tls/client-sessions.js';
 import { toAlpnList } from './tls/alpn.js';
 import { identityRefusal } from './tls/identity.js';
+import { shownIssuers } from './tls/shown-issuers.js';
 import { NO_CLIENT_CERTIFICATE, toWireError } from './wire-faults.js';
 import type { ClientTlsOptions, PeerCertificate, ServerTlsOptions, TlsSession, WireError } from './wire.js';
 
@@ -29,6 +30,7 @@ export class TlsLayer implements TlsOwner {
   alpn = '';
   readonly #bindings: HandleBindings;
   readonly #connection: HandleOwner;
+  readonly #isServer: boolean;
   readonly #judge: (layer: TlsLayer) => WireError | undefined;
   readonly #keepSession: ((session: Buffer) => void) | undefined;
   #peer: PeerCertificate | undefined;
@@ -61,6 +63,7 @@ export class TlsLayer implements TlsOwner {
     this.stream = stream;
     this.#bindings = bindings;
     this.#connection = connection;
+    this.#isServer = role.isServer;
     this.#judge = role.judge;
     this.#keepSession = role.keepSession;
   }
@@ -133,10 +136,11 @@ export class TlsLayer implements TlsOwner {
 
   peerCertificate(): PeerCertificate | undefined {
     if (this.#peer === undefined) {
-      const raw = this.stream.getPeerCertificate(false)?.raw;
+      const described = this.stream.getPeerCertificate(this.#isServer) ?? {};
+      const { raw } = described;
       if (raw === undefined) return undefined;
       const { subject, subjectAltName = '' } = new X509Certificate(raw);
-      this.#peer = { subject, subjectAltName, raw };
+      this.#peer = { subject, subjectAltName, raw, issuers: shownIssuers(described) };
     }
     return this.#peer;
   }

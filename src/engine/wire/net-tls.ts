@@ -2,6 +2,7 @@ import { isIP, type Socket } from 'node:net';
 import { connect, TLSSocket } from 'node:tls';
 import type { ClientSessions } from './tls/client-sessions.js';
 import { identityRefusal } from './tls/identity.js';
+import { shownIssuers } from './tls/shown-issuers.js';
 import { NO_CLIENT_CERTIFICATE, toWireError } from './wire-faults.js';
 import type { ClientTlsOptions, PeerCertificate, ServerTlsOptions, TlsSession, WireError } from './wire.js';
 
@@ -43,7 +44,9 @@ export class NetTls {
     const tls = new NetTls(socket, owner);
     socket.once('secure', () => {
       if (owner.closed) return;
-      const peer = peerCertificateOf(socket);
+      const issuers = shownIssuers(socket.getPeerCertificate(true));
+      const own = peerCertificateOf(socket);
+      const peer = own && { ...own, issuers };
       tls.#judged(peer, clientCertificate === 'require' ? clientRefusal(socket, peer) : undefined);
     });
     return tls;

@@ -108,6 +108,8 @@ export interface PeerCertificate {
   readonly subjectAltName: string;
   /** DER. */
   readonly raw: Buffer;
+  /** Of a client: those that it has sent along, its own issuer first. A session that is resumed has none. */
+  readonly issuers?: readonly Buffer[];
 }
 
 export interface TlsSession {

@@ -140,6 +140,7 @@ function sameTlsEnd(a: TerminationSpec, b: TerminationSpec): boolean {
     b.mode === 'terminate' &&
     a.carries === 'http' &&
     b.carries === 'http' &&
+    JSON.stringify(a.parameters) === JSON.stringify(b.parameters) &&
     a.clientValidation?.mode === b.clientValidation?.mode &&
     a.clientValidation?.caBundle === b.clientValidation?.caBundle
   );

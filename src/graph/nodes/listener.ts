@@ -9,6 +9,8 @@ import { resolveCertificates, type CertificateNode } from '../references/certifi
 import { resolveClientValidation, type ClientValidationNode } from './client-validation.js';
 import { listenerConditions } from '../conditions/listener.js';
 import { normalizeHostname } from '../references/hostname.js';
+import { readTlsParameters } from '../references/tls-options.js';
+import type { TlsParameters } from '../../util/tls-parameters.js';
 import type { GatewayScope } from './gateway.js';
 import { describeUnsupported, narrowingFields } from './unsupported-fields.js';
 
@@ -56,6 +58,7 @@ export interface TerminationSpec {
   readonly carries: 'http' | 'stream';
   readonly certificates: readonly CertificateNode[];
   readonly clientValidation?: ClientValidationNode;
+  readonly parameters?: TlsParameters;
 }
 
 const KINDS_BY_PROTOCOL: Readonly<Record<string, readonly RouteKind[]>> = {
@@ -181,11 +184,13 @@ function refuse(listener: Listener, scope: GatewayScope): Condition | undefined 
   if (protocol === 'HTTPS' && tls.mode !== 'Terminate') {
     return listenerConditions.unsupportedValue(`tls.mode ${tls.mode} is not possible with protocol HTTPS`);
   }
-  // Options usually tighten TLS: a listener served without them would be weaker than asked for.
-  const options = Object.keys(tls.options ?? {}).sort();
-  return options.length > 0
-    ? listenerConditions.unsupportedValue(`tls.options ${options.join(', ')} are not supported`)
-    : undefined;
+  return refuseOptions(tls);
+}
+
+function refuseOptions({ mode, options }: NonNullable<Listener['tls']>): Condition | undefined {
+  const { parameters, problem } = readTlsParameters(options, 'server');
+  const fault = parameters && mode === 'Passthrough' ? 'the backend makes the handshake' : problem;
+  return fault === undefined ? undefined : listenerConditions.unsupportedValue(`tls.options: ${fault}`);
 }
 
 const EVERYWHERE: ReadonlySet<string | undefined> = new Set([undefined, '0.0.0.0', '::']);
@@ -216,9 +221,14 @@ function examineTls(listener: Listener, owner: ListenerOwner, scope: GatewayScop
   const resolved = resolveListenerCertificates(listener, owner, scope);
   const clients = resolveClientValidation(scope.gateway, listener, scope);
   const { certificates } = resolved;
-  const tls: TerminationSpec = clients.validation
-    ? { mode: 'terminate', carries, certificates, clientValidation: clients.validation }
-    : { mode: 'terminate', carries, certificates };
+  const { parameters } = readTlsParameters(listener.tls?.options, 'server');
+  const tls: TerminationSpec = {
+    mode: 'terminate',
+    carries,
+    certificates,
+    ...(clients.validation && { clientValidation: clients.validation }),
+    ...(parameters && { parameters }),
+  };
   return {
     tls,
     ...unresolved(resolved.problem ?? clients.resolvedRefs),

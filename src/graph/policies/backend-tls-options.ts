@@ -3,30 +3,52 @@ import type { BackendTlsPolicy } from '../../apis/gateway/backend-tls-policy.js'
 import { GATEWAY_GROUP } from '../../apis/groups.js';
 import type { Scope } from '../context.js';
 import { type CertificateNode, resolveCertificates } from '../references/certificate.js';
+import { readTlsParameters } from '../references/tls-options.js';
+import type { TlsParameters } from '../../util/tls-parameters.js';
 
 /** Of `spec.options`: whether the certificate of the backend is looked at, and which one it is shown. */
 export const UNVERIFIED = 'trickstercache.org/insecure-skip-verify';
 export const CLIENT_CERTIFICATE = 'trickstercache.org/client-certificate';
 
-interface TlsOptions {
+/** Whether requests that came without TLS go on without. */
+export const HTTPS_ONLY = 'trickstercache.org/only-for-https';
+
+export interface HandshakeSettings {
   readonly isUnverified?: boolean;
+  readonly isForHttpsOnly?: boolean;
+  readonly parameters?: TlsParameters;
+}
+
+interface BackendTlsOptions extends HandshakeSettings {
   readonly certificate?: CertificateNode;
   /** An option may ask for more safety than is given without it, so nothing is sent then. */
   readonly problem?: string;
 }
 
 export function readTlsOptions(
-  { metadata: { namespace }, spec }: BackendTlsPolicy,
+  { metadata: { namespace }, spec: { options = {} } }: BackendTlsPolicy,
   scope: Scope,
-): TlsOptions {
-  const { [UNVERIFIED]: unverified, [CLIENT_CERTIFICATE]: name, ...others } = spec.options ?? {};
-  const [other] = Object.keys(others).sort();
-  if (other !== undefined) return { problem: `spec.options: "${other}" is not supported` };
-  if (unverified !== undefined && unverified !== 'true' && unverified !== 'false')
-    return { problem: `spec.options["${UNVERIFIED}"] must be "true" or "false"` };
-  const isUnverified = unverified === 'true';
-  if (name === undefined || holdsOnlyCa(scope.lookup.find('secrets', `${namespace}/${name}`)))
-    return { isUnverified };
+): BackendTlsOptions {
+  const {
+    [UNVERIFIED]: unverified,
+    [HTTPS_ONLY]: httpsOnly,
+    [CLIENT_CERTIFICATE]: name,
+    ...others
+  } = options;
+  const { problem, ...parameters } = readTlsParameters(others, 'client');
+  if (problem !== undefined) return { problem: `spec.options: ${problem}` };
+  const bad = [UNVERIFIED, HTTPS_ONLY].find((key) => ![undefined, 'true', 'false'].includes(options[key]));
+  if (bad !== undefined) return { problem: `spec.options["${bad}"] must be "true" or "false"` };
+  return {
+    ...parameters,
+    ...(unverified === 'true' && { isUnverified: true }),
+    ...(httpsOnly === 'true' && { isForHttpsOnly: true }),
+    ...(name !== undefined && readCertificate(namespace, name, scope)),
+  };
+}
+
+function readCertificate(namespace: string, name: string, scope: Scope): BackendTlsOptions {
+  if (holdsOnlyCa(scope.lookup.find('secrets', `${namespace}/${name}`))) return {};
   const from = {
     group: GATEWAY_GROUP,
     kind: 'BackendTLSPolicy',
@@ -35,7 +57,7 @@ export function readTlsOptions(
   };
   const { certificates, problem } = resolveCertificates([{ group: '', kind: 'Secret', name }], from, scope);
   const [certificate] = certificates;
-  return certificate && !problem ? { isUnverified, certificate } : { problem: problem?.message ?? '' };
+  return certificate && !problem ? { certificate } : { problem: problem?.message ?? '' };
 }
 
 /** One Secret may serve for both sides: whoever has no certificate there shows none. */

@@ -10,7 +10,7 @@ import { objectRefOf } from '../../apis/object-ref.js';
 import { createdAtOf, type Aged } from '../conflicts/precedence.js';
 import type { ObjectRef } from '../../apis/object-ref.js';
 import type { CertificateNode } from '../references/certificate.js';
-import { readTlsOptions } from './backend-tls-options.js';
+import { type HandshakeSettings, readTlsOptions } from './backend-tls-options.js';
 import {
   describeUnsupported,
   ignoredFieldsOf,
@@ -39,13 +39,12 @@ export interface BackendTlsTarget {
   readonly sectionName?: string;
 }
 
-export interface BackendTlsSettings {
+export interface BackendTlsSettings extends HandshakeSettings {
   /** SNI; and the name of the certificate when there are no `subjectAltNames`. */
   readonly serverName: string;
   /** PEM; absent: the roots of the system. */
   readonly caBundle?: string;
   readonly subjectAltNames: readonly SubjectAltNameSetting[];
-  readonly isUnverified?: boolean;
   /** Key of {@link BackendTlsNode.certificate}. */
   readonly clientCertificate?: string;
 }
@@ -58,7 +57,7 @@ export interface SubjectAltNameSetting {
 export function examineBackendTlsPolicy(policy: BackendTlsPolicy, scope: Scope): BackendTlsNode {
   const { metadata, spec } = policy;
   const trust = resolveTrust(policy, scope);
-  const { certificate, isUnverified, problem } = readTlsOptions(policy, scope);
+  const { certificate, problem, ...handshake } = readTlsOptions(policy, scope);
   const fault = problem ?? findFault(policy);
   const accepted = fault === undefined ? trust.refused : backendTlsConditions.invalid(fault);
   return {
@@ -72,7 +71,7 @@ export function examineBackendTlsPolicy(policy: BackendTlsPolicy, scope: Scope):
         serverName: spec.validation.hostname,
         ...(trust.caBundle !== undefined && { caBundle: trust.caBundle }),
         subjectAltNames: subjectAltNamesOf(policy),
-        ...(isUnverified && { isUnverified }),
+        ...handshake,
         ...(certificate && { clientCertificate: certificate.key }),
       },
     }),

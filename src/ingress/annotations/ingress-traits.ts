@@ -3,6 +3,7 @@ import type { HttpHeaderMatch } from '../../apis/gateway/http-route.js';
 import type { HttpRouteRule } from '../../apis/gateway/index.js';
 import type { TricksterTrafficPolicy } from '../../apis/policy/traffic/trickster-traffic-policy.js';
 import type { TricksterCachePolicy } from '../../apis/policy/trickster-cache-policy.js';
+import type { TlsOptions } from '../../graph/references/tls-options.js';
 import type { RewriteInstruction } from '../../util/rewrite-instruction.js';
 import type { AnnotationProblem } from './annotation-reader.js';
 import { joinFilters } from './join-filters.js';
@@ -30,6 +31,8 @@ export interface BackendTlsTraits {
   readonly serverName?: string;
   /** A Secret with the CA of backends, with what they are shown, or with both. */
   readonly secret?: string;
+  /** Further ones of its BackendTLSPolicy. */
+  readonly options: TlsOptions;
 }
 
 /** Absent `authentication`: nobody can tell, so nobody is let in. */
@@ -86,6 +89,8 @@ export interface IngressTraits {
   readonly rule?: Pick<HttpRouteRule, 'timeouts' | 'retry' | 'sessionPersistence'>;
   /** How TLS is made with backends; absent: it is not. */
   readonly backendTls?: BackendTlsTraits;
+  /** Of the listeners of its hosts, whichever Ingress serves a path there. */
+  readonly tlsOptions?: TlsOptions;
   /** What certificates clients have to show at its hosts, whichever Ingress serves them there. */
   readonly clientCertificate?: ClientCertificateTraits;
   /** Whoever serves this path at the same host is asked who may come in. */

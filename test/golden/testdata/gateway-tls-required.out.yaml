@@ -62,7 +62,7 @@ statuses:
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
-          - "Accepted False UnsupportedValue: tls.options example.net/min-version are not supported"
+          - 'Accepted False UnsupportedValue: tls.options: "example.net/min-version" is not supported'
           - "Conflicted False NoConflicts: The listener conflicts with no other"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
           - "Programmed False Invalid: The listener is not valid, so it is not served"
@@ -95,6 +95,6 @@ events:
   - "Warning Gateway infra/edge InvalidCertificate: Listener no-certificate: tls.certificateRefs names no certificate"
   - "Warning Gateway infra/edge Rejected: Listener http-with-tls: tls must not be set with protocol HTTP"
   - "Warning Gateway infra/edge Rejected: Listener no-tls: tls is required with protocol HTTPS"
-  - "Warning Gateway infra/edge Rejected: Listener options: tls.options example.net/min-version are not supported"
+  - 'Warning Gateway infra/edge Rejected: Listener options: tls.options: "example.net/min-version" is not supported'
   - "Warning Gateway infra/edge Rejected: Listener passthrough: tls.mode Passthrough is not possible with protocol HTTPS"
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"

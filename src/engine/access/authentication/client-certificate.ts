@@ -4,9 +4,11 @@ import type { Exchange } from '../../exchange/exchange.js';
 import { FieldList } from '../../exchange/fields.js';
 import type { Pattern } from '../../routing/pattern.js';
 import { alternativeNamesOf } from '../../wire/tls/identity.js';
+import type { PeerCertificate } from '../../wire/wire.js';
 import { type Authenticator, type Denial, denial, type Verdict } from './authenticator.js';
-import { distinguishedName, issuerProblem } from './certificate-text.js';
+import { distinguishedName } from './certificate-text.js';
 import { fieldValueOf, IdentityFields } from './identity-fields.js';
+import { chainProblem, type Trust } from './verify-chain.js';
 
 /** What a backend can be told of a certificate. */
 export type CertificatePart =
@@ -18,15 +20,14 @@ export type CertificatePart =
   | 'fingerprint'
   | 'certificate';
 
-export interface ClientCertificateOptions {
+/** Without authorities the handshake has to have verified the certificate. */
+export interface ClientCertificateOptions extends Trust {
   /** Requests without a certificate that verifies are refused. */
   readonly isRequired: boolean;
   /** Who shows a certificate that does not verify is refused, even where none is required. */
   readonly refusesInvalid: boolean;
   /** Of refusals because there is no certificate that verifies. */
   readonly unverifiedStatus: number;
-  /** Who issues them, where the handshake has not asked for that. */
-  readonly authorities: readonly X509Certificate[];
   /** One of these alternative names has to be in it; `*.a.test` is any name below. Empty: any. */
   readonly names: readonly string[];
   /** What the subject has to look like, as RFC 4514 writes it. */
@@ -67,7 +68,7 @@ export class ClientCertificateAuthenticator implements Authenticator {
         : { allowed: true, user: '', identity: this.#identityOf(undefined, 'NONE') };
     }
     const certificate = new X509Certificate(shown.raw);
-    const problem = this.#problemOf(certificate, context);
+    const problem = this.#problemOf(shown, context);
     if ((isRequired || refusesInvalid) && problem !== undefined)
       return this.#refusal(unverifiedStatus, `the client's certificate: ${problem}`);
     const name = distinguishedName(certificate.subject);
@@ -82,9 +83,12 @@ export class ClientCertificateAuthenticator implements Authenticator {
     return (names.length === 0 || hasName(certificate, names)) && subject?.test(name) !== false;
   }
 
-  #problemOf(certificate: X509Certificate, { isClientVerified }: DownstreamContext): string | undefined {
+  #problemOf(
+    { raw, issuers = [] }: PeerCertificate,
+    { isClientVerified }: DownstreamContext,
+  ): string | undefined {
     const { authorities, now } = this.#options;
-    if (authorities.length > 0) return issuerProblem(certificate, authorities, now());
+    if (authorities.length > 0) return chainProblem([raw, ...issuers], this.#options, now());
     return isClientVerified ? undefined : 'nobody has verified it';
   }
 

@@ -3,6 +3,7 @@ import type { UpstreamTarget } from '../../exchange/upstream.js';
 import { PlainRequestHead } from '../../exchange/heads.js';
 import type { TimerWheel } from '../../time/timer-wheel.js';
 import { publicKeysOf } from '../../../util/public-keys.js';
+import { revocationListsOf } from '../../../util/x509-details.js';
 import type { CompiledControl } from '../compiled-control.js';
 import { AddressGuard } from '../ip-acl.js';
 import type { PlainAuthentication } from '../plain-control.js';
@@ -77,6 +78,7 @@ function authenticatorOf(way: Way, control: string, services: AuthenticationServ
       return new ClientCertificateAuthenticator({
         ...way,
         authorities: certificatesOf(way.caBundle ?? ''),
+        revocations: way.crl === undefined ? undefined : (revocationListsOf(way.crl) ?? []),
         subject: way.subject === undefined ? undefined : compilePattern(way.subject),
         now: Date.now,
       });

@@ -1,5 +1,6 @@
 import { constants, createHash, randomBytes } from 'node:crypto';
 import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls';
+import type { TlsParameters } from '../../../util/tls-parameters.js';
 import { systemAuthorities } from './system-authorities.js';
 
 /** One certificate chain with its key, both PEM; the leaf comes first. */
@@ -19,6 +20,7 @@ export interface ServerContextOptions {
   readonly clientCa?: string;
   /** 48 bytes that session tickets are encrypted with. */
   readonly ticketKeys: Buffer;
+  readonly parameters?: TlsParameters | undefined;
 }
 
 export interface ClientContextOptions {
@@ -26,6 +28,7 @@ export interface ClientContextOptions {
   readonly ca?: string;
   /** The certificate to present when the server asks. */
   readonly keyPair?: KeyPair;
+  readonly parameters?: TlsParameters | undefined;
 }
 
 /** Length of {@link ServerContextOptions.ticketKeys}. */
@@ -64,7 +67,8 @@ export class SecureContexts {
 
   /** Throws what OpenSSL says. */
   client(options: ClientContextOptions): SecureContext {
-    const digest = digestOf('client', options.ca, options.keyPair?.chain, options.keyPair?.privateKey);
+    const { ca, keyPair, parameters } = options;
+    const digest = digestOf('client', JSON.stringify(parameters), ca, keyPair?.chain, keyPair?.privateKey);
     return this.#remember(digest, () => createClientContext(options));
   }
 
@@ -87,6 +91,7 @@ function ticketsOf(context: SecureContext | undefined): { setTicketKeys(keys: Bu
 /** Throws what OpenSSL says when a PEM is bad or a key does not belong to its certificate. */
 export function createServerContext(options: ServerContextOptions): SecureContext {
   const { keyPairs, clientCa, ticketKeys } = options;
+  const { resumesSessions = true, ...handshake } = options.parameters ?? {};
   return createSecureContext({
     ...COMMON,
     cert: keyPairs.map(({ chain }) => chain),
@@ -95,15 +100,17 @@ export function createServerContext(options: ServerContextOptions): SecureContex
     ticketKeys,
     sessionIdContext: sessionIdContext(options),
     honorCipherOrder: true,
+    ...handshake,
     // A client must not make a server work for nothing by renegotiating (CVE-2011-1473).
-    secureOptions: constants.SSL_OP_NO_RENEGOTIATION,
+    secureOptions: constants.SSL_OP_NO_RENEGOTIATION | (resumesSessions ? 0 : constants.SSL_OP_NO_TICKET),
   });
 }
 
 /** Throws what OpenSSL says. */
-export function createClientContext({ ca, keyPair }: ClientContextOptions): SecureContext {
+export function createClientContext({ ca, keyPair, parameters }: ClientContextOptions): SecureContext {
   return createSecureContext({
     ...COMMON,
+    ...parameters,
     ca: ca ?? [...systemAuthorities()],
     ...(keyPair === undefined ? {} : { cert: keyPair.chain, key: keyPair.privateKey }),
   });
@@ -113,13 +120,18 @@ export function createClientContext({ ca, keyPair }: ClientContextOptions): Secu
  * All contexts share their ticket keys. A session must not be resumed where other certificates are shown or other
  * client CAs are trusted (RFC 8446 section 4.6.1), so that goes into its context; 32 bytes are OpenSSL's limit.
  */
-function sessionIdContext({ keyPairs, clientCa }: ServerContextOptions): string {
-  return digestOf('session', clientCa, ...keyPairs.map(({ chain }) => chain)).slice(0, 32);
+function sessionIdContext({ keyPairs, clientCa, parameters }: ServerContextOptions): string {
+  return digestOf(
+    'session',
+    JSON.stringify(parameters),
+    clientCa,
+    ...keyPairs.map(({ chain }) => chain),
+  ).slice(0, 32);
 }
 
-function serverDigest({ keyPairs, clientCa }: Omit<ServerContextOptions, 'ticketKeys'>): string {
+function serverDigest({ keyPairs, clientCa, parameters }: Omit<ServerContextOptions, 'ticketKeys'>): string {
   const pairs = keyPairs.flatMap(({ chain, privateKey }) => [chain, privateKey]);
-  return digestOf('server', clientCa, ...pairs);
+  return digestOf('server', JSON.stringify(parameters), clientCa, ...pairs);
 }
 
 /** Each part goes in with its length, so that no two lists of parts are one text. */

@@ -1,8 +1,10 @@
 import type { Ingress } from '../../../apis/ingress/index.js';
+import { HTTPS_ONLY } from '../../../graph/policies/backend-tls-options.js';
 import type { AnnotationReader } from '../annotation-reader.js';
 import type { BackendTlsTraits, IngressTraits } from '../ingress-traits.js';
 import type { ReadingContext } from '../read-traits.js';
 import { readFastCgi } from './fast-cgi.js';
+import { readTlsOptions } from './handshakes.js';
 import { readLocalName } from './local-name.js';
 
 /** `backend-protocol`, and `proxy-ssl-…` and `fastcgi-…`, which count where it asks for them. */
@@ -19,6 +21,8 @@ export function readBackendProtocol(
       return {};
     case 'HTTPS':
       return { backendTls };
+    case 'AUTO_HTTP':
+      return { backendTls: { ...backendTls, options: { ...backendTls.options, [HTTPS_ONLY]: 'true' } } };
     case 'GRPC':
       return { traffic: { backends: { protocol: 'http2' } } };
     case 'GRPCS':
@@ -32,20 +36,16 @@ export function readBackendProtocol(
     default:
       annotations.unsupported(
         'backend-protocol',
-        `"${protocol}" is not here, only HTTP, HTTPS, GRPC, GRPCS and FCGI are`,
+        `"${protocol}" is not here, only HTTP, HTTPS, AUTO_HTTP, GRPC, GRPCS and FCGI are`,
       );
       return {};
   }
 }
 
 function readBackendTls(annotations: AnnotationReader, ingress: Ingress): BackendTlsTraits {
-  // The name of the server is always sent; versions and ciphers are those of OpenSSL's defaults.
-  annotations.ignore(
-    'proxy-ssl-server-name',
-    'proxy-ssl-protocols',
-    'proxy-ssl-ciphers',
-    'proxy-ssl-verify-depth',
-  );
+  // The name of the server is always sent.
+  annotations.ignore('proxy-ssl-server-name');
+  annotations.unsupported('proxy-ssl-verify-depth', 'limits nothing: chains of any length are verified');
   const secret = readLocalName(annotations, 'proxy-ssl-secret', ingress);
   const serverName = annotations.matching('proxy-ssl-name', {
     form: /^[A-Za-z0-9.-]+$/,
@@ -55,6 +55,7 @@ function readBackendTls(annotations: AnnotationReader, ingress: Ingress): Backen
   if (wantsProof && secret === undefined)
     annotations.refuse('proxy-ssl-verify', 'verifies nobody without proxy-ssl-secret');
   return {
+    options: readTlsOptions(annotations, 'proxy-ssl'),
     isVerified: wantsProof && secret !== undefined,
     ...(serverName !== undefined && { serverName }),
     ...(secret !== undefined && { secret }),

@@ -27,13 +27,11 @@ const UNASKED: IngressTraits = {
 
 /** `auth-tls-…`: they hold for hosts, not for paths. */
 export function readClientCertificates(annotations: AnnotationReader, ingress: Ingress): IngressTraits {
-  // Who has issued a certificate has to be in the Secret itself, however deep the chain may be.
-  annotations.ignore('auth-tls-verify-depth');
   const isWanted = annotations.text('auth-tls-secret') !== undefined;
   const modes = ['on', 'off', 'optional', 'optional_no_ca'] as const;
   const mode = annotations.oneOf('auth-tls-verify-client', modes, { isGuard: isWanted }) ?? 'on';
   const commonName = annotations.text('auth-tls-match-cn');
-  const details = { headers: readHeaders(annotations), ...readErrorPage(annotations) };
+  const details = readDetails(annotations);
   const fault = isWanted ? faultOf(commonName, mode) : 'guards nothing without auth-tls-secret';
   const isFaulty = commonName !== undefined && fault !== undefined;
   if (isFaulty) annotations.refuse('auth-tls-match-cn', fault, { isGuard: isWanted });
@@ -62,6 +60,11 @@ function demandOf(mode: string, commonName: string | undefined): Demand {
     unverifiedStatus: 400,
     ...(commonName !== undefined && { subject: `.*(?:${commonName}).*` }),
   };
+}
+
+function readDetails(annotations: AnnotationReader): Demand {
+  const intermediates = annotations.integer('auth-tls-verify-depth', { max: 100 }) ?? 1;
+  return { intermediates, headers: readHeaders(annotations), ...readErrorPage(annotations) };
 }
 
 function readHeaders(annotations: AnnotationReader): NonNullable<Demand['headers']> {

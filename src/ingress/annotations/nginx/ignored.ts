@@ -31,8 +31,6 @@ export function readIgnored(annotations: AnnotationReader): IngressTraits {
   annotations.ignore(...NAMES);
   if (annotations.flag('relative-redirects') === true)
     annotations.unsupported('relative-redirects', 'is not honoured: redirects name their host');
-  for (const name of ['ssl-ciphers', 'ssl-prefer-server-ciphers'])
-    annotations.unsupported(name, 'is not honoured: TLS is 1.2 or 1.3 with the ciphers of OpenSSL');
   if (annotations.flag('enable-influxdb') === true)
     annotations.unsupported('enable-influxdb', 'is not honoured: metrics are there for Prometheus');
   annotations.unsupported('stream-snippet', 'is not honoured: TCPRoutes and UDPRoutes say what is forwarded');

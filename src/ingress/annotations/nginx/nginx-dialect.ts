@@ -10,6 +10,7 @@ import { readCors } from './cors.js';
 import { readDefaultBackend } from './default-backend.js';
 import { readDefaults } from './defaults.js';
 import { readFirewall } from './firewall.js';
+import { readHandshakes } from './handshakes.js';
 import { readHeaders } from './headers.js';
 import { readHosts } from './hosts.js';
 import { readHttpsRedirect } from './https-redirect.js';
@@ -40,6 +41,7 @@ export const NGINX_DIALECT: Dialect = {
     readDefaultBackend,
     readDefaults,
     readFirewall,
+    readHandshakes,
     readHeaders,
     readHosts,
     readHttpsRedirect,

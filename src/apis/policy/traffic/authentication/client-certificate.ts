@@ -26,9 +26,17 @@ export const clientCertificate = Type.Optional(
           },
           {
             description:
-              'ConfigMap or Secret of the same namespace whose ca.crt issues the certificates. Omitted: the Gateway has verified them (spec.tls.frontend).',
+              'ConfigMap or Secret of the same namespace whose ca.crt issues the certificates, and whose ca.crl, if any, revokes some. Omitted: the Gateway has verified them (spec.tls.frontend).',
           },
         ),
+      ),
+      intermediates: Type.Optional(
+        Type.Integer({
+          minimum: 0,
+          maximum: 100,
+          description:
+            'How many certificates that a client sends along may stand between its own and those of caFrom; 0 when omitted.',
+        }),
       ),
       names: texts(
         'One of these subjectAltNames has to be in the certificate; *.users.example.com is any name below.',

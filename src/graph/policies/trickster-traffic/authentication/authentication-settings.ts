@@ -39,4 +39,6 @@ export interface AuthServiceSettings extends Omit<Given<'service'>, 'timeout' | 
 
 export interface ClientCertificateSettings extends Omit<Given<'clientCertificate'>, 'caFrom'> {
   readonly caBundle?: string;
+  /** Revocation lists, PEM. */
+  readonly crl?: string;
 }

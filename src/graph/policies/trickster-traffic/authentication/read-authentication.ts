@@ -2,6 +2,7 @@ import { parseDuration } from '../../../../util/duration.js';
 import { parseHtpasswd, passwordsOf } from '../../../../util/htpasswd.js';
 import { publicKeysOf } from '../../../../util/public-keys.js';
 import { SecretBytes } from '../../../../util/secret-bytes.js';
+import { revocationListsOf } from '../../../../util/x509-details.js';
 import type { Scope } from '../../../context.js';
 import { describeAbsent } from '../../../references/absence.js';
 import { readCaBundle } from '../../../references/ca-bundle.js';
@@ -128,10 +129,15 @@ class AuthenticationReader {
     const field = 'spec.authentication.clientCertificate';
     const problem = rest.subject === undefined ? undefined : this.#scope.libraries.regexProblem(rest.subject);
     if (problem !== undefined) throw new Unresolved(`${field}.subject: ${problem}`);
-    // Whom a list revokes would get in, as nobody reads it.
-    if (caFrom?.kind === 'Secret' && Object.hasOwn(this.#secret(caFrom.name, `${field}.caFrom`), 'ca.crl'))
-      throw new Unresolved(`${field}.caFrom: revocation lists (ca.crl) are not supported`);
-    return { ...rest, ...(caFrom && { caBundle: this.#caBundle(caFrom, `${field}.caFrom`) }) };
+    if (!caFrom) return rest;
+    const place = `${field}.caFrom`;
+    const caBundle = this.#caBundle(caFrom, place);
+    const { 'ca.crl': crl } =
+      caFrom.kind === 'Secret' ? this.#secret(caFrom.name, place) : this.#configMap(caFrom.name, place);
+    if (crl === undefined) return { ...rest, caBundle };
+    if (!revocationListsOf(crl))
+      throw new Unresolved(`${place}: ca.crl of ${caFrom.name} is no revocation list in PEM`);
+    return { ...rest, caBundle, crl };
   }
 
   #caBundle(

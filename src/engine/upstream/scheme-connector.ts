@@ -1,0 +1,30 @@
+import type { UpstreamEndpoint } from '../../ir/upstream.js';
+import type {
+  EndpointConnector,
+  OutboundRequest,
+  UpstreamHandler,
+  UpstreamStream,
+} from '../exchange/upstream.js';
+
+/** Reaches an endpoint with TLS or without, as each request came. */
+export class SchemeConnector implements EndpointConnector {
+  readonly endpoint: UpstreamEndpoint;
+  readonly #byScheme: Readonly<Record<'http' | 'https', EndpointConnector>>;
+
+  constructor(http: EndpointConnector, https: EndpointConnector) {
+    this.endpoint = http.endpoint;
+    this.#byScheme = { http, https };
+  }
+
+  open(request: OutboundRequest, handler: UpstreamHandler): UpstreamStream {
+    return this.#byScheme[request.head.scheme].open(request, handler);
+  }
+
+  retire(): void {
+    for (const connector of Object.values(this.#byScheme)) connector.retire();
+  }
+
+  close(): void {
+    for (const connector of Object.values(this.#byScheme)) connector.close();
+  }
+}

@@ -1,0 +1,113 @@
+import { once } from 'node:events';
+import { connect, type ConnectionOptions, type TLSSocket } from 'node:tls';
+
+import { expect } from 'chai';
+import { stringify } from 'yaml';
+
+import { type IssuedCertificate, selfSigned, TestAuthority } from '../../support/certificates.js';
+import { IngressLab } from '../../support/ingress/ingress-lab.js';
+import { revocationList } from '../../support/revocation-list.js';
+
+const SHORT = 'ECDHE-ECDSA-AES128-GCM-SHA256';
+const LONG = 'ECDHE-ECDSA-AES256-GCM-SHA384';
+
+for (const wire of ['handle', 'net'])
+  describe(`handshakes of ingress-nginx on the ${wire} wire`, function () {
+    this.timeout(60_000);
+    const lab = new IngressLab();
+    const addSecret = (name: string, stringData: object) => {
+      lab.add(
+        stringify({ apiVersion: 'v1', kind: 'Secret', metadata: { name, namespace: 'shop' }, stringData }),
+      );
+    };
+    const own = selfSigned(['*.shop.test']);
+    const root = new TestAuthority('root');
+    const branch = new TestAuthority('branch', {}, root);
+    const [alice, gone] = [root.client('alice'), root.client('gone')];
+    addSecret('cert', { 'tls.crt': own.certificate, 'tls.key': own.privateKey });
+    addSecret('ca', { 'ca.crt': root.certificate });
+    addSecret('listed', { 'ca.crt': root.certificate, 'ca.crl': revocationList(root, gone) });
+    const served = (name: string, annotations: string) =>
+      lab.ingress(name, annotations, {
+        host: `${name}.shop.test`,
+        spec: 'tls: [{hosts: ["*.shop.test"], secretName: cert}]',
+        service: lab.service(name, ({ socket }, response) =>
+          response.end((socket as Partial<TLSSocket>).getCipher?.().name ?? 'plain'),
+        ),
+      });
+    const strict = served('strict', `ssl-ciphers: ${LONG}`);
+    const wrong = served('wrong', 'ssl-ciphers: NOTHING');
+    served('polite', 'ssl-prefer-server-ciphers: false');
+    served('modern', 'ssl-protocols: TLSv1.3');
+    served('deep', 'auth-tls-secret: shop/ca');
+    served('flat', '{auth-tls-secret: shop/ca, auth-tls-verify-depth: 0}');
+    served('listed', 'auth-tls-secret: shop/listed');
+    const old = served(
+      'old',
+      `{backend-protocol: HTTPS, proxy-ssl-protocols: TLSv1.2, proxy-ssl-ciphers: ${LONG}}`,
+    );
+    const auto = served('auto', '{backend-protocol: AUTO_HTTP, ssl-redirect: false}');
+
+    before(() => lab.start({ engine: { workers: 1, wire }, isMigrated: wire === 'handle' }));
+    after(() => lab.stop());
+
+    async function visit(name: string, options: ConnectionOptions) {
+      const servername = `${name}.shop.test`;
+      const socket = connect({
+        host: '127.0.0.1',
+        port: lab.ports.https,
+        servername,
+        ca: own.certificate,
+        ...options,
+      });
+      let session: Buffer | undefined;
+      socket.on('session', (given: Buffer) => (session = given));
+      await once(socket, 'secureConnect');
+      const cipher = socket.getCipher().name;
+      socket.write(`GET / HTTP/1.1\r\nhost: ${servername}\r\nconnection: close\r\n\r\n`);
+      const status = (await socket.toArray()).join('').split(' ')[1];
+      return { cipher, status, session };
+    }
+    const cipherOf = (name: string, ciphers: string) =>
+      visit(name, { ciphers, maxVersion: 'TLSv1.2' }).then(
+        ({ cipher }) => cipher,
+        () => 'refused',
+      );
+    const shown = ({ certificate, privateKey }: IssuedCertificate, more = '') => ({
+      cert: certificate + more,
+      key: privateKey,
+    });
+
+    it('have the ciphers and versions of their own host, though hosts share a certificate', async () => {
+      expect(await cipherOf('strict', SHORT)).to.equal('refused');
+      expect(await cipherOf('strict', LONG)).to.equal(LONG);
+      expect((await strict.ask('/', { isSecure: true })).status).to.equal(200);
+      expect(strict.problems()).to.deep.equal([]);
+      expect(await cipherOf('modern', LONG)).to.equal('refused');
+      expect(await cipherOf('polite', `${LONG}:${SHORT}`)).to.equal(LONG);
+    });
+
+    it('have the usual ones where the list is wrong', async () => {
+      expect(await cipherOf('wrong', `${LONG}:${SHORT}`)).to.equal(SHORT);
+      expect(wrong.problems()).to.match(/"NOTHING" names no cipher/);
+    });
+
+    it('take the chain of a client, also when it comes again', async () => {
+      const chain = shown(branch.client('bob'), branch.certificate);
+      const { status, session } = await visit('deep', chain);
+      expect(status).to.equal('200');
+      expect((await visit('deep', { ...chain, session })).status).to.equal('200');
+      expect((await visit('flat', chain)).status).to.equal('400');
+    });
+
+    it('let nobody in who is revoked', async () => {
+      expect((await visit('listed', shown(alice))).status).to.equal('200');
+      expect((await visit('listed', shown(gone))).status).to.equal('400');
+    });
+
+    it('with backends are as they are asked for', async () => {
+      expect((await old.ask('/', { isSecure: true })).body).to.equal(LONG);
+      expect((await auto.ask()).body).to.equal('plain');
+      expect((await auto.ask('/', { isSecure: true })).body).to.match(/^TLS_/);
+    });
+  });
