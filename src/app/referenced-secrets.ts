@@ -32,11 +32,12 @@ export function referencedSecrets(cluster: ClusterSnapshot, controllerName: stri
       caSecrets(metadata.namespace, spec.validation.caCertificateRefs),
     ),
     ...[...cluster.TricksterTrafficPolicy.values()].flatMap(({ metadata, spec }) => {
-      const { basic, jwt, clientCertificate } = spec.authentication ?? {};
+      const { basic, digest, jwt, clientCertificate } = spec.authentication ?? {};
       const authorities = clientCertificate?.caFrom;
       return keysOf(
         metadata.namespace,
         basic?.usersFrom,
+        digest?.usersFrom,
         jwt?.keys.secret,
         authorities?.kind === 'Secret' ? authorities : undefined,
       );

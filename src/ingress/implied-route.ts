@@ -5,6 +5,7 @@ import type { HttpRouteFilter } from '../apis/gateway/http-filter.js';
 import { GATEWAY_GROUP } from '../apis/groups.js';
 import type { Ingress, IngressBackend, IngressPath } from '../apis/ingress/index.js';
 import { GATEWAY_NAMESPACE, impliedName, routeNameOf } from '../apis/ingress/implied-names.js';
+import { liesBelow } from '../util/lies-below.js';
 import type { HttpsRedirect, IngressTraits } from './annotations/ingress-traits.js';
 import { joinFilters, joinWithServer } from './annotations/join-filters.js';
 import { toBackendRef } from './backend-reference.js';
@@ -176,13 +177,12 @@ function onlyFromHttps(rules: readonly HttpRouteRule[], redirect: HttpsRedirect)
   return [...secure, ...rules.map((rule) => toRedirect(rule, redirect))];
 }
 
-/** Who asks for it wants to know whether a certificate may be made, so there may be none yet. */
-const CHALLENGES = '/.well-known/acme-challenge';
-
 /** Who is sent elsewhere anyway need not go by https first. */
-function toRedirect(rule: HttpRouteRule, { statusCode }: HttpsRedirect): HttpRouteRule {
-  const isChallenge = rule.matches.some(({ path }) => path.value.includes(CHALLENGES));
-  if (isChallenge || rule.filters?.some(isRedirecting)) return rule;
+function toRedirect(rule: HttpRouteRule, { statusCode, exceptPaths }: HttpsRedirect): HttpRouteRule {
+  const isExempt = rule.matches.some((match) =>
+    exceptPaths.some((path) => liesBelow(match.path.value, path)),
+  );
+  if (isExempt || rule.filters?.some(isRedirecting)) return rule;
   return {
     matches: rule.matches,
     filters: [{ type: 'RequestRedirect', requestRedirect: { scheme: 'https', statusCode } }],

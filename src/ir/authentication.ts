@@ -2,7 +2,7 @@ import type { SecretBytes } from '../util/secret-bytes.js';
 import type { Upstream } from './upstream.js';
 
 /** A way to find out who asks. */
-export type Identification = BasicAuth | JwtAuth | AuthRequest | ClientCertificateAuth;
+export type Identification = BasicAuth | DigestAuth | JwtAuth | AuthRequest | ClientCertificateAuth;
 
 /** User and password (RFC 7617). */
 export interface BasicAuth {
@@ -15,6 +15,14 @@ export interface BasicAuth {
   readonly forwardCredentials: boolean;
   /** Request header that tells the backend the user's name. */
   readonly userHeader?: string;
+}
+
+/** Proof of a password (RFC 7616). */
+export interface DigestAuth {
+  readonly type: 'digest-auth';
+  readonly realm: string;
+  /** A JSON object: user → MD5 of `user:realm:password`. */
+  readonly users: SecretBytes;
 }
 
 /** JSON Web Tokens (RFC 7519) as bearer tokens (RFC 6750). */

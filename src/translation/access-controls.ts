@@ -1,10 +1,11 @@
-import { isImplied, shownName } from '../apis/ingress/implied-names.js';
+import { shownName } from '../apis/ingress/implied-names.js';
 import type { IpAclSettings } from '../graph/policies/trickster-traffic/ip-acl-settings.js';
 import type { TricksterTrafficNode } from '../graph/policies/trickster-traffic/trickster-traffic-node.js';
 import type { RuleTraffic } from '../graph/policies/trickster-traffic/trickster-traffic-resolver.js';
 import type { AccessControl, ErrorPageSet, IpAcl, RateLimit, ResponseRate } from '../ir/access-control.js';
 import type { HttpRule } from '../ir/http.js';
 import { parseDuration } from '../util/duration.js';
+import { liesBelow } from '../util/lies-below.js';
 import { parseSize } from '../util/size.js';
 import { toAuthentication } from './authentication.js';
 import { PLAIN_TEXT, toAnswer, toCopies } from './policy-answers.js';
@@ -140,8 +141,8 @@ export function guardRules(rules: readonly HttpRule[], { ofClass = [], ofPolicie
     const isRedirect = rule.filters.some(({ type }) => type === 'redirect');
     const own = policies.flatMap((policy) => {
       const all = toAccessControls(policy, upstreams);
-      const isAsked = !isRedirect && !(isChallenge(rule) && isOfAnnotations(policy));
-      return isAsked ? all : all.filter(({ type }) => type !== 'authentication');
+      if (isRedirect) return all.filter(({ type }) => type !== 'authentication');
+      return isExempt(rule, policy) ? all.flatMap(withoutCredentials) : all;
     });
     const copies = isRedirect
       ? []
@@ -166,14 +167,14 @@ export function guardRules(rules: readonly HttpRule[], { ofClass = [], ofPolicie
   return { rules: guarded, controls, requests: upstreams.requests };
 }
 
-/** Who makes certificates for a host asks for these paths and has no password; ingress-nginx asks him for none either. */
-function isChallenge({ matches }: HttpRule): boolean {
-  return matches.every(({ path }) => /^(\(\?i:)?\/\.well-known\/acme-challenge\//.test(path.value));
+function isExempt({ matches }: HttpRule, { settings }: TricksterTrafficNode): boolean {
+  const paths = settings.authentication?.exceptPaths ?? [];
+  return matches.every((match) => paths.some((path) => liesBelow(match.path.value, path)));
 }
 
-function isOfAnnotations({ id }: TricksterTrafficNode): boolean {
-  const [namespace = '', name = ''] = id.split('/');
-  return isImplied({ namespace, name });
+/** Addresses that stand for credentials still count where none are asked for. */
+function withoutCredentials(control: AccessControl): readonly AccessControl[] {
+  return control.type === 'authentication' ? control.ways.filter((way) => way.type === 'ip-acl') : [control];
 }
 
 /** Invariant 6: who would have been kept out must not get in because nobody can tell any more. */

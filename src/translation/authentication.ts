@@ -39,7 +39,7 @@ interface AuthenticationParts {
 
 /** The ways of one policy or authenticator as one control, cheap ones first. */
 export function toAuthentication(
-  { satisfy = 'all', clientCertificate, jwt, basic, service }: AuthenticationSettings,
+  { satisfy = 'all', clientCertificate, jwt, basic, digest, service }: AuthenticationSettings,
   parts: AuthenticationParts,
 ): Authentication {
   const { key, addresses } = parts;
@@ -48,6 +48,7 @@ export function toAuthentication(
     clientCertificate && toClientCertificate(clientCertificate),
     jwt && toJwt(jwt, parts),
     basic && toBasic(basic),
+    digest && { type: 'digest-auth', ...digest },
     service && toAuthRequest(service, parts),
   ];
   return { key, type: 'authentication', satisfy, ways: ways.filter((way) => way !== undefined) };

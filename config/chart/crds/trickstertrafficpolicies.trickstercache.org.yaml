@@ -274,8 +274,8 @@ spec:
                 authentication:
                   description: Who has to say who they are, and how.
                   x-kubernetes-validations:
-                    - rule: has(self.clientCertificate) || has(self.jwt) || has(self.basic) || has(self.service)
-                      message: one of clientCertificate, jwt, basic, service must be given
+                    - rule: has(self.clientCertificate) || has(self.jwt) || has(self.basic) || has(self.digest) || has(self.service)
+                      message: one of clientCertificate, jwt, basic, digest, service must be given
                   type: object
                   properties:
                     satisfy:
@@ -285,6 +285,15 @@ spec:
                       enum:
                         - all
                         - any
+                    exceptPaths:
+                      description: Rules that match only these paths, or paths below them, ask nobody.
+                      maxItems: 64
+                      x-kubernetes-list-type: atomic
+                      type: array
+                      items:
+                        minLength: 1
+                        maxLength: 1024
+                        type: string
                     clientCertificate:
                       description: The certificate of the TLS connection of the client.
                       type: object
@@ -626,6 +635,28 @@ spec:
                           description: Whether the backend gets the Authorization header; false when omitted.
                           type: boolean
                       required:
+                        - usersFrom
+                    digest:
+                      description: Digest authentication (RFC 7616) with MD5, for clients that know nothing else.
+                      type: object
+                      properties:
+                        usersFrom:
+                          description: Secret of the same namespace with an htdigest file under the key auth.
+                          type: object
+                          properties:
+                            name:
+                              minLength: 1
+                              maxLength: 253
+                              type: string
+                          required:
+                            - name
+                        realm:
+                          description: The realm that the lines of the file were made for.
+                          maxLength: 256
+                          pattern: ^[ -~]+$
+                          type: string
+                      required:
+                        - realm
                         - usersFrom
                     service:
                       description: "A service that is asked about each request, as auth_request of nginx does: 2xx lets it pass."

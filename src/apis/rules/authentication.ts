@@ -1,8 +1,8 @@
+import { AUTHENTICATION_WAYS as WAYS } from '../policy/traffic/authentication/authentication.js';
 import type { TricksterTrafficPolicy } from '../policy/traffic/trickster-traffic-policy.js';
 import { fieldPath, itemPath, type FieldProblem } from '../validation/field-problem.js';
 import { problemWhen } from './rule.js';
 
-const WAYS = ['clientCertificate', 'jwt', 'basic', 'service'];
 const TOKEN_PLACE = /^(header|cookie|query):[\w!#$%&*+.~-]+$/;
 const REQUEST_PART = /^(client_ip|host|method|path|(header|cookie|query):[\w!#$%&*+.~-]+)$/;
 

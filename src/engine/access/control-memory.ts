@@ -9,6 +9,8 @@ const joined = new WeakMap<PlainControl, SharedArrayBuffer>();
 
 /** Undefined for a control that counts nothing. */
 export function createControlMemory(control: PlainControl): SharedArrayBuffer | undefined {
+  if (control.type === 'authentication' && control.ways.some(({ type }) => type === 'digest-auth'))
+    return createCountMemory(true);
   return control.type === 'rate-limit' ? createCountMemory(control.keys.length > 0) : undefined;
 }
 

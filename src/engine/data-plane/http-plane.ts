@@ -49,6 +49,7 @@ export class HttpPlane {
   readonly #services: HttpPlaneServices;
   readonly #router = new TableRouter(new RoutingTables(new Map()));
   readonly #passwords = new PasswordThread();
+  readonly #tokens = new SessionTokens();
   readonly #mirror: MirrorClient;
   readonly #controls: AccessControls;
   readonly #upstreams: UpstreamRegistry;
@@ -106,6 +107,7 @@ export class HttpPlane {
     return new AccessControls({
       upstream: (key) => this.#upstreams.get(key),
       wheel: this.#services.wheel,
+      signer: this.#tokens,
       passwords: this.#passwords,
       mirror: this.#mirror,
       onFault: (control, problem) => {
@@ -119,7 +121,7 @@ export class HttpPlane {
 
   #ruleServices({ sessions, bus }: DataPlaneInit): RuleServices {
     const { tracing, wheel } = this.#services;
-    const tokens = new SessionTokens();
+    const tokens = this.#tokens;
     bus.subscribe(SESSION_KEYS, ([current, ...earlier]) => {
       tokens.setKeys([fromHex(current), ...earlier.map(fromHex)]);
     });

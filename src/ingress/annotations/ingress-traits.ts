@@ -13,6 +13,8 @@ export interface HttpsRedirect {
   readonly statusCode: 301 | 302 | 303 | 307 | 308;
   /** Also for hosts without a certificate here: something before this gateway has one. */
   readonly always: boolean;
+  /** These are served without TLS as well. */
+  readonly exceptPaths: readonly string[];
 }
 
 /** Its paths get some of the requests for the same paths of another Ingress, of `total` as many as `weight`. */

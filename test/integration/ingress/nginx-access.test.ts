@@ -110,8 +110,7 @@ stringData: {auth: 'alice:${HASH}'}
     paths: { '/': 'Prefix', [challenge]: 'Exact' },
   });
 
-  // With the Gateway API cert-manager answers in a route of its own.
-  before(() => lab.start({ isMigrated: false }));
+  before(() => lab.start());
   after(() => lab.stop());
 
   it('are not asked of who makes the certificate of the host', async () => {

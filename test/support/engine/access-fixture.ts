@@ -1,5 +1,6 @@
 import type { ControlServices } from '../../../src/engine/access/access-controls.js';
 import { verifyPassword } from '../../../src/engine/access/authentication/passwords/verify-password.js';
+import { Signer } from '../../../src/engine/filters/signer.js';
 import { TimerWheel } from '../../../src/engine/time/timer-wheel.js';
 import type { IpAcl, RateLimit } from '../../../src/ir/access-control.js';
 
@@ -24,6 +25,7 @@ export function controlServices(rest: Partial<ControlServices> = {}): ControlSer
   return {
     upstream: () => undefined,
     wheel: new TimerWheel(),
+    signer: new Signer(),
     passwords: { verify: (password, stored) => Promise.resolve(verifyPassword(password, stored)) },
     mirror: { send: () => undefined },
     onFault: () => undefined,

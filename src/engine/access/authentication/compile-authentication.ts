@@ -1,10 +1,12 @@
 import { compilePattern } from '../../routing/pattern.js';
 import type { UpstreamTarget } from '../../exchange/upstream.js';
 import { PlainRequestHead } from '../../exchange/heads.js';
+import type { Signer } from '../../filters/signer.js';
 import type { TimerWheel } from '../../time/timer-wheel.js';
 import { publicKeysOf } from '../../../util/public-keys.js';
 import { revocationListsOf } from '../../../util/x509-details.js';
 import type { CompiledControl } from '../compiled-control.js';
+import { memoryOfControl } from '../control-memory.js';
 import { AddressGuard } from '../ip-acl.js';
 import type { PlainAuthentication } from '../plain-control.js';
 import { askService } from './ask-service.js';
@@ -15,6 +17,8 @@ import { BasicAuthenticator } from './basic-authenticator.js';
 import { certificatesOf } from './certificate-text.js';
 import { ClientCertificateAuthenticator } from './client-certificate.js';
 import { Combined } from './combined.js';
+import { DigestAuthenticator } from './digest-authenticator.js';
+import { Nonces } from './digest-nonces.js';
 import { IdentityFields } from './identity-fields.js';
 import { JwtAuthenticator } from './jwt/jwt-authenticator.js';
 import { fixedKeys, RemoteKeys, type SigningKeys } from './jwt/signing-keys.js';
@@ -24,6 +28,8 @@ import type { PasswordVerifier } from './passwords/password-verifier.js';
 export interface AuthenticationServices {
   readonly upstream: (key: string) => UpstreamTarget | undefined;
   readonly wheel: TimerWheel;
+  /** With the keys that replicas share. */
+  readonly signer: Signer;
   readonly passwords: PasswordVerifier;
   /** Something does not work now that may work later. */
   readonly onTrouble: (control: string, problem: string) => void;
@@ -34,16 +40,21 @@ type Jwt = Extract<Way, { type: 'jwt' }>;
 
 /** Makes the guard of an authentication. Throws when it cannot be honoured. */
 export function compileAuthentication(
-  { key, satisfy, ways, observeOnly }: PlainAuthentication,
+  control: PlainAuthentication,
   services: AuthenticationServices,
 ): CompiledControl {
-  const [only, ...others] = ways.map((way) => authenticatorOf(way, key, services));
+  const { satisfy, ways, observeOnly } = control;
+  const [only, ...others] = ways.map((way) => authenticatorOf(way, control, services));
   const authenticator =
     only && others.length === 0 ? only : new Combined(satisfy, only ? [only, ...others] : []);
   return new AuthenticationGuard(authenticator, observeOnly);
 }
 
-function authenticatorOf(way: Way, control: string, services: AuthenticationServices): Authenticator {
+function authenticatorOf(
+  way: Way,
+  control: PlainAuthentication,
+  services: AuthenticationServices,
+): Authenticator {
   switch (way.type) {
     case 'basic-auth':
       return new BasicAuthenticator({
@@ -52,12 +63,18 @@ function authenticatorOf(way: Way, control: string, services: AuthenticationServ
         verifier: services.passwords,
         now: () => performance.now(),
       });
+    case 'digest-auth':
+      return new DigestAuthenticator({
+        realm: way.realm,
+        users: usersOf(way.users),
+        nonces: new Nonces(services.signer, memoryOfControl(control)),
+      });
     case 'jwt':
       return new JwtAuthenticator({
         ...way,
         issuer: way.issuer,
         leewaySeconds: way.leewayMs / 1000,
-        keys: keysOf(way, control, services),
+        keys: keysOf(way, control.key, services),
         now: Date.now,
       });
     case 'auth-request': {

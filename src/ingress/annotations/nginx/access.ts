@@ -5,7 +5,8 @@ import type { IngressTraits } from '../ingress-traits.js';
 import { readAddresses } from './addresses.js';
 import type { ReadingContext } from '../read-traits.js';
 import { readExternalAuth } from './external-auth.js';
-import { readBasicAuth } from './basic-auth.js';
+import { exemptPaths } from './exempt-paths.js';
+import { readPasswords } from './passwords.js';
 
 type Spec = TricksterTrafficPolicy['spec'];
 
@@ -16,16 +17,18 @@ export function readAccess(
   context: ReadingContext,
 ): IngressTraits {
   const satisfy = annotations.oneOf('satisfy', ['all', 'any'], { isGuard: true }) ?? 'all';
-  const basic = readBasicAuth(annotations, ingress);
+  const passwords = readPasswords(annotations, ingress);
   const external = readExternalAuth(annotations, ingress, context);
   const ipACL = readAddresses(annotations);
-  if (!basic && !external) return ipACL ? { traffic: { ipACL } } : {};
+  if (!passwords && !external) return ipACL ? { traffic: { ipACL } } : {};
+  const exceptPaths = exemptPaths(annotations, 'no-auth-locations', ingress);
   return {
     traffic: {
       ...(ipACL && isAskedWith(satisfy, ipACL) && { ipACL }),
       authentication: {
         satisfy,
-        ...(basic && { basic }),
+        ...(exceptPaths.length > 0 && { exceptPaths }),
+        ...passwords,
         ...(external && { service: external.service }),
       },
     },

@@ -1,14 +1,17 @@
+import type { Ingress } from '../../../apis/ingress/index.js';
 import type { AnnotationReader } from '../annotation-reader.js';
 import type { IngressTraits } from '../ingress-traits.js';
+import { exemptPaths } from './exempt-paths.js';
 import { REDIRECT_CODES } from './redirects.js';
 
 /** `ssl-redirect`, which is on unless switched off, and `force-ssl-redirect`. */
-export function readHttpsRedirect(annotations: AnnotationReader): IngressTraits {
+export function readHttpsRedirect(annotations: AnnotationReader, ingress: Ingress): IngressTraits {
   const redirects = annotations.flag('ssl-redirect') ?? true;
   const always = annotations.flag('force-ssl-redirect') ?? false;
   // A slash at the end of the path always stays.
   annotations.flag('preserve-trailing-slash');
   const code = Number(annotations.setting('http-redirect-code') ?? 308);
   const statusCode = REDIRECT_CODES.find((one) => one === code) ?? 308;
-  return redirects || always ? { httpsRedirect: { statusCode, always } } : {};
+  const exceptPaths = exemptPaths(annotations, 'no-tls-redirect-locations', ingress);
+  return redirects || always ? { httpsRedirect: { statusCode, always, exceptPaths } } : {};
 }

@@ -3,10 +3,12 @@ import { Type } from '@sinclair/typebox';
 import { oneOf } from '../../../schema.js';
 import { basic } from './basic.js';
 import { clientCertificate } from './client-certificate.js';
+import { digest } from './digest.js';
+import { texts } from './fields.js';
 import { jwt } from './jwt.js';
 import { service } from './service.js';
 
-const ways = { clientCertificate, jwt, basic, service };
+const ways = { clientCertificate, jwt, basic, digest, service };
 
 /** Names of the ways to find out who asks, in the order in which they are asked. */
 export const AUTHENTICATION_WAYS = Object.keys(ways);
@@ -21,6 +23,7 @@ export const authentication = Type.Optional(
             'Whether every way that is given has to let a request in (all, the default), or one is enough (any); with any also an address that ipACL allows.',
         }),
       ),
+      exceptPaths: texts('Rules that match only these paths, or paths below them, ask nobody.', 1024),
       ...ways,
     },
     {

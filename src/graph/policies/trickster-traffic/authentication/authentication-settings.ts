@@ -6,10 +6,11 @@ export type AuthenticationSpec = NonNullable<TricksterTrafficPolicy['spec']['aut
 type Given<Way extends keyof AuthenticationSpec> = NonNullable<AuthenticationSpec[Way]>;
 
 /** What is asked of clients, with everything that it refers to. What is left out has its default. */
-export interface AuthenticationSettings extends Pick<AuthenticationSpec, 'satisfy'> {
+export interface AuthenticationSettings extends Pick<AuthenticationSpec, 'satisfy' | 'exceptPaths'> {
   readonly clientCertificate?: ClientCertificateSettings;
   readonly jwt?: JwtSettings;
   readonly basic?: BasicSettings;
+  readonly digest?: DigestSettings;
   readonly service?: AuthServiceSettings;
 }
 
@@ -20,6 +21,12 @@ export interface BasicSettings extends Omit<Given<'basic'>, 'usersFrom'> {
   readonly warning?: string;
   /** Whether browsers are to ask for a password; true when omitted. */
   readonly prompt?: boolean;
+}
+
+export interface DigestSettings {
+  readonly realm: string;
+  /** A JSON object: user → MD5 of `user:realm:password`. */
+  readonly users: SecretBytes;
 }
 
 export interface JwtSettings extends Omit<Given<'jwt'>, 'keys' | 'leeway'> {

@@ -1,4 +1,5 @@
 import { parseDuration } from '../../../../util/duration.js';
+import { parseHtdigest } from '../../../../util/htdigest.js';
 import { parseHtpasswd, passwordsOf } from '../../../../util/htpasswd.js';
 import { publicKeysOf } from '../../../../util/public-keys.js';
 import { SecretBytes } from '../../../../util/secret-bytes.js';
@@ -15,6 +16,7 @@ import type {
   AuthServiceSettings,
   BasicSettings,
   ClientCertificateSettings,
+  DigestSettings,
   JwtSettings,
 } from './authentication-settings.js';
 
@@ -46,12 +48,20 @@ class AuthenticationReader {
     this.#scope = scope;
   }
 
-  read({ satisfy, clientCertificate, jwt, basic, service }: AuthenticationSpec): AuthenticationSettings {
+  read({
+    clientCertificate,
+    jwt,
+    basic,
+    digest,
+    service,
+    ...same
+  }: AuthenticationSpec): AuthenticationSettings {
     return {
-      ...(satisfy && { satisfy }),
+      ...same,
       ...(clientCertificate && { clientCertificate: this.#certificate(clientCertificate) }),
       ...(jwt && { jwt: this.#jwt(jwt) }),
       ...(basic && { basic: this.#basic(basic) }),
+      ...(digest && { digest: this.#digest(digest) }),
       ...(service && { service: this.#service(service) }),
     };
   }
@@ -72,6 +82,22 @@ class AuthenticationReader {
       users: new SecretBytes(JSON.stringify(Object.fromEntries(users))),
       ...(problems.length > 0 && { warning }),
     };
+  }
+
+  #digest({ usersFrom, realm }: Given<'digest'>): DigestSettings {
+    const field = 'spec.authentication.digest.usersFrom';
+    const data = this.#secret(usersFrom.name, field);
+    const text =
+      data['auth'] ??
+      Object.entries(data)
+        .map((entry) => entry.join(':'))
+        .join('\n');
+    const users = parseHtdigest(text, realm);
+    if (users.size === 0)
+      throw new Unresolved(
+        `${field}: Secret ${this.#namespace}/${usersFrom.name} has no line of htdigest for the realm "${realm}"`,
+      );
+    return { realm, users: new SecretBytes(JSON.stringify(Object.fromEntries(users))) };
   }
 
   #jwt({ keys, leeway, ...rest }: Given<'jwt'>): JwtSettings {
