@@ -52,12 +52,14 @@ spec:
             spec:
               description: What is governed, and how. Access controls of several policies all hold.
               x-kubernetes-validations:
-                - rule: self.targetRefs.all(t, t.kind != 'Service') || !(has(self.ipACL) || has(self.rateLimits) ||
-                    has(self.requestBody) || has(self.responseRate) || has(self.authentication) ||
-                    has(self.errorPages) || has(self.requestRewriter) || has(self.responseRewriter) ||
-                    has(self.mirror) || has(self.answer))
-                  message: a Service must not be the target of ipACL, rateLimits, requestBody, responseRate, authentication,
-                    errorPages, requestRewriter, responseRewriter, mirror, answer
+                - rule: self.targetRefs.all(t, t.kind != 'Service') || !(has(self.ipACL) || has(self.denyHeaders) ||
+                    has(self.rateLimits) || has(self.requestBody) || has(self.responseRate) ||
+                    has(self.authentication) || has(self.errorPages) || has(self.requestRewriter) ||
+                    has(self.responseRewriter) || has(self.mirror) || has(self.answer) ||
+                    has(self.compression) || has(self.redirects) || has(self.telemetry))
+                  message: a Service must not be the target of ipACL, denyHeaders, rateLimits, requestBody, responseRate,
+                    authentication, errorPages, requestRewriter, responseRewriter, mirror, answer,
+                    compression, redirects, telemetry
               type: object
               properties:
                 targetRefs:
@@ -189,6 +191,33 @@ spec:
                       minimum: 400
                       maximum: 599
                       type: integer
+                denyHeaders:
+                  description: Requests with such a header are answered 403.
+                  minItems: 1
+                  maxItems: 16
+                  x-kubernetes-list-type: atomic
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      name:
+                        minLength: 1
+                        maxLength: 256
+                        pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                        type: string
+                      patterns:
+                        description: Regular expressions (RE2) for the whole value.
+                        minItems: 1
+                        maxItems: 1024
+                        x-kubernetes-list-type: atomic
+                        type: array
+                        items:
+                          minLength: 1
+                          maxLength: 1024
+                          type: string
+                    required:
+                      - name
+                      - patterns
                 rateLimits:
                   description: How much may be asked; each of them holds.
                   minItems: 1
@@ -1062,6 +1091,60 @@ spec:
                       description: "Sent as it is: there are no variables in it."
                       maxLength: 65536
                       type: string
+                compression:
+                  description: Compresses responses for clients that take it.
+                  type: object
+                  properties:
+                    codings:
+                      description: "The best first; zstd, br and gzip when omitted. Empty: nothing is compressed."
+                      maxItems: 3
+                      x-kubernetes-list-type: atomic
+                      type: array
+                      items:
+                        type: string
+                        enum:
+                          - zstd
+                          - br
+                          - gzip
+                    contentTypes:
+                      description: Media types without parameters, or * for all; those of pages, scripts, styles, JSON, XML and SVG
+                        when omitted.
+                      maxItems: 128
+                      x-kubernetes-list-type: atomic
+                      type: array
+                      items:
+                        minLength: 1
+                        maxLength: 128
+                        type: string
+                    minSize:
+                      description: Bodies that are known to be shorter stay as they are; 256 bytes when omitted.
+                      maxLength: 32
+                      pattern: ^[0-9]+(\.[0-9]+)?(k|K|M|G|Ki|Mi|Gi)?$
+                      type: string
+                redirects:
+                  description: How filters of the type RequestRedirect write their Location.
+                  type: object
+                  properties:
+                    relative:
+                      description: Whether one that changes nothing but the path names no host; false when omitted.
+                      type: boolean
+                    keepTrailingSlash:
+                      description: Whether one that changes neither host nor path keeps a slash at its end; true when omitted.
+                      type: boolean
+                telemetry:
+                  description: "What is recorded of requests. accessLog and tracing count where the class has
+                    optional_telemetry: true."
+                  type: object
+                  properties:
+                    accessLog:
+                      description: Whether requests are in the access log; true when omitted.
+                      type: boolean
+                    tracing:
+                      description: Whether they are traced; true when omitted.
+                      type: boolean
+                    trustIncomingSpan:
+                      description: Whether the trace of a client is continued; true when omitted.
+                      type: boolean
                 backends:
                   description: Which endpoint answers.
                   type: object

@@ -73,7 +73,11 @@ export function impliedHeaders({ metadata }: Gateway): TricksterTrafficPolicy {
     metadata,
     spec: {
       targetRefs: [{ group: GATEWAY_GROUP, kind: 'Gateway', name }],
-      requestRewriter: Object.entries(HEADERS).map((header) => ['header', 'expand', ...header]),
+      requestRewriter: [
+        ...Object.entries(HEADERS).map((header) => ['header', 'expand', ...header]),
+        // Applications behind CGI take it for the setting HTTP_PROXY (CVE-2016-5385).
+        ['header', 'delete', 'Proxy'],
+      ],
     },
   };
 }

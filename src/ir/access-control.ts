@@ -7,6 +7,7 @@ import type { RequestRuleContent } from './request-rule.js';
  */
 export type AccessControl =
   | IpAcl
+  | HeaderAcl
   | RateLimit
   | BodyLimit
   | ResponseRate
@@ -38,6 +39,13 @@ export interface IpAcl extends KeyedControl {
   /** What is answered to those that are kept out; `drop` ends the connection instead. */
   readonly action: 'reject' | 'drop';
   readonly status: number;
+}
+
+/** Keeps requests out by their headers. */
+export interface HeaderAcl extends KeyedControl {
+  readonly type: 'header-acl';
+  /** Patterns are RE2, for a whole value. */
+  readonly deny: readonly { readonly name: string; readonly patterns: readonly string[] }[];
 }
 
 /** Wants to know who asks. */

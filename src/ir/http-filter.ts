@@ -6,6 +6,8 @@ export type HttpFilter =
 export interface RequestTrace {
   readonly type: 'trace';
   readonly tracer: string;
+  /** Each request begins a trace, whatever its client says. */
+  readonly isRoot?: boolean;
 }
 
 /** `set` replaces every value, `add` appends one, `remove` is by name without regard to case. */
@@ -29,6 +31,9 @@ export interface RequestRedirect {
   readonly port?: number;
   readonly path?: PathModifier;
   readonly status: 301 | 302 | 303 | 307 | 308;
+  /** `Location` has the path alone. */
+  readonly isRelative?: boolean;
+  readonly dropsTrailingSlash?: boolean;
 }
 
 export interface UrlRewrite {

@@ -40,12 +40,26 @@ export interface HttpRule {
   readonly balancingKey?: RequestKey;
   readonly timeouts: HttpTimeouts;
   readonly retry?: RetryPolicy;
+  readonly compression?: Compression;
+  /** Its requests are not in the access log. */
+  readonly isUnlogged?: boolean;
   readonly sessionPersistence?: SessionPersistence;
   /** Key into `ProxyConfiguration.policies`; a backend's own wins. */
   readonly policy?: string;
   /** Set when the rule cannot be honoured: its matches answer this and never fall through. */
   readonly refusal?: Refusal;
 }
+
+/** Which responses are compressed on their way to the client. */
+export interface Compression {
+  /** The best first. */
+  readonly codings: readonly ContentCoding[];
+  /** In lower case; `*` is any. */
+  readonly contentTypes: readonly string[];
+  readonly minBytes: number;
+}
+
+export type ContentCoding = 'zstd' | 'br' | 'gzip';
 
 /** All that is given must hold. */
 export interface HttpMatch {

@@ -10,6 +10,7 @@ import { parseSize } from '../util/size.js';
 import { toAuthentication } from './authentication.js';
 import { PLAIN_TEXT, toAnswer, toCopies } from './policy-answers.js';
 import { comesBack, toRewriters } from './rewriters.js';
+import { withRuleSettings } from './rule-settings.js';
 import { UpstreamNames, type UpstreamRequest } from './upstream-request.js';
 
 /** The access controls that a policy makes, in the order in which they are asked. */
@@ -17,13 +18,14 @@ function toAccessControls(
   { id, settings }: TricksterTrafficNode,
   upstreams: UpstreamNames,
 ): readonly AccessControl[] {
-  const { ipAcl, authentication } = settings;
+  const { ipAcl, denyHeaders, authentication } = settings;
   const isEnough = authentication?.satisfy === 'any';
   // With `any` an address can stand for credentials. Not one that no list names: nobody would have to show any.
   const acl = ipAcl && toIpAcl(`ip-acl/${id}`, isEnough ? { default: 'deny', ...ipAcl } : ipAcl);
   const parts = { key: `authentication/${id}`, upstreams, addresses: isEnough ? acl : undefined };
   return [
     ...(acl && !isEnough ? [acl] : []),
+    ...(denyHeaders ? [{ key: `header-acl/${id}`, type: 'header-acl', deny: denyHeaders } as const] : []),
     // Before authentication: who guesses passwords is slowed down.
     ...toLimits(id, settings),
     ...(authentication ? [toAuthentication(authentication, parts)] : []),
@@ -117,6 +119,7 @@ interface Guards {
   /** Keys of those of the class. */
   readonly ofClass: readonly string[] | undefined;
   readonly ofPolicies: readonly RuleTraffic[];
+  readonly optionalTelemetry?: boolean | undefined;
 }
 
 const PAGES = 'error_pages';
@@ -125,7 +128,10 @@ const LAST = new Set(['request_rewriters', 'rules']);
 const AUTHENTICATORS = 'authenticators';
 
 /** Rules with the keys of all that is asked before them: class, Gateway, route, rule. None replaces another. */
-export function guardRules(rules: readonly HttpRule[], { ofClass = [], ofPolicies }: Guards): GuardedRules {
+export function guardRules(
+  rules: readonly HttpRule[],
+  { ofClass = [], ofPolicies, optionalTelemetry = false }: Guards,
+): GuardedRules {
   if (ofClass.length === 0 && ofPolicies.length === 0) return { rules, controls: [], requests: [] };
   const controls: AccessControl[] = [];
   // A control is the same one behind every Gateway, so nothing of them shapes whom it asks.
@@ -162,7 +168,8 @@ export function guardRules(rules: readonly HttpRule[], { ofClass = [], ofPolicie
       ...sectionsOfClass((section) => LAST.has(section) && !comesBack(rule)),
       ...keys(rewriters),
     ];
-    return accessControls.length === 0 ? rule : { ...rule, accessControls };
+    const set = withRuleSettings(rule, policies, optionalTelemetry);
+    return accessControls.length === 0 ? set : { ...set, accessControls };
   });
   return { rules: guarded, controls, requests: upstreams.requests };
 }

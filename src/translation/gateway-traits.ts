@@ -11,6 +11,7 @@ export interface GatewayTrait extends UpstreamTraits {
   readonly answerMs?: number;
   /** Name of a tracer of the configuration file. */
   readonly tracer?: string;
+  readonly optionalTelemetry?: boolean;
   /** Keys of the controls that the class puts before every rule; absent: none. */
   readonly accessControls?: readonly string[];
 }
@@ -23,13 +24,14 @@ export class GatewayTraits {
   of(graph: Graph): ReadonlyMap<string, GatewayTrait> {
     const traits = new Map<string, GatewayTrait>();
     for (const { node } of graph.gateways) {
-      const { routingMode, timeoutMs, tracingName } = node.parameters;
+      const { routingMode, timeoutMs, tracingName, optionalTelemetry } = node.parameters;
       const accessControls = controlsOfClass(node.parameters);
       const trait: GatewayTrait = {
         routingMode,
         ...(node.clientCertificate && { clientCertificate: node.clientCertificate.key }),
         ...(accessControls.length > 0 && { accessControls }),
         ...(timeoutMs !== DEFAULT_CLASS_PARAMETERS.timeoutMs && { answerMs: timeoutMs }),
+        ...(optionalTelemetry && { optionalTelemetry }),
         ...(tracingName !== undefined && { tracer: tracingName }),
       };
       traits.set(node.id, this.#stable.keep(node.id, trait));

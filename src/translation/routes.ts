@@ -200,6 +200,7 @@ export class RouteWriter {
     const { rules, controls, requests } = guardRules(governed.rules, {
       ofClass: trait.accessControls,
       ofPolicies: traffic,
+      optionalTelemetry: trait.optionalTelemetry,
     });
     const key = servedRouteKey(route, gateway);
     return {

@@ -23,6 +23,7 @@ import type { CompiledControl } from './compiled-control.js';
 import { Answerer } from './fixed-answer.js';
 import { memoryOfControl } from './control-memory.js';
 import { PageSetter } from './error-pages.js';
+import { HeaderGuard } from './header-acl.js';
 import { AddressGuard } from './ip-acl.js';
 import type { PlainControl } from './plain-control.js';
 import { type CopyServices, RequestCopier } from './request-copies.js';
@@ -37,6 +38,7 @@ type Controls = ReadonlyMap<string, PlainControl>;
 /** What holds for all controls of a type, so that rules need not be compiled again when the content of one changes. */
 const TRAITS: Readonly<Record<PlainControl['type'], ControlTraits>> = {
   'ip-acl': { responds: false, releases: false },
+  'header-acl': { responds: false, releases: false },
   'rate-limit': { responds: true, releases: false },
   'body-limit': { responds: false, releases: false },
   'response-rate': { responds: false, releases: false },
@@ -132,10 +134,13 @@ export class AccessControls {
   }
 }
 
+// eslint-disable-next-line complexity -- one case for each type
 function compile(control: PlainControl, services: ControlServices): CompiledControl {
   switch (control.type) {
     case 'ip-acl':
       return new AddressGuard(control);
+    case 'header-acl':
+      return new HeaderGuard(control);
     case 'rate-limit':
       return new RateGuard(control, memoryOfControl(control));
     case 'body-limit':

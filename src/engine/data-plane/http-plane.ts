@@ -130,7 +130,7 @@ export class HttpPlane {
       policy: (key) => this.#compiling.policies.get(key),
       controls: (keys) => this.#controls.steps(keys, this.#compiling.accessControls),
       mirror: this.#mirror,
-      trace: (tracer) => tracing.stepOf(tracer),
+      trace: (tracer, isRoot) => tracing.stepOf(tracer, isRoot),
       authorize: (filter, upstream) => compileExternalAuth(filter, upstream, wheel),
       sessions: tokens,
       sessionTable: new SessionTable(sessions),

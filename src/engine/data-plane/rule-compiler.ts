@@ -54,6 +54,7 @@ export class RuleCompiler {
       affinity: affinityOf(rule, route, backends.entries, this.#services),
       backends,
       responseSteps,
+      compression: rule.compression,
       retry: rule.retry,
       backendRequestMs: timeouts.backendRequestMs ?? 0,
       awaitHeadMs: awaitHeadMsOf(timeouts, policy),
@@ -61,6 +62,7 @@ export class RuleCompiler {
       namespace: route.namespace,
       index: rule.index,
       name: rule.name,
+      isUnlogged: rule.isUnlogged,
     };
   }
 

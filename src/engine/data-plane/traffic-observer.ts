@@ -71,7 +71,7 @@ export class TrafficObserver implements ExchangeObserver {
     if (record.rule) this.#countRoute(record, record.rule.route, status);
     this.#counters.countCacheResult(record.cacheResult === '' ? 'proxy-only' : record.cacheResult);
     this.#backends.note(record);
-    this.#accessLog?.write(record);
+    if (this.#accessLog && record.rule?.isUnlogged !== true) this.#accessLog.write(record);
     if (record.trace) this.#tracing.add(record);
   }
 

@@ -286,7 +286,7 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
   }
 
   onResponseDrain(): void {
-    if (this.paced?.drained() === false) return;
+    if (this.paced?.drained() === false || this.compressed?.drained() === false) return;
     this.isHeldUp = false;
     // Before the source goes on, which may send the end only now.
     const { isSent } = this;

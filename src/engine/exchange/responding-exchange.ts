@@ -1,7 +1,10 @@
 import { performance } from 'node:perf_hooks';
+import type { Compression } from '../../ir/http.js';
 import * as counter from '../../telemetry/engine-counters.js';
 import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../wire/wire.js';
 import type { ResponsePace } from './byte-allowance.js';
+import { CompressedStream } from './compressed-stream.js';
+import { negotiateCoding } from './content-codings.js';
 import type { Termination } from './exchange-record.js';
 import type { Exchange, RequestBodyTap, ResponseSource } from './exchange.js';
 import type { Fields } from './fields.js';
@@ -40,6 +43,8 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
   protected tunnel: Tunnel | undefined = undefined;
   /** What the stream is when the response may not be as fast as it can. */
   protected paced: PacedStream | undefined = undefined;
+  /** Likewise when it is compressed; that comes first. */
+  protected compressed: CompressedStream | undefined = undefined;
   #paces: readonly ResponsePace[] = NO_PACES;
   /** The response of the backend is for the tap alone. */
   #swallowing = false;
@@ -152,6 +157,7 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
   respondTrailers(trailers: Fields): void {
     if (this.closed) return;
     this.stream.sendTrailers(trailers);
+    if (this.compressed) this.isHeldUp = true;
     this.#complete(performance.now());
   }
 
@@ -222,6 +228,7 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
     const isOver = piece.last;
     applyResponseSteps(this, head);
     if (this.#paces !== NO_PACES && head.status !== 101) this.#pace();
+    if (this.rule?.compression) this.#compress(this.rule.compression, head);
     this.status = head.status;
     this.responseHeadAt = now;
     this.responseBytes = piece.length;
@@ -236,6 +243,13 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
   #pace(): void {
     this.paced = new PacedStream(this.stream, this, this.services.deadlines.wheel, this.#paces);
     this.stream = this.paced;
+  }
+
+  #compress(compression: Compression, head: ResponseHead): void {
+    const coding = negotiateCoding(compression, this.request, head);
+    if (!coding || this.recorded) return;
+    this.compressed = new CompressedStream(this.stream, this, coding);
+    this.stream = this.compressed;
   }
 
   /** In place of a response that has come; what there is of it behind its head is not wanted. */
@@ -271,7 +285,7 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
   }
 
   #complete(now: number): void {
-    if (this.isHeldUp && (this.source || this.paced)) {
+    if (this.isHeldUp && (this.source || this.paced || this.compressed)) {
       this.isSent = true;
       this.stopClock();
     } else this.finish('complete', '', now);

@@ -3,7 +3,7 @@
  * is immutable and made once per revision, so a request that holds an entry sees one revision to its end.
  */
 import type { CachePolicy } from '../../ir/cache-policy.js';
-import type { RetryPolicy } from '../../ir/http.js';
+import type { Compression, RetryPolicy } from '../../ir/http.js';
 import type { Refusal } from '../../ir/upstream.js';
 import type { DownstreamContext } from './downstream.js';
 import type { Exchange } from './exchange.js';
@@ -59,6 +59,8 @@ export interface RuleEntry {
    */
   readonly awaitHeadMs: number;
   readonly retry: RetryPolicy | undefined;
+  readonly compression?: Compression | undefined;
+  readonly isUnlogged?: boolean | undefined;
   readonly affinity: Affinity | undefined;
 }
 

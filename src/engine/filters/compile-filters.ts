@@ -32,7 +32,7 @@ export interface FilterServices {
   readonly upstream: (key: string) => UpstreamTarget | undefined;
   readonly mirror: MirrorSender;
   /** Begins the trace of a request, for a tracer. */
-  readonly trace: (tracer: string) => RequestStep;
+  readonly trace: (tracer: string, isRoot?: boolean) => RequestStep;
   /** Makes the steps that ask another service; the filter's own `upstream` is given resolved. */
   readonly authorize: (filter: ExternalAuth, upstream: UpstreamTarget) => CompiledAuthorization;
 }
@@ -71,7 +71,7 @@ function compileFilter(filter: HttpFilter, services: FilterServices): CompiledFi
     case 'response-headers':
       return { requestSteps: [], responseSteps: [modifierOperations(filter)] };
     case 'trace':
-      return onRequest(services.trace(filter.tracer));
+      return onRequest(services.trace(filter.tracer, filter.isRoot));
     case 'redirect':
       return onRequest(new Redirect(filter));
     case 'rewrite':

@@ -29,14 +29,26 @@ export class Redirect implements RequestStep {
     return ANSWERED;
   }
 
-  #location({ request, route, context }: Exchange): string {
+  #location(exchange: Exchange): string {
+    const path = this.#path(exchange);
+    // Browsers take what follows two slashes for a host.
+    const isRelative = this.#filter.isRelative === true && !/^\/[/\\]/.test(path);
+    return `${isRelative ? '' : this.#origin(exchange)}${path}${this.#fragment}`;
+  }
+
+  #path({ request, route }: Exchange): string {
+    const whole = this.#rewrite?.(request.path, request.queryStart, route?.matchedPrefix) ?? request.path;
+    const path = this.#filter.dropsTrailingSlash && !whole.includes('?') ? whole.replace(/\/$/, '') : whole;
+    return path.startsWith('/') ? path : '/';
+  }
+
+  #origin({ request, context }: Exchange): string {
     const filter = this.#filter;
     const scheme = filter.scheme ?? request.scheme;
     const host = filter.hostname ?? request.hostname;
     // Given port; else the well-known port of a given scheme; else the port of the listener.
     const port = filter.port ?? (filter.scheme ? DEFAULT_PORT[filter.scheme] : context.publicPort);
     const authority = port === DEFAULT_PORT[scheme] ? host : `${host}:${port}`;
-    const path = this.#rewrite?.(request.path, request.queryStart, route?.matchedPrefix) ?? request.path;
-    return `${scheme}://${authority}${path.startsWith('/') ? path : '/'}${this.#fragment}`;
+    return `${scheme}://${authority}`;
   }
 }

@@ -39,11 +39,12 @@ export class RequestTracing {
     this.#tracers = tracers;
   }
 
-  /** Decides with the first request that it sees of a trace; a client's decision holds (parent-based sampling). */
-  stepOf(tracer: string): RequestStep {
+  /** Decides with the first request that it sees of a trace; a client's decision holds (parent-based sampling), unless `isRoot`. */
+  stepOf(tracer: string, isRoot = false): RequestStep {
     return {
       run: (exchange) => {
         const { fields } = exchange.request;
+        if (isRoot) for (const name of ['traceparent', 'tracestate']) fields.remove(name);
         const given = fields.get('traceparent');
         const parent = given === undefined ? undefined : parseTraceParent(given);
         if (parent && !parent.isSampled) return CONTINUE; // the backend hears it from the client

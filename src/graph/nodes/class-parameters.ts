@@ -19,6 +19,8 @@ export interface ClassParameters extends ClassControls, ClassBackendSettings, Se
   readonly crossNamespacePaths: boolean;
   /** HTTPRoutes and GRPCRoutes may share a hostname on a listener. */
   readonly allowMixedRoutes: boolean;
+  /** Policies may take requests out of access log and traces. */
+  readonly optionalTelemetry?: boolean;
   readonly cacheName?: string;
   readonly negativeCacheName?: string;
   /** Time in ms an upstream has to answer. */
@@ -151,6 +153,14 @@ export const CLASS_PARAMETERS: ReadonlyMap<string, ClassParameter> = new Map<str
       read: flag((allowMixedRoutes) => ({ allowMixedRoutes })),
       default: 'false',
       meaning: 'HTTPRoutes and GRPCRoutes may share a host',
+    },
+  ],
+  [
+    'optional_telemetry',
+    {
+      read: flag((optionalTelemetry) => ({ optionalTelemetry })),
+      default: 'false',
+      meaning: 'policies and annotations may take requests out of access log and traces',
     },
   ],
   [

@@ -107,6 +107,9 @@ configuration:
           - expand
           - X-Scheme
           - ${scheme}
+        - - header
+          - delete
+          - Proxy
 statuses:
   - object: Ingress shop/by-service
     generation: 1

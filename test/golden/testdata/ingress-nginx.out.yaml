@@ -249,6 +249,9 @@ configuration:
           - expand
           - X-Scheme
           - ${scheme}
+        - - header
+          - delete
+          - Proxy
     - key: rewriter/shop/ingress:rewritten
       type: rewriter
       instructions:

@@ -5,23 +5,36 @@ import { groupsOf, policyTargetRefs } from '../policy-targets.js';
 import { answer } from './answer.js';
 import { authentication } from './authentication/authentication.js';
 import { backends } from './backends.js';
+import { compression } from './compression.js';
+import { denyHeaders } from './deny-headers.js';
 import { errorPages } from './error-pages.js';
 import { ipAcl } from './ip-acl.js';
 import { mirror } from './mirror.js';
 import { rateLimits } from './rate-limits.js';
+import { redirects } from './redirects.js';
 import { requestRewriter } from './request-rewriter.js';
 import { responseRewriter } from './response-rewriter.js';
 import { requestBody } from './request-body.js';
 import { responseRate } from './response-rate.js';
+import { telemetry } from './telemetry.js';
 
 const TARGETS = ['Gateway', 'HTTPRoute', 'GRPCRoute', 'Service', 'Ingress'] as const;
 export const TRAFFIC_POLICY_TARGETS = groupsOf(TARGETS);
 
 /** Controls of who may come in, and how much. They are for what clients ask for, so no Service can have one. */
-const accessControls = { ipACL: ipAcl, rateLimits, requestBody, responseRate, authentication };
+const accessControls = { ipACL: ipAcl, denyHeaders, rateLimits, requestBody, responseRate, authentication };
 
 /** What routes do with requests that they let in. */
-const routeSettings = { errorPages, requestRewriter, responseRewriter, mirror, answer };
+const routeSettings = {
+  errorPages,
+  requestRewriter,
+  responseRewriter,
+  mirror,
+  answer,
+  compression,
+  redirects,
+  telemetry,
+};
 
 const has = Object.keys({ ...accessControls, ...routeSettings }).map((name) => `has(self.${name})`);
 

@@ -9,19 +9,27 @@ import { readIpAcl, type IpAclSettings } from './ip-acl-settings.js';
 
 type Spec = TricksterTrafficPolicy['spec'];
 
+/** Fields that refer to nothing else, and hold as they are written. */
+const OWN_FIELDS = [
+  'denyHeaders',
+  'rateLimits',
+  'requestBody',
+  'responseRate',
+  'requestRewriter',
+  'responseRewriter',
+  'answer',
+  'compression',
+  'redirects',
+  'telemetry',
+] as const;
+
 /** What a policy asks for, with everything that it refers to. Absent: nothing. */
-export interface TrafficSettings {
+export interface TrafficSettings extends Pick<Spec, (typeof OWN_FIELDS)[number]> {
   readonly ipAcl?: IpAclSettings;
-  readonly rateLimits?: Spec['rateLimits'];
-  readonly requestBody?: Spec['requestBody'];
-  readonly responseRate?: Spec['responseRate'];
   readonly authentication?: AuthenticationSettings;
   readonly backends?: BackendSettings;
-  readonly requestRewriter?: Spec['requestRewriter'];
-  readonly responseRewriter?: Spec['responseRewriter'];
   readonly errorPages?: readonly ErrorPageSettings[];
   readonly mirror?: MirrorSettings;
-  readonly answer?: Spec['answer'];
 }
 
 export interface MirrorSettings extends Pick<NonNullable<Spec['mirror']>, 'host' | 'withoutBody'> {
@@ -55,24 +63,10 @@ export function readTrafficSettings(
   return { settings };
 }
 
-/** Those that refer to nothing else. */
-function ownSettings({
-  rateLimits,
-  requestBody,
-  responseRate,
-  requestRewriter,
-  responseRewriter,
-  answer,
-  backends,
-}: Spec): TrafficSettings {
+function ownSettings(spec: Spec): TrafficSettings {
   return {
-    ...(rateLimits && { rateLimits }),
-    ...(requestBody && { requestBody }),
-    ...(responseRate && { responseRate }),
-    ...(requestRewriter && { requestRewriter }),
-    ...(responseRewriter && { responseRewriter }),
-    ...(answer && { answer }),
-    ...(backends && { backends: settingsOfBackends(backends) }),
+    ...Object.fromEntries(OWN_FIELDS.flatMap((name) => (spec[name] ? [[name, spec[name]]] : []))),
+    ...(spec.backends && { backends: settingsOfBackends(spec.backends) }),
   };
 }
 

@@ -30,7 +30,7 @@ export function examineTricksterTraffic(policy: TricksterTrafficPolicy, scope: S
   const { metadata, spec } = policy;
   const targets = policyTargetsOf(policy, TRAFFIC_POLICY_TARGETS);
   const { settings, unresolved } = readTrafficSettings(policy, scope);
-  const fault = unresolved ?? findFault(policy, targets);
+  const fault = unresolved ?? findFault(policy, targets) ?? findBadPattern(policy, scope);
   const restricts =
     unknownFields(policy).length > 0 || ACCESS_CONTROL_FIELDS.some((field) => Object.hasOwn(spec, field));
   return {
@@ -55,4 +55,12 @@ function findFault(policy: TricksterTrafficPolicy, targets: readonly PolicyTarge
   if (unknown.length > 0) return describeUnsupported(unknown);
   for (const { path, message } of trafficPolicyProblems(policy)) return `${path} ${message}`;
   return targets.find(({ fault }) => fault !== undefined)?.fault;
+}
+
+function findBadPattern({ spec }: TricksterTrafficPolicy, { libraries }: Scope): string | undefined {
+  for (const pattern of (spec.denyHeaders ?? []).flatMap(({ patterns }) => patterns)) {
+    const problem = libraries.regexProblem(pattern);
+    if (problem !== undefined) return `spec.denyHeaders: "${pattern}": ${problem}`;
+  }
+  return undefined;
 }

@@ -7,16 +7,13 @@ import { DIRECTIVES } from './snippets/directives.js';
 const YEAR = 31_536_000;
 const ORIGINAL_URI = ['proxy_set_header', ['X-Original-Uri', '$request_uri']] as const;
 
-/** What the ConfigMap of ingress-nginx says that no annotation can: headers for everybody, and whom it keeps out. */
+/** What the ConfigMap of ingress-nginx says that no annotation can: headers for everybody. */
 export function readDefaults(
   annotations: AnnotationReader,
   _ingress: Ingress,
   { nginx }: ReadingContext,
 ): IngressTraits {
   if (nginx && !nginx.values) annotations.refuseDefault('', 'is not there, so its settings do not hold');
-  for (const name of ['block-user-agents', 'block-referers'])
-    if (annotations.setting(name) !== undefined)
-      annotations.refuseDefault(name, 'keeps out what is not known here', { isGuard: true });
   const hidden = (annotations.setting('hide-headers') ?? '').split(',').map((name) => name.trim());
   const directives: readonly (readonly [name: string, words: readonly string[]])[] = [
     ...Object.entries(nginx?.addHeaders ?? {}).map(

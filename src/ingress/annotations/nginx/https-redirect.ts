@@ -8,8 +8,6 @@ import { REDIRECT_CODES } from './redirects.js';
 export function readHttpsRedirect(annotations: AnnotationReader, ingress: Ingress): IngressTraits {
   const redirects = annotations.flag('ssl-redirect') ?? true;
   const always = annotations.flag('force-ssl-redirect') ?? false;
-  // A slash at the end of the path always stays.
-  annotations.flag('preserve-trailing-slash');
   const code = Number(annotations.setting('http-redirect-code') ?? 308);
   const statusCode = REDIRECT_CODES.find((one) => one === code) ?? 308;
   const exceptPaths = exemptPaths(annotations, 'no-tls-redirect-locations', ingress);

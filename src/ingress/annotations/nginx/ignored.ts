@@ -4,11 +4,8 @@ import type { IngressTraits } from '../ingress-traits.js';
 /** Buffers, logs and traces of nginx: no client sees a difference. */
 const NAMES = [
   'client-body-buffer-size',
-  'enable-access-log',
   // Only ever looked at together with the ConfigMap, which whoever reads that does.
   'enable-global-auth',
-  'enable-opentelemetry',
-  'enable-opentracing',
   'enable-rewrite-log',
   'http2-push-preload',
   'influxdb-host',
@@ -16,8 +13,6 @@ const NAMES = [
   'influxdb-port',
   'influxdb-server-name',
   'opentelemetry-operation-name',
-  'opentelemetry-trust-incoming-span',
-  'opentracing-trust-incoming-span',
   'proxy-buffer-size',
   'proxy-buffering',
   'proxy-buffers-number',
@@ -29,8 +24,6 @@ const NAMES = [
 
 export function readIgnored(annotations: AnnotationReader): IngressTraits {
   annotations.ignore(...NAMES);
-  if (annotations.flag('relative-redirects') === true)
-    annotations.unsupported('relative-redirects', 'is not honoured: redirects name their host');
   if (annotations.flag('enable-influxdb') === true)
     annotations.unsupported('enable-influxdb', 'is not honoured: metrics are there for Prometheus');
   annotations.unsupported('stream-snippet', 'is not honoured: TCPRoutes and UDPRoutes say what is forwarded');

@@ -3,9 +3,11 @@ import { readAccess } from './access.js';
 import { readAffinity } from './affinity.js';
 import { readBackendProtocol } from './backend-protocol.js';
 import { readBalancing } from './balancing.js';
+import { readBlockedHeaders } from './blocked-headers.js';
 import { readBodySize } from './body-size.js';
 import { readCanary } from './canary.js';
 import { readClientCertificates } from './client-certificates.js';
+import { readCompression } from './compression.js';
 import { readCors } from './cors.js';
 import { readDefaultBackend } from './default-backend.js';
 import { readDefaults } from './defaults.js';
@@ -23,6 +25,7 @@ import { readPlaces } from './places.js';
 import { readRedirects } from './redirects.js';
 import { readRewrite } from './rewrite.js';
 import { readSnippets } from './snippets/read-snippets.js';
+import { readTelemetry } from './telemetry.js';
 import { readTimeouts } from './timeouts.js';
 import { readTlsPassthrough } from './tls-passthrough.js';
 
@@ -34,9 +37,11 @@ export const NGINX_DIALECT: Dialect = {
     readAffinity,
     readBackendProtocol,
     readBalancing,
+    readBlockedHeaders,
     readBodySize,
     readCanary,
     readClientCertificates,
+    readCompression,
     readCors,
     readDefaultBackend,
     readDefaults,
@@ -53,6 +58,7 @@ export const NGINX_DIALECT: Dialect = {
     readPlaces,
     readRedirects,
     readRewrite,
+    readTelemetry,
     readTimeouts,
     readTlsPassthrough,
     // Last, for what they answer everybody is answered.

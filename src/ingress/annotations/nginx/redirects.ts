@@ -14,9 +14,19 @@ export function readRedirects(annotations: AnnotationReader): IngressTraits {
   const isPath = appRoot?.startsWith('/') ?? false;
   if (appRoot !== undefined && !isPath) annotations.refuse('app-root', `must be a path, not "${appRoot}"`);
   return {
+    ...readForm(annotations),
     ...(requestRedirect && { filters: [{ type: 'RequestRedirect', requestRedirect }] }),
     ...(appRoot !== undefined && isPath && { appRoot }),
   };
+}
+
+/** `relative-redirects` and `preserve-trailing-slash`. The slash stays unless somebody says no: without it a path is another one. */
+function readForm(annotations: AnnotationReader): IngressTraits {
+  const redirects = {
+    ...(annotations.flag('relative-redirects') === true && { relative: true }),
+    ...(annotations.flag('preserve-trailing-slash') === false && { keepTrailingSlash: false }),
+  };
+  return Object.keys(redirects).length > 0 ? { traffic: { redirects } } : {};
 }
 
 function redirectOf(

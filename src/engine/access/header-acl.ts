@@ -1,0 +1,27 @@
+import type { HeaderAcl } from '../../ir/access-control.js';
+import type { Exchange } from '../exchange/exchange.js';
+import { ANSWERED, CONTINUE, type StepOutcome } from '../exchange/route-entry.js';
+import { compilePatternSet, type PatternSet } from '../routing/pattern.js';
+import type { CompiledControl } from './compiled-control.js';
+
+/** Keeps requests out by their headers. */
+export class HeaderGuard implements CompiledControl {
+  readonly #key: string;
+  readonly #denied: readonly (readonly [name: string, patterns: PatternSet])[];
+
+  constructor({ key, deny }: HeaderAcl) {
+    this.#key = key;
+    this.#denied = deny.map(({ name, patterns }) => [name.toLowerCase(), compilePatternSet(patterns)]);
+  }
+
+  admit(exchange: Exchange): StepOutcome {
+    const { request } = exchange;
+    for (const [name, patterns] of this.#denied) {
+      const values = name === 'host' ? [request.hostname] : request.fields.getAll(name);
+      if (values.every((value) => patterns.matching(value).length === 0)) continue;
+      exchange.refuse(403, `its ${name} is kept out by ${this.#key}`);
+      return ANSWERED;
+    }
+    return CONTINUE;
+  }
+}

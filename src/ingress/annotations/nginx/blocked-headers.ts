@@ -1,0 +1,20 @@
+import type { AnnotationReader } from '../annotation-reader.js';
+import type { IngressTraits } from '../ingress-traits.js';
+
+const HEADERS = { 'block-user-agents': 'User-Agent', 'block-referers': 'Referer' };
+
+/** `block-user-agents` and `block-referers` of the ConfigMap. */
+export function readBlockedHeaders(annotations: AnnotationReader): IngressTraits {
+  const denyHeaders = Object.entries(HEADERS).flatMap(([setting, name]) => {
+    const keys = (annotations.setting(setting) ?? '').split(',').filter((key) => key.trim() !== '');
+    return keys.length === 0 ? [] : [{ name, patterns: keys.map(toPattern) }];
+  });
+  return denyHeaders.length > 0 ? { traffic: { denyHeaders } } : {};
+}
+
+/** A key of nginx' `map`: a whole text in any case, or behind `~` and `~*` a regular expression for some part. */
+function toPattern(key: string): string {
+  const text = key.trim().replace(/^(["'])(.*)\1$/, '$2');
+  if (text.startsWith('~*')) return `.*(?i:${text.slice(2)}).*`;
+  return text.startsWith('~') ? `.*(?:${text.slice(1)}).*` : `(?i:${text.replace(/[$()*+.?[\\\]^{|}]/g, '\\$&')})`;
+}

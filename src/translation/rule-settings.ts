@@ -1,0 +1,65 @@
+import type { TrafficSettings } from '../graph/policies/trickster-traffic/traffic-settings.js';
+import type { TricksterTrafficNode } from '../graph/policies/trickster-traffic/trickster-traffic-node.js';
+import type { HttpFilter } from '../ir/http-filter.js';
+import type { Compression, HttpRule } from '../ir/http.js';
+import { parseSize } from '../util/size.js';
+
+type Group = 'compression' | 'redirects' | 'telemetry';
+
+const COMPRESSED_TYPES =
+  `text/html text/css text/plain text/javascript text/xml text/x-component application/javascript
+  application/x-javascript application/json application/xml application/xhtml+xml application/atom+xml application/rss+xml
+  application/x-web-app-manifest+json application/vnd.ms-fontobject application/x-font-ttf font/opentype image/svg+xml
+  image/x-icon`.split(/\s+/);
+
+/** A rule with what its policies, the least specific first, say that keeps nobody out: of each field the last one wins. */
+export function withRuleSettings(
+  rule: HttpRule,
+  policies: readonly TricksterTrafficNode[],
+  optionalTelemetry: boolean,
+): HttpRule {
+  const merged = <G extends Group>(group: G): TrafficSettings[G] | undefined =>
+    policies.reduce<TrafficSettings[G] | undefined>(
+      (all, { settings }) => (settings[group] ? { ...all, ...settings[group] } : all),
+      undefined,
+    );
+  const [compression, redirects, wanted] = [merged('compression'), merged('redirects'), merged('telemetry')];
+  if (!compression && !redirects && !wanted) return rule;
+  // What the operator has recorded is not for the owner of a route to hide.
+  const telemetry = optionalTelemetry ? wanted : { ...wanted, accessLog: true, tracing: true };
+  return {
+    ...rule,
+    filters: rule.filters.flatMap((filter) => amendFilter(filter, { ...redirects, ...telemetry })),
+    ...(compression && compression.codings?.length !== 0 && { compression: toCompression(compression) }),
+    ...(telemetry?.accessLog === false && { isUnlogged: true }),
+  };
+}
+
+function amendFilter(
+  filter: HttpFilter,
+  {
+    tracing,
+    trustIncomingSpan,
+    relative,
+    keepTrailingSlash,
+  }: NonNullable<TrafficSettings['redirects'] & TrafficSettings['telemetry']>,
+): readonly HttpFilter[] {
+  if (filter.type === 'trace')
+    return tracing === false ? [] : [{ ...filter, ...(trustIncomingSpan === false && { isRoot: true }) }];
+  if (filter.type !== 'redirect' || filter.hostname !== undefined) return [filter];
+  if (!filter.path) return [{ ...filter, ...(keepTrailingSlash === false && { dropsTrailingSlash: true }) }];
+  const isRelative = relative === true && !filter.scheme && filter.port === undefined;
+  return [{ ...filter, ...(isRelative && { isRelative }) }];
+}
+
+function toCompression({
+  codings = ['zstd', 'br', 'gzip'],
+  contentTypes = COMPRESSED_TYPES,
+  minSize = '',
+}: NonNullable<TrafficSettings['compression']>): Compression {
+  return {
+    codings,
+    contentTypes: contentTypes.map((type) => type.toLowerCase()),
+    minBytes: parseSize(minSize) ?? 256,
+  };
+}
