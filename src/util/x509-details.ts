@@ -28,7 +28,11 @@ export interface RevocationList {
 /** Throws when it cannot be read. */
 export function detailsOf(der: Buffer): CertificateDetails {
   const types = x509();
-  const { issuer, serialNumber, extensions = [] } = convert().parse(der, types.Certificate).tbsCertificate;
+  const {
+    issuer,
+    serialNumber,
+    extensions = new types.Extensions(),
+  } = convert().parse(der, types.Certificate).tbsCertificate;
   const basic = extensions.find(({ extnID }) => extnID === types.id_ce_basicConstraints);
   const known = [
     types.id_ce_basicConstraints,

@@ -120,6 +120,8 @@ export interface SubQuery {
   readonly path: string;
   /** In place of the body of the client's request; undefined when that had none. */
   readonly body: Buffer | undefined;
+  /** Of the body; the client's when absent. */
+  readonly contentType?: string;
 }
 
 /** How the points of one series stand in an answer: text in the order of their times, which is cut and never rewritten. */

@@ -37,7 +37,7 @@ export function askPlainly({ fields }: RequestHead): void {
  */
 export function subRequestHead(
   { request }: Exchange,
-  { path, body }: SubQuery,
+  { path, body, contentType }: SubQuery,
   isLong: boolean,
 ): PlainRequestHead {
   const head = PlainRequestHead.of(request);
@@ -45,6 +45,7 @@ export function subRequestHead(
   head.fields.remove('expect');
   if (!isLong) head.fields.remove('accept-encoding');
   head.path = path;
+  if (contentType !== undefined) head.fields.set('content-type', contentType);
   if (body) {
     head.contentLength = body.length;
     head.fields.set('content-length', String(body.length));

@@ -27,10 +27,11 @@ interface AnsweredQuestion extends Pick<AskedQuestion, 'question' | 'identity'> 
 }
 
 /** Whether something of what was fetched is stored, and if not, why. */
-function storingText({ fetched }: RangeReport, storable: StepRange | undefined): string {
-  const [first] = fetched;
-  if (!first || !storable) return '';
+function storingText({ fetched }: RangeReport, { question: { whole }, storable }: AnsweredQuestion): string {
+  if (fetched.length === 0 || !storable) return '';
   if (fetched.some((range) => commonSteps(range, storable))) return '; stored';
+  const [first] = fetched.flatMap((range) => commonSteps(range, whole ?? range) ?? []);
+  if (!first) return '; detail=partial-buckets';
   return first.from > storable.to ? '; detail=volatile' : '; detail=retention';
 }
 
@@ -39,11 +40,15 @@ export function addRangeResult(
   plan: CachePlan,
   fields: Fields,
   report: RangeReport,
-  { question: { grid }, identity, storable }: AnsweredQuestion,
+  answered: AnsweredQuestion,
 ): void {
+  const {
+    question: { grid },
+    identity,
+  } = answered;
   const { policy } = plan;
   const status = statusOf(report);
-  const cacheStatus = (CACHE_STATUS[status] ?? 'fwd=uri-miss') + storingText(report, storable);
+  const cacheStatus = (CACHE_STATUS[status] ?? 'fwd=uri-miss') + storingText(report, answered);
   fields.add('cache-status', `trickster-gateway; ${cacheStatus}`);
   if (policy.resultHeader !== 'expose') return;
   const { fetched, failed } = report;

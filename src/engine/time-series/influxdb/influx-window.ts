@@ -3,6 +3,9 @@ import { alignBuckets, type AlignedWindow } from '../bucket-ends.js';
 import { gridOf, stepAt, timeOf, type StepGrid, type StepRange } from '../step-grid.js';
 import { NotCuttable } from '../statement-tokens.js';
 import type { BucketStatement } from './influxql-statement.js';
+import type { TimeBounds } from './influxql-time.js';
+
+type Buckets = Pick<BucketStatement, 'bounds' | 'intervalMs' | 'offsetMs'>;
 
 /** The window of all statements of a query, in buckets and in ns since 1970. */
 export interface InfluxWindow extends AlignedWindow {
@@ -22,10 +25,7 @@ interface WindowOptions {
 }
 
 /** @throws NotCuttable */
-export function windowOf(
-  statements: readonly BucketStatement[],
-  { nowMs, alignment }: WindowOptions,
-): InfluxWindow {
+export function windowOf(statements: readonly Buckets[], { nowMs, alignment }: WindowOptions): InfluxWindow {
   const [first, ...others] = statements.map((statement) => ownWindow(statement, nowMs));
   if (!first) throw new NotCuttable('query-not-understood');
   // A dashboard asks for the same window in all of them.
@@ -44,7 +44,7 @@ function align(window: OwnWindow, alignment: StepAlignment): InfluxWindow {
 
 type OwnWindow = Omit<InfluxWindow, 'isRealigned' | 'isWidened'>;
 
-function ownWindow({ bounds, intervalMs, offsetMs }: BucketStatement, nowMs: number): OwnWindow {
+function ownWindow({ bounds, intervalMs, offsetMs }: Buckets, nowMs: number): OwnWindow {
   const { lower, upper = BigInt(nowMs) * NS_PER_MS } = bounds;
   if (lower === undefined || lower < 0n) throw new NotCuttable('no-window');
   if (upper < lower) throw new NotCuttable('window');
@@ -80,9 +80,12 @@ function endOf(grid: StepGrid, step: number): bigint {
   return startOf(grid, step + 1) - 1n;
 }
 
-/** A condition for some steps of a window: its own bounds where it ends with them. */
-export function conditionFor({ grid, lower, upper }: InfluxWindow, { from, to }: StepRange): string {
+/** The bounds of some steps of a window, both included: its own where it ends with them. */
+export function boundsFor(
+  { grid, lower, upper }: InfluxWindow,
+  { from, to }: StepRange,
+): Required<TimeBounds> {
   const start = startOf(grid, from);
   const end = endOf(grid, to);
-  return `time >= ${String(start > lower ? start : lower)} AND time <= ${String(end < upper ? end : upper)}`;
+  return { lower: start > lower ? start : lower, upper: end < upper ? end : upper };
 }

@@ -2,22 +2,28 @@ import type { Provider, QueryRequest, RangeQuestion } from '../provider.js';
 import { alignmentOf, statementHints } from '../query-hints.js';
 import { NotCuttable } from '../statement-tokens.js';
 import type { StepRange } from '../step-grid.js';
+import { fluxQuestionOf } from './flux/flux-question.js';
 import { readInfluxAnswer } from './influx-answer.js';
 import { InfluxForm } from './influx-form.js';
 import { emptyCells, fillRows, influxPoints, requireFillable } from './influx-rows.js';
 import { timeTextOf, type TimeText } from './influx-time.js';
-import { conditionFor, windowOf, type InfluxWindow } from './influx-window.js';
+import { boundsFor, windowOf, type InfluxWindow } from './influx-window.js';
 import { compareInfluxSeries, statementOf, writeInfluxAnswer } from './influx-write.js';
 import { INFLUXQL } from './influxql-tokens.js';
 import { readStatements, type BucketStatement } from './influxql-statement.js';
 
-/** InfluxDB's API of version 1, which later versions have too. */
+const isFlux = (path: string): boolean => path.endsWith('/api/v2/query');
+
+/** InfluxQL by InfluxDB's API of version 1, which later versions have too, and Flux. */
 export const INFLUXDB: Provider = {
   concerns: (method, path) =>
-    (method === 'GET' || method === 'POST') && path.endsWith('/query') && !path.endsWith('/api/v2/query'),
+    path.endsWith('/query') && (method === 'POST' || (method === 'GET' && !isFlux(path))),
   read: (request) => {
     try {
-      return { type: 'range', question: questionOf(request) };
+      return {
+        type: 'range',
+        question: isFlux(request.path) ? fluxQuestionOf(request) : questionOf(request),
+      };
     } catch (error) {
       if (error instanceof NotCuttable) return { type: 'backend', reason: error.reason };
       throw error;
@@ -88,6 +94,10 @@ function textOf({ selection, conditions, groupBy, fill, zone }: BucketStatement)
 /** Buckets without data are not asked for: whether a series has a row depends on the whole window. */
 function askFor(statement: BucketStatement, window: InfluxWindow, steps: StepRange): string {
   const { selection, conditions, groupBy, zone } = statement;
-  const where = [...conditions.map((condition) => `(${condition})`), conditionFor(window, steps)];
+  const { lower, upper } = boundsFor(window, steps);
+  const where = [
+    ...conditions.map((condition) => `(${condition})`),
+    `time >= ${String(lower)} AND time <= ${String(upper)}`,
+  ];
   return `${selection} WHERE ${where.join(' AND ')} ${groupBy} fill(none) ${zone}`.trim();
 }

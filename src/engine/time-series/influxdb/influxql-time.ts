@@ -63,8 +63,10 @@ function readMoment(reader: TokenReader, nowMs: number): bigint {
 const DATE = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?Z?)?$/;
 
 /** A date in UTC in ns since 1970. */
-function readDate(text: string): bigint | undefined {
+export function readDate(text: string): bigint | undefined {
   const [matched, date = '', time = '00:00:00', fraction = ''] = DATE.exec(text) ?? [];
   const ms = matched === undefined ? NaN : Date.parse(`${date}T${time}Z`);
-  return Number.isNaN(ms) ? undefined : BigInt(ms) * 1_000_000n + BigInt(fraction.padEnd(9, '0'));
+  // The 31st of February is a day of March to `Date`.
+  if (Number.isNaN(ms) || !new Date(ms).toISOString().startsWith(date)) return undefined;
+  return BigInt(ms) * 1_000_000n + BigInt(fraction.padEnd(9, '0'));
 }

@@ -1,0 +1,60 @@
+import { isRecord } from '../../../../util/is-record.js';
+import type { QueryRequest, SubQuery } from '../../provider.js';
+import { NotCuttable } from '../../statement-tokens.js';
+
+/** The lines that can stand above a table. All are asked for: without them nobody sees where the type of a column changes. */
+export const ANNOTATIONS = ['datatype', 'group', 'default'] as const;
+export type Annotation = (typeof ANNOTATIONS)[number];
+
+/** Members of a request and of its dialect, with the values that ask for the usual answer. */
+const USUAL = new Map<string, readonly unknown[]>([
+  ['type', ['flux']],
+  ['header', [true]],
+  ['delimiter', [',']],
+  ['commentPrefix', ['#']],
+  ['dateTimeFormat', ['RFC3339', 'RFC3339Nano']],
+]);
+
+export interface FluxRequest {
+  readonly script: string;
+  /** Those that the client wants, in its order. */
+  readonly annotations: readonly Annotation[];
+}
+
+/** @throws NotCuttable */
+export function readFluxRequest({ contentType, body }: QueryRequest): FluxRequest {
+  const text = body?.toString() ?? '';
+  if (contentType.startsWith('application/vnd.flux')) return { script: text, annotations: [] };
+  if (!contentType.startsWith('application/json')) throw new NotCuttable('content-type');
+  const { query, dialect = {}, ...others } = parseObject(text);
+  if (typeof query !== 'string' || !isRecord(dialect)) throw new NotCuttable('query-not-understood');
+  const { annotations = [], ...form } = dialect;
+  const unusual = [others, form]
+    .flatMap((part) => Object.entries(part))
+    .find(([name, value]) => !USUAL.get(name)?.includes(value));
+  if (unusual) throw new NotCuttable(`parameter-${unusual[0]}`);
+  if (!areAnnotations(annotations)) throw new NotCuttable('parameter-annotations');
+  return { script: query, annotations };
+}
+
+/** The same request with another script. */
+export function askFlux({ path, search }: QueryRequest, query: string): SubQuery {
+  return {
+    path: search === '' ? path : `${path}?${search}`,
+    contentType: 'application/json',
+    body: Buffer.from(JSON.stringify({ query, type: 'flux', dialect: { annotations: ANNOTATIONS } })),
+  };
+}
+
+function areAnnotations(value: unknown): value is readonly Annotation[] {
+  return Array.isArray(value) && ANNOTATIONS.filter((known) => value.includes(known)).length === value.length;
+}
+
+function parseObject(text: string): Readonly<Record<string, unknown>> {
+  try {
+    const value: unknown = JSON.parse(text);
+    return isRecord(value) ? value : {};
+  } catch {
+    return {};
+  }
+}

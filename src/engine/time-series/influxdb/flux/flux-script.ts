@@ -1,0 +1,120 @@
+/** Reads the one form of Flux whose buckets provably do not depend on the window: from, range, filters, aggregateWindow, yield. */
+import { NotCuttable, type Token, TokenReader, type TokenRules } from '../../statement-tokens.js';
+import type { TimeBounds } from '../influxql-time.js';
+import { durationOf, momentOf } from './flux-time.js';
+
+/** Texts with `${…}` in them are not among it. */
+export const FLUX: TokenRules = [
+  ['skipped', /\s+|\/\/[^\n]*/y],
+  ['text', /"(?:[^"\\$]|\$(?!\{)|\\["\\nrt])*"/y],
+  ['regex', /(?<=[=!]~\s*)\/(?:[^/\\\n]|\\[^\n])+\//y],
+  ['duration', /(?:\d+(?:ns|us|ms|[smhdw]))+(?!\w)/y],
+  ['number', /\d{4}-\d\d-\d\dT[\d:.]+Z|\d+(?:\.\d+)?(?!\w)/y],
+  ['name', /[A-Za-z_]\w*/y],
+  ['sign', /\|>|=>|[<>!=]=|[=!]~|[-<>(),.:[\]]/y],
+];
+
+const AGGREGATES = new Set(['mean', 'median', 'sum', 'count', 'min', 'max', 'first', 'last', 'spread']);
+const OPERATORS = new Set(['and', 'or', 'not', 'exists', 'true', 'false']);
+const OF_THE_WINDOW = /^"?_(start|stop)"?$/;
+
+export interface FluxScript {
+  /** Its text around the call of `range`. */
+  readonly before: string;
+  readonly after: string;
+  readonly bounds: TimeBounds;
+  readonly intervalMs: number;
+  readonly offsetMs: number;
+  /** The value of buckets without data; undefined: they have no row. */
+  readonly empty: string | undefined;
+}
+
+/** @throws NotCuttable */
+export function readScript(text: string, nowMs: number): FluxScript {
+  const reader = new TokenReader(text, FLUX);
+  readNamed(reader, 'from', 'bucket');
+  reader.expect('|>');
+  const before = text.slice(0, reader.position);
+  const { start = [], stop } = readCall(reader, 'range', ['start', 'stop']);
+  const bounds = {
+    lower: momentOf(textOf(start), nowMs),
+    upper: momentOf(stop ? textOf(stop) : 'now()', nowMs) - 1n,
+  };
+  const after = text.slice(reader.lastEnd);
+  while (reader.is('filter', 1) && reader.accept('|>'))
+    requireOfRow(readCall(reader, 'filter', ['fn']).fn ?? []);
+  const buckets = readBuckets(reader);
+  if (reader.accept('|>')) readNamed(reader, 'yield', 'name');
+  if (reader.peek()) throw new NotCuttable('several-pipelines');
+  return { before, after, bounds, ...buckets };
+}
+
+function readBuckets(reader: TokenReader): Pick<FluxScript, 'intervalMs' | 'offsetMs' | 'empty'> {
+  if (!reader.accept('|>')) throw new NotCuttable('no-buckets');
+  const {
+    every = [],
+    fn = [],
+    createEmpty,
+  } = readCall(reader, 'aggregateWindow', ['every', 'fn', 'createEmpty']);
+  const aggregate = textOf(fn);
+  if (!AGGREGATES.has(aggregate)) throw new NotCuttable(`function-${aggregate}`);
+  const intervalMs = Number(durationOf(textOf(every))) / 1e6;
+  if (!Number.isSafeInteger(intervalMs) || intervalMs <= 0) throw new NotCuttable('interval');
+  const creates = createEmpty ? textOf(createEmpty) : 'true';
+  if (creates === 'false') return { intervalMs, offsetMs: 0, empty: undefined };
+  if (creates !== 'true') throw new NotCuttable('parameter-createEmpty');
+  return { intervalMs, offsetMs: 0, empty: aggregate === 'count' ? '0' : '' };
+}
+
+/** A call with one text at most. */
+function readNamed(reader: TokenReader, name: string, parameter: string): void {
+  const tokens = readCall(reader, name, [parameter])[parameter] ?? [];
+  if (tokens.some(({ type }) => type !== 'text')) throw new NotCuttable(`parameter-${parameter}`);
+}
+
+/** A predicate reads literals and columns of its row, but not those that hold the window, and calls nothing. */
+function requireOfRow(tokens: readonly Token[]): void {
+  for (const [index, { type, text }] of tokens.entries()) {
+    const isForeign =
+      type === 'name' && text !== 'r' && !OPERATORS.has(text) && tokens[index - 1]?.text !== '.';
+    if (isForeign || OF_THE_WINDOW.test(text)) throw new NotCuttable(`filter-${text}`);
+  }
+}
+
+function readCall<Name extends string>(
+  reader: TokenReader,
+  name: string,
+  parameters: readonly Name[],
+): Partial<Record<Name, readonly Token[]>> {
+  const called = reader.next().text;
+  if (called !== name) throw new NotCuttable(`function-${called}`);
+  reader.expect('(');
+  const given: Partial<Record<Name, readonly Token[]>> = {};
+  while (!reader.accept(')')) {
+    const { text } = reader.next();
+    const parameter = parameters.find((one) => one === text);
+    if (parameter === undefined || given[parameter]) throw new NotCuttable(`parameter-${text}`);
+    reader.expect(':');
+    given[parameter] = readArgument(reader);
+    reader.accept(',');
+  }
+  return given;
+}
+
+function readArgument(reader: TokenReader): readonly Token[] {
+  const tokens: Token[] = [];
+  for (let depth = 0; depth > 0 || !(reader.is(',') || reader.is(')'));) {
+    if (reader.is('(')) depth++;
+    else if (reader.is(')')) depth--;
+    tokens.push(reader.next());
+  }
+  return tokens;
+}
+
+/** Words stay apart, signs do not. */
+function textOf(tokens: readonly Token[]): string {
+  return tokens
+    .map(({ text }) => text)
+    .join(' ')
+    .replace(/ ?([-()]) ?/g, '$1');
+}

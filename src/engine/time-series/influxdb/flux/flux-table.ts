@@ -1,0 +1,58 @@
+/**
+ * A table of Flux as a series. Each of its rows names the window and the number of the table, so only what differs from row to
+ * row is a point, `<start of the bucket in ms> <value>`; the rest is its name. Texts are latin-1, a character for each byte.
+ */
+import { delimitedPoints } from '../../delimited-points.js';
+import type { Annotation } from './flux-request.js';
+
+export interface FluxTable {
+  /** The lines above it. */
+  readonly annotations: Readonly<Record<Annotation, string>>;
+  readonly columns: readonly string[];
+  /** Of a row, as they are written; empty but for the tags. */
+  readonly cells: readonly string[];
+}
+
+/** The columns that are no tags. */
+export const ROW_COLUMNS: readonly string[] = ['', 'result', 'table', '_start', '_stop', '_time', '_value'];
+
+export const FLUX_POINTS = delimitedPoints({
+  separator: Buffer.from('\n'),
+  timeAt: (points, start) => Number(points.toString('latin1', start, points.indexOf(' ', start))),
+});
+
+/** Whether the storage engine has aggregated it: the engine of Flux has other orders of columns and of tables. */
+export function isFromStorage({ columns }: Pick<FluxTable, 'columns'>): boolean {
+  return ROW_COLUMNS.every((name, index) => columns[index] === name);
+}
+
+/** A name that sorts as the database sorts tables: by series and then by field, or by all tags in the order of their names. */
+export function metricOf(table: FluxTable): string {
+  const tags = table.columns
+    .flatMap((name, index) =>
+      ROW_COLUMNS.includes(name) ? [] : [`${unquoted(name)}\x01${unquoted(table.cells[index] ?? '')}\x01`],
+    )
+    .sort();
+  const [measurement, field] = ['_measurement\x01', '_field\x01'].map((name) =>
+    tags.find((tag) => tag.startsWith(name)),
+  );
+  const others = tags.filter((tag) => tag !== measurement && tag !== field);
+  const order = isFromStorage(table) ? [measurement, ...others, '\0', field] : tags;
+  return `${order.join('')}\0${JSON.stringify(table)}`;
+}
+
+export function tableOf(metric: string): FluxTable {
+  // Written by `metricOf`.
+  return JSON.parse(metric.slice(metric.lastIndexOf('\0') + 1)) as FluxTable;
+}
+
+/** The cells of a line as they are written; undefined when a text in quotes goes on in the next one. */
+export function cellsOf(line: string): readonly string[] | undefined {
+  if (!line.includes('"')) return line.split(',');
+  const cells = [...`${line},`.matchAll(/((?:"[^"]*")+|[^,"]*),/gy)].map(([, cell = '']) => cell);
+  return cells.join() === line ? cells : undefined;
+}
+
+function unquoted(cell: string): string {
+  return cell.startsWith('"') ? cell.slice(1, -1).replaceAll('""', '"') : cell;
+}
