@@ -5,6 +5,8 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 
+import { HAS_REDIS } from '../test/support/redis-server.js';
+
 const CHECKS: readonly (readonly [name: string, command: readonly string[]])[] = [
   ['lint', ['eslint', '.']],
   ['format', ['prettier', '--check', '--log-level', 'warn', '.']],
@@ -57,6 +59,8 @@ rmSync(COUNTS_FILE, { force: true });
 const tests = run(
   [
     'c8',
+    // Limits of coverage are for a run of all tests.
+    ...(HAS_REDIS ? [] : ['--check-coverage=false']),
     'mocha',
     '--forbid-only',
     '--forbid-pending',

@@ -16,12 +16,13 @@ const BINARY = ['redis-server', 'valkey-server'].find((name) => {
   }
 });
 
-/** Skips a suite that cannot do without; says what is missing. */
-export function needsRedis(context: Mocha.Context): void {
-  if (BINARY !== undefined) return;
-  if (process.env['CI'] === 'true') throw new Error('redis-server is not installed');
-  process.stdout.write('  skipped: redis-server is not installed (apt-get install redis-server)\n');
-  context.skip();
+export const HAS_REDIS = BINARY !== undefined;
+
+/** A suite that cannot do without. Where there is none it is left out, and says so; CI has to have one. */
+export function describeWithRedis(title: string, suite: (this: Mocha.Suite) => void): void {
+  if (HAS_REDIS) describe(title, suite);
+  else if (process.env['CI'] === 'true') throw new Error('redis-server is not installed');
+  else process.stdout.write(`  not run, since redis-server is not installed: ${title}\n`);
 }
 
 /** A server of a test's own on the loopback address, which keeps nothing on disk. */

@@ -9,7 +9,7 @@ import { messageOf } from '../../../src/util/errors.js';
 import { describeCacheStore } from '../../support/engine/cache-store-contract.js';
 import { describeLowerTier, type TierBench, TierProcess } from '../../support/engine/lower-tier-contract.js';
 import { TieredStores } from '../../support/engine/tiered-stores.js';
-import { needsRedis, RedisServer } from '../../support/redis-server.js';
+import { describeWithRedis, RedisServer } from '../../support/redis-server.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
 import { until } from '../../support/until.js';
 
@@ -37,12 +37,11 @@ describe('files below memory', () => {
   });
 });
 
-describe('Redis below memory', () => {
+describeWithRedis('Redis below memory', () => {
   let server: RedisServer | undefined;
   let tests = 0;
 
-  before(async function () {
-    needsRedis(this);
+  before(async () => {
     server = await RedisServer.start();
   });
 

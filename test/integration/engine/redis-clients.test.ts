@@ -7,7 +7,7 @@ import type { RedisOptions } from '../../../src/engine/cache/tiers/tier-options.
 import { createLogger } from '../../../src/telemetry/logger.js';
 import { TestAuthority } from '../../support/certificates.js';
 import { freePort } from '../../support/free-port.js';
-import { needsRedis, RedisServer } from '../../support/redis-server.js';
+import { describeWithRedis, RedisServer } from '../../support/redis-server.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
 import { until } from '../../support/until.js';
 
@@ -52,7 +52,7 @@ async function expectShared(options: Partial<RedisOptions>): Promise<void> {
   }
 }
 
-describe('replicas share a cache by Redis', () => {
+describeWithRedis('replicas share a cache by Redis', () => {
   const folder = new TemporaryDirectory();
   const servers: RedisServer[] = [];
   const start = async (...args: readonly string[]): Promise<RedisServer> => {
@@ -60,10 +60,6 @@ describe('replicas share a cache by Redis', () => {
     servers.push(server);
     return server;
   };
-
-  before(function () {
-    needsRedis(this);
-  });
 
   afterEach(async () => {
     for (const server of servers.splice(0)) await server.stop();

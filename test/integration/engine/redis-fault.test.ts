@@ -2,13 +2,9 @@ import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
 import { redisFault } from '../../../src/engine/cache/tiers/redis/redis-fault.js';
-import { needsRedis, RedisServer } from '../../support/redis-server.js';
+import { describeWithRedis, RedisServer } from '../../support/redis-server.js';
 
-describe('faults of Redis', () => {
-  before(function () {
-    needsRedis(this);
-  });
-
+describeWithRedis('faults of Redis', () => {
   it('are told in words of the server, or as what they mean', async () => {
     const server = await RedisServer.start('--maxmemory', '1', '--maxmemory-policy', 'noeviction');
     const client = new Redis(server.port, '127.0.0.1', { enableOfflineQueue: false, lazyConnect: true });

@@ -11,7 +11,7 @@ import { ReplicaCounts } from '../../../src/engine/workers/replica-counts.js';
 import { rateLimitOf } from '../../support/engine/access-fixture.js';
 import { FakeExchange } from '../../support/engine/fake-exchange.js';
 import { CachingPool } from '../../support/engine/caching-pool.js';
-import { needsRedis, RedisServer } from '../../support/redis-server.js';
+import { describeWithRedis, RedisServer } from '../../support/redis-server.js';
 import { until } from '../../support/until.js';
 
 /** In a window that does not end before the tests do. */
@@ -57,7 +57,7 @@ class Replica {
   }
 }
 
-describe('a rate limit of several replicas', function () {
+describeWithRedis('a rate limit of several replicas', function () {
   this.timeout(30_000);
   let server: RedisServer;
   let one: Replica;
@@ -72,10 +72,6 @@ describe('a rate limit of several replicas', function () {
       const counts = key === undefined ? [] : await redis.hvals(key);
       return counts.reduce((sum, count) => sum + Number(count), 0) === requests;
     });
-
-  before(function () {
-    needsRedis(this);
-  });
 
   beforeEach(async () => {
     server = await RedisServer.start();

@@ -12,7 +12,7 @@ import { REDIS_VERSION, RedisTier } from '../../../src/engine/cache/tiers/redis/
 import type { BackingEvents } from '../../../src/engine/cache/tiers/tier-backing.js';
 import { createLogger } from '../../../src/telemetry/logger.js';
 import { WRITTEN_RECORDS } from '../../support/engine/stored-samples.js';
-import { needsRedis, RedisServer } from '../../support/redis-server.js';
+import { describeWithRedis, RedisServer } from '../../support/redis-server.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
 import { until } from '../../support/until.js';
 
@@ -71,15 +71,14 @@ describe('stored data (whoever changes it raises the version, and names the comm
     });
   });
 
-  describe('keys of Redis of version 1', () => {
+  describeWithRedis('keys of Redis of version 1', () => {
     const KEY = 'trickster:1:default:Fg2lMKoa5cN9syx8w20KVJ';
     const FIELD = 'LHDhK3oGRvkiefQnx7OOcz';
     const STREAM = 'trickster:1:default:purges';
     let server: RedisServer | undefined;
     let client: Redis | undefined;
 
-    before(async function () {
-      needsRedis(this);
+    before(async () => {
       server = await RedisServer.start();
       client = new Redis(server.port, '127.0.0.1');
     });

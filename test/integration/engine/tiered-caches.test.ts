@@ -5,7 +5,7 @@ import { expect } from 'chai';
 
 import type { RedisOptions, TierOptions } from '../../../src/engine/cache/tiers/tier-options.js';
 import { type Answer, CachingPool } from '../../support/engine/caching-pool.js';
-import { needsRedis, RedisServer } from '../../support/redis-server.js';
+import { describeWithRedis, RedisServer } from '../../support/redis-server.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
 import { until } from '../../support/until.js';
 
@@ -177,15 +177,11 @@ function redisAt(port: number, rest: Partial<RedisOptions> = {}): RedisOptions {
   };
 }
 
-describe('a cache with Redis below memory', function () {
+describeWithRedis('a cache with Redis below memory', function () {
   this.timeout(PATIENCE_MS);
   let replicas: Replicas | undefined;
   let server: RedisServer | undefined;
   let primary: RedisServer | undefined;
-
-  before(function () {
-    needsRedis(this);
-  });
 
   afterEach(async () => {
     await replicas?.close();
