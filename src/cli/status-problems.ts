@@ -64,6 +64,8 @@ const CONSEQUENCES: ReadonlySet<string> = new Set([
   'AddressNotAssigned',
   'NotAccepted',
   'Pending',
+  'Closed',
+  'NoValidCACertificate',
   'Invalid',
 ]);
 

@@ -131,6 +131,19 @@ describe('trickster-gateway validate', () => {
     expect(validateCommand(['-'], { ...good, strict: true }).exitCode).to.equal(1);
   });
 
+  it('only warns of the Secret of a policy, which the cluster may have', () => {
+    const policy = `
+---
+apiVersion: trickstercache.org/v1alpha1
+kind: TricksterTrafficPolicy
+metadata: {name: users, namespace: team}
+spec: {targetRefs: [{kind: HTTPRoute, name: a}], authentication: {basic: {usersFrom: {name: users}}}}`;
+    const standardInput = Buffer.from(GATEWAY + route('a', 'name: a') + policy);
+    const { text, exitCode } = validateCommand(['-'], { standardInput });
+    expect(text).to.include('Secret team/users is not in these files');
+    expect(exitCode, text).to.equal(0);
+  });
+
   it('does not miss what is there and faulty', () => {
     const gateway = GATEWAY.replace('port: 80,', 'port: http,');
     const standardInput = Buffer.from(gateway + route('a', 'name: a'));
