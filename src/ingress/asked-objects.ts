@@ -1,22 +1,27 @@
+import type { Service } from '../apis/core/index.js';
+import { changedKeys } from '../util/differences.js';
+
+/** Finds Services by `namespace/name`. */
+export type Services = Pick<AskedObjects<Service>, 'get'>;
+
 /** Objects by their keys, with a memory of those that somebody has asked for: changes of all others concern nobody. */
 export class AskedObjects<T> {
-  readonly #all: ReadonlyMap<string, T>;
-  readonly #asked = new Map<string, T | undefined>();
+  #all: ReadonlyMap<string, T>;
+  readonly #asked = new Set<string>();
 
   constructor(all: ReadonlyMap<string, T>) {
     this.#all = all;
   }
 
   get(key: string): T | undefined {
-    const object = this.#all.get(key);
-    this.#asked.set(key, object);
-    return object;
+    this.#asked.add(key);
+    return this.#all.get(key);
   }
 
   /** Whether whoever has asked would be told the same now. */
   areSameIn(all: ReadonlyMap<string, T>): boolean {
-    if (all === this.#all) return true;
-    for (const [key, object] of this.#asked) if (all.get(key) !== object) return false;
+    for (const key of changedKeys(this.#all, all)) if (this.#asked.has(key)) return false;
+    this.#all = all;
     return true;
   }
 }

@@ -1,7 +1,7 @@
-import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import type { IngressBackend } from '../apis/ingress/index.js';
 import { closedWhereUnguarded, type IngressTraits } from './annotations/ingress-traits.js';
 import type { ServedIngress } from './served-ingress.js';
+import type { Services } from './asked-objects.js';
 
 /**
  * The Ingresses of a class, of which some are guarded by whoever serves a path of their own host (`https://$host/oauth2/auth`):
@@ -9,7 +9,7 @@ import type { ServedIngress } from './served-ingress.js';
  */
 export function withAuthServices<T extends ServedIngress>(
   members: readonly T[],
-  services: ClusterSnapshot['Service'],
+  services: Services,
 ): readonly T[] {
   if (!members.some(({ traits }) => traits.authPath !== undefined)) return members;
   return members.map((member) => {
@@ -49,7 +49,7 @@ function findService(
 function guarded(
   { ingress, traits }: ServedIngress,
   found: Found | undefined,
-  { authPath, services }: { readonly authPath: string; readonly services: ClusterSnapshot['Service'] },
+  { authPath, services }: { readonly authPath: string; readonly services: Services },
 ): IngressTraits {
   const authentication = traits.traffic?.authentication;
   // Closed already.
@@ -65,7 +65,7 @@ function guarded(
   return { ...traits, traffic: { ...traits.traffic, authentication: asked } };
 }
 
-function portOf({ namespace, service }: Found, services: ClusterSnapshot['Service']): number | undefined {
+function portOf({ namespace, service }: Found, services: Services): number | undefined {
   const { name, port } = service;
   const ports = services.get(`${namespace}/${name}`)?.spec.ports;
   return port.number ?? ports?.find((one) => one.name === port.name)?.port;

@@ -1,8 +1,8 @@
-import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import { chunksOf } from '../util/collections.js';
 import type { ErrorService, IngressTraits } from './annotations/ingress-traits.js';
 import type { IngressHost } from './ingress-hosts.js';
 import type { ServedIngress } from './served-ingress.js';
+import type { Services } from './asked-objects.js';
 
 /** What the API allows of statuses for one page. */
 const MOST_STATUSES = 64;
@@ -10,7 +10,7 @@ const MOST_STATUSES = 64;
 /** Ingresses whose errors a Service answers, with that Service as their error pages. */
 export function withErrorServices<T extends ServedIngress>(
   members: readonly T[],
-  services: ClusterSnapshot['Service'],
+  services: Services,
 ): readonly T[] {
   if (!members.some(({ traits }) => traits.errorService)) return members;
   return members.map((member) => {
@@ -24,7 +24,7 @@ export function withErrorServices<T extends ServedIngress>(
 function withPages(
   { ingress: { metadata }, hosts, traits }: ServedIngress,
   { name, statuses, replacesBackends }: ErrorService,
-  services: ClusterSnapshot['Service'],
+  services: Services,
 ): IngressTraits {
   const service = services.get(`${metadata.namespace}/${name}`);
   const port = service?.spec.ports.find(({ protocol }) => protocol === 'TCP')?.port;
@@ -41,7 +41,7 @@ function withPages(
     backendRef: { group: '', kind: 'Service', name, port },
     setHeaders: {
       'X-Ingress-Name': metadata.name,
-      ...absentService(hosts, (absent) => !services.has(`${metadata.namespace}/${absent}`)),
+      ...absentService(hosts, (absent) => !services.get(`${metadata.namespace}/${absent}`)),
     },
     ...(replacesBackends && { replaceBackends: true }),
   };

@@ -5,13 +5,9 @@
  * that are ours, under names that no other object can have. What did not change is the same object as in the pass before.
  */
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
-import type { ConfigMap } from '../apis/core/index.js';
-import type { BackendTlsPolicy } from '../apis/gateway/backend-tls-policy.js';
-import type { Gateway, GatewayClass, HttpRoute, ListenerSet } from '../apis/gateway/index.js';
-import type { ReferenceGrant } from '../apis/gateway/reference-grant.js';
-import type { TlsRoute } from '../apis/gateway/tls-route.js';
-import type { TricksterTrafficPolicy } from '../apis/policy/traffic/trickster-traffic-policy.js';
-import type { TricksterCachePolicy } from '../apis/policy/trickster-cache-policy.js';
+import type { ConfigMap, Service } from '../apis/core/index.js';
+import type { HttpRoute } from '../apis/gateway/index.js';
+import { keyOf } from '../apis/meta.js';
 import { compareAge, createdAtOf } from '../graph/conflicts/precedence.js';
 import { Memories } from '../graph/memory/memories.js';
 import { Memo, sameItems, StableValues } from '../graph/memory/memo.js';
@@ -20,7 +16,7 @@ import type { IngressTraits } from './annotations/ingress-traits.js';
 import { configMapsFor, type KnownNames, readTraits } from './annotations/read-traits.js';
 import { withAuthServices } from './auth-services.js';
 import { withCanaries } from './canaries.js';
-import { AskedObjects } from './asked-objects.js';
+import { AskedObjects, type Services } from './asked-objects.js';
 import { claimIngress, type IngressClaim } from './claim-ingress.js';
 import { withClientCertificates } from './client-certificates.js';
 import {
@@ -40,6 +36,7 @@ import {
   tlsOptionsOf,
 } from './implied-listeners.js';
 import { impliedBackendTls } from './implied-backend-tls.js';
+import { type ImpliedObject, ImpliedObjects } from './implied-objects.js';
 import { impliedPassthrough } from './implied-passthrough.js';
 import {
   impliedCachePolicy,
@@ -59,6 +56,8 @@ export interface ExpandedCluster {
   readonly cluster: ClusterSnapshot;
   /** Those that are ours, sorted by `namespace/name`. */
   readonly ingresses: readonly ServedIngress[];
+  /** What `cluster` has of them. */
+  readonly implied: readonly ImpliedObject[];
 }
 
 interface Claimed extends IngressClaim, ServedIngress {
@@ -66,18 +65,17 @@ interface Claimed extends IngressClaim, ServedIngress {
   readonly honoursNginx: boolean;
 }
 
-/** Kinds of which objects are made of Ingresses. */
-const IMPLIED_KINDS = [
-  'GatewayClass',
-  'Gateway',
-  'ListenerSet',
-  'HTTPRoute',
-  'TricksterTrafficPolicy',
-  'TricksterCachePolicy',
-  'BackendTLSPolicy',
-  'TLSRoute',
-  'ReferenceGrant',
-] as const;
+/** What Ingresses came to, and what that depends on. */
+interface Expansion extends Omit<ExpandedCluster, 'cluster'> {
+  readonly inputs: readonly unknown[];
+  readonly asked: Asked;
+}
+
+/** Kinds that change all day, while few of their objects concern an Ingress. */
+interface Asked {
+  readonly configMaps: AskedObjects<ConfigMap>;
+  readonly services: AskedObjects<Service>;
+}
 
 const NONE: readonly ServedIngress[] = [];
 const NO_HOSTS: ReadonlySet<string> = new Set();
@@ -88,23 +86,12 @@ export class IngressExpander {
   readonly #names: KnownNames | undefined;
   readonly #memories = new Memories();
   readonly #hosts = this.#memories.keep(new Memo<readonly IngressHost[]>());
-  readonly #classes = this.#memories.keep(new StableValues<GatewayClass>());
-  readonly #gateways = this.#memories.keep(new StableValues<Gateway>());
-  readonly #listenerSets = this.#memories.keep(new StableValues<ListenerSet>());
-  readonly #routes = this.#memories.keep(new StableValues<HttpRoute>());
   readonly #traits = this.#memories.keep(new Memo<IngressTraits>());
-  readonly #trafficPolicies = this.#memories.keep(new StableValues<TricksterTrafficPolicy>());
-  readonly #cachePolicies = this.#memories.keep(new StableValues<TricksterCachePolicy>());
-  readonly #backendTls = this.#memories.keep(new StableValues<BackendTlsPolicy>());
-  readonly #tlsRoutes = this.#memories.keep(new StableValues<TlsRoute>());
-  readonly #grants = this.#memories.keep(new StableValues<ReferenceGrant>());
-  #last:
-    | {
-        readonly inputs: readonly unknown[];
-        readonly configMaps: AskedObjects<ConfigMap>;
-        readonly expanded: ExpandedCluster;
-      }
-    | undefined;
+  readonly #routes = this.#memories.keep(new Memo<readonly HttpRoute[]>());
+  readonly #policies = this.#memories.keep(new Memo<readonly ImpliedObject[]>());
+  readonly #others = this.#memories.keep(new StableValues<ImpliedObject>());
+  readonly #implied = new ImpliedObjects();
+  #last: Expansion | undefined;
 
   constructor(settings: IngressSettings, controllerName: string, names?: KnownNames) {
     this.#settings = settings;
@@ -113,78 +100,67 @@ export class IngressExpander {
   }
 
   expand(cluster: ClusterSnapshot): ExpandedCluster {
-    if (cluster.Ingress.size === 0) return { cluster, ingresses: NONE };
-    const { Ingress, IngressClass, Service, ConfigMap } = cluster;
-    const inputs = [Ingress, IngressClass, Service, ...IMPLIED_KINDS.map((kind) => cluster[kind])];
-    if (!this.#last?.configMaps.areSameIn(ConfigMap) || !sameItems(this.#last.inputs, inputs)) {
-      // Some are written every few seconds, by whoever keeps his state there.
-      const configMaps = new AskedObjects(ConfigMap);
-      this.#last = { inputs, configMaps, expanded: this.#expand(cluster, configMaps) };
+    if (cluster.Ingress.size === 0) return { cluster, ingresses: NONE, implied: [] };
+    const inputs = [cluster.Ingress, cluster.IngressClass, cluster.BackendTLSPolicy];
+    if (!this.#last || !sameItems(this.#last.inputs, inputs) || !areSame(this.#last.asked, cluster)) {
+      const asked = {
+        configMaps: new AskedObjects(cluster.ConfigMap),
+        services: new AskedObjects(cluster.Service),
+      };
+      const ingresses = this.#claim(cluster, asked);
+      this.#last = { inputs, asked, ingresses, implied: this.#imply(ingresses, cluster, asked) };
+      this.#memories.endGeneration();
     }
-    const { expanded } = this.#last;
-    const implied = Object.fromEntries(IMPLIED_KINDS.map((kind) => [kind, expanded.cluster[kind]]));
-    return { ...expanded, cluster: { ...cluster, ...implied } };
+    const { ingresses, implied } = this.#last;
+    return { cluster: this.#implied.addTo(cluster, implied), ingresses, implied };
   }
 
-  #expand(cluster: ClusterSnapshot, configMaps: AskedObjects<ConfigMap>): ExpandedCluster {
-    const claimed = this.#claim(cluster, configMaps);
-    const classes = new Map(cluster.GatewayClass);
-    const gateways = new Map(cluster.Gateway);
-    const listenerSets = new Map(cluster.ListenerSet);
-    const routes = new Map(cluster.HTTPRoute);
-    const trafficPolicies = new Map(cluster.TricksterTrafficPolicy);
-    const cachePolicies = new Map(cluster.TricksterCachePolicy);
-    for (const one of claimed) {
-      const { ingress, traits } = one;
-      for (const policy of certificatePolicies(one))
-        this.#add(trafficPolicies, this.#trafficPolicies, policy);
-      this.#add(trafficPolicies, this.#trafficPolicies, impliedTrafficPolicy(ingress, traits));
-      this.#add(trafficPolicies, this.#trafficPolicies, impliedMirror(ingress, traits));
-      this.#add(cachePolicies, this.#cachePolicies, impliedCachePolicy(ingress, traits));
-    }
-    const backendTls = new Map(cluster.BackendTLSPolicy);
-    for (const policy of impliedBackendTls(claimed, cluster)) this.#add(backendTls, this.#backendTls, policy);
-    const tlsRoutes = new Map(cluster.TLSRoute);
-    const grants = new Map(cluster.ReferenceGrant);
-    const { httpsPort } = this.#settings;
-    for (const { listenerSet, route } of claimed.flatMap((one) =>
-      impliedPassthrough(one, httpsPort, cluster.Service),
-    )) {
-      this.#add(listenerSets, this.#listenerSets, listenerSet);
-      this.#add(tlsRoutes, this.#tlsRoutes, route);
-    }
+  #imply(
+    claimed: readonly Claimed[],
+    { BackendTLSPolicy }: ClusterSnapshot,
+    { services }: Asked,
+  ): readonly ImpliedObject[] {
+    const policies = claimed.flatMap((one) => this.#policiesOf(one));
+    const routes: HttpRoute[] = [];
+    const others: (ImpliedObject | undefined)[] = [
+      ...impliedBackendTls(claimed, { BackendTLSPolicy, Service: services }),
+      ...claimed
+        .flatMap((one) => impliedPassthrough(one, this.#settings.httpsPort, services))
+        .flatMap(({ listenerSet, route }) => [listenerSet, route]),
+    ];
     for (const ofClass of groupBy(claimed, ({ className }) => className).values()) {
       const [first] = ofClass;
       if (!first) continue;
-      this.#add(classes, this.#classes, impliedClass(first, this.#controllerName));
       const authorities = authoritiesOf(ofClass);
       const gateway = askingForCertificates(impliedGateway(first, this.#settings), authorities);
-      for (const grant of authorityGrants(gateway, authorities)) this.#add(grants, this.#grants, grant);
-      this.#add(gateways, this.#gateways, gateway);
-      if (first.honoursNginx) this.#add(trafficPolicies, this.#trafficPolicies, impliedHeaders(gateway));
-      this.#addNamespaces(ofClass, cluster, { listenerSets, routes, grants });
+      others.push(
+        impliedClass(first, this.#controllerName),
+        ...authorityGrants(gateway, authorities),
+        gateway,
+      );
+      if (first.honoursNginx) others.push(impliedHeaders(gateway));
+      this.#addNamespaces(ofClass, services, { routes, others });
     }
-    this.#memories.endGeneration();
-    return {
-      cluster: {
-        ...cluster,
-        GatewayClass: classes,
-        Gateway: gateways,
-        ListenerSet: listenerSets,
-        HTTPRoute: routes,
-        TricksterTrafficPolicy: trafficPolicies,
-        TricksterCachePolicy: cachePolicies,
-        BackendTLSPolicy: backendTls,
-        TLSRoute: tlsRoutes,
-        ReferenceGrant: grants,
-      },
-      ingresses: claimed,
-    };
+    // Two classes may need the same grant.
+    const distinct = new Map(
+      others.flatMap((one) => (one ? [[`${one.kind}/${keyOf(one)}`, one] as const] : [])),
+    );
+    return [...policies, ...routes, ...[...distinct].map(([key, one]) => this.#others.keep(key, one))];
+  }
+
+  #policiesOf(one: Claimed): readonly ImpliedObject[] {
+    const { key, ingress, traits, certificateGuards = [] } = one;
+    return this.#policies.get(key, [ingress, traits, ...certificateGuards], () => [
+      ...certificatePolicies(one),
+      ...[impliedTrafficPolicy, impliedMirror, impliedCachePolicy].flatMap(
+        (imply) => imply(ingress, traits) ?? [],
+      ),
+    ]);
   }
 
   #claim(
-    { Ingress, IngressClass, Service }: ClusterSnapshot,
-    all: AskedObjects<ConfigMap>,
+    { Ingress, IngressClass }: ClusterSnapshot,
+    { configMaps: all, services }: Asked,
   ): readonly Claimed[] {
     const { nginxConfigMap } = this.#settings;
     const defaults = nginxConfigMap === undefined ? undefined : nginxDefaults(nginxConfigMap, all);
@@ -216,18 +192,14 @@ export class IngressExpander {
         },
       ];
     });
-    const guarded = withClientCertificates(withAuthServices(claimed, Service));
-    return withServerSnippets(withOtherNames(withCanaries(withErrorServices(guarded, Service))));
+    const guarded = withClientCertificates(withAuthServices(claimed, services));
+    return withServerSnippets(withOtherNames(withCanaries(withErrorServices(guarded, services))));
   }
 
   #addNamespaces(
     ofClass: readonly Claimed[],
-    { Service }: ClusterSnapshot,
-    into: {
-      readonly listenerSets: Map<string, ListenerSet>;
-      readonly routes: Map<string, HttpRoute>;
-      readonly grants: Map<string, ReferenceGrant>;
-    },
+    services: Services,
+    into: { readonly routes: HttpRoute[]; readonly others: (ImpliedObject | undefined)[] },
   ): void {
     const hosts = {
       named: namedHosts(ofClass),
@@ -254,33 +226,17 @@ export class IngressExpander {
         const all = new Map([...certificates, ...usual]);
         const parts = { namespace, className, certificates: all, options: tlsOptionsOf(ordered), httpsPort };
         const listenerSet = impliedListenerSet(parts, oldest.ingress);
-        this.#add(into.listenerSets, this.#listenerSets, listenerSet);
-        this.#add(into.grants, this.#grants, grantForDefault(listenerSet, defaultCertificate));
+        into.others.push(listenerSet, grantForDefault(listenerSet, defaultCertificate));
       }
-      for (const member of members)
-        for (const route of routesOf(member, { ...hosts, certificates, unsecured, services: Service }))
-          this.#add(into.routes, this.#routes, route);
+      const surroundings = { ...hosts, certificates, unsecured, services };
+      for (const member of members) into.routes.push(...routesOf(member, surroundings, this.#routes));
     }
-  }
-
-  #add<T extends ClusterObject>(objects: Map<string, T>, memory: StableValues<T>, object?: T): void {
-    if (!object) return;
-    const { metadata } = object;
-    const key = 'namespace' in metadata ? `${metadata.namespace}/${metadata.name}` : metadata.name;
-    objects.set(key, memory.keep(key, object));
   }
 }
 
-type ClusterObject =
-  | GatewayClass
-  | Gateway
-  | ListenerSet
-  | HttpRoute
-  | TricksterTrafficPolicy
-  | TricksterCachePolicy
-  | BackendTlsPolicy
-  | TlsRoute
-  | ReferenceGrant;
+function areSame({ configMaps, services }: Asked, { ConfigMap, Service }: ClusterSnapshot): boolean {
+  return configMaps.areSameIn(ConfigMap) && services.areSameIn(Service);
+}
 
 /** A class that is no object, as old manifests name it, is of ingress-nginx where its classes are served. */
 function isOfNginx({ ingressClass }: IngressClaim, { controllers }: IngressSettings): boolean {

@@ -5,6 +5,7 @@ import { routeNameOf } from '../apis/ingress/implied-names.js';
 import type { Ingress, IngressBackend } from '../apis/ingress/index.js';
 import { CLIENT_CERTIFICATE, UNVERIFIED } from '../graph/policies/backend-tls-options.js';
 import type { BackendTlsTraits, IngressTraits } from './annotations/ingress-traits.js';
+import type { Services } from './asked-objects.js';
 
 interface Asking {
   readonly ingress: Ingress;
@@ -16,7 +17,7 @@ type Target = BackendTlsPolicy['spec']['targetRefs'][number];
 /** A policy for each port that Ingresses want TLS with: that of the first of them, unless somebody has written one. */
 export function* impliedBackendTls(
   asking: Iterable<Asking>,
-  cluster: Pick<ClusterSnapshot, 'Service' | 'BackendTLSPolicy'>,
+  cluster: Pick<ClusterSnapshot, 'BackendTLSPolicy'> & { readonly Service: Services },
 ): Iterable<BackendTlsPolicy> {
   const taken = new Set(
     [...cluster.BackendTLSPolicy.values()].flatMap(({ metadata, spec }) =>
@@ -44,11 +45,7 @@ function backendsOf({ spec }: Ingress): readonly IngressBackend[] {
   return spec.defaultBackend ? [...ofPaths, spec.defaultBackend] : ofPaths;
 }
 
-function toTarget(
-  { service }: IngressBackend,
-  namespace: string,
-  services: ClusterSnapshot['Service'],
-): Target | undefined {
+function toTarget({ service }: IngressBackend, namespace: string, services: Services): Target | undefined {
   if (!service) return undefined;
   const { name, port } = service;
   const ports = services.get(`${namespace}/${name}`)?.spec.ports ?? [];

@@ -1,10 +1,10 @@
-import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import type { ListenerSet } from '../apis/gateway/index.js';
 import type { TlsRoute } from '../apis/gateway/tls-route.js';
 import { GATEWAY_GROUP } from '../apis/groups.js';
 import { GATEWAY_NAMESPACE, routeNameOf } from '../apis/ingress/implied-names.js';
 import { toBackendRef } from './backend-reference.js';
 import type { ServedIngress } from './served-ingress.js';
+import type { Services } from './asked-objects.js';
 
 interface Passthrough {
   readonly listenerSet: ListenerSet;
@@ -15,7 +15,7 @@ interface Passthrough {
 export function impliedPassthrough(
   { ingress, className, hosts, traits }: ServedIngress,
   httpsPort: number,
-  services: ClusterSnapshot['Service'],
+  services: Services,
 ): readonly Passthrough[] {
   const { metadata } = ingress;
   const serviceOf = (name: string) => services.get(`${metadata.namespace}/${name}`);

@@ -16,7 +16,7 @@ import type { IngressHost } from './ingress-hosts.js';
 import { forOneLabel } from './one-label.js';
 import { rewriteOf, toPathMatch } from './path-match.js';
 
-interface RouteParts {
+export interface RouteParts {
   readonly ingress: Ingress;
   readonly className: string;
   readonly index: number;

@@ -1,9 +1,12 @@
-import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import type { HttpRoute } from '../apis/gateway/index.js';
+import { keyOf } from '../apis/meta.js';
+import type { Memo } from '../graph/memory/memo.js';
+import { toBackendRef } from './backend-reference.js';
 import { type CertificatesByHost, hasCertificate, listenerNameOf } from './implied-listeners.js';
-import { impliedRoutes } from './implied-route.js';
+import { impliedRoutes, type RouteParts } from './implied-route.js';
 import { wantsRegex } from './path-match.js';
 import type { ServedIngress } from './served-ingress.js';
+import type { Services } from './asked-objects.js';
 
 /** Hosts that an Ingress names. */
 export function namedHosts(served: readonly ServedIngress[]): ReadonlySet<string> {
@@ -43,8 +46,9 @@ export function routesOf(
     readonly named: ReadonlySet<string>;
     readonly rooted: ReadonlySet<string>;
     readonly regexHosts: ReadonlySet<string>;
-    readonly services: ClusterSnapshot['Service'];
+    readonly services: Services;
   },
+  memory: Memo<readonly HttpRoute[]>,
 ): readonly HttpRoute[] {
   if (traits.canary) return [];
   const { defaultBackend } = ingress.spec;
@@ -57,7 +61,7 @@ export function routesOf(
     ? [...certificates.keys()].filter((host) => host === '' || !named.has(host))
     : [];
   return all.flatMap((host, index) =>
-    impliedRoutes({
+    rememberedRoutes(memory, {
       ingress,
       className,
       traits,
@@ -71,4 +75,16 @@ export function routesOf(
       serviceOf: (name) => services.get(`${namespace}/${name}`),
     }),
   );
+}
+
+/** Of Services nothing counts but the numbers of their ports. */
+function rememberedRoutes(memory: Memo<readonly HttpRoute[]>, parts: RouteParts): readonly HttpRoute[] {
+  const { serviceOf, listeners, ...others } = parts;
+  const inputs: unknown[] = [listeners?.join(), ...Object.values(others)];
+  for (const backend of [
+    parts.fallback,
+    ...parts.host.paths.flatMap((path) => [path.backend, path.canary?.backend]),
+  ])
+    if (backend) inputs.push(toBackendRef(backend, serviceOf).port);
+  return memory.get(`${keyOf(parts.ingress)}/${parts.index}`, inputs, () => impliedRoutes(parts));
 }

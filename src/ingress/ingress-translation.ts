@@ -1,18 +1,21 @@
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
-import { sameItems } from '../graph/memory/memo.js';
+import { keyOf } from '../apis/meta.js';
+import { Memo } from '../graph/memory/memo.js';
 import type { PlannedStatuses } from '../planning/plan-statuses.js';
 import type { KnownNames } from './annotations/read-traits.js';
 import { type DefaultCertificate, keyOfDefault, SecretsWithDefault } from './default-certificate.js';
 import { IngressExpander } from './expand-ingresses.js';
-import { IngressPlanner } from './plan-ingresses.js';
+import { ingressEvents } from './ingress-events.js';
+import { IngressStatuses } from './ingress-statuses.js';
+import type { ServedIngress } from './served-ingress.js';
 import type { IngressSettings } from './settings.js';
 
 /** Lays Ingresses around a translation that knows the Gateway API alone. */
 export class IngressTranslation {
   readonly #expander: IngressExpander;
-  readonly #planner = new IngressPlanner();
-  #last: { readonly inputs: readonly unknown[]; readonly planned: PlannedStatuses } | undefined;
-
+  readonly #statuses = new IngressStatuses();
+  readonly #byKey = new Memo<ReadonlyMap<string, ServedIngress>>();
+  readonly #events = new Memo<PlannedStatuses['events']>();
   readonly #secrets: SecretsWithDefault;
 
   constructor({
@@ -42,10 +45,15 @@ export class IngressTranslation {
       cluster: ingresses.length === 0 ? cluster : this.#secrets.addTo(cluster),
     });
     if (ingresses.length === 0) return translation;
-    const inputs = [translation.statuses, translation.events, ingresses];
-    if (!this.#last || !sameItems(this.#last.inputs, inputs))
-      this.#last = { inputs, planned: this.#planner.plan(translation, ingresses) };
-    const { statuses, events } = this.#last.planned;
+    const served = this.#byKey.get(
+      'all',
+      [ingresses],
+      () => new Map(ingresses.map((one) => [keyOf(one.ingress), one])),
+    );
+    const events = this.#events.get('all', [translation.events, served], () =>
+      ingressEvents(translation.events, served),
+    );
+    const statuses = this.#statuses.of(translation.statuses, served);
     return { ...translation, statuses, events };
   }
 }

@@ -12,10 +12,15 @@ import type { TricksterTrafficNode } from '../graph/policies/trickster-traffic/t
 /** The API server takes no more of them. */
 const MAX_ANCESTORS = 16;
 
+interface PlannedPolicy {
+  readonly status: PlannedStatus;
+  readonly events: readonly PlannedEvent[];
+}
+
 /** Says what the status of every policy should be; the same object while nothing of it changed. */
 export class PolicyStatusPlanner {
   readonly #controllerName: string;
-  readonly #statuses = new Memo<PlannedStatus>();
+  readonly #planned = new Memo<PlannedPolicy>();
 
   constructor(controllerName: string) {
     this.#controllerName = controllerName;
@@ -25,34 +30,55 @@ export class PolicyStatusPlanner {
     readonly statuses: readonly PlannedStatus[];
     readonly events: readonly PlannedEvent[];
   } {
-    const events: PlannedEvent[] = [];
-    const plan = (
-      node: BackendTlsNode | CachePolicyNode | TricksterTrafficNode,
-      all: readonly AncestorStatus[],
-    ): PlannedStatus => {
-      events.push(...policyEvents(node, all));
-      const ancestors = all.slice(0, MAX_ANCESTORS);
-      const { ref, generation } = node;
-      // The result is compared as a whole, so that equal entries are the same as in the pass before.
-      return this.#statuses.get(`${ref.kind}/${node.id}`, [node, ancestors], () => ({
-        object: ref,
-        generation,
-        status: { shape: 'policy', ancestors },
-      }));
-    };
     const { backendTls: tls, backendUse, cacheResolution, cacheReach, tricksterTraffic } = policies;
-    const statuses = [
+    const controller = this.#controllerName;
+    const planned = [
       ...tls.policies.map((node) =>
-        plan(node, backendTlsAncestors(node, tls, backendUse, this.#controllerName)),
+        this.#planOne(node, [policies], () => backendTlsAncestors(node, tls, backendUse, controller)),
       ),
       ...policies.cache.map((node) =>
-        plan(node, cachePolicyAncestors(node, cacheResolution, cacheReach, this.#controllerName)),
+        this.#planOne(
+          node,
+          [cacheResolution, ...marksOf(node, cacheReach.reached, cacheReach.effective, cacheReach.caching)],
+          () => cachePolicyAncestors(node, cacheResolution, cacheReach, controller),
+        ),
       ),
-      ...tricksterTraffic.policies.map((node) =>
-        plan(node, tricksterTrafficAncestors(node, tricksterTraffic, this.#controllerName)),
-      ),
+      ...tricksterTraffic.policies.map((node) => {
+        const verdicts = (tricksterTraffic.accepted.get(node) ?? []).map(({ message }) => message);
+        return this.#planOne(node, [...verdicts, ...marksOf(node, tricksterTraffic.reached)], () =>
+          tricksterTrafficAncestors(node, tricksterTraffic, controller),
+        );
+      }),
     ];
-    this.#statuses.endGeneration();
-    return { statuses, events };
+    this.#planned.endGeneration();
+    return { statuses: planned.map(({ status }) => status), events: planned.flatMap(({ events }) => events) };
   }
+
+  /** @param inputs what its ancestors depend on besides the policy itself. */
+  #planOne(
+    node: BackendTlsNode | CachePolicyNode | TricksterTrafficNode,
+    inputs: readonly unknown[],
+    ancestorsOf: () => readonly AncestorStatus[],
+  ): PlannedPolicy {
+    const { ref, generation } = node;
+    return this.#planned.get(`${ref.kind}/${node.id}`, [node, ...inputs], () => {
+      const all = ancestorsOf();
+      return {
+        status: {
+          object: ref,
+          generation,
+          status: { shape: 'policy', ancestors: all.slice(0, MAX_ANCESTORS) },
+        },
+        events: policyEvents(node, all),
+      };
+    });
+  }
+}
+
+/** Which of the sets each target is in. */
+function marksOf(
+  { targets }: CachePolicyNode | TricksterTrafficNode,
+  ...sets: readonly ReadonlySet<string>[]
+): readonly boolean[] {
+  return targets.flatMap(({ key }) => sets.map((set) => set.has(key)));
 }

@@ -195,7 +195,7 @@ function keepConditions(before: TlsOverlaps | undefined, after: TlsOverlaps): Tl
 }
 
 /** The order of the plan. */
-export function byObject(a: PlannedStatus, b: PlannedStatus): number {
+function byObject(a: PlannedStatus, b: PlannedStatus): number {
   return (
     compareText(a.object.kind, b.object.kind) ||
     compareText(a.object.namespace, b.object.namespace) ||

@@ -3,14 +3,14 @@
  * a cluster takes.
  */
 import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
-import { ingressOfRoute, isImplied } from '../../apis/ingress/implied-names.js';
+import { ingressOfRoute } from '../../apis/ingress/implied-names.js';
 import type { Ingress } from '../../apis/ingress/index.js';
 import { type Kind, KINDS } from '../../apis/kinds.js';
-import type { KubernetesObject } from '../../apis/meta.js';
-import type { AnyObject } from '../../apis/objects.js';
+import { keyOf, type KubernetesObject } from '../../apis/meta.js';
 import { isRecord } from '../../util/is-record.js';
 import { chunksOf } from '../../util/collections.js';
 import { IngressExpander } from '../expand-ingresses.js';
+import type { ImpliedObject } from '../implied-objects.js';
 import type { ServedIngress } from '../served-ingress.js';
 import type { IngressSettings } from '../settings.js';
 import { assessIngress, type Finding } from './assess-ingress.js';
@@ -57,12 +57,12 @@ const FIRST: readonly Kind[] = ['Gateway', 'ListenerSet', 'HTTPRoute'];
 
 export function migrateIngresses(given: ClusterSnapshot, settings: MigrationSettings): Migration {
   const { ingress, controllerName } = settings;
-  const { cluster, ingresses } = new IngressExpander(ingress, controllerName).expand(
+  const { implied, ingresses } = new IngressExpander(ingress, controllerName).expand(
     withMissingClasses(given),
   );
   const names = new PlainNames(settings, namesIn(given));
   const authorities = new MissingAuthorities(given.Secret, settings.knowsSecrets);
-  const toPlain = (object: Implied): PlainObject => ({
+  const toPlain = (object: ImpliedObject): PlainObject => ({
     apiVersion: object.apiVersion,
     kind: object.kind,
     metadata: {
@@ -74,26 +74,24 @@ export function migrateIngresses(given: ClusterSnapshot, settings: MigrationSett
     spec: names.rename(object.spec),
   });
   const listenerSets = new Map(
-    [...cluster.ListenerSet]
-      .filter(([, { metadata }]) => isImplied(metadata))
-      .map(([key, set]) => [key, partListeners(set)]),
+    implied.filter((one) => one.kind === 'ListenerSet').map((set) => [keyOf(set), partListeners(set)]),
   );
   const routes = new Map<string, PlainObject[]>();
   for (const route of joinHosts(
-    [...cluster.HTTPRoute.values()]
-      .filter(({ metadata }) => isImplied(metadata))
-      .map((one) => withPlainCors(atParts(one, listenerSets))),
+    implied.filter((one) => one.kind === 'HTTPRoute').map((one) => withPlainCors(atParts(one, listenerSets))),
   )) {
     const key = `${route.metadata.namespace}/${ingressOfRoute(route.metadata.name)?.name ?? ''}`;
     routes.set(key, [...(routes.get(key) ?? []), toPlain(route)]);
   }
   const namesOf = ({ metadata: { namespace, name } }: Ingress): readonly string[] =>
     (routes.get(`${namespace}/${name}`) ?? []).map(({ metadata }) => metadata.name);
-  const others = impliedOf(cluster, (kind) => !FIRST.includes(kind) && kind !== 'GatewayClass');
+  const others = KINDS.filter(({ kind }) => !FIRST.includes(kind) && kind !== 'GatewayClass').flatMap(
+    ({ kind }) => implied.filter((one) => one.kind === kind),
+  );
   return {
     objects: [
-      ...[...cluster.Gateway.values()]
-        .filter(({ metadata }) => isImplied(metadata))
+      ...implied
+        .filter((one) => one.kind === 'Gateway')
         .map((gateway) => toPlain(authorities.without(gateway))),
       ...[...listenerSets.values()].flat().map(toPlain),
       ...[...routes.values()].flat(),
@@ -111,22 +109,14 @@ export function migrateIngresses(given: ClusterSnapshot, settings: MigrationSett
   };
 }
 
-type Implied = Extract<AnyObject, { readonly spec: unknown }>;
-
-function impliedOf(cluster: ClusterSnapshot, isWanted: (kind: Kind) => boolean): readonly Implied[] {
-  return KINDS.filter(({ kind }) => isWanted(kind)).flatMap(({ kind }) =>
-    [...cluster[kind].values()].filter(
-      (object: AnyObject): object is Implied =>
-        'spec' in object && isImplied({ namespace: '', ...object.metadata }),
-    ),
-  );
-}
-
 /** A policy for an Ingress is one for the routes that it became. */
-function retarget(policy: Implied, routes: ReadonlyMap<string, readonly PlainObject[]>): readonly Implied[] {
+function retarget(
+  policy: ImpliedObject,
+  routes: ReadonlyMap<string, readonly PlainObject[]>,
+): readonly ImpliedObject[] {
   if (!('targetRefs' in policy.spec)) return [policy];
   const { namespace = '' } = policy.metadata as KubernetesObject['metadata'];
-  const targets = policy.spec.targetRefs.flatMap((target) =>
+  const targets = policy.spec.targetRefs.flatMap((target): readonly object[] =>
     target.kind === 'Ingress'
       ? (routes.get(`${namespace}/${target.name}`) ?? []).map(({ metadata }) => ({
           group: 'gateway.networking.k8s.io',
@@ -136,11 +126,11 @@ function retarget(policy: Implied, routes: ReadonlyMap<string, readonly PlainObj
       : [target],
   );
   return chunksOf(targets, MOST_TARGETS).map(
-    (targetRefs) => ({ ...policy, spec: { ...policy.spec, targetRefs } }) as Implied,
+    (targetRefs) => ({ ...policy, spec: { ...policy.spec, targetRefs } }) as ImpliedObject,
   );
 }
 
-function labelsOf({ metadata: { labels } }: Implied): Pick<KubernetesObject['metadata'], 'labels'> {
+function labelsOf({ metadata: { labels } }: ImpliedObject): Pick<KubernetesObject['metadata'], 'labels'> {
   return labels && isRecord(labels) ? { labels } : {};
 }
 

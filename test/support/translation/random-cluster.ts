@@ -28,6 +28,7 @@ export function healthyCluster(): ReadonlyMap<string, AnyObject> {
       },
     },
     { kind: 'ConfigMap', metadata: { name: 'n0', namespace: 'x' }, data: { addressing: 'pool' } },
+    { kind: 'IngressClass', metadata: { name: 'nginx' }, spec: { controller: 'k8s.io/ingress-nginx' } },
     { kind: 'AddressPool', metadata: { name: 'n0' }, spec: { addresses: ['10.1.0.0/30'] } },
     ...namespaces.flatMap((own) => [
       { kind: 'Namespace', metadata: { name: own, labels: { team: 'red' } } },

@@ -11,6 +11,8 @@ const annotations = fc.constantFrom<Readonly<Record<string, string>>[]>(
   { 'whitelist-source-range': '10.0.0.0/8' },
   { 'whitelist-source-range': 'nonsense' },
   { 'app-root': '/start', 'limit-rps': '5' },
+  { 'ssl-ciphers': 'HIGH', 'default-backend': 'n1' },
+  { 'auth-tls-secret': 'n1', 'server-alias': 'c.a.test' },
   { canary: 'true', 'canary-weight': '20' },
   { affinity: 'cookie', 'backend-protocol': 'HTTPS' },
 );
@@ -27,11 +29,12 @@ export function ingresses(meta: (kind: string) => fc.Arbitrary<Raw>): fc.Arbitra
       host: fc.constantFrom(undefined, 'a.test', 'b.a.test', '*.a.test'),
       path: fc.constantFrom('/', '/a', '/a(/|$)(.*)'),
       service: fc.constantFrom('n0', 'n1'),
+      port: fc.constantFrom({ number: 80 }, { name: 'web' }),
       isSecure: fc.boolean(),
       hasDefault: fc.boolean(),
     })
-    .map(({ base, annotations: own, ingressClassName, host, path, service, isSecure, hasDefault }) => {
-      const backend = { service: { name: service, port: { number: 80 } } };
+    .map(({ base, annotations: own, ingressClassName, host, path, service, port, isSecure, hasDefault }) => {
+      const backend = { service: { name: service, port } };
       return {
         ...base,
         metadata: {

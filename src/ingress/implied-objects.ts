@@ -1,0 +1,52 @@
+import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
+import { keyOf } from '../apis/meta.js';
+import type { ObjectsByKind } from '../apis/objects.js';
+import { listDifference } from '../util/differences.js';
+import { groupBy } from '../util/collections.js';
+import { JoinedMaps } from '../util/joined-maps.js';
+import { amendMap } from '../util/versioned-map.js';
+
+/** An object that was made of Ingresses. */
+export type ImpliedObject = ObjectsByKind[
+  | 'GatewayClass'
+  | 'Gateway'
+  | 'ListenerSet'
+  | 'HTTPRoute'
+  | 'TricksterTrafficPolicy'
+  | 'TricksterCachePolicy'
+  | 'BackendTLSPolicy'
+  | 'TLSRoute'
+  | 'ReferenceGrant'];
+
+interface OfKind {
+  objects: ReadonlyMap<string, ImpliedObject>;
+  readonly joined: JoinedMaps<ImpliedObject>;
+}
+
+/** Puts what was made of Ingresses beside the objects of a cluster. A map is the same one while nothing in it changes. */
+export class ImpliedObjects {
+  readonly #kinds = new Map<ImpliedObject['kind'], OfKind>();
+  #objects: readonly ImpliedObject[] = [];
+
+  /** No two objects of a kind may have the same key. */
+  addTo(cluster: ClusterSnapshot, objects: readonly ImpliedObject[]): ClusterSnapshot {
+    const { removed, added } = listDifference(this.#objects, objects);
+    this.#objects = objects;
+    const present = new Set(added);
+    for (const [kind, changed] of groupBy([...removed, ...added], (object) => object.kind)) {
+      const ofKind = this.#kinds.get(kind) ?? {
+        objects: new Map<string, ImpliedObject>(),
+        joined: new JoinedMaps(),
+      };
+      ofKind.objects = amendMap(
+        ofKind.objects,
+        changed.map((one) => [keyOf(one), present.has(one) ? one : undefined]),
+      );
+      this.#kinds.set(kind, ofKind);
+    }
+    const maps = [...this.#kinds].map(
+      ([kind, own]) => [kind, own.joined.of(cluster[kind], own.objects)] as const,
+    );
+    return { ...cluster, ...Object.fromEntries(maps) };
+  }
+}

@@ -1,0 +1,89 @@
+import { ingressOfRoute, isImplied } from '../apis/ingress/implied-names.js';
+import type { Ingress } from '../apis/ingress/index.js';
+import { objectRefOf } from '../apis/object-ref.js';
+import { type PlannedEvent, warning } from '../planning/events.js';
+import { inOrder } from '../planning/plan-events.js';
+import { groupBy } from '../util/collections.js';
+import type { AnnotationProblem } from './annotations/annotation-reader.js';
+import { NO_DEFAULT } from './default-certificate.js';
+import { withFieldsOf } from './ingress-fields.js';
+import type { ServedIngress } from './served-ingress.js';
+
+/** Made of single Ingresses, whose names they have. */
+const INGRESS_KINDS: ReadonlySet<string> = new Set([
+  'HTTPRoute',
+  'TricksterTrafficPolicy',
+  'TricksterCachePolicy',
+]);
+
+/** Says of Ingresses what was planned to say of the objects that they became. */
+export function ingressEvents(
+  planned: readonly PlannedEvent[],
+  served: ReadonlyMap<string, ServedIngress>,
+): readonly PlannedEvent[] {
+  return inOrder([...saidOf(planned, served), ...[...served.values()].flatMap(ownEvents)]);
+}
+
+function saidOf(
+  events: readonly PlannedEvent[],
+  byKey: ReadonlyMap<string, ServedIngress>,
+): readonly PlannedEvent[] {
+  let certified: ReadonlyMap<string, readonly Ingress[]> | undefined;
+  return events.flatMap((event) => {
+    const { kind, namespace, name } = event.object;
+    if (!isImplied(event.object)) return [event];
+    if (kind === 'ListenerSet')
+      return certificateEvents(event, (certified ??= certifiedIngresses([...byKey.values()])));
+    const made = INGRESS_KINDS.has(kind) ? ingressOfRoute(name) : undefined;
+    const one = made && byKey.get(`${namespace}/${made.name}`);
+    if (!one) return [];
+    const message = withFieldsOf(one, made.index, event.message);
+    return [{ ...event, object: objectRefOf('Ingress', one.ingress), message }];
+  });
+}
+
+function ownEvents({ ingress, traits, withoutCertificate = [] }: ServedIngress): readonly PlannedEvent[] {
+  const ref = objectRefOf('Ingress', ingress);
+  return [
+    ...(traits.problems ?? []).map((problem) =>
+      warning(
+        ref,
+        problem.type === 'invalid' ? 'InvalidAnnotation' : 'UnsupportedAnnotation',
+        describe(problem),
+      ),
+    ),
+    ...withoutCertificate.map((field) => warning(ref, 'InvalidCertificate', `${field} ${NO_DEFAULT}`)),
+  ];
+}
+
+function describe({ annotation, configMap, message, isGuard }: AnnotationProblem): string {
+  const place =
+    configMap === undefined
+      ? `metadata.annotations["${annotation}"]`
+      : `ConfigMap ${configMap}${annotation === '' ? '' : `: ${annotation}`}`;
+  return `${place} ${message}${isGuard ? '; requests are answered 503 until it is mended or removed' : ''}`;
+}
+
+/** Ingresses by the hosts that they bring certificates for; of one that lists none those of every host are its. */
+function certifiedIngresses(served: readonly ServedIngress[]): ReadonlyMap<string, readonly Ingress[]> {
+  const places = served.flatMap(({ ingress }) => {
+    const { metadata, spec } = ingress;
+    const hosts = (spec.tls ?? []).flatMap(({ hosts: listed = [] }) => (listed.length > 0 ? listed : [ANY]));
+    return [...new Set(hosts)].map((host) => ({ key: `${metadata.namespace} ${host}`, ingress }));
+  });
+  return new Map(
+    [...groupBy(places, ({ key }) => key)].map(([key, some]) => [key, some.map(({ ingress }) => ingress)]),
+  );
+}
+
+const ANY = '';
+
+/** What concerns the certificate of a host is said of each Ingress that brings one for it. */
+function certificateEvents(
+  event: PlannedEvent,
+  certified: ReturnType<typeof certifiedIngresses>,
+): readonly PlannedEvent[] {
+  const { namespace } = event.object;
+  const concerned = [ANY, event.part ?? ANY].flatMap((host) => certified.get(`${namespace} ${host}`) ?? []);
+  return [...new Set(concerned)].map((ingress) => ({ ...event, object: objectRefOf('Ingress', ingress) }));
+}

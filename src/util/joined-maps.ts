@@ -1,0 +1,20 @@
+import { changedKeys } from './differences.js';
+import { amendMap } from './versioned-map.js';
+
+/** Two maps without a key in common as one, version after version: a change of either costs what it changes. */
+export class JoinedMaps<V> {
+  #one: ReadonlyMap<string, V> = new Map();
+  #other: ReadonlyMap<string, V> = new Map();
+  #joined: ReadonlyMap<string, V> = new Map();
+
+  of(one: ReadonlyMap<string, V>, other: ReadonlyMap<string, V>): ReadonlyMap<string, V> {
+    const keys = [...changedKeys(this.#one, one), ...changedKeys(this.#other, other)];
+    [this.#one, this.#other] = [one, other];
+    if (keys.length > 0)
+      this.#joined = amendMap(
+        this.#joined,
+        keys.map((key) => [key, one.get(key) ?? other.get(key)]),
+      );
+    return this.#joined;
+  }
+}
