@@ -20,7 +20,7 @@ export interface ClassParameters extends ClassControls, ClassBackendSettings, Se
   /** HTTPRoutes and GRPCRoutes may share a hostname on a listener. */
   readonly allowMixedRoutes: boolean;
   /** Policies may take requests out of access log and traces. */
-  readonly optionalTelemetry?: boolean;
+  readonly optionalTelemetry: boolean;
   readonly cacheName?: string;
   readonly negativeCacheName?: string;
   /** Time in ms an upstream has to answer. */
@@ -37,6 +37,7 @@ export const DEFAULT_CLASS_PARAMETERS: ClassParameters = {
   addressing: 'shared',
   crossNamespacePaths: false,
   allowMixedRoutes: false,
+  optionalTelemetry: false,
   timeoutMs: 60_000,
 };
 

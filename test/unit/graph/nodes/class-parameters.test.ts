@@ -59,6 +59,7 @@ describe('class parameters', () => {
       addressing: 'pool',
       crossNamespacePaths: true,
       allowMixedRoutes: true,
+      optionalTelemetry: false,
       timeoutMs: 1,
     };
     expect(parseClassParameters(Object.fromEntries(written), other, names)).to.deep.equal({
