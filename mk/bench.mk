@@ -19,7 +19,7 @@ TINY_SOCKETS := net.ipv4.tcp_wmem="4096 4096 8192" net.ipv4.tcp_rmem="4096 32768
 
 .PHONY: stress
 stress: install ## the stress tests, long; STRESS_{REQUESTS,CONNECTIONS,DEATHS,CLUSTERS,SEED}=n ZERO_LOSS_SECONDS=n
-	@STRESS_CLUSTERS=$${STRESS_CLUSTERS:-2000} npx --no-install mocha test/unit/translation/incremental.test.ts
+	@STRESS_SEED=$${STRESS_SEED:-$$RANDOM} STRESS_CLUSTERS=$${STRESS_CLUSTERS:-2000} npx --no-install mocha 'test/unit/**/*.test.ts'
 	@unshare --net sh -c 'ip link set lo up && sysctl -qw $(TINY_SOCKETS) && \
 	  STRESS_REQUESTS=$${STRESS_REQUESTS:-20000} STRESS_CONNECTIONS=$${STRESS_CONNECTIONS:-5000} STRESS_DEATHS=$${STRESS_DEATHS:-300} \
 	  npx --no-install mocha test/integration/engine/*-stress.test.ts'
