@@ -5,7 +5,7 @@ import type { HttpRoute, VirtualHost } from '../../ir/http.js';
 import type { Listener } from '../../ir/listener.js';
 import type { ProxyConfiguration } from '../../ir/proxy-configuration.js';
 import type { Certificate } from '../../ir/tls.js';
-import { listenersDelta, type ServerHosts } from './server-hosts.js';
+import { listenersDelta, type ServerChange } from './server-changes.js';
 import type { Upstream } from '../../ir/upstream.js';
 import { listDifference } from '../../util/differences.js';
 import { revealed } from '../../util/revealed.js';
@@ -26,8 +26,8 @@ export interface SectionDelta<T> {
 /** What leads from one configuration to the next; sections without a change are absent. */
 export interface ConfigurationDelta {
   readonly listeners?: SectionDelta<Listener>;
-  /** Of listeners that have nothing else changed: the list may have tens of thousands of hosts. */
-  readonly serverHosts?: readonly ServerHosts[];
+  /** Of listeners that have nothing else changed: one may have thousands of servers, and a server as many hosts. */
+  readonly servers?: readonly ServerChange[];
   readonly virtualHosts?: SectionDelta<VirtualHost>;
   readonly routes?: SectionDelta<HttpRoute>;
   readonly upstreams?: SectionDelta<Upstream>;
@@ -38,15 +38,12 @@ export interface ConfigurationDelta {
 
 /** Compares by identity: an element that is the same object is not looked into. */
 export function configurationDelta(from: ProxyConfiguration, to: ProxyConfiguration): ConfigurationDelta {
-  const { listeners, serverHosts } = listenersDelta(
-    sectionDelta(from.listeners, to.listeners),
-    from.listeners,
-  );
+  const { listeners, servers } = listenersDelta(sectionDelta(from.listeners, to.listeners), from.listeners);
   const certificates = sectionDelta(from.certificates, to.certificates);
   const controls = sectionDelta(from.accessControls, to.accessControls);
   return {
     ...present('listeners', listeners),
-    ...present('serverHosts', serverHosts),
+    ...present('servers', servers),
     ...present('virtualHosts', sectionDelta(from.virtualHosts, to.virtualHosts)),
     ...present('routes', sectionDelta(from.routes, to.routes)),
     ...present('upstreams', sectionDelta(from.upstreams, to.upstreams)),

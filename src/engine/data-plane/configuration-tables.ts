@@ -8,7 +8,7 @@ import { groupBy } from '../../util/collections.js';
 import { amendMap } from '../../util/versioned-map.js';
 import { SecretBytes } from '../../util/secret-bytes.js';
 import type { ConfigurationDelta, PlainCertificate, SectionDelta } from './configuration-delta.js';
-import { type ServerHosts, withServerHosts } from './server-hosts.js';
+import { type ServerChange, withServerChanges } from './server-changes.js';
 
 /** A worker's copy of the configuration of one revision, by key. Immutable: the next revision is another one. */
 export class ConfigurationTables {
@@ -36,7 +36,7 @@ export class ConfigurationTables {
         servers: listener.servers.map((server) => withNamedHosts(server, this.virtualHosts)),
       })),
     );
-    if (delta.serverHosts) this.listeners = withHosts(this.listeners, delta.serverHosts, this.virtualHosts);
+    if (delta.servers) this.listeners = withServers(this.listeners, delta.servers, this.virtualHosts);
     this.upstreams = updated(before?.upstreams, delta.upstreams);
     this.certificates = updated(before?.certificates, toCertificates(delta.certificates));
     this.policies = updated(before?.policies, delta.policies);
@@ -44,15 +44,19 @@ export class ConfigurationTables {
   }
 }
 
-function withHosts(
+function withServers(
   listeners: ReadonlyMap<string, Listener>,
-  changes: readonly ServerHosts[],
+  changes: readonly ServerChange[],
   hosts: ReadonlyMap<string, VirtualHost>,
 ): ReadonlyMap<string, Listener> {
-  const named = changes.map((change) => ({ ...change, added: namedKeys(change.added, hosts) }));
+  const named = changes.map((change) =>
+    'added' in change
+      ? { ...change, added: namedKeys(change.added, hosts) }
+      : { ...change, replacement: change.replacement && withNamedHosts(change.replacement, hosts) },
+  );
   const changed = [...groupBy(named, ({ listener }) => listener)].flatMap(([key, own]) => {
     const listener = listeners.get(key);
-    return listener ? [[key, withServerHosts(listener, own)] as const] : [];
+    return listener ? [[key, withServerChanges(listener, own)] as const] : [];
   });
   return amendMap(listeners, changed);
 }

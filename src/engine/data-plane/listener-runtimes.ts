@@ -1,6 +1,7 @@
 import type { Listener, Server } from '../../ir/listener.js';
 import type { Certificate } from '../../ir/tls.js';
 import { messageOf } from '../../util/errors.js';
+import type { Steps } from '../../util/steps.js';
 import { TrustedProxies } from '../exchange/connection-context.js';
 import type { ListenerRuntime, TlsServer } from '../listeners/connection-acceptor.js';
 import { StreamDestination } from '../l4/stream-destination.js';
@@ -9,10 +10,16 @@ import { CertificateChoice } from '../wire/tls/certificate-choice.js';
 import type { SecureContexts } from '../wire/tls/secure-contexts.js';
 
 interface Compiled {
-  readonly listener: Listener;
-  readonly certificates: readonly (Certificate | undefined)[];
+  readonly servers: readonly TlsServer[];
   readonly runtime: ListenerRuntime;
 }
+
+interface CompiledServer extends TlsServer {
+  readonly certificates: readonly (Certificate | undefined)[];
+}
+
+/** Made within a few ms: OpenSSL reads the certificates of each. */
+const FEW_SERVERS = 4;
 
 export interface ListenerRuntimeOptions {
   readonly contexts: SecureContexts;
@@ -20,52 +27,51 @@ export interface ListenerRuntimeOptions {
   readonly onFault: (server: string, problem: string) => void;
 }
 
-/** Makes what connections are accepted with; by identity, so only listeners that changed are made anew. */
+/** Makes what connections are accepted with; by identity, so only servers that changed are made anew. */
 export class ListenerRuntimes {
   readonly #options: ListenerRuntimeOptions;
+  readonly #servers = new WeakMap<Server, CompiledServer>();
   #compiled: ReadonlyMap<string, Compiled> = new Map();
 
   constructor(options: ListenerRuntimeOptions) {
     this.#options = options;
   }
 
-  compile(
+  *compile(
     listeners: ReadonlyMap<string, Listener>,
     certificates: ReadonlyMap<string, Certificate>,
-  ): ReadonlyMap<string, ListenerRuntime> {
+  ): Steps<ReadonlyMap<string, ListenerRuntime>> {
     const compiled = new Map<string, Compiled>();
     for (const [key, listener] of listeners) {
-      const used = listener.servers.flatMap(({ tls }) => tls?.certificates ?? []);
-      const found = used.map((certificate) => certificates.get(certificate));
+      const servers = yield* this.#compileServers(listener, certificates);
       const before = this.#compiled.get(key);
       const isSame =
-        before?.listener === listener && before.certificates.every((each, index) => each === found[index]);
-      compiled.set(
-        key,
-        isSame ? before : { listener, certificates: found, runtime: this.#make(listener, certificates) },
-      );
+        before?.runtime.listener === listener &&
+        servers.every((each, index) => each === before.servers[index]);
+      compiled.set(key, isSame ? before : { servers, runtime: runtimeOf(listener, servers) });
     }
     this.#compiled = compiled;
     return new Map([...compiled].map(([key, { runtime }]) => [key, runtime]));
   }
 
-  #make(listener: Listener, certificates: ReadonlyMap<string, Certificate>): ListenerRuntime {
-    const tlsServers = listener.servers.map((server): readonly [string, TlsServer] => [
-      server.hostname,
-      { server, tls: this.#tlsOf(server, certificates), stream: streamOf(server) },
-    ]);
-    const isTls = listener.protocol === 'tls';
-    const [only] = listener.servers;
-    const isBare = listener.protocol === 'tcp' || listener.protocol === 'udp';
-    return {
-      listener,
-      trusted: new TrustedProxies(listener.settings.trustedProxies),
-      tlsServers: new HostTable(isTls ? tlsServers : []),
-      tlsWithoutName: isTls
-        ? tlsServers.map(([, server]) => server).find(({ tls, stream }) => tls && !stream)
-        : undefined,
-      stream: isBare && only ? streamOf(only) : undefined,
-    };
+  *#compileServers(
+    { servers }: Listener,
+    all: ReadonlyMap<string, Certificate>,
+  ): Steps<readonly TlsServer[]> {
+    const compiled: TlsServer[] = [];
+    let made = 0;
+    for (const server of servers) {
+      const keys = server.tls?.certificates ?? [];
+      let known = this.#servers.get(server);
+      if (!known?.certificates.every((each, index) => each === all.get(keys[index] ?? ''))) {
+        if (server.tls && ++made % FEW_SERVERS === 0) yield;
+        const certificates = keys.map((key) => all.get(key));
+        known = { server, certificates, tls: this.#tlsOf(server, all), stream: streamOf(server) };
+        this.#servers.set(server, known);
+      }
+      compiled.push(known);
+    }
+    return compiled;
   }
 
   #tlsOf(
@@ -94,6 +100,18 @@ export class ListenerRuntimes {
       return undefined;
     }
   }
+}
+
+function runtimeOf(listener: Listener, servers: readonly TlsServer[]): ListenerRuntime {
+  const secure = listener.protocol === 'tls' ? servers : [];
+  const isBare = listener.protocol === 'tcp' || listener.protocol === 'udp';
+  return {
+    listener,
+    trusted: new TrustedProxies(listener.settings.trustedProxies),
+    tlsServers: new HostTable(secure.map((each) => [each.server.hostname, each])),
+    tlsWithoutName: secure.find(({ tls, stream }) => tls && !stream),
+    stream: isBare ? servers[0]?.stream : undefined,
+  };
 }
 
 function streamOf({ application }: Server): StreamDestination | undefined {

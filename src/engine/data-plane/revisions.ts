@@ -71,7 +71,7 @@ export class Revisions {
       runtimes:
         tables.listeners === before.listeners && tables.certificates === before.certificates
           ? this.#serving.runtimes
-          : this.#servants.runtimes.compile(tables.listeners, tables.certificates),
+          : yield* this.#servants.runtimes.compile(tables.listeners, tables.certificates),
     };
   }
 
@@ -79,10 +79,7 @@ export class Revisions {
   #addUpstreams(upserts: readonly Upstream[], { certificates }: ConfigurationTables): void {
     const before = this.#serving.tables;
     const added = upserts.filter(({ key }) => !before.upstreams.has(key));
-    this.#amendUpstreams(
-      { upserts: added, removals: [] },
-      new Map([...certificates, ...before.certificates]),
-    );
+    this.#amendUpstreams({ upserts: added, removals: [] }, certificates);
   }
 
   /** Serves the prepared revision: requests that begin from now on see it, and only it. */

@@ -137,12 +137,26 @@ export class RoutingCompiler<R> {
   #compileListener(listener: Listener, changed: Changes<CompiledHost<R>>): ListenerTable<R> {
     const last = this.#listeners.get(listener.key);
     if (last?.listener === listener && changed.size === 0) return last;
-    const servers = listener.servers.map((server): readonly [string, ServerTable<R>] => {
+    const tables = this.#compileServers(listener.servers, last, changed);
+    if (last?.listener === listener && tables.size === 0) return last;
+    return { listener, servers: (last?.servers ?? new HostTable<ServerTable<R>>([])).with(tables) };
+  }
+
+  /** Those that are other tables than before, by hostname. */
+  #compileServers(
+    servers: readonly Server[],
+    last: ListenerTable<R> | undefined,
+    changed: Changes<CompiledHost<R>>,
+  ): Changes<ServerTable<R>> {
+    const tables = new Map<string, ServerTable<R> | undefined>();
+    for (const { hostname } of listDifference(last?.listener.servers ?? [], servers).removed)
+      tables.set(hostname, undefined);
+    for (const server of servers) {
       const before = last?.servers.get(server.hostname);
-      return [server.hostname, this.#compileServer(server, before, changed)];
-    });
-    const isSame = servers.every(([hostname, table]) => last?.servers.get(hostname) === table);
-    return last?.listener === listener && isSame ? last : { listener, servers: new HostTable(servers) };
+      const table = this.#compileServer(server, before, changed);
+      if (table !== before) tables.set(server.hostname, table);
+    }
+    return tables;
   }
 
   #compileServer(
@@ -153,10 +167,15 @@ export class RoutingCompiler<R> {
     const keys = virtualHostsOf(server);
     const tableOf = (key: string) => (changed.has(key) ? changed.get(key) : this.#hosts.get(key))?.table;
     if (!before) return { server, hosts: VirtualHosts.of(present(keys.map(tableOf))) };
+    // One server may have thousands of hosts, or thousands of servers one each.
+    const touched =
+      keys.length <= changed.size
+        ? keys.filter((key) => changed.has(key))
+        : [...changed.keys()].filter((key) => includesSorted(keys, key));
+    if (before.server === server && touched.length === 0) return before;
     const { removed, added } = listDifference(virtualHostsOf(before.server), keys);
-    const own = new Set([...added, ...[...changed.keys()].filter((key) => includesSorted(keys, key))]);
-    if (own.size + removed.length === 0)
-      return before.server === server ? before : { server, hosts: before.hosts };
+    const own = new Set([...added, ...touched]);
+    if (own.size + removed.length === 0) return { server, hosts: before.hosts };
     // What is listed still may be gone all the same.
     const gone = [...removed, ...own].flatMap((key) => {
       const isGone = !own.has(key) || !tableOf(key);

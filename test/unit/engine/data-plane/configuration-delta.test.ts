@@ -42,10 +42,26 @@ describe('configurationDelta', () => {
     const delta = configurationDelta(before, after);
     const [{ key } = { key: '' }] = base.listeners;
     expect(delta).to.deep.equal({
-      serverHosts: [{ listener: key, server: '', removed: ['a'], added: ['c'] }],
+      servers: [{ listener: key, server: '', removed: ['a'], added: ['c'] }],
     });
     const tables = new ConfigurationTables(undefined, configurationDelta(EMPTY_CONFIGURATION, before));
     expect([...new ConfigurationTables(tables, delta).listeners.values()]).to.deep.equal(after.listeners);
+  });
+
+  it('holds only the servers that come and go, and the others stay the same objects in a worker', () => {
+    const base = simpleConfiguration({ port: 80, origins: [] });
+    const listener = base.listeners[0]!;
+    const servers = ['a', 'b', 'c'].map((hostname) => ({ ...listener.servers[0]!, hostname }));
+    const from = (start: number): ProxyConfiguration => ({
+      ...base,
+      listeners: [{ ...listener, servers: servers.slice(start, start + 2) }],
+    });
+    const delta = structuredClone(configurationDelta(from(0), from(1)));
+    expect(delta.servers?.map(({ server }) => server)).to.deep.equal(['a', 'c']);
+    const before = new ConfigurationTables(undefined, configurationDelta(EMPTY_CONFIGURATION, from(0)));
+    const after = new ConfigurationTables(before, delta).listeners.get(listener.key);
+    expect(after?.servers).to.deep.equal(servers.slice(1));
+    expect(after?.servers[0]).to.equal(before.listeners.get(listener.key)?.servers[1]);
   });
 
   it('reveals private keys only here, as plain text that can be cloned', () => {

@@ -8,6 +8,7 @@ import {
 import { DEFAULT_LISTENER_SETTINGS, type Listener } from '../../../../src/ir/listener.js';
 import type { ClientValidation } from '../../../../src/ir/tls.js';
 import { SecretBytes } from '../../../../src/util/secret-bytes.js';
+import { doAtOnce } from '../../../../src/util/steps.js';
 import { selfSigned, TestAuthority } from '../../../support/certificates.js';
 
 const { certificate, privateKey } = selfSigned(['a.test']);
@@ -45,6 +46,24 @@ function listener(mode: ClientValidation['mode'] | undefined): Listener {
 }
 
 describe('ListenerRuntimes', () => {
+  it('reads certificates only for servers that come and those that have another one, with pauses', () => {
+    const contexts = new RecordingContexts();
+    const runtimes = new ListenerRuntimes({ contexts, onFault: () => undefined });
+    const base = listener(undefined);
+    const servers = Array.from({ length: 10 }, (_, index) => ({
+      ...base.servers[0]!,
+      hostname: `${index}.test`,
+    }));
+    const pausesFor = (count: number, known = certificates): number =>
+      [...runtimes.compile(new Map([[base.key, { ...base, servers: servers.slice(0, count) }]]), known)]
+        .length;
+    expect(pausesFor(9)).to.equal(2);
+    expect(pausesFor(10)).to.equal(0);
+    expect(contexts.seen).to.have.length(10);
+    pausesFor(10, new Map([...certificates].map(([key, renewed]) => [key, { ...renewed }])));
+    expect(contexts.seen).to.have.length(20);
+  });
+
   for (const { mode, asks, knows } of [
     { mode: undefined, asks: 'none', knows: undefined },
     { mode: 'require', asks: 'require', knows: caBundle },
@@ -59,7 +78,7 @@ describe('ListenerRuntimes', () => {
         onFault: (server, problem) => faults.push(`${server}: ${problem}`),
       });
       const one = listener(mode);
-      const compiled = runtimes.compile(new Map([[one.key, one]]), certificates);
+      const compiled = doAtOnce(runtimes.compile(new Map([[one.key, one]]), certificates));
       expect(faults).to.deep.equal([]);
       expect(contexts.seen.map(({ clientCa }) => clientCa)).to.deep.equal([knows]);
       expect(compiled.get(one.key)?.tlsServers.find('a.test')?.tls?.find('').clientCertificate).to.equal(

@@ -1,0 +1,90 @@
+import type { Listener, Server } from '../../ir/listener.js';
+import { amendSorted } from '../../util/amend-sorted.js';
+import { listDifference, type ListDifference } from '../../util/differences.js';
+import type { SectionDelta } from './configuration-delta.js';
+
+/** Keys of virtual hosts that come to a server and leave it, or another server in its place; undefined: it goes. */
+export type ServerChange = {
+  readonly listener: string;
+  /** Hostname of the server. */
+  readonly server: string;
+} & (ListDifference<string> | { readonly replacement: Server | undefined });
+
+interface ListenersDelta {
+  readonly listeners: SectionDelta<Listener> | undefined;
+  readonly servers: readonly ServerChange[] | undefined;
+}
+
+/** Listeners that have other servers and nothing else changed are told apart from the rest. */
+export function listenersDelta(
+  delta: SectionDelta<Listener> | undefined,
+  before: readonly Listener[],
+): ListenersDelta {
+  const known = new Map(delta && before.map((listener) => [listener.key, listener]));
+  const servers: ServerChange[] = [];
+  const upserts = (delta?.upserts ?? []).filter((listener) => {
+    const was = known.get(listener.key);
+    const changes = was && onlyServers(was, listener);
+    for (const change of changes ?? []) servers.push(change);
+    return !changes;
+  });
+  const isEmpty = upserts.length === 0 && (delta?.removals ?? []).length === 0;
+  return {
+    listeners: delta && !isEmpty ? { ...delta, upserts } : undefined,
+    servers: servers.length > 0 ? servers : undefined,
+  };
+}
+
+/** Undefined when something else differs. */
+function onlyServers(before: Listener, after: Listener): readonly ServerChange[] | undefined {
+  const { servers: were, ...was } = before;
+  const { servers: are, ...is } = after;
+  if (!sameFields(was, is)) return undefined;
+  const { removed, added } = listDifference(were, are);
+  const [old, present] = [byHostname(removed), byHostname(added)];
+  return [...new Set([...old.keys(), ...present.keys()])].map((server) => {
+    const [former, replacement] = [old.get(server), present.get(server)];
+    const hosts = former && replacement && hostsOfServer(former, replacement);
+    return { listener: after.key, server, ...(hosts ?? { replacement }) };
+  });
+}
+
+function byHostname(servers: readonly Server[]): ReadonlyMap<string, Server> {
+  return new Map(servers.map((server) => [server.hostname, server]));
+}
+
+function hostsOfServer(before: Server, after: Server): ListDifference<string> | undefined {
+  const { application: had, ...was } = before;
+  const { application: has, ...is } = after;
+  return had.type === 'http' && has.type === 'http' && sameFields(was, is)
+    ? listDifference(had.virtualHosts, has.virtualHosts)
+    : undefined;
+}
+
+/** By identity. */
+function sameFields(a: object, b: object): boolean {
+  const [fields, others] = [Object.entries(a), new Map(Object.entries(b))];
+  return fields.length === others.size && fields.every(([name, value]) => others.get(name) === value);
+}
+
+/** Servers without a change stay the same objects. */
+export function withServerChanges(listener: Listener, changes: readonly ServerChange[]): Listener {
+  let known: ReadonlyMap<string, Server> | undefined;
+  const changed = changes.map((change) => {
+    if ('replacement' in change) return [change.server, change.replacement] as const;
+    const server = (known ??= byHostname(listener.servers)).get(change.server);
+    return [change.server, server && withHosts(server, change)] as const;
+  });
+  return { ...listener, servers: amendSorted(listener.servers, changed, ({ hostname }) => hostname) };
+}
+
+function withHosts(server: Server, { removed, added }: ListDifference<string>): Server {
+  const { application } = server;
+  if (application.type !== 'http') return server;
+  const keys = [
+    ...removed.map((key) => [key, undefined] as const),
+    ...added.map((key) => [key, key] as const),
+  ];
+  const virtualHosts = amendSorted(application.virtualHosts, keys, (key) => key);
+  return { ...server, application: { ...application, virtualHosts } };
+}
