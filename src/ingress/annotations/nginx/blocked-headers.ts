@@ -16,5 +16,7 @@ export function readBlockedHeaders(annotations: AnnotationReader): IngressTraits
 function toPattern(key: string): string {
   const text = key.trim().replace(/^(["'])(.*)\1$/, '$2');
   if (text.startsWith('~*')) return `.*(?i:${text.slice(2)}).*`;
-  return text.startsWith('~') ? `.*(?:${text.slice(1)}).*` : `(?i:${text.replace(/[$()*+.?[\\\]^{|}]/g, '\\$&')})`;
+  return text.startsWith('~')
+    ? `.*(?:${text.slice(1)}).*`
+    : `(?i:${text.replace(/[$()*+.?[\\\]^{|}]/g, '\\$&')})`;
 }
