@@ -2,6 +2,9 @@
  * Records in one SQLite file. It is locked while it is open, so one process has it at a time, and the kernel gives the lock back
  * however that process ends. Everything here is synchronous: it runs in a thread that serves nobody.
  *
+ * A file for each record is cheaper to write, and to read where records are large. But budget, order of use and purges by address
+ * would then need an index in memory, which every start has to make of all files.
+ *
  * What is in the tables is a promise, as records are: whoever changes them raises the version, which is part of the file's name.
  */
 import { chmodSync } from 'node:fs';
