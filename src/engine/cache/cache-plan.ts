@@ -35,8 +35,6 @@ export interface CachePlan {
   readonly bypass: Bypass | undefined;
   readonly reloads: ReloadRules | undefined;
   readonly keys: CacheKeys;
-  /** What an earlier version has stored lies under these: they name the socket. */
-  readonly formerKeys: CacheKeys;
   readonly entranceOf: EntranceOf;
   /** Of the route. */
   readonly namespace: string;
@@ -81,7 +79,6 @@ export class CachePlans {
       bypass: Bypass.of(policy),
       reloads: ReloadRules.of(policy),
       keys: new CacheKeys(owner, policy, entranceOf),
-      formerKeys: new CacheKeys(owner, policy, socketOf),
       entranceOf,
       namespace: rule.namespace,
       tagFields: policy.tagHeaders ?? tagFields,

@@ -143,10 +143,7 @@ export class ObjectCache implements ResponseCache {
     if (!below || recalled?.key === key.text || this.#flights.of(key)) return false;
     // What only this process writes to has nothing newer.
     if ((stored && !below.isShared) || this.#flights.isUncacheable(key)) return false;
-    const { formerKeys, keys } = request.plan;
-    // Keys of variants begin with that of their URI.
-    const formerKey = formerKeys.of(exchange).text + key.text.slice(request.uriKey.text.length);
-    return below.recall({ key: key.text, uri: keys.uriOf(exchange), formerKey }, (isFound) => {
+    return below.recall({ key: key.text, uri: request.plan.keys.uriOf(exchange) }, (isFound) => {
       const from = isFound ? below.name : undefined;
       if (!exchange.closed) this.#answerAgain({ ...request, recalled: { key: key.text, from } });
     });

@@ -118,19 +118,6 @@ export function describeLowerTier(name: string, bench: () => TierBench): void {
       expect(await second.recall('unknown')).to.equal(undefined);
     });
 
-    it('moves what an earlier version has stored under another key', async () => {
-      const first = await start();
-      await first.store('former', 'body');
-      const second = await another(first);
-      const address = { key: 'k', uri: uriOf('former') };
-      expect(await second.host.recall({ ...address, formerKey: 'former' })).to.equal(true);
-      const isThere = async (key: string): Promise<boolean> =>
-        (await second.host.backing.read({ ...address, key })) !== undefined;
-      await until(async () => !(await isThere('former')));
-      expect(await isThere('k')).to.equal(true);
-      expect(bodyOf(second.memory, second.memory.lookup(cacheKeyOf('k'))[0])).to.equal('body');
-    });
-
     it('has the newest of what was stored under a key, and never replaces what is newer in memory', async () => {
       const first = await start();
       await first.store('k', 'old');

@@ -6,8 +6,6 @@ export interface TierAddress {
   readonly key: string;
   /** As in `StoredResponse.uri`. */
   readonly uri: string;
-  /** The key that earlier versions had for the same: what lies there is moved when it is recalled. */
-  readonly formerKey?: string;
 }
 
 /**

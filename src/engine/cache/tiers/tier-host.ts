@@ -80,16 +80,14 @@ export class TierHost {
     const since = this.#memory.moment;
     if (!(await this.#arrivals.complete())) return false;
     const found = await this.#read(address);
-    const response = found && this.#purges.apply(found.record.response);
+    const response = found && this.#purges.apply(found.response);
     if (!response) return false;
     const key = cacheKeyOf(address.key);
     const [known] = this.#memory.lookup(key);
     if (known && known.response.arrivedAtMs >= response.arrivedAtMs) return false;
-    const { body } = found.record;
+    const { body } = found;
     const writer = this.#memory.begin(key, { length: body.length, since });
-    const isBrought = writer?.write(body) === true && writer.commit(response) !== undefined;
-    if (isBrought && found.at !== address) void this.keep(address).then(() => this.remove(found.at));
-    return isBrought;
+    return writer?.write(body) === true && writer.commit(response) !== undefined;
   }
 
   /** Resolves when what memory has under the key is kept, or cannot be. */
@@ -121,21 +119,16 @@ export class TierHost {
     await this.backing.close();
   }
 
-  async #read(address: TierAddress): Promise<Found | undefined> {
+  async #read(address: TierAddress): Promise<StoredRecord | undefined> {
     try {
-      const found = (await this.#readAt(address)) ?? (await this.#readAt(formerOf(address)));
-      this.operations.count('get', found ? 'hit' : 'miss', found?.bytes);
-      return found;
+      const bytes = await this.backing.read(address);
+      const record = bytes && decodeRecord(address.key, bytes);
+      this.operations.count('get', record ? 'hit' : 'miss', record && bytes.length);
+      return record;
     } catch {
       this.operations.count('get', 'error');
       return undefined;
     }
-  }
-
-  async #readAt(at: TierAddress | undefined): Promise<Found | undefined> {
-    const bytes = at && (await this.backing.read(at));
-    const record = bytes && decodeRecord(at.key, bytes);
-    return record && { record, at, bytes: bytes.length };
   }
 
   async #write(address: TierAddress): Promise<void> {
@@ -167,16 +160,6 @@ export class TierHost {
       this.operations.count(operation, 'error');
     }
   }
-}
-
-interface Found {
-  readonly record: StoredRecord;
-  readonly at: TierAddress;
-  readonly bytes: number;
-}
-
-function formerOf({ formerKey, uri }: TierAddress): TierAddress | undefined {
-  return formerKey === undefined ? undefined : { key: formerKey, uri };
 }
 
 /** What is stale can be validated or stand in for an error: as long as it was fresh, and some minutes at least. */
