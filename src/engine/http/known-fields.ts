@@ -97,7 +97,7 @@ export const NEVER_FORWARDED_NAMES: ReadonlySet<string> = new Set([
 export const RESULT_NAMES: ReadonlySet<string> = new Set(['x-trickster-result', 'cache-status']);
 
 interface KnownName {
-  readonly bytes: Buffer;
+  readonly bytes: DataView;
   readonly id: number;
   readonly next: KnownName | undefined;
 }
@@ -110,7 +110,7 @@ export const RESULT = 25;
 
 function register(name: string, id: number): void {
   const slot = (name.length << 5) | (name.charCodeAt(0) & 31);
-  DISPATCH[slot] = { bytes: Buffer.from(name, 'latin1'), id, next: DISPATCH[slot] };
+  DISPATCH[slot] = { bytes: new DataView(new TextEncoder().encode(name).buffer), id, next: DISPATCH[slot] };
 }
 
 for (const [name, id] of SINGLE) register(name, id);
@@ -118,14 +118,16 @@ for (const name of FORWARDED_NAMES) register(name, FORWARDED);
 for (const name of NEVER_FORWARDED_NAMES) register(name, NEVER_FORWARDED);
 for (const name of RESULT_NAMES) register(name, RESULT);
 
-/** Number of the name at `buffer[start, start + length)`, or 0. */
-export function knownId(buffer: Buffer, start: number, length: number): number {
+/** Number of the token at `view[start, start + length)`, or 0. */
+export function knownId(view: DataView, start: number, length: number): number {
   if (length > 31) return 0;
-  let known = DISPATCH[(length << 5) | ((buffer[start] ?? 0) & 31)];
+  let known = DISPATCH[(length << 5) | (view.getUint8(start) & 31)];
   while (known !== undefined) {
     const { bytes } = known;
     let i = 0;
-    while (i < length && ((buffer[start + i] ?? 0) | 0x20) === bytes[i]) i++;
+    while (i + 4 <= length && (view.getInt32(start + i, true) | 0x20202020) === bytes.getInt32(i, true))
+      i += 4;
+    while (i < length && (view.getUint8(start + i) | 0x20) === bytes.getUint8(i)) i++;
     if (i === length) return known.id;
     known = known.next;
   }

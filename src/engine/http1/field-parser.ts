@@ -1,5 +1,7 @@
 import { TOKEN } from '../http/characters.js';
 import * as known from '../http/known-fields.js';
+import { viewOf } from '../text/view-of.js';
+import { skipPlainName, skipPlainValue } from './skip-plain.js';
 import type { RawFields } from './raw-fields.js';
 
 /** More bytes are needed. */
@@ -57,6 +59,7 @@ export class FieldParser {
    */
   parse(buffer: Buffer, start: number, end: number, fields: RawFields): number {
     this.#reset();
+    const view = viewOf(buffer);
     let at = start;
     for (;;) {
       if (at >= end) return INCOMPLETE;
@@ -68,6 +71,7 @@ export class FieldParser {
         return at + 2;
       }
       const nameStart = at;
+      at = skipPlainName(view, at, end);
       let marks = 0;
       let mark = 0;
       while (at < end && (mark = TOKEN[buffer[at] ?? 0] ?? 0) !== 0) {
@@ -80,6 +84,7 @@ export class FieldParser {
       const nameEnd = at++;
       while (at < end && (buffer[at] === SP || buffer[at] === HTAB)) at++;
       const valueStart = at;
+      at = skipPlainValue(view, at, end);
       // What VALUE says, without a look into it for most bytes.
       let byte = 0;
       while (at < end && ((byte = buffer[at] ?? 0) > 0x1f ? byte !== DEL : byte === HTAB)) at++;
@@ -96,7 +101,7 @@ export class FieldParser {
         this.status = 431;
         return -1;
       }
-      const id = known.knownId(buffer, nameStart, nameEnd - nameStart);
+      const id = known.knownId(view, nameStart, nameEnd - nameStart);
       if (id !== 0) {
         if (!this.#note(id, buffer, fields)) return -1;
       } else if ((marks & 2) !== 0 && this.#section === 'request') {
@@ -214,16 +219,13 @@ export class FieldParser {
   }
 
   #noteOption(buffer: Buffer, start: number, end: number): void {
-    // `keep-alive` is by far the most frequent: no text for it.
-    if (end - start === 10 && ((buffer[start] ?? 0) | 0x20) === 0x6b && buffer[start + 4] === 0x2d) {
-      this.keepAlive = true;
-      return;
+    if (isToken(buffer, start, end, 'keep-alive')) this.keepAlive = true;
+    else if (isToken(buffer, start, end, 'close')) this.close = true;
+    else if (isToken(buffer, start, end, 'upgrade')) this.upgradeOption = true;
+    else {
+      const option = buffer.toString('latin1', start, end).toLowerCase();
+      if (!NOT_BY_NOMINATION.has(option)) (this.#nominated ??= []).push(option);
     }
-    const option = buffer.toString('latin1', start, end).toLowerCase();
-    if (option === 'close') this.close = true;
-    else if (option === 'keep-alive') this.keepAlive = true;
-    else if (option === 'upgrade') this.upgradeOption = true;
-    else if (!NOT_BY_NOMINATION.has(option)) (this.#nominated ??= []).push(option);
   }
 
   #framing(problem: string): false {
@@ -243,6 +245,14 @@ export class FieldParser {
 
 /** Fields without which the message means something else, so `Connection` cannot have them removed. */
 const NOT_BY_NOMINATION: ReadonlySet<string> = new Set(['host', 'content-length', 'transfer-encoding', 'te']);
+
+/** Whether a token is this one of lower-case letters and `-`, in any case. */
+function isToken(buffer: Buffer, start: number, end: number, token: string): boolean {
+  if (end - start !== token.length) return false;
+  for (let i = 0; i < token.length; i++)
+    if (((buffer[start + i] ?? 0) | 0x20) !== token.charCodeAt(i)) return false;
+  return true;
+}
 
 function dropNominated(fields: RawFields, names: readonly string[]): void {
   for (const name of names) fields.remove(name);

@@ -1,6 +1,7 @@
 import { KNOWN_BYTES_SPARE } from '../text/known-bytes.js';
 import { latin1Slice } from '../text/latin1.js';
 import { TextPool } from '../text/text-pool.js';
+import { viewOf } from '../text/view-of.js';
 
 /**
  * Texts of request targets: one that repeats is the same object, so whoever looks it up in a map finds it hashed and compares
@@ -21,10 +22,6 @@ export class TargetTexts {
     }
     return this.#pool.find(buffer, this.#view, start, end)?.text ?? latin1Slice(buffer, start, end);
   }
-}
-
-function viewOf({ buffer, byteOffset, length }: Buffer): DataView {
-  return new DataView(buffer, byteOffset, length);
 }
 
 const EMPTY = Buffer.alloc(0);
