@@ -5,6 +5,7 @@ import type { Contender, ContenderName, Setup } from './contenders/contender.js'
 import { startSeries } from './contenders/prometheus.js';
 import { CONTENDERS } from './contenders/contenders.js';
 import { freePorts } from '../../test/support/free-ports.js';
+import { interleave } from './interleave.js';
 import type { LoadResult } from './load/load-result.js';
 import { BINARIES, BUILD } from './paths.js';
 import { LOAD_CORE, PinnedProcess } from './pinned-process.js';
@@ -36,6 +37,8 @@ export interface Effort {
   readonly rounds: number;
   readonly seconds: number;
   readonly warmSeconds: number;
+  /** Contenders take turns within a round: ratios of CPU time get steadier, and latencies lose their meaning. */
+  readonly isInterleaved?: boolean;
 }
 
 interface Sample extends LoadResult {
@@ -83,19 +86,32 @@ async function startOrigin({ traffic }: Scenario): Promise<{ port: number; proce
 async function alternate(
   lanes: readonly Lane[],
   contenders: ReadonlyMap<ContenderName, Contender>,
-  { rounds, seconds, warmSeconds }: Effort,
+  { rounds, seconds, warmSeconds, isInterleaved }: Effort,
 ): Promise<ReadonlyMap<string, readonly Sample[]>> {
   const samples = new Map<string, Sample[]>(lanes.map(({ name }) => [name, []]));
   for (const lane of lanes) await lane.load(contenderOf(lane, contenders), warmSeconds);
   for (let round = 0; round < rounds; round++) {
+    const together = isInterleaved ? await takeInterleaved(lanes, contenders, seconds) : [];
     for (const lane of round % 2 === 0 ? lanes : [...lanes].reverse()) {
-      const sample = await take(lane, contenderOf(lane, contenders), seconds);
+      const sample =
+        together[lanes.indexOf(lane)] ?? (await take(lane, contenderOf(lane, contenders), seconds));
       samples.get(lane.name)?.push(sample);
       const micros = (sample.cpuMicros / sample.count).toFixed(2);
       console.log(`  ${lane.name}: ${Math.round(sample.perSecond)}/s, ${micros} µs CPU each`);
     }
   }
   return samples;
+}
+
+async function takeInterleaved(
+  lanes: readonly Lane[],
+  contenders: ReadonlyMap<ContenderName, Contender>,
+  seconds: number,
+): Promise<readonly Sample[]> {
+  const loads = lanes.map((lane) => take(lane, contenderOf(lane, contenders), seconds * lanes.length));
+  const pids = [...contenders.values()].map(({ process }) => process.pid);
+  const samples = await interleave(pids, Promise.all(loads));
+  return samples.map((sample) => ({ ...sample, perSecond: sample.perSecond * lanes.length }));
 }
 
 async function take(lane: Lane, contender: Contender, seconds: number): Promise<Sample> {

@@ -1,0 +1,23 @@
+import { family } from './process-meter.js';
+
+/** Long beside the time that it takes to fill the processor's caches, short beside the moods of a shared machine. */
+const TURN_MS = 50;
+
+/** Until the work is done only one of the processes runs at a time. The load of the others waits for its answers. */
+export async function interleave<T>(pids: readonly number[], work: Promise<T>): Promise<T> {
+  const families = pids.map(family);
+  let turn = 0;
+  const next = (): void => {
+    const running = families[turn++ % families.length] ?? [];
+    for (const pid of families.flat()) if (!running.includes(pid)) process.kill(pid, 'SIGSTOP');
+    for (const pid of running) process.kill(pid, 'SIGCONT');
+  };
+  next();
+  const timer = setInterval(next, TURN_MS);
+  try {
+    return await work;
+  } finally {
+    clearInterval(timer);
+    for (const pid of families.flat()) process.kill(pid, 'SIGCONT');
+  }
+}
