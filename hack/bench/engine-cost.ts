@@ -163,6 +163,9 @@ async function serve(share?: CacheShare): Promise<(connection: Connection) => vo
   let accept: ((connection: Connection) => void) | undefined;
   const wire: Wire = {
     name: 'handle',
+    createDatagramSocket: () => {
+      throw new Error('no target has datagrams');
+    },
     listen: (options) => {
       ({ accept } = options);
       return Promise.resolve({ address: options.address, port: PORT, close: () => Promise.resolve() });

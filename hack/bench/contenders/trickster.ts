@@ -33,7 +33,7 @@ export function startBaseline(setup: Setup): Promise<Contender> {
 
 async function start(name: 'trickster' | 'baseline', build: string, setup: Setup): Promise<Contender> {
   const [http = 0, https = 0, management = 0, metrics = 0] = await freePorts(4);
-  const wire = process.env['WIRE'] ?? 'handle';
+  const wire = process.env['WIRE'] ?? 'auto';
   const source = path.join(setup.directory, 'source');
   const configuration = path.join(setup.directory, 'trickster.yaml');
   mkdirSync(source, { recursive: true });

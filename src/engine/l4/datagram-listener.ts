@@ -9,7 +9,6 @@
  */
 import { isUnavailable } from '../exchange/upstream.js';
 import type { Listener, ListenerSettings } from '../../ir/listener.js';
-import { createDatagramSocket } from '../wire/datagrams/create-datagram-socket.js';
 import type { DatagramHandler, DatagramPeer, DatagramSocket } from '../wire/datagrams/datagram-socket.js';
 import { RECEIVED, SENT } from '../wire/forwarder.js';
 import type { WireError } from '../wire/wire.js';
@@ -46,7 +45,7 @@ export class DatagramListener implements DatagramHandler {
   private constructor(listener: string, services: DatagramServices) {
     this.#listener = listener;
     this.#services = services;
-    this.#socket = createDatagramSocket(services.wire, this);
+    this.#socket = services.wire.createDatagramSocket(this);
     this.#bytes = services.counts.bytes(listener);
   }
 

@@ -1,5 +1,4 @@
 import { Timer, type TimerWheel } from '../time/timer-wheel.js';
-import { createDatagramSocket } from '../wire/datagrams/create-datagram-socket.js';
 import type { DatagramHandler, DatagramSocket } from '../wire/datagrams/datagram-socket.js';
 import { isExhaustion } from '../wire/wire-faults.js';
 import type { Wire, WireError } from '../wire/wire.js';
@@ -40,7 +39,7 @@ export class DatagramSession extends Timer implements EndpointUser, DatagramHand
     this.#init = init;
     this.upstream = init.upstream;
     this.destination = init.destination;
-    this.#socket = createDatagramSocket(init.wire, this);
+    this.#socket = init.wire.createDatagramSocket(this);
     init.endpoint.add(this);
     const fault = this.#socket.connect(init.endpoint.endpoint);
     if (fault) this.onFault(fault);

@@ -69,6 +69,8 @@ export interface TcpHandle extends StreamHandle {
   onconnection: (this: TcpHandle, status: number, client: TcpHandle | undefined) => void;
   bind(address: string, port: number, flags: number): number;
   bind6(address: string, port: number, flags: number): number;
+  /** Takes over a descriptor. */
+  open(fd: number): number;
   listen(backlog: number): number;
   connect(request: ConnectRequest, address: string, port: number): number;
   connect6(request: ConnectRequest, address: string, port: number): number;
@@ -188,7 +190,7 @@ export function findBindings(get: unknown): HandleBindings {
 const STREAM_METHODS = ['readStart', 'readStop', 'useUserBuffer', 'writeBuffer', 'writev', 'shutdown'];
 const TCP_METHODS = [
   ...['bind', 'bind6', 'listen', 'connect', 'connect6', 'getsockname', 'getpeername', 'setNoDelay'],
-  ...['setKeepAlive', 'reset', 'close'],
+  ...['setKeepAlive', 'open', 'reset', 'close'],
 ];
 const TLS_METHODS = [
   ...[

@@ -1,5 +1,6 @@
 import { isIPv6 } from 'node:net';
 import type { HandleBindings, SocketName, TcpHandle } from './handle-bindings.js';
+import { isUnspecified } from './unspecified-address.js';
 import { ListenError, toSystemError } from './wire-faults.js';
 import { PROBE_AFTER_MS, type Acceptor, type ListenOptions } from './wire.js';
 
@@ -53,7 +54,7 @@ export class HandleListener implements Acceptor {
       const { code, message } = toSystemError(status);
       throw new ListenError(code, `listen ${options.address} port ${options.port}: ${message}`);
     }
-    const local = UNSPECIFIED.has(name.address) ? undefined : name;
+    const local = isUnspecified(name.address) ? undefined : name;
     for (const handle of handles) {
       handle.onconnection = (accepted, client) => {
         onAccept(local, accepted, client);
@@ -67,9 +68,6 @@ export class HandleListener implements Acceptor {
     return this.#closing;
   }
 }
-
-/** Each connection of a socket that is bound to one of these has its own local address. */
-const UNSPECIFIED: ReadonlySet<string | undefined> = new Set(['0.0.0.0', '::', '::ffff:0.0.0.0']);
 
 /**
  * 0 when nobody listens there, with what was bound in `name`. Asked of a socket of its own, because those that share

@@ -1,5 +1,6 @@
-import { lookup } from 'node:dns';
-import { isIP } from 'node:net';
+import { acceptWith, openResolved } from './begin-connection.js';
+import type { DatagramHandler, DatagramSocket } from './datagrams/datagram-socket.js';
+import { HandleDatagramSocket } from './datagrams/handle-datagram-socket.js';
 import { loadUdpBindings } from './datagrams/datagram-bindings.js';
 import { loadBindings, type SocketName, type TcpHandle } from './handle-bindings.js';
 import { newWriteRequest } from './handle-callbacks.js';
@@ -8,7 +9,7 @@ import { HandleListener } from './handle-listener.js';
 import { debugBuffers } from './buffer-pool.js';
 import { ClientSessions } from './tls/client-sessions.js';
 import { WriteBatch } from './write-batch.js';
-import { toSystemError, toWireError } from './wire-faults.js';
+import { toSystemError } from './wire-faults.js';
 import type {
   Acceptor,
   Connection,
@@ -22,6 +23,7 @@ import type {
 /** The wire on libuv's handles: no stream objects, no allocation for a read or a write that the kernel takes at once. */
 export class HandleWire implements Wire {
   readonly name = 'handle';
+  readonly batch = new WriteBatch({ debug: debugBuffers(process.env) });
   readonly #context: HandleContext;
 
   /** Throws when this Node has no such handles. */
@@ -33,7 +35,7 @@ export class HandleWire implements Wire {
       bindings,
       report,
       sessions: new ClientSessions(),
-      batch: new WriteBatch({ debug: debugBuffers(process.env) }),
+      batch: this.batch,
       freeWrite: newWriteRequest(bindings),
     };
   }
@@ -46,15 +48,17 @@ export class HandleWire implements Wire {
 
   connect(options: ConnectOptions, handler: ConnectionHandler): Connection {
     const connection = HandleConnection.connecting(this.#context, options, handler);
-    if (isIP(options.address) !== 0) {
-      connection.open(options.address, options.port);
-    } else {
-      lookup(options.address, (error, address) => {
-        if (error === null) connection.open(address, options.port);
-        else connection.fail(toWireError(error));
-      });
-    }
+    openResolved(connection, options);
     return connection;
+  }
+
+  createDatagramSocket(handler: DatagramHandler): DatagramSocket {
+    return new HandleDatagramSocket(loadUdpBindings(), handler);
+  }
+
+  /** Takes over a socket that was accepted elsewhere, by somebody who knows its addresses. */
+  adopt(fd: number, handler: ConnectionHandler): Connection {
+    return HandleConnection.adopted(this.#context, fd, handler);
   }
 
   #accept(
@@ -68,12 +72,6 @@ export class HandleWire implements Wire {
       this.#context.report({ code, error: new Error(`accept: ${message}`) });
       return;
     }
-    const connection = HandleConnection.accepted(this.#context, client, local);
-    try {
-      options.accept(connection);
-    } catch (error) {
-      this.#context.report({ code: 'ERR_HANDLER_FAULT', error });
-      connection.destroy();
-    }
+    acceptWith(options, HandleConnection.accepted(this.#context, client, local), this.#context.report);
   }
 }

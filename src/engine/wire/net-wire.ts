@@ -1,4 +1,7 @@
 import { createServer, connect, type Server } from 'node:net';
+import type { DatagramHandler, DatagramSocket } from './datagrams/datagram-socket.js';
+import { NetDatagramSocket } from './datagrams/net-datagram-socket.js';
+import { acceptWith } from './begin-connection.js';
 import { ClientSessions } from './tls/client-sessions.js';
 import { NetConnection } from './net-connection.js';
 import { codeOf, ListenError } from './wire-faults.js';
@@ -26,16 +29,10 @@ export class NetWire implements Wire {
   }
 
   listen(options: ListenOptions): Promise<Acceptor> {
-    const { address, port, backlog, reusePort, accept } = options;
+    const { address, port, backlog, reusePort } = options;
     const server = createServer({ allowHalfOpen: true, pauseOnConnect: true, ...SOCKET });
     server.on('connection', (socket) => {
-      const connection = NetConnection.accepted(socket, this.#report);
-      try {
-        accept(connection);
-      } catch (error) {
-        this.#report({ code: 'ERR_HANDLER_FAULT', error });
-        connection.destroy();
-      }
+      acceptWith(options, NetConnection.accepted(socket, this.#report), this.#report);
     });
     return new Promise((resolve, reject) => {
       const refuse = (error: Error): void => {
@@ -59,6 +56,10 @@ export class NetWire implements Wire {
       options,
       { handler, report: this.#report, sessions: this.#sessions },
     );
+  }
+
+  createDatagramSocket(handler: DatagramHandler): DatagramSocket {
+    return new NetDatagramSocket(handler);
   }
 }
 

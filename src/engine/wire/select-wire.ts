@@ -1,39 +1,63 @@
 import type { Logger } from '../../telemetry/logger.js';
 import { messageOf, OperatorError } from '../../util/errors.js';
+import type { DescriptorSet } from './epoll/descriptor-set.js';
+import { EpollWire } from './epoll/epoll-wire.js';
+import { hasEpoll } from './epoll/system-calls.js';
 import { HandleWire } from './handle-wire.js';
 import { NetWire } from './net-wire.js';
 import { testWire } from './self-test.js';
 import type { FaultReport, Wire } from './wire.js';
 
-export type WirePreference = 'auto' | 'handle' | 'net';
+export type WirePreference = 'auto' | Wire['name'];
+
+/** Each throws where its wire cannot be had. */
+export type WireFactories = Readonly<Record<Wire['name'], (report: FaultReport) => Wire>>;
+
+export function wireFactories(descriptors?: DescriptorSet): WireFactories {
+  return {
+    epoll: (report) => new EpollWire(report, descriptors),
+    handle: (report) => new HandleWire(report),
+    net: (report) => new NetWire(report),
+  };
+}
 
 /** Long for a megabyte over loopback, short for a start. */
 const SELF_TEST_MS = 2_000;
 
 /**
- * The wire to serve with: `handle` when it passes its self-test on this Node, else `net`, with a line in the log that
- * says why. `handle` asked for by name and not usable rejects with `ERR_WIRE_UNAVAILABLE`.
+ * The wire to serve with: the fastest that passes its self-test here, with a line in the log for each that does not. One
+ * that is asked for by name and not usable rejects with `ERR_WIRE_UNAVAILABLE`.
  */
 export async function selectWire(
   preference: WirePreference,
   logger: Logger,
-  createHandle: (report: FaultReport) => Wire = (report) => new HandleWire(report),
+  factories = wireFactories(),
 ): Promise<Wire> {
   const report = logFaults(logger);
-  if (preference === 'net') return new NetWire(report);
-
-  const handle = await tested(() => createHandle(report));
-  if (typeof handle !== 'string') return handle;
-  if (preference === 'handle') {
-    throw new OperatorError('ERR_WIRE_UNAVAILABLE', `the handle wire does not work on this Node: ${handle}`);
+  const fastest = hasEpoll() ? 'epoll' : 'handle';
+  for (
+    let name: Wire['name'] = preference === 'auto' ? fastest : preference;
+    name !== 'net';
+    name = FALLBACKS[name]
+  ) {
+    const create = factories[name];
+    const wire = await tested(() => create(report));
+    if (typeof wire !== 'string') return wire;
+    if (preference === name)
+      throw new OperatorError('ERR_WIRE_UNAVAILABLE', `the ${name} wire does not work here: ${wire}`);
+    logger.warn(
+      { node: process.version, reason: wire },
+      `${name} wire unusable, serving with the ${FALLBACKS[name]} wire`,
+    );
   }
-  logger.warn({ node: process.version, reason: handle }, 'handle wire unusable, serving with the net wire');
-  return new NetWire(report);
+  return factories.net(report);
 }
+
+const FALLBACKS = { epoll: 'handle', handle: 'net' } as const;
 
 const UNKNOWN = 0;
 const TESTING = 1;
-const WIRES: readonly Wire['name'][] = ['handle', 'net'];
+const WIRES: readonly Wire['name'][] = ['handle', 'net', 'epoll'];
 const FIRST_WIRE = 2;
 
 /**
@@ -44,13 +68,14 @@ export async function shareWire(
   choice: Int32Array,
   preference: WirePreference,
   logger: Logger,
+  factories = wireFactories(),
 ): Promise<Wire> {
   for (;;) {
     const seen = Atomics.compareExchange(choice, 0, UNKNOWN, TESTING);
     const name = WIRES[seen - FIRST_WIRE];
-    if (name !== undefined) return createWire(name, logger);
+    if (name !== undefined) return factories[name](logFaults(logger));
     if (seen === UNKNOWN) {
-      const wire = await selectWire(preference, logger);
+      const wire = await selectWire(preference, logger, factories);
       Atomics.store(choice, 0, FIRST_WIRE + WIRES.indexOf(wire.name));
       Atomics.notify(choice, 0);
       return wire;
@@ -61,11 +86,6 @@ export async function shareWire(
     clearInterval(awake);
     if (woken === 'timed-out') Atomics.compareExchange(choice, 0, TESTING, UNKNOWN);
   }
-}
-
-/** A wire that another thread has selected: no test. */
-function createWire(name: Wire['name'], logger: Logger): Wire {
-  return name === 'handle' ? new HandleWire(logFaults(logger)) : new NetWire(logFaults(logger));
 }
 
 /** The wire, or why it cannot be used. */

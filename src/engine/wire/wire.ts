@@ -2,16 +2,17 @@
  * The transport under every protocol: accept, connect, read into a given buffer, try-write, pause, half-close, TLS.
  *
  * In: sockets. Out: bytes to {@link ConnectionHandler}s. It must not know a protocol above TLS.
- * Two implementations pass one contract suite: `net` (documented Node API only) and `handle` (libuv handles).
+ * Three implementations pass one contract suite: `net` (documented Node API only), `handle` (libuv handles) and `epoll`
+ * (system calls of Linux).
  *
- * Ownership of buffers, for both:
+ * Ownership of buffers, for all:
  * - The buffer given to {@link Connection.readInto} stays the handler's. The wire writes into it between
  *   {@link Connection.resume} and {@link Connection.pause}. Bytes are valid only during `onRead`, unless the
  *   handler owns the buffer alone; a buffer that several connections share must be consumed within `onRead`.
  * - Buffers given to {@link Connection.write} may be reused at once when the answer is `WRITTEN`. When it is
  *   `PENDING` they belong to the wire until `onDrain`.
  *
- * Order of calls, for both:
+ * Order of calls, for all:
  * - No callback runs within a call of a {@link Connection}'s method; `onClose` follows later, exactly once, last.
  * - After `destroy` or `reset` only `onClose` follows.
  * - When both sides have sent FIN (`onEnd` was called and `end` has been carried out) the connection closes itself.
@@ -19,6 +20,10 @@
  * - A handler that throws is reported and its connection destroyed (`ERR_HANDLER_FAULT`): no input ends the process.
  */
 import type { SecureContext } from 'node:tls';
+import type { DatagramHandler, DatagramSocket } from './datagrams/datagram-socket.js';
+import type { WireError } from './wire-error.js';
+
+export type { WireError };
 
 /** Every byte was taken: it leaves by the end of this turn of the event loop. */
 export const WRITTEN = 0;
@@ -35,7 +40,7 @@ export type WriteOutcome = typeof WRITTEN | typeof PENDING | typeof FAILED;
 export const PROBE_AFTER_MS = 60_000;
 
 export interface Wire {
-  readonly name: 'net' | 'handle';
+  readonly name: 'net' | 'handle' | 'epoll';
   /** Binds and listens. Rejects with the system's code (`EADDRINUSE`, `EACCES`, `EADDRNOTAVAIL`). */
   listen(options: ListenOptions): Promise<Acceptor>;
   /**
@@ -43,6 +48,7 @@ export interface Wire {
    * What is written before `onConnect` waits for it, and is `PENDING`.
    */
   connect(options: ConnectOptions, handler: ConnectionHandler): Connection;
+  createDatagramSocket(handler: DatagramHandler): DatagramSocket;
 }
 
 export interface ListenOptions {
@@ -176,10 +182,4 @@ export interface ConnectionHandler {
   onDrain(): void;
   /** Called exactly once, last; with the system's or TLS code when it was not an orderly end. */
   onClose(error: WireError | undefined): void;
-}
-
-export interface WireError {
-  /** `ECONNRESET`, `ECONNREFUSED`, `ETIMEDOUT`, `ERR_TLS_…`, … */
-  readonly code: string;
-  readonly message: string;
 }

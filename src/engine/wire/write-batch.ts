@@ -28,13 +28,16 @@ export class WriteBatch implements TurnEndTask {
   readonly #debug: boolean;
   #arena = Buffer.allocUnsafeSlow(ARENA_BYTES);
   #used = 0;
+  #isCorked = false;
   #isDue = false;
   /** Writes of this turn. */
   #count = 0;
   /** Writes that are still to be made at once. */
   #singles = 0;
-  readonly #writers: BatchedWriter[] = [];
-  readonly #writes: Buffer[] = [];
+  /** Only the first `#waiting` count: an array that is emptied loses its memory. */
+  readonly #writers: (BatchedWriter | undefined)[] = [];
+  readonly #writes: (Buffer | undefined)[] = [];
+  #waiting = 0;
 
   /** `debug` fills bytes that were written with 0xDB. */
   constructor({ debug }: { readonly debug: boolean }) {
@@ -60,7 +63,18 @@ export class WriteBatch implements TurnEndTask {
     return true;
   }
 
+  /** For who knows when its work is over: writes wait for `uncork`, which costs no callback and so is always worthwhile. */
+  cork(): void {
+    this.#isCorked = true;
+  }
+
+  uncork(): void {
+    this.#isCorked = false;
+    this.flush();
+  }
+
   #isWorthwhile(length: number): boolean {
+    if (this.#isCorked) return length > 0;
     if (this.#singles > 0) {
       this.#singles--;
       return false;
@@ -69,8 +83,9 @@ export class WriteBatch implements TurnEndTask {
   }
 
   #push(writer: BatchedWriter, bytes: Buffer): void {
-    this.#writers.push(writer);
-    this.#writes.push(bytes);
+    this.#writers[this.#waiting] = writer;
+    this.#writes[this.#waiting++] = bytes;
+    if (this.#isCorked) return;
     if (!this.#isDue) atTurnEnd(this);
     this.#isDue = true;
     this.#count++;
@@ -85,14 +100,15 @@ export class WriteBatch implements TurnEndTask {
 
   /** Everything that waits is written now. */
   flush(): void {
+    if (this.#waiting === 0) return;
     let isFree = true;
-    let i = 0;
-    for (const writer of this.#writers) {
-      const bytes = this.#writes[i++];
-      if (bytes !== undefined && !writer.writeBatched(bytes)) isFree = false;
+    for (let i = 0; i < this.#waiting; i++) {
+      const writer = this.#writers[i];
+      const bytes = this.#writes[i];
+      this.#writers[i] = this.#writes[i] = undefined;
+      if (bytes !== undefined && writer?.writeBatched(bytes) === false) isFree = false;
     }
-    this.#writers.length = 0;
-    this.#writes.length = 0;
+    this.#waiting = 0;
     if (!isFree) this.#arena = Buffer.allocUnsafeSlow(ARENA_BYTES);
     else if (this.#debug) this.#arena.fill(FILL, 0, this.#used);
     this.#used = 0;

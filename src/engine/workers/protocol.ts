@@ -58,3 +58,8 @@ export interface WorkerStart {
   /** See `SessionTable`. */
   readonly sessions: SharedArrayBuffer;
 }
+
+export interface WorkerData extends WorkerStart {
+  /** The memory of its `DescriptorSet`. */
+  readonly descriptors: SharedArrayBuffer;
+}

@@ -3,6 +3,7 @@ import { Worker } from 'node:worker_threads';
 import { messageOf, OperatorError } from '../../util/errors.js';
 import type { TierConnection } from '../cache/tiers/tier-protocol.js';
 import { ThreadChannel } from '../threads/thread-channel.js';
+import { DescriptorSet } from '../wire/epoll/descriptor-set.js';
 import { inlineMore } from './inlining.js';
 import type { LiveOptions } from '../data-plane/data-plane-options.js';
 import {
@@ -15,6 +16,7 @@ import {
   PREPARE,
   type PreparedRevision,
   START,
+  type WorkerData,
   type WorkerStart,
 } from './protocol.js';
 
@@ -35,8 +37,9 @@ export class WorkerHandle {
 
   constructor(start: WorkerStart, onLost: (error: OperatorError) => void) {
     inlineMore();
+    const descriptors = new DescriptorSet();
     this.#worker = new Worker(ENTRY, {
-      workerData: start,
+      workerData: { ...start, descriptors: descriptors.memory } satisfies WorkerData,
       resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION_MB },
     });
     this.channel = new ThreadChannel(this.#worker);
@@ -47,6 +50,7 @@ export class WorkerHandle {
       fault = error;
     });
     this.#worker.on('exit', (code) => {
+      descriptors.closeAll();
       const lost = new OperatorError('ERR_WORKER_LOST', `worker thread ended with code ${String(code)}`, {
         cause: fault,
       });

@@ -9,7 +9,8 @@ import { DataPlane } from '../data-plane/data-plane.js';
 import { EndpointBoard, joinRows } from '../upstream/endpoint-board.js';
 import { BusNode } from '../threads/message-bus.js';
 import { ThreadChannel } from '../threads/thread-channel.js';
-import { shareWire } from '../wire/select-wire.js';
+import { DescriptorSet } from '../wire/epoll/descriptor-set.js';
+import { shareWire, wireFactories } from '../wire/select-wire.js';
 import { joinMemories } from './shared-memories.js';
 import {
   ADJUST,
@@ -22,17 +23,18 @@ import {
   PURGE,
   START,
   SURVEY,
-  type WorkerStart,
+  type WorkerData,
 } from './protocol.js';
 
 if (!parentPort) throw new Error('this file is the entry of a worker thread');
 
 // What the pool hands over; nobody else starts this file.
-const { counters, peers, options, share, wireChoice, endpoints, sessions } = workerData as WorkerStart;
+const { counters, peers, options, share, wireChoice, endpoints, sessions, descriptors } =
+  workerData as WorkerData;
 const log = createLog(options.logLevel);
 const logger = log.logger.child({ component: 'engine' });
 
-const wire = await shareWire(wireChoice, options.wire, logger);
+const wire = await shareWire(wireChoice, options.wire, logger, wireFactories(new DescriptorSet(descriptors)));
 const bus = new BusNode();
 const dataPlane = new DataPlane({
   wire,

@@ -11,6 +11,7 @@ import { freePorts } from '../../support/free-ports.js';
 import { Dice } from '../../support/seeded-random.js';
 import { PatternOrigin } from '../../support/stress/pattern-origin.js';
 import { runStressClients } from '../../support/stress/stress-clients.js';
+import { WIRE_NAMES } from '../../support/wires.js';
 
 /** The short form; `STRESS_REQUESTS` and `STRESS_SEED` make it long and different. */
 const requests = Number(process.env['STRESS_REQUESTS'] ?? '400');
@@ -30,7 +31,7 @@ describe('engine under stress', function () {
     origin?.close();
   });
 
-  for (const wire of ['handle', 'net'] as const) {
+  for (const wire of WIRE_NAMES) {
     for (const violence of [0, 10]) {
       it(`answers every client with its own bytes (${wire}, ${violence} % abandoned and cut)`, async () => {
         // Workers have the environment of the moment in which they start: released buffers are filled there.

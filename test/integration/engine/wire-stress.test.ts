@@ -1,17 +1,13 @@
 import { expect } from 'chai';
-import { HandleWire } from '../../../src/engine/wire/handle-wire.js';
-import { NetWire } from '../../../src/engine/wire/net-wire.js';
-import type { FaultReport, Wire } from '../../../src/engine/wire/wire.js';
+import { wireFactories } from '../../../src/engine/wire/select-wire.js';
+import { WIRE_NAMES } from '../../support/wires.js';
 import { stressWire } from '../../support/wire-stress.js';
 
 /** The short form; `STRESS_CONNECTIONS` and `STRESS_SEED` make it long and different. */
 const connections = Number(process.env['STRESS_CONNECTIONS'] ?? '60');
 const seed = Number(process.env['STRESS_SEED'] ?? '1');
 
-const wires: readonly { name: string; create: (report: FaultReport) => Wire }[] = [
-  { name: 'handle', create: (report) => new HandleWire(report) },
-  { name: 'net', create: (report) => new NetWire(report) },
-];
+const wires = WIRE_NAMES.map((name) => ({ name, create: wireFactories()[name] }));
 
 describe('wire under stress', function () {
   this.timeout(15_000 + connections * 100);

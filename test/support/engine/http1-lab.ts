@@ -33,20 +33,17 @@ import {
 import { Http1UpstreamWorker } from '../../../src/engine/http1/http1-upstream-worker.js';
 import { UpstreamRegistry } from '../../../src/engine/upstream/upstream-registry.js';
 import { WeightedBackends } from '../../../src/engine/upstream/weighted-backends.js';
-import { HandleWire } from '../../../src/engine/wire/handle-wire.js';
-import { NetWire } from '../../../src/engine/wire/net-wire.js';
+import { wireFactories } from '../../../src/engine/wire/select-wire.js';
 import { SecureContexts } from '../../../src/engine/wire/tls/secure-contexts.js';
 import type { Acceptor, Wire } from '../../../src/engine/wire/wire.js';
+import { WIRE_NAMES } from '../wires.js';
 import { RawClient } from './raw-client.js';
 
-/** Both transports; the engine must not notice which it has. */
+/** All transports; the engine must not notice which it has. */
 export const WIRES: readonly {
   readonly name: string;
   readonly make: (report: (fault: unknown) => void) => Wire;
-}[] = [
-  { name: 'net', make: (report) => new NetWire(report) },
-  { name: 'handle', make: (report) => new HandleWire(report) },
-];
+}[] = WIRE_NAMES.map((name) => ({ name, make: wireFactories()[name] }));
 
 /** What of a record outlives it. */
 export interface KeptRecord {

@@ -5,11 +5,11 @@ import { integerWithin, oneOf } from '../readers.js';
 export interface EngineOptions {
   /** 0: as cores and memory allow. */
   readonly workers: number;
-  readonly wire: 'auto' | 'handle' | 'net';
+  readonly wire: 'auto' | 'epoll' | 'handle' | 'net';
 }
 
 export const MOST_WORKERS = 256;
-export const readWire = oneOf(['auto', 'handle', 'net']);
+export const readWire = oneOf(['auto', 'epoll', 'handle', 'net']);
 
 export const engineSection = section(
   {
@@ -20,7 +20,8 @@ export const engineSection = section(
     }),
     wire: value(readWire, {
       default: 'auto',
-      meaning: 'transport: `handle` (fast), `net` (documented Node API), `auto` tests and chooses',
+      meaning:
+        'transport: `epoll` (system calls of Linux, by a native library), `handle` (libuv), `net` (documented Node API); `auto` takes the first that passes its self-test',
     }),
   },
   (given): EngineOptions => given,

@@ -1,4 +1,4 @@
-import type { WireError } from '../wire.js';
+import type { WireError } from '../wire-error.js';
 
 /** One end of datagrams. */
 export interface DatagramPeer {
@@ -7,7 +7,7 @@ export interface DatagramPeer {
 }
 
 export interface DatagramHandler {
-  /** The handler owns the bytes. */
+  /** The bytes are valid during the call, and may be given to any socket of the same wire to be sent. */
   onDatagram(datagram: Buffer, from: DatagramPeer): void;
   /** The system reports a fault, such as that nobody listens at the other end. */
   onFault(fault: WireError): void;

@@ -32,6 +32,7 @@ function setUp(fields = '') {
   const worker = new Http1UpstreamWorker({
     wire: {
       name: 'net',
+      createDatagramSocket: () => expect.fail('no datagrams are expected'),
       listen: () => Promise.reject(new Error('unused')),
       connect: (_options, handler) => {
         const wire = new FakeConnection();

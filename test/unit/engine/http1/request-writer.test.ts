@@ -11,7 +11,12 @@ import { FakeConnection, roomy } from '../../../support/engine/fake-connection.j
 
 function setUp() {
   const worker = new Http1UpstreamWorker({
-    wire: { name: 'net', listen: () => Promise.reject(new Error('unused')), connect: () => wire },
+    wire: {
+      name: 'net',
+      createDatagramSocket: () => expect.fail('no datagrams are expected'),
+      listen: () => Promise.reject(new Error('unused')),
+      connect: () => wire,
+    },
     wheel: new TimerWheel(),
     counters: [] as never, // counts of these connections are not asked for
     buffers: new BufferPool({ debug: true }),

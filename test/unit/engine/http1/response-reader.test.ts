@@ -22,7 +22,12 @@ function setUp({ method = 'GET', upgrade = '' } = {}) {
   const wire = new FakeConnection();
   const buffers = new BufferPool({ debug: true });
   const worker = new Http1UpstreamWorker({
-    wire: { name: 'net', listen: () => Promise.reject(new Error('unused')), connect: () => wire },
+    wire: {
+      name: 'net',
+      createDatagramSocket: () => expect.fail('no datagrams are expected'),
+      listen: () => Promise.reject(new Error('unused')),
+      connect: () => wire,
+    },
     wheel: new TimerWheel(),
     counters: new Float64Array(16),
     buffers,

@@ -58,7 +58,12 @@ interface RequestOptions {
 function setUp(request: RequestOptions = {}, connect = true) {
   const wire = new FakeConnection();
   const worker = new Http1UpstreamWorker({
-    wire: { name: 'net', listen: () => Promise.reject(new Error('unused')), connect: () => wire },
+    wire: {
+      name: 'net',
+      createDatagramSocket: () => expect.fail('no datagrams are expected'),
+      listen: () => Promise.reject(new Error('unused')),
+      connect: () => wire,
+    },
     wheel: new TimerWheel(),
     counters: new Float64Array(16),
     buffers: new BufferPool({ debug: true }),

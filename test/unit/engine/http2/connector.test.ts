@@ -28,6 +28,7 @@ describe('Http2Connector', () => {
     const connector = new Http2Connector({
       wire: {
         name: 'net',
+        createDatagramSocket: () => expect.fail('no datagrams are expected'),
         listen: () => Promise.reject(new Error('unused')),
         connect: () => wire,
       },

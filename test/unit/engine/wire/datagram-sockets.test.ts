@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { createDatagramSocket } from '../../../../src/engine/wire/datagrams/create-datagram-socket.js';
+import { wireFactories } from '../../../../src/engine/wire/select-wire.js';
 import type {
   DatagramHandler,
   DatagramPeer,
@@ -9,13 +9,14 @@ import type {
 import type { WireError } from '../../../../src/engine/wire/wire.js';
 import { freePort } from '../../../support/free-port.js';
 import { until } from '../../../support/until.js';
+import { WIRE_NAMES } from '../../../support/wires.js';
 
 class Hearer implements DatagramHandler {
   readonly datagrams: { readonly bytes: Buffer; readonly from: DatagramPeer }[] = [];
   readonly faults: WireError[] = [];
 
   onDatagram(bytes: Buffer, { address, port }: DatagramPeer): void {
-    this.datagrams.push({ bytes, from: { address, port } });
+    this.datagrams.push({ bytes: Buffer.from(bytes), from: { address, port } });
   }
 
   onFault(error: WireError): void {
@@ -23,7 +24,7 @@ class Hearer implements DatagramHandler {
   }
 }
 
-for (const name of ['handle', 'net'] as const) {
+for (const name of WIRE_NAMES) {
   describe(`UDP sockets of the ${name} wire`, () => {
     const open: DatagramSocket[] = [];
     let server: Hearer;
@@ -39,7 +40,9 @@ for (const name of ['handle', 'net'] as const) {
     });
 
     function socketOf(hearer: Hearer): DatagramSocket {
-      const socket = createDatagramSocket({ name }, hearer);
+      const socket = wireFactories()
+        [name](({ code }) => hearer.faults.push({ code, message: 'reported' }))
+        .createDatagramSocket(hearer);
       open.push(socket);
       return socket;
     }

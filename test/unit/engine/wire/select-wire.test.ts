@@ -1,22 +1,18 @@
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import { expect } from 'chai';
-import { HandleWire } from '../../../../src/engine/wire/handle-wire.js';
 import { NetWire } from '../../../../src/engine/wire/net-wire.js';
 import { findBindings } from '../../../../src/engine/wire/handle-bindings.js';
-import { selectWire, shareWire } from '../../../../src/engine/wire/select-wire.js';
+import { selectWire, shareWire, wireFactories } from '../../../../src/engine/wire/select-wire.js';
 import { testWire } from '../../../../src/engine/wire/self-test.js';
-import type {
-  Connection,
-  ConnectionHandler,
-  ConnectOptions,
-  ListenOptions,
-  Wire,
-} from '../../../../src/engine/wire/wire.js';
+import type { Connection, ConnectionHandler, ListenOptions, Wire } from '../../../../src/engine/wire/wire.js';
 import { messageOf, OperatorError } from '../../../../src/util/errors.js';
 import type { Logger } from '../../../../src/telemetry/logger.js';
 import { pino } from 'pino';
 import { until } from '../../../support/until.js';
+import { WIRE_NAMES } from '../../../support/wires.js';
+
+const [FASTEST] = WIRE_NAMES;
 
 interface Line {
   readonly msg: string;
@@ -31,17 +27,16 @@ function recorder(): { readonly logger: Logger; readonly lines: Line[] } {
 }
 
 /** A wire that spoils something for the other side. */
-class Broken implements Wire {
-  readonly name = 'handle';
-  readonly #inner = new NetWire(() => undefined);
+class Broken extends NetWire {
   readonly #spoil: (connection: Connection) => Partial<ConnectionHandler>;
 
   constructor(spoil: (connection: Connection) => Partial<ConnectionHandler>) {
+    super(() => undefined);
     this.#spoil = spoil;
   }
 
-  listen(options: ListenOptions): ReturnType<Wire['listen']> {
-    return this.#inner.listen({
+  override listen(options: ListenOptions): ReturnType<Wire['listen']> {
+    return super.listen({
       ...options,
       accept: (connection) => {
         options.accept(connection);
@@ -49,16 +44,12 @@ class Broken implements Wire {
       },
     });
   }
-
-  connect(options: ConnectOptions, handler: ConnectionHandler): Connection {
-    return this.#inner.connect(options, handler);
-  }
 }
 
 describe('selectWire', () => {
-  it('chooses handle when it passes its self-test, and says nothing', async () => {
+  it('chooses the fastest when it passes its self-test, and says nothing', async () => {
     const { logger, lines } = recorder();
-    expect((await selectWire('auto', logger)).name).to.equal('handle');
+    expect((await selectWire('auto', logger)).name).to.equal(FASTEST);
     expect((await selectWire('handle', logger)).name).to.equal('handle');
     expect(lines).to.deep.equal([]);
   });
@@ -72,9 +63,9 @@ describe('selectWire', () => {
     const { logger } = recorder();
     const choice = new Int32Array(new SharedArrayBuffer(4));
     const wires = await Promise.all([1, 2, 3].map(() => shareWire(choice, 'auto', logger)));
-    expect(wires.map(({ name }) => name)).to.deep.equal(['handle', 'handle', 'handle']);
+    expect(wires.map(({ name }) => name)).to.deep.equal([FASTEST, FASTEST, FASTEST]);
     // Whoever comes later takes the choice and not the test: the preference is not even looked at.
-    expect(await shareWire(choice, 'net', logger)).to.be.instanceOf(HandleWire);
+    expect(await shareWire(choice, 'net', logger)).to.have.property('name', FASTEST);
   });
 
   it('keeps a thread alive that waits for the choice of another', async () => {
@@ -136,9 +127,10 @@ describe('selectWire', () => {
 
   it('serves with net when handle fails, and says why in one line', async () => {
     const { logger, lines } = recorder();
-    const wire = await selectWire('auto', logger, () => new Broken(() => ({ onRead: () => undefined })));
+    const deaf = (): Wire => new Broken(() => ({ onRead: () => undefined }));
+    const wire = await selectWire('auto', logger, { ...wireFactories(), epoll: deaf, handle: deaf });
     expect(wire.name).to.equal('net');
-    expect(lines.map(({ msg, level, reason }) => ({ msg, level, reason }))).to.deep.equal([
+    expect(lines.slice(-1).map(({ msg, level, reason }) => ({ msg, level, reason }))).to.deep.equal([
       {
         msg: 'handle wire unusable, serving with the net wire',
         level: 40,
@@ -147,11 +139,25 @@ describe('selectWire', () => {
     ]);
   });
 
+  it('serves with handle when the native library of epoll is missing', async () => {
+    const { logger, lines } = recorder();
+    const epoll = (): Wire => {
+      throw new Error('Cannot find module');
+    };
+    expect((await selectWire('auto', logger, { ...wireFactories(), epoll })).name).to.equal('handle');
+    expect(lines.map(({ reason }) => reason)).to.deep.equal(
+      FASTEST === 'epoll' ? ['Cannot find module'] : [],
+    );
+  });
+
   it('refuses when handle was asked for by name and cannot be made', async () => {
     const { logger } = recorder();
-    const error = await selectWire('handle', logger, () => {
-      findBindings(undefined);
-      return new NetWire(() => undefined);
+    const error = await selectWire('handle', logger, {
+      ...wireFactories(),
+      handle: () => {
+        findBindings(undefined);
+        return new NetWire(() => undefined);
+      },
     }).catch((caught: unknown) => caught);
     expect(error).to.be.instanceOf(OperatorError).with.property('code', 'ERR_WIRE_UNAVAILABLE');
     expect(messageOf(error)).to.contain('process.binding is gone');

@@ -1,0 +1,37 @@
+import { closeSync } from 'node:fs';
+
+/** A bit for each of 16 million descriptors; pages without one take no memory. */
+const BYTES = 2 * 1024 * 1024;
+
+/**
+ * The sockets that a thread has opened without Node, in memory that outlives it. Node closes only what it knows when a thread
+ * ends; a socket that went on listening would get its share of connections and never answer.
+ */
+export class DescriptorSet {
+  readonly #words: Int32Array;
+
+  constructor(readonly memory = new SharedArrayBuffer(BYTES)) {
+    this.#words = new Int32Array(memory);
+  }
+
+  add(fd: number): void {
+    this.#words[fd >> 5] = (this.#words[fd >> 5] ?? 0) | (1 << fd);
+  }
+
+  /** Before it is closed: afterwards its number may be that of another thread's. */
+  delete(fd: number): void {
+    this.#words[fd >> 5] = (this.#words[fd >> 5] ?? 0) & ~(1 << fd);
+  }
+
+  /** Only when the thread has ended. */
+  closeAll(): void {
+    const words = this.#words;
+    for (let index = 0; index < words.length; index++) {
+      while (words[index] !== 0) {
+        const fd = 32 * index + 31 - Math.clz32(words[index] ?? 0);
+        this.delete(fd);
+        closeSync(fd);
+      }
+    }
+  }
+}

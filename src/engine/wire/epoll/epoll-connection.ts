@@ -1,0 +1,170 @@
+import type { HandleWire } from '../handle-wire.js';
+import { CONNECT_TIMEOUT } from '../wire-faults.js';
+import type {
+  Connection,
+  ConnectionHandler,
+  PeerCertificate,
+  ServerTlsOptions,
+  TlsSession,
+  WireError,
+  WriteOutcome,
+} from '../wire.js';
+import { EpollStream } from './epoll-stream.js';
+import type { Reactor } from './reactor.js';
+import { localAddressOf, type SocketAddress } from './socket-addresses.js';
+import { connectedSocket } from './sockets.js';
+import { SOCK_STREAM } from './system-calls.js';
+
+/** A connection of the epoll wire. Node's TLS needs a handle of libuv: `secure` hands the socket over, and from then on every call. */
+export class EpollConnection extends EpollStream implements Connection {
+  #secured: Connection | undefined = undefined;
+  remoteAddress: string;
+  readonly remotePort: number;
+  readonly #handles: HandleWire;
+  #local: SocketAddress | undefined = undefined;
+  #timer: NodeJS.Timeout | undefined = undefined;
+
+  constructor(reactor: Reactor, handles: HandleWire, remote: SocketAddress, handler: ConnectionHandler) {
+    super(reactor, handler);
+    this.#handles = handles;
+    this.remoteAddress = remote.address;
+    this.remotePort = remote.port;
+  }
+
+  accepted(fd: number, local: SocketAddress | undefined): void {
+    this.#local = local;
+    this.attach(fd, true);
+  }
+
+  /** It fails unless it is connected within this time. */
+  limit(timeoutMs: number): void {
+    this.#timer = setTimeout(() => {
+      this.fail(CONNECT_TIMEOUT);
+    }, timeoutMs);
+  }
+
+  /** Connects to an IP address. */
+  open(address: string, port: number): void {
+    if (this.isClosed) return;
+    this.remoteAddress = address;
+    this.attach(connectedSocket(this.reactor, SOCK_STREAM, { address, port }), false);
+  }
+
+  protected settled(): void {
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
+  }
+
+  get localAddress(): string {
+    return this.#localName()?.address ?? '';
+  }
+
+  get localPort(): number {
+    return this.#localName()?.port ?? 0;
+  }
+
+  /** A connection that has not been asked before it closes cannot know any more. */
+  #localName(): SocketAddress | undefined {
+    if (this.fd >= 0) this.#local ??= localAddressOf(this.reactor.system, this.fd);
+    return this.#local;
+  }
+
+  get alpn(): string {
+    return this.#secured?.alpn ?? '';
+  }
+
+  peerCertificate(): PeerCertificate | undefined {
+    return this.#secured?.peerCertificate();
+  }
+
+  tlsSession(): TlsSession | undefined {
+    return this.#secured?.tlsSession();
+  }
+
+  secure(options: ServerTlsOptions, received: Buffer): void {
+    if (this.isClosed) return;
+    this.#localName();
+    const secured = this.#handles.adopt(this.detach(), new PassingHandler(this));
+    this.#secured = secured;
+    if (this.buffer !== undefined) secured.readInto(this.buffer);
+    if (this.isWanted) secured.resume();
+    this.buffer = undefined;
+    secured.secure(options, received);
+  }
+
+  override readInto(buffer: Buffer): void {
+    if (this.#secured) this.#secured.readInto(buffer);
+    else super.readInto(buffer);
+  }
+
+  override resume(): void {
+    if (this.#secured) this.#secured.resume();
+    else super.resume();
+  }
+
+  override pause(): void {
+    if (this.#secured) this.#secured.pause();
+    else super.pause();
+  }
+
+  override write(bytes: Buffer, more?: Buffer): WriteOutcome {
+    return this.#secured ? this.#secured.write(bytes, more) : super.write(bytes, more);
+  }
+
+  override writeConstant(bytes: Buffer): WriteOutcome {
+    return this.#secured ? this.#secured.writeConstant(bytes) : super.writeConstant(bytes);
+  }
+
+  override end(): void {
+    if (this.#secured) this.#secured.end();
+    else super.end();
+  }
+
+  override close(): void {
+    if (this.#secured) this.#secured.close();
+    else super.close();
+  }
+
+  override destroy(): void {
+    if (this.#secured) this.#secured.destroy();
+    else super.destroy();
+  }
+
+  override reset(): void {
+    if (this.#secured) this.#secured.reset();
+    else super.reset();
+  }
+}
+
+/** Calls whichever handler a connection has at the time. */
+class PassingHandler implements ConnectionHandler {
+  readonly #to: Pick<Connection, 'handler'>;
+
+  constructor(to: Pick<Connection, 'handler'>) {
+    this.#to = to;
+  }
+
+  onConnect(): void {
+    // Accepted connections are connected.
+  }
+
+  onSecure(): void {
+    this.#to.handler.onSecure();
+  }
+
+  onRead(buffer: Buffer, length: number): void {
+    this.#to.handler.onRead(buffer, length);
+  }
+
+  onEnd(): void {
+    this.#to.handler.onEnd();
+  }
+
+  onDrain(): void {
+    this.#to.handler.onDrain();
+  }
+
+  onClose(error: WireError | undefined): void {
+    this.#to.handler.onClose(error);
+  }
+}

@@ -1,0 +1,64 @@
+import { acceptWith, openResolved } from '../begin-connection.js';
+import type { DatagramHandler, DatagramSocket } from '../datagrams/datagram-socket.js';
+import { loadBindings } from '../handle-bindings.js';
+import { HandleWire } from '../handle-wire.js';
+import { NO_HANDLER } from '../wire-faults.js';
+import type {
+  Acceptor,
+  Connection,
+  ConnectionHandler,
+  ConnectOptions,
+  FaultReport,
+  ListenOptions,
+  Wire,
+} from '../wire.js';
+import { DescriptorSet } from './descriptor-set.js';
+import { EpollConnection } from './epoll-connection.js';
+import { EpollDatagramSocket } from './epoll-datagram-socket.js';
+import { EpollListener } from './epoll-listener.js';
+import { Reactor } from './reactor.js';
+import { loadSystemCalls } from './system-calls.js';
+
+/** The wire that calls Linux itself: no native object for a socket. What has TLS is left to the `handle` wire. */
+export class EpollWire implements Wire {
+  readonly name = 'epoll';
+  readonly #handles: HandleWire;
+  readonly #reactor: Reactor;
+
+  /** Throws where it cannot be had. */
+  constructor(report: FaultReport, descriptors = new DescriptorSet()) {
+    this.#handles = new HandleWire(report);
+    const { batch } = this.#handles;
+    this.#reactor = new Reactor({
+      system: loadSystemCalls(),
+      bindings: loadBindings(),
+      batch,
+      descriptors,
+      report,
+    });
+  }
+
+  listen(options: ListenOptions): Promise<Acceptor> {
+    const reactor = this.#reactor;
+    return new Promise((resolve) => {
+      const listener = new EpollListener(reactor, options, (fd, remote, local) => {
+        const connection = new EpollConnection(reactor, this.#handles, remote, NO_HANDLER);
+        connection.accepted(fd, local);
+        acceptWith(options, connection, reactor.report);
+      });
+      resolve(listener);
+    });
+  }
+
+  connect(options: ConnectOptions, handler: ConnectionHandler): Connection {
+    if (options.tls !== undefined) return this.#handles.connect(options, handler);
+    const connection = new EpollConnection(this.#reactor, this.#handles, options, handler);
+    connection.limit(options.timeoutMs);
+    openResolved(connection, options);
+    return connection;
+  }
+
+  createDatagramSocket(handler: DatagramHandler): DatagramSocket {
+    return new EpollDatagramSocket(this.#reactor, handler);
+  }
+}

@@ -1,0 +1,202 @@
+import type { HandleBindings, TcpHandle } from '../handle-bindings.js';
+import type { FaultReport } from '../wire.js';
+import type { WriteBatch } from '../write-batch.js';
+import type { DescriptorSet } from './descriptor-set.js';
+import { EVENT_WORDS, type SystemCalls } from './system-calls.js';
+
+export const EPOLLIN = 0x1;
+export const EPOLLPRI = 0x2;
+export const EPOLLOUT = 0x4;
+export const EPOLLERR = 0x8;
+export const EPOLLHUP = 0x10;
+export const EPOLLRDHUP = 0x2000;
+/** An event says that something has changed, and is not repeated. */
+export const EPOLLET = 1 << 31;
+
+const MOST_EVENTS = 512;
+/** A way through libuv costs ten times a look for more events: up to so many are handled before it has its turn. */
+const EVENTS_OF_A_TURN = 64;
+const SERIALS = 0x3fffffff;
+const NO_ROOM = Buffer.alloc(0);
+
+/** A socket, as the reactor calls it. */
+export interface Watcher {
+  /** The reactor's: tells its events from those of an earlier socket with the same descriptor. */
+  serial: number;
+  /** With the events of epoll, or with 0 after {@link Reactor.defer}. */
+  onEvents(events: number): void;
+}
+
+export interface ReactorParts {
+  readonly system: SystemCalls;
+  readonly bindings: HandleBindings;
+  readonly batch: WriteBatch;
+  readonly descriptors: DescriptorSet;
+  readonly report: FaultReport;
+}
+
+/**
+ * An epoll instance within Node's event loop: libuv calls JavaScript once for all sockets that are ready, not once for each.
+ * It exists, and keeps the thread alive, as long as it has sockets.
+ */
+export class Reactor {
+  /** Counts the times that epoll was asked. */
+  round = 0;
+  readonly system: SystemCalls;
+  readonly batch: WriteBatch;
+  readonly report: FaultReport;
+  readonly #bindings: HandleBindings;
+  readonly #descriptors: DescriptorSet;
+  readonly #events = new Int32Array(MOST_EVENTS * EVENT_WORDS);
+  /** By descriptor. */
+  readonly #watchers: (Watcher | undefined)[] = [];
+  #watched = 0;
+  #serial = 0;
+  #epoll = -1;
+  #handle: TcpHandle | undefined;
+  #deferred: Watcher[] = [];
+  #isRunning = false;
+  #isScheduled = false;
+
+  constructor({ system, bindings, batch, descriptors, report }: ReactorParts) {
+    this.system = system;
+    this.batch = batch;
+    this.report = report;
+    this.#bindings = bindings;
+    this.#descriptors = descriptors;
+  }
+
+  /** A new socket, to be ended by `close` or `release`; or a negative errno. */
+  open(family: number, type: number): number {
+    return this.#own(this.system.socket(family, type));
+  }
+
+  /** As `open`, for the next connection that waits at a socket. */
+  accept(fd: number, peer: Buffer): number {
+    return this.#own(this.system.accept(fd, peer));
+  }
+
+  /** 0 or a negative errno. */
+  watch(fd: number, watcher: Watcher, events: number): number {
+    watcher.serial = this.#serial = (this.#serial + 1) & SERIALS;
+    const status = this.#start() || this.system.watch(this.#epoll, fd, events, watcher.serial);
+    if (status !== 0) {
+      if (this.#watched === 0) this.#stop();
+      return status;
+    }
+    // An array with a wide gap would become a dictionary.
+    while (this.#watchers.length <= fd) this.#watchers.push(undefined);
+    this.#watchers[fd] = watcher;
+    this.#watched++;
+    return 0;
+  }
+
+  /** Other events for a socket that is watched. */
+  rewatch(fd: number, watcher: Watcher, events: number): void {
+    this.system.rewatch(this.#epoll, fd, events, watcher.serial);
+  }
+
+  close(fd: number): void {
+    if (fd < 0) return;
+    this.#forget(fd);
+    this.system.close(fd);
+  }
+
+  /** The socket stays open and is the caller's. */
+  release(fd: number): void {
+    if (this.#watchers[fd] !== undefined) this.system.unwatch(this.#epoll, fd);
+    this.#forget(fd);
+  }
+
+  /** Calls it from a fresh stack, after the events at hand. Who asks again from there waits for a turn of the loop. */
+  defer(watcher: Watcher): void {
+    this.#deferred.push(watcher);
+    if (!this.#isRunning) this.#schedule();
+  }
+
+  #own(fd: number): number {
+    if (fd >= 0) this.#descriptors.add(fd);
+    return fd;
+  }
+
+  #forget(fd: number): void {
+    this.#descriptors.delete(fd);
+    if (this.#watchers[fd] === undefined) return;
+    this.#watchers[fd] = undefined;
+    if (--this.#watched === 0) this.#stop();
+  }
+
+  /** A stream of libuv that is given no room to read into says that it is readable (`UV_ENOBUFS`) and reads nothing. */
+  #start(): number {
+    if (this.#handle !== undefined) return 0;
+    const epoll = this.system.createEpoll();
+    if (epoll < 0) return epoll;
+    const handle = new this.#bindings.TCP(this.#bindings.socketType);
+    this.#epoll = epoll;
+    this.#handle = handle;
+    handle.onread = () => {
+      this.#poll();
+      return undefined;
+    };
+    handle.useUserBuffer(NO_ROOM);
+    const status = handle.open(epoll);
+    if (status !== 0) this.system.close(epoll);
+    return status || handle.readStart();
+  }
+
+  #stop(): void {
+    this.#handle?.close(() => undefined);
+    this.#handle = undefined;
+  }
+
+  #schedule(): void {
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    setImmediate(() => {
+      this.#isScheduled = false;
+      this.#run(0);
+    });
+  }
+
+  #poll(): void {
+    for (let handled = 0; handled < EVENTS_OF_A_TURN && this.#handle !== undefined;) {
+      const count = this.system.poll(this.#epoll, this.#events);
+      this.round = (this.round + 1) & SERIALS;
+      if (count <= 0) return;
+      this.#run(count);
+      handled += count;
+    }
+  }
+
+  #run(count: number): void {
+    const events = this.#events;
+    this.#isRunning = true;
+    this.batch.cork();
+    for (let at = 0; at < count * EVENT_WORDS; at += EVENT_WORDS) {
+      const watcher = this.#watchers[events[at + EVENT_WORDS - 2] ?? 0];
+      if (watcher !== undefined && watcher.serial === events[at + EVENT_WORDS - 1])
+        this.#call(watcher, events[at] ?? 0);
+    }
+    // Connections that close with their last write hear of it in the same turn.
+    this.batch.flush();
+    if (this.#deferred.length > 0) this.#callDeferred();
+    this.batch.uncork();
+    this.#isRunning = false;
+    if (this.#deferred.length > 0) this.#schedule();
+  }
+
+  #callDeferred(): void {
+    const deferred = this.#deferred;
+    this.#deferred = [];
+    for (const watcher of deferred) this.#call(watcher, 0);
+  }
+
+  /** The events of the others would not come again. */
+  #call(watcher: Watcher, events: number): void {
+    try {
+      watcher.onEvents(events);
+    } catch (error) {
+      this.report({ code: 'ERR_HANDLER_FAULT', error });
+    }
+  }
+}

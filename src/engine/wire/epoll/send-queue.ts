@@ -1,0 +1,22 @@
+import { MOST_VECTORS, WOULD_BLOCK, type SystemCalls } from './system-calls.js';
+
+/** Sends from the front until nothing is left or the kernel has no room, and takes off what has left. 0 or a negative errno. */
+export function sendQueue(system: SystemCalls, fd: number, queue: Buffer[]): number {
+  while (queue.length > 0) {
+    const offered = Math.min(queue.length, MOST_VECTORS);
+    let sent = system.sendAll(fd, queue);
+    if (sent < 0) return sent === WOULD_BLOCK ? 0 : sent;
+    let whole = 0;
+    for (const bytes of queue) {
+      if (sent < bytes.length) {
+        queue[whole] = bytes.subarray(sent);
+        break;
+      }
+      sent -= bytes.length;
+      whole++;
+    }
+    queue.splice(0, whole);
+    if (whole < offered) break;
+  }
+  return 0;
+}

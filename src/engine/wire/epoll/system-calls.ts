@@ -1,0 +1,236 @@
+/**
+ * The socket calls of Linux, through the C library. This is the only file that hands memory to native code.
+ *
+ * Every length is taken from the buffer that it describes, and no call keeps a pointer after it has returned: a caller
+ * cannot make the kernel touch other memory. Results are those of the system, a failure is its negative errno.
+ */
+import { createRequire } from 'node:module';
+import { constants } from 'node:os';
+import type Koffi from 'koffi';
+
+export const AF_INET = 2;
+export const AF_INET6 = 10;
+export const SOCK_STREAM = 1;
+export const SOCK_DGRAM = 2;
+/** Nothing to read, or no room to write. */
+export const WOULD_BLOCK = -constants.errno.EAGAIN;
+
+/** Level and name of socket options. */
+const OPTIONS = {
+  SO_REUSEADDR: [1, 2],
+  SO_ERROR: [1, 4],
+  SO_SNDBUF: [1, 7],
+  SO_KEEPALIVE: [1, 9],
+  SO_LINGER: [1, 13],
+  SO_REUSEPORT: [1, 15],
+  TCP_NODELAY: [6, 1],
+  TCP_KEEPIDLE: [6, 4],
+  TCP_KEEPINTVL: [6, 5],
+  TCP_KEEPCNT: [6, 6],
+  IPV6_V6ONLY: [41, 26],
+} as const;
+
+const CLOEXEC = 0x80000;
+const NONBLOCK = 0x800;
+const MSG_NOSIGNAL = 0x4000;
+const MSG_MORE = 0x8000;
+const SHUT_WR = 1;
+const EPOLL_CTL_ADD = 1;
+const EPOLL_CTL_DEL = 2;
+const EPOLL_CTL_MOD = 3;
+const NI_NUMERICHOST = 1;
+const IPV6_BYTES = 16;
+/** An IPv6 address as text, with the name of an interface. */
+const HOST_BYTES = 80;
+
+/** Most buffers of one `sendAll`. */
+export const MOST_VECTORS = 64;
+/** An `epoll_event` in words of 32 bits; it is packed on x86-64 only. The first has the events, the last two are ours. */
+export const EVENT_WORDS = process.arch === 'x64' ? 3 : 4;
+
+const PROTOTYPES = {
+  socket: 'int socket(int, int, int)',
+  bind: 'int bind(int, void *, uint32_t)',
+  listen: 'int listen(int, int)',
+  accept: 'int accept4(int, void *, void *, int)',
+  connect: 'int connect(int, void *, uint32_t)',
+  getsockname: 'int getsockname(int, void *, void *)',
+  setsockopt: 'int setsockopt(int, int, int, void *, uint32_t)',
+  getsockopt: 'int getsockopt(int, int, int, void *, void *)',
+  // Linux moves less than 2 GiB in a call, so the counts fit.
+  recv: 'int recv(int, void *, size_t, int)',
+  recvfrom: 'int recvfrom(int, void *, size_t, int, void *, void *)',
+  send: 'int send(int, void *, size_t, int)',
+  sendto: 'int sendto(int, void *, size_t, int, void *, uint32_t)',
+  writev: 'int writev(int, void *, int)',
+  shutdown: 'int shutdown(int, int)',
+  close: 'int close(int)',
+  epollCreate: 'int epoll_create1(int)',
+  epollControl: 'int epoll_ctl(int, int, int, void *)',
+  epollWait: 'int epoll_wait(int, void *, int, int)',
+  inetPton: 'int inet_pton(int, const char *, void *)',
+  interfaceIndex: 'uint32_t if_nametoindex(const char *)',
+  getnameinfo: 'int getnameinfo(void *, uint32_t, void *, uint32_t, void *, uint32_t, int)',
+} as const;
+
+type NativeFunction = (...values: readonly (number | string | ArrayBufferView | null)[]) => number;
+type Library = Readonly<Record<keyof typeof PROTOTYPES, NativeFunction>>;
+
+let loaded: SystemCalls | undefined;
+
+/** Throws where the layouts above do not hold, or the library that makes the calls cannot be loaded. */
+export function loadSystemCalls(): SystemCalls {
+  if (!hasEpoll()) throw new Error('it needs Linux on x86-64 or ARM64');
+  return (loaded ??= new SystemCalls(createRequire(import.meta.url)('koffi') as typeof Koffi));
+}
+
+export function hasEpoll(): boolean {
+  return process.platform === 'linux' && (process.arch === 'x64' || process.arch === 'arm64');
+}
+
+export class SystemCalls {
+  readonly #koffi: typeof Koffi;
+  readonly #c: Library;
+  readonly #length = new Uint32Array(1);
+  /** The second word stays 0: it is the time of `SO_LINGER`, and other options do not read it. */
+  readonly #option = new Int32Array(2);
+  readonly #event = new Int32Array(EVENT_WORDS);
+  readonly #vectors = new BigUint64Array(2 * MOST_VECTORS);
+
+  constructor(koffi: typeof Koffi) {
+    const library = koffi.load(null);
+    const functions = Object.entries(PROTOTYPES).map(([name, prototype]) => [name, library.func(prototype)]);
+    this.#koffi = koffi;
+    this.#c = { ...(Object.fromEntries(functions) as Library) };
+  }
+
+  socket(family: number, type: number): number {
+    return this.#result(this.#c.socket(family, type | NONBLOCK | CLOEXEC, 0));
+  }
+
+  bind(fd: number, address: Buffer): number {
+    return this.#result(this.#c.bind(fd, address, address.length));
+  }
+
+  listen(fd: number, backlog: number): number {
+    return this.#result(this.#c.listen(fd, backlog));
+  }
+
+  accept(fd: number, peer: Buffer): number {
+    return this.#result(this.#c.accept(fd, peer, this.#lengthOf(peer), NONBLOCK | CLOEXEC));
+  }
+
+  connect(fd: number, address: Buffer): number {
+    return this.#result(this.#c.connect(fd, address, address.length));
+  }
+
+  localAddress(fd: number, address: Buffer): number {
+    return this.#result(this.#c.getsockname(fd, address, this.#lengthOf(address)));
+  }
+
+  setOption(fd: number, option: keyof typeof OPTIONS, value: number): number {
+    const [level, name] = OPTIONS[option];
+    this.#option[0] = value;
+    return this.#result(this.#c.setsockopt(fd, level, name, this.#option, this.#option.byteLength));
+  }
+
+  /** Why a connection was not made, or 0. */
+  takeError(fd: number): number {
+    const value = this.#option;
+    const status = this.#c.getsockopt(fd, ...OPTIONS.SO_ERROR, value, this.#lengthOf(value));
+    return this.#result(status) || 0 - (value[0] ?? 0);
+  }
+
+  receive(fd: number, buffer: Buffer): number {
+    return this.#result(this.#c.recv(fd, buffer, buffer.length, 0));
+  }
+
+  receiveFrom(fd: number, buffer: Buffer, peer: Buffer): number {
+    return this.#result(this.#c.recvfrom(fd, buffer, buffer.length, 0, peer, this.#lengthOf(peer)));
+  }
+
+  /** `isFollowed`: more bytes or FIN follow at once, and may share a segment with these. */
+  send(fd: number, bytes: Buffer, isFollowed: boolean): number {
+    const flags = isFollowed ? MSG_NOSIGNAL | MSG_MORE : MSG_NOSIGNAL;
+    return this.#result(this.#c.send(fd, bytes, bytes.length, flags));
+  }
+
+  sendTo(fd: number, bytes: Buffer, peer: Buffer): number {
+    return this.#result(this.#c.sendto(fd, bytes, bytes.length, MSG_NOSIGNAL, peer, peer.length));
+  }
+
+  /** The first {@link MOST_VECTORS} of them, which the caller still holds afterwards. Node ignores SIGPIPE. */
+  sendAll(fd: number, buffers: readonly Buffer[]): number {
+    let count = 0;
+    for (const bytes of buffers) {
+      // Asking for the address takes a small buffer out of the heap, so it does not move any more.
+      this.#vectors[2 * count] = this.#koffi.address(bytes);
+      this.#vectors[2 * count + 1] = BigInt(bytes.length);
+      if (++count === MOST_VECTORS) break;
+    }
+    return this.#result(this.#c.writev(fd, this.#vectors, count));
+  }
+
+  shutdown(fd: number): number {
+    return this.#result(this.#c.shutdown(fd, SHUT_WR));
+  }
+
+  close(fd: number): void {
+    this.#c.close(fd);
+  }
+
+  createEpoll(): number {
+    return this.#result(this.#c.epollCreate(CLOEXEC));
+  }
+
+  /** The descriptor and `serial` come back with each event. */
+  watch(epoll: number, fd: number, events: number, serial: number): number {
+    return this.#result(this.#c.epollControl(epoll, EPOLL_CTL_ADD, fd, this.#eventOf(fd, events, serial)));
+  }
+
+  rewatch(epoll: number, fd: number, events: number, serial: number): void {
+    this.#c.epollControl(epoll, EPOLL_CTL_MOD, fd, this.#eventOf(fd, events, serial));
+  }
+
+  unwatch(epoll: number, fd: number): void {
+    this.#c.epollControl(epoll, EPOLL_CTL_DEL, fd, this.#event);
+  }
+
+  /** Does not wait. */
+  poll(epoll: number, events: Int32Array): number {
+    return this.#result(this.#c.epollWait(epoll, events, Math.floor(events.length / EVENT_WORDS), 0));
+  }
+
+  /** Sixteen bytes, of which an IPv4 address has the first four; undefined when it is no address of the family. */
+  parseHost(family: number, host: string): Buffer | undefined {
+    const bytes = Buffer.allocUnsafe(IPV6_BYTES).fill(0);
+    return this.#c.inetPton(family, host, bytes) === 1 ? bytes : undefined;
+  }
+
+  /** The host of a socket address in digits; no name is looked up. */
+  formatHost(address: Buffer): string {
+    const text = Buffer.allocUnsafe(HOST_BYTES);
+    const status = this.#c.getnameinfo(address, address.length, text, text.length, null, 0, NI_NUMERICHOST);
+    return status === 0 ? text.toString('latin1', 0, text.indexOf(0)) : '';
+  }
+
+  interfaceIndex(name: string): number {
+    return this.#c.interfaceIndex(name);
+  }
+
+  #eventOf(fd: number, events: number, serial: number): Int32Array {
+    this.#event[0] = events;
+    this.#event[EVENT_WORDS - 2] = fd;
+    this.#event[EVENT_WORDS - 1] = serial;
+    return this.#event;
+  }
+
+  #lengthOf(memory: ArrayBufferView): Uint32Array {
+    this.#length[0] = memory.byteLength;
+    return this.#length;
+  }
+
+  #result(returned: number): number {
+    return returned >= 0 ? returned : -this.#koffi.errno();
+  }
+}
