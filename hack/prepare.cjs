@@ -11,4 +11,5 @@ if (process.env.BUILT_BY_MAKE === undefined && existsSync('src')) {
   execFileSync(process.execPath, ['node_modules/typescript/bin/tsc', '-p', 'tsconfig.build.json'], {
     stdio: 'inherit',
   });
+  execFileSync(process.execPath, ['hack/bundle-worker.mjs'], { stdio: 'inherit' });
 }

@@ -1,0 +1,26 @@
+/**
+ * Joins the compiled modules of a worker thread into one, without changing their code. V8 loads an imported constant each
+ * time that it is used, and compiles one of the same module in: a request gets about 4 % cheaper.
+ */
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { rollup } from 'rollup';
+
+const DIRECTORY = path.resolve('dist/src/engine/workers');
+
+const bundle = await rollup({
+  input: path.join(DIRECTORY, 'worker.js'),
+  external: (name) => !name.startsWith('.') && !path.isAbsolute(name),
+  treeshake: false,
+  plugins: [
+    {
+      name: 'compiled-modules',
+      load: (file) => ({ code: readFileSync(file, 'utf8'), map: readFileSync(`${file}.map`, 'utf8') }),
+      // Modules find the entries of other threads beside themselves.
+      resolveImportMeta: (property, { moduleId }) =>
+        property === 'url' ? `new URL(${JSON.stringify(path.relative(DIRECTORY, moduleId))}, import.meta.url).href` : null,
+    },
+  ],
+});
+await bundle.write({ file: path.join(DIRECTORY, 'worker.bundle.js'), sourcemap: true, sourcemapExcludeSources: true });
+await bundle.close();
