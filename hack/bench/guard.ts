@@ -1,6 +1,6 @@
 /**
- * `make bench-guard`: a short bench beside nginx. Exit status 1 when a row is clearly more than a tenth under its target or, where
- * the target is known to be out of reach so far, under what was reached. Ends with `N passed, N failed`.
+ * `make bench-guard`: a short bench beside nginx. Exit status 1 when a row is clearly more than a tenth under its target.
+ * Ends with `N passed, N failed`.
  */
 import { measureScenario } from './measure-scenario.js';
 import { stopAll } from './pinned-process.js';
@@ -10,15 +10,10 @@ import { SCENARIOS } from './scenarios/scenarios.js';
 import { spreadOf } from './spread.js';
 import { ratiosOfCapacity, resultOf } from './verdicts.js';
 
-const GUARDED = ['h1-1k', 'hit-1k', 'tls-1k'];
-/** Behind their targets: scenario → ratio that was reached (docs/performance.md). Raised, and at last removed, when it is. */
-const REACHED = new Map([
-  ['h1-1k', 0.95],
-  ['tls-1k', 0.93],
-]);
-const EFFORT = { rounds: 12, seconds: 1, warmSeconds: 4 };
+const GUARDED = ['h1-1k', 'h1-100k', 'hit-1k', 'tls-1k', 'tcp-relay', 'udp-relay'];
+const EFFORT = { rounds: 9, seconds: 1, warmSeconds: 5, isInterleaved: true };
 /** So many of the rounds have to be under the least: noise alone, as often up as down, does that once in 50 runs. */
-const CLEAR = 10;
+const CLEAR = 8;
 const ALLOWANCE = 0.9;
 
 /** Whether the row is good enough, which it says. */
@@ -28,11 +23,11 @@ async function guard(scenario: Scenario): Promise<boolean> {
   const { results } = await measureScenario({ ...scenario, lanes }, EFFORT);
   const ratios = ratiosOfCapacity(resultOf(results, 'trickster'), resultOf(results, 'nginx'));
   const must = scenario.targets.find(({ against }) => against === 'nginx')?.must ?? 1;
-  const least = (REACHED.get(scenario.name) ?? must) * ALLOWANCE;
+  const least = must * ALLOWANCE;
   const below = ratios.filter((ratio) => ratio < least).length;
   const { median, min, max } = spreadOf(ratios);
   const isEnough = below < CLEAR;
-  const verdict = !isEnough ? 'FAIL  ' : median >= must * ALLOWANCE ? 'ok    ' : 'behind';
+  const verdict = !isEnough ? 'FAIL  ' : median >= must ? 'ok    ' : 'behind';
   console.log(
     `${verdict} ${scenario.name} ${median} × nginx (${min} to ${max}), target ${must}; ` +
       `${below} of ${ratios.length} rounds under ${least.toFixed(2)}, ${CLEAR} fail`,

@@ -7,6 +7,7 @@ import type { MeasuredGateway } from './gateway.js';
 import { inParallel, untilAccepted } from './many-routes.js';
 import type { ScaleInput } from './inputs.js';
 import { PORT, routeObject, serviceObject, sliceObject } from './objects.js';
+import type { LoadResult } from '../bench/load/load-result.js';
 
 /** Of each kind, once to see when it is served, and once to see what it costs. */
 const COUNT = Number(process.env['CHANGES'] ?? 100);
@@ -18,6 +19,7 @@ const IDLE_SHARE = 0.02;
 const MOST_LOOKS = 20;
 const AT_ONCE = 1_000;
 const TRAFFIC = { path: '/1k', connections: 20, rate: 500, seconds: 3 } as const;
+const HELD = 'trickster_engine_worker_event_loop_delay_seconds';
 
 const round = (value: number, digits = 1): string => value.toFixed(digits);
 const mebibytes = (bytes: number): string => round(bytes / 2 ** 20, 0);
@@ -105,15 +107,19 @@ export class Measurement {
     );
   }
 
-  /** New routes to backends that are there, with traffic on another route. */
+  /** New routes to backends that are there, with traffic on another route, of which the worst three seconds count. */
   async #manyAtOnce(): Promise<void> {
     const { input, gateway, size, origins, trafficOrigin } = this.#subject;
     const first = size + (this.#made.get('new route') ?? 0);
     await inParallel(AT_ONCE, (nth) =>
       input.apply([serviceObject(first + nth), sliceObject(first + nth, origins[0])]),
     );
-    await this.#spentOn(() => wait(QUIET_MS));
-    const traffic = openLoop({ ...TRAFFIC, port: PORT, origin: trafficOrigin });
+    const load = (): Promise<LoadResult> => openLoop({ ...TRAFFIC, port: PORT, origin: trafficOrigin });
+    // Traffic is there before: the very first requests of a process are slow with or without a change.
+    await load();
+    await gateway.metric(HELD);
+    const done = new AbortController();
+    const traffic = repeatUntil(done.signal, load);
     const started = performance.now();
     const seconds = (): string => round((performance.now() - started) / 1000);
     await inParallel(AT_ONCE, (nth) => input.apply([routeObject(first + nth, 'new')]));
@@ -122,10 +128,15 @@ export class Measurement {
     await gateway.until(last, () => true, 20);
     const served = seconds();
     const accepted = (await untilAccepted(input, last)) ? `, accepted after ${seconds()} s` : '';
-    const { p50, p99, failed } = await traffic;
+    done.abort();
+    const loads = await traffic;
+    const worst = (name: 'p50' | 'p99'): string =>
+      round(Math.max(...loads.map((one) => one[name] ?? 0)) / 1000);
+    const failed = loads.reduce((sum, one) => sum + one.failed, 0);
+    const held = round(1000 * (await gateway.metric(HELD)));
     console.log(
       `  ${String(AT_ONCE)} routes at once: created after ${created} s, served after ${served} s${accepted}; traffic meanwhile: ` +
-        `half within ${round((p50 ?? 0) / 1000)} ms, 99 of 100 within ${round((p99 ?? 0) / 1000)} ms, ${String(failed)} failed`,
+        `half within ${worst('p50')} ms, 99 of 100 within ${worst('p99')} ms, ${String(failed)} failed; a worker was held for ${held} ms`,
     );
   }
 
@@ -164,6 +175,12 @@ export class Measurement {
     await work();
     return { cpuMs: (cpuMicros(pid) - cpu) / 1000, ms: performance.now() - started };
   }
+}
+
+async function repeatUntil<T>(signal: AbortSignal, work: () => Promise<T>): Promise<readonly T[]> {
+  const results: T[] = [];
+  while (!signal.aborted) results.push(await work());
+  return results;
 }
 
 function inWords(times: readonly number[]): string {

@@ -16,11 +16,12 @@ import type { Contender, Setup } from './contender.js';
 import { streamRoutes } from './stream-objects.js';
 
 const START_DEADLINE_MS = 60_000;
+const AS_IN_THE_IMAGE = '--max-semi-space-size=8';
 const ROUTES = { http: httpRoutes, grpc: grpcRoute, series: seriesRoute, streams: streamRoutes } as const;
 
 /**
  * The product as shipped: built, started by its own command, configured by files, metrics on, access log off. One
- * worker, as its peers. `WIRE=net` or `WIRE=handle` forces a wire, `CPU_PROFILE=DIRECTORY` makes Node profile it.
+ * worker, as its peers. `WIRE=net`, `handle` or `epoll` forces a wire, `CPU_PROFILE=DIRECTORY` makes Node profile it.
  */
 export function startTrickster(setup: Setup): Promise<Contender> {
   return start('trickster', path.join(ROOT, 'dist'), setup);
@@ -54,7 +55,17 @@ async function start(name: 'trickster' | 'baseline', build: string, setup: Setup
   const child = await PinnedProcess.start({
     name,
     core: PROXY_CORE,
-    command: [process.execPath, ...profiling(), main, 'run', '--config', configuration, '--source', source],
+    command: [
+      process.execPath,
+      AS_IN_THE_IMAGE,
+      ...profiling(),
+      main,
+      'run',
+      '--config',
+      configuration,
+      '--source',
+      source,
+    ],
     port: http,
     deadlineMs: START_DEADLINE_MS,
   });
