@@ -195,7 +195,7 @@ async function serve(share?: CacheShare): Promise<(connection: Connection) => vo
     bus: new BusNode(),
     ...(share && { share }),
   });
-  await plane.prepare(1, configurationDelta(EMPTY_CONFIGURATION, configuration()), [[keyOfPort(PORT), 0]]);
+  await plane.prepare(1, [configurationDelta(EMPTY_CONFIGURATION, configuration())], [[keyOfPort(PORT), 0]]);
   await plane.commit(1);
   if (!accept) throw new Error('nothing listens');
   return accept;

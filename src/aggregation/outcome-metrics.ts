@@ -9,6 +9,7 @@ import type { PlannedStatus } from '../planning/status-plan.js';
 import { METRICS } from '../telemetry/metrics-catalog.js';
 import { registerAtScrape, type Series } from '../telemetry/scraped-metric.js';
 import type { PassOutcome } from './control-pass.js';
+import type { List } from '../util/list.js';
 
 /** Publishes what the last pass came to; it is looked at when metrics are scraped. */
 export function registerOutcome(
@@ -21,7 +22,7 @@ export function registerOutcome(
   );
 }
 
-function countStates(statuses: readonly PlannedStatus[]): readonly Series[] {
+function countStates(statuses: List<PlannedStatus>): readonly Series[] {
   const counts = new Map<string, number>();
   const count = (kind: string, conditions: readonly Condition[]): void => {
     const name = `${kind} ${conditions.some(isBad) ? 'bad' : 'ok'}`;

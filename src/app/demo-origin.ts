@@ -1,4 +1,5 @@
-import { createServer, type Server } from 'node:http';
+import type { Server } from 'node:http';
+import { createServer } from '../util/node-http.js';
 import { once } from 'node:events';
 
 import { demoSeries } from './demo-series.js';

@@ -73,7 +73,9 @@ function addRun(program: Command, exit: Exit): void {
         'for clients who ask for no served name: Secret namespace/name, or file',
       ),
     )
-    .addOption(fromEnvironment('--wire <wire>', 'transport: auto, handle or net').argParser(readBy(readWire)))
+    .addOption(
+      fromEnvironment('--wire <wire>', 'transport: auto, epoll, handle or net').argParser(readBy(readWire)),
+    )
     .addOption(
       fromEnvironment('--log-level <level>', 'trace, debug, info, warn, error or silent').argParser(
         readBy(readLogLevel),

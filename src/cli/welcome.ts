@@ -3,6 +3,7 @@ import type { Options } from '../app/options/options.js';
 import type { HttpRoute } from '../ir/http.js';
 import type { Listener } from '../ir/listener.js';
 import { servedRules } from './served-rules.js';
+import type { List } from '../util/list.js';
 
 /** What serves where, for a person who has just started the standalone mode. */
 export function welcome({ configuration, result }: PassOutcome, options: Options): string {
@@ -37,7 +38,7 @@ export function welcome({ configuration, result }: PassOutcome, options: Options
 }
 
 /** The sample's route to the demo origin as a Prometheus. */
-function hasSeries(routes: readonly HttpRoute[]): boolean {
+function hasSeries(routes: List<HttpRoute>): boolean {
   return routes.some(({ rules }) =>
     rules.some(({ matches }) => matches.some(({ path }) => path.value === '/prometheus')),
   );

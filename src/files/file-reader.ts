@@ -11,7 +11,7 @@ import { basename, dirname, extname, join, normalize, sep } from 'node:path';
 
 import { messageOf } from '../util/errors.js';
 import { shareStructure } from '../util/share-structure.js';
-import { amendMap } from '../util/versioned-map.js';
+import { amendMap, toAmendable } from '../util/versioned-map.js';
 import { decodeText } from './decode-text.js';
 import { joinDocuments, unreadableFile, type FileReading, type PlacedDocument } from './file-reading.js';
 import { readDocument, type DocumentReading } from './read-document.js';
@@ -57,7 +57,7 @@ const EXTENSIONS = new Set(['.yaml', '.yml', '.json']);
 export class FileReader {
   readonly #roots: readonly string[];
   readonly #options: Required<ReaderOptions>;
-  #known: ReadonlyMap<string, KnownFile> = new Map();
+  #known = new Map<string, KnownFile>();
   #contents: Contents = { files: new Map(), directories: new Set(), missing: false, leaving: [] };
 
   constructor(roots: readonly string[], options: ReaderOptions = {}) {
@@ -96,10 +96,12 @@ export class FileReader {
 
   #readSome(paths: readonly string[]): Contents {
     const { files, leaving } = this.#contents;
-    const before = this.#known;
     const found = paths.map((file) => [file, this.#readFile(file, true) ?? this.#leaving(file)] as const);
-    const changes = found.filter(([file, known]) => before.get(file)?.reading !== known?.reading);
-    if (found.length > 0) this.#known = amendMap(before, found);
+    const changes = found.filter(([file, known]) => this.#known.get(file)?.reading !== known?.reading);
+    for (const [file, known] of found) {
+      if (known) this.#known.set(file, known);
+      else this.#known.delete(file);
+    }
     const touched = new Set(paths);
     const stillLeaving = found.flatMap(([file, known]) => (known?.leavingSince === undefined ? [] : [file]));
     return (this.#contents = {
@@ -136,7 +138,7 @@ export class FileReader {
     }
   }
 
-  #remember(next: ReadonlyMap<string, KnownFile>, { directories, missing, absent }: Walk): Contents {
+  #remember(next: Map<string, KnownFile>, { directories, missing, absent }: Walk): Contents {
     const changed =
       missing !== this.#contents.missing ||
       next.size !== this.#known.size ||
@@ -156,7 +158,7 @@ export class FileReader {
     for (const [file, { reading }] of this.#known) readings.set(file, reading);
     for (const root of absent)
       readings.set(root, unreadableFile(root, 'does not exist: create it or correct the path'));
-    return readings;
+    return toAmendable(readings);
   }
 
   #walk(): Walk {

@@ -8,6 +8,7 @@ import { derive, NOTHING_DERIVED, type Derived } from './derive.js';
 import { problemNameOf, sortProblems, type FileProblem } from './file-problem.js';
 import { follow, lineOf, type Found, type TrackedObject } from './tracked-object.js';
 import type { FileReading } from './file-reading.js';
+import { toAmendable } from '../util/versioned-map.js';
 
 export interface FilesState {
   readonly files: ReadonlyMap<string, FileReading>;
@@ -84,7 +85,7 @@ export function foldAllFiles(
   return {
     files,
     disputed: new Set([...faulty, ...repeated]),
-    objects,
+    objects: toAmendable(objects),
     derived,
     problems:
       problems.length === 0 && before.problems.length === 0 ? before.problems : sortProblems(problems),
@@ -152,5 +153,5 @@ function snapshotOf<K extends Kind>(
   if (all.length === before.size && all.every(({ id, object }) => before.get(id) === object)) return before;
   const now = new Map<string, ObjectsByKind[K]>();
   for (const { id, object } of all) if (isOfKind(kind, object)) now.set(id, object);
-  return now;
+  return toAmendable(now);
 }

@@ -8,6 +8,7 @@ import type { ListenerSetNode } from './nodes/listener-set.js';
 import type { Policies } from './policies/policies.js';
 import type { ResolvedRoute } from './nodes/route.js';
 import type { NearMiss } from './references/near-misses.js';
+import type { List } from '../util/list.js';
 
 /** The cluster as it is meant: linked, validated, every conflict resolved. Translation and statuses are made from it. */
 export interface Graph {
@@ -16,7 +17,7 @@ export interface Graph {
   readonly gateways: readonly ResolvedGateway[];
   readonly listenerSets: readonly ResolvedListenerSet[];
   /** Those with at least one parent that is ours. */
-  readonly routes: readonly ResolvedRoute[];
+  readonly routes: List<ResolvedRoute>;
   /** Number of accepted routes by listener key. */
   readonly attachedRoutes: ReadonlyMap<string, number>;
   /** Number of accepted ListenerSets by Gateway. */

@@ -12,15 +12,16 @@ import type { HttpRoute, VirtualHost } from './http.js';
 import type { Listener } from './listener.js';
 import type { Certificate } from './tls.js';
 import type { Upstream } from './upstream.js';
+import type { List } from '../util/list.js';
 
 export interface ProxyConfiguration {
   readonly listeners: readonly Listener[];
-  readonly virtualHosts: readonly VirtualHost[];
-  readonly routes: readonly HttpRoute[];
-  readonly upstreams: readonly Upstream[];
+  readonly virtualHosts: List<VirtualHost>;
+  readonly routes: List<HttpRoute>;
+  readonly upstreams: List<Upstream>;
   readonly certificates: readonly Certificate[];
-  readonly policies: readonly CachePolicy[];
-  readonly accessControls: readonly AccessControl[];
+  readonly policies: List<CachePolicy>;
+  readonly accessControls: List<AccessControl>;
 }
 
 export const EMPTY_CONFIGURATION: ProxyConfiguration = {

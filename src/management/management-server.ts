@@ -1,4 +1,5 @@
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import type { IncomingMessage, Server, ServerResponse } from 'node:http';
+import { createServer } from '../util/node-http.js';
 import type { AddressInfo } from 'node:net';
 
 import type { ActionGate } from './action-gate.js';

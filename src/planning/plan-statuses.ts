@@ -19,9 +19,10 @@ import { supportedFeatures } from './supported-features.js';
 import { overlapsAcross, overlapsWithin, type TlsOverlaps } from './tls-overlaps.js';
 import { type TrafficPolicyNode } from '../graph/policies/traffic-policy.js';
 import { trafficPolicyAncestors } from './policy-statuses.js';
+import type { List } from '../util/list.js';
 
 export interface PlannedStatuses {
-  readonly statuses: readonly PlannedStatus[];
+  readonly statuses: List<PlannedStatus>;
   readonly events: readonly PlannedEvent[];
 }
 

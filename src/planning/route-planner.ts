@@ -6,10 +6,11 @@ import { shareStructure } from '../util/share-structure.js';
 import type { PlannedEvent } from './events.js';
 import { routeEvents } from './plan-events.js';
 import type { PlannedStatus } from './status-plan.js';
+import type { List } from '../util/list.js';
 
 interface PlannedRoutes {
   /** Sorted by kind, namespace and name. */
-  readonly statuses: readonly PlannedStatus[];
+  readonly statuses: List<PlannedStatus>;
   readonly events: readonly PlannedEvent[];
 }
 
@@ -21,7 +22,7 @@ export class RoutePlanner {
   readonly #statuses = new Map<string, PlannedStatus>();
   /** Likewise; most routes have none. */
   readonly #events = new Map<string, readonly PlannedEvent[]>();
-  #routes: readonly ResolvedRoute[] = [];
+  #routes: List<ResolvedRoute> = [];
   #planned: PlannedRoutes = { statuses: [], events: [] };
 
   constructor(controllerName: string) {
@@ -29,7 +30,7 @@ export class RoutePlanner {
   }
 
   /** The routes are sorted by key. What did not change is the same object. */
-  plan(routes: readonly ResolvedRoute[]): PlannedRoutes {
+  plan(routes: List<ResolvedRoute>): PlannedRoutes {
     const { removed, added } = listDifference(this.#routes, routes);
     this.#routes = routes;
     const changes = new Map<string, ResolvedRoute | undefined>();

@@ -2,12 +2,13 @@ import type { Condition } from '../apis/meta.js';
 import type { ObjectRef, ParentReference } from '../apis/object-ref.js';
 import type { StatusAddress } from '../graph/addresses/gateway-address.js';
 import type { OwnService } from '../graph/addresses/own-services.js';
+import type { List } from '../util/list.js';
 
 /**
  * What the status of every object we own should say, as translation sees it: `Programmed` is as if every listener
  * could be opened. The apply result of the engine is laid over it before anything is written.
  */
-export type StatusPlan = readonly PlannedStatus[];
+export type StatusPlan = List<PlannedStatus>;
 
 /** The status of one object. Sorted by kind, namespace, name in the plan; the same object while nothing changed. */
 export interface PlannedStatus {

@@ -1,12 +1,18 @@
 import type { PlannedEvent } from '../planning/events.js';
 import type { ObjectRef } from '../apis/object-ref.js';
+import { listDifference } from '../util/differences.js';
 
 /** What two states of the planned Events differ in: each problem is reported once, and once more when it is over. */
 export function eventChanges(
-  before: readonly PlannedEvent[],
-  now: readonly PlannedEvent[],
+  earlier: readonly PlannedEvent[],
+  later: readonly PlannedEvent[],
   exists: (object: ObjectRef) => boolean,
 ): readonly PlannedEvent[] {
+  const { removed, added } = listDifference(earlier, later);
+  const names = new Set([...removed, ...added].map(({ object }) => object.name));
+  if (names.size === 0) return [];
+  const before = earlier.filter(({ object }) => names.has(object.name));
+  const now = later.filter(({ object }) => names.has(object.name));
   const known = new Set(before.map(eventKey));
   const appeared = now.filter((event) => !known.has(eventKey(event)));
   const lasting = new Set(now.filter(isWarning).map(problemKey));

@@ -3,6 +3,7 @@ import { listAt, numberAt, textAt } from '../kube/json.js';
 import type { ObservedStatus, StatusKey } from '../kube/status-cache.js';
 import type { StatusPlan } from '../planning/status-plan.js';
 import { objectKey } from './status-key.js';
+import { SERVED_KINDS, statusesOf } from './statuses-of-kind.js';
 
 /**
  * Listeners that are served according to the status that another replica has written, and cannot be served here: it
@@ -12,7 +13,7 @@ export function findMissingListeners(
   plan: StatusPlan,
   statusOf: (key: StatusKey) => ObservedStatus | undefined,
 ): readonly string[] {
-  return plan.flatMap(({ object, generation, status }) => {
+  return [...statusesOf(plan, SERVED_KINDS)].flatMap(([{ object, generation, status }]) => {
     if (status.shape !== 'gateway' && status.shape !== 'listenerset') return [];
     const key = objectKey(object);
     const served = servedListeners(statusOf({ kind: object.kind, key }), generation);

@@ -1,14 +1,13 @@
 import type { Condition } from '../apis/meta.js';
 import type {
-  DesiredStatus,
   GatewayStatus,
   ListenerSetStatus,
   ListenerStatus,
-  PlannedStatus,
   StatusPlan,
 } from '../planning/status-plan.js';
 import type { ApplyResult } from '../ir/proxy-engine.js';
 import { servingConditions } from './status-conditions.js';
+import { SERVED_KINDS, mapStatuses } from './statuses-of-kind.js';
 
 /**
  * Status plans are made as if every socket could be opened. This lays over them what the engine says: a listener is
@@ -32,41 +31,13 @@ export function overlayRejection(plan: StatusPlan, problem: string): StatusPlan 
   }));
 }
 
-/** What has sockets; a plan is sorted by kind, so that nothing else is looked at. */
-const SERVED_KINDS = ['Gateway', 'ListenerSet'];
-
 function mapServed(
   plan: StatusPlan,
   change: <S extends GatewayStatus | ListenerSetStatus>(status: S) => S,
 ): StatusPlan {
-  let mapped: PlannedStatus[] | undefined;
-  for (const kind of SERVED_KINDS) {
-    for (let place = firstOfKind(plan, kind); plan[place]?.object.kind === kind; place++) {
-      const planned = plan[place];
-      if (!planned) continue;
-      const status = changedStatus(planned.status, change);
-      if (status !== planned.status) (mapped ??= [...plan])[place] = { ...planned, status };
-    }
-  }
-  return mapped ?? plan;
-}
-
-function changedStatus(
-  status: DesiredStatus,
-  change: <S extends GatewayStatus | ListenerSetStatus>(status: S) => S,
-): DesiredStatus {
-  if (status.shape === 'gateway') return change(status);
-  return status.shape === 'listenerset' ? change(status) : status;
-}
-
-function firstOfKind(plan: StatusPlan, kind: string): number {
-  let [low, high] = [0, plan.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((plan[middle]?.object.kind ?? '') < kind) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return mapStatuses(plan, SERVED_KINDS, (status) =>
+    status.shape === 'gateway' || status.shape === 'listenerset' ? change(status) : status,
+  );
 }
 
 function overlayListener(listener: ListenerStatus, { listeners }: ApplyResult): ListenerStatus {

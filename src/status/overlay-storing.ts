@@ -5,16 +5,16 @@ import type { StoringState } from '../ir/storing-state.js';
 import type { AncestorStatus, StatusPlan } from '../planning/status-plan.js';
 import { servingConditions } from './status-conditions.js';
 import { describeRefusal } from './storing-refusals.js';
+import { mapStatuses } from './statuses-of-kind.js';
 
 /** Says on a cache policy when it is in force and nothing was ever stored. What does not change stays the same object. */
 export function overlayStoring(plan: StatusPlan, states: readonly StoringState[]): StatusPlan {
   if (states.every(({ refusal }) => refusal === undefined)) return plan;
-  return plan.map((planned) => {
-    const { object, status } = planned;
-    if (object.kind !== 'TricksterCachePolicy' || status.shape !== 'policy') return planned;
+  return mapStatuses(plan, ['TricksterCachePolicy'], (status) => {
+    if (status.shape !== 'policy') return status;
     const ancestors = status.ancestors.map((ancestor) => overlayAncestor(ancestor, states));
     const isSame = ancestors.every((ancestor, index) => ancestor === status.ancestors[index]);
-    return isSame ? planned : { ...planned, status: { ...status, ancestors } };
+    return isSame ? status : { ...status, ancestors };
   });
 }
 

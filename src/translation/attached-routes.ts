@@ -2,9 +2,10 @@ import type { Graph } from '../graph/graph.js';
 import { sameItems } from '../graph/memory/memo.js';
 import { compareAge } from '../graph/conflicts/precedence.js';
 import type { RouteNode, ResolvedRoute } from '../graph/nodes/route.js';
-import { compareText } from '../util/collections.js';
+import { compareText, toExactLength } from '../util/collections.js';
 import { listDifference } from '../util/differences.js';
 import { amendMap } from '../util/versioned-map.js';
+import type { List } from '../util/list.js';
 
 /** Routes of a listener by the hostname for which they answer; the oldest first. */
 export type RoutesByHostname = ReadonlyMap<string, readonly RouteNode[]>;
@@ -14,7 +15,7 @@ export type RoutesByHostname = ReadonlyMap<string, readonly RouteNode[]>;
  * looked at: the list of a hostname is the same while its routes are, and the map of a listener while its lists are.
  */
 export class AttachedRoutes {
-  #routes: readonly ResolvedRoute[] = [];
+  #routes: List<ResolvedRoute> = [];
   #listeners: ReadonlyMap<string, RoutesByHostname> = new Map();
 
   /** By listener key. Routes whose rules are all bad are there too: their matches answer 500. */
@@ -78,7 +79,7 @@ function amendHosts(before: RoutesByHostname, changes: ReadonlyMap<string, HostC
 function amend(known: readonly RouteNode[], { leaving, arriving }: HostChange): readonly RouteNode[] {
   const gone = new Set(leaving);
   const routes = [...known.filter((route) => !gone.has(route)), ...arriving];
-  return routes.length > 1 ? routes.sort(byPrecedence) : routes;
+  return toExactLength(routes.sort(byPrecedence));
 }
 
 /** An HTTPRoute and a GRPCRoute may have the same age and name. */

@@ -3,8 +3,8 @@ import { shareStructure } from '../util/share-structure.js';
 import type { PlannedEvent } from '../planning/events.js';
 import { intersectHostnames, printHostname } from '../graph/references/hostname.js';
 import type { ListenerNode } from '../graph/nodes/listener.js';
-import { amendSorted } from '../util/amend-sorted.js';
-import { sortedBy } from '../util/collections.js';
+import { amendSorted, amendSortedArray } from '../util/amend-sorted.js';
+import { sortedBy, toExactLength } from '../util/collections.js';
 import { changedKeys } from '../util/differences.js';
 import { PathConflicts } from './path-conflicts.js';
 import type { VirtualHost } from '../ir/http.js';
@@ -13,11 +13,12 @@ import { mergeVirtualHosts, virtualHostKey, type AskedRoutes, type ServerDraft }
 import { servedRouteKey } from '../graph/policies/policies.js';
 import type { RoutesByHostname } from './attached-routes.js';
 import { toServerTls } from './tls.js';
+import { toArray, type List } from '../util/list.js';
 
 export interface WrittenServer {
   readonly server: Server;
-  readonly virtualHosts: readonly VirtualHost[];
-  readonly hosts: readonly WrittenHost[];
+  readonly virtualHosts: List<VirtualHost>;
+  readonly hosts: List<WrittenHost>;
   /** About matches that are never reached. */
   readonly events: readonly PlannedEvent[];
 }
@@ -147,7 +148,7 @@ export class HttpServerWriter {
     );
     return {
       virtualHost: shareStructure(before?.virtualHost, { key, hostname, routes: [...routes].sort() }),
-      asked,
+      asked: toExactLength(asked),
       events: this.#conflicts.find(
         printHostname(hostname),
         asked.flatMap(({ routes }) => routes),
@@ -203,7 +204,8 @@ function writeServer(
     application: { type: 'http', virtualHosts: virtualHosts.map(({ key }) => key).sort() },
   };
   return {
-    virtualHosts: before && sameItems(before.virtualHosts, virtualHosts) ? before.virtualHosts : virtualHosts,
+    virtualHosts:
+      before && sameItems(toArray(before.virtualHosts), virtualHosts) ? before.virtualHosts : virtualHosts,
     hosts,
     events: hosts.flatMap(({ events }) => events),
     server: shareStructure(before?.server, server),
@@ -258,6 +260,6 @@ function isEventful(host: WrittenHost | undefined): boolean {
 function withHosts(server: Server, keys: ReadonlyMap<string, string | undefined>): Server {
   const { application } = server;
   if (application.type !== 'http') return server;
-  const virtualHosts = amendSorted(application.virtualHosts, keys, (key) => key);
+  const virtualHosts = amendSortedArray(application.virtualHosts, keys, (key) => key);
   return { ...server, application: { ...application, virtualHosts } };
 }

@@ -19,6 +19,7 @@ import { draftStreamServers, loserEvents, toStreamApplication, type StreamServer
 import type { Socket } from './sockets.js';
 import { toServerTls } from './tls.js';
 import { UpstreamNames, type UpstreamRequest, type UpstreamTraits } from './upstream-request.js';
+import type { List } from '../util/list.js';
 
 /** What the listeners of a pass consist of. */
 interface ListenerParts {
@@ -34,9 +35,9 @@ interface ListenerParts {
 
 interface WrittenListeners {
   readonly listeners: readonly Listener[];
-  readonly virtualHosts: readonly VirtualHost[];
+  readonly virtualHosts: List<VirtualHost>;
   /** Those that ask routes. */
-  readonly hosts: readonly AskingHost[];
+  readonly hosts: List<AskingHost>;
   /** Upstreams of stream applications. */
   readonly requests: readonly UpstreamRequest[];
   /** About routes whose matches are never reached. */

@@ -2,6 +2,7 @@ import { warning, type PlannedEvent } from '../planning/events.js';
 import type { Upstream } from '../ir/upstream.js';
 import { listDifference } from '../util/differences.js';
 import type { WrittenRoute } from './routes.js';
+import type { List } from '../util/list.js';
 
 /** Who needs an upstream, by its key. */
 interface Users {
@@ -10,11 +11,11 @@ interface Users {
 
 /** Finds upstreams without endpoints, one version of their list after the other. */
 export class NoEndpointsEvents {
-  #upstreams: readonly Upstream[] = [];
+  #upstreams: List<Upstream> = [];
   readonly #empty = new Set<string>();
 
   /** A Warning on each route that sends to one of them. */
-  of(upstreams: readonly Upstream[], users: Users): readonly PlannedEvent[] {
+  of(upstreams: List<Upstream>, users: Users): readonly PlannedEvent[] {
     const { removed, added } = listDifference(this.#upstreams, upstreams);
     for (const { key } of removed) this.#empty.delete(key);
     for (const { key, endpoints, refusal } of added)

@@ -2,6 +2,7 @@ import { StableValues } from '../graph/memory/memo.js';
 import type { AccessControl } from '../ir/access-control.js';
 import type { ServiceAddress } from '../ir/authentication.js';
 import type { Upstream } from '../ir/upstream.js';
+import type { List } from '../util/list.js';
 
 const CONNECT_TIMEOUT_MS = 5_000;
 
@@ -9,7 +10,7 @@ const CONNECT_TIMEOUT_MS = 5_000;
 export class OutsideUpstreams {
   readonly #stable = new StableValues<Upstream>();
 
-  of(controls: readonly AccessControl[]): readonly Upstream[] {
+  of(controls: List<AccessControl>): readonly Upstream[] {
     const upstreams = controls.flatMap(addressesOf).flatMap(({ upstream: key, outside }) => {
       if (!outside) return [];
       const upstream: Upstream = { key, protocol: 'http', ...outside, connectTimeoutMs: CONNECT_TIMEOUT_MS };

@@ -26,6 +26,7 @@ import type { AskingHost } from './http-server-writer.js';
 import { toRules, type HttpCarryingRoute } from './http-rules.js';
 import { SharedElements } from './shared-elements.js';
 import { UpstreamNames, type UpstreamRequest } from './upstream-request.js';
+import type { List } from '../util/list.js';
 
 /** A route as one Gateway serves it, and what it needs. */
 export interface WrittenRoute {
@@ -38,10 +39,10 @@ export interface WrittenRoute {
 
 /** Everything that is in a configuration because of routes; each list sorted by key. */
 interface WrittenRoutes {
-  readonly routes: readonly HttpRoute[];
-  readonly requests: readonly UpstreamRequest[];
-  readonly policies: readonly CachePolicy[];
-  readonly controls: readonly AccessControl[];
+  readonly routes: List<HttpRoute>;
+  readonly requests: List<UpstreamRequest>;
+  readonly policies: List<CachePolicy>;
+  readonly controls: List<AccessControl>;
 }
 
 /** What shapes a route besides itself. */
@@ -85,14 +86,14 @@ export class RouteWriter {
   readonly #policies = new SharedElements<CachePolicy>();
   readonly #controls = new SharedElements<AccessControl>();
   readonly #interner = new Interner();
-  #hosts: readonly AskingHost[] = [];
+  #hosts: List<AskingHost> = [];
   #governance: Governance = {
     settings: new Map(),
     traffic: new Map(),
     backends: new Map(),
     traits: new Map(),
   };
-  #routes: readonly HttpRoute[] = [];
+  #routes: List<HttpRoute> = [];
 
   constructor(libraries: Libraries, healthChecks: ConfiguredHealthChecks) {
     this.#libraries = libraries;
@@ -100,7 +101,7 @@ export class RouteWriter {
   }
 
   /** Everything that virtual hosts ask, sorted by key; requests of one upstream once. */
-  write(hosts: readonly AskingHost[], governance: Governance): WrittenRoutes {
+  write(hosts: List<AskingHost>, governance: Governance): WrittenRoutes {
     const touched = this.#follow(hosts);
     for (const key of this.#governedAnew(governance)) touched.add(key);
     this.#governance = governance;
@@ -125,7 +126,7 @@ export class RouteWriter {
   }
 
   /** Keys of the routes that a host begins or ceases to ask. */
-  #follow(hosts: readonly AskingHost[]): Set<string> {
+  #follow(hosts: List<AskingHost>): Set<string> {
     const { removed, added } = listDifference(this.#hosts, hosts);
     this.#hosts = hosts;
     const touched = new Set<string>();

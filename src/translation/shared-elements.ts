@@ -1,6 +1,7 @@
 import { amendSorted } from '../util/amend-sorted.js';
 import { Links } from '../util/links.js';
 import { shareStructure } from '../util/share-structure.js';
+import type { List } from '../util/list.js';
 
 interface Keyed {
   readonly key: string;
@@ -14,7 +15,7 @@ export class SharedElements<V extends Keyed> {
   readonly #users = new Links();
   readonly #elements = new Map<string, V>();
   readonly #touched = new Map<string, V | undefined>();
-  #sorted: readonly V[] = [];
+  #sorted: List<V> = [];
 
   /** What a user needs now, and needed before. Of one key the newest element counts. */
   exchange(user: string, before: readonly V[] = [], after: readonly V[] = []): void {
@@ -30,7 +31,7 @@ export class SharedElements<V extends Keyed> {
   }
 
   /** What equals its predecessor is the same object. */
-  settle(): readonly V[] {
+  settle(): List<V> {
     const changes = new Map<string, V | undefined>();
     for (const [key, newest] of this.#touched) {
       const before = this.#elements.get(key);

@@ -40,8 +40,10 @@ import { RouteWriter } from './routes.js';
 import { SocketCollector } from './sockets.js';
 import { toCertificate } from './tls.js';
 import type { Translation } from './translation.js';
-import { distinctRequests, type UpstreamRequest } from './upstream-request.js';
+import type { UpstreamRequest } from './upstream-request.js';
 import { UpstreamWriter } from './upstream-writer.js';
+import type { List } from '../util/list.js';
+import { amendSorted } from '../util/amend-sorted.js';
 
 export interface TranslationSettings extends GraphSettings {
   /** Tuning of the sockets of a port; the same object for the same port. */
@@ -95,7 +97,7 @@ interface Written {
   readonly installedKinds: ReadonlySet<Kind>;
   readonly planned: PlannedStatuses;
   readonly configuration: Omit<ProxyConfiguration, 'upstreams'>;
-  readonly requests: readonly UpstreamRequest[];
+  readonly requests: List<UpstreamRequest>;
   readonly infrastructure: readonly PlannedInfrastructure[];
   readonly obsoleteServices: readonly string[];
 }
@@ -136,13 +138,9 @@ class TranslatorState {
     const { configuration, planned, requests, infrastructure, obsoleteServices } = written;
     const { listeners, virtualHosts, routes, certificates, policies } = configuration;
     const ofClasses = this.#operatorControls(graph, input.accessControls);
-    const accessControls =
-      ofClasses.length === 0
-        ? configuration.accessControls
-        : sortedBy([...ofClasses, ...configuration.accessControls], ({ key }) => key);
+    const accessControls = withElements(configuration.accessControls, ofClasses);
     const services = this.#upstreams.write(requests, input.cluster, graph.policies.backendTls.winners);
-    const outside = this.#outside.of(accessControls);
-    const upstreams = outside.length === 0 ? services : sortedBy([...services, ...outside], ({ key }) => key);
+    const upstreams = withElements(services, this.#outside.of(accessControls));
     return {
       configuration: {
         listeners,
@@ -195,10 +193,7 @@ class TranslatorState {
         policies: routes.policies,
         accessControls: routes.controls,
       },
-      requests:
-        listeners.requests.length === 0
-          ? routes.requests
-          : distinctRequests([...listeners.requests, ...routes.requests]),
+      requests: withElements(routes.requests, listeners.requests),
       infrastructure: this.#infrastructure.plan(graph),
       obsoleteServices: this.#obsoleteServices.find(graph, cluster),
     };
@@ -229,4 +224,13 @@ class TranslatorState {
       (node) => this.#certificates.get(node.key, [node], () => toCertificate(node)) ?? [],
     );
   }
+}
+
+/** Some more in a list that is sorted by key, without a look at the others. */
+function withElements<V extends { readonly key: string }>(list: List<V>, more: readonly V[]): List<V> {
+  return amendSorted(
+    list,
+    more.map((element) => [element.key, element] as const),
+    ({ key }) => key,
+  );
 }

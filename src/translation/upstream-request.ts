@@ -1,6 +1,5 @@
 import type { BackendTarget } from '../graph/references/backend-ref.js';
 import type { BackendSettings as MergedSettings } from '../graph/policies/backends/backend-settings.js';
-import { sortedBy } from '../util/collections.js';
 import type { BackendSettings, Upstream } from '../ir/upstream.js';
 import { type ConfiguredHealthChecks, suffixOf, toBackendSettings } from './backend-settings.js';
 
@@ -17,11 +16,6 @@ export interface UpstreamRequest {
   readonly clientCertificate?: string;
   /** How its endpoints are chosen and watched; nothing of it is the default. */
   readonly settings?: BackendSettings;
-}
-
-/** Each upstream once, sorted by key. */
-export function distinctRequests(requests: readonly UpstreamRequest[]): readonly UpstreamRequest[] {
-  return sortedBy(new Map(requests.map((request) => [request.key, request])).values(), ({ key }) => key);
 }
 
 /** What of a Gateway shapes the upstreams of its routes. */

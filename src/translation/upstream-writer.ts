@@ -10,6 +10,7 @@ import { Links } from '../util/links.js';
 import { shareStructure } from '../util/share-structure.js';
 import { toUpstream } from './upstreams.js';
 import type { UpstreamRequest } from './upstream-request.js';
+import type { List } from '../util/list.js';
 
 /** What upstreams consist of, by `namespace/name` of the Service. */
 interface Parts {
@@ -28,16 +29,16 @@ export class UpstreamWriter {
   readonly #written = new Map<string, Upstream>();
   /** Keys of upstreams by Service. */
   readonly #ofServices = new Links();
-  #requests: readonly UpstreamRequest[] = [];
+  #requests: List<UpstreamRequest> = [];
   #parts = NOTHING;
-  #upstreams: readonly Upstream[] = [];
+  #upstreams: List<Upstream> = [];
 
   /** Sorted by key, as the requests are. */
   write(
-    requests: readonly UpstreamRequest[],
+    requests: List<UpstreamRequest>,
     { Service: services, EndpointSlice: slices }: Pick<ClusterSnapshot, 'Service' | 'EndpointSlice'>,
     winners: BackendTlsResolution['winners'],
-  ): readonly Upstream[] {
+  ): List<Upstream> {
     const parts = { services, slices: this.#slices.of(slices), winners };
     const outdated = this.#follow(requests);
     for (const name of ['services', 'slices', 'winners'] as const)
@@ -58,7 +59,7 @@ export class UpstreamWriter {
   }
 
   /** Keys of what is asked for otherwise than before. */
-  #follow(requests: readonly UpstreamRequest[]): Set<string> {
+  #follow(requests: List<UpstreamRequest>): Set<string> {
     const { removed, added } = listDifference(this.#requests, requests);
     for (const request of removed) {
       this.#ofServices.remove(serviceIdOf(request), request.key);

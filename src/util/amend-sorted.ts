@@ -1,48 +1,59 @@
 import { toExactLength } from './collections.js';
-import { type ListDifference, noteDifference } from './differences.js';
+import { listDifference, type ListDifference, noteDifference } from './differences.js';
+import { areFewSplices, firstPlace, type List, spliceList, toArray, toList } from './list.js';
 import type { MapChanges } from './versioned-map.js';
 
-/** Each of them copies the list. */
-const FEW = 8;
-
 interface Amended<V> {
-  readonly list: readonly V[];
+  readonly list: List<V>;
   readonly removed: readonly V[];
 }
 
 /**
  * A list that is sorted by a key that its elements have alone, with some of them replaced, added or taken out (undefined).
- * Everything else is copied as it lies, without a look at it.
+ * Nothing else is looked at.
  */
 export function amendSorted<V extends object | string>(
-  list: readonly V[],
+  list: List<V>,
   changes: MapChanges<V>,
   keyOf: (element: V) => string,
-): readonly V[] {
+): List<V> {
   const byKey = new Map(changes);
   if (byKey.size === 0) return list;
-  const { list: amended, removed } = (byKey.size <= FEW ? amendOneByOne : merge)(list, byKey, keyOf);
+  const { list: amended, removed } = areFewSplices(byKey.size, list)
+    ? amendOneByOne(list, byKey, keyOf)
+    : merge(toArray(list), byKey, keyOf);
   if (amended === list) return list;
   const added = [...byKey.values()].filter((element) => element !== undefined);
   noteDifference(list, amended, withoutCommon(removed, added));
   return amended;
 }
 
-function amendOneByOne<V extends object | string>(
+/** The same for what has to stay an array, such as a part of a message to another thread; all of it is copied. */
+export function amendSortedArray<V extends object | string>(
   list: readonly V[],
+  changes: MapChanges<V>,
+  keyOf: (element: V) => string,
+): readonly V[] {
+  const amended = amendSorted(list, changes, keyOf);
+  const array = toArray(amended);
+  if (array !== amended) noteDifference(list, array, listDifference(list, amended));
+  return array;
+}
+
+function amendOneByOne<V extends object | string>(
+  list: List<V>,
   changes: ReadonlyMap<string, V | undefined>,
   keyOf: (element: V) => string,
 ): Amended<V> {
   const removed: V[] = [];
   let amended = list;
   for (const [key, element] of changes) {
-    const place = placeOf(key, amended, keyOf);
-    const before = amended[place];
+    const place = firstPlace(amended, (other) => keyOf(other) < key);
+    const before = amended.at(place);
     const isThere = before !== undefined && keyOf(before) === key;
     if (isThere) removed.push(before);
-    // These copy the memory at once; `splice` on a copy takes six times as long.
-    if (element !== undefined) amended = amended.toSpliced(place, Number(isThere), element);
-    else if (isThere) amended = amended.toSpliced(place, 1);
+    if (element !== undefined) amended = spliceList(amended, place, isThere ? 1 : 0, element);
+    else if (isThere) amended = spliceList(amended, place, 1);
   }
   return { list: amended, removed };
 }
@@ -59,7 +70,7 @@ function merge<V extends object | string>(
     next = place;
   };
   for (const [key, element] of [...changes].sort(([a], [b]) => (a < b ? -1 : 1))) {
-    copyUntil(placeOf(key, list, keyOf, next));
+    copyUntil(firstPlace(list, (other) => keyOf(other) < key));
     const before = list[next];
     if (before !== undefined && keyOf(before) === key) {
       removed.push(before);
@@ -68,7 +79,7 @@ function merge<V extends object | string>(
     if (element !== undefined) merged.push(element);
   }
   copyUntil(list.length);
-  return { list: toExactLength(merged), removed };
+  return { list: toList(toExactLength(merged)), removed };
 }
 
 /** An element that was put in the place of itself is no difference. */
@@ -79,16 +90,4 @@ function withoutCommon<V>(removed: readonly V[], added: readonly V[]): ListDiffe
     removed: removed.filter((element) => !present.has(element)),
     added: added.filter((element) => !gone.has(element)),
   };
-}
-
-/** The first place whose element is not before the key. */
-function placeOf<V>(key: string, sorted: readonly V[], keyOf: (element: V) => string, from = 0): number {
-  let [low, high] = [from, sorted.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    const element = sorted[middle];
-    if (element !== undefined && keyOf(element) < key) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }

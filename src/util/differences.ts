@@ -1,3 +1,4 @@
+import { chunksIn, joinLists, type List, toArray } from './list.js';
 import { VersionedMap } from './versioned-map.js';
 
 /*
@@ -20,22 +21,18 @@ interface Lineage {
  * What lists were made of: several look for the difference, one after the other. A predecessor is known by its number, not
  * by a WeakRef: to collections of young objects that is a reference like any other, so each list would keep all before it.
  */
-const lineages = new WeakMap<readonly unknown[], Lineage>();
+const lineages = new WeakMap<List<unknown>, Lineage>();
 let lastVersion = 0;
 
 const NO_DIFFERENCE: ListDifference<never> = { removed: [], added: [] };
 
 /** For who makes a list out of another and knows in what they differ: then nobody has to look. */
-export function noteDifference<V>(
-  before: readonly V[],
-  after: readonly V[],
-  difference: ListDifference<V>,
-): void {
+export function noteDifference<V>(before: List<V>, after: List<V>, difference: ListDifference<V>): void {
   const version = versionOf(before);
   lineages.set(after, { version: versionOf(after), before: { version, difference } });
 }
 
-function versionOf(list: readonly unknown[]): number {
+function versionOf(list: List<unknown>): number {
   const known = lineages.get(list);
   if (known) return known.version;
   lineages.set(list, { version: ++lastVersion });
@@ -43,13 +40,19 @@ function versionOf(list: readonly unknown[]): number {
 }
 
 /** What is in one list only. No list may hold an element twice; an element that only moved does not count. */
-export function listDifference<V>(before: readonly V[], after: readonly V[]): ListDifference<V> {
+export function listDifference<V>(before: List<V>, after: List<V>): ListDifference<V> {
   if (before === after) return NO_DIFFERENCE;
   const known = lineages.get(after)?.before;
   if (known && known.version === lineages.get(before)?.version) return known.difference as ListDifference<V>;
-  const difference = findDifference(before, after);
+  const difference = findDifference(unshared(before, after), unshared(after, before));
   noteDifference(before, after, difference);
   return difference;
+}
+
+/** The elements of its chunks that the other list does not have. */
+function unshared<V>(list: List<V>, other: List<V>): readonly V[] {
+  const shared = new Set(chunksIn(other));
+  return toArray(joinLists(chunksIn(list).filter((chunk) => !shared.has(chunk))));
 }
 
 function findDifference<V>(before: readonly V[], after: readonly V[]): ListDifference<V> {

@@ -1,5 +1,6 @@
 /** Elements of a bucket on average, at most: what a change copies. */
 const BUCKET_SIZE = 32;
+const LARGE = 1_000;
 
 type Bucket<V> = ReadonlyMap<string, V>;
 
@@ -53,9 +54,13 @@ export class VersionedMap<V> implements ReadonlyMap<string, V> {
   changedKeys(after: VersionedMap<V>): ReadonlySet<string> | undefined {
     if (this.#buckets.length !== after.#buckets.length) return undefined;
     const changed = new Set<string>();
-    for (let place = 0; place < this.#buckets.length; place++) {
-      const [was = NOTHING, is = NOTHING] = [this.#buckets[place], after.#buckets[place]];
-      if (was === is) continue;
+    const [were, are] = [this.#buckets, after.#buckets];
+    for (
+      let place = nextUnshared(were, are, 0);
+      place < are.length;
+      place = nextUnshared(were, are, place + 1)
+    ) {
+      const [was = NOTHING, is = NOTHING] = [were[place], are[place]];
       for (const [key, value] of is) if (was.get(key) !== value) changed.add(key);
       for (const key of was.keys()) if (!is.has(key)) changed.add(key);
     }
@@ -99,6 +104,17 @@ export class VersionedMap<V> implements ReadonlyMap<string, V> {
 /** A map with some changes. Of a plain one the first change makes one whose versions share what they have in common. */
 export function amendMap<V>(map: ReadonlyMap<string, V>, changes: MapChanges<V>): ReadonlyMap<string, V> {
   return (map instanceof VersionedMap ? (map as VersionedMap<V>) : VersionedMap.of(map)).with(changes);
+}
+
+/** A large map that will be amended: otherwise the first change would take as long as making it. */
+export function toAmendable<V>(map: ReadonlyMap<string, V>): ReadonlyMap<string, V> {
+  return map.size > LARGE ? amendMap(map, []) : map;
+}
+
+function nextUnshared(a: readonly object[], b: readonly object[], from: number): number {
+  let place = from;
+  while (place < a.length && a[place] === b[place]) place++;
+  return place;
 }
 
 /** Into enough buckets for so many elements; their number is a power of two. */

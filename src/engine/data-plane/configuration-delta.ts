@@ -9,6 +9,7 @@ import { listenersDelta, type ServerChange } from './server-changes.js';
 import type { Upstream } from '../../ir/upstream.js';
 import { listDifference } from '../../util/differences.js';
 import { revealed } from '../../util/revealed.js';
+import type { List } from '../../util/list.js';
 
 /** A certificate as it travels to a worker: structured clones cannot carry a class that hides its text. */
 export interface PlainCertificate {
@@ -66,8 +67,8 @@ function present<K extends string, V>(name: K, value: V | undefined): Partial<Re
 }
 
 function sectionDelta<T extends { readonly key: string }>(
-  from: readonly T[],
-  to: readonly T[],
+  from: List<T>,
+  to: List<T>,
 ): SectionDelta<T> | undefined {
   const { removed, added } = listDifference(from, to);
   if (removed.length === 0 && added.length === 0) return undefined;

@@ -121,15 +121,16 @@ export class DataPlane {
   /**
    * Compiles a revision, with turns for requests in between; what is served stays. Rejects when it cannot be served.
    *
+   * @param parts of the delta, see `splitDelta`.
    * @param rows where listeners, routes and upstreams that are new are counted.
    */
   prepare(
     number: number,
-    delta: ConfigurationDelta,
+    parts: readonly ConfigurationDelta[],
     rows: readonly (readonly [string, number])[],
   ): Promise<void> {
     for (const [name, row] of rows) this.#observer.addRow(name, row);
-    return doInTurns(this.#revisions.prepare(number, delta));
+    return doInTurns(this.#revisions.prepare(number, parts));
   }
 
   /** Serves the prepared revision: requests that begin from now on see it, and only it. */

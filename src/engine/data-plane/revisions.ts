@@ -2,7 +2,6 @@ import type { CachePolicy } from '../../ir/cache-policy.js';
 import type { ListenerOutcome } from '../../ir/proxy-engine.js';
 import type { Certificate } from '../../ir/tls.js';
 import type { Upstream } from '../../ir/upstream.js';
-import { chunksOf } from '../../util/collections.js';
 import { changedKeys } from '../../util/differences.js';
 import type { Steps } from '../../util/steps.js';
 import type { RuleEntry } from '../exchange/route-entry.js';
@@ -15,9 +14,6 @@ import { ConfigurationTables } from './configuration-tables.js';
 import type { HttpPlane } from './http-plane.js';
 import type { ListenerRuntimes } from './listener-runtimes.js';
 import type { StreamPlane } from './stream-plane.js';
-
-/** Made within a few ms. */
-const FEW_UPSTREAMS = 200;
 
 interface Revision {
   readonly number: number;
@@ -56,12 +52,16 @@ export class Revisions {
   }
 
   /** Compiles a revision; what is served stays. Throws when it cannot be served. */
-  *prepare(number: number, delta: ConfigurationDelta): Steps<void> {
+  *prepare(number: number, parts: readonly ConfigurationDelta[]): Steps<void> {
     const before = this.#serving.tables;
-    const tables = new ConfigurationTables(before, delta);
-    for (const upserts of chunksOf(delta.upstreams?.upserts ?? [], FEW_UPSTREAMS)) {
-      this.#addUpstreams(upserts, tables);
-      if (upserts.length === FEW_UPSTREAMS) yield;
+    let tables = before;
+    for (const part of parts) {
+      tables = new ConfigurationTables(tables, part);
+      if (parts.length > 1) yield;
+    }
+    for (const { upstreams } of parts) {
+      if (upstreams) this.#addUpstreams(upstreams.upserts, tables);
+      if (parts.length > 1) yield;
     }
     const routing = yield* this.#servants.http.compile(tables);
     this.#prepared = {

@@ -1,5 +1,5 @@
 import type { Listener, Server } from '../../ir/listener.js';
-import { amendSorted } from '../../util/amend-sorted.js';
+import { amendSortedArray } from '../../util/amend-sorted.js';
 import { listDifference, type ListDifference } from '../../util/differences.js';
 import type { SectionDelta } from './configuration-delta.js';
 
@@ -75,7 +75,7 @@ export function withServerChanges(listener: Listener, changes: readonly ServerCh
     const server = (known ??= byHostname(listener.servers)).get(change.server);
     return [change.server, server && withHosts(server, change)] as const;
   });
-  return { ...listener, servers: amendSorted(listener.servers, changed, ({ hostname }) => hostname) };
+  return { ...listener, servers: amendSortedArray(listener.servers, changed, ({ hostname }) => hostname) };
 }
 
 function withHosts(server: Server, { removed, added }: ListDifference<string>): Server {
@@ -85,6 +85,6 @@ function withHosts(server: Server, { removed, added }: ListDifference<string>): 
     ...removed.map((key) => [key, undefined] as const),
     ...added.map((key) => [key, key] as const),
   ];
-  const virtualHosts = amendSorted(application.virtualHosts, keys, (key) => key);
+  const virtualHosts = amendSortedArray(application.virtualHosts, keys, (key) => key);
   return { ...server, application: { ...application, virtualHosts } };
 }

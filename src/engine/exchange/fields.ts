@@ -51,7 +51,7 @@ const NO_BLOCKS: readonly never[] = [];
 
 const POOLED_BYTES = 256;
 /** Fewer bytes are copied by a loop: a call into the runtime costs more than they do. */
-export const CALL_BYTES = 64;
+export const CALL_BYTES = 40;
 
 /** Immutable fields with their HTTP/1.1 form: made once per configuration, connection or stored response. */
 export class FieldBlock {
@@ -80,8 +80,7 @@ export class FieldBlock {
     const { http1 } = this;
     const { length } = http1;
     if (offset + length > target.length) return -1;
-    if (length >= CALL_BYTES) http1.copy(target, offset);
-    else for (let i = 0; i < length; i++) target[offset + i] = http1[i] ?? 0;
+    target.set(http1, offset);
     return offset + length;
   }
 

@@ -1,4 +1,4 @@
-import { STATUS_CODES } from 'node:http';
+import { STATUS_CODES } from '../../util/node-http.js';
 import { FieldBlock, FieldList } from './fields.js';
 import { PlainResponseHead } from './heads.js';
 

@@ -33,6 +33,7 @@ import { ResponseWriter } from './response-writer.js';
  * In: bytes. Out: exchanges, and their responses in order. It must not know routes, filters or backends.
  */
 export class Http1DownstreamConnection extends Timer implements StreamConnection, TunnelCodec {
+  rosterPlace = -1;
   readonly context: DownstreamContext;
   readonly #worker: Http1Worker;
   readonly #wire: Connection;

@@ -1,4 +1,4 @@
-import { STATUS_CODES } from 'node:http';
+import { STATUS_CODES } from '../../util/node-http.js';
 import { randomBytes } from 'node:crypto';
 import { writeLatin1 } from '../exchange/fields.js';
 import type { RequestHead } from '../exchange/heads.js';

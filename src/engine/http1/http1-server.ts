@@ -16,6 +16,7 @@ import {
   type DownstreamTimeouts,
   type Http2Takeover,
 } from './http1-worker.js';
+import { Roster } from '../../util/roster.js';
 
 export interface Http1ServerOptions {
   readonly runner: ExchangeRunner;
@@ -31,7 +32,7 @@ export interface Http1ServerOptions {
 /** The HTTP/1.1 client connections of a worker. */
 export class Http1Server {
   readonly #worker: Http1Worker;
-  readonly #connections = new Set<Http1DownstreamConnection>();
+  readonly #connections = new Roster<Http1DownstreamConnection>();
 
   constructor(options: Http1ServerOptions) {
     const { onClosed, timeouts = DEFAULT_DOWNSTREAM_TIMEOUTS } = options;
@@ -57,13 +58,13 @@ export class Http1Server {
   /** Idle connections close now, the others after the response in progress, which says `Connection: close`. */
   drain(): void {
     this.#worker.draining = true;
-    for (const connection of this.#connections) connection.drain();
+    for (const connection of this.#connections.list()) connection.drain();
   }
 
   /** Ends every connection at once. */
   close(): void {
     this.#worker.draining = true;
-    for (const connection of [...this.#connections]) connection.destroy();
+    for (const connection of this.#connections.list()) connection.destroy();
   }
 }
 

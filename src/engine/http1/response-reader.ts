@@ -29,6 +29,7 @@ export type Progress = typeof NOTHING | typeof HEAD | typeof BODY | typeof MALFO
 
 /** Interim responses to one request that are borne. */
 const MAX_INTERIM = 32;
+const HEAD_TOO_LARGE = 'the head of the response is too large';
 
 type InterimHandler = Pick<UpstreamHandler, 'onUpstreamInformational'>;
 
@@ -98,7 +99,7 @@ export class ResponseReader {
   takeBuffer(): void {
     if (this.#buffer) return;
     this.#buffer = this.#worker.buffers.acquire();
-    this.#wire?.readInto(this.#buffer.landing);
+    this.#wire?.readInto(this.#buffer.wideLanding);
   }
 
   /** The client's side has the bytes of the last piece: the buffer is theirs now (`Piece.pooled`). */
@@ -106,7 +107,7 @@ export class ResponseReader {
     this.#buffer = undefined;
   }
 
-  /** Nothing is expected for long: the buffer is of more use to others. */
+  /** Nothing is about to be read: the buffer is of more use to others. */
   giveBuffer(): void {
     if (this.#buffer) this.#worker.buffers.release(this.#buffer);
     this.#buffer = undefined;
@@ -129,6 +130,7 @@ export class ResponseReader {
       const behind = parseResponseHead(own.full, at, end, head);
       if (behind < 0) return this.#malformed(head.problem);
       if (behind === 0) return this.#awaitMore(own, at, end);
+      if (behind - at > MAX_HEAD_BYTES) return this.#malformed(HEAD_TOO_LARGE);
       at = behind;
       if (head.status >= 200 || head.status === 101) break;
       if (++this.#interim > MAX_INTERIM) return this.#malformed('too many interim responses');
@@ -139,7 +141,7 @@ export class ResponseReader {
     }
     if (this.#filled > 0) {
       this.#filled = 0;
-      this.#wire?.readInto(own.landing);
+      this.#wire?.readInto(own.wideLanding);
     }
     if (!this.#beginBody(head)) return this.#malformed('the backend upgraded unasked');
     return this.#cut(own, at, end) ? HEAD : MALFORMED;
@@ -153,11 +155,11 @@ export class ResponseReader {
   /** An unfinished head is moved to the start of the buffer, and more is read behind it. */
   #awaitMore(own: PooledBuffer, at: number, end: number): Progress {
     const length = end - at;
-    if (length >= MAX_HEAD_BYTES) return this.#malformed('the head of the response is too large');
+    if (length >= MAX_HEAD_BYTES) return this.#malformed(HEAD_TOO_LARGE);
     if (at > HEADROOM) own.full.copyWithin(HEADROOM, at, end);
     if (length === 0 && this.#filled === 0) return NOTHING;
     this.#filled = length;
-    this.#wire?.readInto(length === 0 ? own.landing : own.landing.subarray(length));
+    this.#wire?.readInto(length === 0 ? own.wideLanding : own.wideLanding.subarray(length));
     return NOTHING;
   }
 

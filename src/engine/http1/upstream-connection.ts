@@ -63,6 +63,8 @@ export class Http1UpstreamConnection extends Timer implements UpstreamStream, Tu
   /** `sendData` said `PENDING`. */
   #owesDrain = false;
   #ended = false;
+  /** The wire says when it reads: until then no buffer is needed, and all use the one that is in the processor's cache. */
+  #isToldOfReads = false;
 
   constructor(worker: Http1UpstreamWorker, owner: ConnectionOwner, endpoint: UpstreamEndpoint) {
     super();
@@ -101,7 +103,7 @@ export class Http1UpstreamConnection extends Timer implements UpstreamStream, Tu
     if (this.#state === CONNECTED) {
       this.reused = true;
       this.#worker.wheel.disarm(this);
-      this.#response.takeBuffer();
+      if (!this.#isToldOfReads) this.#response.takeBuffer();
     }
     this.#request.begin(head, piece);
   }
@@ -186,6 +188,11 @@ export class Http1UpstreamConnection extends Timer implements UpstreamStream, Tu
   onDrain(): void {
     this.#request.pending = false;
     this.#reportDrain();
+  }
+
+  beforeRead(): void {
+    this.#isToldOfReads = true;
+    if (this.#handler) this.#response.takeBuffer();
   }
 
   onRead(_buffer: Buffer, length: number): void {
@@ -299,7 +306,8 @@ export class Http1UpstreamConnection extends Timer implements UpstreamStream, Tu
       this.#destroy();
       return;
     }
-    this.#response.takeBuffer();
+    if (this.#isToldOfReads) this.#response.giveBuffer();
+    else this.#response.takeBuffer();
     this.#owner.onIdle(this);
   }
 

@@ -16,6 +16,7 @@ import {
   type VirtualHostTable,
 } from './routing-tables.js';
 import { VirtualHosts } from './virtual-hosts.js';
+import type { List } from '../../util/list.js';
 
 /** The sections of the configuration that routing depends on. */
 export type RoutingConfiguration = Pick<ProxyConfiguration, 'listeners' | 'virtualHosts' | 'routes'>;
@@ -46,8 +47,8 @@ export function sectionsOf({ listeners, virtualHosts, routes }: RoutingConfigura
   return { listeners: byKey(listeners), virtualHosts: byKey(virtualHosts), routes: byKey(routes) };
 }
 
-/** Compiled within a few ms. */
-const FEW_HOSTS = 50;
+/** Compiled within a ms or two. */
+const FEW_HOSTS = 20;
 
 const NO_HOSTS: readonly string[] = [];
 
@@ -205,7 +206,7 @@ function virtualHostsOf({ application }: Server): readonly string[] {
   return application.type === 'http' ? application.virtualHosts : NO_HOSTS;
 }
 
-function byKey<V extends { readonly key: string }>(elements: readonly V[]): ReadonlyMap<string, V> {
+function byKey<V extends { readonly key: string }>(elements: List<V>): ReadonlyMap<string, V> {
   return new Map(elements.map((element) => [element.key, element]));
 }
 

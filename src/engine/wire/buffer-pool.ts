@@ -19,18 +19,22 @@
 export const HEADROOM = 1024;
 /** Most bytes of one read; measured best for bulk. */
 export const READ_BYTES = 64 * 1024;
+/** Most bytes of one read of a response: scripts and images mostly pass with one read and one write. */
+export const WIDE_READ_BYTES = 128 * 1024;
 /** Room behind them: the end of a chunk and the last chunk. */
 export const TAILROOM = 16;
 
 const FILL = 0xdb;
 /** 16 MiB of free buffers for each thread at most; what is released beyond goes to the garbage collector. */
-const FREE_LIMIT = 256;
+const FREE_LIMIT = 128;
 
 export class PooledBuffer {
   /** All of it, headroom first. */
-  readonly full = Buffer.allocUnsafeSlow(HEADROOM + READ_BYTES + TAILROOM);
+  readonly full = Buffer.allocUnsafeSlow(HEADROOM + WIDE_READ_BYTES + TAILROOM);
   /** What is given to `readInto`: reads land behind the headroom. */
   readonly landing = this.full.subarray(HEADROOM, HEADROOM + READ_BYTES);
+  /** The same for responses. Pages that are never read into take no memory. */
+  readonly wideLanding = this.full.subarray(HEADROOM, HEADROOM + WIDE_READ_BYTES);
   /** Kept by the pool. */
   isFree = false;
 }
@@ -64,11 +68,12 @@ export class BufferPool {
   }
 }
 
-/** `TRICKSTER_DEBUG_BUFFERS=1` turns debug mode on; it costs a fill of 65 KiB for each release. */
+/** `TRICKSTER_DEBUG_BUFFERS=1` turns debug mode on; it costs a fill of the buffer for each release. */
 export function debugBuffers(environment: Readonly<Record<string, string | undefined>>): boolean {
   return environment['TRICKSTER_DEBUG_BUFFERS'] === '1';
 }
 
 function checkUntouched({ full }: PooledBuffer): void {
-  if (!full.every((byte) => byte === FILL)) throw new Error('a buffer was written to after its release');
+  if (full[0] !== FILL || !full.subarray(1).equals(full.subarray(0, -1)))
+    throw new Error('a buffer was written to after its release');
 }

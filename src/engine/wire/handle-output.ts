@@ -40,7 +40,8 @@ export class HandleOutput implements BatchedWriter {
     return this.#writeNow(bytes);
   }
 
-  writeBatched(bytes: Buffer): boolean {
+  writeBatched(buffer: Buffer, start: number, end: number): boolean {
+    const bytes = end - start === buffer.length ? buffer : buffer.subarray(start, end);
     this.#batched -= bytes.length;
     if (this.#owner.closed) return true;
     const outcome = this.#write(bytes);

@@ -174,6 +174,8 @@ export interface ConnectionHandler {
   onConnect(): void;
   /** The handshake of {@link Connection.secure} has succeeded. */
   onSecure(): void;
+  /** The last moment for `readInto`. A connection calls it before each of its reads, or never. */
+  beforeRead?(): void;
   /** `length` bytes arrived at the start of `buffer`, the one given to `readInto`. */
   onRead(buffer: Buffer, length: number): void;
   /** The peer sent FIN: no more bytes will come. */

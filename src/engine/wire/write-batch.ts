@@ -12,8 +12,8 @@ const FILL = 0xdb;
 
 /** Whose writes wait. */
 export interface BatchedWriter {
-  /** One of its waiting writes, in their order. False: the bytes are needed for longer. */
-  writeBatched(bytes: Buffer): boolean;
+  /** One of its waiting writes, `buffer[start, end)`, in their order. False: the bytes are needed for longer. */
+  writeBatched(buffer: Buffer, start: number, end: number): boolean;
 }
 
 /**
@@ -36,7 +36,8 @@ export class WriteBatch implements TurnEndTask {
   #singles = 0;
   /** Only the first `#waiting` count: an array that is emptied loses its memory. */
   readonly #writers: (BatchedWriter | undefined)[] = [];
-  readonly #writes: (Buffer | undefined)[] = [];
+  /** Constant bytes, or so many of the arena. */
+  readonly #writes: (Buffer | number)[] = [];
   #waiting = 0;
 
   /** `debug` fills bytes that were written with 0xDB. */
@@ -49,10 +50,9 @@ export class WriteBatch implements TurnEndTask {
     const { length } = bytes;
     if (length > MOST_BYTES || !this.#isWorthwhile(length)) return false;
     if (this.#used + length > ARENA_BYTES) this.flush();
-    const start = this.#used;
-    this.#arena.set(bytes, start);
+    this.#arena.set(bytes, this.#used);
     this.#used += length;
-    this.#push(writer, this.#arena.subarray(start, this.#used));
+    this.#push(writer, length);
     return true;
   }
 
@@ -82,7 +82,7 @@ export class WriteBatch implements TurnEndTask {
     return length > 0 && !isTurnEnding();
   }
 
-  #push(writer: BatchedWriter, bytes: Buffer): void {
+  #push(writer: BatchedWriter, bytes: Buffer | number): void {
     this.#writers[this.#waiting] = writer;
     this.#writes[this.#waiting++] = bytes;
     if (this.#isCorked) return;
@@ -102,11 +102,14 @@ export class WriteBatch implements TurnEndTask {
   flush(): void {
     if (this.#waiting === 0) return;
     let isFree = true;
+    let at = 0;
     for (let i = 0; i < this.#waiting; i++) {
       const writer = this.#writers[i];
-      const bytes = this.#writes[i];
-      this.#writers[i] = this.#writes[i] = undefined;
-      if (bytes !== undefined && writer?.writeBatched(bytes) === false) isFree = false;
+      const bytes = this.#writes[i] ?? 0;
+      this.#writers[i] = undefined;
+      this.#writes[i] = 0;
+      if (typeof bytes !== 'number') writer?.writeBatched(bytes, 0, bytes.length);
+      else if (writer?.writeBatched(this.#arena, at, (at += bytes)) === false) isFree = false;
     }
     this.#waiting = 0;
     if (!isFree) this.#arena = Buffer.allocUnsafeSlow(ARENA_BYTES);

@@ -3,6 +3,7 @@ import type { ConfigurationDelta } from '../data-plane/configuration-delta.js';
 import { addressOf } from '../upstream/balanced-upstream.js';
 import { type EndpointBoard, MOST_ENDPOINTS } from '../upstream/endpoint-board.js';
 import { EndpointState } from '../upstream/endpoint-state.js';
+import type { List } from '../../util/list.js';
 
 /** Rows of the endpoints of an upstream, in their order; -1: there was none left. */
 export type RowsOfUpstreams = readonly (readonly [upstream: string, rows: readonly number[]])[];
@@ -39,7 +40,7 @@ export class EndpointRows {
     return this.of(watched);
   }
 
-  of(upstreams: readonly Upstream[]): RowsOfUpstreams {
+  of(upstreams: List<Upstream>): RowsOfUpstreams {
     return upstreams.filter(isWatched).map(({ key, endpoints }) => {
       const states = this.#states.get(key);
       return [key, endpoints.map((endpoint) => states?.get(addressOf(endpoint))?.row ?? NONE)];
@@ -61,7 +62,7 @@ export class EndpointRows {
   }
 
   /** The revision was refused: `serving` goes on. */
-  discard({ upstreams }: ConfigurationDelta, serving: readonly Upstream[]): void {
+  discard({ upstreams }: ConfigurationDelta, serving: List<Upstream>): void {
     const refused = new Set(upstreams?.upserts.map(({ key }) => key));
     const upserts = serving.filter(({ key }) => refused.delete(key));
     this.settle({ upstreams: { upserts, removals: [...refused] } });

@@ -21,6 +21,7 @@ import { BufferPool } from '../wire/buffer-pool.js';
 import { NetWire } from '../wire/net-wire.js';
 import { SecureContexts } from '../wire/tls/secure-contexts.js';
 import { EndpointRows } from './endpoint-rows.js';
+import type { List } from '../../util/list.js';
 
 /** How often it is looked who is out, in ms. */
 const LOOK_MS = 1_000;
@@ -37,7 +38,7 @@ export class EndpointWatch implements WatchedBackends {
   onChange: () => void = () => undefined;
   readonly #options: EndpointWatchOptions;
   readonly #problems = new Map<string, string>();
-  #upstreams: readonly Upstream[] = [];
+  #upstreams: List<Upstream> = [];
   #watched: readonly Upstream[] = [];
   #checks: HealthChecks | undefined;
   #wheel: TimerWheel | undefined;
@@ -51,7 +52,7 @@ export class EndpointWatch implements WatchedBackends {
   }
 
   /** What is served now. */
-  apply(upstreams: readonly Upstream[], certificates: readonly Certificate[]): void {
+  apply(upstreams: List<Upstream>, certificates: readonly Certificate[]): void {
     this.#follow(upstreams);
     if (this.#checks || this.#watched.some(({ health }) => health)) {
       this.#checks ??= this.#createChecks();
@@ -65,7 +66,7 @@ export class EndpointWatch implements WatchedBackends {
   }
 
   /** Mostly nobody is watched, of tens of thousands. */
-  #follow(upstreams: readonly Upstream[]): void {
+  #follow(upstreams: List<Upstream>): void {
     const { removed, added } = listDifference(this.#upstreams, upstreams);
     this.#upstreams = upstreams;
     if ([...removed, ...added].some(isWatched)) this.#watched = upstreams.filter(isWatched);

@@ -28,6 +28,8 @@ export type Outcomes = readonly (readonly [listener: string, outcome: ListenerOu
 
 /** Answered with the name of the wire, as soon as the worker can be asked for more. */
 export const START = new Question<undefined, string>('start');
+/** A part of the delta of the next `PREPARE`, which has the last one: a worker serves nobody while it reads a message. */
+export const STAGE = new Question<ConfigurationDelta, undefined>('stage');
 export const PREPARE = new Question<PreparedRevision, undefined>('prepare');
 export const COMMIT = new Question<number, Outcomes>('commit');
 export const DISCARD = new Question<undefined, undefined>('discard');
@@ -62,4 +64,6 @@ export interface WorkerStart {
 export interface WorkerData extends WorkerStart {
   /** The memory of its `DescriptorSet`. */
   readonly descriptors: SharedArrayBuffer;
+  /** That of its `TerminationLock`. */
+  readonly lock: SharedArrayBuffer;
 }

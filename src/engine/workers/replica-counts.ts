@@ -5,6 +5,7 @@ import { ToldCounts, type Untold } from '../access/rate-limit/told-counts.js';
 import { ProblemLog } from '../cache/tiers/problem-log.js';
 import type { RedisClient } from '../cache/tiers/redis/create-client.js';
 import type { RedisOptions } from '../cache/tiers/tier-options.js';
+import type { List } from '../../util/list.js';
 
 /** How long a replica counts for itself before it tells the others, in ms. */
 const TURN_MS = 200;
@@ -43,10 +44,7 @@ export class ReplicaCounts {
   }
 
   /** From now on these are exchanged; `memoryOf` is where the workers count for a control. */
-  follow(
-    controls: readonly AccessControl[],
-    memoryOf: (control: string) => SharedArrayBuffer | undefined,
-  ): void {
+  follow(controls: List<AccessControl>, memoryOf: (control: string) => SharedArrayBuffer | undefined): void {
     this.#limits = controls.flatMap((limit) => {
       if (limit.type !== 'rate-limit' || limit.requests === 0) return [];
       const memory = memoryOf(limit.key);

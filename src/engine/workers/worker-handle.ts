@@ -15,13 +15,19 @@ import {
   type Outcomes,
   PREPARE,
   type PreparedRevision,
+  STAGE,
   START,
   type WorkerData,
   type WorkerStart,
 } from './protocol.js';
+import { splitDelta } from '../data-plane/delta-parts.js';
+import { TerminationLock } from '../threads/termination-lock.js';
 
-// The entry is TypeScript when the sources run as they are, JavaScript when they were built.
-const ENTRY = new URL(import.meta.url.endsWith('.ts') ? './worker.ts' : './worker.js', import.meta.url);
+// The entry is TypeScript when the sources run as they are, all its modules in one when they were built.
+const ENTRY = new URL(
+  import.meta.url.endsWith('.ts') ? './worker.ts' : './worker.bundle.js',
+  import.meta.url,
+);
 
 /**
  * Most memory in MB for young objects. What a request leaves behind is dead when it ends, so a larger space is not
@@ -29,9 +35,16 @@ const ENTRY = new URL(import.meta.url.endsWith('.ts') ? './worker.ts' : './worke
  */
 const YOUNG_GENERATION_MB = 24;
 
+/** Of the threads that live: `process.exit` terminates them. */
+const locks = new Set<TerminationLock>();
+process.on('exit', () => {
+  for (const lock of locks) lock.seize();
+});
+
 /** One worker thread. Whatever it is asked for fails with ERR_WORKER_LOST when the thread dies. */
 export class WorkerHandle {
   readonly #worker: Worker;
+  readonly #lock = new TerminationLock();
   readonly channel: ThreadChannel;
   readonly started: Promise<string>;
 
@@ -39,9 +52,10 @@ export class WorkerHandle {
     inlineMore();
     const descriptors = new DescriptorSet();
     this.#worker = new Worker(ENTRY, {
-      workerData: { ...start, descriptors: descriptors.memory } satisfies WorkerData,
+      workerData: { ...start, descriptors: descriptors.memory, lock: this.#lock.memory } satisfies WorkerData,
       resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION_MB },
     });
+    locks.add(this.#lock);
     this.channel = new ThreadChannel(this.#worker);
     this.started = this.channel.ask(START, undefined);
     this.started.catch(() => undefined); // reported through onLost
@@ -51,6 +65,7 @@ export class WorkerHandle {
     });
     this.#worker.on('exit', (code) => {
       descriptors.closeAll();
+      locks.delete(this.#lock);
       const lost = new OperatorError('ERR_WORKER_LOST', `worker thread ended with code ${String(code)}`, {
         cause: fault,
       });
@@ -62,7 +77,9 @@ export class WorkerHandle {
   /** Rejects with ERR_CONFIG_REJECTED when the worker cannot serve it. */
   async prepare(prepared: PreparedRevision): Promise<void> {
     try {
-      await this.channel.ask(PREPARE, prepared);
+      const parts = splitDelta(prepared.delta);
+      for (const part of parts.slice(0, -1)) await this.channel.ask(STAGE, part);
+      await this.channel.ask(PREPARE, { ...prepared, delta: parts.at(-1) ?? {} });
     } catch (error) {
       throw error instanceof OperatorError
         ? error
@@ -91,6 +108,7 @@ export class WorkerHandle {
   }
 
   async terminate(): Promise<void> {
+    this.#lock.seize();
     await this.#worker.terminate();
   }
 }

@@ -21,20 +21,27 @@ import {
   INSPECT,
   PREPARE,
   PURGE,
+  STAGE,
   START,
   SURVEY,
   type WorkerData,
 } from './protocol.js';
+import type { ConfigurationDelta } from '../data-plane/configuration-delta.js';
+import { TerminationLock } from '../threads/termination-lock.js';
 
 if (!parentPort) throw new Error('this file is the entry of a worker thread');
 
 // What the pool hands over; nobody else starts this file.
-const { counters, peers, options, share, wireChoice, endpoints, sessions, descriptors } =
+const { counters, peers, options, share, wireChoice, endpoints, sessions, descriptors, lock } =
   workerData as WorkerData;
 const log = createLog(options.logLevel);
 const logger = log.logger.child({ component: 'engine' });
 
-const wire = await shareWire(wireChoice, options.wire, logger, wireFactories(new DescriptorSet(descriptors)));
+const factories = wireFactories(new DescriptorSet(descriptors));
+const wire = await shareWire(wireChoice, options.wire, logger, {
+  ...factories,
+  epoll: (report) => new TerminationLock(lock).hold(() => factories.epoll(report)),
+});
 const bus = new BusNode();
 const dataPlane = new DataPlane({
   wire,
@@ -56,12 +63,20 @@ process.on('uncaughtException', (error) => {
 const channel = new ThreadChannel(parentPort);
 bus.join(channel);
 channel.respond(START, () => wire.name);
+const staged: ConfigurationDelta[] = [];
+channel.respond(STAGE, async (part) => {
+  staged.push(part);
+  // Node would read the next message, when it has come meanwhile, before any socket.
+  await setImmediate();
+});
 channel.respond(PREPARE, async ({ revision, delta, rows, counts, endpoints: endpointRows }) => {
   try {
-    joinMemories(delta, counts);
+    const parts = [...staged.splice(0), delta];
+    for (const part of parts) joinMemories(part, counts);
     const rowsOf = new Map(endpointRows);
-    for (const upstream of delta.upstreams?.upserts ?? []) joinRows(upstream, rowsOf.get(upstream.key));
-    await dataPlane.prepare(revision, delta, rows);
+    for (const upstream of parts.flatMap(({ upstreams }) => upstreams?.upserts ?? []))
+      joinRows(upstream, rowsOf.get(upstream.key));
+    await dataPlane.prepare(revision, parts, rows);
   } catch (error) {
     logger.error({ err: error }, 'revision cannot be served');
     throw error;
@@ -69,6 +84,7 @@ channel.respond(PREPARE, async ({ revision, delta, rows, counts, endpoints: endp
 });
 channel.respond(COMMIT, (revision) => dataPlane.commit(revision));
 channel.respond(DISCARD, () => {
+  staged.length = 0;
   dataPlane.discard();
 });
 channel.respond(ADJUST, (live) => {

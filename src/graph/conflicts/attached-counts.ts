@@ -1,12 +1,13 @@
 import { listDifference } from '../../util/differences.js';
 import type { ResolvedRoute } from '../nodes/route.js';
+import type { List } from '../../util/list.js';
 
 /** Number of accepted routes by listener key, kept up with the routes; the same map while no number changed. */
 export class AttachedCounts {
-  #routes: readonly ResolvedRoute[] = [];
+  #routes: List<ResolvedRoute> = [];
   #counts: ReadonlyMap<string, number> = new Map();
 
-  of(routes: readonly ResolvedRoute[]): ReadonlyMap<string, number> {
+  of(routes: List<ResolvedRoute>): ReadonlyMap<string, number> {
     const { removed, added } = listDifference(this.#routes, routes);
     const changes = new Map<string, number>();
     const count = (route: ResolvedRoute, amount: number): void => {

@@ -2,6 +2,7 @@ import type { ListDifference } from '../../util/differences.js';
 import type { HostRefusal, RouteNode } from '../nodes/route.js';
 import { coversHostname, hostnameChain } from '../references/hostname.js';
 import { compareAge } from './precedence.js';
+import type { List } from '../../util/list.js';
 
 interface MixedRoutesRules {
   /** Which hostnames a route has lost already. */
@@ -33,7 +34,7 @@ export class MixedRoutes {
    * @param decided routes that did not change themselves, and lost or got a hostname
    */
   follow(
-    routes: readonly RouteNode[],
+    routes: List<RouteNode>,
     { removed, added }: ListDifference<RouteNode>,
     decided: readonly RouteNode[],
     rules: MixedRoutesRules,
@@ -80,7 +81,7 @@ export class MixedRoutes {
 
   #compare(
     listeners: ReadonlySet<string>,
-    routes: readonly RouteNode[],
+    routes: List<RouteNode>,
     { refused, mayMix }: MixedRoutesRules,
   ): ReadonlySet<string> {
     const changed = new Set<string>();
@@ -98,7 +99,7 @@ export class MixedRoutes {
   /** Only of listeners that have routes of both kinds. */
   #membersOf(
     listeners: ReadonlySet<string>,
-    routes: readonly RouteNode[],
+    routes: List<RouteNode>,
   ): ReadonlyMap<string, readonly Member[]> {
     const members = new Map<string, Member[]>();
     if (![...listeners].some((key) => this.#grpcHosts.has(key))) return members;

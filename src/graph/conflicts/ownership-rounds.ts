@@ -1,6 +1,7 @@
 import type { ListDifference } from '../../util/differences.js';
 import type { HostRefusal, RouteNode } from '../nodes/route.js';
 import { HostOwnership, type SharedListeners } from './host-ownership.js';
+import type { List } from '../../util/list.js';
 
 const NONE: ReadonlyMap<string, string> = new Map();
 
@@ -20,7 +21,7 @@ export class OwnershipRounds {
   /** Takes up what changed; gives the keys of routes for which something else holds than before. */
   follow(
     listeners: SharedListeners,
-    routes: readonly RouteNode[],
+    routes: List<RouteNode>,
     difference: ListDifference<RouteNode>,
   ): Iterable<string> {
     const rounds: HostOwnership[] = [];
@@ -30,7 +31,7 @@ export class OwnershipRounds {
       const known = this.#rounds[rounds.length];
       const isKnown = known !== undefined && isSame(known.listeners, left);
       const round = isKnown ? known : new HostOwnership(left);
-      const changed = round.follow(isKnown ? difference : { removed: [], added: routes });
+      const changed = round.follow(isKnown ? difference : { removed: [], added: [...routes] });
       rounds.push(round);
       for (const [key, problem] of round.lostListeners) lost.set(key, problem);
       if (round.lostListeners.size > 0) continue;

@@ -11,9 +11,10 @@ import { hostnameConflict, type Verdict } from './listener-conflicts.js';
 import { MixedRoutes } from './mixed-routes.js';
 import { OwnershipRounds } from './ownership-rounds.js';
 import type { ListenerResolution } from './resolve-listeners.js';
+import type { List } from '../../util/list.js';
 
 export interface RouteResolution {
-  readonly routes: readonly ResolvedRoute[];
+  readonly routes: List<ResolvedRoute>;
   /** Those of the listeners' comparison and those that ownership of hosts adds. */
   readonly verdicts: ReadonlyMap<string, Verdict>;
   /** Number of accepted routes by listener key. */
@@ -36,15 +37,15 @@ export class RouteResolver {
   readonly #resolved = new Map<string, ResolvedRoute>();
   #mixed = new MixedRoutes();
   #contest: Contest | undefined;
-  #routes: readonly RouteNode[] = [];
-  #sorted: readonly ResolvedRoute[] = [];
+  #routes: List<RouteNode> = [];
+  #sorted: List<ResolvedRoute> = [];
   #verdicts: {
     readonly parts: readonly ReadonlyMap<string, unknown>[];
     readonly all: ReadonlyMap<string, Verdict>;
   } = { parts: [], all: new Map() };
 
   /** The routes are sorted by key. */
-  resolve(routes: readonly RouteNode[], resolution: ListenerResolution): RouteResolution {
+  resolve(routes: List<RouteNode>, resolution: ListenerResolution): RouteResolution {
     const difference = listDifference(this.#routes, routes);
     this.#routes = routes;
     const changes = new Map<string, RouteNode | undefined>();
@@ -71,7 +72,7 @@ export class RouteResolver {
     if (!isSame) this.#mixed = new MixedRoutes();
     const mixed = this.#mixed.follow(
       routes,
-      isSame ? wanting : { removed: [], added: routes },
+      isSame ? wanting : { removed: [], added: [...routes] },
       decided.flatMap((key) => this.#resolved.get(key)?.route ?? []),
       {
         refused: (route, listener, hostname) =>

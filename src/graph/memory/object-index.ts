@@ -1,5 +1,5 @@
 import type { KubernetesObject } from '../../apis/meta.js';
-import { amendSorted } from '../../util/amend-sorted.js';
+import { amendSortedArray } from '../../util/amend-sorted.js';
 import { changedKeys } from '../../util/differences.js';
 import { amendMap } from '../../util/versioned-map.js';
 
@@ -31,7 +31,7 @@ export class ObjectIndex<V extends KubernetesObject> {
       note(source.get(key), true);
     }
     const groups = [...changes].map(([key, members]) => {
-      const group = amendSorted(this.#groups.get(key) ?? [], members, nameOf);
+      const group = amendSortedArray(this.#groups.get(key) ?? [], members, nameOf);
       return [key, group.length > 0 ? group : undefined] as const;
     });
     this.#source = source;

@@ -18,14 +18,15 @@ import type { RulesVerdict } from './http-rule.js';
 import type { RouteKind } from './listener.js';
 import type { RouteBase, RouteNode } from './route.js';
 import { ignoredFieldsOf } from './unsupported-fields.js';
+import type { List } from '../../util/list.js';
 
 export type AnyRoute = HttpRoute | GrpcRoute | TlsRoute | TcpRoute | UdpRoute;
 
 export interface ExaminedRoutes {
   /** Every route with a parent of ours, sorted by kind, then `namespace/name`. */
-  readonly routes: readonly RouteNode[];
+  readonly routes: List<RouteNode>;
   /** Those with a parent that is not ours. */
-  readonly strangers: readonly AnyRoute[];
+  readonly strangers: List<AnyRoute>;
 }
 
 /** What is particular to a kind. */

@@ -4,6 +4,7 @@ import { gatewaysOf } from './governed-routes.js';
 import type { BackendTarget, ResolvedBackend } from '../references/backend-ref.js';
 import type { BackendNode, FilterNode } from '../nodes/http-rule.js';
 import type { RouteNode, ResolvedRoute } from '../nodes/route.js';
+import type { List } from '../../util/list.js';
 
 /** Which Gateways send to a Service, through routes that they serve. */
 export interface BackendUse {
@@ -15,9 +16,9 @@ export interface BackendUse {
 export class BackendUseFinder {
   /** By Service, and by Service and name of the port. */
   readonly #gateways = new Map<string, CountedKeys>();
-  #routes: readonly ResolvedRoute[] = [];
+  #routes: List<ResolvedRoute> = [];
 
-  find(routes: readonly ResolvedRoute[]): BackendUse {
+  find(routes: List<ResolvedRoute>): BackendUse {
     const { removed, added } = listDifference(this.#routes, routes);
     this.#routes = routes;
     for (const route of added) this.#exchange(route, [], gatewaysOf(route));

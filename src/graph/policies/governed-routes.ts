@@ -4,6 +4,7 @@ import { amendMap } from '../../util/versioned-map.js';
 import { sameItems } from '../memory/memo.js';
 import type { ResolvedRoute, RouteNode } from '../nodes/route.js';
 import { CountedKeys } from './counted-keys.js';
+import type { List } from '../../util/list.js';
 
 /** By Gateway (`namespace/name`), then key of the route; routes that nothing governs are not there. */
 export type RulesByGateway<Rule> = ReadonlyMap<string, ReadonlyMap<string, readonly Rule[]>>;
@@ -25,7 +26,7 @@ export class GovernedRoutes<Rule, Reach extends string> {
   readonly #targets: Readonly<Record<Reach, CountedKeys>>;
   /** By key of the route, then Gateway. */
   readonly #governed = new Map<string, ReadonlyMap<string, Governed<Rule, Reach>>>();
-  #routes: readonly ResolvedRoute[] = [];
+  #routes: List<ResolvedRoute> = [];
   #circumstances: readonly unknown[] = [];
   #rules: RulesByGateway<Rule> = new Map();
 
@@ -39,7 +40,7 @@ export class GovernedRoutes<Rule, Reach extends string> {
    * @param govern undefined: nothing does
    */
   follow(
-    routes: readonly ResolvedRoute[],
+    routes: List<ResolvedRoute>,
     circumstances: readonly unknown[],
     govern: (route: RouteNode, gateway: string) => Governed<Rule, Reach> | undefined,
   ): Governance<Rule, Reach> {

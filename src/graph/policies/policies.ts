@@ -21,6 +21,7 @@ import { BackendSettingsResolver, type BackendGovernance } from './backends/back
 import { GovernedRoutes, type RulesByGateway } from './governed-routes.js';
 import { targetObject } from './policy-target.js';
 import { resolveCachePolicies, type CachePolicyResolution } from './resolve-cache-policies.js';
+import type { List } from '../../util/list.js';
 
 /** The policies of the cluster, compared with each other and with what they govern. */
 export interface Policies {
@@ -60,11 +61,11 @@ export interface PolicyInput {
   readonly cluster: ClusterSnapshot;
   readonly tables: Tables<Rows>;
   readonly gateways: ReadonlyMap<string, GatewayNode>;
-  readonly routes: readonly ResolvedRoute[];
+  readonly routes: List<ResolvedRoute>;
   readonly backendTls: BackendTlsResolution;
 }
 
-const NO_ROUTES: readonly ResolvedRoute[] = [];
+const NO_ROUTES: List<ResolvedRoute> = [];
 
 const UNUSED: BackendUse = { gatewaysOf: () => new Set() };
 

@@ -5,6 +5,7 @@ import { nearestKey } from '../../util/nearest-key.js';
 import type { Tables } from '../memory/lookup.js';
 import type { Rows } from '../memory/rows.js';
 import type { AnyRoute } from '../nodes/kind-examiner.js';
+import type { List } from '../../util/list.js';
 
 /** A reference to something that does not exist, while one of our objects is called nearly so. */
 export interface NearMiss {
@@ -19,7 +20,7 @@ export interface NearMiss {
  * @param strangers routes with a parent that is not ours
  */
 export function findNearMisses(
-  strangers: readonly AnyRoute[],
+  strangers: List<AnyRoute>,
   cluster: ClusterSnapshot,
   { gateways, classes }: Pick<Tables<Rows>, 'gateways' | 'classes'>,
 ): readonly NearMiss[] {

@@ -2,6 +2,7 @@ import { expect } from 'chai';
 import { purgeRequest } from '../../support/purge-request.js';
 import { until } from '../../support/until.js';
 import { CachingPool } from '../../support/engine/caching-pool.js';
+import { routeHitsOf } from '../../../src/engine/workers/route-hits.js';
 
 /** Enough new connections that each of two workers gets some. */
 const SOME = 40;
@@ -82,6 +83,8 @@ describe('the cache of two workers', function () {
     });
     await lab.start();
     for (const path of ['/a?token=s3cret', '/large/page', '/a?token=s3cret', '/cookie']) await lab.ask(path);
+    // A worker counts a request after its answer has left.
+    await until(() => routeHitsOf(lab.pool)[0]?.requests === 4);
     const { total, routes, hosts, largest, hottest } = await lab.pool.survey({ most: 1 });
     expect(total).to.include({ objects: 2, hits: 1 });
     expect(routes.map(({ requests, hits }) => [requests, hits])).to.deep.equal([[4, 1]]);

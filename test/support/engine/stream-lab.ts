@@ -119,7 +119,7 @@ export class StreamLab {
       rows.push([key, this.#rows.size]);
       this.#rows.set(key, this.#rows.size);
     }
-    await this.dataPlane.prepare(++this.#revision, configurationDelta(this.#serving, next), rows);
+    await this.dataPlane.prepare(++this.#revision, [configurationDelta(this.#serving, next)], rows);
     this.#serving = next;
     for (const [key, outcome] of await this.dataPlane.commit(this.#revision)) {
       expect(outcome, key).to.deep.equal({ state: 'serving' });

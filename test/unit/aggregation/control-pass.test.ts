@@ -13,6 +13,7 @@ import { systemClock } from '../../../src/util/clock.js';
 import type { HttpRoute } from '../../../src/apis/gateway/http-route.js';
 import { objectFrom } from '../../support/translation/cluster.js';
 import { testSettings } from '../../support/translation/settings.js';
+import type { List } from '../../../src/util/list.js';
 
 const gateway: PlannedStatus = {
   object: { kind: 'Gateway', namespace: 'a', name: 'g', uid: 'u' },
@@ -82,8 +83,8 @@ describe('ControlPass', () => {
       infrastructure: [],
       obsoleteServices: [],
     });
-  const programmed = (statuses: readonly PlannedStatus[] | undefined) => {
-    const status = statuses?.[0]?.status;
+  const programmed = (statuses: List<PlannedStatus> | undefined) => {
+    const status = statuses?.at(0)?.status;
     return status?.shape === 'gateway' ? status.conditions[0] : undefined;
   };
 

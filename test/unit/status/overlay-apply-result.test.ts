@@ -23,7 +23,7 @@ function programmed({ conditions }: { readonly conditions: GatewayStatus['condit
 
 /** Of the only Gateway or ListenerSet of a plan: itself, then its listeners. */
 function outcome(plan: StatusPlan): readonly string[] {
-  const status = plan[0]?.status;
+  const status = plan.at(0)?.status;
   if (status?.shape !== 'gateway' && status?.shape !== 'listenerset') throw new Error('no Gateway');
   return [programmed(status), ...status.listeners.map(programmed)];
 }
@@ -40,8 +40,8 @@ describe('status/overlay-apply-result', () => {
       plan,
       result({ 'a:80': serving, 'a:443': serving, 'b:443': serving }),
     );
-    expect(overlaid[0]).to.equal(two);
-    expect(overlaid[1]).to.equal(route);
+    expect(overlaid.at(0)).to.equal(two);
+    expect(overlaid.at(1)).to.equal(route);
   });
 
   const table: readonly {
@@ -126,8 +126,8 @@ describe('status/overlay-apply-result', () => {
   it('invariant 3: says of a refused configuration that the one before is being served', () => {
     const plan = overlayRejection([two, route], 'upstream 7 has no address');
     expect(outcome(plan)).to.deep.equal(['False/Pending', 'False/Pending', 'False/Pending']);
-    expect(plan[1]).to.equal(route);
-    const status = plan[0]?.status;
+    expect(plan.at(1)).to.equal(route);
+    const status = plan.at(0)?.status;
     expect(status?.shape === 'gateway' && status.conditions.at(-1)?.message).to.include(
       'upstream 7 has no address',
     );

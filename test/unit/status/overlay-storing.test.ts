@@ -3,6 +3,7 @@ import type { ParentReference } from '../../../src/apis/object-ref.js';
 import type { StoringState } from '../../../src/ir/storing-state.js';
 import type { PlannedStatus } from '../../../src/planning/status-plan.js';
 import { overlayStoring } from '../../../src/status/overlay-storing.js';
+import type { List } from '../../../src/util/list.js';
 
 const STATE: StoringState = {
   route: 'HTTPRoute/ns/shop@Gateway/ns/edge',
@@ -29,7 +30,7 @@ function planned(ancestorRef: ParentReference, status: 'True' | 'False' = 'True'
   };
 }
 
-function reasonOf([policy]: readonly PlannedStatus[]): string | undefined {
+function reasonOf([policy]: List<PlannedStatus>): string | undefined {
   const status = policy?.status;
   return status?.shape === 'policy' ? status.ancestors[0]?.conditions[0]?.reason : undefined;
 }
@@ -73,7 +74,7 @@ describe('overlayStoring', () => {
   it('is silent where something is stored, and where there is another problem', () => {
     const stored = { ...STATE, ruleIndex: 2, refusal: undefined };
     const plan = [planned(target('Gateway', 'edge'))];
-    expect(overlayStoring(plan, [STATE, stored])[0]).to.equal(plan[0]);
+    expect(overlayStoring(plan, [STATE, stored]).at(0)).to.equal(plan.at(0));
     expect(overlayStoring(plan, [stored])).to.equal(plan);
     expect(reasonOf(overlayStoring([planned(target('Gateway', 'edge'), 'False')], [STATE]))).to.equal(
       'Planned',

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { BehaviorSubject } from 'rxjs';
 
 import type { Kind } from '../../../src/apis/kinds.js';
-import type { PlannedStatus, StatusPlan } from '../../../src/planning/status-plan.js';
+import type { PlannedStatus } from '../../../src/planning/status-plan.js';
 import { KubeApiError } from '../../../src/kube/kube-api-error.js';
 import { listAt, textAt, valueAt } from '../../../src/kube/json.js';
 import { NOT_LEADING, type Leadership } from '../../../src/kube/leadership.js';
@@ -114,7 +114,7 @@ describe('status/status-writer', () => {
     });
   }
 
-  async function publish(...statuses: StatusPlan): Promise<void> {
+  async function publish(...statuses: readonly PlannedStatus[]): Promise<void> {
     writer.publish(statuses);
     await settled();
   }

@@ -144,14 +144,14 @@ function withStatus(
 function expectSameObjects(first: Translation, second: Translation): void {
   const sections = Object.keys(first.configuration) as (keyof Translation['configuration'])[];
   for (const section of sections) {
-    const before: readonly unknown[] = first.configuration[section];
-    const after: readonly unknown[] = second.configuration[section];
+    const before: readonly unknown[] = [...first.configuration[section]];
+    const after: readonly unknown[] = [...second.configuration[section]];
     expect(after.length, section).to.equal(before.length);
     after.forEach((element, index) => {
       expect(element === before[index], `${section}[${index}]`).to.equal(true);
     });
   }
-  second.statuses.forEach((status, index) => {
-    expect(status === first.statuses[index], `statuses[${index}]`).to.equal(true);
+  [...second.statuses].forEach((status, index) => {
+    expect(status === first.statuses.at(index), `statuses[${index}]`).to.equal(true);
   });
 }

@@ -118,10 +118,10 @@ describe('policies', () => {
           expect(translate(settings, libraries, testInput(reversed))).to.deep.equal(incremental);
           const again = translator(testInput(clusterFrom(objects)));
           for (const section of ['routes', 'upstreams', 'policies'] as const)
-            for (const [index, element] of again.configuration[section].entries())
-              expect(element).to.equal(incremental.configuration[section][index]);
-          for (const [index, status] of again.statuses.entries())
-            expect(status).to.equal(incremental.statuses[index]);
+            for (const [index, element] of [...again.configuration[section]].entries())
+              expect(element).to.equal(incremental.configuration[section].at(index));
+          for (const [index, status] of [...again.statuses].entries())
+            expect(status).to.equal(incremental.statuses.at(index));
         }
       }),
       { numRuns: 60 },

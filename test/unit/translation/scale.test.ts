@@ -82,7 +82,7 @@ function replaced(first: Translation, second: Translation): readonly string[] {
   const sections = Object.keys(second.configuration) as (keyof Translation['configuration'])[];
   const parts = sections.flatMap((section) => {
     const held = new Set<unknown>(first.configuration[section]);
-    return second.configuration[section]
+    return [...second.configuration[section]]
       .filter((part) => !held.has(part))
       .map((part) => `${section} ${'key' in part ? part.key : ''}`);
   });

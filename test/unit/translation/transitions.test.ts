@@ -164,7 +164,7 @@ spec:
     steps.put(policy('younger', 2));
     steps.put(policy('older', 1));
     const both = steps.look();
-    const serverName = ({ configuration }: Translation) => configuration.upstreams[0]?.tls?.serverName;
+    const serverName = ({ configuration }: Translation) => configuration.upstreams.at(0)?.tls?.serverName;
     expect(serverName(both)).to.equal('older.test');
     expect(conditionsOf(both, 'BackendTLSPolicy', 'older')).to.include('Accepted True Accepted');
     expect(conditionsOf(both, 'BackendTLSPolicy', 'younger')).to.include('Accepted False Conflicted');
@@ -173,7 +173,7 @@ spec:
     expect(serverName(one)).to.equal('younger.test');
     expect(conditionsOf(one, 'BackendTLSPolicy', 'younger')).to.include('Accepted True Accepted');
     steps.remove('BackendTLSPolicy/younger');
-    expect(steps.look().configuration.upstreams[0]).to.not.have.property('tls');
+    expect(steps.look().configuration.upstreams.at(0)).to.not.have.property('tls');
   });
 
   it('the CA of a backend follows its ConfigMap, and is not done without', () => {
@@ -191,7 +191,7 @@ kind: ConfigMap
 metadata: {name: ca, namespace: ns}
 data: {ca.crt: ${pem}}
 `;
-    const upstream = () => steps.look().configuration.upstreams[0];
+    const upstream = () => steps.look().configuration.upstreams.at(0);
     steps.put(withCa('CA good'));
     expect(upstream()?.tls?.caBundle).to.equal('CA good');
     steps.put(withCa('CA wrong'));
@@ -342,7 +342,7 @@ spec:
       const translation = steps.look();
       const asked = ask(translation, 'http://a.test/admin/x', ['a: b']);
       expect(asked).to.include({ outcome: 'found', rule: 0 });
-      const rule = translation.configuration.routes[0]?.rules[0];
+      const rule = translation.configuration.routes.at(0)?.rules[0];
       expect(rule?.refusal?.status).to.equal(500);
       expect(rule?.backends).to.deep.equal([]);
       expect(conditionsOf(translation, 'HTTPRoute', 'r')).to.include(
@@ -362,7 +362,7 @@ spec:
     - backendRefs: [{name: v1, port: 80}]
       filters: [{type: ExternalAuth, externalAuth: {protocol: HTTP, http: {}, backendRef: {name: ghost, port: 80}}}]
 `);
-    const [filter] = steps.look().configuration.routes[0]?.rules[0]?.filters ?? [];
+    const [filter] = steps.look().configuration.routes.at(0)?.rules[0]?.filters ?? [];
     expect(filter).to.include({ type: 'external-auth' });
     expect(filter).to.not.have.property('upstream');
   });

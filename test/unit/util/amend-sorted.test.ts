@@ -3,6 +3,7 @@ import fc from 'fast-check';
 
 import { amendSorted } from '../../../src/util/amend-sorted.js';
 import { listDifference } from '../../../src/util/differences.js';
+import type { List } from '../../../src/util/list.js';
 
 interface Element {
   readonly key: string;
@@ -17,7 +18,7 @@ describe('amendSorted', () => {
   it('gives what sorting anew gives, and others are told what differs', () => {
     fc.assert(
       fc.property(fc.array(changes, { maxLength: 6 }), (passes) => {
-        let list: readonly Element[] = [];
+        let list: List<Element> = [];
         const all = new Map<string, Element>();
         for (const pass of passes) {
           const edits = new Map(pass.map(([name, isThere]) => [name, isThere ? { key: name } : undefined]));
@@ -29,8 +30,8 @@ describe('amendSorted', () => {
           list = amendSorted(before, edits, keyOf);
           expect(list).to.deep.equal([...all.values()].sort((a, b) => (a.key < b.key ? -1 : 1)));
           const { removed, added } = listDifference(before, list);
-          expect(removed).to.have.members(before.filter((element) => !list.includes(element)));
-          expect(added).to.have.members(list.filter((element) => !before.includes(element)));
+          expect(removed).to.have.members(before.filter((element) => ![...list].includes(element)));
+          expect(added).to.have.members(list.filter((element) => ![...before].includes(element)));
         }
       }),
     );

@@ -45,7 +45,7 @@ export class EpollDatagramSocket implements DatagramSocket, Watcher {
   }
 
   send(datagram: Buffer): boolean {
-    const status = this.#reactor.system.send(this.#fd, datagram, false);
+    const status = this.#reactor.system.send(this.#fd, datagram);
     return status >= 0 || status === WOULD_BLOCK || status === -constants.errno.ENOBUFS;
   }
 

@@ -140,6 +140,7 @@ export abstract class EpollStream extends HandledConnection implements Watcher, 
         this.#defer();
         return;
       }
+      this.handler.beforeRead?.();
       const { buffer } = this;
       const length = this.reactor.system.receive(this.fd, buffer);
       if (length > 0) {
@@ -173,11 +174,10 @@ export abstract class EpollStream extends HandledConnection implements Watcher, 
     return WRITTEN;
   }
 
-  writeBatched(bytes: Buffer): boolean {
-    this.#batched -= bytes.length;
+  writeBatched(buffer: Buffer, start: number, end: number): boolean {
+    this.#batched -= end - start;
     if (this.isClosed) return true;
-    // A short answer and FIN leave in one segment.
-    this.#send(bytes, this.#isEnding || this.#batched > 0);
+    this.#send(buffer, start, end);
     if (this.#isEnding) this.#shutWhenIdle();
     return this.#queue === undefined;
   }
@@ -190,21 +190,23 @@ export abstract class EpollStream extends HandledConnection implements Watcher, 
     if (this.#batched > 0) this.reactor.batch.flush();
     if (this.#state >= CLOSED || this.#isEnding) return FAILED;
     if (!this.#isFree) (this.#queue ??= []).push(...(more === undefined ? [bytes] : [bytes, more]));
-    else if (more === undefined) this.#send(bytes, false);
+    else if (more === undefined) this.#send(bytes, 0, bytes.length);
     else this.#sendAll([bytes, more]);
     if (this.#queue === undefined) return this.isClosed ? FAILED : WRITTEN;
     this.#owesDrain = true;
     return PENDING;
   }
 
-  #send(bytes: Buffer, isFollowed: boolean): void {
+  #send(buffer: Buffer, start: number, end: number): void {
     if (this.#queue !== undefined) {
-      this.#queue.push(bytes);
+      this.#queue.push(buffer.subarray(start, end));
       return;
     }
-    const sent = this.reactor.system.send(this.fd, bytes, isFollowed);
-    if (sent === bytes.length) return;
-    if (sent >= 0 || sent === WOULD_BLOCK) this.#awaitRoom([bytes.subarray(Math.max(sent, 0))]);
+    // A short answer and FIN leave in one segment.
+    const isFollowed = this.#isEnding || this.#batched > 0;
+    const sent = this.reactor.system.sendRange(this.fd, buffer, { start, end, isFollowed });
+    if (sent === end - start) return;
+    if (sent >= 0 || sent === WOULD_BLOCK) this.#awaitRoom([buffer.subarray(start + Math.max(sent, 0), end)]);
     else this.fail(sent);
   }
 

@@ -40,7 +40,7 @@ export interface ReactorParts {
  * It exists, and keeps the thread alive, as long as it has sockets.
  */
 export class Reactor {
-  /** Counts the times that epoll was asked. */
+  /** Counts the times that every socket that was ready has had its turn. */
   round = 0;
   readonly system: SystemCalls;
   readonly batch: WriteBatch;
@@ -108,7 +108,7 @@ export class Reactor {
     this.#forget(fd);
   }
 
-  /** Calls it from a fresh stack, after the events at hand. Who asks again from there waits for a turn of the loop. */
+  /** Calls it from a fresh stack, after the events at hand. Who asks again from there waits for the next ones. */
   defer(watcher: Watcher): void {
     this.#deferred.push(watcher);
     if (!this.#isRunning) this.#schedule();
@@ -161,7 +161,7 @@ export class Reactor {
   #poll(): void {
     for (let handled = 0; handled < EVENTS_OF_A_TURN && this.#handle !== undefined;) {
       const count = this.system.poll(this.#epoll, this.#events);
-      this.round = (this.round + 1) & SERIALS;
+      if (count < MOST_EVENTS) this.round = (this.round + 1) & SERIALS;
       if (count <= 0) return;
       this.#run(count);
       handled += count;

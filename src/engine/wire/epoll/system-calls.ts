@@ -1,7 +1,7 @@
 /**
  * The socket calls of Linux, through the C library. This is the only file that hands memory to native code.
  *
- * Every length is taken from the buffer that it describes, and no call keeps a pointer after it has returned: a caller
+ * Every length is taken from its buffer or checked against it, and no call keeps a pointer after it has returned: a caller
  * cannot make the kernel touch other memory. Results are those of the system, a failure is its negative errno.
  */
 import { createRequire } from 'node:module';
@@ -61,6 +61,7 @@ const PROTOTYPES = {
   recv: 'int recv(int, void *, size_t, int)',
   recvfrom: 'int recvfrom(int, void *, size_t, int, void *, void *)',
   send: 'int send(int, void *, size_t, int)',
+  sendAt: 'int send(int, uintptr_t, size_t, int)',
   sendto: 'int sendto(int, void *, size_t, int, void *, uint32_t)',
   writev: 'int writev(int, void *, int)',
   shutdown: 'int shutdown(int, int)',
@@ -75,6 +76,13 @@ const PROTOTYPES = {
 
 type NativeFunction = (...values: readonly (number | string | ArrayBufferView | null)[]) => number;
 type Library = Readonly<Record<keyof typeof PROTOTYPES, NativeFunction>>;
+
+interface SentRange {
+  readonly start: number;
+  readonly end: number;
+  /** More bytes or FIN follow at once, and may share a segment with these. */
+  readonly isFollowed: boolean;
+}
 
 let loaded: SystemCalls | undefined;
 
@@ -96,6 +104,9 @@ export class SystemCalls {
   readonly #option = new Int32Array(2);
   readonly #event = new Int32Array(EVENT_WORDS);
   readonly #vectors = new BigUint64Array(2 * MOST_VECTORS);
+  /** The buffer that a part was last sent of, mostly that of the batch, and where it lies. */
+  #addressed: Buffer | undefined = undefined;
+  #address = 0;
 
   constructor(koffi: typeof Koffi) {
     const library = koffi.load(null);
@@ -149,10 +160,21 @@ export class SystemCalls {
     return this.#result(this.#c.recvfrom(fd, buffer, buffer.length, 0, peer, this.#lengthOf(peer)));
   }
 
-  /** `isFollowed`: more bytes or FIN follow at once, and may share a segment with these. */
-  send(fd: number, bytes: Buffer, isFollowed: boolean): number {
+  send(fd: number, bytes: Buffer): number {
+    return this.#result(this.#c.send(fd, bytes, bytes.length, MSG_NOSIGNAL));
+  }
+
+  sendRange(fd: number, buffer: Buffer, { start, end, isFollowed }: SentRange): number {
     const flags = isFollowed ? MSG_NOSIGNAL | MSG_MORE : MSG_NOSIGNAL;
-    return this.#result(this.#c.send(fd, bytes, bytes.length, flags));
+    if (start === 0 && end === buffer.length) return this.#result(this.#c.send(fd, buffer, end, flags));
+    if (!(start >= 0 && start <= end && end <= buffer.length))
+      throw new RangeError('the bytes are not within the buffer');
+    if (buffer !== this.#addressed) {
+      // Addresses of a process have 48 bits.
+      this.#address = Number(this.#koffi.address(buffer));
+      this.#addressed = buffer;
+    }
+    return this.#result(this.#c.sendAt(fd, this.#address + start, end - start, flags));
   }
 
   sendTo(fd: number, bytes: Buffer, peer: Buffer): number {

@@ -8,6 +8,7 @@ import { targetKeysOf } from '../policy-target.js';
 import type { CachePolicyResolution } from '../resolve-cache-policies.js';
 import type { TricksterTrafficResolution } from '../trickster-traffic/resolve-trickster-traffic.js';
 import { type BackendSettings, mergeBackendSettings, settingsOfClass } from './backend-settings.js';
+import type { List } from '../../../util/list.js';
 
 /** What holds for one rule of a route as one Gateway serves it. Routes of bytes have one rule. */
 export interface RuleBackendSettings {
@@ -27,7 +28,7 @@ export interface BackendGovernance {
 
 export interface BackendGovernanceInput {
   readonly gateways: ReadonlyMap<string, GatewayNode>;
-  readonly routes: readonly ResolvedRoute[];
+  readonly routes: List<ResolvedRoute>;
   readonly cache: CachePolicyResolution;
   readonly traffic: TricksterTrafficResolution;
 }

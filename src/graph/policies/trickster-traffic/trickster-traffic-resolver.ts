@@ -10,6 +10,7 @@ import { type Governed, GovernedRoutes, type RulesByGateway } from '../governed-
 import { targetKeysOf, targetObject } from '../policy-target.js';
 import { resolveTricksterTraffic, type TricksterTrafficResolution } from './resolve-trickster-traffic.js';
 import { examineTricksterTraffic, type TricksterTrafficNode } from './trickster-traffic-node.js';
+import type { List } from '../../../util/list.js';
 
 /** The policies that hold for one rule of a route as one Gateway serves it, least specific first. */
 export interface RuleTraffic {
@@ -30,7 +31,7 @@ export interface TricksterTraffic extends TricksterTrafficResolution {
 interface TrafficInput {
   readonly cluster: ClusterSnapshot;
   readonly tables: Tables<Rows>;
-  readonly routes: readonly ResolvedRoute[];
+  readonly routes: List<ResolvedRoute>;
 }
 
 type HttpCarryingRoute = Extract<RouteNode, { kind: 'HTTPRoute' | 'GRPCRoute' }>;

@@ -48,7 +48,11 @@ describe('parseOptions', () => {
       'listeners: {default: {trusted_proxies: [x]}}',
       ['trusted_proxies.0: must be an IP address or'],
     ],
-    ['a word that is not offered', 'engine: {wire: quic}', ['engine.wire: must be one of auto, handle, net']],
+    [
+      'a word that is not offered',
+      'engine: {wire: quic}',
+      ['engine.wire: must be one of auto, epoll, handle, net'],
+    ],
     ['broken YAML, with the line', 'a: 1\nb: [', ['line 2']],
     [
       'a second document',

@@ -5,9 +5,10 @@ import { ConfigurationTables } from '../../../../src/engine/data-plane/configura
 import { EMPTY_CONFIGURATION, type ProxyConfiguration } from '../../../../src/ir/proxy-configuration.js';
 import { SecretBytes } from '../../../../src/util/secret-bytes.js';
 import { simpleConfiguration } from '../../../support/engine/simple-configuration.js';
+import type { VirtualHost } from '../../../../src/ir/http.js';
 
 const host = (key: string, routes: readonly string[] = []) => ({ key, hostname: key, routes });
-const withHosts = (...virtualHosts: ProxyConfiguration['virtualHosts']): ProxyConfiguration => ({
+const withHosts = (...virtualHosts: readonly VirtualHost[]): ProxyConfiguration => ({
   ...EMPTY_CONFIGURATION,
   virtualHosts,
 });
@@ -77,8 +78,8 @@ describe('configurationDelta', () => {
     const second = withHosts(host('b', ['r']), host('c'));
     const before = new ConfigurationTables(undefined, configurationDelta(EMPTY_CONFIGURATION, first));
     const after = new ConfigurationTables(before, configurationDelta(first, second));
-    expect([...after.virtualHosts.values()]).to.have.deep.members(second.virtualHosts);
-    expect([...before.virtualHosts.values()]).to.have.deep.members(first.virtualHosts);
+    expect([...after.virtualHosts.values()]).to.have.deep.members([...second.virtualHosts]);
+    expect([...before.virtualHosts.values()]).to.have.deep.members([...first.virtualHosts]);
     expect(after.routes).to.equal(before.routes);
   });
 });

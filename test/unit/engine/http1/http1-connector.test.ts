@@ -14,6 +14,7 @@ import { TimerWheel } from '../../../../src/engine/time/timer-wheel.js';
 import { BufferPool } from '../../../../src/engine/wire/buffer-pool.js';
 import { WRITTEN } from '../../../../src/engine/wire/wire.js';
 import { FakeConnection } from '../../../support/engine/fake-connection.js';
+import { ONLY_CONNECTING } from '../../../support/engine/connecting-wire.js';
 
 const deaf: UpstreamHandler = {
   onUpstreamInformational: () => undefined,
@@ -31,9 +32,7 @@ function setUp(fields = '') {
   const wheel = new TimerWheel(20, () => now);
   const worker = new Http1UpstreamWorker({
     wire: {
-      name: 'net',
-      createDatagramSocket: () => expect.fail('no datagrams are expected'),
-      listen: () => Promise.reject(new Error('unused')),
+      ...ONLY_CONNECTING,
       connect: (_options, handler) => {
         const wire = new FakeConnection();
         wire.handler = handler;

@@ -8,13 +8,12 @@ import { RequestWriter } from '../../../../src/engine/http1/request-writer.js';
 import { BufferPool } from '../../../../src/engine/wire/buffer-pool.js';
 import { FAILED, PENDING, WRITTEN } from '../../../../src/engine/wire/wire.js';
 import { FakeConnection, roomy } from '../../../support/engine/fake-connection.js';
+import { ONLY_CONNECTING } from '../../../support/engine/connecting-wire.js';
 
 function setUp() {
   const worker = new Http1UpstreamWorker({
     wire: {
-      name: 'net',
-      createDatagramSocket: () => expect.fail('no datagrams are expected'),
-      listen: () => Promise.reject(new Error('unused')),
+      ...ONLY_CONNECTING,
       connect: () => wire,
     },
     wheel: new TimerWheel(),

@@ -17,15 +17,14 @@ import {
 } from '../../../../src/engine/http1/response-reader.js';
 import { BufferPool, HEADROOM, type PooledBuffer } from '../../../../src/engine/wire/buffer-pool.js';
 import { FakeConnection } from '../../../support/engine/fake-connection.js';
+import { ONLY_CONNECTING } from '../../../support/engine/connecting-wire.js';
 
 function setUp({ method = 'GET', upgrade = '' } = {}) {
   const wire = new FakeConnection();
   const buffers = new BufferPool({ debug: true });
   const worker = new Http1UpstreamWorker({
     wire: {
-      name: 'net',
-      createDatagramSocket: () => expect.fail('no datagrams are expected'),
-      listen: () => Promise.reject(new Error('unused')),
+      ...ONLY_CONNECTING,
       connect: () => wire,
     },
     wheel: new TimerWheel(),
@@ -54,6 +53,12 @@ function setUp({ method = 'GET', upgrade = '' } = {}) {
 const OK = 'HTTP/1.1 200 OK\r\n';
 
 describe('ResponseReader', () => {
+  it('refuses a head beyond 64 KiB that comes in one read', () => {
+    const { reader, read } = setUp();
+    read(`${OK}x: ${'a'.repeat(70_000)}\r\ncontent-length: 0\r\n\r\n`);
+    expect(reader.problem).to.equal('the head of the response is too large');
+  });
+
   it('reads one response after the other', () => {
     const { reader, worker, read } = setUp();
     expect(read(`${OK}content-length: 4\r\nkeep-alive: timeout=7\r\n\r\nab`)).to.deep.equal([HEAD, 'ab']);

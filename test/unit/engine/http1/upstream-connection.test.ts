@@ -8,6 +8,7 @@ import { Http1UpstreamWorker } from '../../../../src/engine/http1/http1-upstream
 import { BufferPool, type PooledBuffer } from '../../../../src/engine/wire/buffer-pool.js';
 import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../../../../src/engine/wire/wire.js';
 import { FakeConnection } from '../../../support/engine/fake-connection.js';
+import { ONLY_CONNECTING } from '../../../support/engine/connecting-wire.js';
 
 /** Notes what it hears and answers as told. */
 class Recorder implements UpstreamHandler {
@@ -59,9 +60,7 @@ function setUp(request: RequestOptions = {}, connect = true) {
   const wire = new FakeConnection();
   const worker = new Http1UpstreamWorker({
     wire: {
-      name: 'net',
-      createDatagramSocket: () => expect.fail('no datagrams are expected'),
-      listen: () => Promise.reject(new Error('unused')),
+      ...ONLY_CONNECTING,
       connect: () => wire,
     },
     wheel: new TimerWheel(),

@@ -7,6 +7,7 @@ import { Http2Connector } from '../../../../src/engine/http2/connector.js';
 import { TimerWheel } from '../../../../src/engine/time/timer-wheel.js';
 import { WRITTEN } from '../../../../src/engine/wire/wire.js';
 import { FakeConnection } from '../../../support/engine/fake-connection.js';
+import { ONLY_CONNECTING } from '../../../support/engine/connecting-wire.js';
 
 const SETTINGS = '\0\0\0\x04\0\0\0\0\0';
 const PING = '\0\0\x08\x06\0\0\0\0\0';
@@ -27,9 +28,7 @@ describe('Http2Connector', () => {
     const wire = new FakeConnection();
     const connector = new Http2Connector({
       wire: {
-        name: 'net',
-        createDatagramSocket: () => expect.fail('no datagrams are expected'),
-        listen: () => Promise.reject(new Error('unused')),
+        ...ONLY_CONNECTING,
         connect: () => wire,
       },
       endpoint: { address: '127.0.0.1', port: 1 },

@@ -69,7 +69,7 @@ type Edit =
   | { readonly section: keyof RoutingConfiguration; readonly place: number };
 
 function edited(configuration: RoutingConfiguration, edit: Edit): RoutingConfiguration {
-  const before: readonly { readonly key: string }[] = configuration[edit.section];
+  const before: readonly { readonly key: string }[] = [...configuration[edit.section]];
   if ('place' in edit)
     return { ...configuration, [edit.section]: before.filter((_, at) => at !== edit.place % 3) };
   const place = before.findIndex(({ key }) => key === edit.element.key);

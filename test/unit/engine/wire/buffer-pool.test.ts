@@ -4,6 +4,7 @@ import {
   debugBuffers,
   HEADROOM,
   READ_BYTES,
+  WIDE_READ_BYTES,
   TAILROOM,
 } from '../../../../src/engine/wire/buffer-pool.js';
 
@@ -13,7 +14,7 @@ describe('BufferPool', () => {
     const first = pool.acquire();
     const second = pool.acquire();
     expect(first.landing).to.have.length(READ_BYTES);
-    expect(first.full).to.have.length(HEADROOM + READ_BYTES + TAILROOM);
+    expect(first.full).to.have.length(HEADROOM + WIDE_READ_BYTES + TAILROOM);
     first.full[HEADROOM] = 7;
     expect(first.landing[0]).to.equal(7);
     pool.release(first);
@@ -37,7 +38,7 @@ describe('BufferPool', () => {
     const buffers = Array.from({ length: 260 }, () => pool.acquire());
     for (const buffer of buffers) pool.release(buffer);
     const again = new Set(Array.from({ length: 260 }, () => pool.acquire()));
-    expect(buffers.filter((buffer) => again.has(buffer))).to.have.length(256);
+    expect(buffers.filter((buffer) => again.has(buffer))).to.have.length(128);
   });
 
   it('in debug mode spoils what is released and finds late writes and double releases', () => {

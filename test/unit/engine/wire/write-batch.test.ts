@@ -7,7 +7,8 @@ class Writer implements BatchedWriter {
   readonly buffers: Buffer[] = [];
   isTaken = true;
 
-  writeBatched(bytes: Buffer): boolean {
+  writeBatched(buffer: Buffer, start: number, end: number): boolean {
+    const bytes = end - start === buffer.length ? buffer : buffer.subarray(start, end);
     this.buffers.push(bytes);
     this.written.push(bytes.toString('latin1'));
     return this.isTaken;

@@ -1,0 +1,22 @@
+import { chunksOf } from '../../util/collections.js';
+import type { ConfigurationDelta } from './configuration-delta.js';
+
+/** Sections that may have thousands of elements; who is named comes before who names it. */
+const LONG_SECTIONS = ['routes', 'virtualHosts', 'upstreams', 'certificates'] as const;
+/** Read from a message, or put into tables, within a ms or two. */
+const FEW = 100;
+
+/** Small deltas that, one after the other, lead where a large one does. A small one is its only part. */
+export function splitDelta(delta: ConfigurationDelta): readonly ConfigurationDelta[] {
+  if (LONG_SECTIONS.every((name) => (delta[name]?.upserts.length ?? 0) <= FEW)) return [delta];
+  const parts: ConfigurationDelta[] = [];
+  let rest = delta;
+  for (const name of LONG_SECTIONS) {
+    const section = delta[name];
+    if (!section) continue;
+    for (const upserts of chunksOf<unknown>(section.upserts, FEW))
+      parts.push({ [name]: { upserts, removals: [] } });
+    rest = { ...rest, [name]: { upserts: [], removals: section.removals } };
+  }
+  return [...parts, rest];
+}

@@ -1,0 +1,31 @@
+const FREE = 0;
+const HELD = 1;
+const ENDING = 2;
+/** Far longer than a library takes to load. */
+const PATIENCE_MS = 2_000;
+
+/** Keeps a thread from being terminated while it loads a native library, which would abort the whole process. */
+export class TerminationLock {
+  readonly #state: Int32Array;
+
+  constructor(readonly memory = new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT)) {
+    this.#state = new Int32Array(memory);
+  }
+
+  /** In the thread. When its end has been decided, it waits for that instead. */
+  hold<T>(work: () => T): T {
+    while (Atomics.compareExchange(this.#state, 0, FREE, HELD) === ENDING) Atomics.wait(this.#state, 0, ENDING);
+    try {
+      return work();
+    } finally {
+      Atomics.store(this.#state, 0, FREE);
+      Atomics.notify(this.#state, 0);
+    }
+  }
+
+  /** Blocks until the thread may be terminated, which it must be then. */
+  seize(): void {
+while (Atomics.compareExchange(this.#state, 0, FREE, ENDING) === HELD)
+if (Atomics.wait(this.#state, 0, HELD, PATIENCE_MS) === 'timed-out') return;
+  }
+}

@@ -1,0 +1,161 @@
+/**
+ * Lists of which there is one version after the other. A short one is an array. A long one consists of chunks, and shares with
+ * the next version all but those that changed: of forty thousand elements a change copies a few hundred.
+ */
+import { chunksOf } from './collections.js';
+
+/** What arrays and chunked lists have in common. */
+export interface List<V> extends Iterable<V> {
+  readonly length: number;
+  at(place: number): V | undefined;
+  map<R>(change: (element: V) => R): R[];
+  flatMap<R>(change: (element: V) => R | readonly R[]): R[];
+  filter(test: (element: V) => unknown): V[];
+  find(test: (element: V) => unknown): V | undefined;
+  some(test: (element: V) => unknown): boolean;
+}
+
+type Chunks<V> = readonly (readonly V[])[];
+
+/** A longer array is cut into chunks of half as many. */
+const LONGEST = 256;
+
+class ChunkedList<V> implements List<V> {
+  readonly length: number;
+  /** None is empty. */
+  readonly chunks: Chunks<V>;
+  /** The place behind each. Made of those of other lists: to ask every chunk would fetch them all from memory. */
+  readonly ends: readonly number[];
+
+  constructor(chunks: Chunks<V>, ends: readonly number[]) {
+    this.chunks = chunks;
+    this.ends = ends;
+    this.length = ends.at(-1) ?? 0;
+  }
+
+  at(place: number): V | undefined {
+    const wanted = place < 0 ? place + this.length : place;
+    const index = this.#chunkAt(wanted);
+    return this.chunks[index]?.[wanted - this.#startOf(index)];
+  }
+
+  spliced(place: number, removed: 0 | 1, added: readonly V[]): List<V> {
+    const index = this.#chunkAt(place);
+    const chunk = (this.chunks[index] ?? []).toSpliced(place - this.#startOf(index), removed, ...added);
+    const [part, growth] = [toList(chunk), added.length - removed];
+    const own = endsIn(part).map((end) => this.#startOf(index) + end);
+    const ends = this.ends.map((end, at) => (at > index ? end + growth : end));
+    return fromChunks(this.chunks.toSpliced(index, 1, ...chunksIn(part)), ends.toSpliced(index, 1, ...own));
+  }
+
+  map<R>(change: (element: V) => R): R[] {
+    return toArray(this).map((element) => change(element));
+  }
+
+  flatMap<R>(change: (element: V) => R | readonly R[]): R[] {
+    return toArray(this).flatMap((element) => change(element));
+  }
+
+  filter(test: (element: V) => unknown): V[] {
+    return this.chunks.flatMap((chunk) => chunk.filter((element) => test(element)));
+  }
+
+  find(test: (element: V) => unknown): V | undefined {
+    for (const element of this) if (test(element)) return element;
+    return undefined;
+  }
+
+  some(test: (element: V) => unknown): boolean {
+    return this.chunks.some((chunk) => chunk.some((element) => test(element)));
+  }
+
+  *[Symbol.iterator](): Iterator<V> {
+    for (const chunk of this.chunks) yield* chunk;
+  }
+
+  toJSON(): readonly V[] {
+    return toArray(this);
+  }
+
+  /** The last one has the place behind the list. */
+  #chunkAt(place: number): number {
+    let [low, high] = [0, this.ends.length - 1];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if ((this.ends[middle] ?? 0) <= place) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+
+  #startOf(index: number): number {
+    return index === 0 ? 0 : (this.ends[index - 1] ?? 0);
+  }
+}
+
+function isChunked<V>(list: List<V>): list is ChunkedList<V> {
+  return list instanceof ChunkedList;
+}
+
+function fromChunks<V>(chunks: Chunks<V>, ends: readonly number[]): List<V> {
+  const list = new ChunkedList(chunks, ends);
+  return list.length > LONGEST ? list : toArray(list);
+}
+
+export function toList<V>(elements: readonly V[]): List<V> {
+  return elements.length > LONGEST ? joinLists(chunksOf(elements, LONGEST / 2)) : elements;
+}
+
+/** A copy, unless it is an array. */
+export function toArray<V>(list: List<V>): readonly V[] {
+  if (!isChunked(list)) return list as readonly V[];
+  const elements: V[] = [];
+  for (const chunk of list.chunks) for (const element of chunk) elements.push(element);
+  return elements;
+}
+
+export function chunksIn<V>(list: List<V>): Chunks<V> {
+  if (isChunked(list)) return list.chunks;
+  return list.length === 0 ? [] : [toArray(list)];
+}
+
+function endsIn(list: List<unknown>): readonly number[] {
+  if (isChunked(list)) return list.ends;
+  return list.length === 0 ? [] : [list.length];
+}
+
+/** One after the other. */
+export function joinLists<V>(lists: readonly List<V>[]): List<V> {
+  const chunks: (readonly V[])[] = [];
+  const ends: number[] = [];
+  for (const list of lists) {
+    const start = ends.at(-1) ?? 0;
+    for (const chunk of chunksIn(list)) chunks.push(chunk);
+    for (const end of endsIn(list)) ends.push(start + end);
+  }
+  return fromChunks(chunks, ends);
+}
+
+/** As `toSpliced` of an array. */
+export function spliceList<V>(list: List<V>, place: number, removed: 0 | 1, ...added: readonly V[]): List<V> {
+  return isChunked(list)
+    ? list.spliced(place, removed, added)
+    : toList(toArray(list).toSpliced(place, removed, ...added));
+}
+
+/** Of a sorted list: the first place whose element is not before what is looked for. */
+export function firstPlace<V>(sorted: List<V>, isBefore: (element: V) => boolean): number {
+  let [low, high] = [0, sorted.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    const element = sorted.at(middle);
+    if (element !== undefined && isBefore(element)) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
+/** Whether so many splices cost less than a new list. */
+export function areFewSplices(count: number, list: List<unknown>): boolean {
+  return count <= 8 + list.length / 100;
+}
