@@ -87,6 +87,7 @@ export class RoutingCompiler<R> {
     const listeners = new Map<string, ListenerTable<R>>();
     for (const [key, listener] of sections.listeners) {
       listeners.set(key, this.#compileListener(listener, hosts));
+      if (hosts.size >= FEW_HOSTS) yield;
     }
     for (const [key, host] of hosts) this.#keep(key, host);
     this.#last = sections;
