@@ -4,6 +4,7 @@
  *
  * ROUNDS (4), SECONDS_EACH (3) and WARM_SECONDS (4) are the effort, CONTENDERS limits who takes part, WIRE chooses the product's, and
  * BASELINE=DIRECTORY has another build of the product (a `dist`) take part as `baseline`.
+ * With INTERLEAVE=1 contenders whose CPU time is compared take short turns within each round.
  */
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -47,6 +48,10 @@ function restrict(scenario: Scenario, contenders: readonly string[]): Scenario {
   return { ...scenario, lanes, targets };
 }
 
+function mayInterleave({ measure, lanes }: Scenario): boolean {
+  return measure === 'cpu' && new Set(lanes.map(({ contender }) => contender)).size === lanes.length;
+}
+
 async function main(): Promise<void> {
   const scenarios = chosen(process.argv.slice(2));
   const effort = {
@@ -67,7 +72,8 @@ async function main(): Promise<void> {
   const measured: Measured[] = [];
   for (const scenario of scenarios) {
     console.log(`${scenario.name}: ${scenario.title}`);
-    measured.push(await measureScenario(scenario, effort));
+    const isInterleaved = process.env['INTERLEAVE'] === '1' && mayInterleave(scenario);
+    measured.push(await measureScenario(scenario, { ...effort, isInterleaved }));
   }
   const results = measured.flatMap((each) => each.results);
   writeFileSync(path.join(BUILD, 'results.json'), `${JSON.stringify(results, undefined, 2)}\n`);

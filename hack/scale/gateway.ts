@@ -53,10 +53,12 @@ export class MeasuredGateway {
       configuration,
       ...input.flags,
     ];
-    return new MeasuredGateway(
-      spawn(process.execPath, command, { stdio: ['ignore', 'ignore', 'inherit'] }),
-      metrics,
-    );
+    // Linux shares the processor by sessions: it has its own, as a pod has its cgroup. It ends with this program.
+    const child = spawn('setpriv', ['--pdeathsig', 'KILL', process.execPath, ...command], {
+      stdio: ['ignore', 'ignore', 'inherit'],
+      detached: true,
+    });
+    return new MeasuredGateway(child, metrics);
   }
 
   get pid(): number {
