@@ -1,3 +1,4 @@
+import { sendSignal } from './pinned-process.js';
 import { family } from './process-meter.js';
 
 /** Long beside the time that it takes to fill the processor's caches, short beside the moods of a shared machine. */
@@ -9,8 +10,8 @@ export async function interleave<T>(pids: readonly number[], work: Promise<T>): 
   let turn = 0;
   const next = (): void => {
     const running = families[turn++ % families.length] ?? [];
-    for (const pid of families.flat()) if (!running.includes(pid)) process.kill(pid, 'SIGSTOP');
-    for (const pid of running) process.kill(pid, 'SIGCONT');
+    for (const pid of families.flat()) if (!running.includes(pid)) sendSignal(pid, 'SIGSTOP');
+    for (const pid of running) sendSignal(pid, 'SIGCONT');
   };
   next();
   const timer = setInterval(next, TURN_MS);
@@ -18,6 +19,6 @@ export async function interleave<T>(pids: readonly number[], work: Promise<T>): 
     return await work;
   } finally {
     clearInterval(timer);
-    for (const pid of families.flat()) process.kill(pid, 'SIGCONT');
+    for (const pid of families.flat()) sendSignal(pid, 'SIGCONT');
   }
 }

@@ -107,7 +107,7 @@ export async function stopAll(): Promise<void> {
   await Promise.allSettled([...running].map((each) => each.stop()));
 }
 
-function sendSignal(pid: number, signal: NodeJS.Signals): void {
+export function sendSignal(pid: number, signal: NodeJS.Signals): void {
   try {
     process.kill(pid, signal);
   } catch {
