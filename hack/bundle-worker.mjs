@@ -18,9 +18,15 @@ const bundle = await rollup({
       load: (file) => ({ code: readFileSync(file, 'utf8'), map: readFileSync(`${file}.map`, 'utf8') }),
       // Modules find the entries of other threads beside themselves.
       resolveImportMeta: (property, { moduleId }) =>
-        property === 'url' ? `new URL(${JSON.stringify(path.relative(DIRECTORY, moduleId))}, import.meta.url).href` : null,
+        property === 'url'
+          ? `new URL(${JSON.stringify(path.relative(DIRECTORY, moduleId))}, import.meta.url).href`
+          : null,
     },
   ],
 });
-await bundle.write({ file: path.join(DIRECTORY, 'worker.bundle.js'), sourcemap: true, sourcemapExcludeSources: true });
+await bundle.write({
+  file: path.join(DIRECTORY, 'worker.bundle.js'),
+  sourcemap: true,
+  sourcemapExcludeSources: true,
+});
 await bundle.close();

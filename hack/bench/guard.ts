@@ -11,9 +11,9 @@ import { spreadOf } from './spread.js';
 import { ratiosOfCapacity, resultOf } from './verdicts.js';
 
 const GUARDED = ['h1-1k', 'h1-100k', 'hit-1k', 'tls-1k', 'tcp-relay', 'udp-relay'];
-const EFFORT = { rounds: 9, seconds: 1, warmSeconds: 5, isInterleaved: true };
-/** So many of the rounds have to be under the least: noise alone, as often up as down, does that once in 50 runs. */
-const CLEAR = 8;
+const EFFORT = { rounds: 10, seconds: 1, warmSeconds: 5, isInterleaved: true };
+/** So many of the rounds have to be under the least. All: those of one run share the mood of the machine. */
+const CLEAR = 10;
 const ALLOWANCE = 0.9;
 
 /** Whether the row is good enough, which it says. */

@@ -14,7 +14,8 @@ export class TerminationLock {
 
   /** In the thread. When its end has been decided, it waits for that instead. */
   hold<T>(work: () => T): T {
-    while (Atomics.compareExchange(this.#state, 0, FREE, HELD) === ENDING) Atomics.wait(this.#state, 0, ENDING);
+    while (Atomics.compareExchange(this.#state, 0, FREE, HELD) === ENDING)
+      Atomics.wait(this.#state, 0, ENDING);
     try {
       return work();
     } finally {
@@ -25,7 +26,7 @@ export class TerminationLock {
 
   /** Blocks until the thread may be terminated, which it must be then. */
   seize(): void {
-while (Atomics.compareExchange(this.#state, 0, FREE, ENDING) === HELD)
-if (Atomics.wait(this.#state, 0, HELD, PATIENCE_MS) === 'timed-out') return;
+    while (Atomics.compareExchange(this.#state, 0, FREE, ENDING) === HELD)
+      if (Atomics.wait(this.#state, 0, HELD, PATIENCE_MS) === 'timed-out') return;
   }
 }
