@@ -59,10 +59,7 @@ interface RequestOptions {
 function setUp(request: RequestOptions = {}, connect = true) {
   const wire = new FakeConnection();
   const worker = new Http1UpstreamWorker({
-    wire: {
-      ...ONLY_CONNECTING,
-      connect: () => wire,
-    },
+    wire: { ...ONLY_CONNECTING, connect: () => wire },
     wheel: new TimerWheel(),
     counters: new Float64Array(16),
     buffers: new BufferPool({ debug: true }),
