@@ -298,10 +298,14 @@ describe('WorkerPool', function () {
   it('drains: what is in flight ends, nothing new is accepted', async () => {
     pool = start(2);
     const port = await freePort();
+    let requests = 0;
     const slow = createServer((_request, response) => {
       response.write('first ');
-      slow.once('finish-now', () => response.end('last'));
+      // Who asks whether it still accepts may get in, and must not wait.
+      if (++requests > 1) response.end();
+      else slow.once('finish-now', () => response.end('last'));
     }).listen(0, '127.0.0.1');
+    origins.push(slow);
     await once(slow, 'listening');
     const address = slow.address();
     if (typeof address !== 'object' || address === null) throw new Error('no address');
@@ -316,8 +320,6 @@ describe('WorkerPool', function () {
     slow.emit('finish-now');
     expect(await answer).to.include({ status: 200, body: 'first last' });
     await drained;
-    slow.closeAllConnections();
-    slow.close();
   });
 
   it('closes a listener that is gone', async () => {
