@@ -34,7 +34,8 @@ export function startBaseline(setup: Setup): Promise<Contender> {
 
 async function start(name: 'trickster' | 'baseline', build: string, setup: Setup): Promise<Contender> {
   const [http = 0, https = 0, management = 0, metrics = 0] = await freePorts(4);
-  const wire = process.env['WIRE'] ?? 'auto';
+  // By name, so that no fallback is measured unnoticed; another build may not know the name.
+  const wire = process.env['WIRE'] ?? (name === 'baseline' ? 'auto' : 'epoll');
   const source = path.join(setup.directory, 'source');
   const configuration = path.join(setup.directory, 'trickster.yaml');
   mkdirSync(source, { recursive: true });

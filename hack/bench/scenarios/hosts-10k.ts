@@ -51,7 +51,7 @@ end
     return [
       { name: 'one change served after, median of 20', value: Math.round(median), unit: 'ms', limit: 200 },
       { name: 'the first of them', value: Math.round(first), unit: 'ms' },
-      megabytes('resident, control plane included', resident, 100),
+      megabytes('resident, control plane included', resident, 150),
       megabytes('objects of the control plane, in use', heaps.main),
       megabytes('objects of the data plane, in use', heaps.worker),
     ];

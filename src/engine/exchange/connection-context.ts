@@ -84,16 +84,6 @@ export class ConnectionContext implements DownstreamContext {
     else {
       this.#lastAuthority = authority;
       this.#lastBlock = undefined;
-      this.#addOnce(fields, authority);
-    }
-  }
-
-  #addOnce(fields: Fields, authority: string): void {
-    const origin = this.#form === 'x' ? repeatedOrigin(this.secure, authority) : undefined;
-    if (origin) {
-      fields.add('x-forwarded-for', this.remoteAddress);
-      fields.addBlock(origin);
-    } else {
       const flat = this.#forwarded(authority);
       for (let i = 0; i + 1 < flat.length; i += 2) fields.add(flat[i] ?? '', flat[i + 1] ?? '');
     }
@@ -118,23 +108,6 @@ export class ConnectionContext implements DownstreamContext {
     }
     return flat;
   }
-}
-
-const lastOrigin = { secure: false, authority: '', block: undefined as FieldBlock | undefined };
-
-/** The fields for scheme and host, when the connection before this one has asked for the same. */
-function repeatedOrigin(secure: boolean, authority: string): FieldBlock | undefined {
-  if (secure === lastOrigin.secure && authority === lastOrigin.authority && authority !== '')
-    return (lastOrigin.block ??= new FieldBlock([
-      'x-forwarded-proto',
-      secure ? 'https' : 'http',
-      'x-forwarded-host',
-      authority,
-    ]));
-  lastOrigin.secure = secure;
-  lastOrigin.authority = authority;
-  lastOrigin.block = undefined;
-  return undefined;
 }
 
 /** Sockets of both families say ::ffff:10.0.0.1; backends and lists know 10.0.0.1. */

@@ -16,7 +16,7 @@ import {
   type VirtualHostTable,
 } from './routing-tables.js';
 import { VirtualHosts } from './virtual-hosts.js';
-import type { List } from '../../util/list.js';
+import { firstPlace, type List } from '../../util/list.js';
 
 /** The sections of the configuration that routing depends on. */
 export type RoutingConfiguration = Pick<ProxyConfiguration, 'listeners' | 'virtualHosts' | 'routes'>;
@@ -212,13 +212,7 @@ function byKey<V extends { readonly key: string }>(elements: List<V>): ReadonlyM
 }
 
 function includesSorted(keys: readonly string[], key: string): boolean {
-  let [low, high] = [0, keys.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((keys[middle] ?? '') < key) low = middle + 1;
-    else high = middle;
-  }
-  return keys[low] === key;
+  return keys[firstPlace(keys, (other) => other < key)] === key;
 }
 
 function present<V>(values: readonly (V | undefined)[]): V[] {

@@ -40,13 +40,13 @@ export class SharedMemories {
 }
 
 /** In a worker: what a revision brings counts in these from now on. */
-export function joinMemories({ routes, accessControls }: ConfigurationDelta, memories: CountMemories): void {
+export function joinMemories(parts: readonly ConfigurationDelta[], memories: CountMemories): void {
   const byKey = new Map(memories);
-  for (const route of routes?.upserts ?? []) {
+  for (const route of parts.flatMap(({ routes }) => routes?.upserts ?? [])) {
     const memory = byKey.get(route.key);
     if (memory) joinCounts(route, memory);
   }
-  for (const control of accessControls?.upserts ?? []) {
+  for (const control of parts.flatMap(({ accessControls }) => accessControls?.upserts ?? [])) {
     const memory = byKey.get(control.key);
     if (memory) joinControlMemory(control, memory);
   }

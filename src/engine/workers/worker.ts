@@ -72,7 +72,7 @@ channel.respond(STAGE, async (part) => {
 channel.respond(PREPARE, async ({ revision, delta, rows, counts, endpoints: endpointRows }) => {
   try {
     const parts = [...staged.splice(0), delta];
-    for (const part of parts) joinMemories(part, counts);
+    joinMemories(parts, counts);
     const rowsOf = new Map(endpointRows);
     for (const upstream of parts.flatMap(({ upstreams }) => upstreams?.upserts ?? []))
       joinRows(upstream, rowsOf.get(upstream.key));

@@ -1,10 +1,10 @@
-import { EpollWire } from '../../../../src/engine/wire/epoll/epoll-wire.js';
-import { hasEpoll } from '../../../../src/engine/wire/epoll/system-calls.js';
+import { wireFactories } from '../../../../src/engine/wire/select-wire.js';
 import { wireAddressContract } from '../../../support/wire-address-contract.js';
 import { wireBatchContract } from '../../../support/wire-batch-contract.js';
 import { wireContract } from '../../../support/wire-contract.js';
 import { wireTlsClientContract } from '../../../support/wire-tls-client-contract.js';
 import { wireTlsServerContract } from '../../../support/wire-tls-server-contract.js';
+import { WIRE_NAMES } from '../../../support/wires.js';
 
 for (const contract of [
   wireContract,
@@ -13,5 +13,5 @@ for (const contract of [
   wireTlsServerContract,
   wireTlsClientContract,
 ]) {
-  if (hasEpoll()) contract('epoll', (report) => new EpollWire(report));
+  for (const name of WIRE_NAMES) contract(name, wireFactories()[name]);
 }
