@@ -49,7 +49,7 @@ export class StatusCache {
   observer(kind: Kind): RawObserver {
     return {
       seen: (key, raw) => {
-        this.correct({ kind, key }, toObserved(raw));
+        this.#keep({ kind, key }, toObserved(raw));
         this.#changes$.next({ kind, key });
       },
       gone: (key) => {
@@ -64,8 +64,18 @@ export class StatusCache {
     return this.#observed.get(textOf(key));
   }
 
-  /** What a write or a read answered: newer than what the watch has said, which will catch up. No change is announced. */
-  correct(key: StatusKey, observed: ObservedStatus): void {
+  /**
+   * Takes the answer to a read or write that has just begun, which is mostly ahead of the watch. But what the watch says
+   * meanwhile may be newer, and stays: the end of the object above all. No change is announced.
+   */
+  async learn(key: StatusKey, answer: Promise<unknown>): Promise<ObservedStatus> {
+    const version = this.get(key)?.resourceVersion;
+    const observed = toObserved(await answer);
+    if (version !== undefined && this.get(key)?.resourceVersion === version) this.#keep(key, observed);
+    return observed;
+  }
+
+  #keep(key: StatusKey, observed: ObservedStatus): void {
     const text = textOf(key);
     this.#observed.set(text, observed);
     if (this.#claims(observed.status)) this.#claimed.set(text, key);
@@ -84,7 +94,7 @@ export class StatusCache {
   }
 }
 
-export function toObserved(raw: unknown): ObservedStatus {
+function toObserved(raw: unknown): ObservedStatus {
   return {
     apiVersion: textAt(raw, 'apiVersion') ?? '',
     uid: textAt(raw, 'metadata', 'uid') ?? '',

@@ -10,7 +10,7 @@ import type { KubeClient } from '../kube/kube-client.js';
 import type { Leadership, LeadershipTerm } from '../kube/leadership.js';
 import { objectPath, type ServedKind } from '../kube/resource-path.js';
 import { sameValue } from '../kube/same-value.js';
-import { type ObservedStatus, type StatusCache, toObserved } from '../kube/status-cache.js';
+import { type ObservedStatus, type StatusCache } from '../kube/status-cache.js';
 import { WorkQueue } from '../kube/work-queue.js';
 import type { Logger } from '../telemetry/logger.js';
 import type { Clock } from '../util/clock.js';
@@ -28,7 +28,7 @@ import {
 
 export interface PurgeStatusWriterOptions {
   readonly client: Pick<KubeClient, 'get' | 'replace' | 'delete' | 'recovered$'>;
-  readonly statuses: Pick<StatusCache, 'get' | 'correct'>;
+  readonly statuses: Pick<StatusCache, 'get' | 'learn'>;
   readonly findKind: () => ServedKind | undefined;
   readonly leadership$: Observable<Leadership>;
   /** This one, as the others know it. */
@@ -158,8 +158,8 @@ export class PurgeStatusWriter implements PurgeReports {
     if (sameValue(status, this.#observed(purge)?.status)) return;
     const { name, namespace } = metadata;
     const body = { apiVersion, kind, metadata: { name, namespace, uid, resourceVersion }, status };
-    const written = await this.#options.client.replace(`${path}/status`, body);
-    this.#options.statuses.correct({ kind: 'CachePurge', key: `${namespace}/${name}` }, toObserved(written));
+    const written = this.#options.client.replace(`${path}/status`, body);
+    await this.#options.statuses.learn({ kind, key: keyOf(purge) }, written);
   }
 
   #tell(
@@ -205,8 +205,7 @@ export class PurgeStatusWriter implements PurgeReports {
     const { client, statuses, logger } = this.#options;
     if (isStatus(error, 409)) {
       // Another replica has written its line meanwhile.
-      const current = await client.get(path).catch(() => undefined);
-      if (current !== undefined) statuses.correct({ kind: 'CachePurge', key }, toObserved(current));
+      await statuses.learn({ kind: 'CachePurge', key }, client.get(path)).catch(() => undefined);
     } else logger.warn({ purge: key, problem: messageOf(error) }, 'status of a CachePurge not written');
     return backoffMs(failures, RETRY, Math.random);
   }

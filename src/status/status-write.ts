@@ -5,7 +5,7 @@ import { isJsonObject, type JsonObject, valueAt } from '../kube/json.js';
 import { isStatus, KubeApiError } from '../kube/kube-api-error.js';
 import type { LeadershipTerm } from '../kube/leadership.js';
 import { objectPath, type ServedKind } from '../kube/resource-path.js';
-import { textOf, toObserved, type ObservedStatus, type StatusKey } from '../kube/status-cache.js';
+import { textOf, type ObservedStatus, type StatusKey } from '../kube/status-cache.js';
 import type { TokenBucket } from '../kube/token-bucket.js';
 import { messageOf } from '../util/errors.js';
 import { mergeStatus } from './merge-status.js';
@@ -14,8 +14,10 @@ import type { StatusWriterOptions } from './status-writer-options.js';
 export type StatusWriteOutcome =
   /** The status is as planned; `stored` is what the API server holds. */
   | { readonly result: 'synced'; readonly stored: unknown; readonly wrote: boolean }
-  /** There is nothing to write it onto: the object went, was made anew, or has a newer generation. */
+  /** There is nothing to write it onto: the object was made anew, or has a newer generation. */
   | { readonly result: 'dropped' }
+  /** The API server does not have the object. */
+  | { readonly result: 'absent' }
   | { readonly result: 'retry'; readonly afterMs: number };
 
 /**
@@ -72,9 +74,8 @@ export class StatusWrite {
     // The last look before the write: whoever lost the Lease meanwhile says nothing more.
     if (!term.isCurrent()) return DROPPED;
     const body = toBody(planned, current, { status, metadata });
-    const stored = toObserved(await client.replace(`${path}/status`, body, term.signal));
+    const stored = await statuses.learn(key, client.replace(`${path}/status`, body, term.signal));
     metrics.written(key.kind);
-    statuses.correct(key, stored);
     return { result: 'synced', stored: stored.status, wrote: true };
   }
 
@@ -94,16 +95,17 @@ export class StatusWrite {
     const failed = this.#failures.has(textOf(key));
     if (known !== undefined && known.generation >= planned.generation && !failed) return known;
     await this.#limiter.take(term.signal);
-    const observed = toObserved(await client.get(path, term.signal));
-    statuses.correct(key, observed);
-    return observed;
+    return statuses.learn(key, client.get(path, term.signal));
   }
 
   #failed(key: StatusKey, error: unknown, term: LeadershipTerm): StatusWriteOutcome {
     if (!term.isCurrent()) return DROPPED;
-    if (isStatus(error, 404)) return DROPPED;
     const { logger, metrics, random = Math.random } = this.#options;
     const text = textOf(key);
+    if (isStatus(error, 404)) {
+      this.#failures.delete(text);
+      return { result: 'absent' };
+    }
     const failures = this.#failures.get(text) ?? 0;
     this.#failures.set(text, failures + 1);
     if (isStatus(error, 409)) {

@@ -202,7 +202,8 @@ export class StatusWriter implements StatusSink {
     if (outcome.result === 'retry') return outcome.afterMs;
     // A change of leader meanwhile has forgotten everything, and so has this.
     if (this.#term !== term) return undefined;
-    if (outcome.result === 'synced') this.#markSynced(text, newest, outcome);
+    if (outcome.result === 'absent') this.#strangers.delete(text);
+    if (outcome.result === 'synced') this.#markSynced(key, newest, outcome);
     else this.#dropped.add(text);
     return undefined;
   }
@@ -213,12 +214,17 @@ export class StatusWriter implements StatusSink {
   }
 
   #markSynced(
-    text: string,
+    key: StatusKey,
     planned: PlannedStatus,
     { stored, wrote }: { readonly stored: unknown; readonly wrote: boolean },
   ): void {
-    if (wrote) this.#writtenAt.set(text, this.#options.clock.now());
-    if (this.#plan.byObject.get(text) === planned) this.#synced.set(text, { planned, stored });
+    const text = textOf(key);
+    const newest = this.#plan.byObject.get(text);
+    if (wrote && newest) this.#writtenAt.set(text, this.#options.clock.now());
+    if (newest !== planned) return;
+    this.#synced.set(text, { planned, stored });
+    // The watch may have told of a later change before the answer came.
+    if (wrote) this.#observed(key);
   }
 }
 
