@@ -119,13 +119,13 @@ export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Ca
   }
 
   /** How long a response may take to begin. */
-  get #headMs(): number {
+  #headMs(): number {
     return this.#mayBeQuiet ? 0 : (this.backend?.awaitHeadMs ?? this.rule?.awaitHeadMs ?? 0);
   }
 
   #awaitAttempt(now: number): void {
     const backendMs = this.rule?.backendRequestMs ?? 0;
-    const headMs = this.#headMs;
+    const headMs = this.#headMs();
     if (backendMs === 0 && headMs === 0 && !this.#deadlines) return;
     const deadlines = this.#awaited();
     deadlines.retry = 0;
@@ -163,7 +163,7 @@ export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Ca
   protected requestSent(): void {
     this.drainReceived();
     const deadlines = this.#deadlines;
-    if (deadlines && deadlines.head > 0) deadlines.head = performance.now() + this.#headMs;
+    if (deadlines && deadlines.head > 0) deadlines.head = performance.now() + this.#headMs();
   }
 
   /** The backend takes no more of the body for now. */
@@ -213,7 +213,7 @@ export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Ca
       this.attemptTimedOut('the backend does not answer');
     else {
       // The request is still on its way.
-      if (isDue(deadlines.head, now)) deadlines.head = now + this.#headMs;
+      if (isDue(deadlines.head, now)) deadlines.head = now + this.#headMs();
       this.services.deadlines.arm(deadlines, now);
     }
   }

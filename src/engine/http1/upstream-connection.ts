@@ -85,7 +85,7 @@ export class Http1UpstreamConnection extends Timer implements UpstreamStream, Tu
     return this.#worker.wheel.elapsedMs - this.#parkedAt;
   }
 
-  get #isIdle(): boolean {
+  #isIdle(): boolean {
     return this.#state === CONNECTED && this.#response.phase === COMPLETE;
   }
 
@@ -117,7 +117,7 @@ export class Http1UpstreamConnection extends Timer implements UpstreamStream, Tu
 
   /** Closes an idle connection, or marks a busy one to be closed after its response. */
   retire(): void {
-    if (this.#isIdle) this.#destroy();
+    if (this.#isIdle()) this.#destroy();
     else this.#response.keeps = false;
   }
 
@@ -250,14 +250,14 @@ export class Http1UpstreamConnection extends Timer implements UpstreamStream, Tu
     if (this.#state === CONNECTING) {
       this.#worker.count(counter.UPSTREAM_CONNECT_FAILURES, 1);
       this.#fail(this.#owner.kindOf(error), error?.message ?? code);
-    } else if (this.#isIdle) this.#drop();
+    } else if (this.#isIdle()) this.#drop();
     else if (!this.#response.begun) this.#fail('early', code);
     else this.#fail('truncated', code);
   }
 
   /** Idle for too long. */
   override expire(): void {
-    if (!this.#isIdle) return;
+    if (!this.#isIdle()) return;
     this.#owner.onKept(this.idleMs);
     if (this.#coldMs > 0) this.#cool();
     else this.#destroy();

@@ -110,7 +110,7 @@ export class Http2UpstreamConnection extends Http2Connection<Http2UpstreamStream
     });
     if (head.upgrade !== '' && !this.peer.connectProtocol) {
       this.#holdUpgrade(stream, head);
-    } else if (this.#mayStart) {
+    } else if (this.#mayStart()) {
       this.#start(stream, head);
       stream.sendFirst(request.piece);
     } else if (this.#waiting.length < MAX_WAITING) {
@@ -146,14 +146,14 @@ export class Http2UpstreamConnection extends Http2Connection<Http2UpstreamStream
     }
   }
 
-  get #mayStart(): boolean {
+  #mayStart(): boolean {
     return this.hasRoom && this.#waiting.length === 0;
   }
 
   /** Takes over a stream that another connection has not served. */
   adopt(stream: Http2UpstreamStream, head: RequestHead): void {
     stream.replayOn(this);
-    if (this.#mayStart) this.#start(stream, head);
+    if (this.#mayStart()) this.#start(stream, head);
     else this.#waiting.push({ stream, head });
   }
 

@@ -89,33 +89,33 @@ class WatchedAttempt implements UpstreamHandler, UpstreamStream {
   }
 
   get endpoint(): UpstreamEndpoint {
-    return this.#inner.endpoint;
+    return this.#inner().endpoint;
   }
 
   sendData(piece: Piece): WriteOutcome {
     const { last } = piece;
-    const outcome = this.#inner.sendData(piece);
+    const outcome = this.#inner().sendData(piece);
     // Of a plain request the response is still to come.
     if (last && this.#isTunnel) this.#endDirection();
     return outcome;
   }
 
   sendTrailers(fields: Fields): void {
-    this.#inner.sendTrailers(fields);
+    this.#inner().sendTrailers(fields);
   }
 
   resume(): void {
-    this.#inner.resume();
+    this.#inner().resume();
   }
 
   tunnelEnd(): TunnelEnd | undefined {
-    return this.#inner.tunnelEnd();
+    return this.#inner().tunnelEnd();
   }
 
   abort(isLate = false): void {
     if (isLate) this.#failed('no answer in time');
     this.#end();
-    this.#inner.abort(isLate);
+    this.#inner().abort(isLate);
   }
 
   // — what the backend says —
@@ -158,7 +158,7 @@ class WatchedAttempt implements UpstreamHandler, UpstreamStream {
     this.#handler.onUpstreamFailure(failure);
   }
 
-  get #inner(): UpstreamStream {
+  #inner(): UpstreamStream {
     // `open` never calls the handler before it returns, so whoever calls has the stream.
     if (!this.#stream) throw new Error('the attempt has not begun');
     return this.#stream;

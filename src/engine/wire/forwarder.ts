@@ -39,11 +39,21 @@ export abstract class Forwarder implements ConnectionHandler {
   onRead(buffer: Buffer, length: number): void {
     const to = this.#to;
     if (to === undefined) return;
-    this.pieces++;
-    this.#bytes[this.#direction] = (this.#bytes[this.#direction] ?? 0) + length;
+    this.#count(length);
     // A connection that is gone tells so itself: `onClose` of its handler follows.
     if (to.write(length === buffer.length ? buffer : buffer.subarray(0, length)) === PENDING)
       this.onBlocked();
+  }
+
+  onLent(buffer: Buffer, start: number, end: number): boolean {
+    if (this.#to?.writeCopy?.(buffer, start, end) !== true) return false;
+    this.#count(end - start);
+    return true;
+  }
+
+  #count(length: number): void {
+    this.pieces++;
+    this.#bytes[this.#direction] = (this.#bytes[this.#direction] ?? 0) + length;
   }
 
   /** The piece that was read last is `PENDING`. */

@@ -31,12 +31,12 @@ export class HandleOutput implements BatchedWriter {
 
   write(bytes: Buffer, more?: Buffer): WriteOutcome {
     const { batch } = this.#context;
-    if (more === undefined && this.#isFree && batch.add(this, bytes)) return this.#waits(bytes);
+    if (more === undefined && this.#isFree() && batch.add(this, bytes)) return this.#waits(bytes);
     return this.#writeNow(bytes, more);
   }
 
   writeConstant(bytes: Buffer): WriteOutcome {
-    if (this.#isFree && this.#context.batch.addConstant(this, bytes)) return this.#waits(bytes);
+    if (this.#isFree() && this.#context.batch.addConstant(this, bytes)) return this.#waits(bytes);
     return this.#writeNow(bytes);
   }
 
@@ -85,7 +85,7 @@ export class HandleOutput implements BatchedWriter {
   /** A shutdown of the stream would come after everything that was written. */
   get mayShut(): boolean {
     if (this.#batched > 0 || this.#early !== undefined || !this.#owner.isConnected) return false;
-    return this.#tls === undefined || this.#isFree;
+    return this.#tls === undefined || this.#isFree();
   }
 
   /** No write is under way; of writes through OpenSSL the TLS layer reports the end. */
@@ -99,7 +99,7 @@ export class HandleOutput implements BatchedWriter {
   }
 
   /** The kernel, or OpenSSL, takes bytes at once. */
-  get #isFree(): boolean {
+  #isFree(): boolean {
     const tls = this.#tls;
     return tls === undefined ? this.#owner.isConnected && this.#inFlight === 0 : tls.secured && tls.idle;
   }

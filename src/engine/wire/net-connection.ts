@@ -135,7 +135,7 @@ export class NetConnection extends HandledConnection implements Connection, NetI
 
   write(bytes: Buffer, more?: Buffer): WriteOutcome {
     if (this.closed || this.#ending) return FAILED;
-    if (this.#awaitsTls) {
+    if (this.#awaitsTls()) {
       // Not in the clear: OpenSSL comes first.
       this.#early.push(bytes);
       if (more !== undefined) this.#early.push(more);
@@ -158,7 +158,7 @@ export class NetConnection extends HandledConnection implements Connection, NetI
   end(): void {
     if (this.closed || this.#ending) return;
     this.#ending = true;
-    if (!this.#awaitsTls) this.#socket.end();
+    if (!this.#awaitsTls()) this.#socket.end();
   }
 
   close(): void {
@@ -218,7 +218,7 @@ export class NetConnection extends HandledConnection implements Connection, NetI
   }
 
   /** There will be TLS, but there is no socket for it yet. */
-  get #awaitsTls(): boolean {
+  #awaitsTls(): boolean {
     return this.handshaking && this.#tls === undefined;
   }
 

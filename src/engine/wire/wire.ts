@@ -149,6 +149,8 @@ export interface Connection {
   write(bytes: Buffer, more?: Buffer): WriteOutcome;
   /** As `write`, for bytes that never change: what is `WRITTEN` may be taken later, and no copy is made. */
   writeConstant(bytes: Buffer): WriteOutcome;
+  /** Takes a copy of `buffer[start, end)` as `WRITTEN`, if that is cheap; false: nothing has happened. */
+  writeCopy?(buffer: Buffer, start: number, end: number): boolean;
   /** Sends FIN (and the TLS close alert) after everything written. Reading goes on. */
   end(): void;
   /**
@@ -178,6 +180,8 @@ export interface ConnectionHandler {
   beforeRead?(): void;
   /** `length` bytes arrived at the start of `buffer`, the one given to `readInto`. */
   onRead(buffer: Buffer, length: number): void;
+  /** Bytes arrived in a buffer of the wire's, valid within this call. False: they are wanted by `onRead`. */
+  onLent?(buffer: Buffer, start: number, end: number): boolean;
   /** The peer sent FIN: no more bytes will come. */
   onEnd(): void;
   /** Everything that was `PENDING` has been taken. */

@@ -25,6 +25,8 @@ export interface BatchedWriter {
  * the kernel does not take all of one, the arena stays with that write and another one is used from then on.
  */
 export class WriteBatch implements TurnEndTask {
+  /** Where writers may leave their bytes: it has written or copied them at the end of each flush. */
+  joint: { flush(): void } | undefined = undefined;
   readonly #debug: boolean;
   #arena = Buffer.allocUnsafeSlow(ARENA_BYTES);
   #used = 0;
@@ -46,11 +48,12 @@ export class WriteBatch implements TurnEndTask {
   }
 
   /** False: these bytes are the writer's to write; what it has here must go before them. */
-  add(writer: BatchedWriter, bytes: Buffer): boolean {
-    const { length } = bytes;
+  add(writer: BatchedWriter, bytes: Buffer, start = 0, end = bytes.length): boolean {
+    const length = end - start;
     if (length > MOST_BYTES || !this.#isWorthwhile(length)) return false;
     if (this.#used + length > ARENA_BYTES) this.flush();
-    this.#arena.set(bytes, this.#used);
+    if (length === bytes.length) this.#arena.set(bytes, this.#used);
+    else bytes.copy(this.#arena, this.#used, start, end);
     this.#used += length;
     this.#push(writer, length);
     return true;
@@ -112,6 +115,7 @@ export class WriteBatch implements TurnEndTask {
       else if (writer?.writeBatched(this.#arena, at, (at += bytes)) === false) isFree = false;
     }
     this.#waiting = 0;
+    this.joint?.flush();
     if (!isFree) this.#arena = Buffer.allocUnsafeSlow(ARENA_BYTES);
     else if (this.#debug) this.#arena.fill(FILL, 0, this.#used);
     this.#used = 0;

@@ -53,13 +53,13 @@ export class HandleDatagramSocket implements DatagramSocket {
   }
 
   send(datagram: Buffer): boolean {
-    if (this.isClosed || !this.#hasRoom) return !this.isClosed;
+    if (this.isClosed || !this.#hasRoom()) return !this.isClosed;
     const datagrams = this.#toSend(datagram);
     return this.#sent(this.#handle.send(this.#request, datagrams, 1, false));
   }
 
   sendTo(datagram: Buffer, { address, port }: DatagramPeer): void {
-    if (this.isClosed || !this.#hasRoom) return;
+    if (this.isClosed || !this.#hasRoom()) return;
     const datagrams = this.#toSend(datagram);
     this.#sent(
       this.#isIPv6
@@ -76,7 +76,7 @@ export class HandleDatagramSocket implements DatagramSocket {
     });
   }
 
-  get #hasRoom(): boolean {
+  #hasRoom(): boolean {
     if (!this.#isBehind) return true;
     const size = this.#handle.getSendQueueSize();
     this.#isBehind = size > 0;

@@ -55,7 +55,7 @@ export class NetDatagramSocket implements DatagramSocket {
   send(datagram: Buffer): boolean {
     if (this.#early) {
       if (this.#early.length < EARLY_LIMIT) this.#early.push(datagram);
-    } else if (this.#hasRoom) {
+    } else if (this.#hasRoom()) {
       this.#socket?.send(datagram, (error) => {
         if (error && this.#socket) this.#handler.onFault(toWireError(error));
       });
@@ -64,7 +64,7 @@ export class NetDatagramSocket implements DatagramSocket {
   }
 
   sendTo(datagram: Buffer, { address, port }: DatagramPeer): void {
-    if (this.#hasRoom) this.#socket?.send(datagram, port, address, ignore);
+    if (this.#hasRoom()) this.#socket?.send(datagram, port, address, ignore);
   }
 
   close(): Promise<void> {
@@ -76,7 +76,7 @@ export class NetDatagramSocket implements DatagramSocket {
     });
   }
 
-  get #hasRoom(): boolean {
+  #hasRoom(): boolean {
     return (this.#socket?.getSendQueueSize() ?? 0) < SEND_QUEUE_BYTES;
   }
 

@@ -1,4 +1,5 @@
 import { closeSync } from 'node:fs';
+import { loadSystemCalls } from './system-calls.js';
 
 /** A bit for each of 16 million descriptors; pages without one take no memory. */
 const BYTES = 2 * 1024 * 1024;
@@ -9,9 +10,26 @@ const BYTES = 2 * 1024 * 1024;
  */
 export class DescriptorSet {
   readonly #words: Int32Array;
+  readonly #ioContext: Float64Array;
 
   constructor(readonly memory = new SharedArrayBuffer(BYTES)) {
-    this.#words = new Int32Array(memory);
+    this.#words = new Int32Array(memory, Float64Array.BYTES_PER_ELEMENT);
+    this.#ioContext = new Float64Array(memory, 0, 1);
+  }
+
+  /** That of the thread's transfers, which outlives it like a socket; 0 without one. */
+  get ioContext(): number {
+    return this.#ioContext[0] ?? 0;
+  }
+
+  set ioContext(context: number) {
+    this.#ioContext[0] = context;
+  }
+
+  closeIoContext(): void {
+    const { ioContext } = this;
+    this.ioContext = 0;
+    if (ioContext !== 0) loadSystemCalls().destroyIoContext(ioContext);
   }
 
   add(fd: number): void {
@@ -33,5 +51,6 @@ export class DescriptorSet {
         closeSync(fd);
       }
     }
+    this.closeIoContext();
   }
 }

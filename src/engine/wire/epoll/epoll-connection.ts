@@ -89,7 +89,8 @@ export class EpollConnection extends EpollStream implements Connection {
     if (this.buffer !== undefined) secured.readInto(this.buffer);
     if (this.isWanted) secured.resume();
     this.buffer = undefined;
-    secured.secure(options, received);
+    const { unread } = this;
+    secured.secure(options, unread.length === 0 ? received : Buffer.concat([received, unread]));
   }
 
   override readInto(buffer: Buffer): void {

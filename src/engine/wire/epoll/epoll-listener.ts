@@ -5,7 +5,7 @@ import { ReadAllowance } from './read-allowance.js';
 import { EPOLLIN, type Reactor, type Watcher } from './reactor.js';
 import { ADDRESS_BYTES, decodeAddress, localAddressOf, type SocketAddress } from './socket-addresses.js';
 import { boundSocket } from './sockets.js';
-import { SOCK_STREAM, WOULD_BLOCK } from './system-calls.js';
+import { SOCK_STREAM, WOULD_BLOCK, type Pinned } from './system-calls.js';
 
 /** Without a descriptor for them connections wait in the backlog, and it is tried again after this time. */
 const RETRY_MS = 50;
@@ -22,7 +22,7 @@ export class EpollListener implements Acceptor, Watcher {
   readonly #reactor: Reactor;
   readonly #onAccept: OnAccept;
   readonly #local: SocketAddress | undefined;
-  readonly #peer = Buffer.alloc(ADDRESS_BYTES);
+  readonly #peer: Pinned<Buffer>;
   readonly #allowance = new ReadAllowance();
   #fd: number;
   #reportedAt = -Infinity;
@@ -44,6 +44,7 @@ export class EpollListener implements Acceptor, Watcher {
     this.#reactor = reactor;
     this.#onAccept = onAccept;
     this.#fd = fd;
+    this.#peer = system.pin(Buffer.alloc(ADDRESS_BYTES));
   }
 
   onEvents(): void {
@@ -56,7 +57,7 @@ export class EpollListener implements Acceptor, Watcher {
         else this.#waitAfter(fd);
         return;
       }
-      this.#onAccept(fd, decodeAddress(reactor.system, this.#peer), this.#local);
+      this.#onAccept(fd, decodeAddress(reactor.system, this.#peer.view), this.#local);
     }
   }
 

@@ -13,6 +13,9 @@ import { EPOLLERR, EPOLLET, EPOLLHUP, EPOLLIN, EPOLLOUT, EPOLLPRI, EPOLLRDHUP } 
 import type { Reactor, Watcher } from './reactor.js';
 import { sendQueue } from './send-queue.js';
 import { WOULD_BLOCK } from './system-calls.js';
+import { JOINT_BYTES, type JointSender } from './joint-sends.js';
+import { AHEAD_BYTES, type AheadReader, type ReadAhead } from './read-ahead.js';
+import { NOT_DONE } from './transfers.js';
 
 /** Asked for once: a pause costs no call of the system. */
 const WATCHED = EPOLLIN | EPOLLPRI | EPOLLRDHUP | EPOLLET;
@@ -21,6 +24,11 @@ const BROKEN = EPOLLERR | EPOLLHUP;
 const INTERRUPTED = BROKEN | EPOLLRDHUP | EPOLLPRI;
 /** Reads before others have their turn. */
 const MOST_READS = 8;
+/** Beside the events of epoll: a read was made ahead, and the handler has not heard all of it. */
+const AHEAD = 0x100000;
+/** Short reads after a long one before the socket is read ahead again. */
+const DIRECT_READS = 16;
+const NOTHING = Buffer.alloc(0);
 
 const CONNECTING = 0;
 const OPEN = 1;
@@ -29,17 +37,27 @@ const CLOSED = 2;
 const GONE = 3;
 
 /** The bytes of a TCP socket in both directions, and its end. One object, because every request touches all of it. */
-export abstract class EpollStream extends HandledConnection implements Watcher, BatchedWriter {
+export abstract class EpollStream
+  extends HandledConnection
+  implements Watcher, BatchedWriter, JointSender, AheadReader
+{
   serial = 0;
   protected readonly reactor: Reactor;
   /** Negative before there is a socket and after it. */
-  protected fd = -1;
+  fd = -1;
   protected buffer: Buffer | undefined = undefined;
   /** The handler wants bytes. */
   protected isWanted = false;
   #state = CONNECTING;
   /** Events that reads have not used up. */
   #readable = 0;
+  /** What was read ahead: bytes of a buffer, or the status of a read that brought none. */
+  #ahead: Buffer = NOTHING;
+  #aheadStart = 0;
+  #aheadResult = 0;
+  /** The buffer is the reactor's, until the events at hand are over. */
+  #isAheadLent = false;
+  #directReads = 0;
   /** Bytes that wait in the batch of this turn. */
   #batched = 0;
   /** What the kernel has not taken. */
@@ -86,6 +104,10 @@ export abstract class EpollStream extends HandledConnection implements Watcher, 
   }
 
   onEvents(events: number): void {
+    if (this.#isAheadLent && events !== 0) {
+      this.#passAhead();
+      return;
+    }
     if (events === 0) this.#isDeferred = false;
     this.#readable |= events & (EPOLLIN | INTERRUPTED);
     if (this.#state !== OPEN) this.#changeState(events);
@@ -117,37 +139,86 @@ export abstract class EpollStream extends HandledConnection implements Watcher, 
     if (buffer.length === 0) return;
     const isFirst = this.buffer === undefined;
     this.buffer = buffer;
-    if (isFirst && this.#mayRead) this.#defer();
+    if (isFirst && this.#mayRead()) this.#defer();
   }
 
   resume(): void {
     if (this.isWanted) return;
     this.isWanted = true;
-    if (this.#mayRead) this.#defer();
+    if (this.#mayRead()) this.#defer();
   }
 
   pause(): void {
     this.isWanted = false;
   }
 
-  get #mayRead(): boolean {
+  beforeEvents(events: number, ahead: ReadAhead): void {
+    const isPlain = (events & ~EPOLLOUT) === EPOLLIN && this.#readable === 0 && this.#directReads === 0;
+    if (isPlain && this.isWanted && this.#isFree() && !this.#isDeferred) ahead.add(this);
+  }
+
+  takeAhead(buffer: Buffer, start: number, result: number): void {
+    this.#ahead = buffer;
+    this.#aheadStart = start;
+    this.#aheadResult = result;
+    this.#isAheadLent = true;
+    this.#readable = result === AHEAD_BYTES ? AHEAD | EPOLLIN : AHEAD;
+  }
+
+  /** Bytes that have left the socket and not reached the handler. */
+  protected get unread(): Buffer {
+    return this.#ahead.subarray(this.#aheadStart, this.#aheadStart + Math.max(this.#aheadResult, 0));
+  }
+
+  #passAhead(): void {
+    this.#isAheadLent = false;
+    const start = this.#aheadStart;
+    const isWhole = this.#readable === AHEAD && this.#aheadResult > 0 && this.#mayRead();
+    if (isWhole && this.handler.onLent?.(this.#ahead, start, start + this.#aheadResult) === true) {
+      this.#readable = this.#aheadResult = 0;
+      return;
+    }
+    try {
+      if (!this.#isDeferred) this.#read();
+    } finally {
+      if (this.#aheadResult > 0) {
+        this.#ahead = Buffer.from(this.unread);
+        this.#aheadStart = 0;
+      }
+    }
+  }
+
+  #mayRead(): boolean {
     return this.#readable !== 0 && this.isWanted && this.#state === OPEN && !this.#hasPeerEnded;
   }
 
   #read(): void {
-    for (let reads = 0; this.#mayRead && this.buffer !== undefined; reads++) {
+    for (let reads = 0; this.#mayRead() && this.buffer !== undefined; reads++) {
       if (reads === MOST_READS) {
         this.#defer();
         return;
       }
       this.handler.beforeRead?.();
       const { buffer } = this;
-      const length = this.reactor.system.receive(this.fd, buffer);
-      if (length > 0) {
-        if (length < buffer.length) this.#readable &= INTERRUPTED;
-        this.received(buffer, length);
-      } else this.#receivedNothing(length);
+      const length = (this.#readable & AHEAD) === 0 ? this.#receive(buffer) : this.#receiveAhead(buffer);
+      this.#directReads = length >= AHEAD_BYTES ? DIRECT_READS : Math.max(this.#directReads - 1, 0);
+      if (length > 0) this.received(buffer, length);
+      else this.#receivedNothing(length);
     }
+  }
+
+  #receive(buffer: Buffer): number {
+    const length = this.reactor.system.receive(this.fd, buffer);
+    if (length < buffer.length) this.#readable &= INTERRUPTED;
+    return length;
+  }
+
+  #receiveAhead(buffer: Buffer): number {
+    const length = Math.min(this.#aheadResult, buffer.length);
+    if (length > 0) this.#ahead.copy(buffer, 0, this.#aheadStart, (this.#aheadStart += length));
+    this.#aheadResult -= length;
+    if (this.#aheadResult === 0) this.#readable &= ~AHEAD;
+    return length;
   }
 
   #receivedNothing(status: number): void {
@@ -162,14 +233,19 @@ export abstract class EpollStream extends HandledConnection implements Watcher, 
   // — writing —
 
   write(bytes: Buffer, more?: Buffer): WriteOutcome {
-    if (more !== undefined || !this.#isFree || !this.reactor.batch.add(this, bytes))
-      return this.#writeNow(bytes, more);
-    this.#batched += bytes.length;
-    return WRITTEN;
+    return more === undefined && this.writeCopy(bytes, 0, bytes.length)
+      ? WRITTEN
+      : this.#writeNow(bytes, more);
+  }
+
+  writeCopy(buffer: Buffer, start: number, end: number): boolean {
+    if (!this.#isFree() || !this.reactor.batch.add(this, buffer, start, end)) return false;
+    this.#batched += end - start;
+    return true;
   }
 
   writeConstant(bytes: Buffer): WriteOutcome {
-    if (!this.#isFree || !this.reactor.batch.addConstant(this, bytes)) return this.#writeNow(bytes);
+    if (!this.#isFree() || !this.reactor.batch.addConstant(this, bytes)) return this.#writeNow(bytes);
     this.#batched += bytes.length;
     return WRITTEN;
   }
@@ -177,19 +253,31 @@ export abstract class EpollStream extends HandledConnection implements Watcher, 
   writeBatched(buffer: Buffer, start: number, end: number): boolean {
     this.#batched -= end - start;
     if (this.isClosed) return true;
-    this.#send(buffer, start, end);
+    if (this.#batched === 0 && this.#isFree() && end - start <= JOINT_BYTES)
+      this.reactor.sends.add(this, buffer, start, end);
+    else this.#send(buffer, start, end);
     if (this.#isEnding) this.#shutWhenIdle();
     return this.#queue === undefined;
   }
 
-  get #isFree(): boolean {
+  sentShort(result: number, buffer: Buffer, start: number, end: number): void {
+    const sent =
+      result === NOT_DONE
+        ? this.reactor.system.sendRange(this.fd, buffer, { start, end, isFollowed: false })
+        : result;
+    if (sent === end - start) return;
+    if (sent < 0 && sent !== WOULD_BLOCK) this.fail(sent);
+    else this.#awaitRoom([Buffer.from(buffer.subarray(start + Math.max(sent, 0), end))]);
+  }
+
+  #isFree(): boolean {
     return this.#state === OPEN && this.#queue === undefined && !this.#isEnding;
   }
 
   #writeNow(bytes: Buffer, more?: Buffer): WriteOutcome {
     if (this.#batched > 0) this.reactor.batch.flush();
     if (this.#state >= CLOSED || this.#isEnding) return FAILED;
-    if (!this.#isFree) (this.#queue ??= []).push(...(more === undefined ? [bytes] : [bytes, more]));
+    if (!this.#isFree()) (this.#queue ??= []).push(...(more === undefined ? [bytes] : [bytes, more]));
     else if (more === undefined) this.#send(bytes, 0, bytes.length);
     else this.#sendAll([bytes, more]);
     if (this.#queue === undefined) return this.isClosed ? FAILED : WRITTEN;

@@ -2,7 +2,10 @@ import type { HandleBindings, TcpHandle } from '../handle-bindings.js';
 import type { FaultReport } from '../wire.js';
 import type { WriteBatch } from '../write-batch.js';
 import type { DescriptorSet } from './descriptor-set.js';
-import { EVENT_WORDS, type SystemCalls } from './system-calls.js';
+import { EVENT_WORDS, type Pinned, type SystemCalls } from './system-calls.js';
+import { JointSends } from './joint-sends.js';
+import { FEWEST_READERS, ReadAhead } from './read-ahead.js';
+import { MOST_TRANSFERS, Transfers } from './transfers.js';
 
 export const EPOLLIN = 0x1;
 export const EPOLLPRI = 0x2;
@@ -25,6 +28,8 @@ export interface Watcher {
   serial: number;
   /** With the events of epoll, or with 0 after {@link Reactor.defer}. */
   onEvents(events: number): void;
+  /** Before `onEvents`, while many are ready: it may have itself read with them. */
+  beforeEvents?(events: number, ahead: ReadAhead): void;
 }
 
 export interface ReactorParts {
@@ -45,9 +50,12 @@ export class Reactor {
   readonly system: SystemCalls;
   readonly batch: WriteBatch;
   readonly report: FaultReport;
+  readonly sends: JointSends;
+  readonly #ahead: ReadAhead;
   readonly #bindings: HandleBindings;
   readonly #descriptors: DescriptorSet;
   readonly #events = new Int32Array(MOST_EVENTS * EVENT_WORDS);
+  readonly #pinnedEvents: Pinned<Int32Array>;
   /** By descriptor. */
   readonly #watchers: (Watcher | undefined)[] = [];
   #watched = 0;
@@ -61,9 +69,13 @@ export class Reactor {
   constructor({ system, bindings, batch, descriptors, report }: ReactorParts) {
     this.system = system;
     this.batch = batch;
+    this.#pinnedEvents = system.pin(this.#events);
     this.report = report;
     this.#bindings = bindings;
     this.#descriptors = descriptors;
+    const transfers = new Transfers(system, descriptors);
+    this.sends = batch.joint = new JointSends(transfers);
+    this.#ahead = new ReadAhead(transfers);
   }
 
   /** A new socket, to be ended by `close` or `release`; or a negative errno. */
@@ -72,7 +84,7 @@ export class Reactor {
   }
 
   /** As `open`, for the next connection that waits at a socket. */
-  accept(fd: number, peer: Buffer): number {
+  accept(fd: number, peer: Pinned<Buffer>): number {
     return this.#own(this.system.accept(fd, peer));
   }
 
@@ -147,6 +159,7 @@ export class Reactor {
   #stop(): void {
     this.#handle?.close(() => undefined);
     this.#handle = undefined;
+    this.#descriptors.closeIoContext();
   }
 
   #schedule(): void {
@@ -160,7 +173,7 @@ export class Reactor {
 
   #poll(): void {
     for (let handled = 0; handled < EVENTS_OF_A_TURN && this.#handle !== undefined;) {
-      const count = this.system.poll(this.#epoll, this.#events);
+      const count = this.system.poll(this.#epoll, this.#pinnedEvents);
       if (count < MOST_EVENTS) this.round = (this.round + 1) & SERIALS;
       if (count <= 0) return;
       this.#run(count);
@@ -169,20 +182,35 @@ export class Reactor {
   }
 
   #run(count: number): void {
-    const events = this.#events;
     this.#isRunning = true;
     this.batch.cork();
-    for (let at = 0; at < count * EVENT_WORDS; at += EVENT_WORDS) {
-      const watcher = this.#watchers[events[at + EVENT_WORDS - 2] ?? 0];
-      if (watcher !== undefined && watcher.serial === events[at + EVENT_WORDS - 1])
-        this.#call(watcher, events[at] ?? 0);
-    }
+    for (let start = 0; start < count; start += MOST_TRANSFERS)
+      this.#dispatch(start, Math.min(start + MOST_TRANSFERS, count));
     // Connections that close with their last write hear of it in the same turn.
     this.batch.flush();
     if (this.#deferred.length > 0) this.#callDeferred();
     this.batch.uncork();
     this.#isRunning = false;
     if (this.#deferred.length > 0) this.#schedule();
+  }
+
+  /** The events at these places. */
+  #dispatch(start: number, end: number): void {
+    const events = this.#events;
+    if (end - start >= FEWEST_READERS) {
+      for (let at = start * EVENT_WORDS; at < end * EVENT_WORDS; at += EVENT_WORDS)
+        this.#watcherAt(at)?.beforeEvents?.(events[at] ?? 0, this.#ahead);
+      this.#ahead.read();
+    }
+    for (let at = start * EVENT_WORDS; at < end * EVENT_WORDS; at += EVENT_WORDS) {
+      const watcher = this.#watcherAt(at);
+      if (watcher !== undefined) this.#call(watcher, events[at] ?? 0);
+    }
+  }
+
+  #watcherAt(at: number): Watcher | undefined {
+    const watcher = this.#watchers[this.#events[at + EVENT_WORDS - 2] ?? 0];
+    return watcher?.serial === this.#events[at + EVENT_WORDS - 1] ? watcher : undefined;
   }
 
   #callDeferred(): void {

@@ -1,5 +1,5 @@
 /**
- * The socket calls of Linux, through the C library. This is the only file that hands memory to native code.
+ * The socket calls of Linux, through the C library. Only this file and `transfers.ts` hand memory to native code.
  *
  * Every length is taken from its buffer or checked against it, and no call keeps a pointer after it has returned: a caller
  * cannot make the kernel touch other memory. Results are those of the system, a failure is its negative errno.
@@ -48,11 +48,18 @@ export const MOST_VECTORS = 64;
 /** An `epoll_event` in words of 32 bits; it is packed on x86-64 only. The first has the events, the last two are ours. */
 export const EVENT_WORDS = process.arch === 'x64' ? 3 : 4;
 
+/** The C library has no functions for these. */
+const IO_CALLS =
+  process.arch === 'x64'
+    ? { setup: 206, destroy: 207, submit: 209, getEvents: 208 }
+    : { setup: 0, destroy: 1, submit: 2, getEvents: 4 };
+const IO_EVENT_BYTES = 32;
+
 const PROTOTYPES = {
   socket: 'int socket(int, int, int)',
   bind: 'int bind(int, void *, uint32_t)',
   listen: 'int listen(int, int)',
-  accept: 'int accept4(int, void *, void *, int)',
+  accept: 'int accept4(int, uintptr_t, uintptr_t, int)',
   connect: 'int connect(int, void *, uint32_t)',
   getsockname: 'int getsockname(int, void *, void *)',
   setsockopt: 'int setsockopt(int, int, int, void *, uint32_t)',
@@ -67,8 +74,12 @@ const PROTOTYPES = {
   shutdown: 'int shutdown(int, int)',
   close: 'int close(int)',
   epollCreate: 'int epoll_create1(int)',
-  epollControl: 'int epoll_ctl(int, int, int, void *)',
-  epollWait: 'int epoll_wait(int, void *, int, int)',
+  epollControl: 'int epoll_ctl(int, int, int, uintptr_t)',
+  epollWait: 'int epoll_wait(int, uintptr_t, int, int)',
+  ioSetup: 'int syscall(long, long, void *)',
+  ioDestroy: 'int syscall(long, uintptr_t)',
+  ioSubmit: 'int syscall(long, uintptr_t, long, uintptr_t)',
+  ioGetEvents: 'int syscall(long, uintptr_t, long, long, uintptr_t, uintptr_t)',
   inetPton: 'int inet_pton(int, const char *, void *)',
   interfaceIndex: 'uint32_t if_nametoindex(const char *)',
   getnameinfo: 'int getnameinfo(void *, uint32_t, void *, uint32_t, void *, uint32_t, int)',
@@ -82,6 +93,12 @@ interface SentRange {
   readonly end: number;
   /** More bytes or FIN follow at once, and may share a segment with these. */
   readonly isFollowed: boolean;
+}
+
+/** Memory with its address, for calls that are made all the time: a number is passed faster than an array. */
+export interface Pinned<V extends ArrayBufferView> {
+  readonly view: V;
+  readonly address: number;
 }
 
 let loaded: SystemCalls | undefined;
@@ -99,20 +116,26 @@ export function hasEpoll(): boolean {
 export class SystemCalls {
   readonly #koffi: typeof Koffi;
   readonly #c: Library;
-  readonly #length = new Uint32Array(1);
+  readonly #length: Pinned<Uint32Array>;
   /** The second word stays 0: it is the time of `SO_LINGER`, and other options do not read it. */
   readonly #option = new Int32Array(2);
-  readonly #event = new Int32Array(EVENT_WORDS);
+  readonly #event: Pinned<Int32Array>;
   readonly #vectors = new BigUint64Array(2 * MOST_VECTORS);
-  /** The buffer that a part was last sent of, mostly that of the batch, and where it lies. */
-  #addressed: Buffer | undefined = undefined;
-  #address = 0;
+  /** The buffer whose address was last asked for, mostly that of a batch. */
+  #addressed: Pinned<Buffer> | undefined = undefined;
 
   constructor(koffi: typeof Koffi) {
     const library = koffi.load(null);
     const functions = Object.entries(PROTOTYPES).map(([name, prototype]) => [name, library.func(prototype)]);
     this.#koffi = koffi;
     this.#c = { ...(Object.fromEntries(functions) as Library) };
+    this.#length = this.pin(new Uint32Array(1));
+    this.#event = this.pin(new Int32Array(EVENT_WORDS));
+  }
+
+  pin<V extends ArrayBufferView>(view: V): Pinned<V> {
+    // Addresses of a process have 48 bits.
+    return { view, address: Number(this.#koffi.address(view)) };
   }
 
   socket(family: number, type: number): number {
@@ -127,8 +150,9 @@ export class SystemCalls {
     return this.#result(this.#c.listen(fd, backlog));
   }
 
-  accept(fd: number, peer: Buffer): number {
-    return this.#result(this.#c.accept(fd, peer, this.#lengthOf(peer), NONBLOCK | CLOEXEC));
+  accept(fd: number, peer: Pinned<Buffer>): number {
+    this.#length.view[0] = peer.view.length;
+    return this.#result(this.#c.accept(fd, peer.address, this.#length.address, NONBLOCK | CLOEXEC));
   }
 
   connect(fd: number, address: Buffer): number {
@@ -167,14 +191,15 @@ export class SystemCalls {
   sendRange(fd: number, buffer: Buffer, { start, end, isFollowed }: SentRange): number {
     const flags = isFollowed ? MSG_NOSIGNAL | MSG_MORE : MSG_NOSIGNAL;
     if (start === 0 && end === buffer.length) return this.#result(this.#c.send(fd, buffer, end, flags));
+    return this.#result(this.#c.sendAt(fd, this.addressOf(buffer, start, end), end - start, flags));
+  }
+
+  /** Where `buffer[start, end)` lies, for as long as the buffer is held. */
+  addressOf(buffer: Buffer, start: number, end: number): number {
     if (!(start >= 0 && start <= end && end <= buffer.length))
       throw new RangeError('the bytes are not within the buffer');
-    if (buffer !== this.#addressed) {
-      // Addresses of a process have 48 bits.
-      this.#address = Number(this.#koffi.address(buffer));
-      this.#addressed = buffer;
-    }
-    return this.#result(this.#c.sendAt(fd, this.#address + start, end - start, flags));
+    if (buffer !== this.#addressed?.view) this.#addressed = this.pin(buffer);
+    return this.#addressed.address + start;
   }
 
   sendTo(fd: number, bytes: Buffer, peer: Buffer): number {
@@ -215,12 +240,33 @@ export class SystemCalls {
   }
 
   unwatch(epoll: number, fd: number): void {
-    this.#c.epollControl(epoll, EPOLL_CTL_DEL, fd, this.#event);
+    this.#c.epollControl(epoll, EPOLL_CTL_DEL, fd, this.#event.address);
   }
 
   /** Does not wait. */
-  poll(epoll: number, events: Int32Array): number {
-    return this.#result(this.#c.epollWait(epoll, events, Math.floor(events.length / EVENT_WORDS), 0));
+  poll(epoll: number, { view, address }: Pinned<Int32Array>): number {
+    return this.#result(this.#c.epollWait(epoll, address, Math.floor(view.length / EVENT_WORDS), 0));
+  }
+
+  createIoContext(transfers: number): number {
+    const context = new BigUint64Array(1);
+    return this.#result(this.#c.ioSetup(IO_CALLS.setup, transfers, context)) || Number(context[0]);
+  }
+
+  /** Takes some ten ms. */
+  destroyIoContext(context: number): void {
+    this.#c.ioDestroy(IO_CALLS.destroy, context);
+  }
+
+  /** How many of the first `count` were begun. */
+  submit(context: number, { view, address }: Pinned<BigUint64Array>, count: number): number {
+    return this.#result(this.#c.ioSubmit(IO_CALLS.submit, context, Math.min(count, view.length), address));
+  }
+
+  /** Waits for so many transfers to be over. */
+  complete(context: number, { view, address }: Pinned<Int32Array>, count: number): number {
+    const room = Math.floor(view.byteLength / IO_EVENT_BYTES);
+    return this.#result(this.#c.ioGetEvents(IO_CALLS.getEvents, context, count, room, address, 0));
   }
 
   /** Sixteen bytes, of which an IPv4 address has the first four; undefined when it is no address of the family. */
@@ -240,16 +286,17 @@ export class SystemCalls {
     return this.#c.interfaceIndex(name);
   }
 
-  #eventOf(fd: number, events: number, serial: number): Int32Array {
-    this.#event[0] = events;
-    this.#event[EVENT_WORDS - 2] = fd;
-    this.#event[EVENT_WORDS - 1] = serial;
-    return this.#event;
+  #eventOf(fd: number, events: number, serial: number): number {
+    const { view, address } = this.#event;
+    view[0] = events;
+    view[EVENT_WORDS - 2] = fd;
+    view[EVENT_WORDS - 1] = serial;
+    return address;
   }
 
   #lengthOf(memory: ArrayBufferView): Uint32Array {
-    this.#length[0] = memory.byteLength;
-    return this.#length;
+    this.#length.view[0] = memory.byteLength;
+    return this.#length.view;
   }
 
   #result(returned: number): number {

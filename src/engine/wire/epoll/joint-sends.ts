@@ -1,0 +1,61 @@
+import { MOST_TRANSFERS, NOT_DONE, type Transfers, WRITE } from './transfers.js';
+
+/** Of one write: what the kernel does not take of it is copied. */
+export const JOINT_BYTES = 4096;
+/** Fewer are cheaper one by one. */
+const FEWEST = 3;
+
+export interface JointSender {
+  readonly fd: number;
+  /** Unless all of `buffer[start, end)` was taken: with the result of the transfer. */
+  sentShort(result: number, buffer: Buffer, start: number, end: number): void;
+}
+
+/** The last write of each socket in a batch, made together. */
+export class JointSends {
+  readonly #transfers: Transfers;
+  readonly #senders: (JointSender | undefined)[] = [];
+  readonly #buffers: (Buffer | undefined)[] = [];
+  readonly #starts = new Int32Array(MOST_TRANSFERS);
+  readonly #ends = new Int32Array(MOST_TRANSFERS);
+  #count = 0;
+
+  constructor(transfers: Transfers) {
+    this.#transfers = transfers;
+  }
+
+  /** The socket must stay open, and the bytes as they are, until `flush`. */
+  add(sender: JointSender, buffer: Buffer, start: number, end: number): void {
+    if (this.#count === MOST_TRANSFERS) this.flush();
+    const place = this.#count++;
+    this.#senders[place] = sender;
+    this.#buffers[place] = buffer;
+    this.#starts[place] = start;
+    this.#ends[place] = end;
+  }
+
+  flush(): void {
+    const results = this.#submit();
+    for (let place = 0; place < this.#count; place++) {
+      const buffer = this.#buffers[place];
+      const start = this.#starts[place] ?? 0;
+      const end = this.#ends[place] ?? 0;
+      const result = results?.[place] ?? NOT_DONE;
+      if (buffer && result !== end - start) this.#senders[place]?.sentShort(result, buffer, start, end);
+      this.#senders[place] = this.#buffers[place] = undefined;
+    }
+    this.#count = 0;
+  }
+
+  #submit(): Int32Array | undefined {
+    const transfers = this.#transfers;
+    if (this.#count < FEWEST || !transfers.isAvailable) return undefined;
+    for (let place = 0; place < this.#count; place++) {
+      const sender = this.#senders[place];
+      const buffer = this.#buffers[place];
+      if (sender && buffer)
+        transfers.add(sender.fd, buffer, this.#starts[place] ?? 0, this.#ends[place] ?? 0);
+    }
+    return transfers.submit(WRITE);
+  }
+}

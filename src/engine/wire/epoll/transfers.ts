@@ -1,0 +1,101 @@
+/**
+ * Reads or writes of many sockets in one call of the system, by `io_submit`: on a socket that does not block it does them at
+ * once. Unlike io_uring, the usual seccomp profiles of containers allow it.
+ */
+import { constants } from 'node:os';
+import type { DescriptorSet } from './descriptor-set.js';
+import type { Pinned, SystemCalls } from './system-calls.js';
+
+export const READ = 0;
+export const WRITE = 1;
+export const MOST_TRANSFERS = 64;
+/** The result of a transfer that the system has not begun: it is the caller's to make. */
+export const NOT_DONE = -0x10000;
+
+/** An `iocb` and an `io_event`, in words of 32 bits. The first of both is ours. */
+const BLOCK_WORDS = 16;
+const OPERATION = 4;
+const DESCRIPTOR = 5;
+const ADDRESS = 6;
+const LENGTH = 8;
+const COMPLETION_WORDS = 8;
+const RESULT = 4;
+
+/** The kernel gets addresses from here: each is checked against its buffer, which is held until the transfer is over. */
+export class Transfers {
+  /** False for good once the system has refused them. */
+  isAvailable = true;
+  readonly #system: SystemCalls;
+  readonly #descriptors: DescriptorSet;
+  readonly #blocks = new Int32Array(MOST_TRANSFERS * BLOCK_WORDS);
+  readonly #pointers: Pinned<BigUint64Array>;
+  readonly #completions: Pinned<Int32Array>;
+  readonly #results = new Int32Array(MOST_TRANSFERS);
+  readonly #held: (Buffer | undefined)[] = [];
+  #count = 0;
+
+  constructor(system: SystemCalls, descriptors: DescriptorSet) {
+    this.#system = system;
+    this.#descriptors = descriptors;
+    const first = system.pin(this.#blocks).address;
+    this.#pointers = system.pin(
+      BigUint64Array.from({ length: MOST_TRANSFERS }, (_, place) => BigInt(first + 4 * BLOCK_WORDS * place)),
+    );
+    this.#completions = system.pin(new Int32Array(MOST_TRANSFERS * COMPLETION_WORDS));
+  }
+
+  /** At most one for a socket: behind a short write a second one would leave a gap. */
+  add(fd: number, buffer: Buffer, start: number, end: number): void {
+    if (this.#count === MOST_TRANSFERS) throw new RangeError('too many transfers');
+    const address = this.#system.addressOf(buffer, start, end);
+    const blocks = this.#blocks;
+    const at = this.#count * BLOCK_WORDS;
+    blocks[at] = this.#count;
+    blocks[at + DESCRIPTOR] = fd;
+    blocks[at + ADDRESS] = address;
+    blocks[at + ADDRESS + 1] = address / 2 ** 32;
+    blocks[at + LENGTH] = end - start;
+    this.#held[this.#count++] = buffer;
+  }
+
+  /** Of each that was added: a number of bytes, a negative errno or {@link NOT_DONE}. Valid until the next time. */
+  submit(operation: typeof READ | typeof WRITE): Int32Array {
+    const count = this.#count;
+    for (let place = 0; place < count; place++) {
+      this.#blocks[place * BLOCK_WORDS + OPERATION] = operation;
+      this.#results[place] = NOT_DONE;
+    }
+    this.#count = 0;
+    if (this.#descriptors.ioContext === 0) this.#open();
+    const context = this.#descriptors.ioContext;
+    if (context !== 0) this.#collect(context, this.#system.submit(context, this.#pointers, count));
+    for (let place = 0; place < count; place++) this.#held[place] = undefined;
+    return this.#results;
+  }
+
+  /** A machine has a limited number of contexts (`fs.aio-max-nr`), so none is taken before there is load. */
+  #open(): void {
+    const context = this.#system.createIoContext(MOST_TRANSFERS);
+    if (context > 0) this.#descriptors.ioContext = context;
+    this.isAvailable = context > 0 && this.#system.complete(context, this.#completions, 0) === 0;
+    if (!this.isAvailable) this.#descriptors.closeIoContext();
+  }
+
+  #collect(context: number, submitted: number): void {
+    if (submitted < 0) this.isAvailable = false;
+    const completions = this.#completions.view;
+    for (let left = submitted; left > 0;) {
+      const count = this.#system.complete(context, this.#completions, left);
+      if (count === -constants.errno.EINTR) continue;
+      if (count < 0) {
+        // Nobody knows how many bytes have moved.
+        this.#results.fill(count, 0, submitted);
+        this.isAvailable = false;
+        return;
+      }
+      for (let at = 0; at < count * COMPLETION_WORDS; at += COMPLETION_WORDS)
+        this.#results[completions[at] ?? 0] = completions[at + RESULT] ?? 0;
+      left -= count;
+    }
+  }
+}
