@@ -93,7 +93,6 @@ export class GraphBuilder {
     const policies = this.#policies.resolve({
       cluster,
       tables,
-      gateways: tables.gateways,
       routes: routes.routes,
       backendTls,
     });

@@ -1,6 +1,11 @@
-import { Memo } from '../graph/memory/memo.js';
+import { StableValues } from '../graph/memory/memo.js';
 import type { Policies } from '../graph/policies/policies.js';
-import { cachePolicyAncestors, policyEvents } from './policy-statuses.js';
+import {
+  cachePolicyAncestors,
+  type CacheReachRows,
+  policyEvents,
+  type ReachRows,
+} from './policy-statuses.js';
 import { backendTlsAncestors } from './backend-tls-ancestors.js';
 import { tricksterTrafficAncestors } from './trickster-traffic-ancestors.js';
 import type { PlannedEvent } from './events.js';
@@ -8,6 +13,11 @@ import type { AncestorStatus, PlannedStatus } from './status-plan.js';
 import type { BackendTlsNode } from '../graph/policies/backend-tls-policy.js';
 import type { CachePolicyNode } from '../graph/policies/cache-policy.js';
 import type { TricksterTrafficNode } from '../graph/policies/trickster-traffic/trickster-traffic-node.js';
+import { DerivedMap } from '../graph/memory/derived-map.js';
+import type { AttachedPolicy } from '../graph/policies/attached-policies.js';
+import type { List } from '../util/list.js';
+import { amendSorted } from '../util/amend-sorted.js';
+import { changedKeys } from '../util/differences.js';
 
 /** The API server takes no more of them. */
 const MAX_ANCESTORS = 16;
@@ -17,68 +27,83 @@ interface PlannedPolicy {
   readonly events: readonly PlannedEvent[];
 }
 
+interface PlannedPolicies {
+  readonly statuses: List<PlannedStatus>;
+  readonly events: readonly PlannedEvent[];
+}
+
 /** Says what the status of every policy should be; the same object while nothing of it changed. */
 export class PolicyStatusPlanner {
   readonly #controllerName: string;
-  readonly #planned = new Memo<PlannedPolicy>();
+  readonly #tls = new StableValues<PlannedPolicy>();
+  readonly #cache = new DerivedMap<CacheReachRows, AttachedPolicy<CachePolicyNode>, PlannedPolicy>(
+    (policy, reach) => planPolicy(policy.node, cachePolicyAncestors(policy, reach, this.#controllerName)),
+  );
+  readonly #traffic = new DerivedMap<ReachRows, AttachedPolicy<TricksterTrafficNode>, PlannedPolicy>(
+    (policy, reach) =>
+      planPolicy(policy.node, tricksterTrafficAncestors(policy, reach, this.#controllerName)),
+  );
+  readonly #lists = { tls: new PolicyList(), cache: new PolicyList(), traffic: new PolicyList() };
 
   constructor(controllerName: string) {
     this.#controllerName = controllerName;
   }
 
-  plan(policies: Policies): {
-    readonly statuses: readonly PlannedStatus[];
-    readonly events: readonly PlannedEvent[];
-  } {
-    const { backendTls: tls, backendUse, cacheResolution, cacheReach, tricksterTraffic } = policies;
-    const controller = this.#controllerName;
-    const planned = [
-      ...tls.policies.map((node) =>
-        this.#planOne(node, [policies], () => backendTlsAncestors(node, tls, backendUse, controller)),
+  /** One for each kind. */
+  plan(policies: Policies): readonly PlannedPolicies[] {
+    const { cache, cacheReach, tricksterTraffic: traffic } = policies;
+    const backends = policies.backends.reached;
+    return [
+      this.#lists.tls.of(this.#planTls(policies)),
+      this.#lists.cache.of(
+        this.#cache.of(cache.policies, { ...cacheReach, backends, byTarget: cache.byTarget }),
       ),
-      ...policies.cache.map((node) =>
-        this.#planOne(
-          node,
-          [cacheResolution, ...marksOf(node, cacheReach.reached, cacheReach.effective, cacheReach.caching)],
-          () => cachePolicyAncestors(node, cacheResolution, cacheReach, controller),
-        ),
-      ),
-      ...tricksterTraffic.policies.map((node) => {
-        const verdicts = (tricksterTraffic.accepted.get(node) ?? []).map(({ message }) => message);
-        return this.#planOne(node, [...verdicts, ...marksOf(node, tricksterTraffic.reached)], () =>
-          tricksterTrafficAncestors(node, tricksterTraffic, controller),
-        );
-      }),
+      this.#lists.traffic.of(this.#traffic.of(traffic.policies, { reached: traffic.reached, backends })),
     ];
-    this.#planned.endGeneration();
-    return { statuses: planned.map(({ status }) => status), events: planned.flatMap(({ events }) => events) };
   }
 
-  /** @param inputs what its ancestors depend on besides the policy itself. */
-  #planOne(
-    node: BackendTlsNode | CachePolicyNode | TricksterTrafficNode,
-    inputs: readonly unknown[],
-    ancestorsOf: () => readonly AncestorStatus[],
-  ): PlannedPolicy {
-    const { ref, generation } = node;
-    return this.#planned.get(`${ref.kind}/${node.id}`, [node, ...inputs], () => {
-      const all = ancestorsOf();
-      return {
-        status: {
-          object: ref,
-          generation,
-          status: { shape: 'policy', ancestors: all.slice(0, MAX_ANCESTORS) },
-        },
-        events: policyEvents(node, all),
-      };
+  #planTls({ backendTls, backendUse }: Policies): ReadonlyMap<string, PlannedPolicy> {
+    const planned = backendTls.policies.map((node) => {
+      const ancestors = backendTlsAncestors(node, backendTls, backendUse, this.#controllerName);
+      return [node.id, this.#tls.keep(node.id, planPolicy(node, ancestors))] as const;
     });
+    this.#tls.endGeneration();
+    return new Map(planned);
   }
 }
 
-/** Which of the sets each target is in. */
-function marksOf(
-  { targets }: CachePolicyNode | TricksterTrafficNode,
-  ...sets: readonly ReadonlySet<string>[]
-): readonly boolean[] {
-  return targets.flatMap(({ key }) => sets.map((set) => set.has(key)));
+function planPolicy(
+  node: BackendTlsNode | CachePolicyNode | TricksterTrafficNode,
+  ancestors: readonly AncestorStatus[],
+): PlannedPolicy {
+  const status = { shape: 'policy', ancestors: ancestors.slice(0, MAX_ANCESTORS) } as const;
+  return {
+    status: { object: node.ref, generation: node.generation, status },
+    events: policyEvents(node, ancestors),
+  };
+}
+
+/** What is planned for the policies of a kind, by `namespace/name`, as lists. */
+class PolicyList {
+  /** Most policies have none. */
+  readonly #events = new Map<string, readonly PlannedEvent[]>();
+  #planned: ReadonlyMap<string, PlannedPolicy> = new Map();
+  #statuses: List<PlannedStatus> = [];
+
+  of(planned: ReadonlyMap<string, PlannedPolicy>): PlannedPolicies {
+    const changes = new Map<string, PlannedStatus | undefined>();
+    for (const id of changedKeys(this.#planned, planned)) {
+      const { status, events = [] } = planned.get(id) ?? {};
+      changes.set(id, status);
+      if (events.length > 0) this.#events.set(id, events);
+      else this.#events.delete(id);
+    }
+    this.#planned = planned;
+    this.#statuses = amendSorted(
+      this.#statuses,
+      changes,
+      ({ object }) => `${object.namespace}/${object.name}`,
+    );
+    return { statuses: this.#statuses, events: [...this.#events.values()].flat() };
+  }
 }

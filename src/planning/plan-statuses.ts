@@ -82,12 +82,15 @@ export class StatusPlanner {
       ...graph.classes.map((node) => this.#planClass(node, features)),
       ...graph.gateways.map((gateway) => this.#planGateway(gateway, circumstances)),
       ...this.#planListenerSets(circumstances),
-      ...policies.statuses,
       ...graph.policies.traffic.map((node) => this.#planTraffic(node)),
     ];
-    const events = withMore(this.#planEvents(graph, ofRoutes.events), policies.events);
+    const events = withMore(
+      this.#planEvents(graph, ofRoutes.events),
+      policies.flatMap((ofKind) => ofKind.events),
+    );
+    const lists = [ofRoutes.statuses, others, ...policies.map(({ statuses }) => statuses)];
     this.#memories.endGeneration();
-    return { statuses: this.#order.sort(this.#statuses.of([ofRoutes.statuses, others])), events };
+    return { statuses: this.#order.sort(this.#statuses.of(lists)), events };
   }
 
   #planClass(node: ClassNode, features: readonly string[]): PlannedStatus {

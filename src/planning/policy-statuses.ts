@@ -1,27 +1,46 @@
 import { GATEWAY_GROUP } from '../apis/groups.js';
-import type { CachePolicyReach } from '../graph/policies/policies.js';
+import type { Lookup } from '../graph/memory/lookup.js';
 import type { TrafficPolicyNode } from '../graph/policies/traffic-policy.js';
-import type { CachePolicyNode } from '../graph/policies/cache-policy.js';
+import { type CachePolicyNode, winnerOf } from '../graph/policies/cache-policy.js';
 import { cachePolicyConditions } from '../graph/conditions/cache-policy.js';
 import type { Condition } from '../apis/meta.js';
 import { describeTarget, type PolicyTarget } from '../graph/policies/policy-target.js';
-import type { CachePolicyResolution } from '../graph/policies/resolve-cache-policies.js';
+import type { AttachedPolicy } from '../graph/policies/attached-policies.js';
 import type { TricksterTrafficNode } from '../graph/policies/trickster-traffic/trickster-traffic-node.js';
 import { ignoredFieldEvents } from './plan-events.js';
 import { warningOf, type PlannedEvent } from './events.js';
 import type { AncestorStatus } from './status-plan.js';
 import type { BackendTlsNode } from '../graph/policies/backend-tls-policy.js';
 
+/** By key of the target. */
+export interface ReachRows {
+  /** A served route meets it. */
+  readonly reached: true;
+  /** What is said there holds for a backend. */
+  readonly backends: true;
+}
+
+export interface CacheReachRows extends ReachRows {
+  readonly effective: true;
+  readonly caching: true;
+  readonly byTarget: readonly CachePolicyNode[];
+}
+
 /** An entry for each target, in their order. */
 export function cachePolicyAncestors(
-  node: CachePolicyNode,
-  { accepted }: CachePolicyResolution,
-  reach: CachePolicyReach,
+  { node, missing }: AttachedPolicy<CachePolicyNode>,
+  reach: Lookup<CacheReachRows>,
   controllerName: string,
 ): readonly AncestorStatus[] {
-  const conditions = accepted.get(node) ?? [];
+  const judge = (target: PolicyTarget, absence: string | undefined): Condition => {
+    if (absence !== undefined) return cachePolicyConditions.targetNotFound(absence);
+    const winner = winnerOf(reach.find('byTarget', target.key)) ?? node;
+    return winner.id === node.id
+      ? cachePolicyConditions.accepted()
+      : cachePolicyConditions.conflicted(describeTarget(target), winner.id);
+  };
   return entryForEach(node.targets, controllerName, (target, index) => {
-    const verdict = conditions[index] ?? cachePolicyConditions.accepted();
+    const verdict = node.refused ?? judge(target, missing[index]);
     const effective =
       verdict.status === 'True'
         ? effectiveOf(target, node.cachingFields, reach)
@@ -49,12 +68,14 @@ export function entryForEach(
 function effectiveOf(
   target: PolicyTarget,
   cachingFields: readonly string[],
-  { reached, effective, caching }: CachePolicyReach,
+  reach: Lookup<CacheReachRows>,
 ): Condition {
   const name = describeTarget(target);
-  if (!reached.has(target.key)) return cachePolicyConditions.notClaimed(name);
-  if (!effective.has(target.key)) return cachePolicyConditions.overridden(name);
-  const idle = caching.has(target.key) ? [] : cachingFields;
+  if (!reach.find('backends', target.key)) {
+    if (!reach.find('reached', target.key)) return cachePolicyConditions.notClaimed(name);
+    if (!reach.find('effective', target.key)) return cachePolicyConditions.overridden(name);
+  }
+  const idle = reach.find('caching', target.key) ? [] : cachingFields;
   return idle.length > 0
     ? cachePolicyConditions.notCaching(idle.join(', '), name)
     : cachePolicyConditions.effective();

@@ -2,20 +2,25 @@ import type { Condition } from '../apis/meta.js';
 import { tricksterTrafficConditions } from '../graph/conditions/trickster-traffic-policy.js';
 import { describeTarget, type PolicyTarget } from '../graph/policies/policy-target.js';
 import type { TricksterTrafficNode } from '../graph/policies/trickster-traffic/trickster-traffic-node.js';
-import type { TricksterTraffic } from '../graph/policies/trickster-traffic/trickster-traffic-resolver.js';
-import { entryForEach } from './policy-statuses.js';
+import type { AttachedPolicy } from '../graph/policies/attached-policies.js';
+import type { Lookup } from '../graph/memory/lookup.js';
+import { entryForEach, type ReachRows } from './policy-statuses.js';
 import type { AncestorStatus } from './status-plan.js';
 
 /** An entry for each target, in their order. */
 export function tricksterTrafficAncestors(
-  node: TricksterTrafficNode,
-  { accepted, reached }: TricksterTraffic,
+  { node, missing }: AttachedPolicy<TricksterTrafficNode>,
+  reach: Lookup<ReachRows>,
   controllerName: string,
 ): readonly AncestorStatus[] {
-  const conditions = accepted.get(node) ?? [];
   return entryForEach(node.targets, controllerName, (target, index) => {
-    const verdict = conditions[index] ?? tricksterTrafficConditions.accepted();
-    return [verdict, effectiveOf(node, target, verdict, reached), node.resolvedRefs];
+    const absence = missing[index];
+    const verdict =
+      node.refused ??
+      (absence === undefined
+        ? tricksterTrafficConditions.accepted()
+        : tricksterTrafficConditions.targetNotFound(absence));
+    return [verdict, effectiveOf(node, target, verdict, reach), node.resolvedRefs];
   });
 }
 
@@ -24,9 +29,9 @@ function effectiveOf(
   { closes }: TricksterTrafficNode,
   target: PolicyTarget,
   verdict: Condition,
-  reached: ReadonlySet<string>,
+  reach: Lookup<ReachRows>,
 ): Condition {
-  const isReached = reached.has(target.key);
+  const isReached = reach.find('reached', target.key) ?? reach.find('backends', target.key);
   if (closes && isReached) return tricksterTrafficConditions.closed(describeTarget(target));
   if (verdict.status !== 'True') return tricksterTrafficConditions.notAccepted();
   return isReached

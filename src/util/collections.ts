@@ -31,3 +31,11 @@ export function chunksOf<V>(values: readonly V[], size: number): readonly (reado
     values.slice(index * size, (index + 1) * size),
   );
 }
+
+/** A key goes when its count is 0. Tells whether it is still there. */
+export function addCount(counts: Map<string, number>, key: string, amount: number): boolean {
+  const count = (counts.get(key) ?? 0) + amount;
+  if (count > 0) counts.set(key, count);
+  else counts.delete(key);
+  return count > 0;
+}

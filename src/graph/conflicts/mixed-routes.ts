@@ -3,6 +3,7 @@ import type { HostRefusal, RouteNode } from '../nodes/route.js';
 import { coversHostname, hostnameChain } from '../references/hostname.js';
 import { compareAge } from './precedence.js';
 import type { List } from '../../util/list.js';
+import { addCount } from '../../util/collections.js';
 
 interface MixedRoutesRules {
   /** Which hostnames a route has lost already. */
@@ -58,11 +59,7 @@ export class MixedRoutes {
     if (route.kind !== 'GRPCRoute') return;
     for (const { listener, hostnames } of attachedOf(route)) {
       const hosts = this.#grpcHosts.get(listener.key) ?? new Map<string, number>();
-      for (const hostname of hostnames) {
-        const count = (hosts.get(hostname) ?? 0) + amount;
-        if (count > 0) hosts.set(hostname, count);
-        else hosts.delete(hostname);
-      }
+      for (const hostname of hostnames) addCount(hosts, hostname, amount);
       if (hosts.size > 0) this.#grpcHosts.set(listener.key, hosts);
       else this.#grpcHosts.delete(listener.key);
     }

@@ -12,6 +12,14 @@ export interface Lookup<Rows> {
 
 export type Tables<Rows> = { readonly [K in keyof Rows]: ReadonlyMap<string, Rows[K]> };
 
+/** Tables that can be asked, and not walked. */
+export type Views<Rows> = { readonly [K in keyof Rows]: Pick<ReadonlyMap<string, Rows[K]>, 'get'> };
+
+/** One table, for what takes it by itself. */
+export function viewOf<Rows, K extends keyof Rows>(lookup: Lookup<Rows>, table: K): Views<Rows>[K] {
+  return { get: (key) => lookup.find(table, key) };
+}
+
 /** A result with everything it was made from. */
 export interface Recorded<Rows, T> {
   /** The object itself, and whatever was not looked up. */
@@ -30,7 +38,7 @@ interface Answer<Rows> {
 export function renew<Rows, T>(
   known: Recorded<Rows, T> | undefined,
   inputs: readonly unknown[],
-  tables: Tables<Rows>,
+  tables: Views<Rows>,
   compute: (lookup: Lookup<Rows>) => T,
 ): Recorded<Rows, T> {
   if (known && sameItems(known.inputs, inputs) && stillTrue(known.answers, tables)) return known;
@@ -46,7 +54,7 @@ export function renew<Rows, T>(
   return { inputs, answers: [...answers.values()], result: shareStructure(known?.result, result) };
 }
 
-function stillTrue<Rows>(answers: readonly Answer<Rows>[], tables: Tables<Rows>): boolean {
+function stillTrue<Rows>(answers: readonly Answer<Rows>[], tables: Views<Rows>): boolean {
   for (const { table, key, value } of answers) if (tables[table].get(key) !== value) return false;
   return true;
 }
@@ -55,12 +63,7 @@ function stillTrue<Rows>(answers: readonly Answer<Rows>[], tables: Tables<Rows>)
 export class RecordedMemo<Rows, T> {
   readonly #cache = new GenerationCache<Recorded<Rows, T>>();
 
-  get(
-    key: string,
-    inputs: readonly unknown[],
-    tables: Tables<Rows>,
-    compute: (lookup: Lookup<Rows>) => T,
-  ): T {
+  get(key: string, inputs: readonly unknown[], tables: Views<Rows>, compute: (lookup: Lookup<Rows>) => T): T {
     const known = this.#cache.find(key);
     const current = renew(known, inputs, tables, compute);
     if (current !== known) this.#cache.set(key, current);

@@ -1,10 +1,9 @@
 import { listDifference } from '../../util/differences.js';
-import { CountedKeys } from './counted-keys.js';
+import { targetsOfRoute } from './backend-targets.js';
 import { gatewaysOf } from './governed-routes.js';
-import type { BackendTarget, ResolvedBackend } from '../references/backend-ref.js';
-import type { BackendNode, FilterNode } from '../nodes/http-rule.js';
-import type { RouteNode, ResolvedRoute } from '../nodes/route.js';
+import type { ResolvedRoute } from '../nodes/route.js';
 import type { List } from '../../util/list.js';
+import { addCount } from '../../util/collections.js';
 
 /** Which Gateways send to a Service, through routes that they serve. */
 export interface BackendUse {
@@ -15,53 +14,33 @@ export interface BackendUse {
 /** Finds out what routes send to, one version of their list after the other: those that changed are looked at. */
 export class BackendUseFinder {
   /** By Service, and by Service and name of the port. */
-  readonly #gateways = new Map<string, CountedKeys>();
+  readonly #gateways = new Map<string, Map<string, number>>();
   #routes: List<ResolvedRoute> = [];
 
   find(routes: List<ResolvedRoute>): BackendUse {
     const { removed, added } = listDifference(this.#routes, routes);
     this.#routes = routes;
-    for (const route of added) this.#exchange(route, [], gatewaysOf(route));
-    for (const route of removed) this.#exchange(route, gatewaysOf(route), []);
+    for (const route of added) this.#count(route, 1);
+    for (const route of removed) this.#count(route, -1);
     return {
       gatewaysOf: (service, portName) =>
-        this.#gateways.get(portName === undefined ? service : `${service}/${portName}`)?.keys ?? NONE,
+        new Set(this.#gateways.get(portName === undefined ? service : `${service}/${portName}`)?.keys()),
     };
   }
 
-  #exchange({ route }: ResolvedRoute, before: Iterable<string>, after: Iterable<string>): void {
-    const [gone, present] = [[...before], [...after]];
+  #count(resolved: ResolvedRoute, amount: number): void {
+    const gateways = gatewaysOf(resolved);
     const keys = new Set(
-      targetsOfRoute(route).flatMap(({ namespace, service, portName }) => {
+      targetsOfRoute(resolved.route).flatMap(({ namespace, service, portName }) => {
         const id = `${namespace}/${service}`;
         return portName === '' ? [id] : [id, `${id}/${portName}`];
       }),
     );
     for (const key of keys) {
-      const counted = this.#gateways.get(key) ?? new CountedKeys();
-      counted.exchange(gone, present);
+      const counted = this.#gateways.get(key) ?? new Map<string, number>();
+      for (const gateway of gateways) addCount(counted, gateway, amount);
       if (counted.size > 0) this.#gateways.set(key, counted);
       else this.#gateways.delete(key);
     }
   }
-}
-
-const NONE: ReadonlySet<string> = new Set();
-
-function targetsOfRoute({ rules }: RouteNode): readonly BackendTarget[] {
-  return 'backends' in rules
-    ? targetsOf(rules.backends, [])
-    : rules.rules.flatMap(({ backends, filters }) => targetsOf(backends, filters));
-}
-
-/** Mirrors and external authorisation included; a port may be there several times. */
-function targetsOf(
-  backends: readonly BackendNode[],
-  filters: readonly FilterNode[],
-): readonly BackendTarget[] {
-  const resolved: ResolvedBackend[] = [
-    ...backends.flatMap((one) => [one.backend, ...one.filters.flatMap(({ backend }) => backend ?? [])]),
-    ...filters.flatMap(({ backend }) => backend ?? []),
-  ];
-  return resolved.flatMap((one) => ('target' in one ? [one.target] : []));
 }

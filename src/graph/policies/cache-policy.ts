@@ -56,6 +56,11 @@ export function examineCachePolicy(policy: TricksterCachePolicy, names: Configur
   };
 }
 
+/** Of the policies of a target, youngest first, the oldest governs. */
+export function winnerOf(nodes: readonly CachePolicyNode[] | undefined): CachePolicyNode | undefined {
+  return nodes?.at(-1);
+}
+
 function refuse(targets: readonly PolicyTarget[], problem: string | undefined): Condition | undefined {
   const fault = problem ?? targets.find((target) => target.fault !== undefined)?.fault;
   return fault === undefined ? undefined : cachePolicyConditions.invalid(fault);

@@ -1,9 +1,9 @@
-import { listDifference } from '../../util/differences.js';
+import { changedKeys } from '../../util/differences.js';
 import { shareStructure } from '../../util/share-structure.js';
 import { amendMap } from '../../util/versioned-map.js';
-import { sameItems } from '../memory/memo.js';
 import type { ResolvedRoute, RouteNode } from '../nodes/route.js';
-import { CountedKeys } from './counted-keys.js';
+import { CountedKeys, type KeySet } from './counted-keys.js';
+import { RoutesByTarget } from './routes-by-target.js';
 import type { List } from '../../util/list.js';
 
 /** By Gateway (`namespace/name`), then key of the route; routes that nothing governs are not there. */
@@ -17,17 +17,25 @@ export type Governed<Rule, Reach extends string> = Readonly<Record<Reach, readon
 interface Governance<Rule, Reach extends string> {
   readonly rules: RulesByGateway<Rule>;
   /** Over all routes. */
-  readonly reach: Readonly<Record<Reach, ReadonlySet<string>>>;
+  readonly reach: Readonly<Record<Reach, KeySet>>;
 }
 
-/** What governs routes at the Gateways that serve them: who changed is asked, and everybody when it is governed anew. */
+/** What decides besides a route and the name of its Gateway. */
+interface Circumstances {
+  /** What policies say, by the key of their target. */
+  readonly said: ReadonlyMap<string, unknown>;
+  /** The parameters of each Gateway, where they count. */
+  readonly parameters?: ReadonlyMap<string, unknown>;
+}
+
+/** What governs routes at the Gateways that serve them: who changed is asked, and who is at a target of which other things are said. */
 export class GovernedRoutes<Rule, Reach extends string> {
   readonly #names: readonly Reach[];
   readonly #targets: Readonly<Record<Reach, CountedKeys>>;
   /** By key of the route, then Gateway. */
   readonly #governed = new Map<string, ReadonlyMap<string, Governed<Rule, Reach>>>();
-  #routes: List<ResolvedRoute> = [];
-  #circumstances: readonly unknown[] = [];
+  readonly #routes = new RoutesByTarget();
+  #circumstances: Circumstances = { said: new Map() };
   #rules: RulesByGateway<Rule> = new Map();
 
   constructor(...names: readonly Reach[]) {
@@ -35,26 +43,14 @@ export class GovernedRoutes<Rule, Reach extends string> {
     this.#targets = recordOf(names, () => new CountedKeys());
   }
 
-  /**
-   * @param circumstances what decides besides a route and the name of its Gateway
-   * @param govern undefined: nothing does
-   */
+  /** @param govern undefined: nothing does */
   follow(
     routes: List<ResolvedRoute>,
-    circumstances: readonly unknown[],
+    circumstances: Circumstances,
     govern: (route: RouteNode, gateway: string) => Governed<Rule, Reach> | undefined,
   ): Governance<Rule, Reach> {
-    const isSame = sameItems(this.#circumstances, circumstances);
-    const { removed, added } = isSame
-      ? listDifference(this.#routes, routes)
-      : { removed: this.#routes, added: routes };
-    this.#routes = routes;
-    this.#circumstances = circumstances;
-    const now = new Map<string, ResolvedRoute | undefined>();
-    for (const { route } of removed) now.set(route.key, undefined);
-    for (const resolved of added) now.set(resolved.route.key, resolved);
     const changes = new Map<string, Map<string, readonly Rule[] | undefined>>();
-    for (const [key, resolved] of now) {
+    for (const [key, resolved] of this.#outdated(routes, circumstances)) {
       const before = this.#governed.get(key) ?? new Map<string, never>();
       const after = new Map<string, Governed<Rule, Reach>>();
       for (const gateway of resolved ? gatewaysOf(resolved) : []) {
@@ -67,6 +63,18 @@ export class GovernedRoutes<Rule, Reach extends string> {
     }
     this.#rules = amendRules(this.#rules, changes);
     return { rules: this.#rules, reach: recordOf(this.#names, (name) => this.#targets[name].keys) };
+  }
+
+  /** By key; undefined: the route is gone. */
+  #outdated(routes: List<ResolvedRoute>, now: Circumstances): ReadonlyMap<string, ResolvedRoute | undefined> {
+    const { said, parameters } = this.#circumstances;
+    this.#circumstances = now;
+    const { removed, added } = this.#routes.follow(routes);
+    const concerned = parameters === now.parameters ? this.#routes.at(changedKeys(said, now.said)) : routes;
+    const outdated = new Map<string, ResolvedRoute | undefined>();
+    for (const { route } of removed) outdated.set(route.key, undefined);
+    for (const resolved of [...added, ...concerned]) outdated.set(resolved.route.key, resolved);
+    return outdated;
   }
 
   #exchange(

@@ -2,11 +2,10 @@ import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
 import { BackendUseFinder, type BackendUse } from './backend-use.js';
 import { examineCachePolicy, type CachePolicyNode } from './cache-policy.js';
 import type { GraphContext } from '../context.js';
-import type { GatewayNode } from '../nodes/gateway.js';
 import type { Tables } from '../memory/lookup.js';
 import { keepMap } from '../memory/keep-map.js';
-import { Memories } from '../memory/memories.js';
-import { Memo, StableValues } from '../memory/memo.js';
+import { DerivedMap } from '../memory/derived-map.js';
+import { StableValues } from '../memory/memo.js';
 import type { RouteNode, ResolvedRoute } from '../nodes/route.js';
 import { routeCacheSettings, type RuleCacheSettings } from './route-cache-settings.js';
 import { Interner } from '../../util/interner.js';
@@ -19,8 +18,10 @@ import {
 } from './trickster-traffic/trickster-traffic-resolver.js';
 import { BackendSettingsResolver, type BackendGovernance } from './backends/backend-settings-resolver.js';
 import { GovernedRoutes, type RulesByGateway } from './governed-routes.js';
-import { targetObject } from './policy-target.js';
-import { resolveCachePolicies, type CachePolicyResolution } from './resolve-cache-policies.js';
+import { AttachedPolicies, type PolicyAttachments } from './attached-policies.js';
+import type { KeySet } from './counted-keys.js';
+import type { TricksterCachePolicy } from '../../apis/policy/trickster-cache-policy.js';
+import type { ClassParameters } from '../nodes/class-parameters.js';
 import type { List } from '../../util/list.js';
 
 /** The policies of the cluster, compared with each other and with what they govern. */
@@ -29,9 +30,7 @@ export interface Policies {
   readonly backendUse: BackendUse;
   /** Sorted by `namespace/name`. */
   readonly traffic: readonly TrafficPolicyNode[];
-  /** Sorted by `namespace/name`. */
-  readonly cache: readonly CachePolicyNode[];
-  readonly cacheResolution: CachePolicyResolution;
+  readonly cache: PolicyAttachments<CachePolicyNode>;
   readonly cacheReach: CachePolicyReach;
   readonly cacheSettings: CacheSettingsByGateway;
   readonly tricksterTraffic: TricksterTraffic;
@@ -39,11 +38,11 @@ export interface Policies {
 }
 
 /** Keys of targets, over all routes. */
-export interface CachePolicyReach {
-  readonly reached: ReadonlySet<string>;
-  readonly effective: ReadonlySet<string>;
+interface CachePolicyReach {
+  readonly reached: KeySet;
+  readonly effective: KeySet;
   /** Those that govern something whose responses are stored. */
-  readonly caching: ReadonlySet<string>;
+  readonly caching: KeySet;
 }
 
 export type CacheSettingsByGateway = RulesByGateway<RuleCacheSettings>;
@@ -60,7 +59,6 @@ export function servedKey(route: string, gateway: string): string {
 export interface PolicyInput {
   readonly cluster: ClusterSnapshot;
   readonly tables: Tables<Rows>;
-  readonly gateways: ReadonlyMap<string, GatewayNode>;
   readonly routes: List<ResolvedRoute>;
   readonly backendTls: BackendTlsResolution;
 }
@@ -71,61 +69,52 @@ const UNUSED: BackendUse = { gatewaysOf: () => new Set() };
 
 /** Examines and resolves policies; what did not change is the same object as in the pass before. */
 export class PolicyResolver {
-  readonly #context: GraphContext;
-  readonly #memories = new Memories();
-  readonly #cacheNodes = this.#memories.keep(new Memo<CachePolicyNode>());
-  readonly #cacheResolution = this.#memories.keep(new Memo<CachePolicyResolution>());
+  readonly #cacheNodes: DerivedMap<Rows, TricksterCachePolicy, CachePolicyNode>;
+  readonly #cache = new AttachedPolicies<CachePolicyNode>();
   readonly #governed = new GovernedRoutes<RuleCacheSettings, keyof CachePolicyReach>(
     'reached',
     'effective',
     'caching',
   );
-  readonly #traffic = this.#memories.keep(new StableValues<TrafficPolicyNode>());
+  readonly #traffic = new StableValues<TrafficPolicyNode>();
   readonly #tricksterTraffic: TricksterTrafficResolver;
-  readonly #backends: BackendSettingsResolver;
+  readonly #backends = new BackendSettingsResolver();
   readonly #interner = new Interner();
   readonly #use = new BackendUseFinder();
-  #winners: CachePolicyResolution['winners'] = new Map();
+  /** By Gateway; the same map while they are the same. */
+  #parameters: ReadonlyMap<string, ClassParameters> = new Map();
 
   constructor(context: GraphContext) {
-    this.#context = context;
-    this.#tricksterTraffic = this.#memories.keep(new TricksterTrafficResolver(context));
-    this.#backends = this.#memories.keep(new BackendSettingsResolver());
+    this.#cacheNodes = new DerivedMap((policy) => examineCachePolicy(policy, context.settings.names));
+    this.#tricksterTraffic = new TricksterTrafficResolver(context);
   }
 
   resolve(input: PolicyInput): Policies {
-    const { cluster, routes, backendTls } = input;
-    const cache = sorted(cluster.TricksterCachePolicy).map(([key, policy]) =>
-      this.#cacheNodes.get(key, [policy], () => examineCachePolicy(policy, this.#context.settings.names)),
-    );
-    const cacheResolution = this.#resolveCache(cache, cluster);
+    const { cluster, tables, routes, backendTls } = input;
+    const ofGateways = new Map([...tables.gateways].map(([id, { parameters }]) => [id, parameters]));
+    const parameters = (this.#parameters = keepMap(this.#parameters, ofGateways));
+    const cache = this.#cache.of(this.#cacheNodes.of(cluster.TricksterCachePolicy, tables), cluster);
     const isAsked = backendTls.policies.length > 0 || cluster.XBackendTrafficPolicy.size > 0;
     const backendUse = isAsked ? this.#use.find(routes) : UNUSED;
     const tricksterTraffic = this.#tricksterTraffic.resolve(input);
-    const backends = this.#backends.resolve({ ...input, cache: cacheResolution, traffic: tricksterTraffic });
-    const { cacheReach, cacheSettings } = this.#mergeSettings(input, cacheResolution);
     return {
       backendTls,
       backendUse,
       traffic: this.#examineTraffic(input, backendUse),
       cache,
-      cacheResolution,
-      cacheSettings,
-      cacheReach: {
-        ...cacheReach,
-        reached: joined(cacheReach.reached, backends.reached),
-        effective: joined(cacheReach.effective, backends.reached),
-      },
-      tricksterTraffic: {
-        ...tricksterTraffic,
-        reached: joined(tricksterTraffic.reached, backends.reached),
-      },
-      backends,
+      ...this.#mergeSettings(routes, cache),
+      tricksterTraffic,
+      backends: this.#backends.resolve({
+        parameters,
+        routes,
+        cache: cache.byTarget,
+        traffic: tricksterTraffic.byTarget,
+      }),
     };
   }
 
   endGeneration(): void {
-    this.#memories.endGeneration();
+    this.#traffic.endGeneration();
   }
 
   #examineTraffic({ cluster, tables }: PolicyInput, use: BackendUse): readonly TrafficPolicyNode[] {
@@ -140,40 +129,24 @@ export class PolicyResolver {
     );
   }
 
-  #resolveCache(nodes: readonly CachePolicyNode[], cluster: ClusterSnapshot): CachePolicyResolution {
-    // Of a Gateway nothing counts but that it is there.
-    const targets = nodes.flatMap((node) =>
-      node.targets.map((target) =>
-        target.kind === 'Gateway' ? cluster.Gateway.has(target.id) : targetObject(target, cluster),
-      ),
-    );
-    return this.#cacheResolution.get('all', [...nodes, ...targets], () =>
-      resolveCachePolicies(nodes, cluster),
-    );
-  }
-
   #mergeSettings(
-    { gateways, routes }: PolicyInput,
-    resolution: CachePolicyResolution,
+    routes: List<ResolvedRoute>,
+    { byTarget }: Policies['cache'],
   ): Pick<Policies, 'cacheReach' | 'cacheSettings'> {
-    const named = [...gateways.values()].some(({ parameters }) => namesCache(parameters));
-    const winners = (this.#winners = keepMap(this.#winners, resolution.winners));
-    const governable = winners.size > 0 || named ? routes : NO_ROUTES;
-    const { rules, reach } = this.#governed.follow(governable, [winners, gateways], (route, gateway) => {
+    const governable =
+      byTarget.size > 0 || [...this.#parameters.values()].some(namesCache) ? routes : NO_ROUTES;
+    const circumstances = { said: byTarget, parameters: this.#parameters };
+    const { rules, reach } = this.#governed.follow(governable, circumstances, (route, gateway) => {
       if (route.kind !== 'HTTPRoute' && route.kind !== 'GRPCRoute') return undefined;
-      const parameters = gateways.get(gateway)?.parameters ?? {};
-      const settings = routeCacheSettings({ route, gateway, parameters }, resolution);
+      const parameters = this.#parameters.get(gateway) ?? {};
+      const settings = routeCacheSettings({ route, gateway, parameters }, byTarget);
       return settings.rules.length + settings.reached.length > 0 ? this.#interner.of(settings) : undefined;
     });
     return { cacheReach: reach, cacheSettings: rules };
   }
 }
 
-function joined(one: ReadonlySet<string>, other: ReadonlySet<string>): ReadonlySet<string> {
-  return other.size === 0 ? one : new Set([...one, ...other]);
-}
-
-function namesCache({ cacheName, negativeCacheName }: Partial<GatewayNode['parameters']>): boolean {
+function namesCache({ cacheName, negativeCacheName }: ClassParameters): boolean {
   return cacheName !== undefined || negativeCacheName !== undefined;
 }
 

@@ -1,9 +1,10 @@
-import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
 import { ingressOfRoute, isImplied } from '../../apis/ingress/implied-names.js';
 import type { ParentReference } from '../../apis/object-ref.js';
 import type { PolicyTargetGroups, PolicyTargetRef } from '../../apis/policy/policy-targets.js';
 import { targetFault } from '../../apis/rules/policy-targets.js';
 import { describeAbsent } from '../references/absence.js';
+import type { ObjectsByKind } from '../../apis/objects.js';
+import type { Lookup } from '../memory/lookup.js';
 
 /** What a policy of ours governs. */
 export interface PolicyTarget {
@@ -59,28 +60,15 @@ function repeated(index: number): string {
 }
 
 /** Objects that can be targets. */
-export type Targets = Pick<ClusterSnapshot, 'Gateway' | 'HTTPRoute' | 'GRPCRoute' | 'Service' | 'Ingress'>;
+export type TargetRows = Pick<ObjectsByKind, (typeof TARGET_KINDS)[number]>;
 
-/** The object itself; undefined when it is not there. */
-export function targetObject({ kind, id }: PolicyTarget, targets: Targets): object | undefined {
-  switch (kind) {
-    case 'Gateway':
-      return targets.Gateway.get(id);
-    case 'Service':
-      return targets.Service.get(id);
-    case 'GRPCRoute':
-      return targets.GRPCRoute.get(id);
-    case 'Ingress':
-      return targets.Ingress.get(id);
-    default:
-      return targets.HTTPRoute.get(id);
-  }
-}
+const TARGET_KINDS = ['Gateway', 'HTTPRoute', 'GRPCRoute', 'Service', 'Ingress'] as const;
 
 /** What of the target is not there. */
-export function findMissing(target: PolicyTarget, targets: Targets): string | undefined {
+export function findMissing(target: PolicyTarget, targets: Lookup<TargetRows>): string | undefined {
   const { kind, id, sectionName } = target;
-  if (!targetObject(target, targets)) return describeAbsent(kind, id, ' in spec.targetRefs');
+  const table = TARGET_KINDS.find((one) => one === kind);
+  if (!table || !targets.find(table, id)) return describeAbsent(kind, id, ' in spec.targetRefs');
   if (sectionName === undefined || kind === 'Gateway' || sectionsOf(target, targets).includes(sectionName))
     return undefined;
   const section = kind === 'Service' ? 'port' : 'rule';
@@ -88,9 +76,9 @@ export function findMissing(target: PolicyTarget, targets: Targets): string | un
 }
 
 /** Names of the rules of a route or of the ports of a Service. */
-function sectionsOf({ kind, id }: PolicyTarget, targets: Targets): readonly string[] {
-  if (kind === 'Service') return targets.Service.get(id)?.spec.ports.map(({ name }) => name) ?? [];
-  const route = kind === 'GRPCRoute' ? targets.GRPCRoute.get(id) : targets.HTTPRoute.get(id);
+function sectionsOf({ kind, id }: PolicyTarget, targets: Lookup<TargetRows>): readonly string[] {
+  if (kind === 'Service') return targets.find('Service', id)?.spec.ports.map(({ name }) => name) ?? [];
+  const route = targets.find(kind === 'GRPCRoute' ? kind : 'HTTPRoute', id);
   return (route?.spec.rules ?? []).flatMap(({ name }) => name ?? []);
 }
 

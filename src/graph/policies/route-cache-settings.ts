@@ -5,7 +5,9 @@ import type { ResolvedBackend } from '../references/backend-ref.js';
 import type { HttpRuleNode } from '../nodes/http-route.js';
 import type { RouteNode } from '../nodes/route.js';
 import { targetKeysOf } from './policy-target.js';
-import type { CachePolicyResolution } from './resolve-cache-policies.js';
+import { type CachePolicyNode, winnerOf } from './cache-policy.js';
+
+type PoliciesByTarget = ReadonlyMap<string, readonly CachePolicyNode[]>;
 
 /** The settings that all policies together give for one rule of a route as one Gateway serves it. */
 export interface RuleCacheSettings {
@@ -43,14 +45,14 @@ export interface RouteCacheSettings {
  */
 export function routeCacheSettings(
   { route, gateway, parameters }: GovernedRoute,
-  resolution: CachePolicyResolution,
+  policies: PoliciesByTarget,
 ): RouteCacheSettings {
   const reached = new Set<string>();
   const effective = new Set<string>();
   const caching = new Set<string>();
   const rules: RuleCacheSettings[] = [];
   const isGrpc = route.kind === 'GRPCRoute';
-  const winners = new Winners(resolution.winners, isGrpc);
+  const winners = new Winners(policies, isGrpc);
   const base = isGrpc ? {} : settingsOfClass(parameters);
   const series = seriesParametersOf(parameters);
   const above = winners.find([`Gateway/${gateway}`, ...targetKeysOf(route)]);
@@ -115,17 +117,17 @@ interface Governing {
 
 /** The policies that govern routes of one kind, by their targets. */
 class Winners {
-  readonly #nodes: CachePolicyResolution['winners'];
+  readonly #nodes: PoliciesByTarget;
   readonly #isGrpc: boolean;
 
-  constructor(nodes: CachePolicyResolution['winners'], isGrpc: boolean) {
+  constructor(nodes: PoliciesByTarget, isGrpc: boolean) {
     this.#nodes = nodes;
     this.#isGrpc = isGrpc;
   }
 
   find(keys: readonly string[]): readonly Governing[] {
     return keys.flatMap((key) => {
-      const node = this.#nodes.get(key);
+      const node = winnerOf(this.#nodes.get(key));
       if (!node) return [];
       if (!this.#isGrpc) return [{ key, settings: node.settings }];
       const { forwarding } = node;

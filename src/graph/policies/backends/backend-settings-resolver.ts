@@ -1,12 +1,15 @@
-import { Memo } from '../../memory/memo.js';
-import type { GatewayNode } from '../../nodes/gateway.js';
+import { changedKeys } from '../../../util/differences.js';
+import { shareStructure } from '../../../util/share-structure.js';
+import { amendMap } from '../../../util/versioned-map.js';
+import type { ClassParameters } from '../../nodes/class-parameters.js';
 import type { BackendNode } from '../../nodes/http-rule.js';
 import type { ResolvedRoute, RouteNode } from '../../nodes/route.js';
 import type { ResolvedBackend } from '../../references/backend-ref.js';
 import { type Governed, GovernedRoutes, type RulesByGateway } from '../governed-routes.js';
 import { targetKeysOf } from '../policy-target.js';
-import type { CachePolicyResolution } from '../resolve-cache-policies.js';
-import type { TricksterTrafficResolution } from '../trickster-traffic/resolve-trickster-traffic.js';
+import { type CachePolicyNode, winnerOf } from '../cache-policy.js';
+import type { KeySet } from '../counted-keys.js';
+import type { TricksterTrafficNode } from '../trickster-traffic/trickster-traffic-node.js';
 import { type BackendSettings, mergeBackendSettings, settingsOfClass } from './backend-settings.js';
 import type { List } from '../../../util/list.js';
 
@@ -23,55 +26,62 @@ export interface RuleBackendSettings {
 export interface BackendGovernance {
   readonly rules: RulesByGateway<RuleBackendSettings>;
   /** Keys of the targets of policies that say something about it, over all served routes. */
-  readonly reached: ReadonlySet<string>;
+  readonly reached: KeySet;
 }
 
-export interface BackendGovernanceInput {
-  readonly gateways: ReadonlyMap<string, GatewayNode>;
+/** By the key of their target. */
+interface TargetPolicies {
+  readonly cache: ReadonlyMap<string, readonly CachePolicyNode[]>;
+  readonly traffic: ReadonlyMap<string, readonly TricksterTrafficNode[]>;
+}
+
+export interface BackendGovernanceInput extends TargetPolicies {
+  /** By Gateway. */
+  readonly parameters: ReadonlyMap<string, ClassParameters>;
   readonly routes: List<ResolvedRoute>;
-  readonly cache: CachePolicyResolution;
-  readonly traffic: TricksterTrafficResolution;
 }
-
-const NOTHING: BackendGovernance = { rules: new Map(), reached: new Set() };
 
 /** Merges what class, Gateway, route, rule, Service and port say, least specific first; of one target a traffic policy wins. */
 export class BackendSettingsResolver {
   readonly #governed = new GovernedRoutes<RuleBackendSettings, 'reached'>('reached');
-  readonly #speaking = new Memo<Speaking>();
+  #policies: TargetPolicies = { cache: new Map(), traffic: new Map() };
+  #speaking: Speaking = new Map();
 
-  resolve({ gateways, routes, cache, traffic }: BackendGovernanceInput): BackendGovernance {
-    const speaking = this.#speaking.get('all', [cache.winners, traffic.governing], () =>
-      speakingTargets(cache, traffic),
-    );
+  resolve({ parameters, routes, cache, traffic }: BackendGovernanceInput): BackendGovernance {
+    const speaking = this.#follow({ cache, traffic });
     const isSaid =
-      speaking.size > 0 ||
-      [...gateways.values()].some(({ parameters }) => !isEmpty(settingsOfClass(parameters)));
-    if (!isSaid) return NOTHING;
-    const { rules, reach } = this.#governed.follow(routes, [speaking, gateways], (route, gateway) => {
-      const parameters = gateways.get(gateway)?.parameters;
-      return governRoute(route, { gateway, base: parameters ? settingsOfClass(parameters) : {}, speaking });
-    });
+      speaking.size > 0 || [...parameters.values()].some((own) => !isEmpty(settingsOfClass(own)));
+    const { rules, reach } = this.#governed.follow(
+      isSaid ? routes : [],
+      { said: speaking, parameters },
+      (route, gateway) => {
+        const own = parameters.get(gateway);
+        return governRoute(route, { gateway, base: own ? settingsOfClass(own) : {}, speaking });
+      },
+    );
     return { rules, reached: reach.reached };
   }
 
-  endGeneration(): void {
-    this.#speaking.endGeneration();
+  #follow(now: TargetPolicies): Speaking {
+    const { cache, traffic } = this.#policies;
+    this.#policies = now;
+    const changes = [...changedKeys(cache, now.cache), ...changedKeys(traffic, now.traffic)].map(
+      (key) => [key, shareStructure(this.#speaking.get(key), settingsAt(key, now))] as const,
+    );
+    return (this.#speaking = amendMap(this.#speaking, changes));
   }
 }
 
 /** What the policies of a target say about backends, by the key of the target. */
 type Speaking = ReadonlyMap<string, BackendSettings>;
 
-function speakingTargets(cache: CachePolicyResolution, traffic: TricksterTrafficResolution): Speaking {
-  const speaking = new Map<string, BackendSettings>();
-  const add = (key: string, settings: BackendSettings): void => {
-    if (!isEmpty(settings)) speaking.set(key, mergeBackendSettings(speaking.get(key) ?? {}, settings));
-  };
-  for (const [key, node] of cache.winners) add(key, node.backends);
-  for (const [key, nodes] of traffic.governing)
-    for (const { settings, refused } of nodes) if (!refused) add(key, settings.backends ?? {});
-  return speaking;
+function settingsAt(target: string, { cache, traffic }: TargetPolicies): BackendSettings | undefined {
+  const honoured = (traffic.get(target) ?? []).filter(({ refused }) => !refused);
+  const said = [
+    winnerOf(cache.get(target))?.backends ?? {},
+    ...honoured.map(({ settings }) => settings.backends ?? {}),
+  ].filter((settings) => !isEmpty(settings));
+  return said.length > 0 ? said.reduce((under, over) => mergeBackendSettings(under, over), {}) : undefined;
 }
 
 interface Governing {

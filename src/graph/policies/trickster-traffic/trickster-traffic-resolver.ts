@@ -1,16 +1,16 @@
 import type { ClusterSnapshot } from '../../../apis/cluster-snapshot.js';
 import type { GraphContext } from '../../context.js';
-import { keepLists } from '../../memory/keep-map.js';
-import { RecordedMemo, type Tables } from '../../memory/lookup.js';
-import { Memories } from '../../memory/memories.js';
-import { Memo } from '../../memory/memo.js';
+import { DerivedMap } from '../../memory/derived-map.js';
+import type { Tables } from '../../memory/lookup.js';
 import type { Rows } from '../../memory/rows.js';
 import type { ResolvedRoute, RouteNode } from '../../nodes/route.js';
 import { type Governed, GovernedRoutes, type RulesByGateway } from '../governed-routes.js';
-import { targetKeysOf, targetObject } from '../policy-target.js';
-import { resolveTricksterTraffic, type TricksterTrafficResolution } from './resolve-trickster-traffic.js';
+import { targetKeysOf } from '../policy-target.js';
+import { AttachedPolicies, type PolicyAttachments } from '../attached-policies.js';
+import type { KeySet } from '../counted-keys.js';
 import { examineTricksterTraffic, type TricksterTrafficNode } from './trickster-traffic-node.js';
 import type { List } from '../../../util/list.js';
+import type { TricksterTrafficPolicy } from '../../../apis/policy/traffic/trickster-traffic-policy.js';
 
 /** The policies that hold for one rule of a route as one Gateway serves it, least specific first. */
 export interface RuleTraffic {
@@ -18,12 +18,10 @@ export interface RuleTraffic {
   readonly policies: readonly TricksterTrafficNode[];
 }
 
-/** The TricksterTrafficPolicies of the cluster, and where each of them holds. */
-export interface TricksterTraffic extends TricksterTrafficResolution {
-  /** Sorted by `namespace/name`. */
-  readonly policies: readonly TricksterTrafficNode[];
+/** The TricksterTrafficPolicies of the cluster. All those of a target hold, and where only one can, the oldest does. */
+export interface TricksterTraffic extends PolicyAttachments<TricksterTrafficNode> {
   /** Keys of the targets that a served route meets. */
-  readonly reached: ReadonlySet<string>;
+  readonly reached: KeySet;
   /** Rules that nothing governs are not there. */
   readonly rules: RulesByGateway<RuleTraffic>;
 }
@@ -36,58 +34,32 @@ interface TrafficInput {
 
 type HttpCarryingRoute = Extract<RouteNode, { kind: 'HTTPRoute' | 'GRPCRoute' }>;
 
-const NOTHING: TricksterTraffic = {
-  policies: [],
-  governing: new Map(),
-  accepted: new Map(),
-  reached: new Set(),
-  rules: new Map(),
-};
-
 /** Examines TricksterTrafficPolicies and finds what each governs; what did not change is the same object as before. */
 export class TricksterTrafficResolver {
-  readonly #context: GraphContext;
-  readonly #memories = new Memories();
-  readonly #nodes = this.#memories.keep(new RecordedMemo<Rows, TricksterTrafficNode>());
-  readonly #resolution = this.#memories.keep(new Memo<TricksterTrafficResolution>());
+  readonly #nodes: DerivedMap<Rows, TricksterTrafficPolicy, TricksterTrafficNode>;
+  readonly #attached = new AttachedPolicies<TricksterTrafficNode>();
   readonly #governed = new GovernedRoutes<RuleTraffic, 'reached'>('reached');
-  #governing: TricksterTrafficResolution['governing'] = new Map();
 
   constructor(context: GraphContext) {
-    this.#context = context;
+    this.#nodes = new DerivedMap((policy, lookup) => examineTricksterTraffic(policy, { ...context, lookup }));
   }
 
   resolve({ cluster, tables, routes }: TrafficInput): TricksterTraffic {
-    if (cluster.TricksterTrafficPolicy.size === 0) return NOTHING;
-    const policies = [...cluster.TricksterTrafficPolicy]
-      .sort(([a], [b]) => (a < b ? -1 : 1))
-      .map(([key, policy]) =>
-        this.#nodes.get(key, [policy], tables, (lookup) =>
-          examineTricksterTraffic(policy, { ...this.#context, lookup }),
-        ),
-      );
-    const targets = policies.flatMap((node) => node.targets.map((target) => targetObject(target, cluster)));
-    const resolution = this.#resolution.get('all', [...policies, ...targets], () =>
-      resolveTricksterTraffic(policies, cluster),
-    );
-    const governing = (this.#governing = keepLists(this.#governing, resolution.governing));
-    const { rules, reach } = this.#governed.follow(routes, [governing], (route, gateway) =>
+    const attached = this.#attached.of(this.#nodes.of(cluster.TricksterTrafficPolicy, tables), cluster);
+    const said = attached.byTarget;
+    const { rules, reach } = this.#governed.follow(said.size > 0 ? routes : [], { said }, (route, gateway) =>
       route.kind === 'HTTPRoute' || route.kind === 'GRPCRoute'
-        ? governRoute(route, gateway, governing)
+        ? governRoute(route, gateway, said)
         : undefined,
     );
-    return { ...resolution, policies, governing, rules, reached: reach.reached };
-  }
-
-  endGeneration(): void {
-    this.#memories.endGeneration();
+    return { ...attached, rules, reached: reach.reached };
   }
 }
 
 function governRoute(
   route: HttpCarryingRoute,
   gateway: string,
-  governing: TricksterTrafficResolution['governing'],
+  governing: TricksterTraffic['byTarget'],
 ): Governed<RuleTraffic, 'reached'> | undefined {
   const reached = new Set<string>();
   const rules = route.rules.rules.flatMap(({ index, name }): readonly RuleTraffic[] => {
