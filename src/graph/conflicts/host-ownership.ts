@@ -2,10 +2,11 @@ import { GATEWAY_NAMESPACE, isImplied } from '../../apis/ingress/implied-names.j
 import type { ListDifference } from '../../util/differences.js';
 import type { ListenerNode } from '../nodes/listener.js';
 import type { HostRefusal, RouteNode } from '../nodes/route.js';
-import { hostnameChain } from '../references/hostname.js';
 import { answersChallenges } from './challenge-routes.js';
 import { HostClaims } from './host-claims.js';
 import type { HostClaim } from './host-owner.js';
+import type { List } from '../../util/list.js';
+import { Isolation } from './isolation.js';
 
 /** What takes part: a listener that is served on the shared address, or on one that all Ingresses of a class have. */
 export interface SharedListener {
@@ -25,38 +26,31 @@ interface Claim extends HostClaim {
   readonly route?: string;
 }
 
-/** Which listeners and routes do not get a hostname that they want, while these listeners take part. */
+/** Which listeners and routes do not get a hostname that they want, while both come and go. */
 export class HostOwnership {
-  readonly listeners: SharedListeners;
-  readonly #isolation: Isolation;
+  #listeners: SharedListeners = new Map();
+  readonly #isolation = new Isolation();
+  readonly #ofListeners = new Map<string, Claim>();
   readonly #claims = new HostClaims<Claim>();
   readonly #ofRoutes = new Map<string, readonly Claim[]>();
   /** By listener key: what is wrong with it. */
   readonly #lost = new Map<string, string>();
 
-  constructor(listeners: SharedListeners) {
-    this.listeners = listeners;
-    this.#isolation = new Isolation([...listeners.values()].map(({ listener }) => listener));
-    for (const member of listeners.values())
-      if (member.listener.hostname !== '') this.#claims.add(claimOfListener(member));
-  }
-
   get lostListeners(): ReadonlyMap<string, string> {
     return this.#lost;
   }
 
-  /** Takes up routes that came and went; gives the keys of those for which something else holds than before. */
-  follow({ removed, added }: ListDifference<RouteNode>): ReadonlySet<string> {
-    for (const { key } of removed) {
-      for (const claim of this.#ofRoutes.get(key) ?? []) this.#claims.remove(claim);
-      this.#ofRoutes.delete(key);
-    }
-    for (const route of this.listeners.size > 0 ? added : []) {
-      const claims = this.#claimsOf(route);
-      for (const claim of claims) this.#claims.add(claim);
-      if (claims.length > 0) this.#ofRoutes.set(route.key, claims);
-    }
-    const changed = new Set<string>();
+  /** Takes up what changed; gives the keys of routes for which something else may hold than before. */
+  follow(
+    listeners: SharedListeners,
+    routes: List<RouteNode>,
+    { removed, added }: ListDifference<RouteNode>,
+  ): ReadonlySet<string> {
+    const concerned = this.#followListeners(listeners);
+    const moved = concerned.size === 0 ? [] : routes.filter((route) => isAttachedTo(concerned, route));
+    for (const { key } of removed) this.#replaceClaims(key, []);
+    for (const route of new Set([...added, ...moved])) this.#replaceClaims(route.key, this.#claimsOf(route));
+    const changed = new Set(moved.map(({ key }) => key));
     for (const claim of this.#claims.settle()) {
       if (claim.route === undefined) this.#noteListener(claim);
       else changed.add(claim.route);
@@ -72,6 +66,38 @@ export class HostOwnership {
     });
   }
 
+  /** Gives the keys of listeners whose routes may claim something else than before. */
+  #followListeners(listeners: SharedListeners): ReadonlySet<string> {
+    const before = this.#listeners;
+    if (listeners === before) return new Set();
+    this.#listeners = listeners;
+    const [gone, come] = [missingFrom(listeners, before), missingFrom(before, listeners)];
+    for (const { listener } of gone) {
+      const claim = this.#ofListeners.get(listener.key);
+      if (claim) this.#claims.remove(claim);
+      this.#ofListeners.delete(listener.key);
+      this.#lost.delete(listener.key);
+      this.#isolation.remove(listener);
+    }
+    for (const member of come) {
+      this.#isolation.add(member.listener);
+      if (member.listener.hostname === '') continue;
+      const claim = claimOfListener(member);
+      this.#ofListeners.set(member.listener.key, claim);
+      this.#claims.add(claim);
+    }
+    return new Set(
+      [...gone, ...come].flatMap(({ listener }) => [listener.key, ...this.#isolation.above(listener)]),
+    );
+  }
+
+  #replaceClaims(route: string, claims: readonly Claim[]): void {
+    for (const claim of this.#ofRoutes.get(route) ?? []) this.#claims.remove(claim);
+    for (const claim of claims) this.#claims.add(claim);
+    if (claims.length > 0) this.#ofRoutes.set(route, claims);
+    else this.#ofRoutes.delete(route);
+  }
+
   #noteListener(claim: Claim): void {
     const refusal = this.#claims.refusalOf(claim);
     if (refusal) this.#lost.set(claim.listener, `Hostname ${claim.hostname} ${refusal.message}`);
@@ -81,15 +107,29 @@ export class HostOwnership {
   #claimsOf(route: RouteNode): readonly Claim[] {
     const attached = route.parents.flatMap((parent) => parent.attached);
     const wanted = attached.flatMap(({ listener, hostnames }) => {
-      const member = this.listeners.get(listener.key);
+      const member = this.#listeners.get(listener.key);
       // Where a more specific listener of the Gateway answers the hostname is never served, so nothing is claimed.
-      const served = hostnames.filter(
-        (hostname) => member && this.#isolation.listenerFor(listener, hostname) === listener.hostname,
-      );
+      const served = hostnames.filter((hostname) => member && this.#isolation.answers(listener, hostname));
       return member ? served.map((hostname) => ({ member, hostname })) : [];
     });
     return wanted.map(({ member, hostname }, place) => claimOfRoute(route, { hostname, place }, member));
   }
+}
+
+/** Those of `wanted` that `listeners` does not have, or has otherwise. */
+function missingFrom(listeners: SharedListeners, wanted: SharedListeners): readonly SharedListener[] {
+  return [...wanted.values()].filter(({ listener, address, crossNamespacePaths }) => {
+    const known = listeners.get(listener.key);
+    return (
+      known?.listener !== listener ||
+      known.address !== address ||
+      known.crossNamespacePaths !== crossNamespacePaths
+    );
+  });
+}
+
+function isAttachedTo(listeners: ReadonlySet<string>, { parents }: RouteNode): boolean {
+  return parents.some(({ attached }) => attached.some(({ listener }) => listeners.has(listener.key)));
 }
 
 /** Of claims of one age those of Ingresses come before all others. */
@@ -139,29 +179,4 @@ function claimOfRoute(
     listener: listener.key,
     route: route.key,
   };
-}
-
-/** The hostnames of the listeners of each Gateway and port: the most specific one answers for a host alone. */
-class Isolation {
-  readonly #hostnames = new Map<string, Set<string>>();
-
-  constructor(listeners: Iterable<ListenerNode>) {
-    for (const listener of listeners) {
-      const key = isolationKey(listener);
-      const known = this.#hostnames.get(key);
-      if (known) known.add(listener.hostname);
-      else this.#hostnames.set(key, new Set([listener.hostname]));
-    }
-  }
-
-  /** The hostname of the listener beside (or equal to) the given one that answers for every host of `hostname`. */
-  listenerFor(listener: ListenerNode, hostname: string): string | undefined {
-    const known = this.#hostnames.get(isolationKey(listener));
-    if (known === undefined) return undefined;
-    return known.size === 1 ? listener.hostname : hostnameChain(hostname).find((one) => known.has(one));
-  }
-}
-
-function isolationKey(listener: ListenerNode): string {
-  return `${listener.gateway}:${listener.port}`;
 }

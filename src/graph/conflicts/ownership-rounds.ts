@@ -28,10 +28,8 @@ export class OwnershipRounds {
     const lost = new Map<string, string>();
     const last = this.#rounds.at(-1);
     for (let left = listeners; ; left = new Map([...listeners].filter(([key]) => !lost.has(key)))) {
-      const known = this.#rounds[rounds.length];
-      const isKnown = known !== undefined && isSame(known.listeners, left);
-      const round = isKnown ? known : new HostOwnership(left);
-      const changed = round.follow(isKnown ? difference : { removed: [], added: [...routes] });
+      const round = this.#rounds[rounds.length] ?? new HostOwnership();
+      const changed = round.follow(left, routes, difference);
       rounds.push(round);
       for (const [key, problem] of round.lostListeners) lost.set(key, problem);
       if (round.lostListeners.size > 0) continue;

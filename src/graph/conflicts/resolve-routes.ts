@@ -12,6 +12,7 @@ import { MixedRoutes } from './mixed-routes.js';
 import { OwnershipRounds } from './ownership-rounds.js';
 import type { ListenerResolution } from './resolve-listeners.js';
 import type { List } from '../../util/list.js';
+import { sameItems } from '../memory/memo.js';
 
 export interface RouteResolution {
   readonly routes: List<ResolvedRoute>;
@@ -27,7 +28,8 @@ const NONE: readonly HostRefusal[] = [];
 interface Contest {
   readonly resolution: ListenerResolution;
   readonly shared: SharedListeners;
-  readonly mayMix: (listener: string) => boolean;
+  /** Keys of listeners that serve a hostname to HTTPRoutes and GRPCRoutes together. */
+  readonly mixing: ReadonlySet<string>;
 }
 
 /** Compares routes with each other: who owns a hostname, which kind answers for it. Only who meets a changed route is. */
@@ -64,8 +66,9 @@ export class RouteResolver {
   /** Gives the keys of routes whose refusals may be others than before, besides those that changed themselves. */
   #compare(difference: ListDifference<RouteNode>, resolution: ListenerResolution): Iterable<string> {
     const routes = this.#routes;
-    const isSame = this.#contest?.resolution === resolution;
-    const contest = this.#contest && isSame ? this.#contest : contestOf(resolution);
+    const before = this.#contest;
+    const contest = before?.resolution === resolution ? before : contestOf(resolution);
+    const isSame = before === contest || sameItems([...(before?.mixing ?? [])], [...contest.mixing]);
     this.#contest = contest;
     const wanting = withoutSameWants(difference);
     const decided = [...this.#ownership.follow(contest.shared, routes, wanting)];
@@ -79,7 +82,7 @@ export class RouteResolver {
           this.#ownership
             .refusalsOf(route)
             .some((one) => one.listener === listener && one.hostname === hostname),
-        mayMix: contest.mayMix,
+        mayMix: (listener) => contest.mixing.has(listener),
       },
     );
     return isSame ? [...decided, ...mixed] : routes.map(({ key }) => key);
@@ -137,7 +140,7 @@ function withoutSameWants({ removed, added }: ListDifference<RouteNode>): ListDi
 }
 
 function contestOf(resolution: ListenerResolution): Contest {
-  return { resolution, shared: sharedListeners(resolution), mayMix: mixingListeners(resolution) };
+  return { resolution, shared: sharedListeners(resolution), mixing: mixingListeners(resolution) };
 }
 
 /**
@@ -175,7 +178,7 @@ function sharedListeners({
   return members;
 }
 
-function mixingListeners({ gateways, listenerSets }: ListenerResolution): (listener: string) => boolean {
+function mixingListeners({ gateways, listenerSets }: ListenerResolution): ReadonlySet<string> {
   const mixing = new Set<string>();
   const classes = new Map(gateways.map((node) => [node.id, node.parameters]));
   for (const { id, listeners } of gateways) {
@@ -184,5 +187,5 @@ function mixingListeners({ gateways, listenerSets }: ListenerResolution): (liste
   for (const { gateway, listeners } of listenerSets) {
     if (classes.get(gateway)?.allowMixedRoutes === true) for (const { key } of listeners) mixing.add(key);
   }
-  return (listener) => mixing.has(listener);
+  return mixing;
 }

@@ -56,7 +56,10 @@ export function healthyCluster(): ReadonlyMap<string, AnyObject> {
         {
           kind: 'HTTPRoute',
           metadata: { name: service, namespace: own, creationTimestamp: '2026-01-01T00:01:00Z' },
-          spec: { parentRefs: [{ name: service }], rules: [{ backendRefs: [{ name: service, port: 80 }] }] },
+          spec: {
+            parentRefs: [{ name: service }],
+            rules: [{ name: 'all', backendRefs: [{ name: service, port: 80 }] }],
+          },
         },
       ]),
     ]),
@@ -104,7 +107,7 @@ export function arbitraryChange(): fc.Arbitrary<Change> {
         { weight: 4, arbitrary: backends() },
         { weight: 3, arbitrary: others() },
         { weight: 4, arbitrary: ingresses(meta) },
-        { weight: 2, arbitrary: policies(meta) },
+        { weight: 6, arbitrary: policies(meta) },
       ),
       fc.integer({ min: 0, max: 9 }),
     )

@@ -77,22 +77,39 @@ export function ingresses(meta: (kind: string) => fc.Arbitrary<Raw>): fc.Arbitra
   return fc.oneof({ weight: 3, arbitrary: ingress }, { weight: 1, arbitrary: ingressClass });
 }
 
-/** Policies for routes, Gateways and Ingresses. */
+/** Policies for everything that can have one. */
 export function policies(meta: (kind: string) => fc.Arbitrary<Raw>): fc.Arbitrary<Raw> {
-  return fc
-    .record({
-      base: fc.oneof(meta('TricksterTrafficPolicy'), meta('TricksterCachePolicy')),
-      kind: fc.constantFrom('HTTPRoute', 'Gateway', 'Ingress'),
-      name: fc.constantFrom('n0', 'n1'),
-      value: fc.integer({ min: 1, max: 3 }),
-    })
-    .map(({ base, kind, name, value }) => ({
-      ...base,
-      spec: {
-        targetRefs: [{ kind, name }],
-        ...(base['kind'] === 'TricksterCachePolicy'
-          ? { handler: 'proxycache', maxTTL: `${String(value)}m` }
-          : { ipACL: { allow: [`10.${String(value)}.0.0/16`] } }),
-      },
-    }));
+  const target = fc
+    .tuple(
+      fc.constantFrom<Raw[]>(
+        { kind: 'HTTPRoute' },
+        { kind: 'HTTPRoute', sectionName: 'all' },
+        { kind: 'GRPCRoute' },
+        { kind: 'Gateway' },
+        { kind: 'Ingress' },
+        { kind: 'Service' },
+        { kind: 'Service', sectionName: 'web' },
+      ),
+      fc.constantFrom('n0', 'n1'),
+    )
+    .map(([ref, name]) => ({ ...ref, name }));
+  const of = (kind: string, ...settings: readonly Raw[]): fc.Arbitrary<Raw> =>
+    fc
+      .tuple(meta(kind), fc.array(target, { minLength: 1, maxLength: 2 }), fc.constantFrom(...settings))
+      .map(([base, targetRefs, own]) => ({ ...base, spec: { targetRefs, ...own } }));
+  return fc.oneof(
+    of(
+      'TricksterCachePolicy',
+      { handler: 'proxycache', maxTTL: '1m' },
+      { maxTTL: '2m' },
+      { loadBalancing: 'lc' },
+      { cacheName: 'absent' },
+    ),
+    of(
+      'TricksterTrafficPolicy',
+      { ipACL: { allow: ['10.1.0.0/16'] } },
+      { ipACL: { allow: ['10.2.0.0/16'] } },
+      { backends: { proxyProtocol: 'v2' } },
+    ),
+  );
 }

@@ -1,0 +1,33 @@
+import { Links } from '../../util/links.js';
+import type { ListenerNode } from '../nodes/listener.js';
+import { hostnameChain } from '../references/hostname.js';
+
+/** The listeners of each Gateway and port: the most specific one answers for a host alone. */
+export class Isolation {
+  /** Their keys by Gateway, port and hostname. */
+  readonly #listeners = new Links();
+
+  add(listener: ListenerNode): void {
+    this.#listeners.add(placeOf(listener), listener.key);
+  }
+
+  remove(listener: ListenerNode): void {
+    this.#listeners.remove(placeOf(listener), listener.key);
+  }
+
+  /** Whether no listener beside it takes every host of `hostname` from it. */
+  answers(listener: ListenerNode, hostname: string): boolean {
+    return (
+      hostnameChain(hostname).find((one) => this.#listeners.has(placeOf(listener, one))) === listener.hostname
+    );
+  }
+
+  /** Keys of those from which it may take hosts. */
+  above(listener: ListenerNode): readonly string[] {
+    return hostnameChain(listener.hostname).flatMap((one) => [...this.#listeners.of(placeOf(listener, one))]);
+  }
+}
+
+function placeOf(listener: ListenerNode, hostname = listener.hostname): string {
+  return `${listener.gateway}:${listener.port}:${hostname}`;
+}
