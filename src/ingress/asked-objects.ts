@@ -1,8 +1,10 @@
-import type { Service } from '../apis/core/index.js';
+import type { ConfigMap, Service } from '../apis/core/index.js';
 import { changedKeys } from '../util/differences.js';
 
 /** Finds Services by `namespace/name`. */
 export type Services = Pick<AskedObjects<Service>, 'get'>;
+/** Likewise. */
+export type ConfigMaps = Pick<ReadonlyMap<string, ConfigMap>, 'get'>;
 
 /** Objects by their keys, with a memory of those that somebody has asked for: changes of all others concern nobody. */
 export class AskedObjects<T> {

@@ -28,11 +28,13 @@ export function withCanaries<T extends ServedIngress>(members: readonly T[]): re
       .filter(({ traits }) => !traits.canary)
       .flatMap(({ ingress, hosts }) => placesOf(ingress, hosts).map(([key]) => key)),
   );
-  return members.map((member) =>
-    member.traits.canary
-      ? { ...member, hosts: [], traits: judged(member, taken) }
-      : { ...member, hosts: member.hosts.map((host) => joined(member, host, canaries)) },
-  );
+  return members.map((member) => {
+    if (member.traits.canary) return { ...member, hosts: [], traits: judged(member, taken) };
+    const hasCanary = placesOf(member.ingress, member.hosts).some(([key]) => canaries.has(key));
+    return hasCanary
+      ? { ...member, hosts: member.hosts.map((host) => joined(member, host, canaries)) }
+      : member;
+  });
 }
 
 function placesOf(

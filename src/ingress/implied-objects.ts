@@ -5,6 +5,7 @@ import { listDifference } from '../util/differences.js';
 import { groupBy } from '../util/collections.js';
 import { JoinedMaps } from '../util/joined-maps.js';
 import { amendMap } from '../util/versioned-map.js';
+import type { List } from '../util/list.js';
 
 /** An object that was made of Ingresses. */
 export type ImpliedObject = ObjectsByKind[
@@ -26,10 +27,10 @@ interface OfKind {
 /** Puts what was made of Ingresses beside the objects of a cluster. A map is the same one while nothing in it changes. */
 export class ImpliedObjects {
   readonly #kinds = new Map<ImpliedObject['kind'], OfKind>();
-  #objects: readonly ImpliedObject[] = [];
+  #objects: List<ImpliedObject> = [];
 
   /** No two objects of a kind may have the same key. */
-  addTo(cluster: ClusterSnapshot, objects: readonly ImpliedObject[]): ClusterSnapshot {
+  addTo(cluster: ClusterSnapshot, objects: List<ImpliedObject>): ClusterSnapshot {
     const { removed, added } = listDifference(this.#objects, objects);
     this.#objects = objects;
     const present = new Set(added);

@@ -8,25 +8,24 @@ import { wantsRegex } from './path-match.js';
 import type { ServedIngress } from './served-ingress.js';
 import type { Services } from './asked-objects.js';
 
-/** Hosts that an Ingress names. */
-export function namedHosts(served: readonly ServedIngress[]): ReadonlySet<string> {
-  return new Set(served.flatMap(({ hosts }) => hosts.map(({ host }) => host)));
-}
+/** What all Ingresses of a class make of a host, as bits. */
+export type HostUse = number;
+/** One of them takes everything: a default backend gets nothing of it. */
+const ROOTED = 1;
+/** One path is a regular expression: then all are, as they have one order. */
+const REGEX = 2;
 
-/** Hosts of which an Ingress takes everything: a default backend gets nothing of them. */
-export function hostsWithRoot(served: readonly ServedIngress[]): ReadonlySet<string> {
-  const rooted = served.flatMap(({ hosts }) =>
-    hosts.filter(({ paths }) => paths.some(({ path, pathType }) => path === '/' && pathType !== 'Exact')),
-  );
-  return new Set(rooted.map(({ host }) => host));
-}
-
-/** Hosts of which one path is a regular expression: then all are, as they have one order. */
-export function hostsWithRegex(served: readonly ServedIngress[]): ReadonlySet<string> {
-  const withRegex = served.flatMap(({ hosts, traits }) =>
-    hosts.filter(({ paths }) => paths.some(({ path }) => wantsRegex(path, traits.paths))),
-  );
-  return new Set(withRegex.map(({ host }) => host));
+/** Of each host that an Ingress names. */
+export function hostUses(served: readonly ServedIngress[]): ReadonlyMap<string, HostUse> {
+  const uses = new Map<string, HostUse>();
+  for (const { hosts, traits } of served) {
+    for (const { host, paths } of hosts) {
+      const isRooted = paths.some(({ path, pathType }) => path === '/' && pathType !== 'Exact');
+      const hasRegex = paths.some(({ path }) => wantsRegex(path, traits.paths));
+      uses.set(host, (uses.get(host) ?? 0) | (isRooted ? ROOTED : 0) | (hasRegex ? REGEX : 0));
+    }
+  }
+  return uses;
 }
 
 /** What an Ingress is in words of the Gateway API. */
@@ -35,17 +34,13 @@ export function routesOf(
   {
     certificates,
     unsecured,
-    named,
-    rooted,
-    regexHosts,
+    uses,
     services,
   }: {
     readonly certificates: CertificatesByHost;
     /** Hosts that have the default certificate because nobody asks for one. */
     readonly unsecured: ReadonlySet<string>;
-    readonly named: ReadonlySet<string>;
-    readonly rooted: ReadonlySet<string>;
-    readonly regexHosts: ReadonlySet<string>;
+    readonly uses: Pick<ReadonlyMap<string, HostUse>, 'get'>;
     readonly services: Services;
   },
   memory: Memo<readonly HttpRoute[]>,
@@ -58,8 +53,9 @@ export function routesOf(
     defaultBackend && !hosts.some(({ host }) => host === '') ? [...hosts, { host: '', paths: [] }] : hosts;
   // Who names a host has it, so every host is what is left of them.
   const leftOver = all.some(({ host }) => host === '')
-    ? [...certificates.keys()].filter((host) => host === '' || !named.has(host))
+    ? [...certificates.keys()].filter((host) => host === '' || uses.get(host) === undefined)
     : [];
+  const isUsed = (host: string, use: HostUse): boolean => ((uses.get(host) ?? 0) & use) !== 0;
   return all.flatMap((host, index) =>
     rememberedRoutes(memory, {
       ingress,
@@ -70,8 +66,8 @@ export function routesOf(
       isSecure: host.host === '' ? leftOver.length > 0 : hasCertificate(host.host, certificates),
       hasDefault: unsecured.has(host.host),
       ...(host.host === '' && { listeners: leftOver.map(listenerNameOf) }),
-      isRegexHost: regexHosts.has(host.host),
-      ...(defaultBackend && !rooted.has(host.host) && { fallback: defaultBackend }),
+      isRegexHost: isUsed(host.host, REGEX),
+      ...(defaultBackend && !isUsed(host.host, ROOTED) && { fallback: defaultBackend }),
       serviceOf: (name) => services.get(`${namespace}/${name}`),
     }),
   );

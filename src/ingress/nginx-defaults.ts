@@ -1,7 +1,7 @@
 import type { ConfigMap } from '../apis/core/index.js';
 import type { Ingress } from '../apis/ingress/index.js';
 import { readFlag } from './annotations/annotation-reader.js';
-import type { AskedObjects } from './asked-objects.js';
+import type { ConfigMaps } from './asked-objects.js';
 
 /** What the ConfigMap of ingress-nginx says for all Ingresses. */
 export interface NginxDefaults {
@@ -22,7 +22,7 @@ export function configMapKeysIn(data: ConfigMap['data']): readonly string[] {
   return Object.values(OF_CONFIG_MAPS).flatMap((setting) => data?.[setting]?.trim() ?? []);
 }
 
-export function nginxDefaults(from: string, maps: AskedObjects<ConfigMap>): NginxDefaults {
+export function nginxDefaults(from: string, maps: ConfigMaps): NginxDefaults {
   const data = maps.get(from)?.data;
   return {
     from,
@@ -32,7 +32,7 @@ export function nginxDefaults(from: string, maps: AskedObjects<ConfigMap>): Ngin
   };
 }
 
-function named(data: ConfigMap['data'], key: string, maps: AskedObjects<ConfigMap>): ConfigMap | undefined {
+function named(data: ConfigMap['data'], key: string, maps: ConfigMaps): ConfigMap | undefined {
   return maps.get(data?.[key]?.trim() ?? '');
 }
 

@@ -10,6 +10,7 @@ export interface List<V> extends Iterable<V> {
   at(place: number): V | undefined;
   map<R>(change: (element: V) => R): R[];
   flatMap<R>(change: (element: V) => R | readonly R[]): R[];
+  filter<S extends V>(test: (element: V) => element is S): S[];
   filter(test: (element: V) => unknown): V[];
   find(test: (element: V) => unknown): V | undefined;
   some(test: (element: V) => unknown): boolean;

@@ -1,7 +1,7 @@
 import type { ConfigMap } from '../../apis/core/index.js';
 import type { Ingress } from '../../apis/ingress/index.js';
 import type { ConfiguredNames } from '../../graph/nodes/class-parameters.js';
-import type { AskedObjects } from '../asked-objects.js';
+import type { ConfigMaps } from '../asked-objects.js';
 import { defaultsFor, type NginxDefaults } from '../nginx-defaults.js';
 import { AnnotationReader } from './annotation-reader.js';
 import { closedWhereUnguarded, type IngressTraits, mergeTraits } from './ingress-traits.js';
@@ -52,7 +52,7 @@ export function configMapKeysOf({ metadata }: Ingress): readonly string[] {
 }
 
 /** These ConfigMaps, as far as they are there. */
-export function configMapsFor(ingress: Ingress, all: AskedObjects<ConfigMap>): readonly ConfigMap[] {
+export function configMapsFor(ingress: Ingress, all: ConfigMaps): readonly ConfigMap[] {
   return configMapKeysOf(ingress).flatMap((key) => all.get(key) ?? []);
 }
 

@@ -1,0 +1,90 @@
+import type { Service } from '../apis/core/index.js';
+import type { HttpRoute, ListenerSet } from '../apis/gateway/index.js';
+import { compareAge, createdAtOf } from '../graph/conflicts/precedence.js';
+import { type Lookup, type Recorded, renew, viewOf, type Views } from '../graph/memory/lookup.js';
+import { Memo } from '../graph/memory/memo.js';
+import type { ClaimedIngress } from './claimed-ingresses.js';
+import { certificatePolicies } from './implied-client-certificates.js';
+import { certificatesOf, hostsWithout, impliedListenerSet, tlsOptionsOf } from './implied-listeners.js';
+import type { ImpliedObject } from './implied-objects.js';
+import { impliedCachePolicy, impliedMirror, impliedTrafficPolicy } from './implied-policies.js';
+import { type HostUse, routesOf } from './ingress-routes.js';
+import type { IngressSettings } from './settings.js';
+
+/** What counts from outside of the Ingresses themselves. */
+interface Surroundings {
+  readonly services: Service;
+  readonly hosts: HostUse;
+}
+
+export interface ExpandedNamespace {
+  readonly policies: readonly ImpliedObject[];
+  readonly routes: readonly HttpRoute[];
+  readonly listenerSet?: ListenerSet;
+}
+
+/** The objects for the Ingresses of one class in one namespace, which share their certificates. */
+export class NamespaceExpander {
+  readonly #settings: IngressSettings;
+  readonly #routes = new Memo<readonly HttpRoute[]>();
+  readonly #policies = new Memo<readonly ImpliedObject[]>();
+  #last: Recorded<Surroundings, ExpandedNamespace> | undefined;
+
+  constructor(settings: IngressSettings) {
+    this.#settings = settings;
+  }
+
+  expand(members: readonly ClaimedIngress[], surroundings: Views<Surroundings>): ExpandedNamespace {
+    this.#last = renew(this.#last, members, surroundings, (lookup) => this.#expand(members, lookup));
+    return this.#last.result;
+  }
+
+  #expand(members: readonly ClaimedIngress[], lookup: Lookup<Surroundings>): ExpandedNamespace {
+    const ordered = [...members].sort((a, b) => compareAge(agedOf(a), agedOf(b)));
+    const [oldest] = ordered;
+    const { httpsPort, defaultCertificate } = this.#settings;
+    const certificates = certificatesOf(
+      ordered.filter(({ traits }) => !traits.passesTls),
+      defaultCertificate,
+    );
+    // ingress-nginx serves every host over TLS as well.
+    const unsecured =
+      defaultCertificate !== undefined && oldest?.honoursNginx
+        ? hostsWithout(certificates, ordered)
+        : new Set<string>();
+    const around = {
+      certificates,
+      unsecured,
+      uses: viewOf(lookup, 'hosts'),
+      services: viewOf(lookup, 'services'),
+    };
+    const routes = members.flatMap((member) => routesOf(member, around, this.#routes));
+    const policies = members.flatMap((member) => this.#policiesOf(member));
+    this.#routes.endGeneration();
+    this.#policies.endGeneration();
+    if (!oldest || certificates.size + unsecured.size === 0) return { policies, routes };
+    const usual = [...unsecured].map((host) => [host, [defaultCertificate ?? '']] as const);
+    const parts = {
+      namespace: oldest.ingress.metadata.namespace,
+      className: oldest.className,
+      certificates: new Map([...certificates, ...usual]),
+      options: tlsOptionsOf(ordered),
+      httpsPort,
+    };
+    return { policies, routes, listenerSet: impliedListenerSet(parts, oldest.ingress) };
+  }
+
+  #policiesOf(one: ClaimedIngress): readonly ImpliedObject[] {
+    const { key, ingress, traits, certificateGuards = [] } = one;
+    return this.#policies.get(key, [ingress, traits, ...certificateGuards], () => [
+      ...certificatePolicies(one),
+      ...[impliedTrafficPolicy, impliedMirror, impliedCachePolicy].flatMap(
+        (imply) => imply(ingress, traits) ?? [],
+      ),
+    ]);
+  }
+}
+
+function agedOf({ key, ingress }: ClaimedIngress) {
+  return { id: key, createdAt: createdAtOf(ingress) };
+}
