@@ -20,7 +20,6 @@ import { ClassSessionKeys } from './class-session-keys.js';
 import { connectFiles } from './connect-files.js';
 import { readDefaultCertificate, secretsOf } from './default-certificate.js';
 import { DemoOrigin } from './demo-origin.js';
-import { withMore } from '../planning/plan-events.js';
 import { failingBackendEvents } from '../status/failing-backends.js';
 import { engineModule } from './engine-module.js';
 import { explainRequest } from './explain.js';
@@ -28,10 +27,9 @@ import { createLibraries } from './libraries.js';
 import type { OptionsState } from './options/options-file.js';
 import type { Options } from './options/options.js';
 import { pipelineModule } from './pipeline-module.js';
-import { ingressSecrets } from './ingress-secrets.js';
+import { NamedSecrets } from './named-secrets.js';
 import { publishKeys } from './publish-keys.js';
 import { publishedService } from './published-service.js';
-import { referencedSecrets } from './referenced-secrets.js';
 import { ListenerReport } from './listener-report.js';
 import { describeImpaired, EndpointLog } from './report-endpoints.js';
 import { ReloadReport } from './reload-report.js';
@@ -83,6 +81,7 @@ export class GatewayProcess {
   readonly #reloadReport: ReloadReport;
   readonly #listenerReport: ListenerReport;
   readonly #classKeys: ClassSessionKeys;
+  readonly #namedSecrets = new NamedSecrets();
   readonly #purges: CachePurges;
   readonly #container: Container;
   readonly #surroundings: Surroundings;
@@ -336,11 +335,7 @@ export class GatewayProcess {
     this.#publishStatuses(outcome);
     this.#classKeys.update(outcome.cluster, kubernetes.controllerName);
     sources.requestSecrets(
-      new Set([
-        ...referencedSecrets(outcome.cluster, kubernetes.controllerName),
-        ...secretsOf(tls.defaultCertificate),
-        ...ingressSecrets(outcome),
-      ]),
+      this.#namedSecrets.of(outcome, kubernetes.controllerName, secretsOf(tls.defaultCertificate)),
     );
     if (outcome.result) this.#onApplied(outcome);
   }
@@ -359,7 +354,7 @@ export class GatewayProcess {
     const statuses = overlayStoring(outcome.statuses, states);
     this.#container.get(TOKENS.StatusStore).publish(statuses);
     const { impaired } = this.#container.get(TOKENS.Engine).endpoints;
-    const events = withMore(outcome.events, failingBackendEvents(impaired, outcome.cluster));
+    const events = outcome.events.concat(failingBackendEvents(impaired, outcome.cluster));
     this.#surroundings.writers.publish({ ...outcome, statuses, events });
   }
 }

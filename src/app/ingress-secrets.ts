@@ -1,4 +1,5 @@
 import type { PassOutcome } from '../aggregation/control-pass.js';
+import { statusesOf } from '../status/statuses-of-kind.js';
 
 /** Annotations whose value is the name of a Secret. */
 const OF_SECRETS = ['auth-secret', 'auth-tls-secret', 'proxy-ssl-secret'].map(
@@ -10,9 +11,9 @@ export function ingressSecrets({
   cluster,
   statuses,
 }: Pick<PassOutcome, 'cluster' | 'statuses'>): readonly string[] {
-  if (cluster.Ingress.size === 0) return [];
-  return statuses.flatMap(({ object: { kind, namespace, name } }) => {
-    const ingress = kind === 'Ingress' ? cluster.Ingress.get(`${namespace}/${name}`) : undefined;
+  return [...statusesOf(statuses, ['Ingress'])].flatMap(([{ object }]) => {
+    const { namespace, name } = object;
+    const ingress = cluster.Ingress.get(`${namespace}/${name}`);
     const named = (ingress?.spec.tls ?? []).map(({ secretName }) => secretName);
     const annotated = OF_SECRETS.map((name) => {
       // Those of other namespaces count for nothing.

@@ -3,11 +3,23 @@ import { backendCertificateRef } from '../apis/gateway/gateway.js';
 import { keyOf } from '../apis/meta.js';
 import { stickySecrets } from './class-session-keys.js';
 
+export const NAMING_KINDS = [
+  'GatewayClass',
+  'ConfigMap',
+  'Gateway',
+  'ListenerSet',
+  'BackendTLSPolicy',
+  'TricksterTrafficPolicy',
+] as const;
+
 /**
  * Secrets (`namespace/name`) that Gateways of our classes, their ListenerSets and policies refer to. They are
  * watched by name when they are not of the type kubernetes.io/tls, which all are watched.
  */
-export function referencedSecrets(cluster: ClusterSnapshot, controllerName: string): ReadonlySet<string> {
+export function referencedSecrets(
+  cluster: Pick<ClusterSnapshot, (typeof NAMING_KINDS)[number]>,
+  controllerName: string,
+): ReadonlySet<string> {
   const gateways = [...cluster.Gateway.values()].filter(
     ({ spec }) => cluster.GatewayClass.get(spec.gatewayClassName)?.spec.controllerName === controllerName,
   );

@@ -118,8 +118,7 @@ export class KubeSources {
 
   /** Which Secrets (`namespace/name`) something refers to: those that are no kubernetes.io/tls are watched one by one. */
   requestNamedSecrets(keys: ReadonlySet<string>): void {
-    if (sameValue([...keys].sort(), [...this.#wantedSecrets$.value].sort())) return;
-    this.#wantedSecrets$.next(keys);
+    if (keys !== this.#wantedSecrets$.value) this.#wantedSecrets$.next(keys);
   }
 
   #follow<K extends Kind>(kind: K): Observable<ResourceSnapshot<ObjectsByKind[K]>> {

@@ -1,5 +1,6 @@
 import { warning, type PlannedEvent } from './events.js';
 import type { StatusPlan } from './status-plan.js';
+import { findPlanned } from './plan-order.js';
 
 /** A policy of another product. */
 export interface ForeignPolicy {
@@ -17,13 +18,10 @@ export function foreignPolicyEvents(
   policies: readonly ForeignPolicy[],
   statuses: StatusPlan,
 ): readonly PlannedEvent[] {
-  if (policies.length === 0) return [];
-  const ours = new Map(
-    statuses.map(({ object }) => [`${object.kind}/${object.namespace}/${object.name}`, object]),
-  );
   return policies.flatMap(({ description, targets }) =>
     [...new Set(targets)].flatMap((target) => {
-      const object = ours.get(target);
+      const [kind = '', namespace = '', name = ''] = target.split('/');
+      const object = findPlanned(statuses, { kind, namespace, name });
       const message = `${description} names this ${object?.kind ?? ''}, but its rules do not apply here: trickster-gateway does not read it`;
       return object ? [warning(object, 'PolicyNotApplied', message)] : [];
     }),

@@ -1,5 +1,4 @@
 import type { Condition } from '../apis/meta.js';
-import { compareText } from '../util/collections.js';
 import type { Graph, ResolvedGateway, ResolvedListener, ResolvedListenerSet } from '../graph/graph.js';
 import {
   describeFaults,
@@ -12,39 +11,20 @@ import { warning, warningOf, type EventReason, type PlannedEvent } from './event
 import type { ObjectRef } from '../apis/object-ref.js';
 import type { WithIgnoredFields } from '../graph/nodes/unsupported-fields.js';
 
-/**
- * Everything a pass could not do with an object is a Warning on it. Sorted by object, then reason, then message.
- *
- * @param ofRoutes what {@link routeEvents} gives for the routes of the graph
- */
-export function planEvents(graph: Graph, ofRoutes: readonly PlannedEvent[]): readonly PlannedEvent[] {
-  const events = [
+/** Everything a pass could not do with an object is a Warning on it. Those of routes are for {@link routeEvents}. */
+export function planEvents(graph: Graph): readonly PlannedEvent[] {
+  return [
     ...[...graph.classes, ...graph.policies.traffic.filter(({ gateways }) => gateways.length > 0)].flatMap(
       ignoredFieldEvents,
     ),
     ...graph.classes.map(({ ref, accepted }) => classEvent(ref, accepted)),
     ...graph.gateways.flatMap(gatewayEvents),
     ...graph.listenerSets.flatMap(listenerSetEvents),
-    ...ofRoutes,
     ...graph.nearMisses.map(({ ref, message }) => warning(ref, 'TargetNotFound', message)),
     ...graph.policies.traffic.flatMap(({ ref, accepted, gateways }) =>
       accepted.status === 'True' || gateways.length === 0 ? [] : [warningOf(ref, accepted)],
     ),
   ];
-  return inOrder(events);
-}
-
-/** Each once, as a plan has them. */
-export function inOrder(events: readonly PlannedEvent[]): readonly PlannedEvent[] {
-  return distinct(events).sort(byObject);
-}
-
-/** Both lists as one, in the same order. */
-export function withMore(
-  events: readonly PlannedEvent[],
-  more: readonly PlannedEvent[],
-): readonly PlannedEvent[] {
-  return more.length === 0 ? events : inOrder([...events, ...more]);
 }
 
 function classEvent(object: ObjectRef, accepted: Condition): PlannedEvent {
@@ -139,23 +119,3 @@ const OWN_EVENT: ReadonlySet<string> = new Set([
   'UnsupportedValue',
   'IncompatibleFilters',
 ]);
-
-function distinct(events: readonly PlannedEvent[]): PlannedEvent[] {
-  const byText = new Map(
-    events.map((event) => {
-      const { kind, namespace, name } = event.object;
-      return [`${kind}/${namespace}/${name}/${event.reason}/${event.message}`, event] as const;
-    }),
-  );
-  return [...byText.values()];
-}
-
-function byObject(a: PlannedEvent, b: PlannedEvent): number {
-  return (
-    compareText(a.object.kind, b.object.kind) ||
-    compareText(a.object.namespace, b.object.namespace) ||
-    compareText(a.object.name, b.object.name) ||
-    compareText(a.reason, b.reason) ||
-    compareText(a.message, b.message)
-  );
-}

@@ -18,6 +18,7 @@ import type { AttachedPolicy } from '../graph/policies/attached-policies.js';
 import type { List } from '../util/list.js';
 import { amendSorted } from '../util/amend-sorted.js';
 import { changedKeys } from '../util/differences.js';
+import { EventSet } from './event-set.js';
 
 /** The API server takes no more of them. */
 const MAX_ANCESTORS = 16;
@@ -85,18 +86,16 @@ function planPolicy(
 
 /** What is planned for the policies of a kind, by `namespace/name`, as lists. */
 class PolicyList {
-  /** Most policies have none. */
-  readonly #events = new Map<string, readonly PlannedEvent[]>();
+  readonly #events = new EventSet();
   #planned: ReadonlyMap<string, PlannedPolicy> = new Map();
   #statuses: List<PlannedStatus> = [];
 
   of(planned: ReadonlyMap<string, PlannedPolicy>): PlannedPolicies {
     const changes = new Map<string, PlannedStatus | undefined>();
     for (const id of changedKeys(this.#planned, planned)) {
-      const { status, events = [] } = planned.get(id) ?? {};
+      const { status, events } = planned.get(id) ?? {};
       changes.set(id, status);
-      if (events.length > 0) this.#events.set(id, events);
-      else this.#events.delete(id);
+      this.#events.set(id, events);
     }
     this.#planned = planned;
     this.#statuses = amendSorted(
@@ -104,6 +103,6 @@ class PolicyList {
       changes,
       ({ object }) => `${object.namespace}/${object.name}`,
     );
-    return { statuses: this.#statuses, events: [...this.#events.values()].flat() };
+    return { statuses: this.#statuses, events: this.#events.events };
   }
 }

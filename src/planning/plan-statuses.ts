@@ -1,9 +1,9 @@
 import type { Kind } from '../apis/kinds.js';
-import { compareText, groupBy } from '../util/collections.js';
+import { groupBy } from '../util/collections.js';
 import { shareStructure } from '../util/share-structure.js';
 import { keepMap } from '../graph/memory/keep-map.js';
 import { KeptOrder } from '../util/kept-order.js';
-import { planEvents, withMore } from './plan-events.js';
+import { planEvents } from './plan-events.js';
 import { PolicyStatusPlanner } from './plan-policy-statuses.js';
 import { RoutePlanner } from './route-planner.js';
 import type { ClassNode } from '../graph/nodes/gateway-class.js';
@@ -20,6 +20,8 @@ import { overlapsAcross, overlapsWithin, type TlsOverlaps } from './tls-overlaps
 import { type TrafficPolicyNode } from '../graph/policies/traffic-policy.js';
 import { trafficPolicyAncestors } from './policy-statuses.js';
 import type { List } from '../util/list.js';
+import { EventSet } from './event-set.js';
+import { compareObjects } from './plan-order.js';
 
 export interface PlannedStatuses {
   readonly statuses: List<PlannedStatus>;
@@ -45,11 +47,12 @@ export class StatusPlanner {
   readonly #listenerSets = this.#memories.keep(new Memo<PlannedStatus>());
   readonly #routes: RoutePlanner;
   readonly #traffic = this.#memories.keep(new Memo<PlannedStatus>());
-  readonly #events = this.#memories.keep(new Memo<readonly PlannedEvent[]>());
+  readonly #events = new EventSet();
+  readonly #ownerEvents = this.#memories.keep(new Memo<readonly PlannedEvent[]>());
   readonly #overlapsAcross = this.#memories.keep(new Memo<TlsOverlaps>(keepConditions));
   readonly #overlaps = this.#memories.keep(new Memo<TlsOverlaps>(keepConditions));
   readonly #statuses = new JoinedLists<PlannedStatus>();
-  readonly #order = new KeptOrder(byObject);
+  readonly #order = new KeptOrder<PlannedStatus>((a, b) => compareObjects(a.object, b.object));
   readonly #policies: PolicyStatusPlanner;
 
   constructor(settings: GraphSettings) {
@@ -84,13 +87,12 @@ export class StatusPlanner {
       ...this.#planListenerSets(circumstances),
       ...graph.policies.traffic.map((node) => this.#planTraffic(node)),
     ];
-    const events = withMore(
-      this.#planEvents(graph, ofRoutes.events),
-      policies.flatMap((ofKind) => ofKind.events),
-    );
+    this.#events.set('owners', this.#planEvents(graph));
+    for (const [place, { events }] of [ofRoutes, ...policies].entries())
+      this.#events.follow(String(place), events);
     const lists = [ofRoutes.statuses, others, ...policies.map(({ statuses }) => statuses)];
     this.#memories.endGeneration();
-    return { statuses: this.#order.sort(this.#statuses.of(lists)), events };
+    return { statuses: this.#order.sort(this.#statuses.of(lists)), events: this.#events.events };
   }
 
   #planClass(node: ClassNode, features: readonly string[]): PlannedStatus {
@@ -177,16 +179,15 @@ export class StatusPlanner {
     }));
   }
 
-  #planEvents(graph: Graph, ofRoutes: readonly PlannedEvent[]): readonly PlannedEvent[] {
+  #planEvents(graph: Graph): readonly PlannedEvent[] {
     const inputs = [
       ...graph.classes,
       ...graph.gateways,
       ...graph.listenerSets,
-      ...ofRoutes,
       ...graph.policies.traffic,
       ...graph.nearMisses,
     ];
-    return this.#events.get('all', inputs, () => planEvents(graph, ofRoutes));
+    return this.#ownerEvents.get('all', inputs, () => planEvents(graph));
   }
 }
 
@@ -196,13 +197,4 @@ function keepConditions(before: TlsOverlaps | undefined, after: TlsOverlaps): Tl
     ([key, condition]) => [key, shareStructure(before?.get(key), condition)] as const,
   );
   return keepMap(before ?? after, new Map(kept));
-}
-
-/** The order of the plan. */
-function byObject(a: PlannedStatus, b: PlannedStatus): number {
-  return (
-    compareText(a.object.kind, b.object.kind) ||
-    compareText(a.object.namespace, b.object.namespace) ||
-    compareText(a.object.name, b.object.name)
-  );
 }

@@ -7,6 +7,7 @@ import type { PlannedEvent } from './events.js';
 import { routeEvents } from './plan-events.js';
 import type { PlannedStatus } from './status-plan.js';
 import type { List } from '../util/list.js';
+import { EventSet } from './event-set.js';
 
 interface PlannedRoutes {
   /** Sorted by kind, namespace and name. */
@@ -20,8 +21,7 @@ export class RoutePlanner {
   readonly #interner = new Interner();
   /** By key of the route. */
   readonly #statuses = new Map<string, PlannedStatus>();
-  /** Likewise; most routes have none. */
-  readonly #events = new Map<string, readonly PlannedEvent[]>();
+  readonly #events = new EventSet();
   #routes: List<ResolvedRoute> = [];
   #planned: PlannedRoutes = { statuses: [], events: [] };
 
@@ -37,10 +37,10 @@ export class RoutePlanner {
     for (const { route } of removed) changes.set(route.key, undefined);
     for (const resolved of added) changes.set(resolved.route.key, resolved);
     const statuses = [...changes].map(([key, resolved]) => [key, this.#planStatus(key, resolved)] as const);
-    const haveEvents = [...changes].map(([key, resolved]) => this.#planEvents(key, resolved)).includes(true);
+    for (const [key, resolved] of changes) this.#events.set(key, resolved && routeEvents(resolved));
     return (this.#planned = {
       statuses: amendSorted(this.#planned.statuses, statuses, keyOf),
-      events: haveEvents ? [...this.#events.values()].flat() : this.#planned.events,
+      events: this.#events.events,
     });
   }
 
@@ -64,14 +64,6 @@ export class RoutePlanner {
         })),
       }),
     };
-  }
-
-  /** Tells whether there are or were any. */
-  #planEvents(key: string, resolved: ResolvedRoute | undefined): boolean {
-    const had = this.#events.delete(key);
-    const events = resolved ? routeEvents(resolved) : [];
-    if (events.length > 0) this.#events.set(key, events);
-    return had || events.length > 0;
   }
 }
 

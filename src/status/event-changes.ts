@@ -39,7 +39,13 @@ function problemKey({ object, reason }: PlannedEvent): string {
   return JSON.stringify([object.kind, object.namespace, object.name, object.uid, reason]);
 }
 
+/** Events that last are the same objects in every plan. */
+const keys = new WeakMap<PlannedEvent, string>();
+
 /** Equal for what need not be told twice. */
 export function eventKey(event: PlannedEvent): string {
-  return JSON.stringify([problemKey(event), event.type, event.message]);
+  let key = keys.get(event);
+  if (key === undefined)
+    keys.set(event, (key = JSON.stringify([problemKey(event), event.type, event.message])));
+  return key;
 }

@@ -3,17 +3,20 @@ import { objectRefOf } from '../apis/object-ref.js';
 import type { UpstreamHealth } from '../ir/endpoint-health.js';
 import { backendNameOf } from '../ir/upstream.js';
 import { warning, type PlannedEvent } from '../planning/events.js';
+import { inOrder } from '../planning/event-set.js';
 
 /** A Warning on each Service that has no endpoint left that is well. */
 export function failingBackendEvents(
   impaired: readonly UpstreamHealth[],
   { Service: services }: Pick<ClusterSnapshot, 'Service'>,
 ): readonly PlannedEvent[] {
-  return impaired.flatMap(({ upstream, endpoints, out }) => {
+  const events = impaired.flatMap(({ upstream, endpoints, out }) => {
     const [, namespace = '', name = '', port = ''] = backendNameOf(upstream).split('/');
     const service = services.get(`${namespace}/${name}`);
     if (!service || out.length < endpoints) return [];
     const message = `No endpoint for port ${port} is well, so all of them get requests`;
     return [warning(objectRefOf('Service', service), 'EndpointsFailing', message)];
   });
+  // A port may be several upstreams.
+  return inOrder(events);
 }

@@ -3,6 +3,7 @@ import type { EventReason, PlannedEvent } from '../planning/events.js';
 import type { Clock } from '../util/clock.js';
 import { eventKey } from './event-changes.js';
 import type { EventSink } from './event-sink.js';
+import { sameItems } from '../graph/memory/memo.js';
 
 /** How long in ms a problem must last that mostly passes by itself: the first pod of a new Deployment takes a while. */
 const PATIENCE: Partial<Readonly<Record<EventReason, number>>> = {
@@ -17,6 +18,9 @@ export class PatientEventSink implements EventSink {
   /** When each problem that is waited for was seen first. */
   #since: ReadonlyMap<string, number> | undefined;
   #waiting = new AbortController();
+  #events: readonly PlannedEvent[] = [];
+  #due: readonly PlannedEvent[] = [];
+  #exists: (object: ObjectRef) => boolean = () => false;
 
   constructor(sink: EventSink, clock: Clock) {
     this.#sink = sink;
@@ -24,11 +28,19 @@ export class PatientEventSink implements EventSink {
   }
 
   publish(events: readonly PlannedEvent[], exists: (object: ObjectRef) => boolean): void {
+    const isSame = this.#since !== undefined && sameItems(this.#events, events);
+    this.#events = events;
+    this.#exists = exists;
+    if (isSame) this.#sink.publish(this.#due, exists);
+    else this.#publishDue();
+  }
+
+  #publishDue(): void {
     this.stop();
     const now = this.#clock.now();
     const since = new Map<string, number>();
     let next = Infinity;
-    const due = events.filter((event) => {
+    this.#due = this.#events.filter((event) => {
       const patience = PATIENCE[event.reason];
       if (patience === undefined) return true;
       const key = eventKey(event);
@@ -40,8 +52,8 @@ export class PatientEventSink implements EventSink {
       return left <= 0;
     });
     this.#since = since;
-    this.#sink.publish(due, exists);
-    if (next < Infinity) void this.#again(next, events, exists);
+    this.#sink.publish(this.#due, this.#exists);
+    if (next < Infinity) void this.#again(next);
   }
 
   /** Nothing is published any more by itself. */
@@ -49,14 +61,10 @@ export class PatientEventSink implements EventSink {
     this.#waiting.abort();
   }
 
-  async #again(
-    ms: number,
-    events: readonly PlannedEvent[],
-    exists: (object: ObjectRef) => boolean,
-  ): Promise<void> {
+  async #again(ms: number): Promise<void> {
     const waiting = new AbortController();
     this.#waiting = waiting;
     await this.#clock.sleep(ms, waiting.signal);
-    if (!waiting.signal.aborted) this.publish(events, exists);
+    if (!waiting.signal.aborted) this.#publishDue();
   }
 }

@@ -3,25 +3,33 @@ import type { Upstream } from '../ir/upstream.js';
 import { listDifference } from '../util/differences.js';
 import type { WrittenRoute } from './routes.js';
 import type { List } from '../util/list.js';
+import { EventSet } from '../planning/event-set.js';
 
 /** Who needs an upstream, by its key. */
 interface Users {
   usersOf(upstream: string): readonly WrittenRoute[];
+  takeUsedOtherwise(): Iterable<string>;
 }
 
 /** Finds upstreams without endpoints, one version of their list after the other. */
 export class NoEndpointsEvents {
   #upstreams: List<Upstream> = [];
   readonly #empty = new Set<string>();
+  readonly #events = new EventSet();
 
   /** A Warning on each route that sends to one of them. */
   of(upstreams: List<Upstream>, users: Users): readonly PlannedEvent[] {
     const { removed, added } = listDifference(this.#upstreams, upstreams);
-    for (const { key } of removed) this.#empty.delete(key);
+    for (const { key } of removed) if (this.#empty.delete(key)) this.#events.set(key);
     for (const { key, endpoints, refusal } of added)
       if (endpoints.length === 0 && !refusal) this.#empty.add(key);
     this.#upstreams = upstreams;
-    return [...this.#empty].flatMap((key) => users.usersOf(key).flatMap((user) => eventsOf(user, key)));
+    for (const key of new Set([...added.map((upstream) => upstream.key), ...users.takeUsedOtherwise()])) {
+      if (!this.#empty.has(key)) continue;
+      const events = users.usersOf(key).flatMap((user) => eventsOf(user, key));
+      this.#events.set(key, events);
+    }
+    return this.#events.events;
   }
 }
 

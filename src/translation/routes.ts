@@ -85,6 +85,8 @@ export class RouteWriter {
   readonly #requests = new SharedElements<UpstreamRequest>();
   readonly #policies = new SharedElements<CachePolicy>();
   readonly #controls = new SharedElements<AccessControl>();
+  /** Keys of upstreams. */
+  #usedOtherwise = new Set<string>();
   readonly #interner = new Interner();
   #hosts: List<AskingHost> = [];
   #governance: Governance = {
@@ -123,6 +125,13 @@ export class RouteWriter {
   /** The routes that need an upstream. */
   usersOf(upstream: string): readonly WrittenRoute[] {
     return [...this.#requests.usersOf(upstream)].flatMap((key) => this.#served.get(key)?.written ?? []);
+  }
+
+  /** Keys of the upstreams for which `usersOf` may answer otherwise than when this was called last. */
+  takeUsedOtherwise(): ReadonlySet<string> {
+    const keys = this.#usedOtherwise;
+    this.#usedOtherwise = new Set();
+    return keys;
   }
 
   /** Keys of the routes that a host begins or ceases to ask. */
@@ -171,7 +180,7 @@ export class RouteWriter {
     const settings = governance.settings.get(gateway)?.get(route.key) ?? NO_SETTINGS;
     const traffic = governance.traffic.get(gateway)?.get(route.key) ?? NO_TRAFFIC;
     const backends = governance.backends.get(gateway)?.get(route.key);
-    const inputs = [route.rules, route.createdAt, trait, settings, traffic, backends];
+    const inputs = [route.rules, route.ref.uid, route.createdAt, trait, settings, traffic, backends];
     if (sameItems(served.inputs, inputs)) return false;
     const written = shareStructure(
       before,
@@ -183,6 +192,8 @@ export class RouteWriter {
   }
 
   #exchange(user: string, before: WrittenRoute | undefined, after: WrittenRoute | undefined): void {
+    for (const written of [before, after])
+      for (const { key } of written?.requests ?? []) this.#usedOtherwise.add(key);
     this.#requests.exchange(user, before?.requests, after?.requests);
     this.#policies.exchange(user, before?.policies, after?.policies);
     this.#controls.exchange(user, before?.controls, after?.controls);

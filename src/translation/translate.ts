@@ -19,7 +19,6 @@ import { ObsoleteServices } from '../planning/obsolete-services.js';
 import { InfrastructurePlanner } from '../planning/plan-infrastructure.js';
 import type { Libraries } from '../graph/libraries.js';
 import { Memo } from '../graph/memory/memo.js';
-import { withMore } from '../planning/plan-events.js';
 import { StatusPlanner, type PlannedStatuses } from '../planning/plan-statuses.js';
 import type { PlannedInfrastructure } from '../planning/status-plan.js';
 import type { GraphSettings } from '../graph/settings.js';
@@ -44,6 +43,7 @@ import type { UpstreamRequest } from './upstream-request.js';
 import { UpstreamWriter } from './upstream-writer.js';
 import type { List } from '../util/list.js';
 import { amendSorted } from '../util/amend-sorted.js';
+import { EventSet } from '../planning/event-set.js';
 
 export interface TranslationSettings extends GraphSettings {
   /** Tuning of the sockets of a port; the same object for the same port. */
@@ -115,6 +115,7 @@ class TranslatorState {
   readonly #listeners: ListenerWriter;
   readonly #upstreams = new UpstreamWriter();
   readonly #outside = new OutsideUpstreams();
+  readonly #events = new EventSet();
   readonly #noEndpoints = new NoEndpointsEvents();
   readonly #certificates = new Memo<Certificate | undefined>();
   readonly #defaultServers: DefaultServers;
@@ -141,6 +142,7 @@ class TranslatorState {
     const accessControls = withElements(configuration.accessControls, ofClasses);
     const services = this.#upstreams.write(requests, input.cluster, graph.policies.backendTls.winners);
     const upstreams = withElements(services, this.#outside.of(accessControls));
+    this.#events.follow('endpoints', this.#noEndpoints.of(upstreams, this.#routes));
     return {
       configuration: {
         listeners,
@@ -152,7 +154,7 @@ class TranslatorState {
         accessControls,
       },
       statuses: planned.statuses,
-      events: withMore(planned.events, this.#noEndpoints.of(upstreams, this.#routes)),
+      events: this.#events.events,
       infrastructure,
       obsoleteServices,
     };
@@ -179,12 +181,14 @@ class TranslatorState {
       traits,
     });
     const certificates = this.#writeCertificates(graph, defaultServer?.certificate);
-    const events = [...listeners.events, ...this.#defaultServers.events(cluster.Secret, graph.classes)];
+    this.#events.follow('plan', planned.events);
+    this.#events.set('listeners', listeners.events);
+    this.#events.set('default certificate', this.#defaultServers.events(cluster.Secret, graph.classes));
     this.#certificates.endGeneration();
     return {
       graph,
       installedKinds,
-      planned: { ...planned, events: withMore(planned.events, events) },
+      planned,
       configuration: {
         listeners: listeners.listeners,
         virtualHosts: listeners.virtualHosts,
