@@ -4,7 +4,8 @@
  * route while others change, a thousand new routes at once, and what an idle process does.
  *
  * SIZES="100 1000 10000 40000", INPUTS="files cluster", CHANGES=n, CPU_PROFILE=directory, BUILD=directory
- * of another `dist`. The input kube-apiserver is a real one (hack/cluster).
+ * of another `dist`. The input kube-apiserver is a real one (hack/cluster). UNTIDY=1 adds policies, Ingresses and
+ * routes with Warnings.
  */
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import path from 'node:path';

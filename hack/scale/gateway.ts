@@ -35,10 +35,10 @@ export class MeasuredGateway {
     writeFileSync(
       configuration,
       stringify({
-        kubernetes: { defaults: { addressing: 'pool' } },
+        kubernetes: { defaults: { addressing: 'pool' }, ingress: { controllers: ['k8s.io/ingress-nginx'] } },
         mgmt: { listen_port: management },
         metrics: { listen_address: '127.0.0.1', listen_port: metrics },
-        logging: { log_level: 'warn' },
+        logging: { log_level: process.env['UNTIDY'] === undefined ? 'warn' : 'error' },
       }),
     );
     const profile = process.env['CPU_PROFILE'];
@@ -99,11 +99,11 @@ export class MeasuredGateway {
     }
   }
 
-  /** The sum over all series of a metric. */
-  async metric(name: string): Promise<number> {
+  /** Of metrics without labels, from one scrape: it makes some of them begin anew. */
+  async metrics(names: readonly string[]): Promise<readonly number[]> {
     const response = await fetch(`http://127.0.0.1:${String(this.#metricsPort)}/metrics`);
-    const lines = (await response.text()).split('\n').filter((line) => /^[\w:]+/.exec(line)?.[0] === name);
-    return lines.reduce((sum, line) => sum + Number(line.slice(line.lastIndexOf(' '))), 0);
+    const lines = (await response.text()).split('\n');
+    return names.map((name) => Number(lines.find((line) => line.startsWith(`${name} `))?.slice(name.length)));
   }
 
   /** In order, so that a profile is written. */

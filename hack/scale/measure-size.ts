@@ -3,7 +3,14 @@ import { MeasuredGateway } from './gateway.js';
 import type { ScaleInput } from './inputs.js';
 import { inParallel, untilAccepted } from './many-routes.js';
 import { Measurement } from './measurement.js';
-import { commonObjects, routeObject, serviceObject, sliceObject, trafficObjects } from './objects.js';
+import {
+  commonObjects,
+  routeObject,
+  serviceObject,
+  sliceObject,
+  trafficObjects,
+  untidyObjects,
+} from './objects.js';
 import { startOrigins } from './origins.js';
 
 /** Starts the product on so many routes and prints what it needs for changes, and without them. */
@@ -19,6 +26,8 @@ export async function measureSize(
   await inParallel(size, (route) =>
     input.apply([serviceObject(route), sliceObject(route, origins[0]), routeObject(route, 'first')]),
   );
+  if (process.env['UNTIDY'] !== undefined)
+    await inParallel(size, (route) => input.apply(untidyObjects(route)));
 
   const started = performance.now();
   const gateway = await MeasuredGateway.start(input, directory);

@@ -19,7 +19,7 @@ const IDLE_SHARE = 0.02;
 const MOST_LOOKS = 20;
 const AT_ONCE = 1_000;
 const TRAFFIC = { path: '/1k', connections: 20, rate: 500, seconds: 3 } as const;
-const HELD = 'trickster_engine_worker_event_loop_delay_seconds';
+const HELD = ['trickster_engine_worker_event_loop_delay_seconds', 'nodejs_eventloop_lag_max_seconds'];
 
 const round = (value: number, digits = 1): string => value.toFixed(digits);
 const mebibytes = (bytes: number): string => round(bytes / 2 ** 20, 0);
@@ -100,7 +100,7 @@ export class Measurement {
 
   async #memory(): Promise<void> {
     const { gateway } = this.#subject;
-    const heap = await gateway.metric('nodejs_heap_size_used_bytes');
+    const [heap = 0] = await gateway.metrics(['nodejs_heap_size_used_bytes']);
     const [now, most] = [residentBytes(gateway.pid), mostResidentBytes(gateway.pid)].map(mebibytes);
     console.log(
       `  memory ${String(now)} MiB, highest ${String(most)} MiB, heap of the control plane ${mebibytes(heap)} MiB`,
@@ -117,7 +117,7 @@ export class Measurement {
     const load = (): Promise<LoadResult> => openLoop({ ...TRAFFIC, port: PORT, origin: trafficOrigin });
     // Traffic is there before: the very first requests of a process are slow with or without a change.
     await load();
-    await gateway.metric(HELD);
+    await gateway.metrics(HELD);
     const done = new AbortController();
     const traffic = repeatUntil(done.signal, load);
     const started = performance.now();
@@ -133,10 +133,10 @@ export class Measurement {
     const worst = (name: 'p50' | 'p99'): string =>
       round(Math.max(...loads.map((one) => one[name] ?? 0)) / 1000);
     const failed = loads.reduce((sum, one) => sum + one.failed, 0);
-    const held = round(1000 * (await gateway.metric(HELD)));
+    const [worker, main] = (await gateway.metrics(HELD)).map((held) => round(1000 * held));
     console.log(
       `  ${String(AT_ONCE)} routes at once: created after ${created} s, served after ${served} s${accepted}; traffic meanwhile: ` +
-        `half within ${worst('p50')} ms, 99 of 100 within ${worst('p99')} ms, ${String(failed)} failed; a worker was held for ${held} ms`,
+        `half within ${worst('p50')} ms, 99 of 100 within ${worst('p99')} ms, ${String(failed)} failed; a worker was held for ${String(worker)} ms, the main thread for ${String(main)} ms`,
     );
   }
 

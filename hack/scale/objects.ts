@@ -46,7 +46,13 @@ export function commonObjects(): readonly ScaleObject[] {
     spec: { addresses: ['127.77.0.0/16', `${TRAFFIC.address}/32`], autoAssign: false },
   };
   const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: NAMESPACE } };
-  return [namespace, gatewayClass, addressPool, ...gateways];
+  const ingressClass = {
+    apiVersion: 'networking.k8s.io/v1',
+    kind: 'IngressClass',
+    metadata: { name: 'nginx' },
+    spec: { controller: 'k8s.io/ingress-nginx' },
+  };
+  return [namespace, gatewayClass, ingressClass, addressPool, ...gateways];
 }
 
 /** A Gateway, a route and a backend that nothing changes. */
@@ -71,6 +77,37 @@ export const serviceObject = (route: number): ScaleObject => serviceNamed(nameOf
 /** The endpoint of a route's Service. */
 export const sliceObject = (route: number, origin: Endpoint): ScaleObject =>
   sliceNamed(nameOf(route), origin);
+
+/**
+ * What a cluster that is lived in has besides a route: a policy for it, and beside every fifth a route whose Service is
+ * missing, one whose Service has no pods, and an Ingress with an annotation that is not supported.
+ */
+export function untidyObjects(route: number): readonly ScaleObject[] {
+  const name = nameOf(route);
+  const policy = {
+    apiVersion: 'trickstercache.org/v1alpha1',
+    kind: 'TricksterCachePolicy',
+    metadata: inNamespace(name),
+    spec: { targetRefs: [{ kind: 'HTTPRoute', name }], handler: 'proxy' },
+  };
+  if (route % 5 !== 0) return [policy];
+  const [lost, idle] = [`lost-${name}`, `idle-${name}`];
+  const routes = [lost, idle].map((own) =>
+    httpRoute(own, { gateway: 'gw-0', host: `${own}.test`, filters: [] }),
+  );
+  return [policy, serviceNamed(idle), ...routes, ingressNamed(name)];
+}
+
+function ingressNamed(name: string): ScaleObject {
+  const paths = [{ path: '/', pathType: 'Prefix', backend: { service: { name, port: { number: 80 } } } }];
+  const annotations = { 'nginx.ingress.kubernetes.io/stream-snippet': 'none' };
+  return {
+    apiVersion: 'networking.k8s.io/v1',
+    kind: 'Ingress',
+    metadata: { ...inNamespace(name), annotations },
+    spec: { ingressClassName: 'nginx', rules: [{ host: `ingress-${name}.test`, http: { paths } }] },
+  } as ScaleObject;
+}
 
 function gatewayObject(name: string, address: string): ScaleObject {
   return {
