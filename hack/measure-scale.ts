@@ -5,7 +5,7 @@
  *
  * SIZES="100 1000 10000 40000", INPUTS="files cluster", CHANGES=n, CPU_PROFILE=directory, BUILD=directory
  * of another `dist`. The input kube-apiserver is a real one (hack/cluster). UNTIDY=1 adds policies, Ingresses and
- * routes with Warnings.
+ * routes with Warnings. `GATEWAY_CORES=0 taskset -c 1 make …` keeps the API server off the product's core.
  */
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import path from 'node:path';

@@ -53,8 +53,10 @@ export class MeasuredGateway {
       configuration,
       ...input.flags,
     ];
+    const cores = process.env['GATEWAY_CORES'];
+    const pinning = cores === undefined ? [] : ['taskset', '-c', cores];
     // Linux shares the processor by sessions: it has its own, as a pod has its cgroup. It ends with this program.
-    const child = spawn('setpriv', ['--pdeathsig', 'KILL', process.execPath, ...command], {
+    const child = spawn('setpriv', ['--pdeathsig', 'KILL', ...pinning, process.execPath, ...command], {
       stdio: ['ignore', 'ignore', 'inherit'],
       detached: true,
     });

@@ -19,7 +19,9 @@ const IDLE_SHARE = 0.02;
 const MOST_LOOKS = 20;
 const AT_ONCE = 1_000;
 const TRAFFIC = { path: '/1k', connections: 20, rate: 500, seconds: 3 } as const;
-const HELD = ['trickster_engine_worker_event_loop_delay_seconds', 'nodejs_eventloop_lag_max_seconds'];
+const HELD = ['trickster_engine_worker_event_loop_delay_seconds', 'nodejs_eventloop_lag_p99_seconds'];
+/** The lag of the main thread is the time between two samples, which is this at least. */
+const SAMPLE_MS = 10;
 
 const round = (value: number, digits = 1): string => value.toFixed(digits);
 const mebibytes = (bytes: number): string => round(bytes / 2 ** 20, 0);
@@ -133,10 +135,10 @@ export class Measurement {
     const worst = (name: 'p50' | 'p99'): string =>
       round(Math.max(...loads.map((one) => one[name] ?? 0)) / 1000);
     const failed = loads.reduce((sum, one) => sum + one.failed, 0);
-    const [worker, main] = (await gateway.metrics(HELD)).map((held) => round(1000 * held));
+    const [worker = 0, main = 0] = (await gateway.metrics(HELD)).map((held) => 1000 * held);
     console.log(
       `  ${String(AT_ONCE)} routes at once: created after ${created} s, served after ${served} s${accepted}; traffic meanwhile: ` +
-        `half within ${worst('p50')} ms, 99 of 100 within ${worst('p99')} ms, ${String(failed)} failed; a worker was held for ${String(worker)} ms, the main thread for ${String(main)} ms`,
+        `half within ${worst('p50')} ms, 99 of 100 within ${worst('p99')} ms, ${String(failed)} failed; a worker was held for ${round(worker)} ms, the main thread 99 of 100 times for at most ${round(Math.max(0, main - SAMPLE_MS))} ms`,
     );
   }
 
