@@ -38,6 +38,8 @@ function lastingValue(name: string, value: string | readonly string[] | undefine
   if (name === 'set-cookie') return withoutValues(value);
   // How many seconds are left of a window.
   if (name === 'ratelimit') return String(value).replace(/;t=[0-9]+/g, '');
+  // And of freshness: each gateway has fetched its own answer, with its own Date.
+  if (name === 'cache-status') return String(value).replace(/; ttl=-?[0-9]+/g, '; ttl');
   return name === 'location' ? withoutPort(String(value)) : value;
 }
 
