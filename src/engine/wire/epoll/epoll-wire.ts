@@ -13,6 +13,7 @@ import type {
   Wire,
 } from '../wire.js';
 import { DescriptorSet } from './descriptor-set.js';
+import { growDescriptorTable } from './descriptor-table.js';
 import { EpollConnection } from './epoll-connection.js';
 import { EpollDatagramSocket } from './epoll-datagram-socket.js';
 import { EpollListener } from './epoll-listener.js';
@@ -29,13 +30,9 @@ export class EpollWire implements Wire {
   constructor(report: FaultReport, descriptors = new DescriptorSet()) {
     this.#handles = new HandleWire(report);
     const { batch } = this.#handles;
-    this.#reactor = new Reactor({
-      system: loadSystemCalls(),
-      bindings: loadBindings(),
-      batch,
-      descriptors,
-      report,
-    });
+    const system = loadSystemCalls();
+    growDescriptorTable(system);
+    this.#reactor = new Reactor({ system, bindings: loadBindings(), batch, descriptors, report });
   }
 
   listen(options: ListenOptions): Promise<Acceptor> {

@@ -35,6 +35,7 @@ const NONBLOCK = 0x800;
 const MSG_NOSIGNAL = 0x4000;
 const MSG_MORE = 0x8000;
 const SHUT_WR = 1;
+const F_DUPFD_CLOEXEC = 1030;
 const EPOLL_CTL_ADD = 1;
 const EPOLL_CTL_DEL = 2;
 const EPOLL_CTL_MOD = 3;
@@ -73,6 +74,7 @@ const PROTOTYPES = {
   writev: 'int writev(int, void *, int)',
   shutdown: 'int shutdown(int, int)',
   close: 'int close(int)',
+  fcntl: 'int fcntl(int, int, long)',
   epollCreate: 'int epoll_create1(int)',
   epollControl: 'int epoll_ctl(int, int, int, uintptr_t)',
   epollWait: 'int epoll_wait(int, uintptr_t, int, int)',
@@ -224,6 +226,11 @@ export class SystemCalls {
 
   close(fd: number): void {
     this.#c.close(fd);
+  }
+
+  /** Another descriptor of the same file, the first free one from `lowest` on. */
+  duplicate(fd: number, lowest: number): number {
+    return this.#result(this.#c.fcntl(fd, F_DUPFD_CLOEXEC, lowest));
   }
 
   createEpoll(): number {

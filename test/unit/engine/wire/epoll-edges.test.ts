@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { constants } from 'node:os';
@@ -38,6 +39,18 @@ const MSG_OOB = 1;
     await client.until(() => client.connected, 'connect');
     return { client, server };
   }
+
+  it('grows the table of descriptors ahead, as far as the limit of the process allows', () => {
+    const program = `
+      import { readdirSync, readFileSync } from 'node:fs';
+      import { EpollWire } from './src/engine/wire/epoll/epoll-wire.ts';
+      new EpollWire(console.error);
+      const [, room] = /FDSize:\\s*(\\d+)/.exec(readFileSync('/proc/self/status', 'latin1'));
+      console.log(room, 'open:', readdirSync('/proc/self/fd').filter((fd) => fd >= 512));`;
+    const limited = 'ulimit -n 1000 && exec "$0" --import tsx --input-type=module -e "$1"';
+    const printed = execFileSync('sh', ['-c', limited, process.execPath, program], { encoding: 'utf8' });
+    expect(printed).to.equal('1024 open: []\n');
+  }).timeout(30_000);
 
   it('reads on behind urgent data, at which a read stops short', async () => {
     const { client, server } = await pair();

@@ -1,0 +1,19 @@
+import type { SystemCalls } from './system-calls.js';
+
+/** Half a megabyte of the kernel's memory. */
+const DESCRIPTORS = 65_536;
+
+/**
+ * Linux doubles a full table of descriptors, and where threads share it, whoever opens one meanwhile sleeps for 5 to 25 ms:
+ * again and again in the first burst of connections. The table never shrinks, so one high descriptor makes room for good.
+ */
+export function growDescriptorTable(system: SystemCalls): void {
+  const fd = system.createEpoll();
+  if (fd < 0) return;
+  let high = -1;
+  // Beyond the limit of the process it is refused.
+  for (let lowest = DESCRIPTORS / 2; high < 0 && lowest > fd; lowest >>= 1)
+    high = system.duplicate(fd, lowest);
+  if (high >= 0) system.close(high);
+  system.close(fd);
+}
