@@ -1,4 +1,5 @@
 import { coversHostname, hostnameChain } from '../graph/references/hostname.js';
+import { addCount } from '../util/collections.js';
 
 /** Which of many have names with hosts in common: by names and what covers them, so that nobody is compared with all others. */
 export class NameOverlaps {
@@ -9,8 +10,8 @@ export class NameOverlaps {
 
   constructor(owners: Iterable<readonly string[]>) {
     for (const names of owners) {
-      for (const name of new Set(names)) count(this.#owners, name);
-      for (const name of new Set(names.flatMap(hostnameChain))) count(this.#within, name);
+      for (const name of new Set(names)) addCount(this.#owners, name, 1);
+      for (const name of new Set(names.flatMap(hostnameChain))) addCount(this.#within, name, 1);
     }
   }
 
@@ -33,8 +34,4 @@ export class NameOverlaps {
   #othersWith(name: string, own: readonly string[]): boolean {
     return (this.#owners.get(name) ?? 0) > Number(own.includes(name));
   }
-}
-
-function count(counts: Map<string, number>, name: string): void {
-  counts.set(name, (counts.get(name) ?? 0) + 1);
 }
