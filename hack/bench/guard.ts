@@ -10,7 +10,7 @@ import { SCENARIOS } from './scenarios/scenarios.js';
 import { spreadOf } from './spread.js';
 import { ratiosOfCapacity, resultOf } from './verdicts.js';
 
-const GUARDED = ['h1-1k', 'h1-100k', 'hit-1k', 'tls-1k', 'tcp-relay', 'udp-relay'];
+const GUARDED = ['h1-1k', 'h1-100k', 'hit-1k', 'tls-1k', 'websocket', 'tcp-relay', 'udp-relay'];
 const EFFORT = { rounds: 10, seconds: 1, warmSeconds: 5, isInterleaved: true };
 /** So many of the rounds have to be under the least. All: those of one run share the mood of the machine. */
 const CLEAR = 10;
@@ -36,7 +36,7 @@ async function guard(scenario: Scenario): Promise<boolean> {
 }
 
 async function main(): Promise<void> {
-  ensurePrograms(new Set(['nginx', 'wrk']));
+  ensurePrograms(new Set(['nginx', 'ngx_stream_module.so', 'wrk']));
   const guarded = SCENARIOS.filter(({ name }) => GUARDED.includes(name));
   let passed = 0;
   for (const scenario of guarded) if (await guard(scenario)) passed++;
