@@ -66,7 +66,8 @@ export async function measureScenario(scenario: Scenario, effort: Effort): Promi
     contenders.set(name, await CONTENDERS[name](setup));
   }
   await scenario.prepare?.(contenders);
-  const samples = await alternate(scenario.lanes, contenders, effort);
+  const warmSeconds = Math.max(effort.warmSeconds, scenario.leastWarmSeconds ?? 0);
+  const samples = await alternate(scenario.lanes, contenders, { ...effort, warmSeconds });
   const results = scenario.lanes.map((lane) => summarise(scenario, lane, contenders, samples));
   const facts = (await scenario.inspect?.(contenders)) ?? [];
   for (const { process } of contenders.values()) await process.stop();

@@ -35,6 +35,8 @@ export interface Scenario {
   readonly hosts?: number;
   /** Of the certificate; `ec` unless said. */
   readonly keyType?: 'ec' | 'rsa';
+  /** Where few requests fit into a second, V8 is still compiling after the usual warm-up. For all lanes. */
+  readonly leastWarmSeconds?: number;
   readonly lanes: readonly Lane[];
   readonly targets: readonly Target[];
   /** Lane that the targets are for; `trickster` unless said. */

@@ -2,7 +2,7 @@ import type { BenchCertificate } from '../bench-certificate.js';
 import type { PinnedProcess } from '../pinned-process.js';
 
 export type ContenderName =
-  'trickster' | 'baseline' | 'nginx' | 'haproxy' | 'varnish' | 'envoy' | 'prometheus';
+  'trickster' | 'baseline' | 'bare-node' | 'nginx' | 'haproxy' | 'varnish' | 'envoy' | 'prometheus';
 
 export type Traffic = 'http' | 'grpc' | 'series' | 'streams';
 

@@ -1,3 +1,4 @@
+import { startBareNode } from './bare-node.js';
 import type { ContenderName, StartContender } from './contender.js';
 import { startEnvoy } from './envoy.js';
 import { startHaproxy } from './haproxy.js';
@@ -9,6 +10,7 @@ import { startVarnish } from './varnish.js';
 export const CONTENDERS: Readonly<Record<ContenderName, StartContender>> = {
   trickster: startTrickster,
   baseline: startBaseline,
+  'bare-node': startBareNode,
   nginx: startNginx,
   haproxy: startHaproxy,
   varnish: startVarnish,

@@ -57,7 +57,7 @@ export const latency: readonly Scenario[] = [
     ...common,
     name: 'latency-40',
     title: 'p99 at 40 % load, open loop, 1 KB',
-    lanes: lanes(['trickster', 'nginx', 'haproxy', 'envoy'], (contender, seconds) =>
+    lanes: lanes(['trickster', 'nginx', 'haproxy', 'envoy', 'bare-node'], (contender, seconds) =>
       steady.load(contender, seconds),
     ),
     targets: [{ against: 'nginx', must: 1.1, stretch: 1 }],

@@ -1,11 +1,12 @@
 import { handshakes } from '../load/handshakes.js';
 import { lanes, type Scenario } from '../scenario.js';
 
-const CONTENDERS = ['trickster', 'nginx', 'haproxy', 'envoy'] as const;
+const CONTENDERS = ['trickster', 'nginx', 'haproxy', 'envoy', 'bare-node'] as const;
 
 const full = {
   measure: 'cpu',
   traffic: 'http',
+  leastWarmSeconds: 10,
   lanes: lanes(CONTENDERS, ({ https }, seconds) => handshakes('full', https, seconds)),
   targets: [{ against: 'nginx', must: 1 }],
 } as const;
