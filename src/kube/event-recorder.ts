@@ -67,7 +67,7 @@ export class EventRecorder {
 
   record(event: ObjectEvent, options: RecordOptions): void {
     const correlated = this.#correlator.admit(event);
-    if (correlated === undefined || this.#queue.size >= MAX_WAITING) {
+    if (correlated === undefined || this.#queue.backlog >= MAX_WAITING) {
       this.#options.logger.debug({ reason: event.reason, name: event.object.name }, 'event dropped');
       return;
     }

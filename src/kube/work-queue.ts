@@ -45,10 +45,9 @@ export class WorkQueue<V> {
     });
   }
 
-  /** Keys that wait, are handled or wait for a retry. */
-  get size(): number {
-    const keys = [this.#urgent, this.#waiting, this.#delayed, this.#active].flatMap((all) => [...all.keys()]);
-    return new Set(keys).size;
+  /** Keys that wait for their turn or for a retry; one that does both counts twice. */
+  get backlog(): number {
+    return this.#urgent.size + this.#waiting.size + this.#delayed.size;
   }
 
   add(key: string, value: V): void {
@@ -92,7 +91,7 @@ export class WorkQueue<V> {
   }
 
   #isIdle(): boolean {
-    return this.#urgent.size + this.#waiting.size + this.#active.size + this.#delayed.size === 0;
+    return this.backlog + this.#active.size === 0;
   }
 
   #laneOf(key: string): Map<string, V> {

@@ -41,7 +41,7 @@ describe('kube/work-queue', () => {
     await finish('c');
     await finish('d');
     expect(done).to.deep.equal(['a=1', 'b=1', 'c=3', 'd=1']);
-    expect(queue.size).to.equal(0);
+    expect(queue.backlog).to.equal(0);
   });
 
   it('retries at once when what failed may work again', async () => {
