@@ -27,6 +27,8 @@ const CONCURRENCY = 8;
 const STOP_MS = 2_000;
 /** Of one object: while routes come by the hundred, the count of its Gateway need not be written for each. */
 const MIN_INTERVAL_MS = 200;
+/** And while so many wait for theirs, for the same generation: the counts of ten Gateways would be a fifth of all writes. */
+const CROWDED = { backlog: 50, intervalMs: 3_000 };
 /** What there are few of, and people wait for, goes first. */
 const ROUTE = /^\w+Route /;
 
@@ -40,8 +42,8 @@ export class StatusWriter implements StatusSink {
   readonly #write: StatusWrite;
   readonly #queue: WorkQueue<PlannedStatus>;
   readonly #synced = new Map<string, Synced>();
-  /** Milliseconds since 1970, of objects in the plan. */
-  readonly #writtenAt = new Map<string, number>();
+  /** The last write of objects in the plan, in milliseconds since 1970. */
+  readonly #written = new Map<string, { readonly at: number; readonly generation: number }>();
   readonly #plan = new NewestPlan();
   /** What could not be written at the time; it is tried again with the next plan. */
   readonly #dropped = new Set<string>();
@@ -93,7 +95,7 @@ export class StatusWriter implements StatusSink {
     const { changed, gone } = this.#plan.update(plan);
     for (const text of gone) {
       this.#synced.delete(text);
-      this.#writtenAt.delete(text);
+      this.#written.delete(text);
       this.#queue.remove(text);
     }
     if (this.#term === undefined) return;
@@ -194,7 +196,7 @@ export class StatusWriter implements StatusSink {
     if (term?.isCurrent() !== true) return undefined;
     // A retry of what a newer plan has replaced.
     const newest = this.#plan.byObject.get(text) ?? planned;
-    const wait = this.#pauseBefore(text);
+    const wait = this.#pauseBefore(text, newest);
     if (wait > 0) return wait;
 
     const key = { kind: newest.object.kind, key: objectKey(newest.object) };
@@ -208,9 +210,13 @@ export class StatusWriter implements StatusSink {
     return undefined;
   }
 
-  #pauseBefore(text: string): number {
-    const writtenAt = this.#writtenAt.get(text);
-    return writtenAt === undefined ? 0 : writtenAt + MIN_INTERVAL_MS - this.#options.clock.now();
+  #pauseBefore(text: string, { generation }: PlannedStatus): number {
+    const written = this.#written.get(text);
+    if (written === undefined) return 0;
+    const givesWay = written.generation === generation && this.#queue.backlog >= CROWDED.backlog;
+    const due = written.at + (givesWay ? CROWDED.intervalMs : MIN_INTERVAL_MS);
+    // The crowd may be gone before that.
+    return Math.min(due - this.#options.clock.now(), MIN_INTERVAL_MS);
   }
 
   #markSynced(
@@ -220,7 +226,8 @@ export class StatusWriter implements StatusSink {
   ): void {
     const text = textOf(key);
     const newest = this.#plan.byObject.get(text);
-    if (wrote && newest) this.#writtenAt.set(text, this.#options.clock.now());
+    if (wrote && newest)
+      this.#written.set(text, { at: this.#options.clock.now(), generation: planned.generation });
     if (newest !== planned) return;
     this.#synced.set(text, { planned, stored });
     // The watch may have told of a later change before the answer came.

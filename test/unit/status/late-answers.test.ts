@@ -1,15 +1,13 @@
 import { expect } from 'chai';
-import { of } from 'rxjs';
 
 import { listAt } from '../../../src/kube/json.js';
 import { StatusCache } from '../../../src/kube/status-cache.js';
-import { StatusWriter } from '../../../src/status/status-writer.js';
+import type { StatusWriter } from '../../../src/status/status-writer.js';
 import { MemoryApi } from '../../support/kube/memory-api.js';
-import { recordingLogger } from '../../support/kube/objects.js';
 import { ManualClock } from '../../support/manual-clock.js';
+import { startLeadingWriter } from '../../support/status/leading-writer.js';
 import { condition, CONTROLLER, planned, routeStatus } from '../../support/status/plans.js';
 
-const ROUTES = { group: 'gateway.networking.k8s.io', version: 'v1', plural: 'httproutes', namespaced: true };
 const PATH = '/apis/gateway.networking.k8s.io/v1/namespaces/ns/httproutes/x';
 const ROUTE = { metadata: { name: 'x', namespace: 'ns', uid: 'uid-x', generation: 1 } };
 const PLAN = [planned(routeStatus(['edge', condition('Accepted', 'True')]), 1, { name: 'x', uid: 'uid-x' })];
@@ -24,19 +22,7 @@ describe('status/status-writer, when the watch and the answer to a write disagre
     api = new MemoryApi();
     clock = new ManualClock(0);
     statuses = new StatusCache(CONTROLLER);
-    const nothing = (): void => undefined;
-    const term = { number: 1, signal: new AbortController().signal, isCurrent: () => true };
-    writer = new StatusWriter({
-      client: api,
-      findKind: () => ROUTES,
-      statuses,
-      leadership$: of({ leading: true, term } as const),
-      controllerName: CONTROLLER,
-      clock,
-      logger: recordingLogger([]),
-      metrics: { written: nothing, failed: nothing, conflicted: nothing },
-    });
-    writer.start();
+    writer = startLeadingWriter({ client: api, statuses, clock });
     putWithoutStatus();
   });
 
