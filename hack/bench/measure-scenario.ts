@@ -112,7 +112,13 @@ async function takeInterleaved(
   const loads = lanes.map((lane) => take(lane, contenderOf(lane, contenders), seconds * lanes.length));
   const pids = [...contenders.values()].map(({ process }) => process.pid);
   const samples = await interleave(pids, Promise.all(loads));
-  return samples.map((sample) => ({ ...sample, perSecond: sample.perSecond * lanes.length }));
+  // Latencies would be the time that a contender was stopped for.
+  return samples.map((sample) => ({
+    ...sample,
+    perSecond: sample.perSecond * lanes.length,
+    p50: undefined,
+    p99: undefined,
+  }));
 }
 
 async function take(lane: Lane, contender: Contender, seconds: number): Promise<Sample> {

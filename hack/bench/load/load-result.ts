@@ -5,6 +5,6 @@ export interface LoadResult {
   readonly failed: number;
   readonly perSecond: number;
   /** In µs; absent when the generator does not say. */
-  readonly p50?: number;
-  readonly p99?: number;
+  readonly p50?: number | undefined;
+  readonly p99?: number | undefined;
 }
