@@ -163,6 +163,9 @@ async function serve(share?: CacheShare): Promise<(connection: Connection) => vo
   let accept: ((connection: Connection) => void) | undefined;
   const wire: Wire = {
     name: 'handle',
+    createServerContext: () => {
+      throw new Error('no target has TLS');
+    },
     createDatagramSocket: () => {
       throw new Error('no target has datagrams');
     },

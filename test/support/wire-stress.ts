@@ -7,7 +7,7 @@ import {
   type WireError,
 } from '../../src/engine/wire/wire.js';
 import { seededRandom } from './seeded-random.js';
-import { contextA, trusting } from './wire-tls-bench.js';
+import { siteA, trusting } from './wire-tls-bench.js';
 
 export interface StressOptions {
   readonly wire: Wire;
@@ -38,6 +38,7 @@ export async function stressWire(options: StressOptions): Promise<StressResult> 
   const { wire, connections, concurrency, tls } = options;
   const random = seededRandom(options.seed);
   const run = new Run(options, random);
+  const context = wire.createServerContext(siteA);
   const acceptor = await wire.listen({
     address: '127.0.0.1',
     port: 0,
@@ -46,7 +47,7 @@ export async function stressWire(options: StressOptions): Promise<StressResult> 
     accept: (connection) => {
       const side = new Side(run, connection, 'echo', 0);
       if (tls) {
-        connection.secure({ context: contextA, alpn: [], clientCertificate: 'none' }, Buffer.alloc(0));
+        connection.secure({ context, alpn: [], clientCertificate: 'none' }, Buffer.alloc(0));
       } else {
         side.onSecure();
       }

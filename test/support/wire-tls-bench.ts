@@ -5,18 +5,17 @@ import {
   connect as tlsConnect,
   createServer as createTlsServer,
   type ConnectionOptions,
-  type SecureContext,
   type TlsOptions,
   type TLSSocket,
 } from 'node:tls';
 import { expect } from 'chai';
 import { readClientHello } from '../../src/engine/wire/tls/client-hello.js';
+import { createClientContext } from '../../src/engine/wire/tls/secure-contexts.js';
 import {
-  createClientContext,
-  createServerContext,
   TICKET_KEY_BYTES,
   type KeyPair,
-} from '../../src/engine/wire/tls/secure-contexts.js';
+  type ServerContextOptions,
+} from '../../src/engine/wire/tls/server-context.js';
 import type { Acceptor, ClientTlsOptions, ServerTlsOptions } from '../../src/engine/wire/wire.js';
 import { TestAuthority, type IssuedCertificate } from './certificates.js';
 import { WireBench, type Probe } from './wire-probe.js';
@@ -31,28 +30,22 @@ export const pairOf = ({ certificate, privateKey }: IssuedCertificate): KeyPair 
   chain: certificate,
   privateKey,
 });
-export const contextA = createServerContext({ keyPairs: [pairOf(a)], ticketKeys });
-/** As another thread has it: equal, not the same. */
-export const twinOfA = createServerContext({ keyPairs: [pairOf(a)], ticketKeys });
-export const contextB = createServerContext({ keyPairs: [pairOf(b)], ticketKeys });
-/** Shows what `contextA` shows and knows the CA of clients. */
-export const asking = createServerContext({
-  keyPairs: [pairOf(a)],
-  clientCa: clientAuthority.certificate,
-  ticketKeys,
-});
+export const siteA: ServerContextOptions = { keyPairs: [pairOf(a)], ticketKeys };
+export const siteB: ServerContextOptions = { keyPairs: [pairOf(b)], ticketKeys };
+/** Shows what `siteA` shows and knows the CA of clients. */
+export const asking: ServerContextOptions = { ...siteA, clientCa: clientAuthority.certificate };
 export const trusting = createClientContext({ ca: authority.certificate });
 
 /** A bench with peers that speak TLS: the wire under test and Node's own. */
 export class TlsBench extends WireBench {
   readonly #cleanup: (() => void)[] = [];
 
-  /** Reads the ClientHello first, as the engine does, then secures. */
+  /** Reads the ClientHello first, as the engine does, then secures. Each connection has a context of its own, as in another thread. */
   secureServer(
     options: Partial<ServerTlsOptions> = {},
     prepare: (probe: Probe) => void = () => undefined,
-    choose: (serverName: string) => SecureContext = (serverName) =>
-      serverName === 'b.test' ? contextB : contextA,
+    choose: (serverName: string) => ServerContextOptions = (serverName) =>
+      serverName === 'b.test' ? siteB : siteA,
   ): Promise<{ readonly acceptor: Acceptor; readonly next: () => Promise<Probe> }> {
     return this.serve((probe, connection) => {
       const onRead = probe.onRead.bind(probe);
@@ -62,7 +55,9 @@ export class TlsBench extends WireBench {
         const result = readClientHello(hello, hello.length);
         if (result.state === 'more') return;
         probe.onRead = onRead;
-        const context = choose(result.state === 'complete' ? result.serverName : '');
+        const context = this.wire.createServerContext(
+          choose(result.state === 'complete' ? result.serverName : ''),
+        );
         connection.secure({ context, alpn: [], clientCertificate: 'none', ...options }, hello);
       };
       probe.attach(connection, Buffer.alloc(64 * 1024));

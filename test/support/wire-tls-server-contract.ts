@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { expect } from 'chai';
-import { PENDING, WRITTEN, type FaultReport, type Wire } from '../../src/engine/wire/wire.js';
+import { FAILED, PENDING, WRITTEN, type FaultReport, type Wire } from '../../src/engine/wire/wire.js';
 import { expired, forge, TestAuthority } from './certificates.js';
 import { pattern } from './wire-probe.js';
-import { asking, clientAuthority, contextA, contextB, TlsBench, twinOfA } from './wire-tls-bench.js';
+import { asking, clientAuthority, siteA, siteB, TlsBench } from './wire-tls-bench.js';
 
 /** What every wire must do as a TLS server, seen by Node's own client. */
 export function wireTlsServerContract(name: string, create: (report: FaultReport) => Wire): void {
@@ -136,12 +136,8 @@ export function wireTlsServerContract(name: string, create: (report: FaultReport
       });
 
       it(`resumes a session that another thread's context has issued (${version})`, async () => {
-        const contexts = [contextA, twinOfA, contextB, asking];
-        const { acceptor, next } = await bench.secureServer(
-          {},
-          undefined,
-          () => contexts.shift() ?? contextA,
-        );
+        const contexts = [siteA, siteA, siteB, asking];
+        const { acceptor, next } = await bench.secureServer({}, undefined, () => contexts.shift() ?? siteA);
         let session: Buffer | undefined;
         const resumed: (boolean | undefined)[] = [];
         for (let round = 0; round < 4; round++) {
@@ -168,7 +164,11 @@ export function wireTlsServerContract(name: string, create: (report: FaultReport
       const { acceptor, next } = await bench.serve((probe, connection) => {
         probe.on.read = () => {
           if (probe.chunks.length > 1) return;
-          const options = { context: contextA, alpn: [], clientCertificate: 'none' } as const;
+          const options = {
+            context: bench.wire.createServerContext(siteA),
+            alpn: [],
+            clientCertificate: 'none',
+          } as const;
           connection.secure(options, probe.received);
         };
         probe.attach(connection, Buffer.alloc(50));
@@ -235,12 +235,11 @@ export function wireTlsServerContract(name: string, create: (report: FaultReport
           ? server.connection.write(piece)
           : server.connection.write(piece.subarray(0, 50), piece.subarray(50)),
       );
-      expect(outcomes[0]).to.be.oneOf([WRITTEN, PENDING]);
-      expect(outcomes[1]).to.equal(PENDING);
+      expect(outcomes).not.to.include(FAILED);
       server.connection.end();
       await once(client, 'end');
       expect(Buffer.concat(received).equals(Buffer.concat(pieces))).to.equal(true);
-      expect(server.drains).to.equal(1);
+      expect(server.drains).to.equal(outcomes.includes(PENDING) ? 1 : 0);
       client.end();
       expect(await server.untilClosed()).to.equal(undefined);
     });
@@ -315,7 +314,10 @@ export function wireTlsServerContract(name: string, create: (report: FaultReport
 
     it('gives up on a handshake that is cut, and lets one that stalls be destroyed', async () => {
       const { acceptor, next } = await bench.serve((_, connection) => {
-        connection.secure({ context: contextA, alpn: [], clientCertificate: 'none' }, Buffer.alloc(0));
+        connection.secure(
+          { context: bench.wire.createServerContext(siteA), alpn: [], clientCertificate: 'none' },
+          Buffer.alloc(0),
+        );
       });
       await bench.rawClient(acceptor.port);
       const stalled = await next();

@@ -57,7 +57,7 @@ export class DataPlane {
     this.#caches = new ThreadCaches(init, () => this.#revisions.policies());
     this.adjust(options);
 
-    const contexts = new SecureContexts();
+    const contexts = new SecureContexts((server) => wire.createServerContext(server));
     bus.subscribe(TICKET_KEYS, (keys) => {
       contexts.setTicketKeys(Buffer.from(keys, 'hex'));
     });

@@ -89,14 +89,6 @@ export class HandleConnection extends HandledConnection implements Connection, H
     return connection;
   }
 
-  static adopted(context: HandleContext, fd: number, handler: ConnectionHandler): HandleConnection {
-    const raw = new context.bindings.TCP(context.bindings.socketType);
-    const connection = new HandleConnection(context, raw, handler, { remote: {}, isConnected: true });
-    const status = raw.open(fd);
-    if (status !== 0) connection.fail(status);
-    return connection;
-  }
-
   static connecting(
     context: HandleContext,
     options: ConnectOptions,

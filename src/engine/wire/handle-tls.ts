@@ -12,6 +12,7 @@ import type {
 import type { ClientSessions } from './tls/client-sessions.js';
 import { toAlpnList } from './tls/alpn.js';
 import { identityRefusal } from './tls/identity.js';
+import { secureContextOf } from './tls/secure-contexts.js';
 import { shownIssuers } from './tls/shown-issuers.js';
 import { NO_CLIENT_CERTIFICATE, toWireError } from './wire-faults.js';
 import type { ClientTlsOptions, PeerCertificate, ServerTlsOptions, TlsSession, WireError } from './wire.js';
@@ -74,7 +75,8 @@ export class TlsLayer implements TlsOwner {
     bindings: HandleBindings,
     options: ServerTlsOptions,
   ): TlsLayer {
-    const { context, alpn, clientCertificate } = options;
+    const { alpn, clientCertificate } = options;
+    const context = secureContextOf(options.context);
     const judge = clientCertificate === 'require' ? clientRefusal : accept;
     const layer = new TlsLayer(raw, connection, bindings, { context, isServer: true, judge });
     if (clientCertificate !== 'none') layer.stream.setVerifyMode(true, clientCertificate === 'require');

@@ -8,6 +8,8 @@ import { HandleConnection, type HandleContext } from './handle-connection.js';
 import { HandleListener } from './handle-listener.js';
 import { debugBuffers } from './buffer-pool.js';
 import { ClientSessions } from './tls/client-sessions.js';
+import { NodeServerContext } from './tls/secure-contexts.js';
+import type { ServerContext, ServerContextOptions } from './tls/server-context.js';
 import { WriteBatch } from './write-batch.js';
 import { toSystemError } from './wire-faults.js';
 import type {
@@ -40,6 +42,10 @@ export class HandleWire implements Wire {
     };
   }
 
+  createServerContext(options: ServerContextOptions): ServerContext {
+    return new NodeServerContext(options);
+  }
+
   listen(options: ListenOptions): Promise<Acceptor> {
     return HandleListener.open(this.#context.bindings, options, (local, status, client) => {
       this.#accept(options, local, status, client);
@@ -54,11 +60,6 @@ export class HandleWire implements Wire {
 
   createDatagramSocket(handler: DatagramHandler): DatagramSocket {
     return new HandleDatagramSocket(loadUdpBindings(), handler);
-  }
-
-  /** Takes over a socket that was accepted elsewhere, by somebody who knows its addresses. */
-  adopt(fd: number, handler: ConnectionHandler): Connection {
-    return HandleConnection.adopted(this.#context, fd, handler);
   }
 
   #accept(

@@ -22,7 +22,7 @@ export abstract class HandledConnection {
     }
   }
 
-  protected tell(event: 'onConnect' | 'onSecure' | 'onDrain' | 'onEnd'): void {
+  tell(event: 'onConnect' | 'onSecure' | 'onDrain' | 'onEnd'): void {
     try {
       this.handler[event]();
     } catch (error) {
@@ -31,7 +31,7 @@ export abstract class HandledConnection {
   }
 
   /** The last call. */
-  protected tellClose(error: WireError | undefined): void {
+  tellClose(error: WireError | undefined): void {
     try {
       this.handler.onClose(error);
     } catch (fault) {

@@ -2,6 +2,7 @@ import { isIP, type Socket } from 'node:net';
 import { connect, TLSSocket } from 'node:tls';
 import type { ClientSessions } from './tls/client-sessions.js';
 import { identityRefusal } from './tls/identity.js';
+import { secureContextOf } from './tls/secure-contexts.js';
 import { shownIssuers } from './tls/shown-issuers.js';
 import { NO_CLIENT_CERTIFICATE, toWireError } from './wire-faults.js';
 import type { ClientTlsOptions, PeerCertificate, ServerTlsOptions, TlsSession, WireError } from './wire.js';
@@ -36,7 +37,7 @@ export class NetTls {
     const { context, alpn, clientCertificate } = options;
     const socket = new TLSSocket(raw, {
       isServer: true,
-      secureContext: context,
+      secureContext: secureContextOf(context),
       requestCert: clientCertificate !== 'none',
       rejectUnauthorized: clientCertificate === 'require',
       ...(alpn.length === 0 ? {} : { ALPNProtocols: [...alpn] }),

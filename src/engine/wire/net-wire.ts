@@ -3,6 +3,8 @@ import type { DatagramHandler, DatagramSocket } from './datagrams/datagram-socke
 import { NetDatagramSocket } from './datagrams/net-datagram-socket.js';
 import { acceptWith } from './begin-connection.js';
 import { ClientSessions } from './tls/client-sessions.js';
+import { NodeServerContext } from './tls/secure-contexts.js';
+import type { ServerContext, ServerContextOptions } from './tls/server-context.js';
 import { NetConnection } from './net-connection.js';
 import { codeOf, ListenError } from './wire-faults.js';
 import {
@@ -26,6 +28,10 @@ export class NetWire implements Wire {
 
   constructor(report: FaultReport) {
     this.#report = report;
+  }
+
+  createServerContext(options: ServerContextOptions): ServerContext {
+    return new NodeServerContext(options);
   }
 
   listen(options: ListenOptions): Promise<Acceptor> {

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { issueCertificate } from '../../util/issue-certificate.js';
-import { createClientContext, createServerContext, TICKET_KEY_BYTES } from './tls/secure-contexts.js';
+import { createClientContext } from './tls/secure-contexts.js';
+import { TICKET_KEY_BYTES } from './tls/server-context.js';
 import {
   FAILED,
   PENDING,
@@ -21,7 +22,7 @@ const HOUR = 3_600_000;
  * and over TLS: the reader is slow at first, so that writes become partial; then both sides half-close.
  */
 export async function testWire(wire: Wire, timeoutMs: number): Promise<string | undefined> {
-  const tls = tlsOptions();
+  const tls = tlsOptions(wire);
   return (await echo(wire, timeoutMs, undefined)) ?? (await echo(wire, timeoutMs, tls));
 }
 
@@ -168,7 +169,7 @@ class Sender implements ConnectionHandler {
   }
 }
 
-function tlsOptions(): TlsPair {
+function tlsOptions(wire: Wire): TlsPair {
   const now = Date.now();
   const { certificate, privateKey } = issueCertificate({
     commonName: 'self-test',
@@ -180,7 +181,7 @@ function tlsOptions(): TlsPair {
   const ticketKeys = randomBytes(TICKET_KEY_BYTES);
   return {
     server: {
-      context: createServerContext({ keyPairs: [{ chain: certificate, privateKey }], ticketKeys }),
+      context: wire.createServerContext({ keyPairs: [{ chain: certificate, privateKey }], ticketKeys }),
       alpn: ['http/1.1'],
       clientCertificate: 'none',
     },

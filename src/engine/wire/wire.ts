@@ -21,6 +21,7 @@
  */
 import type { SecureContext } from 'node:tls';
 import type { DatagramHandler, DatagramSocket } from './datagrams/datagram-socket.js';
+import type { ServerContext, ServerContextOptions } from './tls/server-context.js';
 import type { WireError } from './wire-error.js';
 
 export type { WireError };
@@ -49,6 +50,8 @@ export interface Wire {
    */
   connect(options: ConnectOptions, handler: ConnectionHandler): Connection;
   createDatagramSocket(handler: DatagramHandler): DatagramSocket;
+  /** Throws what OpenSSL says when a PEM is bad or a key does not belong to its certificate. */
+  createServerContext(options: ServerContextOptions): ServerContext;
 }
 
 export interface ListenOptions {
@@ -98,7 +101,8 @@ export interface ClientTlsOptions {
 }
 
 export interface ServerTlsOptions {
-  readonly context: SecureContext;
+  /** Made by the wire of the connection. */
+  readonly context: ServerContext;
   /** Most wanted first. Empty: ALPN is ignored. No common one: the handshake fails (RFC 7301 section 3.2). */
   readonly alpn: readonly string[];
   /**

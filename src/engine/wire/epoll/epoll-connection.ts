@@ -1,5 +1,5 @@
-import type { HandleWire } from '../handle-wire.js';
-import { CONNECT_TIMEOUT } from '../wire-faults.js';
+import { ServerSession } from '../openssl/server-session.js';
+import { CONNECT_TIMEOUT, toSystemError } from '../wire-faults.js';
 import type {
   Connection,
   ConnectionHandler,
@@ -10,23 +10,23 @@ import type {
   WriteOutcome,
 } from '../wire.js';
 import { EpollStream } from './epoll-stream.js';
-import type { Reactor } from './reactor.js';
+import { SecuredStream, type SecuredServices } from './secured-stream.js';
 import { localAddressOf, type SocketAddress } from './socket-addresses.js';
 import { connectedSocket } from './sockets.js';
 import { SOCK_STREAM } from './system-calls.js';
 
-/** A connection of the epoll wire. Node's TLS needs a handle of libuv: `secure` hands the socket over, and from then on every call. */
+/** A connection of the epoll wire. `secure` hands the socket over to TLS, and from then on every call. */
 export class EpollConnection extends EpollStream implements Connection {
-  #secured: Connection | undefined = undefined;
+  #secured: SecuredStream | undefined = undefined;
   remoteAddress: string;
   readonly remotePort: number;
-  readonly #handles: HandleWire;
+  readonly #services: SecuredServices;
   #local: SocketAddress | undefined = undefined;
   #timer: NodeJS.Timeout | undefined = undefined;
 
-  constructor(reactor: Reactor, handles: HandleWire, remote: SocketAddress, handler: ConnectionHandler) {
-    super(reactor, handler);
-    this.#handles = handles;
+  constructor(services: SecuredServices, remote: SocketAddress, handler: ConnectionHandler) {
+    super(services.reactor, handler);
+    this.#services = services;
     this.remoteAddress = remote.address;
     this.remotePort = remote.port;
   }
@@ -84,13 +84,15 @@ export class EpollConnection extends EpollStream implements Connection {
   secure(options: ServerTlsOptions, received: Buffer): void {
     if (this.isClosed) return;
     this.#localName();
-    const secured = this.#handles.adopt(this.detach(), new PassingHandler(this));
+    const { openssl, queues } = this.#services;
+    const secured = new SecuredStream(this, new ServerSession(openssl, queues, options), this.#services);
     this.#secured = secured;
+    this.handOver(secured.socket);
     if (this.buffer !== undefined) secured.readInto(this.buffer);
     if (this.isWanted) secured.resume();
     this.buffer = undefined;
     const { unread } = this;
-    secured.secure(options, unread.length === 0 ? received : Buffer.concat([received, unread]));
+    secured.start(unread.length === 0 ? received : Buffer.concat([received, unread]));
   }
 
   override readInto(buffer: Buffer): void {
@@ -113,7 +115,7 @@ export class EpollConnection extends EpollStream implements Connection {
   }
 
   override writeConstant(bytes: Buffer): WriteOutcome {
-    return this.#secured ? this.#secured.writeConstant(bytes) : super.writeConstant(bytes);
+    return this.#secured ? this.#secured.write(bytes) : super.writeConstant(bytes);
   }
 
   override end(): void {
@@ -135,37 +137,9 @@ export class EpollConnection extends EpollStream implements Connection {
     if (this.#secured) this.#secured.reset();
     else super.reset();
   }
-}
 
-/** Calls whichever handler a connection has at the time. */
-class PassingHandler implements ConnectionHandler {
-  readonly #to: Pick<Connection, 'handler'>;
-
-  constructor(to: Pick<Connection, 'handler'>) {
-    this.#to = to;
-  }
-
-  onConnect(): void {
-    // Accepted connections are connected.
-  }
-
-  onSecure(): void {
-    this.#to.handler.onSecure();
-  }
-
-  onRead(buffer: Buffer, length: number): void {
-    this.#to.handler.onRead(buffer, length);
-  }
-
-  onEnd(): void {
-    this.#to.handler.onEnd();
-  }
-
-  onDrain(): void {
-    this.#to.handler.onDrain();
-  }
-
-  onClose(error: WireError | undefined): void {
-    this.#to.handler.onClose(error);
+  override fail(error: WireError | number): void {
+    if (this.#secured) this.#secured.fail(typeof error === 'number' ? toSystemError(error) : error);
+    else super.fail(error);
   }
 }

@@ -73,7 +73,7 @@ export abstract class EpollStream
   #isClosing = false;
   #error: WireError | undefined = undefined;
 
-  protected constructor(reactor: Reactor, handler: ConnectionHandler) {
+  constructor(reactor: Reactor, handler: ConnectionHandler) {
     super(handler, reactor.report);
     this.reactor = reactor;
   }
@@ -94,13 +94,14 @@ export abstract class EpollStream
     if (status !== 0) this.fail(status);
   }
 
-  /** Gives up the socket without a word to the handler. */
-  protected detach(): number {
-    const { fd } = this;
-    this.reactor.release(fd);
+  /** Gives the open socket, to which nothing was written, to one that has none; without a word to the handler. */
+  protected handOver(heir: EpollStream): void {
+    this.reactor.handOver(this.fd, heir);
+    heir.fd = this.fd;
+    heir.#state = OPEN;
+    heir.#readable = this.#readable & ~AHEAD;
     this.fd = -1;
     this.#state = GONE;
-    return fd;
   }
 
   onEvents(events: number): void {

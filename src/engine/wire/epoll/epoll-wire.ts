@@ -2,6 +2,10 @@ import { acceptWith, openResolved } from '../begin-connection.js';
 import type { DatagramHandler, DatagramSocket } from '../datagrams/datagram-socket.js';
 import { loadBindings } from '../handle-bindings.js';
 import { HandleWire } from '../handle-wire.js';
+import { loadOpenSsl } from '../openssl/library.js';
+import { OpenSslContext } from '../openssl/openssl-context.js';
+import { PIECE_BYTES, RecordQueues } from '../openssl/record-queues.js';
+import type { ServerContext, ServerContextOptions } from '../tls/server-context.js';
 import { NO_HANDLER } from '../wire-faults.js';
 import type {
   Acceptor,
@@ -18,13 +22,15 @@ import { EpollConnection } from './epoll-connection.js';
 import { EpollDatagramSocket } from './epoll-datagram-socket.js';
 import { EpollListener } from './epoll-listener.js';
 import { Reactor } from './reactor.js';
+import type { SecuredServices } from './secured-stream.js';
 import { loadSystemCalls } from './system-calls.js';
 
-/** The wire that calls Linux itself: no native object for a socket. What has TLS is left to the `handle` wire. */
+/** The wire that calls Linux itself: no native object for a socket. TLS towards backends is left to the `handle` wire. */
 export class EpollWire implements Wire {
   readonly name = 'epoll';
   readonly #handles: HandleWire;
   readonly #reactor: Reactor;
+  readonly #services: SecuredServices;
 
   /** Throws where it cannot be had. */
   constructor(report: FaultReport, descriptors = new DescriptorSet()) {
@@ -33,13 +39,24 @@ export class EpollWire implements Wire {
     const system = loadSystemCalls();
     growDescriptorTable(system);
     this.#reactor = new Reactor({ system, bindings: loadBindings(), batch, descriptors, report });
+    const openssl = loadOpenSsl();
+    this.#services = {
+      reactor: this.#reactor,
+      openssl,
+      queues: new RecordQueues(openssl),
+      landing: Buffer.allocUnsafeSlow(PIECE_BYTES),
+    };
+  }
+
+  createServerContext(options: ServerContextOptions): ServerContext {
+    return new OpenSslContext(this.#services.openssl, options);
   }
 
   listen(options: ListenOptions): Promise<Acceptor> {
     const reactor = this.#reactor;
     return new Promise((resolve) => {
       const listener = new EpollListener(reactor, options, (fd, remote, local) => {
-        const connection = new EpollConnection(reactor, this.#handles, remote, NO_HANDLER);
+        const connection = new EpollConnection(this.#services, remote, NO_HANDLER);
         connection.accepted(fd, local);
         acceptWith(options, connection, reactor.report);
       });
@@ -49,7 +66,7 @@ export class EpollWire implements Wire {
 
   connect(options: ConnectOptions, handler: ConnectionHandler): Connection {
     if (options.tls !== undefined) return this.#handles.connect(options, handler);
-    const connection = new EpollConnection(this.#reactor, this.#handles, options, handler);
+    const connection = new EpollConnection(this.#services, options, handler);
     connection.limit(options.timeoutMs);
     openResolved(connection, options);
     return connection;

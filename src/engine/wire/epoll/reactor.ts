@@ -78,7 +78,7 @@ export class Reactor {
     this.#ahead = new ReadAhead(transfers);
   }
 
-  /** A new socket, to be ended by `close` or `release`; or a negative errno. */
+  /** A new socket, to be ended by `close`; or a negative errno. */
   open(family: number, type: number): number {
     return this.#own(this.system.socket(family, type));
   }
@@ -114,10 +114,10 @@ export class Reactor {
     this.system.close(fd);
   }
 
-  /** The socket stays open and is the caller's. */
-  release(fd: number): void {
-    if (this.#watchers[fd] !== undefined) this.system.unwatch(this.#epoll, fd);
-    this.#forget(fd);
+  /** From now on the events of a socket that is watched are another one's. */
+  handOver(fd: number, heir: Watcher): void {
+    heir.serial = this.#watchers[fd]?.serial ?? 0;
+    this.#watchers[fd] = heir;
   }
 
   /** Calls it from a fresh stack, after the events at hand. Who asks again from there waits for the next ones. */

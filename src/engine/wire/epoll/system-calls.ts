@@ -1,12 +1,12 @@
 /**
- * The socket calls of Linux, through the C library. Only this file and `transfers.ts` hand memory to native code.
+ * The socket calls of Linux, through the C library. Only this file and `transfers.ts` hand memory to the kernel.
  *
  * Every length is taken from its buffer or checked against it, and no call keeps a pointer after it has returned: a caller
  * cannot make the kernel touch other memory. Results are those of the system, a failure is its negative errno.
  */
-import { createRequire } from 'node:module';
 import { constants } from 'node:os';
 import type Koffi from 'koffi';
+import { loadKoffi } from '../load-koffi.js';
 
 export const AF_INET = 2;
 export const AF_INET6 = 10;
@@ -37,7 +37,6 @@ const MSG_MORE = 0x8000;
 const SHUT_WR = 1;
 const F_DUPFD_CLOEXEC = 1030;
 const EPOLL_CTL_ADD = 1;
-const EPOLL_CTL_DEL = 2;
 const EPOLL_CTL_MOD = 3;
 const NI_NUMERICHOST = 1;
 const IPV6_BYTES = 16;
@@ -108,7 +107,7 @@ let loaded: SystemCalls | undefined;
 /** Throws where the layouts above do not hold, or the library that makes the calls cannot be loaded. */
 export function loadSystemCalls(): SystemCalls {
   if (!hasEpoll()) throw new Error('it needs Linux on x86-64 or ARM64');
-  return (loaded ??= new SystemCalls(createRequire(import.meta.url)('koffi') as typeof Koffi));
+  return (loaded ??= new SystemCalls(loadKoffi()));
 }
 
 export function hasEpoll(): boolean {
@@ -244,10 +243,6 @@ export class SystemCalls {
 
   rewatch(epoll: number, fd: number, events: number, serial: number): void {
     this.#c.epollControl(epoll, EPOLL_CTL_MOD, fd, this.#eventOf(fd, events, serial));
-  }
-
-  unwatch(epoll: number, fd: number): void {
-    this.#c.epollControl(epoll, EPOLL_CTL_DEL, fd, this.#event.address);
   }
 
   /** Does not wait. */

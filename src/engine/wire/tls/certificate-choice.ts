@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import type { KeyPair } from './secure-contexts.js';
+import type { KeyPair } from './server-context.js';
 
 /**
  * Which certificates of a server suit the name that a client asks for. OpenSSL chooses among those of one context by the type of

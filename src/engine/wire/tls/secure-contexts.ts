@@ -1,27 +1,13 @@
 import { constants, createHash, randomBytes } from 'node:crypto';
 import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls';
 import type { TlsParameters } from '../../../util/tls-parameters.js';
+import {
+  TICKET_KEY_BYTES,
+  type KeyPair,
+  type ServerContext,
+  type ServerContextOptions,
+} from './server-context.js';
 import { systemAuthorities } from './system-authorities.js';
-
-/** One certificate chain with its key, both PEM; the leaf comes first. */
-export interface KeyPair {
-  readonly chain: string;
-  readonly privateKey: string;
-}
-
-export interface ServerContextOptions {
-  /** At least one, and at most one for each type of key: OpenSSL chooses what the client can verify. See `CertificateChoice`. */
-  readonly keyPairs: readonly KeyPair[];
-  /**
-   * PEM bundle of the CAs that client certificates are verified with, when clients must have one. Where every
-   * certificate is accepted it must be absent: after a signature that does not verify OpenSSL's queue holds an error
-   * that Node takes for one of the connection.
-   */
-  readonly clientCa?: string;
-  /** 48 bytes that session tickets are encrypted with. */
-  readonly ticketKeys: Buffer;
-  readonly parameters?: TlsParameters | undefined;
-}
 
 export interface ClientContextOptions {
   /** PEM bundle; absent means the authorities of the system. */
@@ -31,9 +17,6 @@ export interface ClientContextOptions {
   readonly parameters?: TlsParameters | undefined;
 }
 
-/** Length of {@link ServerContextOptions.ticketKeys}. */
-export const TICKET_KEY_BYTES = 48;
-
 /** TLS 1.2 and later: RFC 8996 has retired the rest. */
 const COMMON: SecureContextOptions = { minVersion: 'TLSv1.2' };
 
@@ -42,16 +25,21 @@ const COMMON: SecureContextOptions = { minVersion: 'TLSv1.2' };
  * configuration names the same ones again and again.
  */
 export class SecureContexts {
+  readonly #createServer: (options: ServerContextOptions) => ServerContext;
+  readonly #servers = new WeakValues<ServerContext>();
+  readonly #clients = new WeakValues<SecureContext>();
   #ticketKeys: Buffer = randomBytes(TICKET_KEY_BYTES);
-  readonly #byDigest = new Map<string, WeakRef<SecureContext>>();
-  readonly #cleanup = new FinalizationRegistry<string>((digest) => {
-    if (this.#byDigest.get(digest)?.deref() === undefined) this.#byDigest.delete(digest);
-  });
+
+  constructor(
+    createServer = (options: ServerContextOptions): ServerContext => new NodeServerContext(options),
+  ) {
+    this.#createServer = createServer;
+  }
 
   /** Throws what OpenSSL says when a PEM is bad or a key does not belong to its certificate. */
-  server(options: Omit<ServerContextOptions, 'ticketKeys'>): SecureContext {
-    return this.#remember(serverDigest(options), () =>
-      createServerContext({ ...options, ticketKeys: this.#ticketKeys }),
+  server(options: Omit<ServerContextOptions, 'ticketKeys'>): ServerContext {
+    return this.#servers.remember(serverDigest(options), () =>
+      this.#createServer({ ...options, ticketKeys: this.#ticketKeys }),
     );
   }
 
@@ -61,35 +49,59 @@ export class SecureContexts {
    */
   setTicketKeys(keys: Buffer): void {
     this.#ticketKeys = keys;
-    // Contexts of clients issue no tickets.
-    for (const context of this.#byDigest.values()) ticketsOf(context.deref())?.setTicketKeys(keys);
+    for (const context of this.#servers.values()) context.setTicketKeys(keys);
   }
 
   /** Throws what OpenSSL says. */
   client(options: ClientContextOptions): SecureContext {
     const { ca, keyPair, parameters } = options;
     const digest = digestOf('client', JSON.stringify(parameters), ca, keyPair?.chain, keyPair?.privateKey);
-    return this.#remember(digest, () => createClientContext(options));
+    return this.#clients.remember(digest, () => createClientContext(options));
   }
+}
 
-  #remember(digest: string, create: () => SecureContext): SecureContext {
+/** By digest, for as long as somebody else holds them. */
+class WeakValues<T extends object> {
+  readonly #byDigest = new Map<string, WeakRef<T>>();
+  readonly #cleanup = new FinalizationRegistry<string>((digest) => {
+    if (this.#byDigest.get(digest)?.deref() === undefined) this.#byDigest.delete(digest);
+  });
+
+  remember(digest: string, create: () => T): T {
     const known = this.#byDigest.get(digest)?.deref();
     if (known !== undefined) return known;
 
-    const context = create();
-    this.#byDigest.set(digest, new WeakRef(context));
-    this.#cleanup.register(context, digest);
-    return context;
+    const value = create();
+    this.#byDigest.set(digest, new WeakRef(value));
+    this.#cleanup.register(value, digest);
+    return value;
+  }
+
+  values(): readonly T[] {
+    return [...this.#byDigest.values()].flatMap((value) => value.deref() ?? []);
   }
 }
 
-/** What `tls.Server.setTicketKeys` calls; Node's type declaration leaves it open. */
-function ticketsOf(context: SecureContext | undefined): { setTicketKeys(keys: Buffer): void } | undefined {
-  return context?.context as { setTicketKeys(keys: Buffer): void } | undefined;
+/** For the wires whose TLS is Node's. */
+export class NodeServerContext implements ServerContext {
+  readonly secureContext: SecureContext;
+
+  constructor(options: ServerContextOptions) {
+    this.secureContext = createServerContext(options);
+  }
+
+  setTicketKeys(keys: Buffer): void {
+    // What `tls.Server.setTicketKeys` calls; Node's type declaration leaves it open.
+    (this.secureContext.context as ServerContext).setTicketKeys(keys);
+  }
 }
 
-/** Throws what OpenSSL says when a PEM is bad or a key does not belong to its certificate. */
-export function createServerContext(options: ServerContextOptions): SecureContext {
+export function secureContextOf(context: ServerContext): SecureContext {
+  if (context instanceof NodeServerContext) return context.secureContext;
+  throw new TypeError('the context is of another wire');
+}
+
+function createServerContext(options: ServerContextOptions): SecureContext {
   const { keyPairs, clientCa, ticketKeys } = options;
   const { resumesSessions = true, ...handshake } = options.parameters ?? {};
   return createSecureContext({
@@ -120,7 +132,7 @@ export function createClientContext({ ca, keyPair, parameters }: ClientContextOp
  * All contexts share their ticket keys. A session must not be resumed where other certificates are shown or other
  * client CAs are trusted (RFC 8446 section 4.6.1), so that goes into its context; 32 bytes are OpenSSL's limit.
  */
-function sessionIdContext({ keyPairs, clientCa, parameters }: ServerContextOptions): string {
+export function sessionIdContext({ keyPairs, clientCa, parameters }: ServerContextOptions): string {
   return digestOf(
     'session',
     JSON.stringify(parameters),

@@ -3,17 +3,19 @@ import * as http2 from 'node:http2';
 import { createSecureContext } from 'node:tls';
 import { expect } from 'chai';
 import { HandleWire } from '../../../../src/engine/wire/handle-wire.js';
+import { NodeServerContext } from '../../../../src/engine/wire/tls/secure-contexts.js';
 import type { ClientTlsOptions, ServerTlsOptions } from '../../../../src/engine/wire/wire.js';
 import { TestAuthority } from '../../../support/certificates.js';
 import { Http2Bench, portOf } from '../../../support/engine/http2-bench.js';
 import { RelayRunner } from '../../../support/engine/relay-runner.js';
 import { until } from '../../../support/until.js';
+import { pairOf, siteA } from '../../../support/wire-tls-bench.js';
 
 const authority = new TestAuthority();
 const certificate = authority.server(['localhost']);
 const identity = { cert: certificate.certificate, key: certificate.privateKey };
 const serverTls: ServerTlsOptions = {
-  context: createSecureContext(identity),
+  context: new NodeServerContext({ ...siteA, keyPairs: [pairOf(certificate)] }),
   alpn: ['h2'],
   clientCertificate: 'none',
 };

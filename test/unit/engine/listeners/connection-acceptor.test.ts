@@ -1,4 +1,3 @@
-import { createSecureContext } from 'node:tls';
 import { expect } from 'chai';
 import { TrustedProxies } from '../../../../src/engine/exchange/connection-context.js';
 import type { DownstreamContext } from '../../../../src/engine/exchange/downstream.js';
@@ -161,7 +160,11 @@ const destination = new StreamDestination({
   type: 'stream',
   backends: [{ upstream: 'db', weight: 1, filters: [] }],
 });
-const options = { context: createSecureContext(), alpn: ['h2'], clientCertificate: 'none' } as const;
+const options = {
+  context: { setTicketKeys: () => undefined },
+  alpn: ['h2'],
+  clientCertificate: 'none',
+} as const;
 const tls = { find: () => options };
 
 function tlsServer(hostname: string, rest: Partial<TlsServer> & { readonly ends?: boolean }): TlsServer {

@@ -11,7 +11,7 @@ import { Forwarder, SENT } from '../../../../src/engine/wire/forwarder.js';
 import { PENDING } from '../../../../src/engine/wire/wire.js';
 import { until } from '../../../support/until.js';
 import { pattern, type Probe, WireBench } from '../../../support/wire-probe.js';
-import { contextA, trusting } from '../../../support/wire-tls-bench.js';
+import { siteA, trusting } from '../../../support/wire-tls-bench.js';
 
 interface Pair {
   readonly client: Probe;
@@ -146,7 +146,7 @@ function speakTls(client: Probe, text: string): void {
         server.on.read = () => {
           server.on = {};
           server.connection.secure(
-            { context: contextA, alpn: [], clientCertificate: 'none' },
+            { context: bench.wire.createServerContext(siteA), alpn: [], clientCertificate: 'none' },
             server.received,
           );
         };

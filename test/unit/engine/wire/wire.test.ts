@@ -3,6 +3,7 @@ import { wireAddressContract } from '../../../support/wire-address-contract.js';
 import { wireBatchContract } from '../../../support/wire-batch-contract.js';
 import { wireContract } from '../../../support/wire-contract.js';
 import { wireTlsClientContract } from '../../../support/wire-tls-client-contract.js';
+import { wireTlsContextContract } from '../../../support/wire-tls-context-contract.js';
 import { wireTlsServerContract } from '../../../support/wire-tls-server-contract.js';
 import { WIRE_NAMES } from '../../../support/wires.js';
 
@@ -11,6 +12,7 @@ for (const contract of [
   wireBatchContract,
   wireAddressContract,
   wireTlsServerContract,
+  wireTlsContextContract,
   wireTlsClientContract,
 ]) {
   for (const name of WIRE_NAMES) contract(name, wireFactories()[name]);

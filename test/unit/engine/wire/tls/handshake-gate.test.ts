@@ -1,14 +1,15 @@
 import { expect } from 'chai';
 import { HandshakeGate } from '../../../../../src/engine/wire/tls/handshake-gate.js';
+import { NodeServerContext } from '../../../../../src/engine/wire/tls/secure-contexts.js';
 import { HandleWire } from '../../../../../src/engine/wire/handle-wire.js';
 import { until } from '../../../../support/until.js';
 import type { Probe } from '../../../../support/wire-probe.js';
-import { contextA, TlsBench } from '../../../../support/wire-tls-bench.js';
+import { siteA, TlsBench } from '../../../../support/wire-tls-bench.js';
 import type { Connection, ServerTlsOptions } from '../../../../../src/engine/wire/wire.js';
 
 describe('HandshakeGate', () => {
   const options: ServerTlsOptions = {
-    context: contextA,
+    context: new NodeServerContext(siteA),
     alpn: [],
     clientCertificate: 'none',
   };

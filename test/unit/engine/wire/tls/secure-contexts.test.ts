@@ -3,10 +3,10 @@ import { expect } from 'chai';
 import { ClientSessions } from '../../../../../src/engine/wire/tls/client-sessions.js';
 import {
   createClientContext,
+  secureContextOf,
   SecureContexts,
-  TICKET_KEY_BYTES,
-  type KeyPair,
 } from '../../../../../src/engine/wire/tls/secure-contexts.js';
+import { TICKET_KEY_BYTES, type KeyPair } from '../../../../../src/engine/wire/tls/server-context.js';
 import { selfSigned, TestAuthority } from '../../../../support/certificates.js';
 
 describe('SecureContexts', () => {
@@ -35,7 +35,7 @@ describe('SecureContexts', () => {
     const before = contexts.server({ keyPairs: [pair] });
     contexts.setTicketKeys(keys);
     const after = contexts.server({ keyPairs: [pair], clientCa });
-    for (const { context } of [before, after]) {
+    for (const { context } of [before, after].map(secureContextOf)) {
       const { getTicketKeys } = context as { getTicketKeys: () => Buffer };
       expect(getTicketKeys.call(context).equals(keys)).to.equal(true);
     }
