@@ -23,7 +23,11 @@ const HOUR = 3_600_000;
  */
 export async function testWire(wire: Wire, timeoutMs: number): Promise<string | undefined> {
   const tls = tlsOptions(wire);
-  return (await echo(wire, timeoutMs, undefined)) ?? (await echo(wire, timeoutMs, tls));
+  return (
+    (await wire.findProblem?.()) ??
+    (await echo(wire, timeoutMs, undefined)) ??
+    (await echo(wire, timeoutMs, tls))
+  );
 }
 
 interface TlsPair {

@@ -52,6 +52,8 @@ export interface Wire {
   createDatagramSocket(handler: DatagramHandler): DatagramSocket;
   /** Throws what OpenSSL says when a PEM is bad or a key does not belong to its certificate. */
   createServerContext(options: ServerContextOptions): ServerContext;
+  /** Why it must not be used although its connections work; asked while it has none. */
+  findProblem?(): Promise<string | undefined>;
 }
 
 export interface ListenOptions {

@@ -21,6 +21,7 @@ import { growDescriptorTable } from './descriptor-table.js';
 import { EpollConnection } from './epoll-connection.js';
 import { EpollDatagramSocket } from './epoll-datagram-socket.js';
 import { EpollListener } from './epoll-listener.js';
+import { loadLibuvLoop } from './libuv-loop.js';
 import { Reactor } from './reactor.js';
 import type { SecuredServices } from './secured-stream.js';
 import { loadSystemCalls } from './system-calls.js';
@@ -38,7 +39,14 @@ export class EpollWire implements Wire {
     const { batch } = this.#handles;
     const system = loadSystemCalls();
     growDescriptorTable(system);
-    this.#reactor = new Reactor({ system, bindings: loadBindings(), batch, descriptors, report });
+    this.#reactor = new Reactor({
+      system,
+      loop: loadLibuvLoop(),
+      bindings: loadBindings(),
+      batch,
+      descriptors,
+      report,
+    });
     const openssl = loadOpenSsl();
     this.#services = {
       reactor: this.#reactor,
@@ -46,6 +54,10 @@ export class EpollWire implements Wire {
       queues: new RecordQueues(openssl),
       landing: Buffer.allocUnsafeSlow(PIECE_BYTES),
     };
+  }
+
+  async findProblem(): Promise<string | undefined> {
+    return (await loadLibuvLoop().letsWait()) ? undefined : 'the event loop never has time to wait';
   }
 
   createServerContext(options: ServerContextOptions): ServerContext {

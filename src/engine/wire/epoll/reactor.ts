@@ -1,9 +1,11 @@
-import type { HandleBindings, TcpHandle } from '../handle-bindings.js';
+import type { HandleBindings } from '../handle-bindings.js';
 import type { FaultReport } from '../wire.js';
 import type { WriteBatch } from '../write-batch.js';
 import type { DescriptorSet } from './descriptor-set.js';
 import { EVENT_WORDS, type Pinned, type SystemCalls } from './system-calls.js';
 import { JointSends } from './joint-sends.js';
+import type { LibuvLoop } from './libuv-loop.js';
+import { GuestDriver, HostDriver, type LoopDriver } from './loop-driver.js';
 import { FEWEST_READERS, ReadAhead } from './read-ahead.js';
 import { MOST_TRANSFERS, Transfers } from './transfers.js';
 
@@ -17,10 +19,7 @@ export const EPOLLRDHUP = 0x2000;
 export const EPOLLET = 1 << 31;
 
 const MOST_EVENTS = 512;
-/** A way through libuv costs ten times a look for more events: up to so many are handled before it has its turn. */
-const EVENTS_OF_A_TURN = 64;
 const SERIALS = 0x3fffffff;
-const NO_ROOM = Buffer.alloc(0);
 
 /** A socket, as the reactor calls it. */
 export interface Watcher {
@@ -34,6 +33,7 @@ export interface Watcher {
 
 export interface ReactorParts {
   readonly system: SystemCalls;
+  readonly loop: LibuvLoop;
   readonly bindings: HandleBindings;
   readonly batch: WriteBatch;
   readonly descriptors: DescriptorSet;
@@ -41,7 +41,7 @@ export interface ReactorParts {
 }
 
 /**
- * An epoll instance within Node's event loop: libuv calls JavaScript once for all sockets that are ready, not once for each.
+ * An epoll instance beside Node's event loop: all sockets that are ready are handled in one go, not in a callback each.
  * It exists, and keeps the thread alive, as long as it has sockets.
  */
 export class Reactor {
@@ -52,6 +52,7 @@ export class Reactor {
   readonly report: FaultReport;
   readonly sends: JointSends;
   readonly #ahead: ReadAhead;
+  readonly #loop: LibuvLoop;
   readonly #bindings: HandleBindings;
   readonly #descriptors: DescriptorSet;
   readonly #events = new Int32Array(MOST_EVENTS * EVENT_WORDS);
@@ -61,16 +62,17 @@ export class Reactor {
   #watched = 0;
   #serial = 0;
   #epoll = -1;
-  #handle: TcpHandle | undefined;
+  #driver: LoopDriver | undefined;
   #deferred: Watcher[] = [];
   #isRunning = false;
   #isScheduled = false;
 
-  constructor({ system, bindings, batch, descriptors, report }: ReactorParts) {
+  constructor({ system, loop, bindings, batch, descriptors, report }: ReactorParts) {
     this.system = system;
     this.batch = batch;
     this.#pinnedEvents = system.pin(this.#events);
     this.report = report;
+    this.#loop = loop;
     this.#bindings = bindings;
     this.#descriptors = descriptors;
     const transfers = new Transfers(system, descriptors);
@@ -90,17 +92,10 @@ export class Reactor {
 
   /** 0 or a negative errno. */
   watch(fd: number, watcher: Watcher, events: number): number {
-    watcher.serial = this.#serial = (this.#serial + 1) & SERIALS;
-    const status = this.#start() || this.system.watch(this.#epoll, fd, events, watcher.serial);
-    if (status !== 0) {
-      if (this.#watched === 0) this.#stop();
-      return status;
-    }
-    // An array with a wide gap would become a dictionary.
-    while (this.#watchers.length <= fd) this.#watchers.push(undefined);
-    this.#watchers[fd] = watcher;
-    this.#watched++;
-    return 0;
+    const status = this.#start() || this.#add(fd, watcher, events);
+    if (status === 0) this.#watched++;
+    else if (this.#watched === 0) this.#stop();
+    return status;
   }
 
   /** Other events for a socket that is watched. */
@@ -138,27 +133,34 @@ export class Reactor {
     if (--this.#watched === 0) this.#stop();
   }
 
-  /** A stream of libuv that is given no room to read into says that it is readable (`UV_ENOBUFS`) and reads nothing. */
+  #add(fd: number, watcher: Watcher, events: number): number {
+    watcher.serial = this.#serial = (this.#serial + 1) & SERIALS;
+    const status = this.system.watch(this.#epoll, fd, events, watcher.serial);
+    // An array with a wide gap would become a dictionary.
+    while (this.#watchers.length <= fd) this.#watchers.push(undefined);
+    if (status === 0) this.#watchers[fd] = watcher;
+    return status;
+  }
+
   #start(): number {
-    if (this.#handle !== undefined) return 0;
+    if (this.#driver !== undefined) return 0;
     const epoll = this.system.createEpoll();
     if (epoll < 0) return epoll;
-    const handle = new this.#bindings.TCP(this.#bindings.socketType);
     this.#epoll = epoll;
-    this.#handle = handle;
-    handle.onread = () => {
-      this.#poll();
-      return undefined;
-    };
-    handle.useUserBuffer(NO_ROOM);
-    const status = handle.open(epoll);
-    if (status !== 0) this.system.close(epoll);
-    return status || handle.readStart();
+    if (HostDriver.isTaken) {
+      const guest = (this.#driver = new GuestDriver(this.#bindings, this.#poll));
+      return guest.open(epoll);
+    }
+    this.#own(epoll);
+    const host = (this.#driver = new HostDriver(this.#loop, this.#poll, () => {
+      this.close(epoll);
+    }));
+    return this.#add(this.#loop.fd, host, EPOLLIN);
   }
 
   #stop(): void {
-    this.#handle?.close(() => undefined);
-    this.#handle = undefined;
+    this.#driver?.stop();
+    this.#driver = undefined;
     this.#descriptors.closeIoContext();
   }
 
@@ -171,15 +173,12 @@ export class Reactor {
     });
   }
 
-  #poll(): void {
-    for (let handled = 0; handled < EVENTS_OF_A_TURN && this.#handle !== undefined;) {
-      const count = this.system.poll(this.#epoll, this.#pinnedEvents);
-      if (count < MOST_EVENTS) this.round = (this.round + 1) & SERIALS;
-      if (count <= 0) return;
-      this.#run(count);
-      handled += count;
-    }
-  }
+  readonly #poll = (timeoutMs: number): number => {
+    const count = this.system.poll(this.#epoll, this.#pinnedEvents, timeoutMs);
+    if (count < MOST_EVENTS) this.round = (this.round + 1) & SERIALS;
+    if (count > 0) this.#run(count);
+    return count;
+  };
 
   #run(count: number): void {
     this.#isRunning = true;

@@ -245,9 +245,8 @@ export class SystemCalls {
     this.#c.epollControl(epoll, EPOLL_CTL_MOD, fd, this.#eventOf(fd, events, serial));
   }
 
-  /** Does not wait. */
-  poll(epoll: number, { view, address }: Pinned<Int32Array>): number {
-    return this.#result(this.#c.epollWait(epoll, address, Math.floor(view.length / EVENT_WORDS), 0));
+  poll(epoll: number, { view, address }: Pinned<Int32Array>, timeoutMs: number): number {
+    return this.#result(this.#c.epollWait(epoll, address, Math.floor(view.length / EVENT_WORDS), timeoutMs));
   }
 
   createIoContext(transfers: number): number {

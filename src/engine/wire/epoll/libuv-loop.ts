@@ -1,0 +1,66 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import type Koffi from 'koffi';
+import { loadKoffi } from '../load-koffi.js';
+
+const PATIENCE_MS = 1_000;
+
+let loaded: LibuvLoop | undefined;
+
+/** That of this thread. Throws where Node does not show it. */
+export function loadLibuvLoop(): LibuvLoop {
+  return (loaded ??= new LibuvLoop(loadKoffi()));
+}
+
+/** What libuv offers to those who wait in its place. */
+export class LibuvLoop {
+  /** Readable when libuv has events. */
+  readonly fd: number;
+  /** Runs what Node runs behind each callback: ticks and reactions to promises. */
+  readonly runTicks: () => void;
+  readonly #loop: number;
+  readonly #timeout: (loop: number) => number;
+  readonly #updateTime: (loop: number) => void;
+  #updatedAt = 0;
+
+  constructor(koffi: typeof Koffi) {
+    const library = koffi.load(null);
+    const loop = new BigUint64Array(1);
+    if (library.func('int napi_get_uv_event_loop(void *, void *)')(koffi.node.env, loop) !== 0)
+      throw new Error('the thread has no event loop');
+    this.#loop = Number(loop[0]);
+    this.fd = Number(library.func('int uv_backend_fd(uintptr_t)')(this.#loop));
+    this.#timeout = library.func('int uv_backend_timeout(uintptr_t)');
+    this.#updateTime = library.func('void uv_update_time(uintptr_t)');
+    const runTicks: unknown = Reflect.get(process, '_tickCallback');
+    if (typeof runTicks !== 'function') throw new Error('process._tickCallback is gone');
+    this.runTicks = runTicks as () => void;
+  }
+
+  /** Within an immediate, before `timeoutMs` is asked. */
+  beginWaiting(): void {
+    // Node keeps libuv from waiting until all immediates of a turn have run, or the last one that is set is cleared.
+    clearImmediate(setImmediate(() => undefined));
+    this.#updateTime(this.#loop);
+    this.#updatedAt = performance.now();
+  }
+
+  /** How long libuv would wait now; 0: it has work, -1: no timer is set. Too short rather than too long. */
+  timeoutMs(): number {
+    const timeout = this.#timeout(this.#loop);
+    return timeout <= 0 ? timeout : Math.max(timeout - Math.floor(performance.now() - this.#updatedAt), 0);
+  }
+
+  /** Whether libuv ever says that it has time: otherwise who waits for it would keep a core busy. */
+  async letsWait(): Promise<boolean> {
+    const alive = setTimeout(() => undefined, PATIENCE_MS);
+    const deadline = performance.now() + PATIENCE_MS;
+    let hasTime = false;
+    while (!hasTime && performance.now() < deadline) {
+      await nextTurn();
+      this.beginWaiting();
+      hasTime = this.timeoutMs() !== 0;
+    }
+    clearTimeout(alive);
+    return hasTime;
+  }
+}
