@@ -153,14 +153,14 @@ export function grpcRoute(): object[] {
   ];
 }
 
-/** One route for each virtual host, one rule for each prefix. */
+/** One route for each virtual host, one rule for each prefix; without TLS, as nginx has them. */
 export function hostRoutes(count: number): object[] {
   return Array.from({ length: count }, (_, index) => ({
     apiVersion: GATEWAY_API,
     kind: 'HTTPRoute',
     metadata: { name: `host-${index}`, namespace: NAMESPACE },
     spec: {
-      parentRefs: PARENT,
+      parentRefs: [{ name: 'bench', sectionName: 'http' }],
       hostnames: [hostName(index)],
       rules: PREFIXES.map((value) => ({
         matches: [{ path: { type: 'PathPrefix', value } }],
