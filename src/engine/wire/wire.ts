@@ -155,7 +155,7 @@ export interface Connection {
   write(bytes: Buffer, more?: Buffer): WriteOutcome;
   /** As `write`, for bytes that never change: what is `WRITTEN` may be taken later, and no copy is made. */
   writeConstant(bytes: Buffer): WriteOutcome;
-  /** Takes a copy of `buffer[start, end)` as `WRITTEN`, if that is cheap; false: nothing has happened. */
+  /** Takes `buffer[start, end)`, mostly as a copy, as `WRITTEN`, if that is cheap; false: nothing has happened. */
   writeCopy?(buffer: Buffer, start: number, end: number): boolean;
   /** Sends FIN (and the TLS close alert) after everything written. Reading goes on. */
   end(): void;

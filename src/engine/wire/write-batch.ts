@@ -27,6 +27,8 @@ export interface BatchedWriter {
 export class WriteBatch implements TurnEndTask {
   /** Where writers may leave their bytes: it has written or copied them at the end of each flush. */
   joint: { flush(): void } | undefined = undefined;
+  /** Bytes in this buffer stay as they are until the next flush, and are not copied. Their writers keep none of them. */
+  steady: Buffer | undefined = undefined;
   readonly #debug: boolean;
   #arena = Buffer.allocUnsafeSlow(ARENA_BYTES);
   #used = 0;
@@ -38,8 +40,10 @@ export class WriteBatch implements TurnEndTask {
   #singles = 0;
   /** Only the first `#waiting` count: an array that is emptied loses its memory. */
   readonly #writers: (BatchedWriter | undefined)[] = [];
-  /** Constant bytes, or so many of the arena. */
-  readonly #writes: (Buffer | number)[] = [];
+  /** Undefined stands for the arena. */
+  readonly #buffers: (Buffer | undefined)[] = [];
+  /** Start and end of each. */
+  readonly #ranges: number[] = [];
   #waiting = 0;
 
   /** `debug` fills bytes that were written with 0xDB. */
@@ -51,18 +55,21 @@ export class WriteBatch implements TurnEndTask {
   add(writer: BatchedWriter, bytes: Buffer, start = 0, end = bytes.length): boolean {
     const length = end - start;
     if (length > MOST_BYTES || !this.#isWorthwhile(length)) return false;
+    if (bytes === this.steady) {
+      this.#push(writer, bytes, start, end);
+      return true;
+    }
     if (this.#used + length > ARENA_BYTES) this.flush();
     if (length === bytes.length) this.#arena.set(bytes, this.#used);
     else bytes.copy(this.#arena, this.#used, start, end);
-    this.#used += length;
-    this.#push(writer, length);
+    this.#push(writer, undefined, this.#used, (this.#used += length));
     return true;
   }
 
   /** As `add`, for bytes that never change: they are not copied. */
   addConstant(writer: BatchedWriter, bytes: Buffer): boolean {
     if (!this.#isWorthwhile(bytes.length)) return false;
-    this.#push(writer, bytes);
+    this.#push(writer, bytes, 0, bytes.length);
     return true;
   }
 
@@ -85,9 +92,12 @@ export class WriteBatch implements TurnEndTask {
     return length > 0 && !isTurnEnding();
   }
 
-  #push(writer: BatchedWriter, bytes: Buffer | number): void {
-    this.#writers[this.#waiting] = writer;
-    this.#writes[this.#waiting++] = bytes;
+  #push(writer: BatchedWriter, buffer: Buffer | undefined, start: number, end: number): void {
+    const place = this.#waiting++;
+    this.#writers[place] = writer;
+    this.#buffers[place] = buffer;
+    this.#ranges[2 * place] = start;
+    this.#ranges[2 * place + 1] = end;
     if (this.#isCorked) return;
     if (!this.#isDue) atTurnEnd(this);
     this.#isDue = true;
@@ -105,14 +115,16 @@ export class WriteBatch implements TurnEndTask {
   flush(): void {
     if (this.#waiting === 0) return;
     let isFree = true;
-    let at = 0;
     for (let i = 0; i < this.#waiting; i++) {
       const writer = this.#writers[i];
-      const bytes = this.#writes[i] ?? 0;
-      this.#writers[i] = undefined;
-      this.#writes[i] = 0;
-      if (typeof bytes !== 'number') writer?.writeBatched(bytes, 0, bytes.length);
-      else if (writer?.writeBatched(this.#arena, at, (at += bytes)) === false) isFree = false;
+      const buffer = this.#buffers[i];
+      this.#writers[i] = this.#buffers[i] = undefined;
+      const isTaken = writer?.writeBatched(
+        buffer ?? this.#arena,
+        this.#ranges[2 * i] ?? 0,
+        this.#ranges[2 * i + 1] ?? 0,
+      );
+      if (isTaken === false && buffer === undefined) isFree = false;
     }
     this.#waiting = 0;
     this.joint?.flush();

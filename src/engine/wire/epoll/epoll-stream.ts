@@ -256,9 +256,10 @@ export abstract class EpollStream
     if (this.isClosed) return true;
     if (this.#batched === 0 && this.#isFree() && end - start <= JOINT_BYTES)
       this.reactor.sends.add(this, buffer, start, end);
-    else this.#send(buffer, start, end);
+    else this.#send(buffer, start, end, end - start <= JOINT_BYTES);
     if (this.#isEnding) this.#shutWhenIdle();
-    return this.#queue === undefined;
+    // What is longer is constant.
+    return true;
   }
 
   sentShort(result: number, buffer: Buffer, start: number, end: number): void {
@@ -266,9 +267,7 @@ export abstract class EpollStream
       result === NOT_DONE
         ? this.reactor.system.sendRange(this.fd, buffer, { start, end, isFollowed: false })
         : result;
-    if (sent === end - start) return;
-    if (sent < 0 && sent !== WOULD_BLOCK) this.fail(sent);
-    else this.#awaitRoom([Buffer.from(buffer.subarray(start + Math.max(sent, 0), end))]);
+    if (sent !== end - start) this.#keepRest(sent, buffer.subarray(start, end), true);
   }
 
   #isFree(): boolean {
@@ -279,24 +278,26 @@ export abstract class EpollStream
     if (this.#batched > 0) this.reactor.batch.flush();
     if (this.#state >= CLOSED || this.#isEnding) return FAILED;
     if (!this.#isFree()) (this.#queue ??= []).push(...(more === undefined ? [bytes] : [bytes, more]));
-    else if (more === undefined) this.#send(bytes, 0, bytes.length);
+    else if (more === undefined) this.#send(bytes, 0, bytes.length, false);
     else this.#sendAll([bytes, more]);
     if (this.#queue === undefined) return this.isClosed ? FAILED : WRITTEN;
     this.#owesDrain = true;
     return PENDING;
   }
 
-  #send(buffer: Buffer, start: number, end: number): void {
-    if (this.#queue !== undefined) {
-      this.#queue.push(buffer.subarray(start, end));
-      return;
-    }
+  /** `isLent`: what has to wait is copied. */
+  #send(buffer: Buffer, start: number, end: number, isLent: boolean): void {
     // A short answer and FIN leave in one segment.
     const isFollowed = this.#isEnding || this.#batched > 0;
-    const sent = this.reactor.system.sendRange(this.fd, buffer, { start, end, isFollowed });
-    if (sent === end - start) return;
-    if (sent >= 0 || sent === WOULD_BLOCK) this.#awaitRoom([buffer.subarray(start + Math.max(sent, 0), end)]);
-    else this.fail(sent);
+    const sent = this.#queue ? 0 : this.reactor.system.sendRange(this.fd, buffer, { start, end, isFollowed });
+    if (sent !== end - start) this.#keepRest(sent, buffer.subarray(start, end), isLent);
+  }
+
+  /** After a write that has not sent all of the bytes, or has failed. */
+  #keepRest(sent: number, bytes: Buffer, isLent: boolean): void {
+    const rest = bytes.subarray(Math.max(sent, 0));
+    if (sent < 0 && sent !== WOULD_BLOCK) this.fail(sent);
+    else this.#awaitRoom(this.#queue ?? []).push(isLent ? Buffer.from(rest) : rest);
   }
 
   #sendAll(queue: Buffer[]): void {
@@ -306,10 +307,10 @@ export abstract class EpollStream
     else if (queue.length > 0) this.#awaitRoom(queue);
   }
 
-  #awaitRoom(queue: Buffer[]): void {
-    this.#queue = queue;
+  #awaitRoom(queue: Buffer[]): Buffer[] {
     if (!this.#watchesRoom) this.reactor.rewatch(this.fd, this, WATCHED | EPOLLOUT);
     this.#watchesRoom = true;
+    return (this.#queue = queue);
   }
 
   #drain(): void {

@@ -78,6 +78,7 @@ export class Reactor {
     const transfers = new Transfers(system, descriptors);
     this.sends = batch.joint = new JointSends(transfers);
     this.#ahead = new ReadAhead(transfers);
+    batch.steady = this.#ahead.landing;
   }
 
   /** A new socket, to be ended by `close`; or a negative errno. */
@@ -185,8 +186,6 @@ export class Reactor {
     this.batch.cork();
     for (let start = 0; start < count; start += MOST_TRANSFERS)
       this.#dispatch(start, Math.min(start + MOST_TRANSFERS, count));
-    // Connections that close with their last write hear of it in the same turn.
-    this.batch.flush();
     if (this.#deferred.length > 0) this.#callDeferred();
     this.batch.uncork();
     this.#isRunning = false;
@@ -204,7 +203,10 @@ export class Reactor {
     for (let at = start * EVENT_WORDS; at < end * EVENT_WORDS; at += EVENT_WORDS) {
       const watcher = this.#watcherAt(at);
       if (watcher !== undefined) this.#call(watcher, events[at] ?? 0);
+      if (end - start < FEWEST_READERS) this.batch.flush();
     }
+    // Before others are read to the same place. Connections that close with their last write hear of it in this turn.
+    this.batch.flush();
   }
 
   #watcherAt(at: number): Watcher | undefined {

@@ -14,8 +14,8 @@ export interface AheadReader {
 
 /** Reads sockets that are ready all at once, before their handlers say where they want the bytes. */
 export class ReadAhead {
+  readonly landing = Buffer.allocUnsafeSlow(MOST_TRANSFERS * AHEAD_BYTES);
   readonly #transfers: Transfers;
-  readonly #landing = Buffer.allocUnsafeSlow(MOST_TRANSFERS * AHEAD_BYTES);
   readonly #readers: (AheadReader | undefined)[] = [];
   #count = 0;
 
@@ -32,7 +32,7 @@ export class ReadAhead {
     for (let place = 0; place < this.#count; place++) {
       const result = results?.[place] ?? NOT_DONE;
       if (result !== NOT_DONE && result !== WOULD_BLOCK)
-        this.#readers[place]?.takeAhead(this.#landing, place * AHEAD_BYTES, result);
+        this.#readers[place]?.takeAhead(this.landing, place * AHEAD_BYTES, result);
       this.#readers[place] = undefined;
     }
     this.#count = 0;
@@ -44,7 +44,7 @@ export class ReadAhead {
     for (let place = 0; place < this.#count; place++)
       transfers.add(
         this.#readers[place]?.fd ?? -1,
-        this.#landing,
+        this.landing,
         place * AHEAD_BYTES,
         (place + 1) * AHEAD_BYTES,
       );
