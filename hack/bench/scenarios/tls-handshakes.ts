@@ -1,4 +1,5 @@
 import { handshakes } from '../load/handshakes.js';
+import { wrk } from '../load/wrk.js';
 import { lanes, type Scenario } from '../scenario.js';
 
 const CONTENDERS = ['trickster', 'nginx', 'haproxy', 'envoy', 'bare-node'] as const;
@@ -20,5 +21,14 @@ export const tlsHandshakes: readonly Scenario[] = [
     name: 'tls-handshake-resumed',
     title: 'resumed TLS 1.2 handshakes',
     lanes: lanes(CONTENDERS, ({ https }, seconds) => handshakes('resumed', https, seconds)),
+  },
+  {
+    ...full,
+    name: 'tls-new-connection',
+    title: 'resumed TLS 1.3 handshakes, each with a request for 1 KB',
+    // The tool offers the last ticket of its connection.
+    lanes: lanes(['trickster', 'nginx', 'haproxy', 'envoy'], ({ https }, seconds) =>
+      wrk({ url: `https://127.0.0.1:${https}/1k`, connections: 16, seconds, headers: ['Connection: close'] }),
+    ),
   },
 ];
