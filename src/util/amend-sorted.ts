@@ -1,7 +1,10 @@
 import { toExactLength } from './collections.js';
-import { listDifference, type ListDifference, noteDifference } from './differences.js';
+import { type ListDifference, noteDifference } from './differences.js';
 import { areFewSplices, firstPlace, type List, spliceList, toArray, toList } from './list.js';
 import type { MapChanges } from './versioned-map.js';
+
+/** Of a whole array: together they take less time than going through it once. */
+const FEW_COPIES = 4;
 
 interface Amended<V> {
   readonly list: List<V>;
@@ -18,14 +21,12 @@ export function amendSorted<V extends object | string>(
   keyOf: (element: V) => string,
 ): List<V> {
   const byKey = new Map(changes);
-  if (byKey.size === 0) return list;
-  const { list: amended, removed } = areFewSplices(byKey.size, list)
-    ? amendOneByOne(list, byKey, keyOf)
-    : merge(toArray(list), byKey, keyOf);
-  if (amended === list) return list;
-  const added = [...byKey.values()].filter((element) => element !== undefined);
-  noteDifference(list, amended, withoutCommon(removed, added));
-  return amended;
+  if (areFewSplices(byKey.size, list)) {
+    const { list: amended, removed } = amendOneByOne(list, byKey, keyOf, spliceList);
+    return withLineage(list, amended, removed, byKey);
+  }
+  const { list: merged, removed } = merge(toArray(list), byKey, keyOf);
+  return withLineage(list, toList(toArray(merged)), removed, byKey);
 }
 
 /** The same for what has to stay an array, such as a part of a message to another thread; all of it is copied. */
@@ -34,16 +35,33 @@ export function amendSortedArray<V extends object | string>(
   changes: MapChanges<V>,
   keyOf: (element: V) => string,
 ): readonly V[] {
-  const amended = amendSorted(list, changes, keyOf);
-  const array = toArray(amended);
-  if (array !== amended) noteDifference(list, array, listDifference(list, amended));
-  return array;
+  const byKey = new Map(changes);
+  const { list: amended, removed } =
+    byKey.size <= FEW_COPIES ? amendOneByOne(list, byKey, keyOf, spliceArray) : merge(list, byKey, keyOf);
+  return withLineage(list, toArray(amended), removed, byKey);
+}
+
+function withLineage<V, L extends List<V>>(
+  before: L,
+  after: L,
+  removed: readonly V[],
+  changes: ReadonlyMap<string, V | undefined>,
+): L {
+  if (after === before) return before;
+  const added = [...changes.values()].filter((element) => element !== undefined);
+  noteDifference(before, after, withoutCommon(removed, toExactLength(added)));
+  return after;
+}
+
+function spliceArray<V>(list: List<V>, place: number, removed: 0 | 1, ...added: readonly V[]): List<V> {
+  return toArray(list).toSpliced(place, removed, ...added);
 }
 
 function amendOneByOne<V extends object | string>(
   list: List<V>,
   changes: ReadonlyMap<string, V | undefined>,
   keyOf: (element: V) => string,
+  splice: typeof spliceList<V>,
 ): Amended<V> {
   const removed: V[] = [];
   let amended = list;
@@ -52,8 +70,8 @@ function amendOneByOne<V extends object | string>(
     const before = amended.at(place);
     const isThere = before !== undefined && keyOf(before) === key;
     if (isThere) removed.push(before);
-    if (element !== undefined) amended = spliceList(amended, place, isThere ? 1 : 0, element);
-    else if (isThere) amended = spliceList(amended, place, 1);
+    if (element !== undefined) amended = splice(amended, place, isThere ? 1 : 0, element);
+    else if (isThere) amended = splice(amended, place, 1);
   }
   return { list: amended, removed };
 }
@@ -79,7 +97,7 @@ function merge<V extends object | string>(
     if (element !== undefined) merged.push(element);
   }
   copyUntil(list.length);
-  return { list: toList(toExactLength(merged)), removed };
+  return { list: toExactLength(merged), removed };
 }
 
 /** An element that was put in the place of itself is no difference. */

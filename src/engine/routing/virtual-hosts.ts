@@ -1,7 +1,7 @@
 import { PlainRequestHead, type RequestHead } from '../exchange/heads.js';
 import { mergeSlashes } from '../../util/merge-slashes.js';
 import type { Candidate } from './candidate.js';
-import { AmendedLayout, type HostLayout, layOut } from './host-layout.js';
+import { amendLayout, type HostLayout, layOut } from './host-layout.js';
 import { matchPrefixes } from './path-table.js';
 import type { VirtualHostTable } from './routing-tables.js';
 
@@ -21,13 +21,12 @@ export class VirtualHosts<R> {
     return new VirtualHosts(layOut(tables));
   }
 
-  /** The same hosts but for some that have another table, are new, or are gone; what is shared is copied as it lies. */
+  /** The same hosts but for some that have another table, are new, or are gone. */
   with(changed: readonly VirtualHostTable<R>[], left: readonly string[] = []): VirtualHosts<R> {
-    const staying = new Set(changed.map(({ virtualHost }) => virtualHost.hostname));
-    const layout = new AmendedLayout(this.#layout);
-    for (const hostname of left) if (!staying.has(hostname)) layout.remove(hostname);
-    for (const table of changed) layout.set(table);
-    return new VirtualHosts(layout.finish());
+    const changes = new Map<string, VirtualHostTable<R> | undefined>();
+    for (const hostname of left) changes.set(hostname, undefined);
+    for (const table of changed) changes.set(table.virtualHost.hostname, table);
+    return new VirtualHosts(amendLayout(this.#layout, changes));
   }
 
   /** The table of the hostname itself, `''` or `*.suffix` included. */

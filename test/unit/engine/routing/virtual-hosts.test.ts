@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import { toCandidate } from '../../../../src/engine/routing/candidate.js';
 import { PathTable } from '../../../../src/engine/routing/path-table.js';
 import { PrefixSet, PrefixSets } from '../../../../src/engine/routing/prefix-set.js';
+import type { VirtualHostTable } from '../../../../src/engine/routing/routing-tables.js';
 import { VirtualHosts } from '../../../../src/engine/routing/virtual-hosts.js';
 import type { HttpMatch } from '../../../../src/ir/http.js';
 import { matchOf, pathMatch, requestOf, routeOf } from '../../../support/engine/routing-fixture.js';
@@ -20,6 +21,21 @@ const anyMatch: fc.Arbitrary<HttpMatch> = fc
   })
   .map(({ type, value, method }) => matchOf({ path: { type, value }, ...(method && { method }) }));
 
+function tableOf(
+  hostname: string,
+  matches: readonly HttpMatch[],
+  sets?: PrefixSets,
+): VirtualHostTable<string> {
+  const route = routeOf(hostname, [matches]);
+  const candidates = matches.map((match, matchIndex) =>
+    toCandidate(hostname, { route, rule: route.rules[0]!, match, matchIndex }),
+  );
+  return {
+    virtualHost: { key: hostname, hostname, routes: [route.key] },
+    paths: new PathTable(candidates, sets),
+  };
+}
+
 describe('VirtualHosts', () => {
   it('answers what the table of the most specific host answers', () => {
     const hosts = fc.uniqueArray(fc.tuple(fc.constantFrom(...HOSTS), fc.array(anyMatch, { maxLength: 12 })), {
@@ -29,16 +45,7 @@ describe('VirtualHosts', () => {
     fc.assert(
       fc.property(hosts, fc.constantFrom('GET', 'POST'), (drawn, method) => {
         const virtualHosts = VirtualHosts.of(
-          drawn.map(([hostname, matches]) => {
-            const route = routeOf(hostname, [matches]);
-            const candidates = matches.map((match, matchIndex) =>
-              toCandidate(hostname, { route, rule: route.rules[0]!, match, matchIndex }),
-            );
-            return {
-              virtualHost: { key: hostname, hostname, routes: [route.key] },
-              paths: new PathTable(candidates, sets),
-            };
-          }),
+          drawn.map(([hostname, matches]) => tableOf(hostname, matches, sets)),
         );
         for (const authority of NAMES) {
           for (const target of TARGETS) {
@@ -46,6 +53,33 @@ describe('VirtualHosts', () => {
             const found = virtualHosts.match(request);
             expect(found).to.equal(virtualHosts.find(authority)?.paths.match(request));
           }
+        }
+      }),
+    );
+  });
+
+  it('answers in each version as it did, whatever is made of it later', () => {
+    const change = fc.record({
+      from: fc.nat(),
+      hostname: fc.constantFrom(...HOSTS),
+      matches: fc.option(fc.array(anyMatch, { maxLength: 4 })),
+    });
+    fc.assert(
+      fc.property(fc.array(change, { maxLength: 30, size: 'max' }), (changes) => {
+        const versions = [{ hosts: VirtualHosts.of<string>([]), tables: [] as VirtualHostTable<string>[] }];
+        for (const { from, hostname, matches } of changes) {
+          // Not always the newest: a revision may be discarded.
+          const { hosts, tables } = versions.at(-1 - (from % 2)) ?? versions[0]!;
+          const own = matches ? [tableOf(hostname, matches)] : [];
+          const others = tables.filter(({ virtualHost }) => virtualHost.hostname !== hostname);
+          versions.push({ hosts: hosts.with(own, matches ? [] : [hostname]), tables: [...others, ...own] });
+        }
+        const requests = NAMES.flatMap((authority) =>
+          TARGETS.map((target) => requestOf({ authority, target })),
+        );
+        for (const { hosts, tables } of versions) {
+          const anew = VirtualHosts.of(tables);
+          for (const request of requests) expect(hosts.match(request)).to.equal(anew.match(request));
         }
       }),
     );
