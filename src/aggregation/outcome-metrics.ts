@@ -9,6 +9,8 @@ import type { PlannedStatus } from '../planning/status-plan.js';
 import { METRICS } from '../telemetry/metrics-catalog.js';
 import { registerAtScrape, type Series } from '../telemetry/scraped-metric.js';
 import type { PassOutcome } from './control-pass.js';
+import { addCount } from '../util/collections.js';
+import { listDifference } from '../util/differences.js';
 import type { List } from '../util/list.js';
 
 /** Publishes what the last pass came to; it is looked at when metrics are scraped. */
@@ -16,26 +18,38 @@ export function registerOutcome(
   registry: Registry,
   outcome: () => Pick<PassOutcome, 'configuration' | 'statuses'> | undefined,
 ): void {
+  const countStates = followStates();
   registerAtScrape(registry, METRICS.objects, () => countStates(outcome()?.statuses ?? []));
   registerAtScrape(registry, METRICS.certificateExpiration, () =>
     (outcome()?.configuration.certificates ?? []).flatMap(expirationOf),
   );
 }
 
-function countStates(statuses: List<PlannedStatus>): readonly Series[] {
+/** Counts the objects of one plan after the other: only statuses that have changed since the last scrape are looked at. */
+function followStates(): (statuses: List<PlannedStatus>) => readonly Series[] {
   const counts = new Map<string, number>();
-  const count = (kind: string, conditions: readonly Condition[]): void => {
-    const name = `${kind} ${conditions.some(isBad) ? 'bad' : 'ok'}`;
-    counts.set(name, (counts.get(name) ?? 0) + 1);
+  let counted: List<PlannedStatus> = [];
+  return (statuses) => {
+    const { removed, added } = listDifference(counted, statuses);
+    counted = statuses;
+    for (const name of added.flatMap(statesOf)) addCount(counts, name, 1);
+    for (const name of removed.flatMap(statesOf)) addCount(counts, name, -1);
+    return [...counts].map(([name, value]) => {
+      const [kind = '', state = ''] = name.split(' ');
+      return { labels: { kind, state }, value };
+    });
   };
-  for (const { object, status } of statuses) {
-    count(object.kind, conditionsOf(status));
-    if ('listeners' in status) for (const { conditions } of status.listeners) count('Listener', conditions);
-  }
-  return [...counts].map(([name, value]) => {
-    const [kind = '', state = ''] = name.split(' ');
-    return { labels: { kind, state }, value };
-  });
+}
+
+/** Of the object and its listeners. */
+function statesOf({ object, status }: PlannedStatus): readonly string[] {
+  const nameOf = (kind: string, conditions: readonly Condition[]): string =>
+    `${kind} ${conditions.some(isBad) ? 'bad' : 'ok'}`;
+  const listeners = 'listeners' in status ? status.listeners : [];
+  return [
+    nameOf(object.kind, conditionsOf(status)),
+    ...listeners.map(({ conditions }) => nameOf('Listener', conditions)),
+  ];
 }
 
 function conditionsOf(status: PlannedStatus['status']): readonly Condition[] {

@@ -7,6 +7,8 @@ export const OTHERS = 'other';
  */
 export class RowTable {
   readonly #rows = new Map<string, number>();
+  /** Of these, those that have a row to themselves. */
+  readonly #own = new Map<string, number>();
   readonly #free: number[] = [];
   readonly #shared: number;
   #next: number;
@@ -27,6 +29,7 @@ export class RowTable {
       const row = freed ?? Math.min(this.#next, this.#shared);
       if (freed === undefined && row < this.#shared) this.#next += 1;
       this.#rows.set(name, row);
+      if (row !== this.#shared) this.#own.set(name, row);
       added.push({ name, row, isReused: freed !== undefined });
     }
     return added;
@@ -36,6 +39,7 @@ export class RowTable {
     for (const name of names) {
       const row = this.#rows.get(name);
       this.#rows.delete(name);
+      this.#own.delete(name);
       if (row !== undefined && row !== this.#shared) this.#free.push(row);
     }
   }
@@ -46,8 +50,8 @@ export class RowTable {
 
   /** Each row once, with the name that it is published by. */
   published(): ReadonlyMap<string, number> {
-    const own = [...this.#rows].filter(([, row]) => row !== this.#shared);
-    return new Map(own.length < this.#rows.size ? [...own, [OTHERS, this.#shared]] : own);
+    const rows = new Map(this.#own);
+    return rows.size < this.#rows.size ? rows.set(OTHERS, this.#shared) : rows;
   }
 }
 

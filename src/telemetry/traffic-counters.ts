@@ -198,6 +198,13 @@ export class TrafficCounters {
     return this.#slots[base + CACHE_STATUSES.indexOf(status)] ?? 0;
   }
 
+  /** Whether a request was counted in the row. */
+  hasAnswered(row: number): boolean {
+    const first = WORKER_ROW + row * LISTENER_ROW + LISTENER_LAYOUT.responses;
+    for (let slot = first; slot < first + 5; slot++) if (this.#slots[slot] !== 0) return true;
+    return false;
+  }
+
   readListener(row: number): ListenerCounts {
     const base = WORKER_ROW + row * LISTENER_ROW;
     const at = (offset: number): number => this.#slots[base + offset] ?? 0;

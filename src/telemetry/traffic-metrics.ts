@@ -21,11 +21,15 @@ export interface TrafficSource {
 
 /** Publishes the workers' counters; they are read when metrics are scraped and never copied before. */
 export function registerTraffic(registry: Registry, source: TrafficSource): void {
+  // A route or backend that nobody has asked needs no series.
+  const rows = (of: CountedKind): [string, number][] => {
+    const blocks = source.blocks();
+    return [...source.rows(of)].filter(
+      ([, row]) => of === 'listeners' || blocks.some((block) => block.hasAnswered(row)),
+    );
+  };
   const counts = (of: CountedKind): [string, ListenerCounts[]][] =>
-    [...source.rows(of)].map(([name, row]) => [
-      name,
-      source.blocks().map((block) => block.readListener(row)),
-    ]);
+    rows(of).map(([name, row]) => [name, source.blocks().map((block) => block.readListener(row))]);
   // What follows a `~` stands for the settings of a backend: with others it is the same one.
   const backends = (): [string, ListenerCounts[]][] =>
     [...Map.groupBy(counts('backends'), ([name]) => name.split('~')[0] ?? '')].map(([name, all]) => [
@@ -55,17 +59,19 @@ export function registerTraffic(registry: Registry, source: TrafficSource): void
   );
   registerDurations(registry, METRICS.routeDuration, {
     labels: byRoute,
-    counts: () => used(counts('routes')),
+    counts: () => counts('routes'),
   });
   registerAtScrape(registry, METRICS.cacheRequests, () =>
-    [...source.rows('routes')].flatMap(([name, row]) => cacheSeries(name, row, source)).filter(isCounted),
+    rows('routes')
+      .flatMap(([name, row]) => cacheSeries(name, row, source))
+      .filter(isCounted),
   );
   registerAtScrape(registry, METRICS.backendRequests, () =>
     backends().flatMap(responseSeries(byBackend)).filter(isCounted),
   );
   registerDurations(registry, METRICS.backendDuration, {
     labels: byBackend,
-    counts: () => used(backends()),
+    counts: backends,
   });
 }
 
@@ -132,13 +138,8 @@ function takeDelay(block: TrafficCounters): number {
   return seconds;
 }
 
-/** A route that nobody asked needs no series. */
 function isCounted({ value }: Series): boolean {
   return value > 0;
-}
-
-function used(all: readonly [string, ListenerCounts[]][]): readonly [string, ListenerCounts[]][] {
-  return all.filter(([, counts]) => counts.some(({ responses }) => responses.some((count) => count > 0)));
 }
 
 type Labels = Readonly<Record<string, string>>;
