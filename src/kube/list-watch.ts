@@ -1,5 +1,8 @@
+import { setImmediate } from 'node:timers/promises';
+
 import { Observable } from 'rxjs';
 
+import { chunksOf } from '../util/collections.js';
 import { isStatus } from './kube-api-error.js';
 import type { KubeClient, ListPage, Selection } from './kube-client.js';
 
@@ -21,6 +24,8 @@ export interface ListTarget extends Selection {
   readonly path: string;
 }
 
+/** Read within a few ms. */
+const FEW_LINES = 10;
 const PAGE_SIZE = 500;
 /** As client-go does: between five and ten minutes, so that watches of many clients do not end together. */
 const WATCH_SECONDS = 300;
@@ -62,7 +67,16 @@ export class KubeListWatch implements ListWatch {
       const timeoutSeconds = Math.round(WATCH_SECONDS * (1 + this.#random()));
       const lines = this.#client.watch(path, { ...selection, resourceVersion, timeoutSeconds }, abort.signal);
       const read = async (): Promise<void> => {
-        for await (const batch of lines) subscriber.next(batch);
+        let unbroken = 0;
+        for await (const batch of lines) {
+          for (const part of chunksOf(batch, FEW_LINES)) {
+            subscriber.next(part);
+            if ((unbroken += part.length) < FEW_LINES) continue;
+            // What has arrived together would be read without a turn for anybody else.
+            unbroken = 0;
+            await setImmediate();
+          }
+        }
       };
       read().then(
         () => {

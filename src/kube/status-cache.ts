@@ -1,6 +1,7 @@
 import { Subject, type Observable } from 'rxjs';
 
 import type { Kind } from '../apis/kinds.js';
+import { Interner } from '../util/interner.js';
 import { listAt, numberAt, textAt, valueAt } from './json.js';
 
 /** Hears of every raw object that a source reads, before anything is cut from it. */
@@ -37,6 +38,8 @@ export function textOf({ kind, key }: StatusKey): string {
 export class StatusCache {
   readonly #controllerName: string;
   readonly #observed = new Map<string, ObservedStatus>();
+  /** The statuses of thousands of routes differ in little but their times. */
+  readonly #interner = new Interner();
   readonly #claimed = new Map<string, StatusKey>();
   readonly #changes$ = new Subject<StatusKey>();
   /** Objects whose status may differ from what was last written. */
@@ -49,7 +52,7 @@ export class StatusCache {
   observer(kind: Kind): RawObserver {
     return {
       seen: (key, raw) => {
-        this.#keep({ kind, key }, toObserved(raw));
+        this.#keep({ kind, key }, this.#toObserved(raw));
         this.#changes$.next({ kind, key });
       },
       gone: (key) => {
@@ -70,7 +73,7 @@ export class StatusCache {
    */
   async learn(key: StatusKey, answer: Promise<unknown>): Promise<ObservedStatus> {
     const version = this.get(key)?.resourceVersion;
-    const observed = toObserved(await answer);
+    const observed = this.#toObserved(await answer);
     if (version !== undefined && this.get(key)?.resourceVersion === version) this.#keep(key, observed);
     return observed;
   }
@@ -92,14 +95,14 @@ export class StatusCache {
       (entry) => textAt(entry, 'controllerName') === this.#controllerName,
     );
   }
-}
 
-function toObserved(raw: unknown): ObservedStatus {
-  return {
-    apiVersion: textAt(raw, 'apiVersion') ?? '',
-    uid: textAt(raw, 'metadata', 'uid') ?? '',
-    generation: numberAt(raw, 'metadata', 'generation') ?? 0,
-    resourceVersion: textAt(raw, 'metadata', 'resourceVersion') ?? '',
-    status: valueAt(raw, 'status'),
-  };
+  #toObserved(raw: unknown): ObservedStatus {
+    return {
+      apiVersion: textAt(raw, 'apiVersion') ?? '',
+      uid: textAt(raw, 'metadata', 'uid') ?? '',
+      generation: numberAt(raw, 'metadata', 'generation') ?? 0,
+      resourceVersion: textAt(raw, 'metadata', 'resourceVersion') ?? '',
+      status: this.#interner.of(valueAt(raw, 'status')),
+    };
+  }
 }

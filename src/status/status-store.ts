@@ -16,16 +16,24 @@ export interface HeldStatus {
   readonly status: JsonObject;
 }
 
+/** A plan that has not been merged with what was before it. */
+interface Unmerged {
+  readonly before: HeldStatus | undefined;
+  readonly planned: PlannedStatus;
+  readonly now: number;
+}
+
 /**
  * Statuses in memory: the only ones of the standalone mode, and in a cluster what this replica would say. They are
- * merged as the API server's are, so `lastTransitionTime` means the same.
+ * merged as the API server's are, so `lastTransitionTime` means the same. Most are never asked for, so that waits until one
+ * is, or changes again.
  */
 export class StatusStore implements StatusSink {
   readonly #controllerName: string;
   readonly #clock: Clock;
   readonly #interner = new Interner();
   readonly #plan = new NewestPlan();
-  readonly #held = new Map<string, HeldStatus>();
+  readonly #held = new Map<string, HeldStatus | Unmerged>();
 
   constructor(controllerName: string, clock: Clock) {
     this.#controllerName = controllerName;
@@ -36,19 +44,27 @@ export class StatusStore implements StatusSink {
     const now = this.#clock.now();
     const { changed, gone } = this.#plan.update(plan);
     for (const key of gone) this.#held.delete(key);
-    for (const [key, planned] of changed) this.#held.set(key, this.#merge(this.#held.get(key), planned, now));
+    for (const [key, planned] of changed) this.#held.set(key, { before: this.#find(key), planned, now });
   }
 
   get(kind: Kind, namespace: string, name: string): HeldStatus | undefined {
-    return this.#held.get(textOfObject({ kind, namespace, name }));
+    return this.#find(textOfObject({ kind, namespace, name }));
   }
 
   /** In the order of the plan: kind, namespace, name. */
   list(): readonly HeldStatus[] {
-    return this.#plan.statuses.flatMap(({ object }) => this.#held.get(textOfObject(object)) ?? []);
+    return this.#plan.statuses.flatMap(({ object }) => this.#find(textOfObject(object)) ?? []);
   }
 
-  #merge(before: HeldStatus | undefined, planned: PlannedStatus, now: number): HeldStatus {
+  #find(key: string): HeldStatus | undefined {
+    const held = this.#held.get(key);
+    if (held === undefined || !('planned' in held)) return held;
+    const merged = this.#merge(held);
+    this.#held.set(key, merged);
+    return merged;
+  }
+
+  #merge({ before, planned, now }: Unmerged): HeldStatus {
     // An object that was made anew has no history.
     const known = before?.object.uid === planned.object.uid ? before : undefined;
     const merged = mergeStatus(known?.status, planned, { controllerName: this.#controllerName, now });

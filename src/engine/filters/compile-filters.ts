@@ -9,6 +9,7 @@
  * a preflight has to be answered before a redirect or an authorisation could, which browsers would take for a refusal. What
  * `guards` a rule follows.
  */
+import { toExactLength } from '../../util/collections.js';
 import type { CachePolicy } from '../../ir/cache-policy.js';
 import type { ExternalAuth, HttpFilter } from '../../ir/http-filter.js';
 import { ANSWERED, type RequestStep, type ResponseStep } from '../exchange/route-entry.js';
@@ -51,8 +52,8 @@ export function compileFilters(
   const before = guarded < 0 ? sorted.length : guarded;
   const compiled = [...sorted.slice(0, before).map(compile), guards, ...sorted.slice(before).map(compile)];
   return {
-    requestSteps: compiled.flatMap(({ requestSteps }) => requestSteps),
-    responseSteps: compiled.flatMap(({ responseSteps }) => responseSteps),
+    requestSteps: toExactLength(compiled.flatMap(({ requestSteps }) => requestSteps)),
+    responseSteps: toExactLength(compiled.flatMap(({ responseSteps }) => responseSteps)),
   };
 }
 

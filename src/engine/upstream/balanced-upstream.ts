@@ -1,3 +1,4 @@
+import { toExactLength } from '../../util/collections.js';
 import { isWatched, type UpstreamEndpoint, type Upstream } from '../../ir/upstream.js';
 import type { Asker, EndpointConnector, Unavailable } from '../exchange/upstream.js';
 import type { ClientTlsOptions } from '../wire/wire.js';
@@ -128,7 +129,7 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> {
       if (this.#byAddress.get(address) === connector) this.#byAddress.delete(address);
       this.#giveUp(connector);
     }
-    this.#connectors = connectors;
+    this.#connectors = toExactLength(connectors);
     this.#watched?.replace(watched);
     this.#turn %= Math.max(connectors.length, 1);
   }
