@@ -17,6 +17,5 @@ COPY --from=build /src/node_modules node_modules
 COPY --from=build /src/dist dist
 USER 65532:65532
 EXPOSE 8480 8481 8483 8484
-# In MB, as workers have it by themselves: with more, the main thread keeps 100 MB of garbage and collects it in longer pauses.
-ENTRYPOINT ["node", "--max-semi-space-size=8", "/app/dist/src/main.js"]
+ENTRYPOINT ["node", "/app/dist/src/main.js"]
 CMD ["run"]

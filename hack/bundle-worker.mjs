@@ -16,6 +16,14 @@ const bundle = await rollup({
     {
       name: 'compiled-modules',
       load: (file) => ({ code: readFileSync(file, 'utf8'), map: readFileSync(`${file}.map`, 'utf8') }),
+      // One character beyond Latin-1 would make each of the text take two bytes, in every worker.
+      renderChunk: (code) => ({
+        code: code.replaceAll(
+          /[^\0-\xff]/g,
+          (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, '0')}`,
+        ),
+        map: null,
+      }),
       // Modules find the entries of other threads beside themselves.
       resolveImportMeta: (property, { moduleId }) =>
         property === 'url'

@@ -9,6 +9,8 @@ const problem = nodeVersionProblem(process.versions.node);
 if (problem === undefined) {
   // Whoever reports an error maps its stack (telemetry/mapped-stack), whatever the command line says.
   process.setSourceMapsEnabled(false);
+  // Before the program is loaded, which would make the heap grow.
+  (await import('./util/heap.js')).limitHeaps();
   await import('./cli/start.js');
 } else {
   process.stderr.write(`${problem}\n`);

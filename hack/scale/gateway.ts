@@ -44,8 +44,6 @@ export class MeasuredGateway {
     const profile = process.env['CPU_PROFILE'];
     const profiling = profile === undefined ? [] : ['--cpu-prof', '--cpu-prof-dir', profile];
     const command = [
-      // As in the image.
-      '--max-semi-space-size=8',
       ...profiling,
       path.join(process.env['BUILD'] ?? 'dist', 'src/main.js'),
       'run',
@@ -95,7 +93,8 @@ export class MeasuredGateway {
       const answer = await this.ask(route);
       const elapsed = performance.now() - started;
       if (answer && isExpected(answer)) return elapsed;
-      if (this.#process.exitCode !== null) throw new Error('the product has ended');
+      if ((this.#process.exitCode ?? this.#process.signalCode) !== null)
+        throw new Error('the product has ended');
       if (elapsed > PATIENCE_MS) throw new Error(`route ${String(route)} does not serve what it should`);
       await wait(pauseMs);
     }

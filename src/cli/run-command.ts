@@ -4,9 +4,10 @@ import type { OptionValues } from '../app/options/option-values.js';
 import { OptionsFile } from '../app/options/options-file.js';
 import type { Options } from '../app/options/options.js';
 import type { Input } from '../app/run-options.js';
+import { trimAllocator } from '../app/trim-allocator.js';
 import type { PassOutcome } from '../aggregation/control-pass.js';
 import { OperatorError } from '../util/errors.js';
-import { limitHeapGrowth } from '../util/heap-growth.js';
+import { compactHeap } from '../util/heap.js';
 import { productVersion } from '../util/version.js';
 import { EXIT } from './exit-codes.js';
 import { listenToSignals } from './signals.js';
@@ -24,7 +25,6 @@ export interface RunFlags {
 
 /** `trickster-gateway run`: serves until it is told to stop. Resolves with the exit status. */
 export async function runCommand(flags: RunFlags): Promise<number> {
-  limitHeapGrowth();
   const file = new OptionsFile(flags.config, valuesOf(flags));
   const { options } = file;
   const input = inputOf(flags, options);
@@ -32,10 +32,15 @@ export async function runCommand(flags: RunFlags): Promise<number> {
   const reloads$ = optionReloads(file, signals.reload$);
   const gateway = await GatewayProcess.create(
     { input, options, reloads$, version: productVersion() },
-    firstOnly(options, input),
+    firstOnly((outcome) => {
+      if (input.type === 'files') sayWelcome(outcome, options);
+      setImmediate(compactHeap);
+    }),
   );
   await gateway.start();
+  const trimming = trimAllocator();
   await signals.stop;
+  trimming.unsubscribe();
   await gateway.stop(signals.stopNow);
   return EXIT.fine;
 }
@@ -63,14 +68,17 @@ function valuesOf({ workers, wire, logLevel, defaultSslCertificate }: RunFlags):
   };
 }
 
-/** In front of a terminal: says once what is served where. */
-function firstOnly(options: Options, input: Input): (outcome: PassOutcome) => void {
-  let said = input.type !== 'files';
+function firstOnly(handle: (outcome: PassOutcome) => void): (outcome: PassOutcome) => void {
+  let isFirst = true;
   return (outcome) => {
-    if (said) return;
-    said = true;
-    process.stdout.write(welcome(outcome, options));
-    // Only writing shows that a reader such as `head` has left, and it may be long until there is something to log.
-    if (!process.stdout.isTTY) setTimeout(() => process.stdout.write('\n'), 1_000).unref();
+    if (isFirst) handle(outcome);
+    isFirst = false;
   };
+}
+
+/** In front of a terminal: says what is served where. */
+function sayWelcome(outcome: PassOutcome, options: Options): void {
+  process.stdout.write(welcome(outcome, options));
+  // Only writing shows that a reader such as `head` has left, and it may be long until there is something to log.
+  if (!process.stdout.isTTY) setTimeout(() => process.stdout.write('\n'), 1_000).unref();
 }

@@ -16,7 +16,6 @@ import type { Contender, Setup } from './contender.js';
 import { streamRoutes } from './stream-objects.js';
 
 const START_DEADLINE_MS = 60_000;
-const AS_IN_THE_IMAGE = '--max-semi-space-size=8';
 const ROUTES = { http: httpRoutes, grpc: grpcRoute, series: seriesRoute, streams: streamRoutes } as const;
 
 /**
@@ -56,17 +55,7 @@ async function start(name: 'trickster' | 'baseline', build: string, setup: Setup
   const child = await PinnedProcess.start({
     name,
     core: PROXY_CORE,
-    command: [
-      process.execPath,
-      AS_IN_THE_IMAGE,
-      ...profiling(),
-      main,
-      'run',
-      '--config',
-      configuration,
-      '--source',
-      source,
-    ],
+    command: [process.execPath, ...profiling(), main, 'run', '--config', configuration, '--source', source],
     port: http,
     deadlineMs: START_DEADLINE_MS,
   });

@@ -29,12 +29,6 @@ const ENTRY = new URL(
   import.meta.url,
 );
 
-/**
- * Most memory in MB for young objects. What a request leaves behind is dead when it ends, so a larger space is not
- * collected more cheaply; it only drives out of the processor's caches what every request reads.
- */
-const YOUNG_GENERATION_MB = 24;
-
 /** Of the threads that live: `process.exit` terminates them. */
 const locks = new Set<TerminationLock>();
 process.on('exit', () => {
@@ -53,7 +47,6 @@ export class WorkerHandle {
     const descriptors = new DescriptorSet();
     this.#worker = new Worker(ENTRY, {
       workerData: { ...start, descriptors: descriptors.memory, lock: this.#lock.memory } satisfies WorkerData,
-      resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION_MB },
     });
     locks.add(this.#lock);
     this.channel = new ThreadChannel(this.#worker);

@@ -4,6 +4,7 @@ import { parentPort, workerData } from 'node:worker_threads';
 
 import { createLog } from '../../telemetry/logger.js';
 import { TrafficCounters } from '../../telemetry/traffic-counters.js';
+import { compactHeap } from '../../util/heap.js';
 import { endAccessLog } from '../access-log/access-log-writer.js';
 import { DataPlane } from '../data-plane/data-plane.js';
 import { EndpointBoard, joinRows } from '../upstream/endpoint-board.js';
@@ -82,7 +83,13 @@ channel.respond(PREPARE, async ({ revision, delta, rows, counts, endpoints: endp
     throw error;
   }
 });
-channel.respond(COMMIT, (revision) => dataPlane.commit(revision));
+let hasServed = false;
+channel.respond(COMMIT, (revision) => {
+  // Its sockets are not open yet.
+  if (!hasServed) compactHeap();
+  hasServed = true;
+  return dataPlane.commit(revision);
+});
 channel.respond(DISCARD, () => {
   staged.length = 0;
   dataPlane.discard();
