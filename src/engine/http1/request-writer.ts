@@ -113,6 +113,7 @@ export class RequestWriter {
 
   #writeScratch(scratch: Buffer, end: number): WriteOutcome {
     const { connected } = this;
+    if (connected && this.#wire?.writeCopy?.(scratch, 0, end) === true) return WRITTEN;
     const outcome = this.#write(scratch.subarray(0, end));
     if (outcome === PENDING && connected && scratch === this.#worker.scratch) this.#worker.leaveScratch(end);
     return outcome;

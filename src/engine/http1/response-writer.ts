@@ -243,7 +243,7 @@ export class ResponseWriter {
       if (length > 0 && piece.roomBefore >= end + CHUNK_SIZE_BYTES && piece.roomAfter >= CHUNK_END_BYTES) {
         const start = this.#frameInPlace(piece);
         scratch.copy(piece.buffer, start - end, 0, end);
-        return this.write(piece.buffer.subarray(start - end, this.#framedEnd));
+        return this.#writeRange(piece.buffer, start - end, this.#framedEnd);
       }
       if (end + CHUNK_SIZE_BYTES + length + CHUNK_END_BYTES <= scratch.length) {
         return this.#writeScratch(scratch, this.#putChunk(scratch, end, piece));
@@ -260,7 +260,7 @@ export class ResponseWriter {
     if (length === 0) return this.#writeScratch(scratch, end);
     if (piece.roomBefore >= end) {
       scratch.copy(buffer, start - end, 0, end);
-      return this.write(buffer.subarray(start - end, piece.end));
+      return this.#writeRange(buffer, start - end, piece.end);
     }
     if (length <= COPIED_BYTES && end + length <= scratch.length) {
       return this.#writeScratch(scratch, end + piece.copyTo(scratch, end));
@@ -287,7 +287,7 @@ export class ResponseWriter {
     if (length === 0) return piece.last ? this.write(LAST_CHUNK) : WRITTEN;
     if (piece.roomBefore >= CHUNK_SIZE_BYTES && piece.roomAfter >= CHUNK_END_BYTES) {
       const start = this.#frameInPlace(piece);
-      return this.write(buffer.subarray(start, this.#framedEnd));
+      return this.#writeRange(buffer, start, this.#framedEnd);
     }
     const { scratch } = this.#worker;
     if (CHUNK_SIZE_BYTES + length + CHUNK_END_BYTES <= scratch.length) {
@@ -307,8 +307,15 @@ export class ResponseWriter {
     return writeChunkSizeBefore(piece.buffer, piece.start, piece.length);
   }
 
+  /** A view costs more than the copy that the wire makes of few bytes. */
+  #writeRange(buffer: Buffer, start: number, end: number): WriteOutcome {
+    return this.#wire.writeCopy?.(buffer, start, end) === true
+      ? WRITTEN
+      : this.write(buffer.subarray(start, end));
+  }
+
   #writeScratch(scratch: Buffer, end: number, more?: Buffer): WriteOutcome {
-    const outcome = this.write(scratch.subarray(0, end), more);
+    const outcome = more ? this.write(scratch.subarray(0, end), more) : this.#writeRange(scratch, 0, end);
     if (outcome === PENDING && scratch === this.#worker.scratch) this.#worker.leaveScratch(end);
     return outcome;
   }
