@@ -10,6 +10,8 @@ export const HEAP_FLAGS = [
   // as long as it takes to copy what lives, and in a large change all of it does.
   '--semi-space-growth-factor=1',
   '--min-semi-space-size=2',
+  // So little is copied before a helper has woken up, and one that is not given a core would be waited for.
+  '--no-parallel-scavenge',
 ];
 
 /** What a start leaves behind in a smaller heap is not worth a pause. */
