@@ -129,7 +129,7 @@ export class DataPlane {
     parts: readonly ConfigurationDelta[],
     rows: readonly (readonly [string, number])[],
   ): Promise<void> {
-    for (const [name, row] of rows) this.#observer.addRow(name, row);
+    this.#observer.follow(parts, rows);
     return doInTurns(this.#revisions.prepare(number, parts));
   }
 

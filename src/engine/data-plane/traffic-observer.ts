@@ -3,6 +3,7 @@ import type { DownstreamContext } from '../exchange/downstream.js';
 import type { ExchangeObserver, ExchangeRecord } from '../exchange/exchange-record.js';
 import type { RequestTracing } from '../tracing/request-tracing.js';
 import type { BackendWatch } from './backend-watch.js';
+import type { ConfigurationDelta } from './configuration-delta.js';
 
 /** Gets one line of the access log for each exchange. */
 export interface AccessLog {
@@ -38,9 +39,14 @@ export class TrafficObserver implements ExchangeObserver {
     this.#accessLog = accessLog;
   }
 
-  /** @param name key of a listener, route or upstream. */
-  addRow(name: string, row: number): void {
-    this.#rows.set(name, row);
+  /**
+   * Forgets routes and upstreams that go; a listener keeps its row, for the connections that it still has.
+   * @param rows of what is new, by the key of the listener, route or upstream.
+   */
+  follow(parts: readonly ConfigurationDelta[], rows: readonly (readonly [string, number])[]): void {
+    for (const section of parts.flatMap(({ routes, upstreams }) => [routes, upstreams]))
+      for (const name of section?.removals ?? []) this.#rows.delete(name);
+    for (const [name, row] of rows) this.#rows.set(name, row);
     this.#lastListener = '';
     this.#lastRoute = '';
   }
