@@ -10,7 +10,17 @@ import { SCENARIOS } from './scenarios/scenarios.js';
 import { spreadOf } from './spread.js';
 import { ratiosOfCapacity, resultOf } from './verdicts.js';
 
-const GUARDED = ['h1-1k', 'h1-100k', 'hit-1k', 'tls-1k', 'websocket', 'tcp-relay', 'udp-relay'];
+const GUARDED = [
+  'h1-1k',
+  'h1-100k',
+  'hit-1k',
+  'new-connection',
+  'tls-1k',
+  'tls-handshake-full',
+  'websocket',
+  'tcp-relay',
+  'udp-relay',
+];
 const EFFORT = { rounds: 10, seconds: 1, warmSeconds: 5, isInterleaved: true };
 /** So many of the rounds have to be under the least. All: those of one run share the mood of the machine. */
 const CLEAR = 10;

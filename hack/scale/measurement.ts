@@ -19,11 +19,16 @@ const IDLE_SHARE = 0.02;
 const MOST_LOOKS = 20;
 const AT_ONCE = 1_000;
 const TRAFFIC = { path: '/1k', connections: 20, rate: 500, seconds: 3 } as const;
-const HELD = ['trickster_engine_worker_event_loop_delay_seconds', 'nodejs_eventloop_lag_p99_seconds'];
+const HELD = [
+  'trickster_engine_worker_event_loop_delay_seconds',
+  'nodejs_eventloop_lag_p99_seconds',
+  'nodejs_eventloop_lag_max_seconds',
+];
 /** The lag of the main thread is the time between two samples, which is this at least. */
 const SAMPLE_MS = 10;
 
 const round = (value: number, digits = 1): string => value.toFixed(digits);
+const lag = (ms: number): string => round(Math.max(0, ms - SAMPLE_MS));
 const mebibytes = (bytes: number): string => round(bytes / 2 ** 20, 0);
 
 interface Spent {
@@ -122,7 +127,7 @@ export class Measurement {
     await gateway.metrics(HELD);
     const done = new AbortController();
     const traffic = repeatUntil(done.signal, load);
-    const started = performance.now();
+    const [started, cpu] = [performance.now(), cpuMicros(gateway.pid)];
     const seconds = (): string => round((performance.now() - started) / 1000);
     await inParallel(AT_ONCE, (nth) => input.apply([routeObject(first + nth, 'new')]));
     const created = seconds();
@@ -130,15 +135,16 @@ export class Measurement {
     await gateway.until(last, () => true, 20);
     const served = seconds();
     const accepted = (await untilAccepted(input, last)) ? `, accepted after ${seconds()} s` : '';
+    const spent = round((cpuMicros(gateway.pid) - cpu) / 1e6);
     done.abort();
     const loads = await traffic;
     const worst = (name: 'p50' | 'p99'): string =>
       round(Math.max(...loads.map((one) => one[name] ?? 0)) / 1000);
     const failed = loads.reduce((sum, one) => sum + one.failed, 0);
-    const [worker = 0, main = 0] = (await gateway.metrics(HELD)).map((held) => 1000 * held);
+    const [worker = 0, main = 0, longest = 0] = (await gateway.metrics(HELD)).map((held) => 1000 * held);
     console.log(
-      `  ${String(AT_ONCE)} routes at once: created after ${created} s, served after ${served} s${accepted}; traffic meanwhile: ` +
-        `half within ${worst('p50')} ms, 99 of 100 within ${worst('p99')} ms, ${String(failed)} failed; a worker was held for ${round(worker)} ms, the main thread 99 of 100 times for at most ${round(Math.max(0, main - SAMPLE_MS))} ms`,
+      `  ${String(AT_ONCE)} routes at once: created after ${created} s, served after ${served} s${accepted}; CPU ${spent} s; traffic meanwhile: ` +
+        `half within ${worst('p50')} ms, 99 of 100 within ${worst('p99')} ms, ${String(failed)} failed; a worker was held for ${round(worker)} ms, the main thread 99 of 100 times for at most ${lag(main)} ms and once for ${lag(longest)} ms`,
     );
   }
 
