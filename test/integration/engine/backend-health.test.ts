@@ -152,7 +152,9 @@ describe('Endpoints that are watched', function () {
   it('probes from one place, however many workers there are, and only while it is configured', async () => {
     await pool.apply(configurationOf({ health: { ...HEALTH, intervalMs: 100 } }));
     const startedAt = performance.now();
-    await until(() => origins.every(({ probed }) => probed >= 5));
+    // Probes begin while the workers still take up the revision.
+    const early = origins.map(({ probed }) => probed);
+    await until(() => origins.every(({ probed }, index) => probed >= early[index]! + 6));
     expect(performance.now() - startedAt).to.be.above(400);
     await pool.apply(configurationOf({}));
     const before = origins.map(({ probed }) => probed);
