@@ -1,43 +1,51 @@
-import type { Connection, ServerTlsOptions } from '../wire.js';
+import type { Connection, ServerTlsOptions, Wire } from '../wire.js';
 
-/** A full handshake takes 0.3 ms of the loop: this many delay established connections by about a millisecond. */
-const PER_TURN = 4;
+/** What handshakes may take of one turn: forty resumed ones, four full ones, or one with a long RSA key. */
+const TURN_MS = 2;
+/** The `net` wire does the work after the call, where it cannot be timed: each counts as a full one. */
+const UNTIMED_MS = 0.5;
 
 /**
  * Spreads the start of server handshakes over turns of the event loop, first come first served, so that a flood of
  * new connections does not starve those that are established.
  */
 export class HandshakeGate {
-  readonly #perTurn: number;
+  readonly #leastMs: number;
+  readonly #now: () => number;
   readonly #waiting: (() => void)[] = [];
-  /** Since the turn that was counted last: at least those of this turn. */
-  #started = 0;
+  /** Since the turn that was counted last: at least what this turn has taken. */
+  #spentMs = 0;
 
-  constructor(perTurn = PER_TURN) {
-    this.#perTurn = perTurn;
+  constructor(wire: Wire['name'], now = (): number => performance.now()) {
+    this.#leastMs = wire === 'net' ? UNTIMED_MS : 0;
+    this.#now = now;
   }
 
   /** As {@link Connection.secure}, now or in a later turn; `received` is consumed within the call either way. */
   secure(connection: Connection, options: ServerTlsOptions, received: Buffer): void {
-    if (this.#started < this.#perTurn) {
-      // Who starts the last one makes the turns count; up to then nothing needs to be known of them.
-      if (++this.#started === this.#perTurn) setImmediate(this.#nextTurn);
-      connection.secure(options, received);
+    if (this.#spentMs < TURN_MS) {
+      this.#start(connection, options, received);
       return;
     }
     const hello = Buffer.from(received);
     // Nothing of what follows the ClientHello may be taken for clear text.
     connection.pause();
     this.#waiting.push(() => {
-      connection.secure(options, hello);
+      this.#start(connection, options, hello);
       connection.resume();
     });
   }
 
+  #start(connection: Connection, options: ServerTlsOptions, hello: Buffer): void {
+    const startedAt = this.#now();
+    connection.secure(options, hello);
+    this.#spentMs += Math.max(this.#now() - startedAt, this.#leastMs);
+    // Who uses the time up makes the turns count; up to then nothing needs to be known of them.
+    if (this.#spentMs >= TURN_MS) setImmediate(this.#nextTurn);
+  }
+
   readonly #nextTurn = (): void => {
-    const due = this.#waiting.splice(0, this.#perTurn);
-    this.#started = due.length;
-    if (due.length === this.#perTurn) setImmediate(this.#nextTurn);
-    for (const start of due) start();
+    this.#spentMs = 0;
+    while (this.#spentMs < TURN_MS && this.#waiting.length > 0) this.#waiting.shift()?.();
   };
 }

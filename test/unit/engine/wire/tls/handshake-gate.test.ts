@@ -24,7 +24,7 @@ describe('HandshakeGate', () => {
   });
 
   it('starts a few in each turn, in order, and all in the end', async () => {
-    const gate = new HandshakeGate(2);
+    const gate = new HandshakeGate('epoll', ticking(1));
     const started: string[] = [];
     const shared = Buffer.alloc(1);
     for (let index = 0; index < 5; index++) {
@@ -44,8 +44,25 @@ describe('HandshakeGate', () => {
     expect(started.at(-1)).to.equal('secure 7 9');
   });
 
+  for (const { what, wire, milliseconds, atOnce } of [
+    { what: 'resumed handshakes', wire: 'epoll', milliseconds: 1 / 16, atOnce: 32 },
+    { what: 'handshakes with a long key', wire: 'epoll', milliseconds: 5, atOnce: 1 },
+    { what: 'handshakes that cannot be timed', wire: 'net', milliseconds: 0, atOnce: 4 },
+  ] as const)
+    it(`starts ${String(atOnce)} in a turn of ${what}`, async () => {
+      const gate = new HandshakeGate(wire, ticking(milliseconds));
+      const log: string[] = [];
+      const started = (): number => log.filter((line) => line.startsWith('secure')).length;
+      for (let index = 0; index < 3 * atOnce; index++)
+        gate.secure(fake(log, index), options, Buffer.alloc(1));
+      for (const turns of [1, 2, 3]) {
+        expect(started()).to.equal(turns * atOnce);
+        await nextTurn();
+      }
+    });
+
   it('lets real handshakes through, and forgets connections that went meanwhile', async () => {
-    const gate = new HandshakeGate(1);
+    const gate = new HandshakeGate('handle', ticking(2));
     const connections: Connection[] = [];
     const probes: Probe[] = [];
     const { acceptor } = await bench.serve((probe, connection) => {
@@ -68,6 +85,12 @@ describe('HandshakeGate', () => {
     expect(connections.length).to.be.at.least(7);
   });
 });
+
+/** A clock by which whatever is timed takes so long. */
+function ticking(milliseconds: number): () => number {
+  let now = 0;
+  return () => (now += milliseconds);
+}
 
 function fake(log: string[], index: number): Connection {
   const partial: Pick<Connection, 'secure' | 'pause' | 'resume'> = {
