@@ -58,8 +58,8 @@ export class ServerSession {
     openssl.c.ERR_clear_error();
     this.#queues.offer(bytes, start, end);
     const status = openssl.c.SSL_accept(ssl);
-    if (status <= 0) this.#stopped(status);
-    this.#finishReading(end, this.#queues.unread);
+    const isStarved = status <= 0 && this.#stopped(status) === WANTS_READ;
+    this.#finishReading(end, isStarved ? 0 : this.#queues.unread);
     if (status > 0) this.#accepted();
   }
 
@@ -143,10 +143,12 @@ export class ServerSession {
     return this.#ssl;
   }
 
-  #stopped(status: number): void {
+  /** Answers why. */
+  #stopped(status: number): number {
     const reason = this.#openssl.c.SSL_get_error(this.#ssl, status);
     if (reason === CLOSE_ALERT) this.hasEnded = true;
     else if (reason !== WANTS_READ) this.error = this.#openssl.takeError();
+    return reason;
   }
 
   #finishReading(end: number, unread: number): void {

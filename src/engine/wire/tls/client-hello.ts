@@ -31,18 +31,29 @@ const MORE: ClientHello = { state: 'more' };
  * RFC 6066 section 3, RFC 7301). Strict: what is not well-formed is invalid as soon as it can be seen. Pure.
  */
 export function readClientHello(buffer: Buffer, length: number): ClientHello {
-  const message = readMessage(buffer, length);
-  if (!Buffer.isBuffer(message)) return message;
+  const body = bodyOfOneRecord(buffer, length) ?? bodyOfRecords(buffer, length);
+  if (!(body instanceof Reader)) return body;
   try {
-    return readBody(new Reader(message, HANDSHAKE_HEADER, message.length));
+    return readBody(body);
   } catch (error) {
     if (error instanceof Malformed) return invalid(error.message);
     throw error;
   }
 }
 
-/** The handshake message with its header, put together from its records; a view when it came in one. */
-function readMessage(buffer: Buffer, length: number): Buffer | ClientHello {
+/** As nearly all clients send it: a whole record that is the message and nothing else. */
+function bodyOfOneRecord(buffer: Buffer, length: number): Reader | undefined {
+  const start = RECORD_HEADER + HANDSHAKE_HEADER;
+  if (length < start || recordFault(buffer, 0, length) !== undefined) return undefined;
+  const end = RECORD_HEADER + buffer.readUInt16BE(3);
+  const isWhole = end >= start && end <= Math.min(length, CLIENT_HELLO_LIMIT);
+  return isWhole && buffer.readUInt32BE(RECORD_HEADER) === (CLIENT_HELLO << 24) + end - start
+    ? new Reader(buffer, start, end)
+    : undefined;
+}
+
+/** The body of the handshake message, put together from its records. */
+function bodyOfRecords(buffer: Buffer, length: number): Reader | ClientHello {
   const parts: Buffer[] = [];
   let have = 0;
   let want = HANDSHAKE_HEADER;
@@ -66,7 +77,7 @@ function readMessage(buffer: Buffer, length: number): Buffer | ClientHello {
     if (have < want && end > length) return MORE;
     offset = end;
   }
-  return joined(parts).subarray(0, want);
+  return new Reader(joined(parts), HANDSHAKE_HEADER, want);
 }
 
 /** What is wrong with a record header of which only a part may be there. */
