@@ -6,10 +6,10 @@ export const HEAP_FLAGS = [
   // V8 looks for garbage among old objects when a heap is up to four times as large as after the last time. Here it may be
   // larger by 30 %: V8 marks beside the work, so doing it more often holds nobody up, and memory stays near to what is in use.
   '--heap-growing-percent=30',
-  // The space for young objects keeps its first size, in threads that start later 2 MB. Collecting it holds the thread for
-  // as long as it takes to copy what lives, and in a large change all of it does.
+  // The space for young objects keeps its first size, in threads that start later 4 MB. Collecting it holds the thread for
+  // as long as it takes to copy what lives, and in a large change all of it does. With 2 MB streams of HTTP/2 grow old in flight.
   '--semi-space-growth-factor=1',
-  '--min-semi-space-size=2',
+  '--min-semi-space-size=4',
   // So little is copied before a helper has woken up, and one that is not given a core would be waited for.
   '--no-parallel-scavenge',
 ];
