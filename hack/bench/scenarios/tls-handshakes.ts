@@ -7,7 +7,8 @@ const CONTENDERS = ['trickster', 'nginx', 'haproxy', 'envoy', 'bare-node'] as co
 const full = {
   measure: 'cpu',
   traffic: 'http',
-  leastWarmSeconds: 10,
+  // Under a thousand fit into a second.
+  leastWarmSeconds: 30,
   lanes: lanes(CONTENDERS, ({ https }, seconds) => handshakes('full', https, seconds)),
   targets: [{ against: 'nginx', must: 1 }],
 } as const;
@@ -20,6 +21,7 @@ export const tlsHandshakes: readonly Scenario[] = [
     ...full,
     name: 'tls-handshake-resumed',
     title: 'resumed TLS 1.2 handshakes',
+    leastWarmSeconds: 20,
     lanes: lanes(CONTENDERS, ({ https }, seconds) => handshakes('resumed', https, seconds)),
   },
   {
