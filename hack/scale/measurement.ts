@@ -14,6 +14,10 @@ const COUNT = Number(process.env['CHANGES'] ?? 100);
 /** Ten in a second. */
 const PACE_MS = 100;
 const QUIET_MS = 3_000;
+/** Some eight seconds after its last work V8 makes its heap smaller, in many short steps. */
+const SETTLING_MS = 12_000;
+/** Several renewals of a lease. */
+const WAKE_UPS_MS = 10_000;
 /** Of a core. */
 const IDLE_SHARE = 0.02;
 const MOST_LOOKS = 20;
@@ -24,6 +28,7 @@ const HELD = [
   'nodejs_eventloop_lag_p99_seconds',
   'nodejs_eventloop_lag_max_seconds',
 ];
+const WAKING_MS = 2_200;
 /** The lag of the main thread is the time between two samples, which is this at least. */
 const SAMPLE_MS = 10;
 
@@ -76,9 +81,10 @@ export class Measurement {
     let idle = await quiet();
     for (let look = 0; look < MOST_LOOKS && idle.cpuMs / idle.ms > IDLE_SHARE; look++) idle = await quiet();
 
+    await wait(SETTLING_MS);
     const counts = (): number[] => [...wakeUps(pid, 'MainThread'), ...wakeUps(pid, 'WorkerThread')];
     const before = counts();
-    const { ms } = await quiet();
+    const { ms } = await this.#spentOn(() => wait(WAKE_UPS_MS));
     const [main = 0, ...workers] = counts().map((count, at) => ((count - (before[at] ?? 0)) * 1000) / ms);
     const share = round((100 * idle.cpuMs) / idle.ms, 2);
     console.log(
@@ -124,7 +130,8 @@ export class Measurement {
     const load = (): Promise<LoadResult> => openLoop({ ...TRAFFIC, port: PORT, origin: trafficOrigin });
     // Traffic is there before: the very first requests of a process are slow with or without a change.
     await load();
-    await gateway.metrics(HELD);
+    // The main thread samples its holds only once it has work; until then all work of a second would count as one hold.
+    for (const until = performance.now() + WAKING_MS; performance.now() < until;) await gateway.metrics(HELD);
     const done = new AbortController();
     const traffic = repeatUntil(done.signal, load);
     const [started, cpu] = [performance.now(), cpuMicros(gateway.pid)];
