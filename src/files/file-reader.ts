@@ -11,6 +11,7 @@ import { basename, dirname, extname, join, normalize, sep } from 'node:path';
 
 import { messageOf } from '../util/errors.js';
 import { shareStructure } from '../util/share-structure.js';
+import { doAtOnce, type Steps } from '../util/steps.js';
 import { amendMap, toAmendable } from '../util/versioned-map.js';
 import { decodeText } from './decode-text.js';
 import { joinDocuments, unreadableFile, type FileReading, type PlacedDocument } from './file-reading.js';
@@ -25,6 +26,8 @@ export interface ReaderOptions {
   /** For how long an emptied or vanished file is believed to be in the middle of being written. */
   readonly graceMs?: number;
 }
+
+export type Hints = readonly (string | undefined)[];
 
 /** What lies under some paths. The same map while nothing has changed. */
 export interface Contents {
@@ -48,16 +51,20 @@ interface KnownFile {
 
 const NOTHING_KNOWN = { stamp: '', documents: [], byText: new Map<string, DocumentReading>() };
 
+/** What a step may do, a few ms, and what counts towards it: a document that is parsed, a file that is looked at. */
+const EFFORT = { step: 256, document: 32, file: 1 } as const;
+
 const EXTENSIONS = new Set(['.yaml', '.yml', '.json']);
 
 /**
- * Reads the YAML and JSON files under some paths again and again, each document only when its text changed. It
- * blocks: for thousands of small files that is ten times cheaper, and the threads that serve requests are others.
+ * Reads the YAML and JSON files under some paths again and again, each document only when its text changed. Its
+ * calls of the system block: for thousands of small files that is ten times cheaper.
  */
 export class FileReader {
   readonly #roots: readonly string[];
   readonly #options: Required<ReaderOptions>;
   #known = new Map<string, KnownFile>();
+  #effort = 0;
   #contents: Contents = { files: new Map(), directories: new Set(), missing: false, leaving: [] };
 
   constructor(roots: readonly string[], options: ReaderOptions = {}) {
@@ -66,15 +73,29 @@ export class FileReader {
   }
 
   /** `hints` are paths that may have changed; with one that may be more than a file, everything is looked at. */
-  read(hints: readonly (string | undefined)[] = [undefined]): Contents {
+  read(hints: Hints = [undefined]): Contents {
+    return doAtOnce(this.readInSteps(hints));
+  }
+
+  /** The same. No other reading may begin before the last step is done. */
+  *readInSteps(hints: Hints): Steps<Contents> {
     const paths: string[] = [];
     let isAll = false;
+    this.#effort = 0;
     for (const hint of new Set(hints)) {
       const files = this.#filesAt(hint);
       if (files) paths.push(...files);
       else isAll = true;
+      if (this.#isPauseDue(EFFORT.file)) yield;
     }
-    return isAll ? this.#readAll(new Set(paths)) : this.#readSome(paths);
+    return yield* isAll ? this.#readAll(new Set(paths)) : this.#readSome(paths);
+  }
+
+  #isPauseDue(effort: number): boolean {
+    this.#effort += effort;
+    if (this.#effort <= EFFORT.step) return false;
+    this.#effort = 0;
+    return true;
   }
 
   /** The file that a hint means, if any; undefined: it may mean many. */
@@ -94,9 +115,10 @@ export class FileReader {
     return entry && isOurs(basename(hint)) ? [hint] : [];
   }
 
-  #readSome(paths: readonly string[]): Contents {
+  *#readSome(paths: readonly string[]): Steps<Contents> {
     const { files, leaving } = this.#contents;
-    const found = paths.map((file) => [file, this.#readFile(file, true) ?? this.#leaving(file)] as const);
+    const found: (readonly [string, KnownFile | undefined])[] = [];
+    for (const file of paths) found.push([file, (yield* this.#readFile(file, true)) ?? this.#leaving(file)]);
     const changes = found.filter(([file, known]) => this.#known.get(file)?.reading !== known?.reading);
     for (const [file, known] of found) {
       if (known) this.#known.set(file, known);
@@ -117,12 +139,12 @@ export class FileReader {
     });
   }
 
-  #readAll(hinted: ReadonlySet<string>): Contents {
+  *#readAll(hinted: ReadonlySet<string>): Steps<Contents> {
     const walk = this.#walk();
     // Under a root that is missing everything stays as it was.
     const next = new Map(walk.missing ? this.#known : []);
     for (const file of walk.files) {
-      const known = this.#readFile(file, hinted.has(file)) ?? this.#leaving(file);
+      const known = (yield* this.#readFile(file, hinted.has(file))) ?? this.#leaving(file);
       if (known) next.set(file, known);
       else next.delete(file);
     }
@@ -196,14 +218,15 @@ export class FileReader {
   }
 
   /** Undefined when there is no such file. */
-  #readFile(file: string, isHinted: boolean): KnownFile | undefined {
+  *#readFile(file: string, isHinted: boolean): Steps<KnownFile | undefined> {
+    if (this.#isPauseDue(EFFORT.file)) yield;
     const known = this.#known.get(file);
     const stats = statOf(file);
     if (!stats?.isFile()) return undefined;
     const stamp = [stats.mtimeMs, stats.ctimeMs, stats.size, stats.ino].join(' ');
     if (known?.stamp === stamp && !isHinted && known.leavingSince === undefined) return known;
     try {
-      return this.#interpret(file, stamp, known);
+      return yield* this.#interpret(file, stamp, known);
     } catch (error) {
       if (isNotFound(error)) return undefined;
       const reading = unreadableFile(file, `cannot be read: ${messageOf(error)}`);
@@ -211,19 +234,20 @@ export class FileReader {
     }
   }
 
-  #interpret(file: string, stamp: string, known: KnownFile | undefined): KnownFile {
+  *#interpret(file: string, stamp: string, known: KnownFile | undefined): Steps<KnownFile> {
     const text = decodeText(readFileSync(file));
     const leaving = text === '' ? this.#leavingOf(known) : undefined;
     if (leaving) return leaving;
     const byText = new Map<string, DocumentReading>();
-    const documents = splitDocuments(text).map(({ text: part, firstLine }): PlacedDocument => {
-      const reading = byText.get(part) ?? known?.byText.get(part) ?? readDocument(part);
+    const documents: PlacedDocument[] = [];
+    for (const { text: part, firstLine } of splitDocuments(text)) {
+      const before = byText.get(part) ?? known?.byText.get(part);
+      if (!before && this.#isPauseDue(EFFORT.document)) yield;
+      const reading = before ?? readDocument(part);
       byText.set(part, reading);
-      return { firstLine, reading };
-    });
-    const same = known?.leavingSince === undefined && known && isSame(known.documents, documents);
-    const reading = same ? known.reading : joinDocuments(file, documents, known?.reading.objects);
-    return { stamp, documents, byText, reading };
+      documents.push({ firstLine, reading });
+    }
+    return { stamp, documents, byText, reading: readingOf(file, documents, known) };
   }
 
   #leaving(file: string): KnownFile | undefined {
@@ -258,6 +282,15 @@ function isHidden(name: string): boolean {
 
 function isOurs(name: string): boolean {
   return !isHidden(name) && EXTENSIONS.has(extname(name).toLowerCase());
+}
+
+function readingOf(
+  file: string,
+  documents: readonly PlacedDocument[],
+  known: KnownFile | undefined,
+): FileReading {
+  const same = known?.leavingSince === undefined && known && isSame(known.documents, documents);
+  return same ? known.reading : joinDocuments(file, documents, known?.reading.objects);
 }
 
 function isSame(a: readonly PlacedDocument[], b: readonly PlacedDocument[]): boolean {

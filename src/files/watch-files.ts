@@ -1,10 +1,26 @@
 import { statSync, watch, type FSWatcher } from 'node:fs';
 import { join } from 'node:path';
-import { distinctUntilChanged, filter, map, merge, Observable, of, Subject, timer } from 'rxjs';
+import {
+  concatMap,
+  distinctUntilChanged,
+  EMPTY,
+  filter,
+  map,
+  merge,
+  Observable,
+  of,
+  pipe,
+  Subject,
+  tap,
+  timer,
+  type OperatorFunction,
+} from 'rxjs';
 
-import { FileReader, type Contents } from './file-reader.js';
+import { FileReader, type Contents, type Hints } from './file-reader.js';
 import type { FileReading } from './file-reading.js';
 import { gatherBursts, type BurstTimes } from '../util/gather-bursts.js';
+import { observeSteps } from '../util/observe-steps.js';
+import type { Steps } from '../util/steps.js';
 
 export interface WatchTiming extends BurstTimes {
   /** How often everything is looked at even without a notification (network file systems send none). */
@@ -55,24 +71,31 @@ export function watchFiles(
         for (const hint of missing ? [undefined] : leaving) hints.next(hint);
       }, timing.againMs);
     };
-    const reading = batches.pipe(
-      map((batch) => {
-        const begun = performance.now();
-        const contents = reader.read(batch);
-        const now = performance.now();
-        if (batch.includes(undefined)) restUntil = now + Math.min((now - begun) * REST, LONGEST_REST_MS);
-        watches.keep(contents.directories);
-        lookAgain(contents);
-        return contents.files;
-      }),
-      distinctUntilChanged(),
-    );
+    function* read(batch: Hints): Steps<Contents['files']> {
+      const begun = performance.now();
+      const contents = yield* reader.readInSteps(batch);
+      const now = performance.now();
+      if (batch.includes(undefined)) restUntil = now + Math.min((now - begun) * REST, LONGEST_REST_MS);
+      watches.keep(contents.directories);
+      lookAgain(contents);
+      return contents.files;
+    }
+    const reading = batches.pipe(inSuccession(read), distinctUntilChanged());
     subscriber.add(() => {
       clearTimeout(again);
       watches.close();
     });
     subscriber.add(reading.subscribe(subscriber));
   });
+}
+
+/** One reading at a time. What is hinted at meanwhile is read together. */
+function inSuccession<T>(read: (batch: Hints) => Steps<T>): OperatorFunction<Hints, T> {
+  const waiting: Hints[] = [];
+  return pipe(
+    tap((batch: Hints) => waiting.push(batch)),
+    concatMap(() => (waiting.length === 0 ? EMPTY : observeSteps(read(waiting.splice(0).flat())))),
+  );
 }
 
 /** One watch for each directory: those of Node for whole trees miss what happens in new directories. */

@@ -181,6 +181,40 @@ describe('FileSource', () => {
     await until(() => portOf('a') === 81);
   });
 
+  const many = Array.from({ length: 200 }, (_, index) => route(`r${String(index)}`));
+  for (const [what, files] of [
+    ['many files', many],
+    ['a long file', [many.join('---\n')]],
+  ] as const)
+    it(`gives others turns while it reads ${what}, and tells of all at once`, async () => {
+      for (const [index, text] of files.entries()) directory.write(`${String(index)}.yaml`, text);
+      start();
+      let turns = 0;
+      for (; states.length === 0; turns++) await new Promise((resolve) => setImmediate(resolve));
+      expect(turns).to.be.at.least(20);
+      expect(states[0]?.cluster.HTTPRoute.size).to.equal(200);
+    });
+
+  it('does not miss what changes while it reads', async () => {
+    directory.write('a.yaml', many.join('---\n'));
+    start();
+    expect(states).to.deep.equal([]);
+    directory.write('a.yaml', route('a'));
+    directory.write('b.yaml', route('b'));
+    await until(() => names().join() === 'default/a,default/b');
+  });
+
+  it('does not read on when nobody wants it any more', () => {
+    directory.write('a.yaml', many.join('---\n'));
+    const immediates = (): number =>
+      process.getActiveResourcesInfo().filter((name) => name === 'Immediate').length;
+    const before = immediates();
+    start();
+    expect(immediates()).to.equal(before + 1);
+    subscription.unsubscribe();
+    expect(immediates()).to.equal(before);
+  });
+
   it('finds by polling what no notification told', async () => {
     directory.write('a.yaml', route('a'));
     const source = new FileSource(directory.path, { timing: { ...TIMING, pollMs: 20 } });

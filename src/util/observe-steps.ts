@@ -1,0 +1,26 @@
+import { Observable } from 'rxjs';
+
+import type { Steps } from './steps.js';
+
+/** Their result, with turns for others between them. The first step is made within the subscription, none after its end. */
+export function observeSteps<T>(steps: Steps<T>): Observable<T> {
+  return new Observable((subscriber) => {
+    let next: NodeJS.Immediate | undefined;
+    const advance = (): void => {
+      try {
+        const step = steps.next();
+        if (step.done !== true) next = setImmediate(advance);
+        else {
+          subscriber.next(step.value);
+          subscriber.complete();
+        }
+      } catch (error) {
+        subscriber.error(error);
+      }
+    };
+    advance();
+    return () => {
+      clearImmediate(next);
+    };
+  });
+}
