@@ -169,7 +169,7 @@ export class DataPlane {
       servers: this.#http.protocols,
       streams: this.#streams,
       counts,
-      handshakes: new HandshakeGate(wire.name),
+      handshakes: new HandshakeGate(wire),
       wheel: this.#wheel,
     });
     return new ListenerManager({

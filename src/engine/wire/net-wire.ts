@@ -23,6 +23,7 @@ const SOCKET = { noDelay: true, keepAlive: true, keepAliveInitialDelay: PROBE_AF
 /** The wire on documented Node API only: slower than `handle`, but nothing that Node may take away. */
 export class NetWire implements Wire {
   readonly name = 'net';
+  readonly defersHandshakes = true;
   readonly #report: FaultReport;
   readonly #sessions = new ClientSessions();
 

@@ -42,6 +42,8 @@ export const PROBE_AFTER_MS = 60_000;
 
 export interface Wire {
   readonly name: 'net' | 'handle' | 'epoll';
+  /** Its connections work on a handshake only after {@link Connection.secure} has returned. */
+  readonly defersHandshakes?: boolean;
   /** Binds and listens. Rejects with the system's code (`EADDRINUSE`, `EACCES`, `EADDRNOTAVAIL`). */
   listen(options: ListenOptions): Promise<Acceptor>;
   /**

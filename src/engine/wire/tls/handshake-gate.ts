@@ -2,7 +2,7 @@ import type { Connection, ServerTlsOptions, Wire } from '../wire.js';
 
 /** What handshakes may take of one turn: forty resumed ones, four full ones, or one with a long RSA key. */
 const TURN_MS = 2;
-/** The `net` wire does the work after the call, where it cannot be timed: each counts as a full one. */
+/** Work that is done after the call cannot be timed: each counts as a full one. */
 const UNTIMED_MS = 0.5;
 
 /**
@@ -16,8 +16,8 @@ export class HandshakeGate {
   /** Since the turn that was counted last: at least what this turn has taken. */
   #spentMs = 0;
 
-  constructor(wire: Wire['name'], now = (): number => performance.now()) {
-    this.#leastMs = wire === 'net' ? UNTIMED_MS : 0;
+  constructor(wire: Pick<Wire, 'defersHandshakes'>, now = (): number => performance.now()) {
+    this.#leastMs = wire.defersHandshakes === true ? UNTIMED_MS : 0;
     this.#now = now;
   }
 

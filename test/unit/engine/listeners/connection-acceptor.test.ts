@@ -126,7 +126,7 @@ class Lab {
         handshakeFailed: count('handshake failed'),
         active: () => this.active,
       },
-      handshakes: new HandshakeGate('handle'),
+      handshakes: new HandshakeGate({}),
       wheel: this.wheel,
     });
   }

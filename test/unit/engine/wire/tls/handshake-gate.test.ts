@@ -2,6 +2,7 @@ import { expect } from 'chai';
 import { HandshakeGate } from '../../../../../src/engine/wire/tls/handshake-gate.js';
 import { NodeServerContext } from '../../../../../src/engine/wire/tls/secure-contexts.js';
 import { HandleWire } from '../../../../../src/engine/wire/handle-wire.js';
+import { NetWire } from '../../../../../src/engine/wire/net-wire.js';
 import { until } from '../../../../support/until.js';
 import type { Probe } from '../../../../support/wire-probe.js';
 import { siteA, TlsBench } from '../../../../support/wire-tls-bench.js';
@@ -24,7 +25,7 @@ describe('HandshakeGate', () => {
   });
 
   it('starts a few in each turn, in order, and all in the end', async () => {
-    const gate = new HandshakeGate('epoll', ticking(1));
+    const gate = new HandshakeGate({}, ticking(1));
     const started: string[] = [];
     const shared = Buffer.alloc(1);
     for (let index = 0; index < 5; index++) {
@@ -45,9 +46,14 @@ describe('HandshakeGate', () => {
   });
 
   for (const { what, wire, milliseconds, atOnce } of [
-    { what: 'resumed handshakes', wire: 'epoll', milliseconds: 1 / 16, atOnce: 32 },
-    { what: 'handshakes with a long key', wire: 'epoll', milliseconds: 5, atOnce: 1 },
-    { what: 'handshakes that cannot be timed', wire: 'net', milliseconds: 0, atOnce: 4 },
+    { what: 'resumed handshakes', wire: {}, milliseconds: 1 / 16, atOnce: 32 },
+    { what: 'handshakes with a long key', wire: {}, milliseconds: 5, atOnce: 1 },
+    {
+      what: 'handshakes that cannot be timed',
+      wire: new NetWire(() => undefined),
+      milliseconds: 0,
+      atOnce: 4,
+    },
   ] as const)
     it(`starts ${String(atOnce)} in a turn of ${what}`, async () => {
       const gate = new HandshakeGate(wire, ticking(milliseconds));
@@ -62,7 +68,7 @@ describe('HandshakeGate', () => {
     });
 
   it('lets real handshakes through, and forgets connections that went meanwhile', async () => {
-    const gate = new HandshakeGate('handle', ticking(2));
+    const gate = new HandshakeGate({}, ticking(2));
     const connections: Connection[] = [];
     const probes: Probe[] = [];
     const { acceptor } = await bench.serve((probe, connection) => {
