@@ -1,6 +1,7 @@
 /**
  * `make bench`: the product as shipped beside its peers. In: names of scenarios (none: all). Out:
- * `build/bench/results.json` and `build/bench/report.md`. Exit status 1 when a target is missed.
+ * `build/bench/results.json` and `build/bench/report.md`. Exit status 1 when a target is missed, or a scenario
+ * could not be measured: the others are all the same.
  *
  * ROUNDS (4), SECONDS_EACH (3) and WARM_SECONDS (4) are the effort, CONTENDERS limits who takes part, WIRE chooses the product's, and
  * BASELINE=DIRECTORY has another build of the product (a `dist`) take part as `baseline`.
@@ -8,11 +9,12 @@
  */
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { messageOf } from '../../src/util/errors.js';
 import { measureScenario, type Measured } from './measure-scenario.js';
 import { BUILD } from './paths.js';
 import { stopAll } from './pinned-process.js';
 import { ensurePrograms } from './prerequisites.js';
-import { renderReport } from './report.js';
+import { renderReport, type Failure } from './report.js';
 import type { Lane, Scenario } from './scenario.js';
 import { SCENARIOS } from './scenarios/scenarios.js';
 import { judge, passes } from './verdicts.js';
@@ -70,17 +72,24 @@ async function main(): Promise<void> {
     ]),
   );
   const measured: Measured[] = [];
+  const failures: Failure[] = [];
   for (const scenario of scenarios) {
     console.log(`${scenario.name}: ${scenario.title}`);
     const isInterleaved = process.env['INTERLEAVE'] === '1' && mayInterleave(scenario);
-    measured.push(await measureScenario(scenario, { ...effort, isInterleaved }));
+    try {
+      measured.push(await measureScenario(scenario, { ...effort, isInterleaved }));
+    } catch (error) {
+      console.error(error);
+      failures.push({ scenario: scenario.name, problem: messageOf(error) });
+      await stopAll();
+    }
   }
   const results = measured.flatMap((each) => each.results);
   writeFileSync(path.join(BUILD, 'results.json'), `${JSON.stringify(results, undefined, 2)}\n`);
-  const report = renderReport(measured, new Date());
+  const report = renderReport(measured, failures, new Date());
   writeFileSync(path.join(BUILD, 'report.md'), report);
   console.log(`\n${report}`);
-  if (!measured.flatMap((each) => judge(each)).every(passes)) process.exitCode = 1;
+  if (failures.length > 0 || !measured.flatMap((each) => judge(each)).every(passes)) process.exitCode = 1;
 }
 
 try {

@@ -4,6 +4,7 @@ import { makeCertificate } from './bench-certificate.js';
 import type { Contender, ContenderName, Setup } from './contenders/contender.js';
 import { startSeries } from './contenders/prometheus.js';
 import { CONTENDERS } from './contenders/contenders.js';
+import { messageOf } from '../../src/util/errors.js';
 import { freePorts } from '../../test/support/free-ports.js';
 import { interleave } from './interleave.js';
 import type { LoadResult } from './load/load-result.js';
@@ -66,14 +67,18 @@ export async function measureScenario(scenario: Scenario, effort: Effort): Promi
     contenders.set(name, await CONTENDERS[name](setup));
   }
   await scenario.prepare?.(contenders);
-  const warmSeconds = Math.max(effort.warmSeconds, scenario.leastWarmSeconds ?? 0);
-  const samples = await alternate(scenario.lanes, contenders, { ...effort, warmSeconds });
+  const samples = await alternate(scenario.lanes, contenders, effortFor(scenario, effort));
   const results = scenario.lanes.map((lane) => summarise(scenario, lane, contenders, samples));
   const facts = (await scenario.inspect?.(contenders)) ?? [];
   for (const { process } of contenders.values()) await process.stop();
   await origin.process.stop();
   rmSync(directory, { recursive: true });
   return { scenario, results, facts };
+}
+
+function effortFor({ leastWarmSeconds = 0, leastRounds = 0 }: Scenario, effort: Effort): Effort {
+  const warmSeconds = Math.max(effort.warmSeconds, leastWarmSeconds);
+  return { ...effort, warmSeconds, ...(effort.rounds < leastRounds && { rounds: leastRounds, seconds: 1 }) };
 }
 
 async function startOrigin({ traffic }: Scenario): Promise<{ port: number; process: PinnedProcess }> {
@@ -90,7 +95,7 @@ async function alternate(
   { rounds, seconds, warmSeconds, isInterleaved }: Effort,
 ): Promise<ReadonlyMap<string, readonly Sample[]>> {
   const samples = new Map<string, Sample[]>(lanes.map(({ name }) => [name, []]));
-  for (const lane of lanes) await lane.load(contenderOf(lane, contenders), warmSeconds);
+  for (const lane of lanes) await load(lane, contenderOf(lane, contenders), warmSeconds);
   for (let round = 0; round < rounds; round++) {
     const together = isInterleaved ? await takeInterleaved(lanes, contenders, seconds) : [];
     for (const lane of round % 2 === 0 ? lanes : [...lanes].reverse()) {
@@ -98,7 +103,8 @@ async function alternate(
         together[lanes.indexOf(lane)] ?? (await take(lane, contenderOf(lane, contenders), seconds));
       samples.get(lane.name)?.push(sample);
       const micros = (sample.cpuMicros / sample.count).toFixed(2);
-      console.log(`  ${lane.name}: ${Math.round(sample.perSecond)}/s, ${micros} µs CPU each`);
+      const tail = sample.p99 === undefined ? '' : `, p99 ${sample.p99} µs`;
+      console.log(`  ${lane.name}: ${Math.round(sample.perSecond)}/s, ${micros} µs CPU each${tail}`);
     }
   }
   return samples;
@@ -124,12 +130,18 @@ async function takeInterleaved(
 async function take(lane: Lane, contender: Contender, seconds: number): Promise<Sample> {
   const { pid } = contender.process;
   const before = cpuMicros(pid);
-  const result = await lane.load(contender, seconds);
+  const result = await load(lane, contender, seconds);
   const used = cpuMicros(pid) - before;
   if (result.count === 0 || result.failed > result.count / 1000) {
     throw new Error(`${lane.name}: ${result.failed} failed, ${result.count} succeeded`);
   }
   return { ...result, cpuMicros: used, residentBytes: residentBytes(pid) };
+}
+
+function load(lane: Lane, contender: Contender, seconds: number): Promise<LoadResult> {
+  return lane.load(contender, seconds).catch((error: unknown) => {
+    throw new Error(`${lane.name}: ${messageOf(error)}`, { cause: error });
+  });
 }
 
 function contenderOf(lane: Lane, contenders: ReadonlyMap<ContenderName, Contender>): Contender {

@@ -3,8 +3,18 @@ import type { Measured, Result } from './measure-scenario.js';
 import type { Spread } from './spread.js';
 import { judge, passes, reachesStretch, type Verdict } from './verdicts.js';
 
+/** A scenario that has no numbers. */
+export interface Failure {
+  readonly scenario: string;
+  readonly problem: string;
+}
+
 /** Markdown: what the targets say, then every number. */
-export function renderReport(measured: readonly Measured[], date: Date): string {
+export function renderReport(
+  measured: readonly Measured[],
+  failures: readonly Failure[],
+  date: Date,
+): string {
   const processors = cpus();
   return [
     '# Benchmark',
@@ -15,6 +25,7 @@ export function renderReport(measured: readonly Measured[], date: Date): string 
     'better. Rows of latency are p99 of ours by the peer’s; less is better.',
     '',
     ...renderVerdicts(measured.flatMap((each) => judge(each))),
+    ...failures.flatMap(({ scenario, problem }) => [`**${scenario} was not measured**: ${problem}`, '']),
     ...measured.flatMap(renderScenario),
   ].join('\n');
 }

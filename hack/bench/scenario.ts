@@ -37,6 +37,8 @@ export interface Scenario {
   readonly keyType?: 'ec' | 'rsa';
   /** Where few requests fit into a second, V8 is still compiling after the usual warm-up. For all lanes. */
   readonly leastWarmSeconds?: number;
+  /** With fewer asked for, it has so many of one second each. */
+  readonly leastRounds?: number;
   readonly lanes: readonly Lane[];
   readonly targets: readonly Target[];
   /** Lane that the targets are for; `trickster` unless said. */

@@ -50,7 +50,8 @@ let revision = 1;
 
 const steady = new OfferedRate();
 const changing = new OfferedRate();
-const common = { measure: 'p99', traffic: 'http' } as const;
+/** The p99 of one contender differs tenfold between rounds: the median of five says nothing. */
+const common = { measure: 'p99', traffic: 'http', leastRounds: 31 } as const;
 
 export const latency: readonly Scenario[] = [
   {
