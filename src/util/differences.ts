@@ -77,8 +77,7 @@ export function changedKeys<V>(
   after: ReadonlyMap<string, V>,
 ): ReadonlySet<string> {
   if (before === after) return new Set();
-  const known = before instanceof VersionedMap && after instanceof VersionedMap && before.changedKeys(after);
-  if (known) return known;
+  if (before instanceof VersionedMap && after instanceof VersionedMap) return before.changedKeys(after);
   const changed = new Set<string>();
   const keys = [...before.keys()];
   const values = [...before.values()];

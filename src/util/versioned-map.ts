@@ -1,5 +1,5 @@
 /** Elements of a bucket on average, at most: what a change copies. */
-const BUCKET_SIZE = 32;
+const BUCKET_SIZE = 24;
 const LARGE = 1_000;
 
 type Bucket<V> = ReadonlyMap<string, V>;
@@ -12,6 +12,7 @@ export type MapChanges<V> = Iterable<readonly [string, V | undefined]>;
 /**
  * An immutable map whose next version shares with it what did not change: of forty thousand objects a change copies a
  * few dozen, and two versions are compared as fast. The order of the keys is that of their hashes and means nothing.
+ * It grows by one bucket at a time (linear hashing), so no change has to move all elements.
  */
 export class VersionedMap<V> implements ReadonlyMap<string, V> {
   readonly #buckets: readonly Bucket<V>[];
@@ -23,7 +24,7 @@ export class VersionedMap<V> implements ReadonlyMap<string, V> {
   }
 
   static of<V>(entries: ReadonlyMap<string, V>): VersionedMap<V> {
-    return new VersionedMap(distribute(entries, entries.size), entries.size);
+    return new VersionedMap(distribute(entries), entries.size);
   }
 
   /** The next version; this one when nothing changes. */
@@ -43,26 +44,21 @@ export class VersionedMap<V> implements ReadonlyMap<string, V> {
       if (value === undefined) own.delete(key);
       else own.set(key, value);
       size += Number(value !== undefined) - Number(before !== undefined);
+      if (size > buckets.length * BUCKET_SIZE) addBucket(buckets);
     }
-    if (copied.size === 0) return this;
-    const next = new VersionedMap(buckets, size);
-    const isCrowded = size > buckets.length * BUCKET_SIZE;
-    return isCrowded ? new VersionedMap(distribute(next, size * 2), size) : next;
+    return copied.size === 0 ? this : new VersionedMap(buckets, size);
   }
 
-  /** Keys whose value is not the same in the other version, or that are in one of them only; undefined: not comparable. */
-  changedKeys(after: VersionedMap<V>): ReadonlySet<string> | undefined {
-    if (this.#buckets.length !== after.#buckets.length) return undefined;
+  /** Keys whose value is not the same in the other version, or that are in one of them only. */
+  changedKeys(after: VersionedMap<V>): ReadonlySet<string> {
     const changed = new Set<string>();
     const [were, are] = [this.#buckets, after.#buckets];
-    for (
-      let place = nextUnshared(were, are, 0);
-      place < are.length;
-      place = nextUnshared(were, are, place + 1)
-    ) {
+    const places = Math.max(were.length, are.length);
+    for (let place = nextUnshared(were, are, 0); place < places; place = nextUnshared(were, are, place + 1)) {
       const [was = NOTHING, is = NOTHING] = [were[place], are[place]];
-      for (const [key, value] of is) if (was.get(key) !== value) changed.add(key);
-      for (const key of was.keys()) if (!is.has(key)) changed.add(key);
+      // What is not in the bucket at the same place may have moved to one that was added.
+      for (const [key, value] of is) if ((was.get(key) ?? this.get(key)) !== value) changed.add(key);
+      for (const key of was.keys()) if (!is.has(key) && !after.has(key)) changed.add(key);
     }
     return changed;
   }
@@ -117,9 +113,8 @@ function nextUnshared(a: readonly object[], b: readonly object[], from: number):
   return place;
 }
 
-/** Into enough buckets for so many elements; their number is a power of two. */
-function distribute<V>(entries: ReadonlyMap<string, V>, capacity: number): readonly Bucket<V>[] {
-  const count = 2 ** Math.ceil(Math.log2(Math.max(1, capacity / BUCKET_SIZE)));
+function distribute<V>(entries: ReadonlyMap<string, V>): readonly Bucket<V>[] {
+  const count = Math.max(1, Math.ceil(entries.size / BUCKET_SIZE));
   const buckets = Array.from({ length: count }, (): Bucket<V> => NOTHING);
   entries.forEach((value, key) => {
     const place = placeOf(key, count);
@@ -130,9 +125,27 @@ function distribute<V>(entries: ReadonlyMap<string, V>, capacity: number): reado
   return buckets;
 }
 
+/** It takes about half of the elements of the bucket that stood in for it. */
+function addBucket<V>(buckets: Bucket<V>[]): void {
+  const added = buckets.length;
+  const divided = added - highestBit(added);
+  const [staying, moving] = [new Map<string, V>(), new Map<string, V>()];
+  for (const [key, value] of buckets[divided] ?? NOTHING)
+    (placeOf(key, added + 1) === added ? moving : staying).set(key, value);
+  buckets[divided] = staying;
+  buckets.push(moving);
+}
+
+/** By the lowest bits of the key's hash; by one less where there is no such bucket yet. */
 function placeOf(key: string, buckets: number): number {
   if (buckets === 1) return 0;
   let hash = 0;
   for (let index = 0; index < key.length; index++) hash = (Math.imul(hash, 31) + key.charCodeAt(index)) | 0;
-  return (hash ^ (hash >>> 15)) & (buckets - 1);
+  const half = highestBit(buckets);
+  const place = (hash ^ (hash >>> 15)) & (2 * half - 1);
+  return place < buckets ? place : place - half;
+}
+
+function highestBit(number: number): number {
+  return 1 << (31 - Math.clz32(number));
 }

@@ -22,6 +22,27 @@ function applied(
   return changed;
 }
 
+/** How often the work reads or writes an element of any map. */
+function countAccesses(work: () => void): number {
+  const originals = Object.getOwnPropertyDescriptors(Map.prototype);
+  let count = 0;
+  for (const name of ['get', 'set'] as const) {
+    const value = new Proxy(originals[name].value!, {
+      apply: (method, map, values): unknown => {
+        count++;
+        return Reflect.apply(method, map, values);
+      },
+    });
+    Object.defineProperty(Map.prototype, name, { value });
+  }
+  try {
+    work();
+    return count;
+  } finally {
+    Object.defineProperties(Map.prototype, { get: originals.get, set: originals.set });
+  }
+}
+
 describe('VersionedMap', () => {
   it('holds what a plain map would after any changes, and leaves earlier versions alone', () => {
     fc.assert(
@@ -58,6 +79,20 @@ describe('VersionedMap', () => {
         ]);
       }),
     );
+  });
+
+  it('touches few elements for a new one, however large it has grown', () => {
+    let map = amendMap(new Map<string, object>(), []);
+    let most = 0;
+    for (let number = 0; number < 5_000; number++) {
+      const [before, name] = [map, `namespace/name-${String(number)}`];
+      const accesses = countAccesses(() => {
+        map = amendMap(before, [[name, VALUES]]);
+        if (!changedKeys(before, map).has(name)) throw new Error(`${name} is missing`);
+      });
+      most = Math.max(most, accesses);
+    }
+    expect(most).to.be.within(1, 1_000);
   });
 
   it('is the same map when nothing changes', () => {
