@@ -14,6 +14,15 @@ export function cpuMicros(pid: number): number {
   return ticks * MICROS_PER_TICK;
 }
 
+/** CPU time of everything on the machine, in µs. */
+export function machineCpuMicros(): number {
+  const [user = 0, nice = 0, system = 0, , , hard = 0, soft = 0] = read('/proc/stat')
+    .split(/\s+/, 8)
+    .slice(1)
+    .map(Number);
+  return (user + nice + system + hard + soft) * MICROS_PER_TICK;
+}
+
 /** Resident memory of a process and its children; what they share counts for each of them. */
 export function residentBytes(pid: number): number {
   let kilobytes = 0;

@@ -1,7 +1,13 @@
 import { setTimeout as wait } from 'node:timers/promises';
 
 import { openLoop } from '../bench/load/native.js';
-import { cpuMicros, mostResidentBytes, residentBytes, wakeUps } from '../bench/process-meter.js';
+import {
+  cpuMicros,
+  machineCpuMicros,
+  mostResidentBytes,
+  residentBytes,
+  wakeUps,
+} from '../bench/process-meter.js';
 import { CHANGES, type Change, type Origins } from './changes.js';
 import type { MeasuredGateway } from './gateway.js';
 import { inParallel, untilAccepted } from './many-routes.js';
@@ -134,7 +140,7 @@ export class Measurement {
     for (const until = performance.now() + WAKING_MS; performance.now() < until;) await gateway.metrics(HELD);
     const done = new AbortController();
     const traffic = repeatUntil(done.signal, load);
-    const [started, cpu] = [performance.now(), cpuMicros(gateway.pid)];
+    const [started, cpu, machine] = [performance.now(), cpuMicros(gateway.pid), machineCpuMicros()];
     const seconds = (): string => round((performance.now() - started) / 1000);
     await inParallel(AT_ONCE, (nth) => input.apply([routeObject(first + nth, 'new')]));
     const created = seconds();
@@ -142,7 +148,8 @@ export class Measurement {
     await gateway.until(last, () => true, 20);
     const served = seconds();
     const accepted = (await untilAccepted(input, last)) ? `, accepted after ${seconds()} s` : '';
-    const spent = round((cpuMicros(gateway.pid) - cpu) / 1e6);
+    const own = cpuMicros(gateway.pid) - cpu;
+    const spent = `${round(own / 1e6)} s, of all other processes ${round((machineCpuMicros() - machine - own) / 1e6)} s`;
     done.abort();
     const loads = await traffic;
     const worst = (name: 'p50' | 'p99'): string =>
@@ -150,7 +157,7 @@ export class Measurement {
     const failed = loads.reduce((sum, one) => sum + one.failed, 0);
     const [worker = 0, main = 0, longest = 0] = (await gateway.metrics(HELD)).map((held) => 1000 * held);
     console.log(
-      `  ${String(AT_ONCE)} routes at once: created after ${created} s, served after ${served} s${accepted}; CPU ${spent} s; traffic meanwhile: ` +
+      `  ${String(AT_ONCE)} routes at once: created after ${created} s, served after ${served} s${accepted}; CPU ${spent}; traffic meanwhile: ` +
         `half within ${worst('p50')} ms, 99 of 100 within ${worst('p99')} ms, ${String(failed)} failed; a worker was held for ${round(worker)} ms, the main thread 99 of 100 times for at most ${lag(main)} ms and once for ${lag(longest)} ms`,
     );
   }
