@@ -58,9 +58,13 @@ export class EndpointWatch implements WatchedBackends {
       this.#checks ??= this.#createChecks();
       this.#checks.apply(this.#watched, new Map(certificates.map((one) => [one.key, one])));
     }
-    clearInterval(this.#timer);
-    if (this.#watched.length === 0) return;
-    this.#timer = setInterval(() => {
+    if (this.#watched.length === 0) {
+      clearInterval(this.#timer);
+      this.#timer = undefined;
+      return;
+    }
+    // One that runs goes on: changes may come faster than it.
+    this.#timer ??= setInterval(() => {
       this.#look();
     }, LOOK_MS).unref();
   }

@@ -1,0 +1,48 @@
+import { expect } from 'chai';
+
+import { EndpointWatch } from '../../../src/engine/workers/endpoint-watch.js';
+import type { Upstream } from '../../../src/ir/upstream.js';
+import { createLogger } from '../../../src/telemetry/logger.js';
+import { PrometheusMetrics } from '../../../src/telemetry/metrics.js';
+import { until } from '../../support/until.js';
+
+const EJECTION = { errors: 1, baseMs: 60_000, maxMs: 60_000, maxPercent: 50 };
+const UPSTREAM: Upstream = {
+  key: 'Service/ns/s/80',
+  protocol: 'http',
+  endpoints: [1, 2].map((port) => ({ address: '127.0.0.1', port })),
+  connectTimeoutMs: 1_000,
+  ejection: EJECTION,
+};
+
+describe('EndpointWatch', () => {
+  let watch: EndpointWatch;
+
+  beforeEach(() => {
+    watch = new EndpointWatch({
+      workers: 1,
+      logger: createLogger('silent'),
+      metrics: new PrometheusMetrics(),
+    });
+  });
+
+  afterEach(() => {
+    watch.close();
+  });
+
+  it('tells of an ejection while the configuration changes all the time', async () => {
+    watch.rows.assign({ upstreams: { upserts: [UPSTREAM], removals: [] } });
+    watch.apply([UPSTREAM], []);
+    watch.apply([], []);
+    let told = 0;
+    watch.onChange = () => told++;
+    watch.rows.stateOf(UPSTREAM.key, '127.0.0.1:1')?.eject(EJECTION);
+    await until(() => {
+      watch.apply([UPSTREAM], []);
+      return told > 0;
+    });
+    expect(watch.impaired.flatMap(({ out }) => out.map(({ endpoint }) => endpoint))).to.deep.equal([
+      '127.0.0.1:1',
+    ]);
+  });
+});
