@@ -2,6 +2,9 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 
 import type { AnyObject } from '../../../../src/apis/objects.js';
+import { hostnameChain } from '../../../../src/graph/references/hostname.js';
+import type { ProxyConfiguration } from '../../../../src/ir/proxy-configuration.js';
+import type { VirtualHost } from '../../../../src/ir/http.js';
 import { translate } from '../../../../src/translation/translate.js';
 import { clusterFrom } from '../../../support/translation/cluster.js';
 import { fakeLibraries } from '../../../support/translation/fake-libraries.js';
@@ -25,7 +28,9 @@ describe('ownership of hosts', () => {
           libraries,
           testInput(clusterFrom([...objects.values()])),
         );
-        const shared = configuration.virtualHosts.filter(({ key }) => key.startsWith('tcp/[::]'));
+        const shared = configuration.virtualHosts.filter(
+          (host) => host.key.startsWith('tcp/[::]') && isAsked(host, configuration),
+        );
         const namespaceOf = new Map(configuration.routes.map(({ key, namespace }) => [key, namespace]));
         for (const { key, routes } of shared) {
           const namespaces = new Set(routes.map((route) => namespaceOf.get(route)));
@@ -36,6 +41,14 @@ describe('ownership of hosts', () => {
     );
   });
 });
+
+/** A request meets the most specific server alone: what a broader one has for its host answers nobody. */
+function isAsked({ key, hostname }: VirtualHost, { listeners }: ProxyConfiguration): boolean {
+  const { servers = [] } = listeners.find((listener) => key.startsWith(`${listener.key}|`)) ?? {};
+  const [met] = hostnameChain(hostname).flatMap((one) => servers.filter((server) => server.hostname === one));
+  if (!met) throw new Error(`${key} has no server`);
+  return met.application.type === 'http' && met.application.virtualHosts.some((one) => one === key);
+}
 
 /** No class lifts the rule. */
 function withoutParameters(object: AnyObject): AnyObject {
