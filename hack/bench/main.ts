@@ -1,7 +1,7 @@
 /**
  * `make bench`: the product as shipped beside its peers. In: names of scenarios (none: all). Out:
  * `build/bench/results.json` and `build/bench/report.md`. Exit status 1 when a target is missed, or a scenario
- * could not be measured: the others are all the same.
+ * could not be measured: the others are still measured and reported.
  *
  * ROUNDS (4), SECONDS_EACH (3) and WARM_SECONDS (4) are the effort, CONTENDERS limits who takes part, WIRE chooses the product's, and
  * BASELINE=DIRECTORY has another build of the product (a `dist`) take part as `baseline`.
