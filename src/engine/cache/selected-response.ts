@@ -1,6 +1,7 @@
 import type { CacheRequest } from './cache-request.js';
 import { isSliced } from './slices/sliced-response.js';
 import type { StoredObject } from './stores/cache-store.js';
+import { SIGNPOST_STATUS } from './variants.js';
 import { isSelected } from './vary.js';
 
 /** Which of the stored responses a request selects (RFC 9111 §4.1); `found` is what lies under its key. */
@@ -11,7 +12,10 @@ export function selectedOf(
   // The key of a variant says already what the request has to say.
   if (key !== uriKey) return found[0];
   const { fields } = exchange.request;
-  for (const stored of found) if (isSelected(stored.response, fields)) return stored;
+  for (const stored of found) {
+    // Another thread may have put a signpost here since the key was chosen.
+    if (stored.response.status !== SIGNPOST_STATUS && isSelected(stored.response, fields)) return stored;
+  }
   return undefined;
 }
 

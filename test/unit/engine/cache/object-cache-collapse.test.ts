@@ -41,6 +41,22 @@ describe('ObjectCache: collapsed forwarding', () => {
       expect(harness.fetches).to.equal(0);
     });
 
+    for (const before of [1, 2, 3]) {
+      it(`answers with a response when another thread stores the first variant before look ${before}`, () => {
+        const other = new CacheHarness();
+        const answer = { headers: { ...ETAG, vary: 'accept' }, body: 'hello' };
+        const lookup = other.store.lookup.bind(other.store);
+        let looks = 0;
+        other.store.lookup = (key) => {
+          if (++looks === before) other.ask({}, answer);
+          return lookup(key);
+        };
+        harness = new CacheHarness({ stores: new Map([['default', other.store]]) });
+        expect(harness.ask({}, answer)).to.include({ status: 200, body: 'hello' });
+        expect(other.fetches).to.equal(1);
+      });
+    }
+
     it('answers each with its own condition and range', () => {
       harness.send();
       const conditional = harness.send({ headers: { 'if-none-match': '"a"' } });
