@@ -35,6 +35,8 @@ export interface Contents {
   readonly directories: ReadonlySet<string>;
   /** A root that is not there. What was read under it before is still in `files`. */
   readonly missing: boolean;
+  /** Some files are links: what they lead to may change where nobody watches. */
+  readonly hasLinks: boolean;
   /** Files to look at again soon: they have been emptied, or are gone. */
   readonly leaving: readonly string[];
 }
@@ -65,7 +67,13 @@ export class FileReader {
   readonly #options: Required<ReaderOptions>;
   #known = new Map<string, KnownFile>();
   #effort = 0;
-  #contents: Contents = { files: new Map(), directories: new Set(), missing: false, leaving: [] };
+  #contents: Contents = {
+    files: new Map(),
+    directories: new Set(),
+    missing: false,
+    hasLinks: false,
+    leaving: [],
+  };
 
   constructor(roots: readonly string[], options: ReaderOptions = {}) {
     this.#roots = roots.map((root) => normalize(root));
@@ -160,7 +168,7 @@ export class FileReader {
     }
   }
 
-  #remember(next: Map<string, KnownFile>, { directories, missing, absent }: Walk): Contents {
+  #remember(next: Map<string, KnownFile>, { directories, missing, hasLinks, absent }: Walk): Contents {
     const changed =
       missing !== this.#contents.missing ||
       next.size !== this.#known.size ||
@@ -170,6 +178,7 @@ export class FileReader {
       files: changed ? this.#readings(absent) : this.#contents.files,
       directories,
       missing,
+      hasLinks,
       leaving: [...next].flatMap(([file, { leavingSince }]) => (leavingSince === undefined ? [] : [file])),
     };
     return this.#contents;
@@ -184,13 +193,21 @@ export class FileReader {
   }
 
   #walk(): Walk {
-    const walk: Walk = { files: [], directories: new Set(), seen: new Set(), absent: [], missing: false };
+    const walk: Walk = {
+      files: [],
+      directories: new Set(),
+      seen: new Set(),
+      absent: [],
+      missing: false,
+      hasLinks: false,
+    };
     for (const root of this.#roots) {
       const stats = statOf(root);
       if (stats?.isFile()) {
         this.#options.onDirectory(dirname(root));
         walk.directories.add(dirname(root));
         walk.files.push(root);
+        walk.hasLinks ||= entryOf(root)?.isSymbolicLink() === true;
       } else if (stats?.isDirectory()) this.#list(root, walk);
       else {
         walk.missing = true;
@@ -213,7 +230,10 @@ export class FileReader {
       const path = join(directory, name);
       if (entry.isDirectory() || (entry.isSymbolicLink() && statOf(path)?.isDirectory()))
         this.#list(path, walk);
-      else if (isOurs(name)) walk.files.push(path);
+      else if (isOurs(name)) {
+        walk.files.push(path);
+        walk.hasLinks ||= entry.isSymbolicLink();
+      }
     }
   }
 
@@ -274,6 +294,7 @@ interface Walk {
   readonly seen: Set<string>;
   readonly absent: string[];
   missing: boolean;
+  hasLinks: boolean;
 }
 
 function isHidden(name: string): boolean {

@@ -1,5 +1,3 @@
-import { statSync, watch, type FSWatcher } from 'node:fs';
-import { join } from 'node:path';
 import {
   concatMap,
   distinctUntilChanged,
@@ -16,8 +14,10 @@ import {
   type OperatorFunction,
 } from 'rxjs';
 
+import { DirectoryWatches } from './directory-watches.js';
 import { FileReader, type Contents, type Hints } from './file-reader.js';
 import type { FileReading } from './file-reading.js';
+import { PollPace } from './poll-pace.js';
 import { gatherBursts, type BurstTimes } from '../util/gather-bursts.js';
 import { observeSteps } from '../util/observe-steps.js';
 import type { Steps } from '../util/steps.js';
@@ -28,10 +28,6 @@ export interface WatchTiming extends BurstTimes {
   /** How soon a missing root, or a file that may be in the middle of being written, is looked at again. */
   readonly againMs: number;
 }
-
-/** Between two looks at everything there is so many times the time that one takes, which is long for thousands of files. */
-const REST = 50;
-const LONGEST_REST_MS = 60_000;
 
 export const DEFAULT_TIMING: WatchTiming = { quietMs: 10, maxMs: 250, pollMs: 10_000, againMs: 250 };
 
@@ -54,16 +50,18 @@ export function watchFiles(
       },
       graceMs: timing.againMs,
     });
+    const pace = new PollPace();
     const batches = merge(
       of([undefined]),
       hints.pipe(gatherBursts(timing)),
       timer(timing.pollMs, timing.pollMs).pipe(
-        filter(() => performance.now() >= restUntil),
+        filter(() => pace.isDue(performance.now())),
         map(() => [undefined]),
       ),
     );
     let again: NodeJS.Timeout | undefined;
-    let restUntil = 0;
+    /** Another set after each look at everything. */
+    let walked: ReadonlySet<string> | undefined;
     const lookAgain = ({ missing, leaving }: Contents): void => {
       clearTimeout(again);
       if (!missing && leaving.length === 0) return;
@@ -72,11 +70,15 @@ export function watchFiles(
       }, timing.againMs);
     };
     function* read(batch: Hints): Steps<Contents['files']> {
-      const begun = performance.now();
+      const begunMs = performance.now();
       const contents = yield* reader.readInSteps(batch);
-      const now = performance.now();
-      if (batch.includes(undefined)) restUntil = now + Math.min((now - begun) * REST, LONGEST_REST_MS);
       watches.keep(contents.directories);
+      if (contents.directories !== walked) {
+        walked = contents.directories;
+        const isNotified = !contents.hasLinks && watches.cover(walked);
+        pace.lookedAtAll({ begunMs, endedMs: performance.now(), isNotified });
+      }
+      pace.notified(batch.length);
       lookAgain(contents);
       return contents.files;
     }
@@ -96,54 +98,4 @@ function inSuccession<T>(read: (batch: Hints) => Steps<T>): OperatorFunction<Hin
     tap((batch: Hints) => waiting.push(batch)),
     concatMap(() => (waiting.length === 0 ? EMPTY : observeSteps(read(waiting.splice(0).flat())))),
   );
-}
-
-/** One watch for each directory: those of Node for whole trees miss what happens in new directories. */
-class DirectoryWatches {
-  readonly #watchers = new Map<string, { readonly identity: string; readonly watcher: FSWatcher }>();
-  readonly #notify: (path: string | undefined) => void;
-  #closed = false;
-
-  constructor(notify: (path: string | undefined) => void) {
-    this.#notify = notify;
-  }
-
-  open(directory: string): void {
-    if (this.#closed) return;
-    try {
-      const identity = identityOf(directory);
-      if (this.#watchers.get(directory)?.identity === identity) return;
-      this.#drop(directory);
-      const watcher = watch(directory, (_event, name) => {
-        this.#notify(name === null ? undefined : join(directory, name));
-      });
-      watcher.on('error', () => {
-        this.#drop(directory);
-        this.#notify(undefined);
-      });
-      this.#watchers.set(directory, { identity, watcher });
-    } catch {
-      // Gone already, or the system has no watches left: the poll finds what changes.
-    }
-  }
-
-  keep(directories: ReadonlySet<string>): void {
-    for (const directory of this.#watchers.keys()) if (!directories.has(directory)) this.#drop(directory);
-  }
-
-  close(): void {
-    this.#closed = true;
-    for (const directory of this.#watchers.keys()) this.#drop(directory);
-  }
-
-  #drop(directory: string): void {
-    this.#watchers.get(directory)?.watcher.close();
-    this.#watchers.delete(directory);
-  }
-}
-
-/** A directory that was removed and made again needs a new watch, although its name is the same. */
-function identityOf(directory: string): string {
-  const stats = statSync(directory, { throwIfNoEntry: false });
-  return `${String(stats?.ino)} ${String(stats?.birthtimeMs)}`;
 }

@@ -1,4 +1,4 @@
-import { renameSync, unlinkSync, writeFileSync } from 'node:fs';
+import { renameSync, symlinkSync, unlinkSync, writeFileSync } from 'node:fs';
 
 import { expect } from 'chai';
 import type { Observer, Subscription } from 'rxjs';
@@ -216,10 +216,11 @@ describe('FileSource', () => {
   });
 
   it('finds by polling what no notification told', async () => {
-    directory.write('a.yaml', route('a'));
+    symlinkSync(directory.write('.elsewhere/a.yaml', route('a')), directory.at('a.yaml'));
     const source = new FileSource(directory.path, { timing: { ...TIMING, pollMs: 20 } });
     subscription = source.state$.subscribe(collect((state) => states.push(state)));
-    directory.write('b.yaml', route('b'));
+    await until(() => names().length === 1);
+    directory.write('.elsewhere/a.yaml', [route('a'), route('b')].join('\n---\n'));
     await until(() => names().length === 2);
   });
 

@@ -1,4 +1,4 @@
-import { renameSync } from 'node:fs';
+import { renameSync, symlinkSync } from 'node:fs';
 import { expect } from 'chai';
 
 import { FileReader } from '../../../src/files/file-reader.js';
@@ -30,6 +30,12 @@ describe('FileReader', () => {
     [...reader.read(hints.map((name) => folder.at(name))).files.values()].flatMap(({ objects }) =>
       objects.map(({ read: { key } }) => key),
     );
+
+  it('tells whether a file is a link', () => {
+    expect(reader.read().hasLinks).to.equal(false);
+    symlinkSync(folder.write('.elsewhere/b.yaml', namespace('b')), folder.at('b.yaml'));
+    expect(reader.read([folder.at('b.yaml')]).hasLinks).to.equal(true);
+  });
 
   it('takes up a file that is new, replaced or gone without a look at all others', () => {
     const before = reader.read([]).files;

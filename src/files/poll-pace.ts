@@ -1,0 +1,34 @@
+/**
+ * Between two looks at everything there is so many times the time that one takes, which is long for thousands of files. Where every
+ * change is notified the look is a last resort.
+ */
+const NOTIFIED = { rest: 1_000, longestMs: 600_000 } as const;
+const UNNOTIFIED = { rest: 50, longestMs: 60_000 } as const;
+/** Linux drops notifications without a word when four times as many wait. */
+const FLOOD = 4_096;
+
+export interface Look {
+  readonly begunMs: number;
+  readonly endedMs: number;
+  /** Of what changes from now on. */
+  readonly isNotified: boolean;
+}
+
+/** When it is time to look at all files again. */
+export class PollPace {
+  #restUntilMs = 0;
+
+  isDue(nowMs: number): boolean {
+    return nowMs >= this.#restUntilMs;
+  }
+
+  lookedAtAll({ begunMs, endedMs, isNotified }: Look): void {
+    const { rest, longestMs } = isNotified ? NOTIFIED : UNNOTIFIED;
+    this.#restUntilMs = endedMs + Math.min((endedMs - begunMs) * rest, longestMs);
+  }
+
+  /** So many notifications came together. */
+  notified(count: number): void {
+    if (count >= FLOOD) this.#restUntilMs = 0;
+  }
+}
