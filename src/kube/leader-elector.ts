@@ -110,6 +110,7 @@ export class LeaderElector implements LeaderElection {
   async #claim(signal: AbortSignal): Promise<boolean> {
     const { client, namespace, name, identity } = this.#options;
     const path = objectPath(LEASES, { namespace, name });
+    if (await this.#renewUnread(path, signal)) return true;
     const lease = await this.#read(path, signal);
     if (lease === undefined) {
       const body = leaseBody({ namespace, name }, this.#claimOf(undefined));
@@ -120,6 +121,20 @@ export class LeaderElector implements LeaderElection {
     if (!free) return false;
     this.#see(await client.replace(path, leaseBody(lease.metadata, this.#claimOf(lease)), signal));
     return true;
+  }
+
+  /** The leader has the Lease as it wrote it. False: that is not so, or the API server has another by now. */
+  async #renewUnread(path: string, signal: AbortSignal): Promise<boolean> {
+    const { client, identity } = this.#options;
+    const lease = this.#lease;
+    if (this.#reign === undefined || lease?.holder !== identity) return false;
+    try {
+      this.#see(await client.replace(path, leaseBody(lease.metadata, this.#claimOf(lease)), signal));
+      return true;
+    } catch (error) {
+      if (isStatus(error, 409) || isStatus(error, 404)) return false;
+      throw error;
+    }
   }
 
   async #read(path: string, signal: AbortSignal): Promise<Lease | undefined> {

@@ -35,7 +35,7 @@ export function createLiveAgent(tls: RequestOptions, times = DEFAULT_LIVENESS): 
   });
 }
 
-const TURNS = 10;
+const TURNS = 4;
 
 /** HTTP/1.1 has no pings: a watch may be silent for long, and the probes of TCP have to do. */
 function endWhenSilent(

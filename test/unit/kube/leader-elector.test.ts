@@ -77,6 +77,20 @@ describe('kube/leader-elector', () => {
     expect(numberAt(api.objects.get(PATH), 'spec', 'leaseTransitions')).to.equal(1);
   });
 
+  it('renews with one request, and reads the Lease again when somebody has touched it', async () => {
+    const first = candidate('one');
+    await settled();
+    api.calls.length = 0;
+    await clock.advance(4_000);
+    expect(api.calls.splice(0)).to.deep.equal([`PUT ${PATH}`, `PUT ${PATH}`]);
+    api.put(PATH, { metadata: { labels: { a: 'b' } }, spec: valueAt(api.objects.get(PATH), 'spec') });
+    await clock.advance(2_000);
+    expect(api.calls).to.deep.equal([`PUT ${PATH}`, `GET ${PATH}`, `PUT ${PATH}`]);
+    await clock.advance(20_000);
+    expect(first.leads()).to.equal(true);
+    expect(first.terms).to.have.length(2);
+  });
+
   it('is not leading from the renew deadline on, and others take over only after that', async () => {
     const first = candidate('one');
     await settled();
