@@ -1,5 +1,5 @@
 /**
- * The socket calls of Linux, through the C library. Only this file and `transfers.ts` hand memory to the kernel.
+ * The socket calls of Linux, through the C library. Only this file, `transfers.ts` and its ring share memory with the kernel.
  *
  * Every length is taken from its buffer or checked against it, and no call keeps a pointer after it has returned: a caller
  * cannot make the kernel touch other memory. Results are those of the system, a failure is its negative errno.
@@ -27,6 +27,7 @@ const OPTIONS = {
   TCP_KEEPIDLE: [6, 4],
   TCP_KEEPINTVL: [6, 5],
   TCP_KEEPCNT: [6, 6],
+  TCP_DEFER_ACCEPT: [6, 9],
   IPV6_V6ONLY: [41, 26],
 } as const;
 
@@ -252,6 +253,11 @@ export class SystemCalls {
   createIoContext(transfers: number): number {
     const context = new BigUint64Array(1);
     return this.#result(this.#c.ioSetup(IO_CALLS.setup, transfers, context)) || Number(context[0]);
+  }
+
+  /** Memory that the kernel has mapped, for as long as it is. */
+  wordsAt(address: number, count: number): Int32Array {
+    return new Int32Array(this.#koffi.view(BigInt(address), count * Int32Array.BYTES_PER_ELEMENT));
   }
 
   /** Takes some ten ms. */

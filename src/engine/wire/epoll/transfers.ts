@@ -3,6 +3,7 @@
  * once. Unlike io_uring, the usual seccomp profiles of containers allow it.
  */
 import { constants } from 'node:os';
+import { COMPLETION_WORDS, CompletionRing, RESULT } from './completion-ring.js';
 import type { DescriptorSet } from './descriptor-set.js';
 import type { Pinned, SystemCalls } from './system-calls.js';
 
@@ -12,14 +13,12 @@ export const MOST_TRANSFERS = 64;
 /** The result of a transfer that the system has not begun: it is the caller's to make. */
 export const NOT_DONE = -0x10000;
 
-/** An `iocb` and an `io_event`, in words of 32 bits. The first of both is ours. */
+/** An `iocb`, in words of 32 bits. The first is ours. */
 const BLOCK_WORDS = 16;
 const OPERATION = 4;
 const DESCRIPTOR = 5;
 const ADDRESS = 6;
 const LENGTH = 8;
-const COMPLETION_WORDS = 8;
-const RESULT = 4;
 
 /** The kernel gets addresses from here: each is checked against its buffer, which is held until the transfer is over. */
 export class Transfers {
@@ -32,6 +31,8 @@ export class Transfers {
   readonly #completions: Pinned<Int32Array>;
   readonly #results = new Int32Array(MOST_TRANSFERS);
   readonly #held: (Buffer | undefined)[] = [];
+  #ring: CompletionRing | undefined = undefined;
+  #ringContext = 0;
   #count = 0;
 
   constructor(system: SystemCalls, descriptors: DescriptorSet) {
@@ -81,10 +82,17 @@ export class Transfers {
     if (!this.isAvailable) this.#descriptors.closeIoContext();
   }
 
+  /** That of another context may be unmapped. */
+  #ringOf(context: number): CompletionRing | undefined {
+    if (context !== this.#ringContext) this.#ring = CompletionRing.of(this.#system, context);
+    this.#ringContext = context;
+    return this.#ring;
+  }
+
   #collect(context: number, submitted: number): void {
     if (submitted < 0) this.isAvailable = false;
     const completions = this.#completions.view;
-    for (let left = submitted; left > 0;) {
+    for (let left = submitted - (this.#ringOf(context)?.take(this.#results) ?? 0); left > 0;) {
       const count = this.#system.complete(context, this.#completions, left);
       if (count === -constants.errno.EINTR) continue;
       if (count < 0) {

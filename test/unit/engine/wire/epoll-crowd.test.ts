@@ -84,7 +84,8 @@ function speakTls(client: Probe, text: string): void {
     });
 
     afterEach(async () => {
-      for (const name of ['submit', 'createIoContext']) Reflect.deleteProperty(loadSystemCalls(), name);
+      for (const name of ['submit', 'createIoContext', 'wordsAt'])
+        Reflect.deleteProperty(loadSystemCalls(), name);
       await bench.close();
       expect(bench.faults).to.deep.equal([]);
       expect(descriptors.ioContext, 'a context without sockets').to.equal(0);
@@ -210,6 +211,24 @@ function speakTls(client: Probe, text: string): void {
         await expectEchoes(() => 100);
         expect(tries).to.equal(1);
       });
+
+    it('asks for the results of transfers where their ring has another form', async () => {
+      loadSystemCalls().wordsAt = (_address, count) => new Int32Array(count);
+      await expectEchoes(() => 100);
+      expect(descriptors.ioContext).to.be.above(0);
+    });
+
+    it('goes on with a ring of results that has turned over many times', async () => {
+      for (const { client, server } of pairs) {
+        server.on.read = () => server.connection.write(server.chunks.at(-1)!);
+        client.on.read = () =>
+          client.bytesReceived < 200 && client.connection.write(pattern(1, client.bytesReceived));
+        client.connection.write(pattern(1));
+      }
+      await until(() => pairs.every(({ client }) => client.bytesReceived === 200));
+      const counted = Buffer.from(Array.from({ length: 200 }, (_, count) => count));
+      for (const { client } of pairs) expect(client.received).to.deep.equal(counted);
+    });
 
     it('does the rest one by one when the system begins only some', async () => {
       const system = loadSystemCalls();
