@@ -56,8 +56,8 @@ ${sections}
 function httpFrontend({ directory, origin, certificate, hosts }: Setup, http: number, https: number): string {
   return `
 frontend f
-  bind 127.0.0.1:${http}
-  bind 127.0.0.1:${https} ssl crt ${certificate.bothFile} alpn h2,http/1.1
+  bind 127.0.0.1:${http} defer-accept
+  bind 127.0.0.1:${https} ssl crt ${certificate.bothFile} alpn h2,http/1.1 defer-accept
   option forwardfor
   http-request cache-use c if { path_beg /c/ }
   http-response cache-store c

@@ -106,8 +106,8 @@ function httpServers(setup: Setup, http: number, https: number): string {
   ssl_session_cache shared:S:10m;
   ssl_protocols TLSv1.2 TLSv1.3;
   server {
-    listen 127.0.0.1:${http} default_server;
-    listen 127.0.0.1:${https} ssl http2 default_server;
+    listen 127.0.0.1:${http} default_server deferred;
+    listen 127.0.0.1:${https} ssl http2 default_server deferred;
     location / { proxy_pass http://origin; }
     # With tcp_nopush bodies of this size wait for acknowledgements on the loopback interface.
     location = /c/100k { tcp_nopush off; proxy_pass http://origin; proxy_cache c; proxy_cache_valid 200 1h; }
