@@ -242,6 +242,7 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
 
   #begin(head: RawRequestHead): void {
     this.#final = head.close && !head.chunked && head.contentLength <= 0;
+    if (this.#final && head.upgrade === '') this.#wire.expectNothing?.();
     this.#worker.wheel.disarm(this);
     if (this.#stream.begin(head)) this.#armForExchange();
     else this.#afterExchange();

@@ -1,7 +1,7 @@
 import type { Listener } from '../../ir/listener.js';
 import type { ListenerOutcome } from '../../ir/proxy-engine.js';
 import { messageOf } from '../../util/errors.js';
-import type { Connection, Wire } from '../wire/wire.js';
+import { SILENT_ACCEPT_MS, type Acceptor, type Connection, type Wire } from '../wire/wire.js';
 
 const BACKLOG = 4096;
 
@@ -14,9 +14,7 @@ export interface ListenerManagerOptions {
   readonly openDatagrams: (listener: Listener) => Promise<OpenSocket>;
 }
 
-interface OpenSocket {
-  close(): Promise<void>;
-}
+type OpenSocket = Pick<Acceptor, 'deferAccept' | 'close'>;
 
 /**
  * The sockets of a worker. In: the listeners of a revision. Out: open sockets, and which could not be opened. It must
@@ -52,9 +50,10 @@ export class ListenerManager {
 
   async #ensure(listener: Listener): Promise<ListenerOutcome> {
     const { key } = listener;
-    if (this.#open.has(key)) return { state: 'serving' };
     try {
-      this.#open.set(key, await this.#openEverywhere(listener));
+      const socket = this.#open.get(key) ?? (await this.#openEverywhere(listener));
+      this.#open.set(key, socket);
+      socket.deferAccept?.(mayAcceptLate(listener));
       return { state: 'serving' };
     } catch (error) {
       return { state: 'failed', code: codeOf(error), message: messageOf(error) };
@@ -87,6 +86,15 @@ export class ListenerManager {
       },
     });
   }
+}
+
+/**
+ * A connection that is accepted with its first bytes wakes the worker once, not twice. That is for clients that speak first, and
+ * where neither a limit nor a short timeout counts on hearing of silent ones at once.
+ */
+function mayAcceptLate({ protocol, settings: { connectionsLimit, readHeaderTimeoutMs } }: Listener): boolean {
+  const isPatient = readHeaderTimeoutMs === 0 || readHeaderTimeoutMs >= 10 * SILENT_ACCEPT_MS;
+  return (protocol === 'http' || protocol === 'tls') && connectionsLimit === 0 && isPatient;
 }
 
 const NO_IPV6: ReadonlySet<string> = new Set(['EAFNOSUPPORT', 'EADDRNOTAVAIL']);

@@ -72,9 +72,14 @@ export interface ListenOptions {
 /** Told of faults that belong to no connection or are bugs of a handler; they are for the log. */
 export type FaultReport = (fault: { readonly code: string; readonly error: unknown }) => void;
 
+/** When TCP first repeats its answer to SYN. */
+export const SILENT_ACCEPT_MS = 1_000;
+
 export interface Acceptor {
   readonly address: string;
   readonly port: number;
+  /** From now on connections are accepted with their first bytes, silent ones after {@link SILENT_ACCEPT_MS}; or at once again. */
+  deferAccept?(isDeferred: boolean): void;
   /** Stops accepting; connections that were accepted stay. */
   close(): Promise<void>;
 }
@@ -153,6 +158,8 @@ export interface Connection {
   readInto(buffer: Buffer): void;
   resume(): void;
   pause(): void;
+  /** The peer has said that nothing more will come. That it leaves, or sends more all the same, may be noticed some ms late. */
+  expectNothing?(): void;
   /** `more` follows `bytes`: together they cost one call of the system, or one TLS record where they fit into it. */
   write(bytes: Buffer, more?: Buffer): WriteOutcome;
   /** As `write`, for bytes that never change: what is `WRITTEN` may be taken later, and no copy is made. */

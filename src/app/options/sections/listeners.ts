@@ -19,7 +19,8 @@ const listenerSection = section(
     }),
     read_header_timeout: value(readTimeLimit, {
       default: '10s',
-      meaning: 'time for a whole request head; `0s` is no limit',
+      meaning:
+        'time for a whole request head; `0s` is no limit. With `0s` or from `10s` on, and no `connections_limit`, the `epoll` transport accepts an HTTP or TLS client with its first bytes, a silent one after a second',
     }),
     keep_alive_timeout: value(readTimeLimit, {
       default: '75s',

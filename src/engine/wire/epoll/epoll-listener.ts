@@ -1,6 +1,6 @@
 import { isUnspecified } from '../unspecified-address.js';
 import { isExhaustion, ListenError, toSystemError } from '../wire-faults.js';
-import type { Acceptor, ListenOptions } from '../wire.js';
+import { SILENT_ACCEPT_MS, type Acceptor, type ListenOptions } from '../wire.js';
 import { ReadAllowance } from './read-allowance.js';
 import { EPOLLIN, type Reactor, type Watcher } from './reactor.js';
 import { ADDRESS_BYTES, decodeAddress, localAddressOf, type SocketAddress } from './socket-addresses.js';
@@ -25,6 +25,7 @@ export class EpollListener implements Acceptor, Watcher {
   readonly #peer: Pinned<Buffer>;
   readonly #allowance = new ReadAllowance();
   #fd: number;
+  #isDeferred = false;
   #reportedAt = -Infinity;
 
   /** Throws a {@link ListenError}. */
@@ -59,6 +60,12 @@ export class EpollListener implements Acceptor, Watcher {
       }
       this.#onAccept(fd, decodeAddress(reactor.system, this.#peer.view), this.#local);
     }
+  }
+
+  deferAccept(isDeferred: boolean): void {
+    if (isDeferred === this.#isDeferred) return;
+    this.#isDeferred = isDeferred;
+    this.#reactor.system.setOption(this.#fd, 'TCP_DEFER_ACCEPT', isDeferred ? SILENT_ACCEPT_MS / 1000 : 0);
   }
 
   close(): Promise<void> {

@@ -9,7 +9,7 @@ import {
   type WriteOutcome,
 } from '../wire.js';
 import type { BatchedWriter } from '../write-batch.js';
-import { EPOLLERR, EPOLLET, EPOLLHUP, EPOLLIN, EPOLLOUT, EPOLLPRI, EPOLLRDHUP } from './reactor.js';
+import { EPOLLERR, EPOLLHUP, EPOLLIN, EPOLLOUT, EPOLLPRI, EPOLLRDHUP, STREAM_EVENTS } from './reactor.js';
 import type { Reactor, Watcher } from './reactor.js';
 import { sendQueue } from './send-queue.js';
 import { WOULD_BLOCK } from './system-calls.js';
@@ -17,8 +17,6 @@ import { JOINT_BYTES, type JointSender } from './joint-sends.js';
 import { AHEAD_BYTES, type AheadReader, type ReadAhead } from './read-ahead.js';
 import { NOT_DONE } from './transfers.js';
 
-/** Asked for once: a pause costs no call of the system. */
-const WATCHED = EPOLLIN | EPOLLPRI | EPOLLRDHUP | EPOLLET;
 const BROKEN = EPOLLERR | EPOLLHUP;
 /** After these a read that does not fill its buffer has not seen everything: an end follows, or it stopped at urgent data. */
 const INTERRUPTED = BROKEN | EPOLLRDHUP | EPOLLPRI;
@@ -90,8 +88,13 @@ export abstract class EpollStream
     this.fd = fd;
     if (isConnected) this.#state = OPEN;
     else this.#watchesRoom = true;
-    const status = fd < 0 ? fd : this.reactor.watch(fd, this, isConnected ? WATCHED : WATCHED | EPOLLOUT);
+    const status = fd < 0 ? fd : this.#watch(isConnected);
     if (status !== 0) this.fail(status);
+  }
+
+  #watch(isAccepted: boolean): number {
+    const { reactor, fd } = this;
+    return isAccepted ? reactor.adopt(fd, this) : reactor.watch(fd, this, STREAM_EVENTS | EPOLLOUT);
   }
 
   /** Gives the open socket, to which nothing was written, to one that has none; without a word to the handler. */
@@ -114,6 +117,10 @@ export abstract class EpollStream
     if (this.#state !== OPEN) this.#changeState(events);
     else if (this.#queue !== undefined && (events & (EPOLLOUT | BROKEN)) !== 0) this.#drain();
     if (!this.#isDeferred) this.#read();
+  }
+
+  onUnwatchable(status: number): void {
+    this.fail(status);
   }
 
   #changeState(events: number): void {
@@ -151,6 +158,10 @@ export abstract class EpollStream
 
   pause(): void {
     this.isWanted = false;
+  }
+
+  expectNothing(): void {
+    if (this.fd >= 0) this.reactor.postpone(this.fd);
   }
 
   beforeEvents(events: number, ahead: ReadAhead): void {
@@ -308,7 +319,7 @@ export abstract class EpollStream
   }
 
   #awaitRoom(queue: Buffer[]): Buffer[] {
-    if (!this.#watchesRoom) this.reactor.rewatch(this.fd, this, WATCHED | EPOLLOUT);
+    if (!this.#watchesRoom) this.reactor.rewatch(this.fd, this, STREAM_EVENTS | EPOLLOUT);
     this.#watchesRoom = true;
     return (this.#queue = queue);
   }

@@ -4,6 +4,7 @@ import type { WriteBatch } from '../write-batch.js';
 import type { DescriptorSet } from './descriptor-set.js';
 import { EVENT_WORDS, type Pinned, type SystemCalls } from './system-calls.js';
 import { JointSends } from './joint-sends.js';
+import { LateWatches } from './late-watches.js';
 import type { LibuvLoop } from './libuv-loop.js';
 import { GuestDriver, HostDriver, type LoopDriver } from './loop-driver.js';
 import { FEWEST_READERS, ReadAhead } from './read-ahead.js';
@@ -18,7 +19,12 @@ export const EPOLLRDHUP = 0x2000;
 /** An event says that something has changed, and is not repeated. */
 export const EPOLLET = 1 << 31;
 
+/** What is asked of a TCP socket, once: a pause costs no call of the system. */
+export const STREAM_EVENTS = EPOLLIN | EPOLLPRI | EPOLLRDHUP | EPOLLET;
+
 const MOST_EVENTS = 512;
+/** Behind the events of epoll there is room for those that sockets get when they are accepted. */
+const EVENT_PLACES = 2 * MOST_EVENTS;
 const SERIALS = 0x3fffffff;
 
 /** A socket, as the reactor calls it. */
@@ -29,6 +35,8 @@ export interface Watcher {
   onEvents(events: number): void;
   /** Before `onEvents`, while many are ready: it may have itself read with them. */
   beforeEvents?(events: number, ahead: ReadAhead): void;
+  /** After {@link Reactor.adopt}: it cannot be watched, for this negative errno. */
+  onUnwatchable?(status: number): void;
 }
 
 export interface ReactorParts {
@@ -55,10 +63,15 @@ export class Reactor {
   readonly #loop: LibuvLoop;
   readonly #bindings: HandleBindings;
   readonly #descriptors: DescriptorSet;
-  readonly #events = new Int32Array(MOST_EVENTS * EVENT_WORDS);
+  readonly #events = new Int32Array(EVENT_PLACES * EVENT_WORDS);
   readonly #pinnedEvents: Pinned<Int32Array>;
   /** By descriptor. */
   readonly #watchers: (Watcher | undefined)[] = [];
+  readonly #late = new LateWatches((fd) => {
+    this.#enter(fd, STREAM_EVENTS);
+  });
+  /** Of the events at hand; while there are none no other can be added. */
+  #count = EVENT_PLACES;
   #watched = 0;
   #serial = 0;
   #epoll = -1;
@@ -70,7 +83,7 @@ export class Reactor {
   constructor({ system, loop, bindings, batch, descriptors, report }: ReactorParts) {
     this.system = system;
     this.batch = batch;
-    this.#pinnedEvents = system.pin(this.#events);
+    this.#pinnedEvents = system.pin(this.#events.subarray(0, MOST_EVENTS * EVENT_WORDS));
     this.report = report;
     this.#loop = loop;
     this.#bindings = bindings;
@@ -99,9 +112,31 @@ export class Reactor {
     return status;
   }
 
+  /**
+   * As `watch` with {@link STREAM_EVENTS}, for a socket that was just accepted. Mostly its first bytes have come with it, so it is
+   * taken for readable, behind the events at hand, and is watched after that.
+   */
+  adopt(fd: number, watcher: Watcher): number {
+    if (this.#count === EVENT_PLACES) return this.watch(fd, watcher, STREAM_EVENTS);
+    this.#place(fd, watcher);
+    this.#watched++;
+    this.#late.add(fd);
+    const at = this.#count++ * EVENT_WORDS;
+    this.#events[at] = EPOLLIN;
+    this.#events[at + EVENT_WORDS - 2] = fd;
+    this.#events[at + EVENT_WORDS - 1] = watcher.serial;
+    return 0;
+  }
+
+  /** A socket that was adopted and has all that it waits for is watched later, if it is still open then. */
+  postpone(fd: number): void {
+    this.#late.postpone(fd);
+  }
+
   /** Other events for a socket that is watched. */
   rewatch(fd: number, watcher: Watcher, events: number): void {
-    this.system.rewatch(this.#epoll, fd, events, watcher.serial);
+    if (this.#late.delete(fd)) this.#enter(fd, events);
+    else this.system.rewatch(this.#epoll, fd, events, watcher.serial);
   }
 
   close(fd: number): void {
@@ -131,16 +166,28 @@ export class Reactor {
     this.#descriptors.delete(fd);
     if (this.#watchers[fd] === undefined) return;
     this.#watchers[fd] = undefined;
+    this.#late.delete(fd);
     if (--this.#watched === 0) this.#stop();
   }
 
   #add(fd: number, watcher: Watcher, events: number): number {
-    watcher.serial = this.#serial = (this.#serial + 1) & SERIALS;
+    this.#place(fd, watcher);
     const status = this.system.watch(this.#epoll, fd, events, watcher.serial);
+    if (status !== 0) this.#watchers[fd] = undefined;
+    return status;
+  }
+
+  #place(fd: number, watcher: Watcher): void {
+    watcher.serial = this.#serial = (this.#serial + 1) & SERIALS;
     // An array with a wide gap would become a dictionary.
     while (this.#watchers.length <= fd) this.#watchers.push(undefined);
-    if (status === 0) this.#watchers[fd] = watcher;
-    return status;
+    this.#watchers[fd] = watcher;
+  }
+
+  #enter(fd: number, events: number): void {
+    const watcher = this.#watchers[fd];
+    const status = watcher ? this.system.watch(this.#epoll, fd, events, watcher.serial) : 0;
+    if (status !== 0) watcher?.onUnwatchable?.(status);
   }
 
   #start(): number {
@@ -184,8 +231,14 @@ export class Reactor {
   #run(count: number): void {
     this.#isRunning = true;
     this.batch.cork();
-    for (let start = 0; start < count; start += MOST_TRANSFERS)
-      this.#dispatch(start, Math.min(start + MOST_TRANSFERS, count));
+    this.#count = count;
+    for (let start = 0, end; start < this.#count; start = end) {
+      end = Math.min(start + MOST_TRANSFERS, this.#count);
+      this.#dispatch(start, end);
+    }
+    for (let place = count; place < this.#count; place++)
+      this.#late.enterIfDue(this.#events[(place + 1) * EVENT_WORDS - 2] ?? 0);
+    this.#count = EVENT_PLACES;
     if (this.#deferred.length > 0) this.#callDeferred();
     this.batch.uncork();
     this.#isRunning = false;

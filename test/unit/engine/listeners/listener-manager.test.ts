@@ -20,6 +20,7 @@ function listener(transport: 'tcp' | 'udp', port: number): Listener {
 class Lab {
   readonly heard: string[] = [];
   failure: unknown;
+  isDeferred: boolean | undefined;
   /** Addresses that there are none of: as of `::` on a kernel without IPv6. */
   readonly missing = new Set<string>();
   accept: ((connection: Connection) => void) | undefined;
@@ -35,6 +36,7 @@ class Lab {
       return Promise.resolve({
         address: '::',
         port: 0,
+        deferAccept: (isDeferred) => (this.isDeferred = isDeferred),
         close: () => {
           this.heard.push(`close ${what}`);
           return Promise.resolve();
@@ -59,6 +61,24 @@ class Lab {
 
 describe('sockets of listeners', () => {
   const serving = { state: 'serving' };
+
+  it('accept with the first bytes only while clients speak first and nothing counts on silent ones', async () => {
+    const lab = new Lab();
+    for (const [protocol, settings, isDeferred] of [
+      ['http', {}, true],
+      ['tcp', {}, false],
+      ['tls', {}, true],
+      ['tls', { connectionsLimit: 5 }, false],
+      ['http', { readHeaderTimeoutMs: 0 }, true],
+      ['http', { readHeaderTimeoutMs: 2_000 }, false],
+    ] as const) {
+      await lab.manager.update([
+        { ...listener('tcp', 80), protocol, settings: { ...DEFAULT_LISTENER_SETTINGS, ...settings } },
+      ]);
+      expect(lab.isDeferred, JSON.stringify([protocol, settings])).to.equal(isDeferred);
+    }
+    expect(lab.heard).to.deep.equal(['open tcp 80']);
+  });
 
   it('are opened once, by their transport, and closed when they are gone', async () => {
     const lab = new Lab();

@@ -84,6 +84,22 @@ const MSG_OOB = 1;
     expect(server.received).to.deep.equal(Buffer.concat(pieces));
   });
 
+  for (const [isDeferred, first] of [
+    [true, 'speaking'],
+    [false, 'silent'],
+  ] as const)
+    it(`accepts the ${first} one first when accepting is ${isDeferred ? '' : 'no longer '}deferred`, async () => {
+      const { acceptor, next } = await serve();
+      acceptor.deferAccept?.(true);
+      acceptor.deferAccept?.(isDeferred);
+      const silent = bench.connect(acceptor.port, undefined);
+      const speaking = bench.connect(acceptor.port, undefined);
+      speaking.connection.write(Buffer.from('x'));
+      const ports = [silent, speaking].map(({ connection }) => connection.localPort);
+      const accepted = [await next(), await next()].map(({ connection }) => connection.remotePort);
+      expect(accepted).to.deep.equal(isDeferred ? ports.toReversed() : ports);
+    });
+
   it('lets connections wait while there is no descriptor, and says so once', async () => {
     const system = loadSystemCalls();
     let tries = 0;

@@ -1,0 +1,50 @@
+/** The longest that a postponed socket goes unwatched: so much later it is noticed that its peer has left. */
+const POSTPONED_MS = 50;
+
+const WATCHED = 0;
+const DUE = 1;
+const POSTPONED = 2;
+
+/**
+ * Accepted sockets that are not in the epoll instance yet, by descriptor. To enter one and to take it out again is a twentieth of
+ * all that a connection for one request costs. Nothing is missed: who is entered hears at once what it is ready for.
+ */
+export class LateWatches {
+  readonly #enter: (fd: number) => void;
+  readonly #states: number[] = [];
+  #postponed: number[] = [];
+
+  constructor(enter: (fd: number) => void) {
+    this.#enter = enter;
+  }
+
+  add(fd: number): void {
+    // An array with a wide gap would become a dictionary.
+    while (this.#states.length <= fd) this.#states.push(WATCHED);
+    this.#states[fd] = DUE;
+  }
+
+  /** It is closed, or entered by the caller. False: it was not here. */
+  delete(fd: number): boolean {
+    if (fd >= this.#states.length || this.#states[fd] === WATCHED) return false;
+    this.#states[fd] = WATCHED;
+    return true;
+  }
+
+  postpone(fd: number): void {
+    if (fd >= this.#states.length || this.#states[fd] !== DUE) return;
+    this.#states[fd] = POSTPONED;
+    if (this.#postponed.push(fd) === 1) setTimeout(this.#enterPostponed, POSTPONED_MS).unref();
+  }
+
+  /** Its first read is over. */
+  enterIfDue(fd: number): void {
+    if (this.#states[fd] === DUE && this.delete(fd)) this.#enter(fd);
+  }
+
+  readonly #enterPostponed = (): void => {
+    const postponed = this.#postponed;
+    this.#postponed = [];
+    for (const fd of postponed) if (this.delete(fd)) this.#enter(fd);
+  };
+}
