@@ -169,13 +169,15 @@ export class FileReader {
   }
 
   #remember(next: Map<string, KnownFile>, { directories, missing, hasLinks, absent }: Walk): Contents {
-    const changed =
-      missing !== this.#contents.missing ||
-      next.size !== this.#known.size ||
-      [...next].some(([file, { reading }]) => this.#known.get(file)?.reading !== reading);
+    const files = this.#contents.files;
+    const changes = changedReadings(this.#known, next);
+    const isAnew = files.size === 0 || missing || this.#contents.missing;
+    const isUnchanged = changes.length === 0 && missing === this.#contents.missing;
     this.#known = next;
+    // Of a map that is amended, those who follow it look at the changes only.
+    const changed = (): Contents['files'] => (isAnew ? this.#readings(absent) : amendMap(files, changes));
     this.#contents = {
-      files: changed ? this.#readings(absent) : this.#contents.files,
+      files: isUnchanged ? files : changed(),
       directories,
       missing,
       hasLinks,
@@ -295,6 +297,17 @@ interface Walk {
   readonly absent: string[];
   missing: boolean;
   hasLinks: boolean;
+}
+
+function changedReadings(
+  before: ReadonlyMap<string, KnownFile>,
+  after: ReadonlyMap<string, KnownFile>,
+): readonly (readonly [string, FileReading | undefined])[] {
+  const changes: (readonly [string, FileReading | undefined])[] = [];
+  for (const [file, { reading }] of after)
+    if (before.get(file)?.reading !== reading) changes.push([file, reading]);
+  for (const file of before.keys()) if (!after.has(file)) changes.push([file, undefined]);
+  return changes;
 }
 
 function isHidden(name: string): boolean {
