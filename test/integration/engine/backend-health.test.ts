@@ -108,12 +108,18 @@ describe('Endpoints that are watched', function () {
   const bodiesOf = (answers: readonly Answer[]): readonly string[] =>
     [...new Set(answers.map(({ body }) => body))].sort();
 
-  it('takes out who answers 500 after a few requests, whichever worker has them, and tries again later', async () => {
-    await pool.apply(configurationOf({ ejection: EJECTION }));
+  it('takes out who answers 500 after a few requests, whichever worker has them', async () => {
+    await pool.apply(configurationOf({ ejection: { ...EJECTION, baseMs: 60_000, maxMs: 60_000 } }));
     await origins[0]!.become('failing');
     const answers = await askMany(60);
     expect(answers.filter(({ status }) => status === 500)).to.have.length.within(3, 6);
     expect(pool.endpoints.impaired[0]?.out[0]?.problem).to.match(/last with status 500/);
+  });
+
+  it('tries again later who was taken out', async () => {
+    await pool.apply(configurationOf({ ejection: EJECTION }));
+    await origins[0]!.become('failing');
+    await askMany(30);
     await origins[0]!.become('well');
     await until(async () => (await ask()).body === 'a');
     expect(pool.endpoints.endpoints.map(({ ejections }) => ejections > 0)).to.include(true);
