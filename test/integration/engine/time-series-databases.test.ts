@@ -153,7 +153,8 @@ for (const { provider, model, path, parametersOf } of SUBJECTS) {
     it('never keeps an answer that is not whole, and hands it on as it is', async () => {
       const to = Math.floor(Date.now() / 3_600_000) * 3600 - 12 * 3600;
       const faults = {
-        cut: (answer: string) => answer.slice(0, answer.length / 2 + 3),
+        // Cut behind a line, a table would be a whole one with fewer rows.
+        cut: (answer: string) => answer.slice(0, answer.length / 2 + 3).trimEnd(),
         html: () => '<html>',
         error: () => '{"results":[{"statement_id":0,"error":"timeout"}]}',
         partial: (answer: string) =>
