@@ -7,7 +7,7 @@ import {
   type Dirent,
   type Stats,
 } from 'node:fs';
-import { basename, dirname, extname, join, normalize, sep } from 'node:path';
+import { basename, dirname, extname, join, normalize, resolve, sep } from 'node:path';
 
 import { messageOf } from '../util/errors.js';
 import { shareStructure } from '../util/share-structure.js';
@@ -35,7 +35,7 @@ export interface Contents {
   readonly directories: ReadonlySet<string>;
   /** A root that is not there. What was read under it before is still in `files`. */
   readonly missing: boolean;
-  /** Some files are links: what they lead to may change where nobody watches. */
+  /** Some files are reached through links: these, or what they lead to, may change where nobody watches. */
   readonly hasLinks: boolean;
   /** Files to look at again soon: they have been emptied, or are gone. */
   readonly leaving: readonly string[];
@@ -209,7 +209,7 @@ export class FileReader {
         this.#options.onDirectory(dirname(root));
         walk.directories.add(dirname(root));
         walk.files.push(root);
-        walk.hasLinks ||= entryOf(root)?.isSymbolicLink() === true;
+        walk.hasLinks ||= realPathOf(root) !== resolve(root);
       } else if (stats?.isDirectory()) this.#list(root, walk);
       else {
         walk.missing = true;
@@ -224,6 +224,7 @@ export class FileReader {
     const real = realPathOf(directory);
     if (real === undefined || walk.seen.has(real)) return;
     walk.seen.add(real);
+    walk.hasLinks ||= real !== resolve(directory);
     walk.directories.add(directory);
     this.#options.onDirectory(directory);
     for (const entry of entriesOf(directory)) {

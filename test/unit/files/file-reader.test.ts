@@ -1,4 +1,4 @@
-import { renameSync, symlinkSync } from 'node:fs';
+import { realpathSync, renameSync, symlinkSync } from 'node:fs';
 import { expect } from 'chai';
 
 import { FileReader } from '../../../src/files/file-reader.js';
@@ -32,9 +32,14 @@ describe('FileReader', () => {
     );
 
   it('tells whether a file is a link', () => {
-    expect(reader.read().hasLinks).to.equal(false);
+    expect(new FileReader([realpathSync(folder.path)]).read().hasLinks).to.equal(false);
     symlinkSync(folder.write('.elsewhere/b.yaml', namespace('b')), folder.at('b.yaml'));
     expect(reader.read([folder.at('b.yaml')]).hasLinks).to.equal(true);
+  });
+
+  it('tells that a root is a link, which may be pointed elsewhere without a notification', () => {
+    symlinkSync(folder.path, folder.at('.current'));
+    expect(new FileReader([folder.at('.current')]).read().hasLinks).to.equal(true);
   });
 
   it('takes up a file that is new, replaced or gone without a look at all others', () => {
