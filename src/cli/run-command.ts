@@ -1,3 +1,4 @@
+import { lowerControlPriority } from '../app/control-priority.js';
 import { GatewayProcess } from '../app/gateway-process.js';
 import { optionReloads } from '../app/options/option-reloads.js';
 import type { OptionValues } from '../app/options/option-values.js';
@@ -34,6 +35,7 @@ export async function runCommand(flags: RunFlags): Promise<number> {
     { input, options, reloads$, version: productVersion() },
     firstOnly((outcome) => {
       if (input.type === 'files') sayWelcome(outcome, options);
+      lowerControlPriority();
       setImmediate(compactHeap);
     }),
   );

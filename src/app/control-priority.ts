@@ -1,0 +1,32 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { constants, getPriority, setPriority } from 'node:os';
+
+/** Linux gives a priority to each thread, and lists them here. */
+const THREADS = '/proc/self/task';
+/** What Node calls the threads that compile and collect garbage for all others. */
+const V8_HELPER = 'V8Worker';
+/** Beside a worker that has always work, such a thread still gets a quarter of the core. */
+const NICE_STEP = 5;
+
+/**
+ * Where cores are short, lets requests go before a change of the configuration: the main thread and the helpers of V8 get a lower
+ * priority than workers. A thread inherits that of its maker and may not raise it, so this is for when the workers have started.
+ */
+export function lowerControlPriority(): void {
+  try {
+    const priority = Math.min(getPriority() + NICE_STEP, constants.priority.PRIORITY_LOW);
+    for (const thread of readdirSync(THREADS).map(Number))
+      if (thread === process.pid || nameOf(thread) === V8_HELPER) setPriority(thread, priority);
+  } catch {
+    // Another system, or a sandbox that forbids it: all threads stay equal.
+  }
+}
+
+/** Empty for one that has ended meanwhile. */
+function nameOf(thread: number): string {
+  try {
+    return readFileSync(`${THREADS}/${String(thread)}/comm`, 'utf8').trim();
+  } catch {
+    return '';
+  }
+}
