@@ -93,10 +93,19 @@ export class MeasuredGateway {
       const answer = await this.ask(route);
       const elapsed = performance.now() - started;
       if (answer && isExpected(answer)) return elapsed;
-      if ((this.#process.exitCode ?? this.#process.signalCode) !== null)
-        throw new Error('the product has ended');
+      this.#checkAlive();
       if (elapsed > PATIENCE_MS) throw new Error(`route ${String(route)} does not serve what it should`);
       await wait(pauseMs);
+    }
+  }
+
+  /** Resolves when all routes up to the last have been told that they are accepted; false where nobody tells them. */
+  async untilAccepted(input: ScaleInput, last: number): Promise<boolean> {
+    for (;;) {
+      const is = input.areAccepted(last);
+      if (is !== false) return is === true;
+      this.#checkAlive();
+      await wait(20);
     }
   }
 
@@ -110,9 +119,18 @@ export class MeasuredGateway {
   /** In order, so that a profile is written. */
   async stop(): Promise<void> {
     this.#agent.destroy();
+    if (this.#hasEnded) return;
     const ended = once(this.#process, 'exit');
     this.#process.kill('SIGTERM');
     this.#process.kill('SIGTERM');
     await ended;
+  }
+
+  get #hasEnded(): boolean {
+    return (this.#process.exitCode ?? this.#process.signalCode) !== null;
+  }
+
+  #checkAlive(): void {
+    if (this.#hasEnded) throw new Error('the product has ended');
   }
 }

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { MeasuredGateway } from './gateway.js';
 import type { ScaleInput } from './inputs.js';
-import { inParallel, untilAccepted } from './many-routes.js';
+import { inParallel } from './many-routes.js';
 import { Measurement } from './measurement.js';
 import {
   commonObjects,
@@ -35,7 +35,7 @@ export async function measureSize(
     const seconds = (): string => ((performance.now() - started) / 1000).toFixed(1);
     await gateway.until(size - 1, () => true, 20);
     const served = seconds();
-    const isTold = await untilAccepted(input, size - 1);
+    const isTold = await gateway.untilAccepted(input, size - 1);
     const accepted = isTold ? `, accepted after ${seconds()} s` : '';
     console.log(`${name}, ${String(size)} routes: served after ${served} s${accepted}`);
     await new Measurement({ input, gateway, size, origins, trafficOrigin: native.port }).print();

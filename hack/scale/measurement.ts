@@ -10,7 +10,7 @@ import {
 } from '../bench/process-meter.js';
 import { CHANGES, type Change, type Origins } from './changes.js';
 import type { MeasuredGateway } from './gateway.js';
-import { inParallel, untilAccepted } from './many-routes.js';
+import { inParallel } from './many-routes.js';
 import type { ScaleInput } from './inputs.js';
 import { PORT, routeObject, serviceObject, sliceObject } from './objects.js';
 import type { LoadResult } from '../bench/load/load-result.js';
@@ -147,7 +147,7 @@ export class Measurement {
     const last = first + AT_ONCE - 1;
     await gateway.until(last, () => true, 20);
     const served = seconds();
-    const accepted = (await untilAccepted(input, last)) ? `, accepted after ${seconds()} s` : '';
+    const accepted = (await gateway.untilAccepted(input, last)) ? `, accepted after ${seconds()} s` : '';
     const own = cpuMicros(gateway.pid) - cpu;
     const spent = `${round(own / 1e6)} s, of all other processes ${round((machineCpuMicros() - machine - own) / 1e6)} s`;
     done.abort();
