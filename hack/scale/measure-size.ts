@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { MeasuredGateway } from './gateway.js';
 import type { ScaleInput } from './inputs.js';
-import { inParallel } from './many-routes.js';
+import { inParallel } from './in-parallel.js';
 import { Measurement } from './measurement.js';
 import {
   commonObjects,

@@ -10,7 +10,7 @@ import {
 } from '../bench/process-meter.js';
 import { CHANGES, type Change, type Origins } from './changes.js';
 import type { MeasuredGateway } from './gateway.js';
-import { inParallel } from './many-routes.js';
+import { inParallel } from './in-parallel.js';
 import type { ScaleInput } from './inputs.js';
 import { PORT, routeObject, serviceObject, sliceObject } from './objects.js';
 import type { LoadResult } from '../bench/load/load-result.js';
