@@ -1,7 +1,7 @@
 /** What each layer, and each folder of the engine, does and may import; ARCHITECTURE.md shows the same. */
 const { layers, engine } = require('./hack/boundaries.json');
 
-/** A layer may import itself, `util`, and what is listed. */
+/** A layer may import itself, `util`, `formats`, and what is listed. */
 const layerRules = Object.entries(layers)
   .filter(([, { mayImport }]) => mayImport !== 'everything')
   .map(([layer, { mayImport }]) => ({
@@ -10,7 +10,7 @@ const layerRules = Object.entries(layers)
     from: { path: `^(src/)?${layer}/` },
     to: {
       path: '^(src|controllers)/',
-      pathNot: `^(src/)?(${[layer, 'util', ...mayImport].join('|')})[/.]`,
+      pathNot: `^(src/)?(${[layer, 'util', ...(layer === 'util' ? [] : ['formats']), ...mayImport].join('|')})[/.]`,
     },
   }));
 
@@ -43,7 +43,7 @@ module.exports = {
       name: 'di-only-at-the-edge',
       severity: 'error',
       from: {
-        path: '^src/(util|apis|ir|graph|planning|translation|engine|kube|files|status|cli)/',
+        path: '^src/(util|formats|options|secrets|diagnostics|demo|apis|ir|graph|planning|translation|engine|kube|files|status|cli)/',
         // The metadata must be there before the first class that is injected.
         pathNot: '^src/cli/start[.]ts$',
       },

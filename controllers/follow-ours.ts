@@ -1,8 +1,8 @@
 import { shareReplay, type Observable } from 'rxjs';
 
 import type { KubernetesObject } from '../src/apis/meta.js';
-import { filterObjects } from '../src/kube/filter-objects.js';
-import type { ResourceSnapshot, ResourceSource } from '../src/kube/resource-source.js';
+import { filterObjects } from '../src/kube/watch/filter-objects.js';
+import type { ResourceSnapshot, ResourceSource } from '../src/kube/watch/resource-source.js';
 
 /**
  * What all reconcilers of this folder do. In: the objects of a kind, from a watch or from files; out: those of them

@@ -2,7 +2,7 @@ import { inject, injectable } from 'inversify';
 import type { Observable } from 'rxjs';
 
 import type { Namespace } from '../src/apis/core/index.js';
-import type { ResourceSnapshot, ResourceSource } from '../src/kube/resource-source.js';
+import type { ResourceSnapshot, ResourceSource } from '../src/kube/watch/resource-source.js';
 import { TOKENS } from '../src/tokens.js';
 import { followOurs } from './follow-ours.js';
 

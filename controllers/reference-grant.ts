@@ -3,7 +3,7 @@ import type { Observable } from 'rxjs';
 
 import type { ReferenceGrant } from '../src/apis/gateway/index.js';
 import { GATEWAY_EXPERIMENTAL_GROUP, GATEWAY_GROUP, TRICKSTER_GROUP } from '../src/apis/groups.js';
-import type { ResourceSnapshot, ResourceSource } from '../src/kube/resource-source.js';
+import type { ResourceSnapshot, ResourceSource } from '../src/kube/watch/resource-source.js';
 import { TOKENS } from '../src/tokens.js';
 import { followOurs } from './follow-ours.js';
 

@@ -3,19 +3,19 @@ import type { ServiceIdentifier } from 'inversify';
 import type { Aggregator } from './aggregation/aggregator.js';
 import { byKind, type Kind } from './apis/kinds.js';
 import type { ObjectsByKind } from './apis/objects.js';
-import type { StoringReport } from './engine/cache/storing-report.js';
+import type { StoringReport } from './engine/cache/admin/storing-report.js';
 import type { MessageBus } from './engine/threads/message-bus.js';
 import type { CacheInspector } from './ir/cache-survey.js';
 import type { WatchedBackends } from './ir/endpoint-health.js';
 import type { ProxyEngine } from './ir/proxy-engine.js';
 import type { CachePurger } from './ir/purge-request.js';
-import type { ResourceSource } from './kube/resource-source.js';
+import type { ResourceSource } from './kube/watch/resource-source.js';
 import type { StatusStore } from './status/status-store.js';
 import type { Logger } from './telemetry/logger.js';
 import type { PrometheusMetrics } from './telemetry/metrics.js';
 import type { TrafficSource } from './telemetry/traffic-metrics.js';
 import type { Tracing } from './telemetry/tracing/tracing.js';
-import type { Clock } from './util/clock.js';
+import type { Clock } from './util/async/clock.js';
 
 type SourceTokens = { readonly [K in Kind]: ServiceIdentifier<ResourceSource<ObjectsByKind[K]>> };
 

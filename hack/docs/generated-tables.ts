@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { Type, type TSchema } from '@sinclair/typebox';
 
 import { CLASS_PARAMETERS } from '../../src/graph/nodes/class-parameters.js';
-import { OptionsSchema } from '../../src/app/options/schema.js';
+import { OptionsSchema } from '../../src/options/schema.js';
 import {
   ACCESS_LOG_EXTENSIONS,
   ACCESS_LOG_TOKENS,

@@ -22,8 +22,8 @@ import {
 } from 'rxjs';
 
 import { type ClusterSnapshot, EMPTY_CLUSTER } from '../apis/cluster-snapshot.js';
-import type { ResourceSource } from '../kube/resource-source.js';
-import { processLatest } from '../kube/process-latest.js';
+import type { ResourceSource } from '../kube/watch/resource-source.js';
+import { processLatest } from '../kube/queue/process-latest.js';
 import type { PassInput, PassOutcome } from './control-pass.js';
 import { debounce } from './debounce.js';
 

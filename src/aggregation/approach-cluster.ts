@@ -1,7 +1,7 @@
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
-import { chunksOf } from '../util/collections.js';
-import { changedKeys } from '../util/differences.js';
-import { amendMap } from '../util/versioned-map.js';
+import { chunksOf } from '../util/collections/collections.js';
+import { changedKeys } from '../util/collections/differences.js';
+import { amendMap } from '../util/collections/versioned-map.js';
 
 /** Kinds of which a cluster has thousands, and how many of them are a few ms of work. */
 const SLICES = [

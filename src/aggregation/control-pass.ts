@@ -14,7 +14,7 @@ import type { Translation } from '../translation/translation.js';
 import { warning, type PlannedEvent } from '../planning/events.js';
 import type { StatusPlan, PlannedInfrastructure } from '../planning/status-plan.js';
 import { messageOf } from '../util/errors.js';
-import type { Clock } from '../util/clock.js';
+import type { Clock } from '../util/async/clock.js';
 
 /** Everything that a pass reads. */
 export interface PassInput {

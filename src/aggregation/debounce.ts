@@ -1,6 +1,6 @@
 import { map, type MonoTypeOperatorFunction, type SchedulerLike } from 'rxjs';
 
-import { gatherBursts, type BurstTimes } from '../util/gather-bursts.js';
+import { gatherBursts, type BurstTimes } from '../util/async/gather-bursts.js';
 
 /** Passes on the newest state of a burst. */
 export function debounce<T>(times: BurstTimes, scheduler?: SchedulerLike): MonoTypeOperatorFunction<T> {

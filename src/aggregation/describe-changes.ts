@@ -1,6 +1,6 @@
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import { KINDS, type Kind } from '../apis/kinds.js';
-import { changedKeys } from '../util/differences.js';
+import { changedKeys } from '../util/collections/differences.js';
 
 /** More would not be read. */
 const MOST = 5;

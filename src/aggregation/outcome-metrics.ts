@@ -9,9 +9,9 @@ import type { PlannedStatus } from '../planning/status-plan.js';
 import { METRICS } from '../telemetry/metrics-catalog.js';
 import { registerAtScrape, type Series } from '../telemetry/scraped-metric.js';
 import type { PassOutcome } from './control-pass.js';
-import { addCount } from '../util/collections.js';
-import { listDifference } from '../util/differences.js';
-import type { List } from '../util/list.js';
+import { addCount } from '../util/collections/collections.js';
+import { listDifference } from '../util/collections/differences.js';
+import type { List } from '../util/collections/list.js';
 
 /** Publishes what the last pass came to; it is looked at when metrics are scraped. */
 export function registerOutcome(

@@ -1,6 +1,6 @@
 import type { ProxyEngine } from '../ir/proxy-engine.js';
 import { type PassPhase, passSpans, type SpanTaker } from '../telemetry/tracing/pass-spans.js';
-import type { Clock } from '../util/clock.js';
+import type { Clock } from '../util/async/clock.js';
 import type { Pass } from './aggregator.js';
 import type { PassInput, PassOutcome, Translate } from './control-pass.js';
 

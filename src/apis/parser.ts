@@ -1,7 +1,7 @@
 import { Type, type TSchema } from '@sinclair/typebox';
 import { TypeCompiler } from '@sinclair/typebox/compiler';
 
-import { Interner } from '../util/interner.js';
+import { Interner } from '../util/collections/interner.js';
 import { isRecord } from '../util/is-record.js';
 import type { Rule } from './rules/rule.js';
 import type { Described } from './schema.js';

@@ -10,37 +10,37 @@ import { purgeAction } from '../management/purge-action.js';
 import { managementHandlers } from '../management/management-handlers.js';
 import { overlayStoring } from '../status/overlay-storing.js';
 import { Readiness } from '../management/readiness.js';
-import { loadClientOf } from './client-library.js';
+import { loadClientOf } from './environment/client-library.js';
 import type { Logger } from '../telemetry/logger.js';
 import { TOKENS } from '../tokens.js';
 import { createTranslator, type TranslationSettings, type Translator } from '../translation/translate.js';
-import { followControls } from './access-controls/follow-controls.js';
-import { readUsableControls } from './access-controls/read-usable-controls.js';
-import { ClassSessionKeys } from './class-session-keys.js';
-import { connectFiles } from './connect-files.js';
-import { readDefaultCertificate, secretsOf } from './default-certificate.js';
-import { DemoOrigin } from './demo-origin.js';
+import { followControls } from '../options/access-controls/follow-controls.js';
+import { readUsableControls } from '../options/access-controls/read-usable-controls.js';
+import { ClassSessionKeys } from '../secrets/class-session-keys.js';
+import { connectFiles } from './environment/connect-files.js';
+import { readDefaultCertificate, secretsOf } from '../secrets/default-certificate.js';
+import { DemoOrigin } from '../demo/demo-origin.js';
 import { failingBackendEvents } from '../status/failing-backends.js';
-import { engineModule } from './engine-module.js';
-import { explainRequest } from './explain.js';
-import { createLibraries } from './libraries.js';
-import type { OptionsState } from './options/options-file.js';
-import type { Options } from './options/options.js';
-import { pipelineModule } from './pipeline-module.js';
-import { NamedSecrets } from './named-secrets.js';
-import { publishKeys } from './publish-keys.js';
-import { publishedService } from './published-service.js';
-import { ListenerReport } from './listener-report.js';
-import { describeImpaired, EndpointLog } from './report-endpoints.js';
-import { ReloadReport } from './reload-report.js';
-import type { RunOptions } from './run-options.js';
-import { sessionKeyOf } from './session-key.js';
-import type { Surroundings } from './surroundings.js';
+import { engineModule } from './modules/engine-module.js';
+import { explainRequest } from '../diagnostics/explain.js';
+import { createLibraries } from './translation/libraries.js';
+import type { OptionsState } from '../options/options-file.js';
+import type { Options } from '../options/options.js';
+import { pipelineModule } from './modules/pipeline-module.js';
+import { NamedSecrets } from '../secrets/named-secrets.js';
+import { publishKeys } from '../secrets/publish-keys.js';
+import { publishedService } from './translation/published-service.js';
+import { ListenerReport } from '../diagnostics/listener-report.js';
+import { describeImpaired, EndpointLog } from '../diagnostics/report-endpoints.js';
+import { ReloadReport } from '../diagnostics/reload-report.js';
+import type { RunOptions } from '../options/run-options.js';
+import { sessionKeyOf } from '../secrets/session-key.js';
+import type { Surroundings } from './environment/surroundings.js';
 import { CachePurges } from '../purges/cache-purges.js';
-import { telemetryModule } from './telemetry-module.js';
-import { spanTaker, tracingModule } from './tracing-module.js';
-import { ServedCertificates } from './served-certificates.js';
-import { translationSettings$ } from './translation-settings.js';
+import { telemetryModule } from './modules/telemetry-module.js';
+import { spanTaker, tracingModule } from './modules/tracing-module.js';
+import { ServedCertificates } from '../secrets/served-certificates.js';
+import { translationSettings$ } from './translation/translation-settings.js';
 
 interface Parts {
   readonly container: Container;
@@ -61,7 +61,7 @@ async function connect(
     const { debounceMs } = options.kubernetes;
     return connectFiles({ directory: input.directory, debounceMs, clock, logger });
   }
-  const { connectCluster } = await loadClientOf(() => import('./connect-cluster.js'));
+  const { connectCluster } = await loadClientOf(() => import('./environment/connect-cluster.js'));
   return connectCluster({
     input,
     options: options.kubernetes,

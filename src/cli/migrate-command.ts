@@ -1,15 +1,15 @@
 import { stringify } from 'yaml';
 
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
-import { loadOptions } from '../app/options/load-options.js';
-import type { Options } from '../app/options/options.js';
-import type { ReadIngresses } from '../app/read-ingresses.js';
-import { ingressSettings } from '../app/translation-settings.js';
+import { loadOptions } from '../options/load-options.js';
+import type { Options } from '../options/options.js';
+import type { ReadIngresses } from '../app/environment/read-ingresses.js';
+import { ingressSettings } from '../app/translation/translation-settings.js';
 import { formatProblem } from '../files/file-problem.js';
 import { readFiles } from '../files/read-files.js';
 import { migrateIngresses, type Migration } from '../ingress/migrate/migrate-ingresses.js';
 import { type IngressSettings, NGINX_CONTROLLER } from '../ingress/settings.js';
-import { loadClientOf } from '../app/client-library.js';
+import { loadClientOf } from '../app/environment/client-library.js';
 import { OperatorError } from '../util/errors.js';
 import { EXIT } from './exit-codes.js';
 import { describeFindings, describeReadiness, summarize } from './migrate-report.js';
@@ -68,7 +68,7 @@ async function fromCluster(
   { kubeconfig }: MigrateOptions,
   nginxConfigMap: string | undefined,
 ): Promise<ReadIngresses & { readonly exitCode: number }> {
-  const { readIngresses } = await loadClientOf(() => import('../app/read-ingresses.js'));
+  const { readIngresses } = await loadClientOf(() => import('../app/environment/read-ingresses.js'));
   const read = await readIngresses(kubeconfig === undefined ? {} : { kubeconfig }, nginxConfigMap);
   return { ...read, exitCode: read.problems.length === 0 ? EXIT.fine : EXIT.input };
 }

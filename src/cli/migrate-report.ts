@@ -1,6 +1,6 @@
 import type { Finding } from '../ingress/migrate/assess-ingress.js';
 import type { Migration } from '../ingress/migrate/migrate-ingresses.js';
-import { groupBy } from '../util/collections.js';
+import { groupBy } from '../util/collections/collections.js';
 import { count } from './left-alone.js';
 
 /** A line for each thing that somebody has to know or do. */

@@ -6,13 +6,13 @@ import { buffer } from 'node:stream/consumers';
 
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
 
-import { integerWithin, type Reader } from '../app/options/readers.js';
-import { MOST_WORKERS, readWire } from '../app/options/sections/engine.js';
-import { readLogLevel } from '../app/options/sections/logging.js';
+import { integerWithin, type Reader } from '../options/readers.js';
+import { MOST_WORKERS, readWire } from '../options/sections/engine.js';
+import { readLogLevel } from '../options/sections/logging.js';
 import { STANDARD_INPUT } from '../files/read-files.js';
 import { mappedStack } from '../telemetry/mapped-stack.js';
 import { messageOf, OperatorError } from '../util/errors.js';
-import { isOutputLost } from '../util/output-lost.js';
+import { isOutputLost } from '../util/process/output-lost.js';
 import { productVersion } from '../util/version.js';
 import { EXIT, exitCodeOf } from './exit-codes.js';
 import { cacheCommand, type CacheOptions } from './cache-command.js';

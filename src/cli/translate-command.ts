@@ -1,7 +1,7 @@
 import { stringify } from 'yaml';
 
-import { loadOptions } from '../app/options/load-options.js';
-import { translateSnapshot } from '../app/translate-files.js';
+import { loadOptions } from '../options/load-options.js';
+import { translateSnapshot } from '../app/translation/translate-files.js';
 import { formatProblem } from '../files/file-problem.js';
 import { readFiles } from '../files/read-files.js';
 import { OperatorError } from '../util/errors.js';

@@ -1,5 +1,5 @@
-import { loadOptions } from '../app/options/load-options.js';
-import { translateSnapshot } from '../app/translate-files.js';
+import { loadOptions } from '../options/load-options.js';
+import { translateSnapshot } from '../app/translation/translate-files.js';
 import { formatProblem, sortProblems } from '../files/file-problem.js';
 import type { FilesState } from '../files/fold-files.js';
 import { inertPolicies } from '../files/inert-policies.js';

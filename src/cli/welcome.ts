@@ -1,9 +1,9 @@
 import type { PassOutcome } from '../aggregation/control-pass.js';
-import type { Options } from '../app/options/options.js';
+import type { Options } from '../options/options.js';
 import type { HttpRoute } from '../ir/http.js';
 import type { Listener } from '../ir/listener.js';
 import { servedRules } from './served-rules.js';
-import type { List } from '../util/list.js';
+import type { List } from '../util/collections/list.js';
 
 /** What serves where, for a person who has just started the standalone mode. */
 export function welcome({ configuration, result }: PassOutcome, options: Options): string {

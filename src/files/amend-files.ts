@@ -1,9 +1,9 @@
 import { clusterOf } from '../apis/cluster-snapshot.js';
 import type { Kind } from '../apis/kinds.js';
 import { isOfKind, type ObjectsByKind } from '../apis/objects.js';
-import { groupBy } from '../util/collections.js';
-import { changedKeys } from '../util/differences.js';
-import { amendMap } from '../util/versioned-map.js';
+import { groupBy } from '../util/collections/collections.js';
+import { changedKeys } from '../util/collections/differences.js';
+import { amendMap } from '../util/collections/versioned-map.js';
 import { amendDerived, derive, type ObjectChange } from './derive.js';
 import type { FileReading } from './file-reading.js';
 import type { FilesState } from './fold-files.js';

@@ -1,5 +1,5 @@
 import type { KubernetesObject } from '../apis/meta.js';
-import { compareText } from '../util/collections.js';
+import { compareText } from '../util/collections/collections.js';
 
 /** What is wrong with a file or with an object in it. */
 export interface FileProblem {

@@ -10,9 +10,9 @@ import {
 import { basename, dirname, extname, join, normalize, resolve, sep } from 'node:path';
 
 import { messageOf } from '../util/errors.js';
-import { shareStructure } from '../util/share-structure.js';
-import { doAtOnce, type Steps } from '../util/steps.js';
-import { amendMap, toAmendable } from '../util/versioned-map.js';
+import { shareStructure } from '../util/collections/share-structure.js';
+import { doAtOnce, type Steps } from '../util/async/steps.js';
+import { amendMap, toAmendable } from '../util/collections/versioned-map.js';
 import { decodeText } from './decode-text.js';
 import { joinDocuments, unreadableFile, type FileReading, type PlacedDocument } from './file-reading.js';
 import { readDocument, type DocumentReading } from './read-document.js';

@@ -2,7 +2,7 @@ import { defer, distinctUntilChanged, map, scan, shareReplay, type Observable } 
 
 import { KINDS, type Kind } from '../apis/kinds.js';
 import type { ObjectsByKind } from '../apis/objects.js';
-import type { ResourceSource } from '../kube/resource-source.js';
+import type { ResourceSource } from '../kube/watch/resource-source.js';
 import type { FileProblem } from './file-problem.js';
 import { followInertPolicies } from './inert-policies.js';
 import { foldFiles, NO_FILES, type FilesState } from './fold-files.js';

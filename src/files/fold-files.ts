@@ -1,14 +1,14 @@
 import { clusterOf, EMPTY_CLUSTER, type ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import type { Kind } from '../apis/kinds.js';
 import { isOfKind, type ObjectsByKind } from '../apis/objects.js';
-import { compareText, groupBy } from '../util/collections.js';
-import { shareStructure } from '../util/share-structure.js';
+import { compareText, groupBy } from '../util/collections/collections.js';
+import { shareStructure } from '../util/collections/share-structure.js';
 import { amendFiles } from './amend-files.js';
 import { derive, NOTHING_DERIVED, type Derived } from './derive.js';
 import { problemNameOf, sortProblems, type FileProblem } from './file-problem.js';
 import { follow, lineOf, type Found, type TrackedObject } from './tracked-object.js';
 import type { FileReading } from './file-reading.js';
-import { toAmendable } from '../util/versioned-map.js';
+import { toAmendable } from '../util/collections/versioned-map.js';
 
 export interface FilesState {
   readonly files: ReadonlyMap<string, FileReading>;

@@ -1,7 +1,7 @@
 import { KINDS, type KindDescription } from '../apis/kinds.js';
 import type { FieldProblem } from '../apis/validation/field-problem.js';
 import { isRecord } from '../util/is-record.js';
-import { nearest } from '../util/nearest.js';
+import { nearest } from '../util/text/nearest.js';
 
 export type RawObject = Readonly<Record<string, unknown>>;
 

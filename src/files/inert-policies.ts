@@ -1,4 +1,4 @@
-import { changedKeys } from '../util/differences.js';
+import { changedKeys } from '../util/collections/differences.js';
 import { sortProblems, type FileProblem } from './file-problem.js';
 import type { FileReading } from './file-reading.js';
 import type { FilesState } from './fold-files.js';

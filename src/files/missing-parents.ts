@@ -1,5 +1,5 @@
 import { isOfKind } from '../apis/objects.js';
-import { changedKeys } from '../util/differences.js';
+import { changedKeys } from '../util/collections/differences.js';
 import { problemNameOf, type FileProblem } from './file-problem.js';
 import type { FilesState } from './fold-files.js';
 import { lineOf, type TrackedObject } from './tracked-object.js';

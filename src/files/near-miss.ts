@@ -1,7 +1,7 @@
 import type { FileProblem } from './file-problem.js';
 import type { FilesState } from './fold-files.js';
 import { keyOf } from '../apis/meta.js';
-import { nearestKey, type NearestKey } from '../util/nearest-key.js';
+import { nearestKey, type NearestKey } from '../util/text/nearest-key.js';
 
 /** Whether the files hold an object, although maybe a faulty one: that is said where it stands. */
 export function isDescribed(kind: string, key: string, { files, objects }: FilesState): boolean {

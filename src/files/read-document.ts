@@ -3,7 +3,7 @@ import type { KubernetesObject } from '../apis/meta.js';
 import type { AnyObject } from '../apis/objects.js';
 import { parseObject } from '../apis/validate.js';
 import { itemPath, type FieldProblem } from '../apis/validation/field-problem.js';
-import { toExactLength } from '../util/collections.js';
+import { toExactLength } from '../util/collections/collections.js';
 import { closingPolicy } from './closing-policy.js';
 import type { FileProblem } from './file-problem.js';
 import { DEFAULT_NAMESPACE, objectKey } from './object-key.js';

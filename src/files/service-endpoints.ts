@@ -1,8 +1,8 @@
 import type { Service } from '../apis/core/index.js';
 import { parseObject } from '../apis/validate.js';
 import { fieldPath, type FieldProblem } from '../apis/validation/field-problem.js';
-import { groupBy } from '../util/collections.js';
-import { parseIp } from '../util/ip-range.js';
+import { groupBy } from '../util/collections/collections.js';
+import { parseIp } from '../formats/network/ip-range.js';
 import { objectKey } from './object-key.js';
 import type { ReadObject } from './read-document.js';
 

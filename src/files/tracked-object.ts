@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { keyOf, type KubernetesObject, type ObjectMeta } from '../apis/meta.js';
 import { isOfKind, type AnyObject } from '../apis/objects.js';
 import type { ReadObject } from './read-document.js';
-import { shareStructure } from '../util/share-structure.js';
+import { shareStructure } from '../util/collections/share-structure.js';
 
 /** An object as a file has it now. */
 export interface Found {

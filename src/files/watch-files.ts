@@ -18,9 +18,9 @@ import { DirectoryWatches } from './directory-watches.js';
 import { FileReader, type Contents, type Hints } from './file-reader.js';
 import type { FileReading } from './file-reading.js';
 import { PollPace } from './poll-pace.js';
-import { gatherBursts, type BurstTimes } from '../util/gather-bursts.js';
-import { observeSteps } from '../util/observe-steps.js';
-import type { Steps } from '../util/steps.js';
+import { gatherBursts, type BurstTimes } from '../util/async/gather-bursts.js';
+import { observeSteps } from '../util/async/observe-steps.js';
+import type { Steps } from '../util/async/steps.js';
 
 export interface WatchTiming extends BurstTimes {
   /** How often everything is looked at even without a notification (network file systems send none). */

@@ -6,7 +6,7 @@
  * is wrong with an object, never how it is served. What did not change is the same object as in the pass before.
  */
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
-import { shareStructure } from '../util/share-structure.js';
+import { shareStructure } from '../util/collections/share-structure.js';
 import { AddressAssigner } from './addresses/address-assigner.js';
 import {
   findUnreachable,

@@ -8,7 +8,7 @@ import type { ListenerSetNode } from './nodes/listener-set.js';
 import type { Policies } from './policies/policies.js';
 import type { ResolvedRoute } from './nodes/route.js';
 import type { NearMiss } from './references/near-misses.js';
-import type { List } from '../util/list.js';
+import type { List } from '../util/collections/list.js';
 
 /** The cluster as it is meant: linked, validated, every conflict resolved. Translation and statuses are made from it. */
 export interface Graph {

@@ -1,5 +1,5 @@
 import type { ConfigMap, Service } from '../apis/core/index.js';
-import { changedKeys } from '../util/differences.js';
+import { changedKeys } from '../util/collections/differences.js';
 
 /** Finds Services by `namespace/name`. */
 export type Services = Pick<AskedObjects<Service>, 'get'>;

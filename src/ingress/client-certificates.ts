@@ -1,5 +1,5 @@
 import { compareAge, createdAtOf } from '../graph/conflicts/precedence.js';
-import { groupBy } from '../util/collections.js';
+import { groupBy } from '../util/collections/collections.js';
 import { closedWhereUnguarded } from './annotations/ingress-traits.js';
 import type { CertificateGuard, ServedIngress } from './served-ingress.js';
 

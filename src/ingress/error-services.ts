@@ -1,4 +1,4 @@
-import { chunksOf } from '../util/collections.js';
+import { chunksOf } from '../util/collections/collections.js';
 import type { ErrorService, IngressTraits } from './annotations/ingress-traits.js';
 import type { IngressHost } from './ingress-hosts.js';
 import type { ServedIngress } from './served-ingress.js';

@@ -1,11 +1,11 @@
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import { keyOf } from '../apis/meta.js';
 import type { ObjectsByKind } from '../apis/objects.js';
-import { listDifference } from '../util/differences.js';
-import { groupBy } from '../util/collections.js';
-import { JoinedMaps } from '../util/joined-maps.js';
-import { amendMap } from '../util/versioned-map.js';
-import type { List } from '../util/list.js';
+import { listDifference } from '../util/collections/differences.js';
+import { groupBy } from '../util/collections/collections.js';
+import { JoinedMaps } from '../util/collections/joined-maps.js';
+import { amendMap } from '../util/collections/versioned-map.js';
+import type { List } from '../util/collections/list.js';
 
 /** An object that was made of Ingresses. */
 export type ImpliedObject = ObjectsByKind[

@@ -5,7 +5,7 @@ import type { HttpRouteFilter } from '../apis/gateway/http-filter.js';
 import { GATEWAY_GROUP } from '../apis/groups.js';
 import type { Ingress, IngressBackend, IngressPath } from '../apis/ingress/index.js';
 import { GATEWAY_NAMESPACE, impliedName, routeNameOf } from '../apis/ingress/implied-names.js';
-import { liesBelow } from '../util/lies-below.js';
+import { liesBelow } from '../formats/http/lies-below.js';
 import type { HttpsRedirect, IngressTraits } from './annotations/ingress-traits.js';
 import { joinFilters, joinWithServer } from './annotations/join-filters.js';
 import { toBackendRef } from './backend-reference.js';

@@ -3,7 +3,7 @@ import type { Ingress } from '../apis/ingress/index.js';
 import { objectRefOf } from '../apis/object-ref.js';
 import { type PlannedEvent, warning } from '../planning/events.js';
 import { inOrder } from '../planning/event-set.js';
-import { groupBy } from '../util/collections.js';
+import { groupBy } from '../util/collections/collections.js';
 import type { AnnotationProblem } from './annotations/annotation-reader.js';
 import { NO_DEFAULT } from './default-certificate.js';
 import { withFieldsOf } from './ingress-fields.js';

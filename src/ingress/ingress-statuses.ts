@@ -4,10 +4,10 @@ import { type ObjectRef, objectRefOf } from '../apis/object-ref.js';
 import type { StatusAddress } from '../graph/addresses/gateway-address.js';
 import { isBad } from '../planning/condition-state.js';
 import type { PlannedStatus, StatusPlan } from '../planning/status-plan.js';
-import { amendSorted } from '../util/amend-sorted.js';
-import { sortedBy } from '../util/collections.js';
-import { listDifference } from '../util/differences.js';
-import { shareStructure } from '../util/share-structure.js';
+import { amendSorted } from '../util/collections/amend-sorted.js';
+import { sortedBy } from '../util/collections/collections.js';
+import { listDifference } from '../util/collections/differences.js';
+import { shareStructure } from '../util/collections/share-structure.js';
 import { withFieldsOf } from './ingress-fields.js';
 import type { ServedIngress } from './served-ingress.js';
 

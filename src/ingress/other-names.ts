@@ -1,4 +1,4 @@
-import { groupBy } from '../util/collections.js';
+import { groupBy } from '../util/collections/collections.js';
 import type { ServedIngress } from './served-ingress.js';
 
 /**

@@ -1,5 +1,5 @@
 import { compareAge, createdAtOf } from '../graph/conflicts/precedence.js';
-import { groupBy } from '../util/collections.js';
+import { groupBy } from '../util/collections/collections.js';
 import { closedWhereUnguarded, type IngressTraits, type ServerTraits } from './annotations/ingress-traits.js';
 import { joinWithServer } from './annotations/join-filters.js';
 import type { ServedIngress } from './served-ingress.js';

@@ -12,7 +12,7 @@ import type { HttpRoute, VirtualHost } from './http.js';
 import type { Listener } from './listener.js';
 import type { Certificate } from './tls.js';
 import type { Upstream } from './upstream.js';
-import type { List } from '../util/list.js';
+import type { List } from '../util/collections/list.js';
 
 export interface ProxyConfiguration {
   readonly listeners: readonly Listener[];

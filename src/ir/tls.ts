@@ -1,5 +1,5 @@
 import type { SecretBytes } from '../util/secret-bytes.js';
-import type { TlsParameters } from '../util/tls-parameters.js';
+import type { TlsParameters } from '../formats/tls/tls-parameters.js';
 
 /** A certificate chain with its key. */
 export interface Certificate {

@@ -1,5 +1,5 @@
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
-import { createServer } from '../util/node-http.js';
+import { createServer } from '../util/process/node-http.js';
 import type { AddressInfo } from 'node:net';
 
 import type { ActionGate } from './action-gate.js';

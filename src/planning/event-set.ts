@@ -1,7 +1,7 @@
 import { sameItems } from '../graph/memory/memo.js';
-import { compareText } from '../util/collections.js';
-import { listDifference, type ListDifference } from '../util/differences.js';
-import { firstPlace, type List, spliceList, toArray } from '../util/list.js';
+import { compareText } from '../util/collections/collections.js';
+import { listDifference, type ListDifference } from '../util/collections/differences.js';
+import { firstPlace, type List, spliceList, toArray } from '../util/collections/list.js';
 import type { PlannedEvent } from './events.js';
 import { compareObjects } from './plan-order.js';
 

@@ -1,5 +1,5 @@
 import { coversHostname, hostnameChain } from '../graph/references/hostname.js';
-import { addCount } from '../util/collections.js';
+import { addCount } from '../util/collections/collections.js';
 
 /** Which of many have names with hosts in common: by names and what covers them, so that nobody is compared with all others. */
 export class NameOverlaps {

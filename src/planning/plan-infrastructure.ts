@@ -1,4 +1,4 @@
-import { sortedBy } from '../util/collections.js';
+import { sortedBy } from '../util/collections/collections.js';
 import type { Graph } from '../graph/graph.js';
 import { StableValues } from '../graph/memory/memo.js';
 import type { PlannedInfrastructure } from './status-plan.js';

@@ -1,6 +1,6 @@
 import type { ObjectRef } from '../apis/object-ref.js';
-import { compareText } from '../util/collections.js';
-import { firstPlace } from '../util/list.js';
+import { compareText } from '../util/collections/collections.js';
+import { firstPlace } from '../util/collections/list.js';
 import type { StatusPlan } from './status-plan.js';
 
 type ObjectName = Readonly<Record<'kind' | 'namespace' | 'name', string>>;

@@ -15,9 +15,9 @@ import type { CachePolicyNode } from '../graph/policies/cache-policy.js';
 import type { TricksterTrafficNode } from '../graph/policies/trickster-traffic/trickster-traffic-node.js';
 import { DerivedMap } from '../graph/memory/derived-map.js';
 import type { AttachedPolicy } from '../graph/policies/attached-policies.js';
-import type { List } from '../util/list.js';
-import { amendSorted } from '../util/amend-sorted.js';
-import { changedKeys } from '../util/differences.js';
+import type { List } from '../util/collections/list.js';
+import { amendSorted } from '../util/collections/amend-sorted.js';
+import { changedKeys } from '../util/collections/differences.js';
 import { EventSet } from './event-set.js';
 
 /** The API server takes no more of them. */

@@ -1,8 +1,8 @@
 import type { Kind } from '../apis/kinds.js';
-import { groupBy } from '../util/collections.js';
-import { shareStructure } from '../util/share-structure.js';
+import { groupBy } from '../util/collections/collections.js';
+import { shareStructure } from '../util/collections/share-structure.js';
 import { keepMap } from '../graph/memory/keep-map.js';
-import { KeptOrder } from '../util/kept-order.js';
+import { KeptOrder } from '../util/collections/kept-order.js';
 import { planEvents } from './plan-events.js';
 import { PolicyStatusPlanner } from './plan-policy-statuses.js';
 import { RoutePlanner } from './route-planner.js';
@@ -19,7 +19,7 @@ import { supportedFeatures } from './supported-features.js';
 import { overlapsAcross, overlapsWithin, type TlsOverlaps } from './tls-overlaps.js';
 import { type TrafficPolicyNode } from '../graph/policies/traffic-policy.js';
 import { trafficPolicyAncestors } from './policy-statuses.js';
-import type { List } from '../util/list.js';
+import type { List } from '../util/collections/list.js';
 import { EventSet } from './event-set.js';
 import { compareObjects } from './plan-order.js';
 

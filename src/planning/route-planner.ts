@@ -1,12 +1,12 @@
 import type { ResolvedRoute } from '../graph/nodes/route.js';
-import { amendSorted } from '../util/amend-sorted.js';
-import { listDifference } from '../util/differences.js';
-import { Interner } from '../util/interner.js';
-import { shareStructure } from '../util/share-structure.js';
+import { amendSorted } from '../util/collections/amend-sorted.js';
+import { listDifference } from '../util/collections/differences.js';
+import { Interner } from '../util/collections/interner.js';
+import { shareStructure } from '../util/collections/share-structure.js';
 import type { PlannedEvent } from './events.js';
 import { routeEvents } from './plan-events.js';
 import type { PlannedStatus } from './status-plan.js';
-import type { List } from '../util/list.js';
+import type { List } from '../util/collections/list.js';
 import { EventSet } from './event-set.js';
 
 interface PlannedRoutes {

@@ -2,7 +2,7 @@ import type { Condition } from '../apis/meta.js';
 import type { ObjectRef, ParentReference } from '../apis/object-ref.js';
 import type { StatusAddress } from '../graph/addresses/gateway-address.js';
 import type { OwnService } from '../graph/addresses/own-services.js';
-import type { List } from '../util/list.js';
+import type { List } from '../util/collections/list.js';
 
 /**
  * What the status of every object we own should say, as translation sees it: `Programmed` is as if every listener

@@ -5,7 +5,7 @@ import { compareListeners } from '../graph/conflicts/precedence.js';
 import type { Graph, ResolvedListener } from '../graph/graph.js';
 import type { ListenerNode } from '../graph/nodes/listener.js';
 import { printHostname } from '../graph/references/hostname.js';
-import { groupBy } from '../util/collections.js';
+import { groupBy } from '../util/collections/collections.js';
 import { NameOverlaps } from './name-overlaps.js';
 
 /** Conditions OverlappingTLSConfig by listener key. */

@@ -2,7 +2,7 @@ import type { CachePurge } from '../apis/infra/cache-purge.js';
 import { keyOf } from '../apis/meta.js';
 import { objectRefOf } from '../apis/object-ref.js';
 import type { HeldStatus } from '../status/status-store.js';
-import { compareText } from '../util/collections.js';
+import { compareText } from '../util/collections/collections.js';
 import type { ReplicaResult } from './purge-report.js';
 import { judge, timeOf, withLine, withVerdict } from './purge-status.js';
 

@@ -1,5 +1,5 @@
 import type { Condition } from '../apis/meta.js';
-import { isJsonObject, type JsonObject, listAt, numberAt, textAt } from '../kube/json.js';
+import { isJsonObject, type JsonObject, listAt, numberAt, textAt } from '../kube/client/json.js';
 import { mergeConditions } from '../status/merge-conditions.js';
 import type { ReplicaResult } from './purge-report.js';
 

@@ -1,6 +1,6 @@
-import { listAt, textAt, valueAt } from '../kube/json.js';
-import type { KubeClient } from '../kube/kube-client.js';
-import { collectionPath, type ObjectName } from '../kube/resource-path.js';
+import { listAt, textAt, valueAt } from '../kube/client/json.js';
+import type { KubeClient } from '../kube/client/kube-client.js';
+import { collectionPath, type ObjectName } from '../kube/client/resource-path.js';
 
 const SLICES = { group: 'discovery.k8s.io', version: 'v1', plural: 'endpointslices', namespaced: true };
 const MOST_SLICES = 500;

@@ -1,6 +1,6 @@
 import type { PlannedEvent } from '../planning/events.js';
 import type { ObjectRef } from '../apis/object-ref.js';
-import { listDifference } from '../util/differences.js';
+import { listDifference } from '../util/collections/differences.js';
 
 /** What two states of the planned Events differ in: each problem is reported once, and once more when it is over. */
 export function eventChanges(

@@ -1,7 +1,7 @@
 import type { PlannedEvent } from '../planning/events.js';
 import type { ObjectRef } from '../apis/object-ref.js';
 import type { Logger } from '../telemetry/logger.js';
-import type { Clock } from '../util/clock.js';
+import type { Clock } from '../util/async/clock.js';
 import { eventChanges } from './event-changes.js';
 import type { EventSink } from './event-sink.js';
 

@@ -1,14 +1,14 @@
 import type { Observable, Subscription } from 'rxjs';
 
 import type { PlannedInfrastructure } from '../planning/status-plan.js';
-import { backoffMs } from '../kube/backoff.js';
-import { isStatus } from '../kube/kube-api-error.js';
-import type { KubeClient } from '../kube/kube-client.js';
-import type { Leadership, LeadershipTerm } from '../kube/leadership.js';
-import { objectPath } from '../kube/resource-path.js';
-import { WorkQueue } from '../kube/work-queue.js';
+import { backoffMs } from '../kube/queue/backoff.js';
+import { isStatus } from '../kube/client/kube-api-error.js';
+import type { KubeClient } from '../kube/client/kube-client.js';
+import type { Leadership, LeadershipTerm } from '../kube/election/leadership.js';
+import { objectPath } from '../kube/client/resource-path.js';
+import { WorkQueue } from '../kube/queue/work-queue.js';
 import type { Logger } from '../telemetry/logger.js';
-import type { Clock } from '../util/clock.js';
+import type { Clock } from '../util/async/clock.js';
 import { messageOf } from '../util/errors.js';
 import { addressService, infrastructureService, serviceName } from './infrastructure-service.js';
 

@@ -1,7 +1,7 @@
 import type { Condition } from '../apis/meta.js';
-import { cutText } from '../util/cut-text.js';
-import { textAt } from '../kube/json.js';
-import { sameValue } from '../kube/same-value.js';
+import { cutText } from '../util/text/cut-text.js';
+import { textAt } from '../kube/client/json.js';
+import { sameValue } from '../kube/watch/same-value.js';
 
 export interface MergeTime {
   /** The generation that was translated: every condition carries it, changed or not. */

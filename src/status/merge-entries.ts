@@ -1,7 +1,7 @@
 import type { AncestorStatus, ParentStatus } from '../planning/status-plan.js';
 import type { ParentReference } from '../apis/object-ref.js';
-import { isJsonObject, listAt, numberAt, textAt, type JsonObject } from '../kube/json.js';
-import { sameValue } from '../kube/same-value.js';
+import { isJsonObject, listAt, numberAt, textAt, type JsonObject } from '../kube/client/json.js';
+import { sameValue } from '../kube/watch/same-value.js';
 import { mergeConditions, type MergeTime } from './merge-conditions.js';
 
 /** How a shared list of a status is called and how long it may be. */

@@ -7,8 +7,8 @@ import type {
   ListenerStatus,
   PlannedStatus,
 } from '../planning/status-plan.js';
-import { isJsonObject, listAt, textAt, type JsonObject } from '../kube/json.js';
-import { sameValue } from '../kube/same-value.js';
+import { isJsonObject, listAt, textAt, type JsonObject } from '../kube/client/json.js';
+import { sameValue } from '../kube/watch/same-value.js';
 import { mergeConditions, type MergeTime, type OwnedTypes } from './merge-conditions.js';
 import { ANCESTORS, mergeEntries, PARENTS, type EntryList, type EntryOwner } from './merge-entries.js';
 

@@ -1,6 +1,6 @@
 import type { Condition } from '../apis/meta.js';
-import { listAt, numberAt, textAt } from '../kube/json.js';
-import type { ObservedStatus, StatusKey } from '../kube/status-cache.js';
+import { listAt, numberAt, textAt } from '../kube/client/json.js';
+import type { ObservedStatus, StatusKey } from '../kube/watch/status-cache.js';
 import type { StatusPlan } from '../planning/status-plan.js';
 import { objectKey } from './status-key.js';
 import { SERVED_KINDS, statusesOf } from './statuses-of-kind.js';

@@ -1,5 +1,5 @@
 import type { PlannedStatus, StatusPlan } from '../planning/status-plan.js';
-import { listDifference } from '../util/differences.js';
+import { listDifference } from '../util/collections/differences.js';
 import { textOfObject } from './status-key.js';
 
 /** What a plan has otherwise than the one before, by the text of the object. */

@@ -1,6 +1,6 @@
 import type { ObjectRef } from '../apis/object-ref.js';
 import type { EventReason, PlannedEvent } from '../planning/events.js';
-import type { Clock } from '../util/clock.js';
+import type { Clock } from '../util/async/clock.js';
 import { eventKey } from './event-changes.js';
 import type { EventSink } from './event-sink.js';
 import { sameItems } from '../graph/memory/memo.js';

@@ -1,5 +1,5 @@
 import type { ObjectRef } from '../apis/object-ref.js';
-import { textOf } from '../kube/status-cache.js';
+import { textOf } from '../kube/watch/status-cache.js';
 
 /** `namespace/name`, or `name` for cluster-scoped objects. */
 export function objectKey({ namespace, name }: Pick<ObjectRef, 'namespace' | 'name'>): string {

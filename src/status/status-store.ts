@@ -1,9 +1,9 @@
 import type { Kind } from '../apis/kinds.js';
 import type { PlannedStatus, StatusPlan } from '../planning/status-plan.js';
 import type { ObjectRef } from '../apis/object-ref.js';
-import type { JsonObject } from '../kube/json.js';
-import type { Clock } from '../util/clock.js';
-import { Interner } from '../util/interner.js';
+import type { JsonObject } from '../kube/client/json.js';
+import type { Clock } from '../util/async/clock.js';
+import { Interner } from '../util/collections/interner.js';
 import { mergeStatus } from './merge-status.js';
 import { NewestPlan } from './newest-plan.js';
 import { textOfObject } from './status-key.js';

@@ -1,13 +1,13 @@
 import type { Observable } from 'rxjs';
 
 import type { Kind } from '../apis/kinds.js';
-import type { KubeClient } from '../kube/kube-client.js';
-import type { Leadership } from '../kube/leadership.js';
-import type { ServedKind } from '../kube/resource-path.js';
-import type { StatusCache } from '../kube/status-cache.js';
-import type { RateLimit } from '../kube/token-bucket.js';
+import type { KubeClient } from '../kube/client/kube-client.js';
+import type { Leadership } from '../kube/election/leadership.js';
+import type { ServedKind } from '../kube/client/resource-path.js';
+import type { StatusCache } from '../kube/watch/status-cache.js';
+import type { RateLimit } from '../kube/client/token-bucket.js';
 import type { Logger } from '../telemetry/logger.js';
-import type { Clock } from '../util/clock.js';
+import type { Clock } from '../util/async/clock.js';
 import type { StatusMetrics } from './status-metrics.js';
 
 export interface StatusWriterOptions {

@@ -1,11 +1,11 @@
 import type { Subscription } from 'rxjs';
 
 import type { PlannedStatus, StatusPlan } from '../planning/status-plan.js';
-import type { LeadershipTerm } from '../kube/leadership.js';
-import { sameValue } from '../kube/same-value.js';
-import { textOf, type StatusKey } from '../kube/status-cache.js';
-import { TokenBucket, type RateLimit } from '../kube/token-bucket.js';
-import { WorkQueue } from '../kube/work-queue.js';
+import type { LeadershipTerm } from '../kube/election/leadership.js';
+import { sameValue } from '../kube/watch/same-value.js';
+import { textOf, type StatusKey } from '../kube/watch/status-cache.js';
+import { TokenBucket, type RateLimit } from '../kube/client/token-bucket.js';
+import { WorkQueue } from '../kube/queue/work-queue.js';
 import { mergeStatus } from './merge-status.js';
 import { NewestPlan } from './newest-plan.js';
 import { objectKey } from './status-key.js';

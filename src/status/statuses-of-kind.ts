@@ -1,6 +1,6 @@
 import type { Kind } from '../apis/kinds.js';
 import type { PlannedStatus, StatusPlan } from '../planning/status-plan.js';
-import { firstPlace, spliceList } from '../util/list.js';
+import { firstPlace, spliceList } from '../util/collections/list.js';
 
 /** What has sockets. */
 export const SERVED_KINDS: readonly Kind[] = ['Gateway', 'ListenerSet'];

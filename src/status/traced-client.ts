@@ -1,5 +1,5 @@
 import { passSpans, type SpanTaker } from '../telemetry/tracing/pass-spans.js';
-import type { Clock } from '../util/clock.js';
+import type { Clock } from '../util/async/clock.js';
 import { messageOf } from '../util/errors.js';
 import type { StatusWriterOptions } from './status-writer-options.js';
 

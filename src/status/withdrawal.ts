@@ -1,6 +1,6 @@
 import type { DesiredStatus, PlannedStatus } from '../planning/status-plan.js';
-import type { ObservedStatus, StatusKey } from '../kube/status-cache.js';
-import { isJsonObject } from '../kube/json.js';
+import type { ObservedStatus, StatusKey } from '../kube/watch/status-cache.js';
+import { isJsonObject } from '../kube/client/json.js';
 
 /** The status of an object that is none of ours any more: no entry of this controller. Undefined when it has no lists. */
 export function withdrawal({ kind, key }: StatusKey, observed: ObservedStatus): PlannedStatus | undefined {

@@ -4,9 +4,9 @@ import type { TricksterTrafficNode } from '../graph/policies/trickster-traffic/t
 import type { RuleTraffic } from '../graph/policies/trickster-traffic/trickster-traffic-resolver.js';
 import type { AccessControl, ErrorPageSet, IpAcl, RateLimit, ResponseRate } from '../ir/access-control.js';
 import type { HttpRule } from '../ir/http.js';
-import { parseDuration } from '../util/duration.js';
-import { liesBelow } from '../util/lies-below.js';
-import { parseSize } from '../util/size.js';
+import { parseDuration } from '../util/text/duration.js';
+import { liesBelow } from '../formats/http/lies-below.js';
+import { parseSize } from '../util/text/size.js';
 import { toAuthentication } from './authentication.js';
 import { PLAIN_TEXT, toAnswer, toCopies } from './policy-answers.js';
 import { comesBack, toRewriters } from './rewriters.js';

@@ -2,10 +2,10 @@ import type { Graph } from '../graph/graph.js';
 import { sameItems } from '../graph/memory/memo.js';
 import { compareAge } from '../graph/conflicts/precedence.js';
 import type { RouteNode, ResolvedRoute } from '../graph/nodes/route.js';
-import { compareText, toExactLength } from '../util/collections.js';
-import { listDifference } from '../util/differences.js';
-import { amendMap } from '../util/versioned-map.js';
-import type { List } from '../util/list.js';
+import { compareText, toExactLength } from '../util/collections/collections.js';
+import { listDifference } from '../util/collections/differences.js';
+import { amendMap } from '../util/collections/versioned-map.js';
+import type { List } from '../util/collections/list.js';
 
 /** Routes of a listener by the hostname for which they answer; the oldest first. */
 export type RoutesByHostname = ReadonlyMap<string, readonly RouteNode[]>;

@@ -1,7 +1,7 @@
 import type { BackendSettings } from '../graph/policies/backends/backend-settings.js';
 import type { SessionPersistence } from '../ir/http.js';
 import type * as ir from '../ir/upstream.js';
-import { parseDuration } from '../util/duration.js';
+import { parseDuration } from '../util/text/duration.js';
 import { hash, sessionName } from './session-name.js';
 
 /** Health checks of the configuration file. */

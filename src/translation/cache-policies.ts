@@ -2,8 +2,8 @@ import { handlerOf, type CacheSettings } from '../graph/policies/cache-settings.
 import type { RuleCacheSettings } from '../graph/policies/route-cache-settings.js';
 import type { CachePolicy } from '../ir/cache-policy.js';
 import type { HttpRule } from '../ir/http.js';
-import { compareText } from '../util/collections.js';
-import { fingerprint } from '../util/fingerprint.js';
+import { compareText } from '../util/collections/collections.js';
+import { fingerprint } from '../util/collections/fingerprint.js';
 
 const DEFAULTS = {
   cacheName: 'default',

@@ -2,7 +2,7 @@ import type { EndpointSlice } from '../apis/core/endpoint-slice.js';
 import type { Service } from '../apis/core/service.js';
 import type { BackendTarget } from '../graph/references/backend-ref.js';
 import type { UpstreamEndpoint } from '../ir/upstream.js';
-import { compareText } from '../util/collections.js';
+import { compareText } from '../util/collections/collections.js';
 
 /** A dual-stack Service lists every pod once in each family; counting both would weigh it twice. */
 type Family = 'IPv4' | 'IPv6';

@@ -5,7 +5,7 @@ import type { RouteNode } from '../graph/nodes/route.js';
 import type { BackendSettings } from '../graph/policies/backends/backend-settings.js';
 import type { RuleBackendSettings } from '../graph/policies/backends/backend-settings-resolver.js';
 import type * as ir from '../ir/http.js';
-import { parseDuration } from '../util/duration.js';
+import { parseDuration } from '../util/text/duration.js';
 import { balancingOf, toRequestKey } from './backend-settings.js';
 import { toFilters } from './filters.js';
 import { toGrpcMatches, toHttpMatches, withoutBadRegex } from './matches.js';

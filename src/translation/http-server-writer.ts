@@ -1,11 +1,11 @@
 import { GenerationCache, sameItems } from '../graph/memory/memo.js';
-import { shareStructure } from '../util/share-structure.js';
+import { shareStructure } from '../util/collections/share-structure.js';
 import type { PlannedEvent } from '../planning/events.js';
 import { intersectHostnames, printHostname } from '../graph/references/hostname.js';
 import type { ListenerNode } from '../graph/nodes/listener.js';
-import { amendSorted, amendSortedArray } from '../util/amend-sorted.js';
-import { sortedBy, toExactLength } from '../util/collections.js';
-import { changedKeys } from '../util/differences.js';
+import { amendSorted, amendSortedArray } from '../util/collections/amend-sorted.js';
+import { sortedBy, toExactLength } from '../util/collections/collections.js';
+import { changedKeys } from '../util/collections/differences.js';
 import { PathConflicts } from './path-conflicts.js';
 import type { VirtualHost } from '../ir/http.js';
 import type { Server } from '../ir/listener.js';
@@ -13,7 +13,7 @@ import { mergeVirtualHosts, virtualHostKey, type AskedRoutes, type ServerDraft }
 import { servedRouteKey } from '../graph/policies/policies.js';
 import type { RoutesByHostname } from './attached-routes.js';
 import { toServerTls } from './tls.js';
-import { toArray, type List } from '../util/list.js';
+import { toArray, type List } from '../util/collections/list.js';
 
 export interface WrittenServer {
   readonly server: Server;

@@ -9,8 +9,8 @@ import type {
 import type { PlannedEvent } from '../planning/events.js';
 import type { VirtualHost } from '../ir/http.js';
 import type { Listener, ListenerSettings, Server } from '../ir/listener.js';
-import { compareText } from '../util/collections.js';
-import { KeptOrder } from '../util/kept-order.js';
+import { compareText } from '../util/collections/collections.js';
+import { KeptOrder } from '../util/collections/kept-order.js';
 import type { RoutesByHostname } from './attached-routes.js';
 import type { ConfiguredHealthChecks } from './backend-settings.js';
 import { draftHttpServers } from './http-servers.js';
@@ -19,7 +19,7 @@ import { draftStreamServers, loserEvents, toStreamApplication, type StreamServer
 import type { Socket } from './sockets.js';
 import { toServerTls } from './tls.js';
 import { UpstreamNames, type UpstreamRequest, type UpstreamTraits } from './upstream-request.js';
-import type { List } from '../util/list.js';
+import type { List } from '../util/collections/list.js';
 
 /** What the listeners of a pass consist of. */
 interface ListenerParts {

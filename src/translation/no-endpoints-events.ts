@@ -1,8 +1,8 @@
 import { warning, type PlannedEvent } from '../planning/events.js';
 import type { Upstream } from '../ir/upstream.js';
-import { listDifference } from '../util/differences.js';
+import { listDifference } from '../util/collections/differences.js';
 import type { WrittenRoute } from './routes.js';
-import type { List } from '../util/list.js';
+import type { List } from '../util/collections/list.js';
 import { EventSet } from '../planning/event-set.js';
 
 /** Who needs an upstream, by its key. */

@@ -2,7 +2,7 @@ import { StableValues } from '../graph/memory/memo.js';
 import type { AccessControl } from '../ir/access-control.js';
 import type { ServiceAddress } from '../ir/authentication.js';
 import type { Upstream } from '../ir/upstream.js';
-import type { List } from '../util/list.js';
+import type { List } from '../util/collections/list.js';
 
 const CONNECT_TIMEOUT_MS = 5_000;
 

@@ -2,7 +2,7 @@ import { compareAge } from '../graph/conflicts/precedence.js';
 import type { RouteNode } from '../graph/nodes/route.js';
 import { warning, type PlannedEvent } from '../planning/events.js';
 import type { HttpMatch, ValueMatch } from '../ir/http.js';
-import { compareText } from '../util/collections.js';
+import { compareText } from '../util/collections/collections.js';
 import { toGrpcMatches, toHttpMatches } from './matches.js';
 
 interface SignedMatch {

@@ -1,7 +1,7 @@
 import type { HttpRuleNode } from '../graph/nodes/http-route.js';
 import type { RuleBackendSettings } from '../graph/policies/backends/backend-settings-resolver.js';
 import type * as ir from '../ir/http.js';
-import { parseDuration } from '../util/duration.js';
+import { parseDuration } from '../util/text/duration.js';
 
 /** A route that asks for more would turn one request into a flood at a backend that is down. */
 const MOST_ATTEMPTS = 10;

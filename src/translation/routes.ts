@@ -1,8 +1,8 @@
 import type { Libraries } from '../graph/libraries.js';
-import { amendSorted } from '../util/amend-sorted.js';
-import { changedKeys, listDifference } from '../util/differences.js';
-import { shareStructure } from '../util/share-structure.js';
-import { Interner } from '../util/interner.js';
+import { amendSorted } from '../util/collections/amend-sorted.js';
+import { changedKeys, listDifference } from '../util/collections/differences.js';
+import { shareStructure } from '../util/collections/share-structure.js';
+import { Interner } from '../util/collections/interner.js';
 import { sameItems } from '../graph/memory/memo.js';
 import { servedKey, servedRouteKey, type CacheSettingsByGateway } from '../graph/policies/policies.js';
 import type { RuleCacheSettings } from '../graph/policies/route-cache-settings.js';
@@ -26,7 +26,7 @@ import type { AskingHost } from './http-server-writer.js';
 import { toRules, type HttpCarryingRoute } from './http-rules.js';
 import { SharedElements } from './shared-elements.js';
 import { UpstreamNames, type UpstreamRequest } from './upstream-request.js';
-import type { List } from '../util/list.js';
+import type { List } from '../util/collections/list.js';
 
 /** A route as one Gateway serves it, and what it needs. */
 export interface WrittenRoute {

@@ -2,7 +2,7 @@ import type { TrafficSettings } from '../graph/policies/trickster-traffic/traffi
 import type { TricksterTrafficNode } from '../graph/policies/trickster-traffic/trickster-traffic-node.js';
 import type { HttpFilter } from '../ir/http-filter.js';
 import type { Compression, HttpRule } from '../ir/http.js';
-import { parseSize } from '../util/size.js';
+import { parseSize } from '../util/text/size.js';
 
 type Group = 'compression' | 'redirects' | 'telemetry';
 

@@ -2,7 +2,7 @@ import type { SessionPersistence } from '../apis/gateway/session-persistence.js'
 import type { BackendSettings } from '../graph/policies/backends/backend-settings.js';
 import type { RuleBackendSettings } from '../graph/policies/backends/backend-settings-resolver.js';
 import type * as ir from '../ir/http.js';
-import { parseDuration } from '../util/duration.js';
+import { parseDuration } from '../util/text/duration.js';
 import { toStickySession } from './backend-settings.js';
 import { sessionName } from './session-name.js';
 

@@ -1,7 +1,7 @@
-import { amendSorted } from '../util/amend-sorted.js';
-import { Links } from '../util/links.js';
-import { shareStructure } from '../util/share-structure.js';
-import type { List } from '../util/list.js';
+import { amendSorted } from '../util/collections/amend-sorted.js';
+import { Links } from '../util/collections/links.js';
+import { shareStructure } from '../util/collections/share-structure.js';
+import type { List } from '../util/collections/list.js';
 
 interface Keyed {
   readonly key: string;

@@ -28,7 +28,7 @@ import type { ListenerSettings } from '../ir/listener.js';
 import type { ProxyConfiguration } from '../ir/proxy-configuration.js';
 import type { Certificate } from '../ir/tls.js';
 import type { HealthCheck } from '../ir/upstream.js';
-import { sortedBy } from '../util/collections.js';
+import { sortedBy } from '../util/collections/collections.js';
 import { AttachedRoutes, type RoutesByHostname } from './attached-routes.js';
 import { DefaultServers } from './default-certificate.js';
 import { GatewayTraits } from './gateway-traits.js';
@@ -41,8 +41,8 @@ import { toCertificate } from './tls.js';
 import type { Translation } from './translation.js';
 import type { UpstreamRequest } from './upstream-request.js';
 import { UpstreamWriter } from './upstream-writer.js';
-import type { List } from '../util/list.js';
-import { amendSorted } from '../util/amend-sorted.js';
+import type { List } from '../util/collections/list.js';
+import { amendSorted } from '../util/collections/amend-sorted.js';
 import { EventSet } from '../planning/event-set.js';
 
 export interface TranslationSettings extends GraphSettings {

@@ -4,13 +4,13 @@ import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import { ObjectIndex } from '../graph/memory/object-index.js';
 import { backendTlsOf, type BackendTlsResolution } from '../graph/policies/resolve-backend-tls.js';
 import type { Upstream } from '../ir/upstream.js';
-import { amendSorted } from '../util/amend-sorted.js';
-import { changedKeys, listDifference } from '../util/differences.js';
-import { Links } from '../util/links.js';
-import { shareStructure } from '../util/share-structure.js';
+import { amendSorted } from '../util/collections/amend-sorted.js';
+import { changedKeys, listDifference } from '../util/collections/differences.js';
+import { Links } from '../util/collections/links.js';
+import { shareStructure } from '../util/collections/share-structure.js';
 import { toUpstream } from './upstreams.js';
 import type { UpstreamRequest } from './upstream-request.js';
-import type { List } from '../util/list.js';
+import type { List } from '../util/collections/list.js';
 
 /** What upstreams consist of, by `namespace/name` of the Service. */
 interface Parts {

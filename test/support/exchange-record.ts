@@ -1,7 +1,7 @@
-import type { DownstreamContext } from '../../src/engine/exchange/downstream.js';
+import type { DownstreamContext } from '../../src/engine/exchange/contracts/downstream.js';
 import type { ExchangeRecord } from '../../src/engine/exchange/exchange-record.js';
-import { FieldList } from '../../src/engine/exchange/fields.js';
-import { PlainRequestHead } from '../../src/engine/exchange/heads.js';
+import { FieldList } from '../../src/engine/exchange/message/fields.js';
+import { PlainRequestHead } from '../../src/engine/exchange/message/heads.js';
 import { DEFAULT_LISTENER_SETTINGS } from '../../src/ir/listener.js';
 
 const CONTEXT: DownstreamContext = {

@@ -5,7 +5,7 @@ import type { ConnectionOptions, TLSSocket } from 'node:tls';
 import { expect } from 'chai';
 import { TICKET_KEY_BYTES, type ServerContextOptions } from '../../src/engine/wire/tls/server-context.js';
 import type { FaultReport, ServerTlsOptions, TlsSession, Wire } from '../../src/engine/wire/wire.js';
-import type { TlsParameters } from '../../src/util/tls-parameters.js';
+import type { TlsParameters } from '../../src/formats/tls/tls-parameters.js';
 import { TestAuthority } from './certificates.js';
 import { pattern, type Probe } from './wire-probe.js';
 import { asking, authority, clientAuthority, pairOf, siteA, TlsBench } from './wire-tls-bench.js';

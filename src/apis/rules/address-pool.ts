@@ -1,4 +1,4 @@
-import { parseIpRange } from '../../util/ip-range.js';
+import { parseIpRange } from '../../formats/network/ip-range.js';
 import type { AddressPool } from '../infra/address-pool.js';
 import { itemPath, type FieldProblem } from '../validation/field-problem.js';
 import { problemWhen } from './rule.js';

@@ -1,4 +1,4 @@
-import { parseDuration } from '../../util/duration.js';
+import { parseDuration } from '../../util/text/duration.js';
 import type { BackendTrafficPolicy } from '../gateway/index.js';
 import type { FieldProblem } from '../validation/field-problem.js';
 import { sessionPersistence } from './routes.js';

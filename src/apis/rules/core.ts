@@ -1,4 +1,4 @@
-import { parseIp } from '../../util/ip-range.js';
+import { parseIp } from '../../formats/network/ip-range.js';
 import {
   SERVICE_NAME_LABEL,
   type ConfigMap,

@@ -1,4 +1,4 @@
-import { parseDuration } from '../../util/duration.js';
+import { parseDuration } from '../../util/text/duration.js';
 import type { HttpPathMatch, HttpRoute, HttpRouteFilter, HttpRouteRule } from '../gateway/index.js';
 import { itemPath, type FieldProblem } from '../validation/field-problem.js';
 import { httpFilters } from './http-filters.js';

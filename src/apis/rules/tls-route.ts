@@ -1,4 +1,4 @@
-import { parseIp } from '../../util/ip-range.js';
+import { parseIp } from '../../formats/network/ip-range.js';
 import type { TlsRoute } from '../gateway/index.js';
 import { itemPath, type FieldProblem } from '../validation/field-problem.js';
 import { problemWhen } from './rule.js';

@@ -1,4 +1,4 @@
-import { parseDuration } from '../../util/duration.js';
+import { parseDuration } from '../../util/text/duration.js';
 import type { TricksterCachePolicy } from '../policy/trickster-cache-policy.js';
 import { fieldPath, type FieldProblem } from '../validation/field-problem.js';
 import { problemWhen } from './rule.js';

@@ -1,8 +1,8 @@
-import { parseDuration } from '../../util/duration.js';
-import { parseSize } from '../../util/size.js';
-import { isNetwork } from '../../util/network-list.js';
+import { parseDuration } from '../../util/text/duration.js';
+import { parseSize } from '../../util/text/size.js';
+import { isNetwork } from '../../formats/network/network-list.js';
 import { ROUTE_FIELDS, type TricksterTrafficPolicy } from '../policy/traffic/trickster-traffic-policy.js';
-import { instructionProblem } from '../../util/rewrite-instruction.js';
+import { instructionProblem } from '../../formats/http/rewrite-instruction.js';
 import { itemPath, type FieldProblem } from '../validation/field-problem.js';
 import { authenticationProblems } from './authentication.js';
 import { problemWhen } from './rule.js';

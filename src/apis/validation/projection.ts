@@ -1,4 +1,4 @@
-import { nearest } from '../../util/nearest.js';
+import { nearest } from '../../util/text/nearest.js';
 import { unsupportedValue } from '../unsupported-value.js';
 import { fieldPath, itemPath, type FieldProblem } from './field-problem.js';
 import { constantsOf, valuesOf, type SchemaNode } from './schema-node.js';

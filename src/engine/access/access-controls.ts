@@ -6,14 +6,14 @@
  */
 import { messageOf } from '../../util/errors.js';
 import type { Exchange } from '../exchange/exchange.js';
-import type { ResponseHead } from '../exchange/heads.js';
+import type { ResponseHead } from '../exchange/message/heads.js';
 import {
   ANSWERED,
   CONTINUE,
   type RequestStep,
   type ResponseStep,
   type StepOutcome,
-} from '../exchange/route-entry.js';
+} from '../exchange/contracts/route-entry.js';
 import {
   type AuthenticationServices,
   compileAuthentication,

@@ -1,6 +1,6 @@
 import type { Exchange } from '../exchange/exchange.js';
-import type { ResponseHead } from '../exchange/heads.js';
-import type { StepOutcome } from '../exchange/route-entry.js';
+import type { ResponseHead } from '../exchange/message/heads.js';
+import type { StepOutcome } from '../exchange/contracts/route-entry.js';
 
 /**
  * An access control that can be asked. One object serves all rules that name it, for as long as its content is the same; it

@@ -1,11 +1,11 @@
 import { randomUUID } from 'node:crypto';
 import type { ErrorPageSource } from '../../ir/access-control.js';
-import type { PageCause, PageService } from '../exchange/error-pages.js';
+import type { PageCause, PageService } from '../exchange/responses/error-pages.js';
 import type { Exchange } from '../exchange/exchange.js';
-import { FieldList } from '../exchange/fields.js';
-import type { GatewayAnswer } from '../exchange/gateway-answer.js';
-import { PlainRequestHead, PlainResponseHead } from '../exchange/heads.js';
-import type { UpstreamTarget } from '../exchange/upstream.js';
+import { FieldList } from '../exchange/message/fields.js';
+import type { GatewayAnswer } from '../exchange/responses/gateway-answer.js';
+import { PlainRequestHead, PlainResponseHead } from '../exchange/message/heads.js';
+import type { UpstreamTarget } from '../exchange/contracts/upstream.js';
 import { isAboutContent, isForwardable } from '../filters/external-auth/forwardable-fields.js';
 import type { TimerWheel } from '../time/timer-wheel.js';
 import { askService } from './authentication/ask-service.js';

@@ -1,9 +1,9 @@
 import type { FixedAnswer } from '../../ir/access-control.js';
 import type { Exchange } from '../exchange/exchange.js';
-import { FieldList } from '../exchange/fields.js';
-import { PlainResponseHead } from '../exchange/heads.js';
-import { applyResponseSteps } from '../exchange/response-steps.js';
-import { ANSWERED, type StepOutcome } from '../exchange/route-entry.js';
+import { FieldList } from '../exchange/message/fields.js';
+import { PlainResponseHead } from '../exchange/message/heads.js';
+import { applyResponseSteps } from '../exchange/responses/response-steps.js';
+import { ANSWERED, type StepOutcome } from '../exchange/contracts/route-entry.js';
 import type { CompiledControl } from './compiled-control.js';
 
 /** Answers instead of a backend. */

@@ -1,9 +1,9 @@
 import type { IpAcl } from '../../ir/access-control.js';
 import { clientAddress } from '../exchange/client-address.js';
 import type { Exchange } from '../exchange/exchange.js';
-import { ANSWERED, CONTINUE, type StepOutcome } from '../exchange/route-entry.js';
+import { ANSWERED, CONTINUE, type StepOutcome } from '../exchange/contracts/route-entry.js';
 import type { CompiledControl } from './compiled-control.js';
-import { LONGEST, NetworkTable, type Precedence } from '../../util/network-table.js';
+import { LONGEST, NetworkTable, type Precedence } from '../../formats/network/network-table.js';
 
 const ALLOW = 1;
 const DENY = 2;

@@ -1,7 +1,7 @@
 import type { RequestCopies } from '../../ir/access-control.js';
 import type { Exchange } from '../exchange/exchange.js';
-import { CONTINUE, type StepOutcome } from '../exchange/route-entry.js';
-import type { UpstreamTarget } from '../exchange/upstream.js';
+import { CONTINUE, type StepOutcome } from '../exchange/contracts/route-entry.js';
+import type { UpstreamTarget } from '../exchange/contracts/upstream.js';
 import type { MirrorSender } from '../filters/mirror.js';
 import type { CompiledControl } from './compiled-control.js';
 

@@ -1,8 +1,8 @@
 import type { ResponseChange, ResponseRewriter } from '../../ir/access-control.js';
 import type { Exchange } from '../exchange/exchange.js';
-import type { Fields } from '../exchange/fields.js';
-import type { ResponseHead } from '../exchange/heads.js';
-import { CONTINUE, type StepOutcome } from '../exchange/route-entry.js';
+import type { Fields } from '../exchange/message/fields.js';
+import type { ResponseHead } from '../exchange/message/heads.js';
+import { CONTINUE, type StepOutcome } from '../exchange/contracts/route-entry.js';
 import type { CompiledControl } from './compiled-control.js';
 
 /** Changes where redirects of backends lead, and where their cookies hold. */

@@ -1,14 +1,14 @@
 import type { CachePolicy } from '../../ir/cache-policy.js';
 import { backendNameOf } from '../../ir/upstream.js';
-import type { BackendEntry, RuleEntry } from '../exchange/route-entry.js';
+import type { BackendEntry, RuleEntry } from '../exchange/contracts/route-entry.js';
 import { type ResponseChanges, responseChangesOf } from '../filters/policy-response-headers.js';
-import { CacheKeys, type EntranceOf, keyPart, socketOf } from './cache-keys.js';
-import { MissReasons } from './miss-reasons.js';
-import { Bypass, ReloadRules } from './request-rules.js';
-import { DEFAULT_TAG_FIELDS } from './response-tags.js';
+import { CacheKeys, type EntranceOf, keyPart, socketOf } from './keys/cache-keys.js';
+import { MissReasons } from './admin/miss-reasons.js';
+import { Bypass, ReloadRules } from './semantics/request-rules.js';
+import { DEFAULT_TAG_FIELDS } from './semantics/response-tags.js';
 import type { CacheStore } from './stores/cache-store.js';
-import type { StoringRules } from './storability.js';
-import { type StoringNews, StoringRecord } from './storing-record.js';
+import type { StoringRules } from './semantics/storability.js';
+import { type StoringNews, StoringRecord } from './admin/storing-record.js';
 
 /** The caches of the configuration file, by name, and what holds for all of them. */
 export interface CacheStores {

@@ -1,15 +1,15 @@
 import type { Exchange } from '../exchange/exchange.js';
-import { FieldList, FieldNames, type Fields } from '../exchange/fields.js';
-import { PlainRequestHead } from '../exchange/heads.js';
+import { FieldList, FieldNames, type Fields } from '../exchange/message/fields.js';
+import { PlainRequestHead } from '../exchange/message/heads.js';
 import type { CachePlan } from './cache-plan.js';
-import { explanationOf } from './explanation.js';
+import { explanationOf } from './admin/explanation.js';
 import type { CacheResult } from './cache-result.js';
 import type { CacheKey } from './stores/cache-key.js';
 import type { CacheStore, StoredObject } from './stores/cache-store.js';
-import type { Hit } from './hit.js';
-import type { RequestTerms } from './request-terms.js';
+import type { Hit } from './hits/hit.js';
+import type { RequestTerms } from './semantics/request-terms.js';
 import type { StoredResponse } from './stored-response.js';
-import { type FreshnessContext, remainingMs } from './usability.js';
+import { type FreshnessContext, remainingMs } from './semantics/usability.js';
 
 /** A GET or HEAD that the store is asked for. */
 export interface CacheRequest {

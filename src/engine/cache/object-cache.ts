@@ -7,7 +7,7 @@
  */
 import { isIdentified } from '../exchange/exchange-record.js';
 import type { Exchange } from '../exchange/exchange.js';
-import type { RequestHead } from '../exchange/heads.js';
+import type { RequestHead } from '../exchange/message/heads.js';
 import {
   type BackgroundFetcher,
   type CacheVerdict,
@@ -15,25 +15,25 @@ import {
   PASS,
   type ResponseCache,
   TAKEN,
-} from '../exchange/response-cache.js';
+} from '../exchange/contracts/response-cache.js';
 import type { TimerWheel } from '../time/timer-wheel.js';
-import { BackendFetches } from './backend-fetches.js';
-import { BypassTap } from './bypass-tap.js';
+import { BackendFetches } from './fetch/backend-fetches.js';
+import { BypassTap } from './fetch/bypass-tap.js';
 import { type CachePlan, CachePlans, type CacheStores } from './cache-plan.js';
 import { type CacheRequest, freshnessContext, hitOf, SPECIAL } from './cache-request.js';
 import { CollapsedForwarding } from './flights/collapsed-forwarding.js';
 import { type FlightBoard, OWN_BOARD } from './flights/flight-board.js';
 import { Flights } from './flights/flights.js';
-import { headTap } from './head-update.js';
-import { HitServer } from './hit-server.js';
-import { methodTap } from './invalidation.js';
-import { NO_TERMS, requestTermsOf } from './request-terms.js';
-import { selectedOf, surelySelectedOf, wholeOnly } from './selected-response.js';
+import { headTap } from './semantics/head-update.js';
+import { HitServer } from './hits/hit-server.js';
+import { methodTap } from './fetch/invalidation.js';
+import { NO_TERMS, requestTermsOf } from './semantics/request-terms.js';
+import { selectedOf, surelySelectedOf, wholeOnly } from './hits/selected-response.js';
 import { SliceServer } from './slices/slice-server.js';
 import { isSliced } from './slices/sliced-response.js';
 import type { CacheStore, StoredObject } from './stores/cache-store.js';
-import { type Usability, usabilityOf } from './usability.js';
-import { Variants } from './variants.js';
+import { type Usability, usabilityOf } from './semantics/usability.js';
+import { Variants } from './keys/variants.js';
 
 export interface ObjectCacheOptions extends CacheStores {
   readonly timers: TimerWheel;

@@ -1,4 +1,4 @@
-import type { StoringTerms } from './storability.js';
+import type { StoringTerms } from './semantics/storability.js';
 
 /** A response in a store, without its body: what is needed to decide about it. Immutable. */
 export interface StoredResponse {

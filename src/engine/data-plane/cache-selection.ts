@@ -1,5 +1,5 @@
 import type { Exchange } from '../exchange/exchange.js';
-import { type CacheVerdict, PASS, type ResponseCache } from '../exchange/response-cache.js';
+import { type CacheVerdict, PASS, type ResponseCache } from '../exchange/contracts/response-cache.js';
 import type { DeltaCache } from '../time-series/delta-cache.js';
 
 /** Range queries are for the time series cache where the policy names a provider, everything else for the object cache. */

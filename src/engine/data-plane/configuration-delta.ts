@@ -7,9 +7,9 @@ import type { ProxyConfiguration } from '../../ir/proxy-configuration.js';
 import type { Certificate } from '../../ir/tls.js';
 import { listenersDelta, type ServerChange } from './server-changes.js';
 import type { Upstream } from '../../ir/upstream.js';
-import { listDifference } from '../../util/differences.js';
+import { listDifference } from '../../util/collections/differences.js';
 import { revealed } from '../../util/revealed.js';
-import type { List } from '../../util/list.js';
+import type { List } from '../../util/collections/list.js';
 
 /** A certificate as it travels to a worker: structured clones cannot carry a class that hides its text. */
 export interface PlainCertificate {

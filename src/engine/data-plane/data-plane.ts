@@ -7,9 +7,9 @@
 import { getHeapStatistics } from 'node:v8';
 
 import type { ListenerOutcome } from '../../ir/proxy-engine.js';
-import { doInTurns } from '../../util/steps.js';
+import { doInTurns } from '../../util/async/steps.js';
 import { AccessLogWriter } from '../access-log/access-log-writer.js';
-import type { CacheAdministration } from '../cache/cache-administration.js';
+import type { CacheAdministration } from '../cache/admin/cache-administration.js';
 import type { TierConnection } from '../cache/tiers/tier-protocol.js';
 import { ConnectionAcceptor, type ConnectionCounts } from '../listeners/connection-acceptor.js';
 import { ListenerManager } from '../listeners/listener-manager.js';

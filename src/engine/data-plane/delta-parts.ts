@@ -1,4 +1,4 @@
-import { chunksOf } from '../../util/collections.js';
+import { chunksOf } from '../../util/collections/collections.js';
 import type { ConfigurationDelta } from './configuration-delta.js';
 
 /** Sections that may have thousands of elements; who is named comes before who names it. */

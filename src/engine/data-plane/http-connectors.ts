@@ -1,5 +1,5 @@
 import type { Counters } from '../../telemetry/engine-counters.js';
-import type { EndpointConnector } from '../exchange/upstream.js';
+import type { EndpointConnector } from '../exchange/contracts/upstream.js';
 import { FastCgiConnector } from '../fastcgi/fastcgi-connector.js';
 import { Http1Connector } from '../http1/http1-connector.js';
 import { Http1UpstreamWorker } from '../http1/http1-upstream-worker.js';

@@ -4,7 +4,7 @@ import {
   Http2DownstreamConnection,
   type Http2DownstreamOptions,
 } from '../http2/downstream-connection.js';
-import type { DownstreamContext } from '../exchange/downstream.js';
+import type { DownstreamContext } from '../exchange/contracts/downstream.js';
 import type { ConnectionCounts, ProtocolServers } from '../listeners/connection-acceptor.js';
 import type { Connection } from '../wire/wire.js';
 

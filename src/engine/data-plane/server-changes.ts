@@ -1,6 +1,6 @@
 import type { Listener, Server } from '../../ir/listener.js';
-import { amendSortedArray } from '../../util/amend-sorted.js';
-import { listDifference, type ListDifference } from '../../util/differences.js';
+import { amendSortedArray } from '../../util/collections/amend-sorted.js';
+import { listDifference, type ListDifference } from '../../util/collections/differences.js';
 import type { SectionDelta } from './configuration-delta.js';
 
 /** Keys of virtual hosts that come to a server and leave it, or another server in its place; undefined: it goes. */

@@ -1,18 +1,18 @@
 import { isDeepStrictEqual } from 'node:util';
 
 import type { CachePolicy } from '../../ir/cache-policy.js';
-import { CacheAdministration } from '../cache/cache-administration.js';
-import type { EntranceOf } from '../cache/cache-keys.js';
+import { CacheAdministration } from '../cache/admin/cache-administration.js';
+import type { EntranceOf } from '../cache/keys/cache-keys.js';
 import { SharedFlightBoard } from '../cache/flights/shared-flight-board.js';
-import { MissReasons } from '../cache/miss-reasons.js';
-import { type NegativeCaches, updateNegativeCaches } from '../cache/negative-caches.js';
+import { MissReasons } from '../cache/admin/miss-reasons.js';
+import { type NegativeCaches, updateNegativeCaches } from '../cache/semantics/negative-caches.js';
 import { ObjectCache } from '../cache/object-cache.js';
 import { type OpenStores, openStores } from '../cache/stores/open-stores.js';
-import { STORING, type StoringNews } from '../cache/storing-record.js';
+import { STORING, type StoringNews } from '../cache/admin/storing-record.js';
 import type { TierConnection } from '../cache/tiers/tier-protocol.js';
 import { MEMORY_STATE, type TierState } from '../cache/tiers/tier-state.js';
 import type { HttpExchangeRunner } from '../exchange/http-exchange-runner.js';
-import type { ResponseCache } from '../exchange/response-cache.js';
+import type { ResponseCache } from '../exchange/contracts/response-cache.js';
 import type { TimerWheel } from '../time/timer-wheel.js';
 import { DeltaCache } from '../time-series/delta-cache.js';
 import { CacheSelection } from './cache-selection.js';

@@ -1,5 +1,5 @@
 import type { TrafficCounters } from '../../telemetry/traffic-counters.js';
-import type { DownstreamContext } from '../exchange/downstream.js';
+import type { DownstreamContext } from '../exchange/contracts/downstream.js';
 import type { ExchangeObserver, ExchangeRecord } from '../exchange/exchange-record.js';
 import type { RequestTracing } from '../tracing/request-tracing.js';
 import type { BackendWatch } from './backend-watch.js';

@@ -1,9 +1,9 @@
 import { isIP } from 'node:net';
 
 import type { ListenerSettings } from '../../ir/listener.js';
-import { TrustedProxies } from './connection-context.js';
-import type { DownstreamContext } from './downstream.js';
-import type { Fields } from './fields.js';
+import { TrustedProxies } from './contracts/connection-context.js';
+import type { DownstreamContext } from './contracts/downstream.js';
+import type { Fields } from './message/fields.js';
 
 interface Request {
   readonly context: DownstreamContext;

@@ -1,8 +1,8 @@
 import type { UpstreamEndpoint } from '../../ir/upstream.js';
-import type { DownstreamContext } from './downstream.js';
-import type { RequestHead } from './heads.js';
-import type { BackendEntry, RuleEntry } from './route-entry.js';
-import type { TraceContext } from './trace-context.js';
+import type { DownstreamContext } from './contracts/downstream.js';
+import type { RequestHead } from './message/heads.js';
+import type { BackendEntry, RuleEntry } from './contracts/route-entry.js';
+import type { TraceContext } from './message/trace-context.js';
 
 /**
  * What is known of an exchange when it is over. The exchange itself is the record, so nothing is built for a

@@ -1,7 +1,7 @@
 import type { InboundExchange } from './exchange.js';
-import type { DownstreamContext, DownstreamStream } from './downstream.js';
-import type { RequestHead } from './heads.js';
-import type { Piece } from './piece.js';
+import type { DownstreamContext, DownstreamStream } from './contracts/downstream.js';
+import type { RequestHead } from './message/heads.js';
+import type { Piece } from './body/piece.js';
 
 /** Where downstream codecs hand in requests. */
 export interface ExchangeRunner {

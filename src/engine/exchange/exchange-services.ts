@@ -1,8 +1,8 @@
 import type { Counters } from '../../telemetry/engine-counters.js';
 import type { DeadlinePool } from '../time/deadlines.js';
 import type { ExchangeObserver } from './exchange-record.js';
-import type { ResponseCache } from './response-cache.js';
-import type { Router } from './route-entry.js';
+import type { ResponseCache } from './contracts/response-cache.js';
+import type { Router } from './contracts/route-entry.js';
 
 /** What the exchanges of a worker share. */
 export interface ExchangeServices {

@@ -8,16 +8,16 @@
  * tap → response steps (backend's, then rule's) → client.
  */
 import type { WriteOutcome } from '../wire/wire.js';
-import type { ResponsePace } from './byte-allowance.js';
-import type { DownstreamContext } from './downstream.js';
-import type { ErrorPages } from './error-pages.js';
+import type { ResponsePace } from './body/byte-allowance.js';
+import type { DownstreamContext } from './contracts/downstream.js';
+import type { ErrorPages } from './responses/error-pages.js';
 import type { Caller, ExchangeRecord } from './exchange-record.js';
-import type { Fields } from './fields.js';
-import type { RequestHead, ResponseHead, SharedResponseHead } from './heads.js';
-import type { Piece } from './piece.js';
-import type { BackendEntry, RouteEntry } from './route-entry.js';
-import type { ResponseTap } from './response-cache.js';
-import type { TraceContext } from './trace-context.js';
+import type { Fields } from './message/fields.js';
+import type { RequestHead, ResponseHead, SharedResponseHead } from './message/heads.js';
+import type { Piece } from './body/piece.js';
+import type { BackendEntry, RouteEntry } from './contracts/route-entry.js';
+import type { ResponseTap } from './contracts/response-cache.js';
+import type { TraceContext } from './message/trace-context.js';
 
 /** What steps, the cache and other layers may do with an exchange. */
 export interface Exchange extends ExchangeRecord {

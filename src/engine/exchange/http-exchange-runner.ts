@@ -1,12 +1,12 @@
-import { DetachedStream } from './detached-stream.js';
-import type { DownstreamContext, DownstreamStream } from './downstream.js';
+import { DetachedStream } from './body/detached-stream.js';
+import type { DownstreamContext, DownstreamStream } from './contracts/downstream.js';
 import type { ExchangeRunner } from './exchange-runner.js';
 import type { ExchangeServices } from './exchange-services.js';
 import type { Exchange, InboundExchange } from './exchange.js';
-import type { RequestHead } from './heads.js';
+import type { RequestHead } from './message/heads.js';
 import { HttpExchange } from './http-exchange.js';
-import { Piece } from './piece.js';
-import type { BackgroundFetcher, ResponseTap } from './response-cache.js';
+import { Piece } from './body/piece.js';
+import type { BackgroundFetcher, ResponseTap } from './contracts/response-cache.js';
 
 const NO_BODY = Buffer.alloc(0);
 

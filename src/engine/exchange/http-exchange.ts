@@ -2,14 +2,14 @@ import { performance } from 'node:perf_hooks';
 import type { UpstreamEndpoint } from '../../ir/upstream.js';
 import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../wire/wire.js';
 import * as counter from '../../telemetry/engine-counters.js';
-import { DetachedStream } from './detached-stream.js';
-import type { DownstreamStream } from './downstream.js';
+import { DetachedStream } from './body/detached-stream.js';
+import type { DownstreamStream } from './contracts/downstream.js';
 import type { ExchangeServices } from './exchange-services.js';
 import type { Exchange, InboundExchange } from './exchange.js';
-import type { Fields } from './fields.js';
-import { PlainRequestHead, type RequestHead, type ResponseHead } from './heads.js';
-import { Piece } from './piece.js';
-import type { ResponseTap } from './response-cache.js';
+import type { Fields } from './message/fields.js';
+import { PlainRequestHead, type RequestHead, type ResponseHead } from './message/heads.js';
+import { Piece } from './body/piece.js';
+import type { ResponseTap } from './contracts/response-cache.js';
 import {
   DEFAULT_BACKOFF_MS,
   decideRetry,
@@ -18,11 +18,11 @@ import {
   mayReplay,
   type RetryDecision,
   statusOf,
-} from './retry-rules.js';
+} from './attempts/retry-rules.js';
 import { StagedExchange } from './staged-exchange.js';
 import { Tunnel } from './tunnel.js';
-import { ANY, CERTAIN, FRESH, isUnavailable } from './upstream.js';
-import type { Unavailable, UpstreamFailure, UpstreamHandler, UpstreamStream } from './upstream.js';
+import { ANY, CERTAIN, FRESH, isUnavailable } from './contracts/upstream.js';
+import type { Unavailable, UpstreamFailure, UpstreamHandler, UpstreamStream } from './contracts/upstream.js';
 
 const NO_UPSTREAM: Unavailable = { status: 500, reason: 'the backend has no upstream' };
 

@@ -1,9 +1,9 @@
-import { PASS, FETCH } from './response-cache.js';
+import { PASS, FETCH } from './contracts/response-cache.js';
 import type { RequestBodyTap } from './exchange.js';
-import { addRequestFields } from './own-fields.js';
-import { Piece } from './piece.js';
+import { addRequestFields } from './message/own-fields.js';
+import { Piece } from './body/piece.js';
 import { RespondingExchange } from './responding-exchange.js';
-import { CONTINUE, SUSPENDED, type RequestStep, type RouteEntry, type StepOutcome } from './route-entry.js';
+import { CONTINUE, SUSPENDED, type RequestStep, type RouteEntry, type StepOutcome } from './contracts/route-entry.js';
 
 const RULE_STEPS = 0;
 const BACKEND_STEPS = 1;

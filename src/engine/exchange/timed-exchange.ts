@@ -2,18 +2,18 @@ import { performance } from 'node:perf_hooks';
 import type { UpstreamEndpoint } from '../../ir/upstream.js';
 import type { Carrier, IdleWatch } from '../time/idle-watch.js';
 import { isDue, type DeadlineOwner, type Deadlines } from '../time/deadlines.js';
-import type { DownstreamContext, DownstreamStream } from './downstream.js';
+import type { DownstreamContext, DownstreamStream } from './contracts/downstream.js';
 import type { Caller, ExchangeRecord, Termination } from './exchange-record.js';
-import type { ErrorPages } from './error-pages.js';
+import type { ErrorPages } from './responses/error-pages.js';
 import type { ExchangeServices } from './exchange-services.js';
-import { isGrpc } from './grpc-answer.js';
-import { grpcTimeoutOf } from './grpc-timeout.js';
-import type { RequestHead } from './heads.js';
-import type { Piece } from './piece.js';
-import { InboundBody, NO_BODY } from './inbound-body.js';
-import type { BackendEntry, RouteEntry, RuleEntry } from './route-entry.js';
-import { budgetOf } from './retry-budget.js';
-import type { TraceContext } from './trace-context.js';
+import { isGrpc } from './responses/grpc-answer.js';
+import { grpcTimeoutOf } from './message/grpc-timeout.js';
+import type { RequestHead } from './message/heads.js';
+import type { Piece } from './body/piece.js';
+import { InboundBody, NO_BODY } from './body/inbound-body.js';
+import type { BackendEntry, RouteEntry, RuleEntry } from './contracts/route-entry.js';
+import { budgetOf } from './attempts/retry-budget.js';
+import type { TraceContext } from './message/trace-context.js';
 
 /** The record of an exchange while it is written, and the points in time that it waits for. */
 export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Carrier {

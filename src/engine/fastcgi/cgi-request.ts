@@ -1,9 +1,9 @@
 import type { FastCgi } from '../../ir/upstream.js';
-import { BodyStore } from '../exchange/body-store.js';
-import type { DownstreamContext } from '../exchange/downstream.js';
-import { PlainRequestHead } from '../exchange/heads.js';
-import type { Piece } from '../exchange/piece.js';
-import type { OutboundRequest } from '../exchange/upstream.js';
+import { BodyStore } from '../exchange/body/body-store.js';
+import type { DownstreamContext } from '../exchange/contracts/downstream.js';
+import { PlainRequestHead } from '../exchange/message/heads.js';
+import type { Piece } from '../exchange/body/piece.js';
+import type { OutboundRequest } from '../exchange/contracts/upstream.js';
 import { cgiVariables } from './cgi-variables.js';
 import { encodeBeginning, encodeBody } from './records.js';
 

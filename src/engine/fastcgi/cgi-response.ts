@@ -1,5 +1,5 @@
-import { FieldList } from '../exchange/fields.js';
-import { PlainResponseHead } from '../exchange/heads.js';
+import { FieldList } from '../exchange/message/fields.js';
+import { PlainResponseHead } from '../exchange/message/heads.js';
 import { NEVER_FORWARDED_NAMES } from '../http/known-fields.js';
 import { BadResponse, END_REQUEST, RecordReader, STDERR, STDOUT } from './records.js';
 

@@ -2,9 +2,9 @@ import { posix } from 'node:path';
 
 import type { FastCgi } from '../../ir/upstream.js';
 import { clientAddress } from '../exchange/client-address.js';
-import type { DownstreamContext } from '../exchange/downstream.js';
-import type { RequestHead } from '../exchange/heads.js';
-import { PSEUDONYM } from '../exchange/own-fields.js';
+import type { DownstreamContext } from '../exchange/contracts/downstream.js';
+import type { RequestHead } from '../exchange/message/heads.js';
+import { PSEUDONYM } from '../exchange/message/own-fields.js';
 
 /** A request as the meta-variables of RFC 3875 section 4.1, and those that applications know from web servers. */
 export function cgiVariables(

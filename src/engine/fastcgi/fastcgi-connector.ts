@@ -4,7 +4,7 @@ import type {
   OutboundRequest,
   UpstreamHandler,
   UpstreamStream,
-} from '../exchange/upstream.js';
+} from '../exchange/contracts/upstream.js';
 import { type FastCgiOptions, FastCgiStream } from './fastcgi-stream.js';
 
 /** Asks one FastCGI application. No connection is kept: an idle one would keep a process of PHP-FPM from everybody else. */

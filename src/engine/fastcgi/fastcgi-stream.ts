@@ -1,14 +1,14 @@
 import type { FastCgi, UpstreamEndpoint } from '../../ir/upstream.js';
 import * as counter from '../../telemetry/engine-counters.js';
-import { connectFailureOf } from '../exchange/connect-failure.js';
-import { gatewayAnswer } from '../exchange/gateway-answer.js';
-import { Piece } from '../exchange/piece.js';
+import { connectFailureOf } from '../exchange/attempts/connect-failure.js';
+import { gatewayAnswer } from '../exchange/responses/gateway-answer.js';
+import { Piece } from '../exchange/body/piece.js';
 import type {
   OutboundRequest,
   UpstreamFailure,
   UpstreamHandler,
   UpstreamStream,
-} from '../exchange/upstream.js';
+} from '../exchange/contracts/upstream.js';
 import {
   type ClientTlsOptions,
   type Connection,

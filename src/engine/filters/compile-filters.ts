@@ -9,11 +9,11 @@
  * a preflight has to be answered before a redirect or an authorisation could, which browsers would take for a refusal. What
  * `guards` a rule follows.
  */
-import { toExactLength } from '../../util/collections.js';
+import { toExactLength } from '../../util/collections/collections.js';
 import type { CachePolicy } from '../../ir/cache-policy.js';
 import type { ExternalAuth, HttpFilter } from '../../ir/http-filter.js';
-import { ANSWERED, type RequestStep, type ResponseStep } from '../exchange/route-entry.js';
-import type { UpstreamTarget } from '../exchange/upstream.js';
+import { ANSWERED, type RequestStep, type ResponseStep } from '../exchange/contracts/route-entry.js';
+import type { UpstreamTarget } from '../exchange/contracts/upstream.js';
 import { CorsPolicy } from './cors.js';
 import type { CompiledAuthorization } from './external-auth/external-auth.js';
 import { HeaderOperations, modifierOperations } from './header-operations.js';

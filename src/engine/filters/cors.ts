@@ -1,14 +1,14 @@
 import type { Cors } from '../../ir/http-filter.js';
 import type { Exchange } from '../exchange/exchange.js';
-import { FieldList, type Fields } from '../exchange/fields.js';
-import { PlainResponseHead, type RequestHead } from '../exchange/heads.js';
+import { FieldList, type Fields } from '../exchange/message/fields.js';
+import { PlainResponseHead, type RequestHead } from '../exchange/message/heads.js';
 import {
   ANSWERED,
   CONTINUE,
   type RequestStep,
   type ResponseStep,
   type StepOutcome,
-} from '../exchange/route-entry.js';
+} from '../exchange/contracts/route-entry.js';
 import { compileOrigins, type OriginTest } from './origin-pattern.js';
 
 const OURS = [

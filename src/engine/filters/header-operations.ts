@@ -1,9 +1,9 @@
 import type { HeaderOperation } from '../../ir/cache-policy.js';
 import type { HeaderModifier } from '../../ir/http-filter.js';
 import type { Exchange } from '../exchange/exchange.js';
-import { FieldBlock, type Fields } from '../exchange/fields.js';
-import type { ResponseHead } from '../exchange/heads.js';
-import { CONTINUE, type RequestStep, type ResponseStep, type StepOutcome } from '../exchange/route-entry.js';
+import { FieldBlock, type Fields } from '../exchange/message/fields.js';
+import type { ResponseHead } from '../exchange/message/heads.js';
+import { CONTINUE, type RequestStep, type ResponseStep, type StepOutcome } from '../exchange/contracts/route-entry.js';
 import { toFieldValue } from './literal.js';
 
 /**

@@ -1,7 +1,7 @@
 import type { TrafficCounters } from '../../telemetry/traffic-counters.js';
 import type { Exchange, RequestBodyTap } from '../exchange/exchange.js';
-import { PlainRequestHead } from '../exchange/heads.js';
-import { Piece } from '../exchange/piece.js';
+import { PlainRequestHead } from '../exchange/message/heads.js';
+import { Piece } from '../exchange/body/piece.js';
 import {
   CERTAIN,
   type EndpointConnector,
@@ -10,7 +10,7 @@ import {
   type UpstreamHandler,
   type UpstreamStream,
   type UpstreamTarget,
-} from '../exchange/upstream.js';
+} from '../exchange/contracts/upstream.js';
 import { PENDING, WRITTEN, type WriteOutcome } from '../wire/wire.js';
 import type { CopyChange, MirrorSender } from './mirror.js';
 

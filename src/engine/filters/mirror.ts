@@ -1,8 +1,8 @@
 import type { RequestMirror } from '../../ir/http-filter.js';
 import type { Exchange } from '../exchange/exchange.js';
-import { CONTINUE, type RequestStep, type StepOutcome } from '../exchange/route-entry.js';
+import { CONTINUE, type RequestStep, type StepOutcome } from '../exchange/contracts/route-entry.js';
 import { countsOf } from '../exchange/shared-counts.js';
-import type { UpstreamTarget } from '../exchange/upstream.js';
+import type { UpstreamTarget } from '../exchange/contracts/upstream.js';
 
 /** Sends copies of requests; answers are thrown away. Must neither throw nor delay the exchange. */
 export interface MirrorSender {

@@ -1,5 +1,5 @@
 import type { PathModifier } from '../../ir/http-filter.js';
-import { mergeSlashes } from '../../util/merge-slashes.js';
+import { mergeSlashes } from '../../formats/http/merge-slashes.js';
 import { toPathLiteral, toQueryLiteral } from './literal.js';
 
 /**

@@ -1,9 +1,9 @@
 import type { RequestRedirect } from '../../ir/http-filter.js';
 import type { Exchange } from '../exchange/exchange.js';
-import { FieldList } from '../exchange/fields.js';
-import { PlainResponseHead } from '../exchange/heads.js';
-import { applyResponseSteps } from '../exchange/response-steps.js';
-import { ANSWERED, type RequestStep, type StepOutcome } from '../exchange/route-entry.js';
+import { FieldList } from '../exchange/message/fields.js';
+import { PlainResponseHead } from '../exchange/message/heads.js';
+import { applyResponseSteps } from '../exchange/responses/response-steps.js';
+import { ANSWERED, type RequestStep, type StepOutcome } from '../exchange/contracts/route-entry.js';
 import { compilePathModifier, fragmentOf, type PathRewrite } from './path-modifier.js';
 
 const DEFAULT_PORT = { http: 80, https: 443 } as const;

@@ -1,5 +1,5 @@
 import type { UrlRewrite } from '../../ir/http-filter.js';
-import { CONTINUE, type RequestStep } from '../exchange/route-entry.js';
+import { CONTINUE, type RequestStep } from '../exchange/contracts/route-entry.js';
 import { compilePathModifier } from './path-modifier.js';
 
 /** Changes authority and path; the query stays. */

@@ -1,7 +1,7 @@
-import type { Fields } from '../exchange/fields.js';
-import { FieldList } from '../exchange/fields.js';
-import type { ResponseHead } from '../exchange/heads.js';
-import type { Piece } from '../exchange/piece.js';
+import type { Fields } from '../exchange/message/fields.js';
+import { FieldList } from '../exchange/message/fields.js';
+import type { ResponseHead } from '../exchange/message/heads.js';
+import type { Piece } from '../exchange/body/piece.js';
 import {
   ANY,
   type EndpointConnector,
@@ -10,7 +10,7 @@ import {
   type UpstreamFailure,
   type UpstreamHandler,
   type UpstreamStream,
-} from '../exchange/upstream.js';
+} from '../exchange/contracts/upstream.js';
 import { FAILED, WRITTEN, type WriteOutcome } from '../wire/wire.js';
 
 /** What of an answer is read; whoever checks a body puts what matters into its beginning. */

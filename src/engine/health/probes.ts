@@ -1,8 +1,8 @@
 import type { GrpcProbe, HealthCheck, HttpProbe } from '../../ir/upstream.js';
-import { FieldList } from '../exchange/fields.js';
-import { PlainRequestHead } from '../exchange/heads.js';
-import { Piece } from '../exchange/piece.js';
-import type { EndpointConnector } from '../exchange/upstream.js';
+import { FieldList } from '../exchange/message/fields.js';
+import { PlainRequestHead } from '../exchange/message/heads.js';
+import { Piece } from '../exchange/body/piece.js';
+import type { EndpointConnector } from '../exchange/contracts/upstream.js';
 import { ProtoWriter, readMessage } from '../filters/external-auth/protobuf.js';
 import type { StreamEndpoint } from '../l4/stream-endpoint.js';
 import { addressOf } from '../upstream/balanced-upstream.js';

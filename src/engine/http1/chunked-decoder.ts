@@ -1,4 +1,4 @@
-import type { FieldList } from '../exchange/fields.js';
+import type { FieldList } from '../exchange/message/fields.js';
 import { HEX, VALUE } from '../http/characters.js';
 import { FieldParser, INCOMPLETE } from './field-parser.js';
 import { RawFields } from './raw-fields.js';

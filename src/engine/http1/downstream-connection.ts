@@ -1,4 +1,4 @@
-import type { DownstreamContext } from '../exchange/downstream.js';
+import type { DownstreamContext } from '../exchange/contracts/downstream.js';
 import { Timer } from '../time/timer-wheel.js';
 import type { TunnelCodec, TunnelEnd } from '../exchange/tunnel.js';
 import { FAILED, PENDING } from '../wire/wire.js';

@@ -1,8 +1,8 @@
-import type { DownstreamContext, DownstreamStream } from '../exchange/downstream.js';
+import type { DownstreamContext, DownstreamStream } from '../exchange/contracts/downstream.js';
 import type { InboundExchange } from '../exchange/exchange.js';
-import type { Fields } from '../exchange/fields.js';
-import type { ResponseHead } from '../exchange/heads.js';
-import type { Piece } from '../exchange/piece.js';
+import type { Fields } from '../exchange/message/fields.js';
+import type { ResponseHead } from '../exchange/message/heads.js';
+import type { Piece } from '../exchange/body/piece.js';
 import type { TunnelEnd } from '../exchange/tunnel.js';
 import { FAILED, PENDING, type WriteOutcome } from '../wire/wire.js';
 import type { Http1Worker } from './http1-worker.js';

@@ -1,7 +1,7 @@
-import { STATUS_CODES } from '../../util/node-http.js';
+import { STATUS_CODES } from '../../util/process/node-http.js';
 import { randomBytes } from 'node:crypto';
-import { writeLatin1 } from '../exchange/fields.js';
-import type { RequestHead } from '../exchange/heads.js';
+import { writeLatin1 } from '../exchange/message/fields.js';
+import type { RequestHead } from '../exchange/message/heads.js';
 import { RawRequestHead } from './raw-heads.js';
 
 const VERSION = Buffer.from(' HTTP/1.1\r\n', 'latin1');

@@ -1,5 +1,5 @@
 import type { UpstreamEndpoint } from '../../ir/upstream.js';
-import { connectFailureOf } from '../exchange/connect-failure.js';
+import { connectFailureOf } from '../exchange/attempts/connect-failure.js';
 import {
   ANY,
   CERTAIN,
@@ -8,7 +8,7 @@ import {
   type Reuse,
   type UpstreamHandler,
   type UpstreamStream,
-} from '../exchange/upstream.js';
+} from '../exchange/contracts/upstream.js';
 import type { ClientTlsOptions, WireError } from '../wire/wire.js';
 import { IdleAllowance } from './idle-allowance.js';
 import type { ConnectionOwner } from './connection-owner.js';

@@ -4,7 +4,7 @@
  * In: accepted connections (after TLS and PROXY headers) with their contexts. Out: exchanges at an
  * {@link ExchangeRunner}. It must not know routes, filters, caches or backends.
  */
-import type { DownstreamContext } from '../exchange/downstream.js';
+import type { DownstreamContext } from '../exchange/contracts/downstream.js';
 import type { ExchangeRunner } from '../exchange/exchange-runner.js';
 import type { TimerWheel } from '../time/timer-wheel.js';
 import type { Connection } from '../wire/wire.js';
@@ -16,7 +16,7 @@ import {
   type DownstreamTimeouts,
   type Http2Takeover,
 } from './http1-worker.js';
-import { Roster } from '../../util/roster.js';
+import { Roster } from '../../util/collections/roster.js';
 
 export interface Http1ServerOptions {
   readonly runner: ExchangeRunner;

@@ -1,5 +1,5 @@
 import type { Counters } from '../../telemetry/engine-counters.js';
-import { Piece } from '../exchange/piece.js';
+import { Piece } from '../exchange/body/piece.js';
 import type { TimerWheel } from '../time/timer-wheel.js';
 import type { Wire } from '../wire/wire.js';
 import type { BufferPool } from '../wire/buffer-pool.js';

@@ -1,5 +1,5 @@
-import { Piece } from '../exchange/piece.js';
-import type { DownstreamContext } from '../exchange/downstream.js';
+import { Piece } from '../exchange/body/piece.js';
+import type { DownstreamContext } from '../exchange/contracts/downstream.js';
 import type { ExchangeRunner } from '../exchange/exchange-runner.js';
 import type { TimerWheel } from '../time/timer-wheel.js';
 import type { Connection } from '../wire/wire.js';

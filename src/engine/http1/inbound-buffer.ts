@@ -1,4 +1,4 @@
-import type { Piece } from '../exchange/piece.js';
+import type { Piece } from '../exchange/body/piece.js';
 import type { Connection } from '../wire/wire.js';
 import { HEADROOM, type PooledBuffer } from '../wire/buffer-pool.js';
 import type { Http1Worker } from './http1-worker.js';

@@ -1,5 +1,5 @@
-import { CALL_BYTES } from '../exchange/fields.js';
-import { hostnameOf, type RequestHead, type ResponseHead } from '../exchange/heads.js';
+import { CALL_BYTES } from '../exchange/message/fields.js';
+import { hostnameOf, type RequestHead, type ResponseHead } from '../exchange/message/heads.js';
 import { RawFields } from './raw-fields.js';
 import { TargetTexts } from './target-texts.js';
 

@@ -1,5 +1,5 @@
-import type { FieldList } from '../exchange/fields.js';
-import type { Piece } from '../exchange/piece.js';
+import type { FieldList } from '../exchange/message/fields.js';
+import type { Piece } from '../exchange/body/piece.js';
 import { ChunkedDecoder } from './chunked-decoder.js';
 import type { RawRequestHead } from './raw-heads.js';
 

@@ -1,4 +1,4 @@
-import type { DownstreamContext } from '../exchange/downstream.js';
+import type { DownstreamContext } from '../exchange/contracts/downstream.js';
 import { isForeignPreface } from '../http/preface.js';
 import type { Connection } from '../wire/wire.js';
 import type { Http1Worker } from './http1-worker.js';

@@ -1,6 +1,6 @@
-import type { Fields } from '../exchange/fields.js';
-import type { RequestHead } from '../exchange/heads.js';
-import type { Piece } from '../exchange/piece.js';
+import type { Fields } from '../exchange/message/fields.js';
+import type { RequestHead } from '../exchange/message/heads.js';
+import type { Piece } from '../exchange/body/piece.js';
 import { FAILED, PENDING, WRITTEN, type Connection, type WriteOutcome } from '../wire/wire.js';
 import {
   CHUNK_END_BYTES,

@@ -1,4 +1,4 @@
-import type { ResponseHead } from '../exchange/heads.js';
+import type { ResponseHead } from '../exchange/message/heads.js';
 import { statusLine, writeBytes, writeText } from './encode-head.js';
 
 /** How the body of a response ends (RFC 9112 section 6.3). */

@@ -1,6 +1,6 @@
-import type { FieldList } from '../exchange/fields.js';
-import type { RequestHead } from '../exchange/heads.js';
-import type { UpstreamHandler } from '../exchange/upstream.js';
+import type { FieldList } from '../exchange/message/fields.js';
+import type { RequestHead } from '../exchange/message/heads.js';
+import type { UpstreamHandler } from '../exchange/contracts/upstream.js';
 import { HEADROOM, type PooledBuffer } from '../wire/buffer-pool.js';
 import type { Connection } from '../wire/wire.js';
 import { ChunkedDecoder } from './chunked-decoder.js';

@@ -1,7 +1,7 @@
-import type { Fields } from '../exchange/fields.js';
-import { gatewayAnswer } from '../exchange/gateway-answer.js';
-import type { ResponseHead } from '../exchange/heads.js';
-import type { Piece } from '../exchange/piece.js';
+import type { Fields } from '../exchange/message/fields.js';
+import { gatewayAnswer } from '../exchange/responses/gateway-answer.js';
+import type { ResponseHead } from '../exchange/message/heads.js';
+import type { Piece } from '../exchange/body/piece.js';
 import type { PooledBuffer } from '../wire/buffer-pool.js';
 import { FAILED, PENDING, WRITTEN, type Connection, type WriteOutcome } from '../wire/wire.js';
 import {

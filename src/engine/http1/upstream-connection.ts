@@ -1,6 +1,6 @@
 import * as counter from '../../telemetry/engine-counters.js';
-import type { Fields } from '../exchange/fields.js';
-import type { Piece } from '../exchange/piece.js';
+import type { Fields } from '../exchange/message/fields.js';
+import type { Piece } from '../exchange/body/piece.js';
 import { Timer } from '../time/timer-wheel.js';
 import type { TunnelCodec, TunnelEnd } from '../exchange/tunnel.js';
 import type {
@@ -8,7 +8,7 @@ import type {
   UpstreamFailure,
   UpstreamHandler,
   UpstreamStream,
-} from '../exchange/upstream.js';
+} from '../exchange/contracts/upstream.js';
 import {
   PENDING,
   type Connection,

@@ -1,13 +1,13 @@
 import * as counter from '../../telemetry/engine-counters.js';
 import type { Counters } from '../../telemetry/engine-counters.js';
-import type { RequestHead } from '../exchange/heads.js';
+import type { RequestHead } from '../exchange/message/heads.js';
 import type { TimerWheel } from '../time/timer-wheel.js';
 import {
   type EndpointConnector,
   FRESH,
   type OutboundRequest,
   type UpstreamHandler,
-} from '../exchange/upstream.js';
+} from '../exchange/contracts/upstream.js';
 import type { UpstreamEndpoint } from '../../ir/upstream.js';
 import { NO_HANDLER } from '../wire/wire-faults.js';
 import type { ClientTlsOptions, Wire } from '../wire/wire.js';

@@ -1,8 +1,8 @@
-import type { DownstreamContext } from '../exchange/downstream.js';
+import type { DownstreamContext } from '../exchange/contracts/downstream.js';
 import type { ExchangeRunner } from '../exchange/exchange-runner.js';
-import { FieldList } from '../exchange/fields.js';
-import { PlainRequestHead } from '../exchange/heads.js';
-import { Piece } from '../exchange/piece.js';
+import { FieldList } from '../exchange/message/fields.js';
+import { PlainRequestHead } from '../exchange/message/heads.js';
+import { Piece } from '../exchange/body/piece.js';
 import type { TimerWheel } from '../time/timer-wheel.js';
 import type { Connection } from '../wire/wire.js';
 import { ConnectionWatch } from './connection-watch.js';

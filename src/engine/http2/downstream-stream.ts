@@ -1,9 +1,9 @@
-import type { DownstreamContext, DownstreamStream } from '../exchange/downstream.js';
+import type { DownstreamContext, DownstreamStream } from '../exchange/contracts/downstream.js';
 import type { InboundExchange } from '../exchange/exchange.js';
 import type { ExchangeRunner } from '../exchange/exchange-runner.js';
-import type { FieldList, Fields } from '../exchange/fields.js';
-import type { RequestHead, ResponseHead } from '../exchange/heads.js';
-import type { Piece } from '../exchange/piece.js';
+import type { FieldList, Fields } from '../exchange/message/fields.js';
+import type { RequestHead, ResponseHead } from '../exchange/message/heads.js';
+import type { Piece } from '../exchange/body/piece.js';
 import { FAILED, WRITTEN, type WriteOutcome } from '../wire/wire.js';
 import { INTERNAL_ERROR, NO_ERROR } from './frame.js';
 import { Http2Stream, type StreamHost } from './http2-stream.js';

@@ -1,4 +1,4 @@
-import { FieldBlock, FieldList } from '../exchange/fields.js';
+import { FieldBlock, FieldList } from '../exchange/message/fields.js';
 import { HeaderDecoder } from './hpack/header-decoder.js';
 
 /** Longest block that is remembered, and places for them: a power of two. Blocks that share one push each other out. */

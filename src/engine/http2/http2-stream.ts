@@ -1,6 +1,6 @@
-import type { FieldList } from '../exchange/fields.js';
-import { type Fields } from '../exchange/fields.js';
-import { Piece } from '../exchange/piece.js';
+import type { FieldList } from '../exchange/message/fields.js';
+import { type Fields } from '../exchange/message/fields.js';
+import { Piece } from '../exchange/body/piece.js';
 import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../wire/wire.js';
 import { bufferPool } from './buffer-pool.js';
 import { DEFAULT_WINDOW } from './frame.js';

@@ -1,4 +1,4 @@
-import { Piece } from '../exchange/piece.js';
+import { Piece } from '../exchange/body/piece.js';
 import { bufferPool } from './buffer-pool.js';
 
 /** Room before and after the payload: a codec puts a head or a chunk's framing there. */

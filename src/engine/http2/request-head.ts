@@ -1,4 +1,4 @@
-import { hostnameOf } from '../exchange/heads.js';
+import { hostnameOf } from '../exchange/message/heads.js';
 import { isAuthority } from '../http/authority.js';
 import { TARGET, TOKEN } from '../http/characters.js';
 import { FORWARDED_NAMES, NEVER_FORWARDED_NAMES, RESULT_NAMES } from '../http/known-fields.js';

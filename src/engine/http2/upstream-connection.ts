@@ -1,6 +1,6 @@
-import { Piece } from '../exchange/piece.js';
-import { PlainRequestHead, PlainResponseHead, type RequestHead } from '../exchange/heads.js';
-import type { OutboundRequest, UpstreamFailure, UpstreamHandler } from '../exchange/upstream.js';
+import { Piece } from '../exchange/body/piece.js';
+import { PlainRequestHead, PlainResponseHead, type RequestHead } from '../exchange/message/heads.js';
+import type { OutboundRequest, UpstreamFailure, UpstreamHandler } from '../exchange/contracts/upstream.js';
 import type { TimerWheel } from '../time/timer-wheel.js';
 import { isExhaustion } from '../wire/wire-faults.js';
 import type { Connection, WireError } from '../wire/wire.js';

@@ -1,13 +1,13 @@
 import { createHash } from 'node:crypto';
-import type { FieldList, Fields } from '../exchange/fields.js';
-import { PlainResponseHead, type RequestHead } from '../exchange/heads.js';
-import { Piece } from '../exchange/piece.js';
+import type { FieldList, Fields } from '../exchange/message/fields.js';
+import { PlainResponseHead, type RequestHead } from '../exchange/message/heads.js';
+import { Piece } from '../exchange/body/piece.js';
 import type {
   OutboundRequest,
   UpstreamFailure,
   UpstreamHandler,
   UpstreamStream,
-} from '../exchange/upstream.js';
+} from '../exchange/contracts/upstream.js';
 import type { UpstreamEndpoint } from '../../ir/upstream.js';
 import { FAILED, PENDING, type WriteOutcome } from '../wire/wire.js';
 import { CANCEL, REFUSED_STREAM } from './frame.js';

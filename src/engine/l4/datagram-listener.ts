@@ -7,7 +7,7 @@
  * With several workers each has such a socket (`reusePort`). The kernel chooses the socket by a hash of both
  * addresses and ports, so the datagrams of a client reach one worker as long as no worker comes or goes.
  */
-import { isUnavailable } from '../exchange/upstream.js';
+import { isUnavailable } from '../exchange/contracts/upstream.js';
 import type { Listener, ListenerSettings } from '../../ir/listener.js';
 import type { DatagramHandler, DatagramPeer, DatagramSocket } from '../wire/datagrams/datagram-socket.js';
 import { RECEIVED, SENT } from '../wire/forwarder.js';

@@ -2,7 +2,7 @@ import type { UpstreamEndpoint } from '../../ir/upstream.js';
 import * as counter from '../../telemetry/engine-counters.js';
 import { IdleWatch, type Carrier } from '../time/idle-watch.js';
 import { Timer } from '../time/timer-wheel.js';
-import { type Asker, isUnavailable } from '../exchange/upstream.js';
+import { type Asker, isUnavailable } from '../exchange/contracts/upstream.js';
 import { type ProxyEnds, writeProxyHeader } from '../proxy-protocol/write-proxy-header.js';
 import type { BalancedUpstream } from '../upstream/balanced-upstream.js';
 import { RECEIVED, SENT, type ForwardedBytes } from '../wire/forwarder.js';

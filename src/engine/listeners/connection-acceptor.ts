@@ -1,7 +1,7 @@
 import type { Listener, Server } from '../../ir/listener.js';
-import type { TrustedProxies } from '../exchange/connection-context.js';
-import { ConnectionContext } from '../exchange/connection-context.js';
-import type { DownstreamContext } from '../exchange/downstream.js';
+import type { TrustedProxies } from '../exchange/contracts/connection-context.js';
+import { ConnectionContext } from '../exchange/contracts/connection-context.js';
+import type { DownstreamContext } from '../exchange/contracts/downstream.js';
 import { Timer, type TimerWheel } from '../time/timer-wheel.js';
 import type { ProxyHeader } from '../proxy-protocol/parse-proxy-header.js';
 import { ProxyHeaderReader } from '../proxy-protocol/proxy-header-reader.js';

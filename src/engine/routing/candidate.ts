@@ -1,7 +1,7 @@
 import type { HttpMatch, HttpRoute, HttpRule, ValueMatch } from '../../ir/http.js';
-import { compareText } from '../../util/collections.js';
-import type { RequestHead } from '../exchange/heads.js';
-import type { Fields } from '../exchange/fields.js';
+import { compareText } from '../../util/collections/collections.js';
+import type { RequestHead } from '../exchange/message/heads.js';
+import type { Fields } from '../exchange/message/fields.js';
 import { isPreflight } from '../filters/cors.js';
 import { compilePattern, PathPattern } from './pattern.js';
 import { queryParam } from './query-string.js';

@@ -1,4 +1,4 @@
-import type { RequestHead } from '../exchange/heads.js';
+import type { RequestHead } from '../exchange/message/heads.js';
 import { type RoutingTables, serverBySni, type ServerTable } from './routing-tables.js';
 
 /** What a request meets, by name; what is absent was not reached. */

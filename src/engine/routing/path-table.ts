@@ -1,5 +1,5 @@
-import { groupBy } from '../../util/collections.js';
-import type { RequestHead } from '../exchange/heads.js';
+import { groupBy } from '../../util/collections/collections.js';
+import type { RequestHead } from '../exchange/message/heads.js';
 import { type Candidate, compareCandidates } from './candidate.js';
 import { compilePatternSet, type PatternSet } from './pattern.js';
 import { type PrefixSet, PrefixSets } from './prefix-set.js';

@@ -1,7 +1,7 @@
 import { RE2JS, RE2Set } from 're2js';
 
-import type { Captures, PathCaptures } from '../exchange/route-entry.js';
-import { mergeSlashes } from '../../util/merge-slashes.js';
+import type { Captures, PathCaptures } from '../exchange/contracts/route-entry.js';
+import { mergeSlashes } from '../../formats/http/merge-slashes.js';
 
 /** A pattern of the Gateway API (RE2, linear time) that has to match the whole text. */
 export interface Pattern {

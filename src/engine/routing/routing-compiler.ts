@@ -1,10 +1,10 @@
 import type { HttpRoute, HttpRule, VirtualHost } from '../../ir/http.js';
 import type { Listener, Server } from '../../ir/listener.js';
 import type { ProxyConfiguration } from '../../ir/proxy-configuration.js';
-import { toExactLength } from '../../util/collections.js';
-import { changedKeys, listDifference } from '../../util/differences.js';
-import { Links } from '../../util/links.js';
-import { doAtOnce, type Steps } from '../../util/steps.js';
+import { toExactLength } from '../../util/collections/collections.js';
+import { changedKeys, listDifference } from '../../util/collections/differences.js';
+import { Links } from '../../util/collections/links.js';
+import { doAtOnce, type Steps } from '../../util/async/steps.js';
 import { type Candidate, toCandidate } from './candidate.js';
 import { HostTable } from './host-table.js';
 import { PathTable } from './path-table.js';
@@ -16,7 +16,7 @@ import {
   type VirtualHostTable,
 } from './routing-tables.js';
 import { VirtualHosts } from './virtual-hosts.js';
-import { firstPlace, type List } from '../../util/list.js';
+import { firstPlace, type List } from '../../util/collections/list.js';
 
 /** The sections of the configuration that routing depends on. */
 export type RoutingConfiguration = Pick<ProxyConfiguration, 'listeners' | 'virtualHosts' | 'routes'>;

@@ -1,6 +1,6 @@
 import type { Listener, Server } from '../../ir/listener.js';
 import type { VirtualHost } from '../../ir/http.js';
-import { hostnameOf } from '../exchange/heads.js';
+import { hostnameOf } from '../exchange/message/heads.js';
 import type { HostTable } from './host-table.js';
 import type { PathTable } from './path-table.js';
 import type { VirtualHosts } from './virtual-hosts.js';

@@ -1,12 +1,12 @@
-import type { DownstreamContext } from '../exchange/downstream.js';
-import type { RequestHead } from '../exchange/heads.js';
+import type { DownstreamContext } from '../exchange/contracts/downstream.js';
+import type { RequestHead } from '../exchange/message/heads.js';
 import {
   MISDIRECTED,
   NO_ROUTE,
   type RouteEntry,
   type Router,
   type RuleEntry,
-} from '../exchange/route-entry.js';
+} from '../exchange/contracts/route-entry.js';
 import type { ListenerTable, RoutingTables } from './routing-tables.js';
 
 /** Routes requests with the tables of the newest revision. */

@@ -1,5 +1,5 @@
-import { PlainRequestHead, type RequestHead } from '../exchange/heads.js';
-import { mergeSlashes } from '../../util/merge-slashes.js';
+import { PlainRequestHead, type RequestHead } from '../exchange/message/heads.js';
+import { mergeSlashes } from '../../formats/http/merge-slashes.js';
 import type { Candidate } from './candidate.js';
 import { amendLayout, type HostLayout, layOut } from './host-layout.js';
 import { matchPrefixes } from './path-table.js';

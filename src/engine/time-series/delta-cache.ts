@@ -8,18 +8,18 @@ import { COUNTERS_LENGTH, type Counters, QUERIES_REJECTED } from '../../telemetr
 import { CachePlans, type CacheStores } from '../cache/cache-plan.js';
 import { type FlightBoard, OWN_BOARD } from '../cache/flights/flight-board.js';
 import type { Exchange } from '../exchange/exchange.js';
-import { FieldList } from '../exchange/fields.js';
-import { PlainResponseHead } from '../exchange/heads.js';
-import { PASS, TAKEN, type BackgroundFetcher, type CacheVerdict } from '../exchange/response-cache.js';
-import { AheadAnswers } from './ahead-answers.js';
-import { type ClientQuery, identityOf, pass, passAsAsked } from './client-query.js';
-import { clientTermsOf } from './client-terms.js';
-import { KnownQueries, type KnownQuery } from './known-queries.js';
+import { FieldList } from '../exchange/message/fields.js';
+import { PlainResponseHead } from '../exchange/message/heads.js';
+import { PASS, TAKEN, type BackgroundFetcher, type CacheVerdict } from '../exchange/contracts/response-cache.js';
+import { AheadAnswers } from './query/ahead-answers.js';
+import { type ClientQuery, identityOf, pass, passAsAsked } from './query/client-query.js';
+import { clientTermsOf } from './query/client-terms.js';
+import { KnownQueries, type KnownQuery } from './query/known-queries.js';
 import type { Provider, Reading } from './provider.js';
 import { PROVIDERS } from './providers.js';
-import { ObjectResponder } from './object-responder.js';
-import { exceededLimit } from './query-limits.js';
-import { RangeResponder } from './range-responder.js';
+import { ObjectResponder } from './respond/object-responder.js';
+import { exceededLimit } from './query/query-limits.js';
+import { RangeResponder } from './respond/range-responder.js';
 
 /** Longest form that is read; a longer query is the backend's alone. */
 const MOST_FORM_BYTES = 64 * 1024;

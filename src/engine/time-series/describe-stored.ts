@@ -1,6 +1,6 @@
-import type { StoringTerms } from '../cache/storability.js';
+import type { StoringTerms } from '../cache/semantics/storability.js';
 import type { StoredResponse } from '../cache/stored-response.js';
-import type { SeriesIdentity } from './client-query.js';
+import type { SeriesIdentity } from './query/client-query.js';
 
 /** Who reads it knows how long it holds. */
 const TERMS: StoringTerms = {

@@ -1,9 +1,9 @@
 import type { CachePolicy } from '../../ir/cache-policy.js';
-import type { RequestHead } from '../exchange/heads.js';
+import type { RequestHead } from '../exchange/message/heads.js';
 import type { Reading } from './provider.js';
 import { PROVIDERS } from './providers.js';
-import { exceededLimit } from './query-limits.js';
-import { isUnsettled, settledBefore } from './volatile-window.js';
+import { exceededLimit } from './query/query-limits.js';
+import { isUnsettled, settledBefore } from './store/volatile-window.js';
 
 interface ExplainTerms {
   readonly askedAtMs: number;

@@ -3,8 +3,8 @@
  * exchanges, stores and fetches are none of its business.
  */
 import type { StepAlignment } from '../../ir/cache-policy.js';
-import type { QueryHints } from './query-hints.js';
-import type { QuerySize } from './query-limits.js';
+import type { QueryHints } from './query/query-hints.js';
+import type { QuerySize } from './query/query-limits.js';
 import type { Series, SeriesAnswer, SeriesFrame } from './series.js';
 import type { StepGrid, StepRange } from './step-grid.js';
 

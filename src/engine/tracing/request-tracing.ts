@@ -1,7 +1,7 @@
 import type { Span } from '../../telemetry/tracing/span.js';
 import { newSpanId, newTraceId } from '../../telemetry/tracing/trace-ids.js';
 import type { ExchangeRecord } from '../exchange/exchange-record.js';
-import { CONTINUE, type RequestStep } from '../exchange/route-entry.js';
+import { CONTINUE, type RequestStep } from '../exchange/contracts/route-entry.js';
 import { Topic, type MessageBus } from '../threads/message-bus.js';
 import { spansOf } from './spans-of-record.js';
 import { beginTrace, formatTraceParent, parseTraceParent } from './trace-parent.js';

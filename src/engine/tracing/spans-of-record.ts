@@ -2,7 +2,7 @@ import { performance } from 'node:perf_hooks';
 
 import type { Span } from '../../telemetry/tracing/span.js';
 import type { ExchangeRecord } from '../exchange/exchange-record.js';
-import type { TraceContext } from '../exchange/trace-context.js';
+import type { TraceContext } from '../exchange/message/trace-context.js';
 
 /** A span for the request, and one for the backend where it was asked. Attributes are those of OpenTelemetry for HTTP. */
 export function spansOf(record: ExchangeRecord, trace: TraceContext): readonly Span[] {

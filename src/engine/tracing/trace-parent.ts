@@ -1,5 +1,5 @@
 import { newSpanId, newTraceId } from '../../telemetry/tracing/trace-ids.js';
-import type { TraceContext } from '../exchange/trace-context.js';
+import type { TraceContext } from '../exchange/message/trace-context.js';
 
 /** What a client says of its trace. */
 export interface TraceParent {

@@ -1,6 +1,6 @@
-import { toExactLength } from '../../util/collections.js';
+import { toExactLength } from '../../util/collections/collections.js';
 import { isWatched, type UpstreamEndpoint, type Upstream } from '../../ir/upstream.js';
-import type { Asker, EndpointConnector, Unavailable } from '../exchange/upstream.js';
+import type { Asker, EndpointConnector, Unavailable } from '../exchange/contracts/upstream.js';
 import type { ClientTlsOptions } from '../wire/wire.js';
 import { EndpointReport } from './endpoint-report.js';
 import type { EndpointState } from './endpoint-state.js';

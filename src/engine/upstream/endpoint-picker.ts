@@ -1,5 +1,5 @@
 import type { Balancing } from '../../ir/upstream.js';
-import type { Asker } from '../exchange/upstream.js';
+import type { Asker } from '../exchange/contracts/upstream.js';
 import type { EndpointState } from './endpoint-state.js';
 import { MaglevTable } from './maglev.js';
 import { highest, highestOnes } from './rendezvous.js';

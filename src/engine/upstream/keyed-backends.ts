@@ -1,6 +1,6 @@
 import { backendNameOf, type RequestKey } from '../../ir/upstream.js';
-import type { BackendChoice, BackendEntry } from '../exchange/route-entry.js';
-import type { Asker } from '../exchange/upstream.js';
+import type { BackendChoice, BackendEntry } from '../exchange/contracts/route-entry.js';
+import type { Asker } from '../exchange/contracts/upstream.js';
 import { hashText } from './hash.js';
 import { highestByWeight } from './rendezvous.js';
 import { hashOf } from './request-key.js';

@@ -1,9 +1,9 @@
 import type { RequestKey } from '../../ir/upstream.js';
 import { clientAddress } from '../exchange/client-address.js';
-import { cookieOf } from '../exchange/cookies.js';
-import type { RequestHead } from '../exchange/heads.js';
+import { cookieOf } from '../exchange/message/cookies.js';
+import type { RequestHead } from '../exchange/message/heads.js';
 import { queryParam } from '../routing/query-string.js';
-import type { Asker } from '../exchange/upstream.js';
+import type { Asker } from '../exchange/contracts/upstream.js';
 import { hashText } from './hash.js';
 
 const BY_ADDRESS: RequestKey = { source: 'client-ip' };

@@ -4,7 +4,7 @@ import type {
   OutboundRequest,
   UpstreamHandler,
   UpstreamStream,
-} from '../exchange/upstream.js';
+} from '../exchange/contracts/upstream.js';
 
 /** Reaches an endpoint with TLS or without, as each request came. */
 export class SchemeConnector implements EndpointConnector {

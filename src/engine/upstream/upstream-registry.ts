@@ -1,7 +1,7 @@
 import type { Certificate, UpstreamTls } from '../../ir/tls.js';
 import type { Upstream } from '../../ir/upstream.js';
 import { messageOf } from '../../util/errors.js';
-import type { EndpointConnector } from '../exchange/upstream.js';
+import type { EndpointConnector } from '../exchange/contracts/upstream.js';
 import { createIdentityCheck } from '../wire/tls/identity.js';
 import type { SecureContexts } from '../wire/tls/secure-contexts.js';
 import type { ClientTlsOptions } from '../wire/wire.js';

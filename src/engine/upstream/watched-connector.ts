@@ -4,9 +4,9 @@
  */
 import { performance } from 'node:perf_hooks';
 import type { UpstreamEndpoint } from '../../ir/upstream.js';
-import type { Fields } from '../exchange/fields.js';
-import type { ResponseHead } from '../exchange/heads.js';
-import type { Piece } from '../exchange/piece.js';
+import type { Fields } from '../exchange/message/fields.js';
+import type { ResponseHead } from '../exchange/message/heads.js';
+import type { Piece } from '../exchange/body/piece.js';
 import type { TunnelEnd } from '../exchange/tunnel.js';
 import type {
   EndpointConnector,
@@ -14,7 +14,7 @@ import type {
   UpstreamFailure,
   UpstreamHandler,
   UpstreamStream,
-} from '../exchange/upstream.js';
+} from '../exchange/contracts/upstream.js';
 import { FAILED, type WriteOutcome } from '../wire/wire.js';
 import type { EndpointReport } from './endpoint-report.js';
 import { type ErrorKind, GRPC_STATUS } from './endpoint-state.js';

@@ -1,5 +1,5 @@
 import type { Balancing, BackendSettings, Ejection, UpstreamEndpoint } from '../../ir/upstream.js';
-import type { Asker } from '../exchange/upstream.js';
+import type { Asker } from '../exchange/contracts/upstream.js';
 import { createPicker, type Member, type Picker } from './endpoint-picker.js';
 import type { EndpointState } from './endpoint-state.js';
 import type { EndpointStates } from './endpoint-states.js';

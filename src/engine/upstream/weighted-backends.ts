@@ -1,4 +1,4 @@
-import type { BackendEntry } from '../exchange/route-entry.js';
+import type { BackendEntry } from '../exchange/contracts/route-entry.js';
 
 /**
  * Smooth weighted round robin: over any stretch as long as the sum of the weights each backend is chosen exactly its

@@ -3,8 +3,8 @@ import { messageOf, OperatorError } from '../../util/errors.js';
 import type { DescriptorSet } from './epoll/descriptor-set.js';
 import { EpollWire } from './epoll/epoll-wire.js';
 import { hasEpoll } from './epoll/system-calls.js';
-import { HandleWire } from './handle-wire.js';
-import { NetWire } from './net-wire.js';
+import { HandleWire } from './handle/handle-wire.js';
+import { NetWire } from './net/net-wire.js';
 import { testWire } from './self-test.js';
 import type { FaultReport, Wire } from './wire.js';
 

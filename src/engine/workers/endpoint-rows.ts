@@ -3,7 +3,7 @@ import type { ConfigurationDelta } from '../data-plane/configuration-delta.js';
 import { addressOf } from '../upstream/balanced-upstream.js';
 import { type EndpointBoard, MOST_ENDPOINTS } from '../upstream/endpoint-board.js';
 import { EndpointState } from '../upstream/endpoint-state.js';
-import type { List } from '../../util/list.js';
+import type { List } from '../../util/collections/list.js';
 
 /** Rows of the endpoints of an upstream, in their order; -1: there was none left. */
 export type RowsOfUpstreams = readonly (readonly [upstream: string, rows: readonly number[]])[];

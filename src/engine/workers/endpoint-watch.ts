@@ -4,7 +4,7 @@
  */
 import type { EndpointHealth, UpstreamHealth, WatchedBackends } from '../../ir/endpoint-health.js';
 import type { Certificate } from '../../ir/tls.js';
-import { listDifference } from '../../util/differences.js';
+import { listDifference } from '../../util/collections/differences.js';
 import { backendNameOf, isWatched, type Upstream } from '../../ir/upstream.js';
 import type { Logger } from '../../telemetry/logger.js';
 import { COUNTERS_LENGTH } from '../../telemetry/engine-counters.js';
@@ -18,10 +18,10 @@ import type { EndpointState } from '../upstream/endpoint-state.js';
 import { UpstreamRegistry } from '../upstream/upstream-registry.js';
 import { usableOf } from '../upstream/watched-endpoints.js';
 import { BufferPool } from '../wire/buffer-pool.js';
-import { NetWire } from '../wire/net-wire.js';
+import { NetWire } from '../wire/net/net-wire.js';
 import { SecureContexts } from '../wire/tls/secure-contexts.js';
 import { EndpointRows } from './endpoint-rows.js';
-import type { List } from '../../util/list.js';
+import type { List } from '../../util/collections/list.js';
 
 /** How often it is looked who is out, in ms. */
 const LOOK_MS = 1_000;

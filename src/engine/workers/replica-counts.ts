@@ -5,7 +5,7 @@ import { ToldCounts, type Untold } from '../access/rate-limit/told-counts.js';
 import { ProblemLog } from '../cache/tiers/problem-log.js';
 import type { RedisClient } from '../cache/tiers/redis/create-client.js';
 import type { RedisOptions } from '../cache/tiers/tier-options.js';
-import type { List } from '../../util/list.js';
+import type { List } from '../../util/collections/list.js';
 
 /** How long a replica counts for itself before it tells the others, in ms. */
 const TURN_MS = 200;

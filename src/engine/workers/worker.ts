@@ -4,7 +4,7 @@ import { parentPort, workerData } from 'node:worker_threads';
 
 import { createLog } from '../../telemetry/logger.js';
 import { TrafficCounters } from '../../telemetry/traffic-counters.js';
-import { compactHeap } from '../../util/heap.js';
+import { compactHeap } from '../../util/process/heap.js';
 import { endAccessLog } from '../access-log/access-log-writer.js';
 import { DataPlane } from '../data-plane/data-plane.js';
 import { EndpointBoard, joinRows } from '../upstream/endpoint-board.js';

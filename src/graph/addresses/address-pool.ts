@@ -1,5 +1,5 @@
 import type { AddressPool } from '../../apis/infra/address-pool.js';
-import { sortedBy } from '../../util/collections.js';
+import { sortedBy } from '../../util/collections/collections.js';
 import { notUsable, type AddressOutcome } from './gateway-address.js';
 import { gatewayConditions } from '../conditions/gateway.js';
 import type { GatewayNode } from '../nodes/gateway.js';

@@ -1,6 +1,6 @@
 import type { Service, ServicePort } from '../../apis/core/index.js';
 import { gatewayConditions } from '../conditions/gateway.js';
-import { fingerprint } from '../../util/fingerprint.js';
+import { fingerprint } from '../../util/collections/fingerprint.js';
 import { compareAge } from '../conflicts/precedence.js';
 import type { Libraries } from '../libraries.js';
 import type { GatewayNode } from '../nodes/gateway.js';

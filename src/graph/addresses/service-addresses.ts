@@ -1,5 +1,5 @@
 import type { Service } from '../../apis/core/index.js';
-import { parseIp } from '../../util/ip-range.js';
+import { parseIp } from '../../formats/network/ip-range.js';
 import type { StatusAddress } from './gateway-address.js';
 
 /** Where clients outside of the cluster reach a Service. */

@@ -1,6 +1,6 @@
-import { listDifference } from '../../util/differences.js';
+import { listDifference } from '../../util/collections/differences.js';
 import type { ResolvedRoute } from '../nodes/route.js';
-import type { List } from '../../util/list.js';
+import type { List } from '../../util/collections/list.js';
 
 /** Number of accepted routes by listener key, kept up with the routes; the same map while no number changed. */
 export class AttachedCounts {

@@ -1,5 +1,5 @@
 import { GATEWAY_NAMESPACE } from '../../apis/ingress/implied-names.js';
-import { compareText } from '../../util/collections.js';
+import { compareText } from '../../util/collections/collections.js';
 import { coversHostname } from '../references/hostname.js';
 
 /**

@@ -1,11 +1,11 @@
 import { GATEWAY_NAMESPACE, isImplied } from '../../apis/ingress/implied-names.js';
-import type { ListDifference } from '../../util/differences.js';
+import type { ListDifference } from '../../util/collections/differences.js';
 import type { ListenerNode } from '../nodes/listener.js';
 import type { HostRefusal, RouteNode } from '../nodes/route.js';
 import { answersChallenges } from './challenge-routes.js';
 import { HostClaims } from './host-claims.js';
 import type { HostClaim } from './host-owner.js';
-import type { List } from '../../util/list.js';
+import type { List } from '../../util/collections/list.js';
 import { Isolation } from './isolation.js';
 
 /** What takes part: a listener that is served on the shared address, or on one that all Ingresses of a class have. */

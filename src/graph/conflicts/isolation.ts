@@ -1,4 +1,4 @@
-import { Links } from '../../util/links.js';
+import { Links } from '../../util/collections/links.js';
 import type { ListenerNode } from '../nodes/listener.js';
 import { hostnameChain } from '../references/hostname.js';
 

@@ -1,7 +1,7 @@
 import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
 import type { Namespace } from '../../apis/core/index.js';
 import type { KubernetesObject } from '../../apis/meta.js';
-import { amendMap } from '../../util/versioned-map.js';
+import { amendMap } from '../../util/collections/versioned-map.js';
 
 /** Kinds whose objects want hostnames or ports. */
 const CLAIMING_KINDS = [

@@ -1,5 +1,5 @@
 import type { Condition } from '../../apis/meta.js';
-import { groupBy } from '../../util/collections.js';
+import { groupBy } from '../../util/collections/collections.js';
 import { listenerConditions } from '../conditions/listener.js';
 import { printHostname } from '../references/hostname.js';
 import type { ListenerNode, TerminationSpec } from '../nodes/listener.js';

@@ -1,9 +1,9 @@
-import type { ListDifference } from '../../util/differences.js';
+import type { ListDifference } from '../../util/collections/differences.js';
 import type { HostRefusal, RouteNode } from '../nodes/route.js';
 import { coversHostname, hostnameChain } from '../references/hostname.js';
 import { compareAge } from './precedence.js';
-import type { List } from '../../util/list.js';
-import { addCount } from '../../util/collections.js';
+import type { List } from '../../util/collections/list.js';
+import { addCount } from '../../util/collections/collections.js';
 
 interface MixedRoutesRules {
   /** Which hostnames a route has lost already. */

@@ -1,7 +1,7 @@
-import type { ListDifference } from '../../util/differences.js';
+import type { ListDifference } from '../../util/collections/differences.js';
 import type { HostRefusal, RouteNode } from '../nodes/route.js';
 import { HostOwnership, type SharedListeners } from './host-ownership.js';
-import type { List } from '../../util/list.js';
+import type { List } from '../../util/collections/list.js';
 
 const NONE: ReadonlyMap<string, string> = new Map();
 

@@ -1,5 +1,5 @@
 import type { KubernetesObject } from '../../apis/meta.js';
-import { compareText } from '../../util/collections.js';
+import { compareText } from '../../util/collections/collections.js';
 import type { ListenerNode } from '../nodes/listener.js';
 
 /** What decides between objects that want the same: the older wins, then the first in `namespace/name` order. */

@@ -1,8 +1,8 @@
 import { isImplied } from '../../apis/ingress/implied-names.js';
 import type { GatewayNode } from '../nodes/gateway.js';
-import { amendSorted } from '../../util/amend-sorted.js';
-import { listDifference, type ListDifference } from '../../util/differences.js';
-import { shareStructure } from '../../util/share-structure.js';
+import { amendSorted } from '../../util/collections/amend-sorted.js';
+import { listDifference, type ListDifference } from '../../util/collections/differences.js';
+import { shareStructure } from '../../util/collections/share-structure.js';
 import { resolveRoute, type HostRefusal, type RouteNode, type ResolvedRoute } from '../nodes/route.js';
 import { AttachedCounts } from './attached-counts.js';
 import { answersChallenges } from './challenge-routes.js';
@@ -11,7 +11,7 @@ import { hostnameConflict, type Verdict } from './listener-conflicts.js';
 import { MixedRoutes } from './mixed-routes.js';
 import { OwnershipRounds } from './ownership-rounds.js';
 import type { ListenerResolution } from './resolve-listeners.js';
-import type { List } from '../../util/list.js';
+import type { List } from '../../util/collections/list.js';
 import { sameItems } from '../memory/memo.js';
 
 export interface RouteResolution {

@@ -1,5 +1,5 @@
-import { changedKeys } from '../../util/differences.js';
-import { Links } from '../../util/links.js';
+import { changedKeys } from '../../util/collections/differences.js';
+import { Links } from '../../util/collections/links.js';
 import type { Recorded, Tables } from './lookup.js';
 
 /** Who looked what up: a change of an object leads to what was made from it, without a look at everybody else. */

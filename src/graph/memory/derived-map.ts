@@ -1,5 +1,5 @@
-import { changedKeys } from '../../util/differences.js';
-import { amendMap } from '../../util/versioned-map.js';
+import { changedKeys } from '../../util/collections/differences.js';
+import { amendMap } from '../../util/collections/versioned-map.js';
 import { Dependents } from './dependents.js';
 import { type Lookup, type Recorded, renew, type Tables } from './lookup.js';
 

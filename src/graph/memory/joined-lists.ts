@@ -1,6 +1,6 @@
-import { listDifference, noteDifference } from '../../util/differences.js';
+import { listDifference, noteDifference } from '../../util/collections/differences.js';
 import { sameItems } from './memo.js';
-import { joinLists, type List } from '../../util/list.js';
+import { joinLists, type List } from '../../util/collections/list.js';
 
 /** Lists one after the other as one, which is the same list while they are. No element may be in two of them. */
 export class JoinedLists<V> {

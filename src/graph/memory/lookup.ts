@@ -1,5 +1,5 @@
 import { GenerationCache, sameItems } from './memo.js';
-import { shareStructure } from '../../util/share-structure.js';
+import { shareStructure } from '../../util/collections/share-structure.js';
 
 /**
  * Answers questions about the cluster by table and key. Every computation over objects asks through this interface,

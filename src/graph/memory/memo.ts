@@ -1,4 +1,4 @@
-import { shareStructure } from '../../util/share-structure.js';
+import { shareStructure } from '../../util/collections/share-structure.js';
 
 /**
  * What one computation gave for each key. While an entry is asked for in every pass it is kept; what nobody asked

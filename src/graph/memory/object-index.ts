@@ -1,7 +1,7 @@
 import type { KubernetesObject } from '../../apis/meta.js';
-import { amendSortedArray } from '../../util/amend-sorted.js';
-import { changedKeys } from '../../util/differences.js';
-import { amendMap } from '../../util/versioned-map.js';
+import { amendSortedArray } from '../../util/collections/amend-sorted.js';
+import { changedKeys } from '../../util/collections/differences.js';
+import { amendMap } from '../../util/collections/versioned-map.js';
 
 /**
  * Objects by something they point to, kept up with one version of them after the other: only objects that are others than

@@ -3,7 +3,7 @@ import { GATEWAY_GROUP } from '../../apis/groups.js';
 import type { Condition } from '../../apis/meta.js';
 import { routeConditions } from '../conditions/route.js';
 import type { Scope } from '../context.js';
-import { toExactLength } from '../../util/collections.js';
+import { toExactLength } from '../../util/collections/collections.js';
 import { intersectHostnames, normalizeHostname } from '../references/hostname.js';
 import { selects } from '../references/label-selector.js';
 import type { GatewayNode } from './gateway.js';

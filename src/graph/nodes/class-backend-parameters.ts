@@ -1,5 +1,5 @@
 import { BALANCING_METHODS } from '../../apis/policy/balancing.js';
-import { parseDuration } from '../../util/duration.js';
+import { parseDuration } from '../../util/text/duration.js';
 import {
   type ClassBackendSettings,
   isRequestKey,

@@ -1,5 +1,5 @@
-import { parseDuration } from '../../util/duration.js';
-import { nearest } from '../../util/nearest.js';
+import { parseDuration } from '../../util/text/duration.js';
+import { nearest } from '../../util/text/nearest.js';
 import {
   type ClassBackendSettings,
   mergeBackendSettings,

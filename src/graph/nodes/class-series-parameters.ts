@@ -1,4 +1,4 @@
-import { parseDuration } from '../../util/duration.js';
+import { parseDuration } from '../../util/text/duration.js';
 import type { SeriesParameters } from './series-parameters.js';
 
 interface SeriesParameter {

@@ -4,10 +4,10 @@ import type { TcpRoute } from '../../apis/gateway/tcp-route.js';
 import type { TlsRoute } from '../../apis/gateway/tls-route.js';
 import type { UdpRoute } from '../../apis/gateway/udp-route.js';
 import { objectRefOf } from '../../apis/object-ref.js';
-import { amendSorted } from '../../util/amend-sorted.js';
-import { changedKeys } from '../../util/differences.js';
-import { Interner } from '../../util/interner.js';
-import { shareStructure } from '../../util/share-structure.js';
+import { amendSorted } from '../../util/collections/amend-sorted.js';
+import { changedKeys } from '../../util/collections/differences.js';
+import { Interner } from '../../util/collections/interner.js';
+import { shareStructure } from '../../util/collections/share-structure.js';
 import { createdAtOf } from '../conflicts/precedence.js';
 import type { GraphContext, Scope } from '../context.js';
 import { Dependents } from '../memory/dependents.js';
@@ -18,7 +18,7 @@ import type { RulesVerdict } from './http-rule.js';
 import type { RouteKind } from './listener.js';
 import type { RouteBase, RouteNode } from './route.js';
 import { ignoredFieldsOf } from './unsupported-fields.js';
-import type { List } from '../../util/list.js';
+import type { List } from '../../util/collections/list.js';
 
 export type AnyRoute = HttpRoute | GrpcRoute | TlsRoute | TcpRoute | UdpRoute;
 

@@ -10,7 +10,7 @@ import { resolveClientValidation, type ClientValidationNode } from './client-val
 import { listenerConditions } from '../conditions/listener.js';
 import { normalizeHostname } from '../references/hostname.js';
 import { readTlsParameters } from '../references/tls-options.js';
-import type { TlsParameters } from '../../util/tls-parameters.js';
+import type { TlsParameters } from '../../formats/tls/tls-parameters.js';
 import type { GatewayScope } from './gateway.js';
 import { describeUnsupported, narrowingFields } from './unsupported-fields.js';
 

@@ -1,7 +1,7 @@
 import type { HttpRouteFilter } from '../../apis/gateway/http-filter.js';
 import type { BackendRef } from '../../apis/gateway/references.js';
 import type { Condition, KubernetesObject } from '../../apis/meta.js';
-import { parseDuration } from '../../util/duration.js';
+import { parseDuration } from '../../util/text/duration.js';
 import { resolveBackend, type ResolvedBackend } from '../references/backend-ref.js';
 import { cutMessage } from '../conditions/condition.js';
 import type { Scope } from '../context.js';

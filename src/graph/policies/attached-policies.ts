@@ -1,6 +1,6 @@
 import type { Condition } from '../../apis/meta.js';
-import { changedKeys } from '../../util/differences.js';
-import { amendMap } from '../../util/versioned-map.js';
+import { changedKeys } from '../../util/collections/differences.js';
+import { amendMap } from '../../util/collections/versioned-map.js';
 import { type Aged, compareAge } from '../conflicts/precedence.js';
 import { DerivedMap } from '../memory/derived-map.js';
 import type { Tables } from '../memory/lookup.js';

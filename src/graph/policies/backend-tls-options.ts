@@ -4,7 +4,7 @@ import { GATEWAY_GROUP } from '../../apis/groups.js';
 import type { Scope } from '../context.js';
 import { type CertificateNode, resolveCertificates } from '../references/certificate.js';
 import { readTlsParameters } from '../references/tls-options.js';
-import type { TlsParameters } from '../../util/tls-parameters.js';
+import type { TlsParameters } from '../../formats/tls/tls-parameters.js';
 
 /** Of `spec.options`: whether the certificate of the backend is looked at, and which one it is shown. */
 export const UNVERIFIED = 'trickstercache.org/insecure-skip-verify';

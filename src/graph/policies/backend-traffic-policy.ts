@@ -1,6 +1,6 @@
 import type { BackendTrafficPolicy } from '../../apis/gateway/backend-traffic-policy.js';
 import type { SessionPersistence } from '../../apis/gateway/session-persistence.js';
-import { parseDuration } from '../../util/duration.js';
+import { parseDuration } from '../../util/text/duration.js';
 import type { Scope } from '../context.js';
 import type { BackendNode } from '../nodes/http-rule.js';
 import { createdAtOf, compareAge } from '../conflicts/precedence.js';

@@ -1,9 +1,9 @@
-import { listDifference } from '../../util/differences.js';
+import { listDifference } from '../../util/collections/differences.js';
 import { targetsOfRoute } from './backend-targets.js';
 import { gatewaysOf } from './governed-routes.js';
 import type { ResolvedRoute } from '../nodes/route.js';
-import type { List } from '../../util/list.js';
-import { addCount } from '../../util/collections.js';
+import type { List } from '../../util/collections/list.js';
+import { addCount } from '../../util/collections/collections.js';
 
 /** Which Gateways send to a Service, through routes that they serve. */
 export interface BackendUse {

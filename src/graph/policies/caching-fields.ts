@@ -1,7 +1,7 @@
 import type { TricksterCachePolicy } from '../../apis/policy/trickster-cache-policy.js';
-import { parseDuration } from '../../util/duration.js';
-import { parseIpRange } from '../../util/ip-range.js';
-import { parseSize } from '../../util/size.js';
+import { parseDuration } from '../../util/text/duration.js';
+import { parseIpRange } from '../../formats/network/ip-range.js';
+import { parseSize } from '../../util/text/size.js';
 import type { CacheSettings, KeyQuery } from './cache-settings.js';
 import { duration, field, headerNames, type SettingField, sortedOnce } from './setting-field.js';
 

@@ -1,5 +1,5 @@
-import { amendMap } from '../../util/versioned-map.js';
-import { addCount } from '../../util/collections.js';
+import { amendMap } from '../../util/collections/versioned-map.js';
+import { addCount } from '../../util/collections/collections.js';
 
 const NONE: readonly string[] = [];
 

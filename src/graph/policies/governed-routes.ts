@@ -1,10 +1,10 @@
-import { changedKeys } from '../../util/differences.js';
-import { shareStructure } from '../../util/share-structure.js';
-import { amendMap } from '../../util/versioned-map.js';
+import { changedKeys } from '../../util/collections/differences.js';
+import { shareStructure } from '../../util/collections/share-structure.js';
+import { amendMap } from '../../util/collections/versioned-map.js';
 import type { ResolvedRoute, RouteNode } from '../nodes/route.js';
 import { CountedKeys, type KeySet } from './counted-keys.js';
 import { RoutesByTarget } from './routes-by-target.js';
-import type { List } from '../../util/list.js';
+import type { List } from '../../util/collections/list.js';
 
 /** By Gateway (`namespace/name`), then key of the route; routes that nothing governs are not there. */
 export type RulesByGateway<Rule> = ReadonlyMap<string, ReadonlyMap<string, readonly Rule[]>>;

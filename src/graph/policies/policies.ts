@@ -8,7 +8,7 @@ import { DerivedMap } from '../memory/derived-map.js';
 import { StableValues } from '../memory/memo.js';
 import type { RouteNode, ResolvedRoute } from '../nodes/route.js';
 import { routeCacheSettings, type RuleCacheSettings } from './route-cache-settings.js';
-import { Interner } from '../../util/interner.js';
+import { Interner } from '../../util/collections/interner.js';
 import type { Rows } from '../memory/rows.js';
 import type { BackendTlsResolution } from './resolve-backend-tls.js';
 import { examineTrafficPolicy, type TrafficPolicyNode } from './traffic-policy.js';
@@ -22,7 +22,7 @@ import { AttachedPolicies, type PolicyAttachments } from './attached-policies.js
 import type { KeySet } from './counted-keys.js';
 import type { TricksterCachePolicy } from '../../apis/policy/trickster-cache-policy.js';
 import type { ClassParameters } from '../nodes/class-parameters.js';
-import type { List } from '../../util/list.js';
+import type { List } from '../../util/collections/list.js';
 
 /** The policies of the cluster, compared with each other and with what they govern. */
 export interface Policies {

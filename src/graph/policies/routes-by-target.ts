@@ -1,6 +1,6 @@
-import { listDifference, type ListDifference } from '../../util/differences.js';
-import { Links } from '../../util/links.js';
-import { firstPlace, type List } from '../../util/list.js';
+import { listDifference, type ListDifference } from '../../util/collections/differences.js';
+import { Links } from '../../util/collections/links.js';
+import { firstPlace, type List } from '../../util/collections/list.js';
 import type { ResolvedRoute, RouteNode } from '../nodes/route.js';
 import { targetsOfRoute } from './backend-targets.js';
 import { targetKeysOf } from './policy-target.js';

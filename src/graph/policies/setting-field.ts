@@ -1,5 +1,5 @@
 import type { TricksterCachePolicy } from '../../apis/policy/trickster-cache-policy.js';
-import { parseDuration } from '../../util/duration.js';
+import { parseDuration } from '../../util/text/duration.js';
 import type { CacheSettings } from './cache-settings.js';
 import { findBadEdit, type HeaderEdit, isFieldName, toEdits } from './header-edits.js';
 

@@ -1,11 +1,11 @@
 import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
 import { GATEWAY_GROUP } from '../../apis/groups.js';
 import { objectRefOf, type ObjectRef } from '../../apis/object-ref.js';
-import { nearestKey } from '../../util/nearest-key.js';
+import { nearestKey } from '../../util/text/nearest-key.js';
 import type { Tables } from '../memory/lookup.js';
 import type { Rows } from '../memory/rows.js';
 import type { AnyRoute } from '../nodes/kind-examiner.js';
-import type { List } from '../../util/list.js';
+import type { List } from '../../util/collections/list.js';
 
 /** A reference to something that does not exist, while one of our objects is called nearly so. */
 export interface NearMiss {

@@ -1,4 +1,4 @@
-import { isCipherList, type TlsParameters } from '../../util/tls-parameters.js';
+import { isCipherList, type TlsParameters } from '../../formats/tls/tls-parameters.js';
 
 /** Keys of `options`, of listeners and of BackendTLSPolicies. */
 export const CIPHERS = 'trickstercache.org/ciphers';

@@ -4,7 +4,7 @@ import type { HttpRouteRule } from '../../apis/gateway/index.js';
 import type { TricksterTrafficPolicy } from '../../apis/policy/traffic/trickster-traffic-policy.js';
 import type { TricksterCachePolicy } from '../../apis/policy/trickster-cache-policy.js';
 import type { TlsOptions } from '../../graph/references/tls-options.js';
-import type { RewriteInstruction } from '../../util/rewrite-instruction.js';
+import type { RewriteInstruction } from '../../formats/http/rewrite-instruction.js';
 import type { AnnotationProblem } from './annotation-reader.js';
 import { joinFilters } from './join-filters.js';
 

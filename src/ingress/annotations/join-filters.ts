@@ -1,5 +1,5 @@
 import type { HttpRouteFilter } from '../../apis/gateway/http-filter.js';
-import { groupBy } from '../../util/collections.js';
+import { groupBy } from '../../util/collections/collections.js';
 
 /** A rule may have one filter of each kind but mirrors, so those of several annotations become one. */
 export function joinFilters(filters: readonly HttpRouteFilter[]): readonly HttpRouteFilter[] {

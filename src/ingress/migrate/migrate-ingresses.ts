@@ -8,7 +8,7 @@ import type { Ingress } from '../../apis/ingress/index.js';
 import { type Kind, KINDS } from '../../apis/kinds.js';
 import { keyOf, type KubernetesObject } from '../../apis/meta.js';
 import { isRecord } from '../../util/is-record.js';
-import { chunksOf } from '../../util/collections.js';
+import { chunksOf } from '../../util/collections/collections.js';
 import { IngressExpander } from '../expand-ingresses.js';
 import type { ImpliedObject } from '../implied-objects.js';
 import type { ServedIngress } from '../served-ingress.js';

@@ -1,6 +1,6 @@
 import type { HttpRoute, ListenerSet } from '../../apis/gateway/index.js';
 import { intersectHostnames } from '../../graph/references/hostname.js';
-import { chunksOf, groupBy } from '../../util/collections.js';
+import { chunksOf, groupBy } from '../../util/collections/collections.js';
 import { plainListener } from './plain-names.js';
 
 /** What the API allows in one object. */

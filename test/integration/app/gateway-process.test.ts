@@ -6,7 +6,7 @@ import { expect } from 'chai';
 import { stringify } from 'yaml';
 
 import { GatewayProcess } from '../../../src/app/gateway-process.js';
-import { parseOptions } from '../../../src/app/options/parse-options.js';
+import { parseOptions } from '../../../src/options/parse-options.js';
 import { explainCommand } from '../../../src/cli/explain-command.js';
 import { statusCommand } from '../../../src/cli/status-command.js';
 import { welcome } from '../../../src/cli/welcome.js';

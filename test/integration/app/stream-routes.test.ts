@@ -6,7 +6,7 @@ import { expect } from 'chai';
 import { stringify } from 'yaml';
 
 import { GatewayProcess } from '../../../src/app/gateway-process.js';
-import { parseOptions } from '../../../src/app/options/parse-options.js';
+import { parseOptions } from '../../../src/options/parse-options.js';
 import { TestAuthority } from '../../support/certificates.js';
 import { echo, StreamOrigin, StreamPeer } from '../../support/engine/stream-peer.js';
 import { UdpPeer } from '../../support/engine/udp-peer.js';

@@ -9,8 +9,8 @@ import { expect } from 'chai';
 import { stringify } from 'yaml';
 
 import { GatewayProcess } from '../../../src/app/gateway-process.js';
-import { parseOptions } from '../../../src/app/options/parse-options.js';
-import { listAt, textAt } from '../../../src/kube/json.js';
+import { parseOptions } from '../../../src/options/parse-options.js';
+import { listAt, textAt } from '../../../src/kube/client/json.js';
 import { siteOn } from '../../support/basic-objects.js';
 import { freePort } from '../../support/free-port.js';
 import { until } from '../../support/until.js';

@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 import { MemoryStore } from '../../../src/engine/cache/stores/memory-store.js';
 import { ObjectCache } from '../../../src/engine/cache/object-cache.js';
-import type { ResponseCache } from '../../../src/engine/exchange/response-cache.js';
-import type { ResponseStep } from '../../../src/engine/exchange/route-entry.js';
+import type { ResponseCache } from '../../../src/engine/exchange/contracts/response-cache.js';
+import type { ResponseStep } from '../../../src/engine/exchange/contracts/route-entry.js';
 import { TimerWheel } from '../../../src/engine/time/timer-wheel.js';
 import { WeightedBackends } from '../../../src/engine/upstream/weighted-backends.js';
 import { CACHING_POLICY } from '../../support/engine/cache-harness.js';

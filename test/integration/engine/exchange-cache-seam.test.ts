@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 import type { CachePolicy } from '../../../src/ir/cache-policy.js';
-import { FieldList } from '../../../src/engine/exchange/fields.js';
-import { PlainRequestHead, PlainResponseHead } from '../../../src/engine/exchange/heads.js';
-import { Piece } from '../../../src/engine/exchange/piece.js';
+import { FieldList } from '../../../src/engine/exchange/message/fields.js';
+import { PlainRequestHead, PlainResponseHead } from '../../../src/engine/exchange/message/heads.js';
+import { Piece } from '../../../src/engine/exchange/body/piece.js';
 import {
   FETCH,
   PASS,
@@ -11,7 +11,7 @@ import {
   TAKEN,
   type ResponseCache,
   type ResponseTap,
-} from '../../../src/engine/exchange/response-cache.js';
+} from '../../../src/engine/exchange/contracts/response-cache.js';
 import { WeightedBackends } from '../../../src/engine/upstream/weighted-backends.js';
 import { labSuite } from '../../support/engine/lab-suite.js';
 import { ok } from '../../support/engine/raw-origin.js';

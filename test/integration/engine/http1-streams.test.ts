@@ -4,10 +4,10 @@ import { buffer } from 'node:stream/consumers';
 
 import { expect } from 'chai';
 
-import { FieldList } from '../../../src/engine/exchange/fields.js';
-import { PlainResponseHead } from '../../../src/engine/exchange/heads.js';
-import { Piece } from '../../../src/engine/exchange/piece.js';
-import { ANSWERED } from '../../../src/engine/exchange/route-entry.js';
+import { FieldList } from '../../../src/engine/exchange/message/fields.js';
+import { PlainResponseHead } from '../../../src/engine/exchange/message/heads.js';
+import { Piece } from '../../../src/engine/exchange/body/piece.js';
+import { ANSWERED } from '../../../src/engine/exchange/contracts/route-entry.js';
 import { labSuite } from '../../support/engine/lab-suite.js';
 import { ok } from '../../support/engine/raw-origin.js';
 import { until } from '../../support/until.js';

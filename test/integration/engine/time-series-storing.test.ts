@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { StoringReport } from '../../../src/engine/cache/storing-report.js';
+import { StoringReport } from '../../../src/engine/cache/admin/storing-report.js';
 import { CachingPool } from '../../support/engine/caching-pool.js';
 import { modelPrometheus } from '../../support/engine/model-prometheus.js';
 import { until } from '../../support/until.js';

@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import { parseAllDocuments, stringify } from 'yaml';
 
 import { KINDS, type Kind } from '../../../src/apis/kinds.js';
-import { textAt } from '../../../src/kube/json.js';
-import { apiVersionOf, objectPath } from '../../../src/kube/resource-path.js';
+import { textAt } from '../../../src/kube/client/json.js';
+import { apiVersionOf, objectPath } from '../../../src/kube/client/resource-path.js';
 import { configFor } from '../kube/connect.js';
 import { FakeApiServer } from '../fake-api-server.js';
 import { BASICS } from '../basic-objects.js';

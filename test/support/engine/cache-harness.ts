@@ -1,17 +1,17 @@
 import type { CachePolicy } from '../../../src/ir/cache-policy.js';
 import { MemoryStore } from '../../../src/engine/cache/stores/memory-store.js';
 import { ObjectCache, type ObjectCacheOptions } from '../../../src/engine/cache/object-cache.js';
-import { FieldList } from '../../../src/engine/exchange/fields.js';
+import { FieldList } from '../../../src/engine/exchange/message/fields.js';
 import type { ResponseSource } from '../../../src/engine/exchange/exchange.js';
-import { PlainRequestHead, PlainResponseHead } from '../../../src/engine/exchange/heads.js';
-import { Piece } from '../../../src/engine/exchange/piece.js';
+import { PlainRequestHead, PlainResponseHead } from '../../../src/engine/exchange/message/heads.js';
+import { Piece } from '../../../src/engine/exchange/body/piece.js';
 import {
   type BackgroundFetcher,
   FETCH,
   RELAY,
   type ResponseTap,
-} from '../../../src/engine/exchange/response-cache.js';
-import type { BackendEntry } from '../../../src/engine/exchange/route-entry.js';
+} from '../../../src/engine/exchange/contracts/response-cache.js';
+import type { BackendEntry } from '../../../src/engine/exchange/contracts/route-entry.js';
 import { TimerWheel } from '../../../src/engine/time/timer-wheel.js';
 import { FakeExchange, routeEntryOf } from './fake-exchange.js';
 import type { RequestFixture } from './routing-fixture.js';

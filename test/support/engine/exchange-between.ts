@@ -1,12 +1,12 @@
 import type { RetryPolicy } from '../../../src/ir/http.js';
 import { DEFAULT_LISTENER_SETTINGS } from '../../../src/ir/listener.js';
-import type { DownstreamStream } from '../../../src/engine/exchange/downstream.js';
-import { FieldList, type Fields } from '../../../src/engine/exchange/fields.js';
-import { PlainRequestHead, type ResponseHead } from '../../../src/engine/exchange/heads.js';
+import type { DownstreamStream } from '../../../src/engine/exchange/contracts/downstream.js';
+import { FieldList, type Fields } from '../../../src/engine/exchange/message/fields.js';
+import { PlainRequestHead, type ResponseHead } from '../../../src/engine/exchange/message/heads.js';
 import { HttpExchange } from '../../../src/engine/exchange/http-exchange.js';
-import { Piece } from '../../../src/engine/exchange/piece.js';
-import { RELAY, type ResponseTap, type SWALLOW } from '../../../src/engine/exchange/response-cache.js';
-import type { BackendEntry, RuleEntry } from '../../../src/engine/exchange/route-entry.js';
+import { Piece } from '../../../src/engine/exchange/body/piece.js';
+import { RELAY, type ResponseTap, type SWALLOW } from '../../../src/engine/exchange/contracts/response-cache.js';
+import type { BackendEntry, RuleEntry } from '../../../src/engine/exchange/contracts/route-entry.js';
 import { DeadlinePool } from '../../../src/engine/time/deadlines.js';
 import { TimerWheel } from '../../../src/engine/time/timer-wheel.js';
 import type {
@@ -14,7 +14,7 @@ import type {
   Unavailable,
   UpstreamHandler,
   UpstreamStream,
-} from '../../../src/engine/exchange/upstream.js';
+} from '../../../src/engine/exchange/contracts/upstream.js';
 import { WRITTEN, type WriteOutcome } from '../../../src/engine/wire/wire.js';
 import { contextOf } from './exchange-fixture.js';
 

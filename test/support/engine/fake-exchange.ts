@@ -1,21 +1,21 @@
 import type { UpstreamEndpoint } from '../../../src/ir/upstream.js';
 import { WRITTEN, type WriteOutcome } from '../../../src/engine/wire/wire.js';
-import type { ResponsePace } from '../../../src/engine/exchange/byte-allowance.js';
-import type { DownstreamContext } from '../../../src/engine/exchange/downstream.js';
+import type { ResponsePace } from '../../../src/engine/exchange/body/byte-allowance.js';
+import type { DownstreamContext } from '../../../src/engine/exchange/contracts/downstream.js';
 import type { Caller, Termination } from '../../../src/engine/exchange/exchange-record.js';
-import type { ErrorPages } from '../../../src/engine/exchange/error-pages.js';
+import type { ErrorPages } from '../../../src/engine/exchange/responses/error-pages.js';
 import type { Exchange, RequestBodyTap, ResponseSource } from '../../../src/engine/exchange/exchange.js';
-import { FieldList, type Fields } from '../../../src/engine/exchange/fields.js';
+import { FieldList, type Fields } from '../../../src/engine/exchange/message/fields.js';
 import {
   type PlainRequestHead,
   PlainResponseHead,
   type ResponseHead,
   type SharedResponseHead,
-} from '../../../src/engine/exchange/heads.js';
-import type { Piece } from '../../../src/engine/exchange/piece.js';
-import type { ResponseTap } from '../../../src/engine/exchange/response-cache.js';
-import type { BackendEntry, RouteEntry, RuleEntry } from '../../../src/engine/exchange/route-entry.js';
-import type { TraceContext } from '../../../src/engine/exchange/trace-context.js';
+} from '../../../src/engine/exchange/message/heads.js';
+import type { Piece } from '../../../src/engine/exchange/body/piece.js';
+import type { ResponseTap } from '../../../src/engine/exchange/contracts/response-cache.js';
+import type { BackendEntry, RouteEntry, RuleEntry } from '../../../src/engine/exchange/contracts/route-entry.js';
+import type { TraceContext } from '../../../src/engine/exchange/message/trace-context.js';
 import { contextOf } from './exchange-fixture.js';
 import { requestOf, type RequestFixture } from './routing-fixture.js';
 

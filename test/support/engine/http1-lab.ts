@@ -4,7 +4,7 @@ import {
   ConnectionContext,
   TrustedProxies,
   type ForwardedForm,
-} from '../../../src/engine/exchange/connection-context.js';
+} from '../../../src/engine/exchange/contracts/connection-context.js';
 import { COUNTERS_LENGTH } from '../../../src/telemetry/engine-counters.js';
 import type {
   ExchangeObserver,
@@ -13,14 +13,14 @@ import type {
 } from '../../../src/engine/exchange/exchange-record.js';
 import type { ExchangeServices } from '../../../src/engine/exchange/exchange-services.js';
 import { HttpExchangeRunner } from '../../../src/engine/exchange/http-exchange-runner.js';
-import type { ResponseCache } from '../../../src/engine/exchange/response-cache.js';
+import type { ResponseCache } from '../../../src/engine/exchange/contracts/response-cache.js';
 import {
   NO_ROUTE,
   type BackendEntry,
   type RouteEntry,
   type Router,
   type RuleEntry,
-} from '../../../src/engine/exchange/route-entry.js';
+} from '../../../src/engine/exchange/contracts/route-entry.js';
 import { DeadlinePool } from '../../../src/engine/time/deadlines.js';
 import { TimerWheel } from '../../../src/engine/time/timer-wheel.js';
 import { BufferPool } from '../../../src/engine/wire/buffer-pool.js';

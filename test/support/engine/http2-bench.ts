@@ -2,7 +2,7 @@ import type { AddressInfo } from 'node:net';
 import { connect, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { COUNTERS_LENGTH } from '../../../src/telemetry/engine-counters.js';
-import type { DownstreamContext } from '../../../src/engine/exchange/downstream.js';
+import type { DownstreamContext } from '../../../src/engine/exchange/contracts/downstream.js';
 import type { ExchangeRunner } from '../../../src/engine/exchange/exchange-runner.js';
 import { TimerWheel } from '../../../src/engine/time/timer-wheel.js';
 import { Http2Connector, type Http2ConnectorOptions } from '../../../src/engine/http2/connector.js';
@@ -10,7 +10,7 @@ import {
   Http2DownstreamConnection,
   type Http2DownstreamOptions,
 } from '../../../src/engine/http2/downstream-connection.js';
-import { NetWire } from '../../../src/engine/wire/net-wire.js';
+import { NetWire } from '../../../src/engine/wire/net/net-wire.js';
 import type {
   Acceptor,
   ClientTlsOptions,

@@ -1,7 +1,7 @@
-import { FieldList } from '../../../src/engine/exchange/fields.js';
-import { PlainResponseHead, type RequestHead } from '../../../src/engine/exchange/heads.js';
-import { Piece } from '../../../src/engine/exchange/piece.js';
-import type { UpstreamHandler, UpstreamTarget } from '../../../src/engine/exchange/upstream.js';
+import { FieldList } from '../../../src/engine/exchange/message/fields.js';
+import { PlainResponseHead, type RequestHead } from '../../../src/engine/exchange/message/heads.js';
+import { Piece } from '../../../src/engine/exchange/body/piece.js';
+import type { UpstreamHandler, UpstreamTarget } from '../../../src/engine/exchange/contracts/upstream.js';
 
 /** A service that the test plays. */
 export class PlayedService implements UpstreamTarget {

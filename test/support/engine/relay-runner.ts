@@ -1,20 +1,20 @@
-import type { DownstreamStream } from '../../../src/engine/exchange/downstream.js';
+import type { DownstreamStream } from '../../../src/engine/exchange/contracts/downstream.js';
 import type { InboundExchange } from '../../../src/engine/exchange/exchange.js';
 import type { ExchangeRunner } from '../../../src/engine/exchange/exchange-runner.js';
-import type { Fields } from '../../../src/engine/exchange/fields.js';
-import { FieldList } from '../../../src/engine/exchange/fields.js';
+import type { Fields } from '../../../src/engine/exchange/message/fields.js';
+import { FieldList } from '../../../src/engine/exchange/message/fields.js';
 import {
   PlainResponseHead,
   type RequestHead,
   type ResponseHead,
-} from '../../../src/engine/exchange/heads.js';
-import { Piece } from '../../../src/engine/exchange/piece.js';
+} from '../../../src/engine/exchange/message/heads.js';
+import { Piece } from '../../../src/engine/exchange/body/piece.js';
 import {
   ANY,
   type UpstreamFailure,
   type UpstreamHandler,
   type UpstreamStream,
-} from '../../../src/engine/exchange/upstream.js';
+} from '../../../src/engine/exchange/contracts/upstream.js';
 import type { Http2Connector } from '../../../src/engine/http2/connector.js';
 import { WRITTEN, type WriteOutcome } from '../../../src/engine/wire/wire.js';
 

@@ -4,7 +4,7 @@ import type { RelayServices } from '../../../src/engine/l4/relay-services.js';
 import { StreamEndpoints, type StreamEndpoint } from '../../../src/engine/l4/stream-endpoint.js';
 import { UpstreamRegistry } from '../../../src/engine/upstream/upstream-registry.js';
 import { BufferPool } from '../../../src/engine/wire/buffer-pool.js';
-import { NetWire } from '../../../src/engine/wire/net-wire.js';
+import { NetWire } from '../../../src/engine/wire/net/net-wire.js';
 import { SecureContexts } from '../../../src/engine/wire/tls/secure-contexts.js';
 
 /** What relays and sessions work with, on a clock that the test turns. */

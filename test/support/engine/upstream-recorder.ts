@@ -1,10 +1,10 @@
-import type { Fields } from '../../../src/engine/exchange/fields.js';
+import type { Fields } from '../../../src/engine/exchange/message/fields.js';
 import {
   PlainRequestHead,
   type RequestHeadInit,
   type ResponseHead,
-} from '../../../src/engine/exchange/heads.js';
-import { Piece } from '../../../src/engine/exchange/piece.js';
+} from '../../../src/engine/exchange/message/heads.js';
+import { Piece } from '../../../src/engine/exchange/body/piece.js';
 import {
   ANY,
   type EndpointConnector,
@@ -12,7 +12,7 @@ import {
   type UpstreamFailure,
   type UpstreamHandler,
   type UpstreamStream,
-} from '../../../src/engine/exchange/upstream.js';
+} from '../../../src/engine/exchange/contracts/upstream.js';
 import { PENDING, WRITTEN, type WriteOutcome } from '../../../src/engine/wire/wire.js';
 import { until } from '../until.js';
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { stringify } from 'yaml';
 
 import { GatewayProcess } from '../../../src/app/gateway-process.js';
-import { parseOptions } from '../../../src/app/options/parse-options.js';
+import { parseOptions } from '../../../src/options/parse-options.js';
 import type { PlannedEvent } from '../../../src/planning/events.js';
 import { freePorts } from '../free-ports.js';
 import { until } from '../until.js';

@@ -2,7 +2,7 @@ import { parseAllDocuments } from 'yaml';
 
 import type { Ingress, IngressBackend } from '../../../src/apis/ingress/index.js';
 import type { KubernetesObject } from '../../../src/apis/meta.js';
-import { groupBy } from '../../../src/util/collections.js';
+import { groupBy } from '../../../src/util/collections/collections.js';
 import { selfSigned, TestAuthority } from '../certificates.js';
 import { type Answer, LabService } from './lab-service.js';
 

@@ -1,8 +1,8 @@
 import { KubeConfig } from '@kubernetes/client-node';
 
-import { HttpKubeClient } from '../../../src/kube/http-kube-client.js';
-import { KubeAuthentication } from '../../../src/kube/kube-authentication.js';
-import { systemClock } from '../../../src/util/clock.js';
+import { HttpKubeClient } from '../../../src/kube/client/http-kube-client.js';
+import { KubeAuthentication } from '../../../src/kube/client/kube-authentication.js';
+import { systemClock } from '../../../src/util/async/clock.js';
 
 export function configFor(server: string, token = 'first'): KubeConfig {
   const config = new KubeConfig();

@@ -1,6 +1,6 @@
 import { defer, NEVER, type Observable } from 'rxjs';
 
-import type { ListWatch, RawList } from '../../../src/kube/list-watch.js';
+import type { ListWatch, RawList } from '../../../src/kube/watch/list-watch.js';
 
 /** Answers the n-th list and the n-th watch with the n-th of a script; the last watch goes on for ever. */
 export class ScriptedListWatch implements ListWatch {

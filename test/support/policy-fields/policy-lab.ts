@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
 
 import { GatewayProcess } from '../../../src/app/gateway-process.js';
-import { parseOptions } from '../../../src/app/options/parse-options.js';
+import { parseOptions } from '../../../src/options/parse-options.js';
 import type { PlannedStatus } from '../../../src/planning/status-plan.js';
 import { BASICS } from '../basic-objects.js';
 import { freePort } from '../free-port.js';

@@ -1,4 +1,4 @@
-import { createLibraries } from '../../../src/app/libraries.js';
+import { createLibraries } from '../../../src/app/translation/libraries.js';
 import type { CaBundleCheck, CertificateCheck, Libraries } from '../../../src/graph/libraries.js';
 
 /**

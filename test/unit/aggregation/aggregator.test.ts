@@ -9,7 +9,7 @@ import type { KubernetesObject } from '../../../src/apis/meta.js';
 import { type ClusterSnapshot, EMPTY_CLUSTER } from '../../../src/apis/cluster-snapshot.js';
 import { EMPTY_CONFIGURATION } from '../../../src/ir/proxy-configuration.js';
 import type { ListenerOutcome } from '../../../src/ir/proxy-engine.js';
-import type { ResourceSource } from '../../../src/kube/resource-source.js';
+import type { ResourceSource } from '../../../src/kube/watch/resource-source.js';
 import { testSettings } from '../../support/translation/settings.js';
 
 const SERVING: ListenerOutcome = { state: 'serving' };

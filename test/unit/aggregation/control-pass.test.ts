@@ -9,11 +9,11 @@ import type { ApplyResult, ProxyEngine } from '../../../src/ir/proxy-engine.js';
 import { createLogger } from '../../../src/telemetry/logger.js';
 import { PrometheusMetrics } from '../../../src/telemetry/metrics.js';
 import { OperatorError } from '../../../src/util/errors.js';
-import { systemClock } from '../../../src/util/clock.js';
+import { systemClock } from '../../../src/util/async/clock.js';
 import type { HttpRoute } from '../../../src/apis/gateway/http-route.js';
 import { objectFrom } from '../../support/translation/cluster.js';
 import { testSettings } from '../../support/translation/settings.js';
-import type { List } from '../../../src/util/list.js';
+import type { List } from '../../../src/util/collections/list.js';
 
 const gateway: PlannedStatus = {
   object: { kind: 'Gateway', namespace: 'a', name: 'g', uid: 'u' },

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 
 import { KINDS } from '../../../src/apis/kinds.js';
 import { parseObject } from '../../../src/apis/validate.js';
-import { shareStructure } from '../../../src/util/share-structure.js';
+import { shareStructure } from '../../../src/util/collections/share-structure.js';
 import { objectOf, problemsOf } from '../../support/apis.js';
 
 const metadata = { name: 'x', namespace: 'ns' };

@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 import { pino } from 'pino';
 
-import { ListenerReport } from '../../../src/app/listener-report.js';
-import { reportBackends } from '../../../src/app/report-backends.js';
+import { ListenerReport } from '../../../src/diagnostics/listener-report.js';
+import { reportBackends } from '../../../src/diagnostics/report-backends.js';
 import { BackendWatch } from '../../../src/engine/data-plane/backend-watch.js';
 import { BusNode, type Notice, type NoticeLink } from '../../../src/engine/threads/message-bus.js';
 import type { ListenerOutcome } from '../../../src/ir/proxy-engine.js';

@@ -7,7 +7,7 @@ import { KINDS, type Kind } from '../../../src/apis/kinds.js';
 import type { ObjectsByKind } from '../../../src/apis/objects.js';
 import { parseObject } from '../../../src/apis/validate.js';
 import { followOurs } from '../../../controllers/follow-ours.js';
-import type { ResourceSnapshot, ResourceSource } from '../../../src/kube/resource-source.js';
+import type { ResourceSnapshot, ResourceSource } from '../../../src/kube/watch/resource-source.js';
 import { TOKENS } from '../../../src/tokens.js';
 import { marbles } from '../../support/marbles.js';
 

@@ -1,12 +1,12 @@
 import { expect } from 'chai';
 import { map, NEVER, of, type Observable } from 'rxjs';
 
-import { filterObjects, narrowToNamespaces } from '../../../src/kube/filter-objects.js';
-import { followDiscovery } from '../../../src/kube/follow-discovery.js';
-import { followKeys } from '../../../src/kube/follow-keys.js';
-import { mergeSnapshots } from '../../../src/kube/merge-snapshots.js';
-import type { ServedKinds } from '../../../src/kube/discovery.js';
-import type { ResourceSnapshot } from '../../../src/kube/resource-source.js';
+import { filterObjects, narrowToNamespaces } from '../../../src/kube/watch/filter-objects.js';
+import { followDiscovery } from '../../../src/kube/discovery/follow-discovery.js';
+import { followKeys } from '../../../src/kube/keys/follow-keys.js';
+import { mergeSnapshots } from '../../../src/kube/watch/merge-snapshots.js';
+import type { ServedKinds } from '../../../src/kube/discovery/discovery.js';
+import type { ResourceSnapshot } from '../../../src/kube/watch/resource-source.js';
 import { printThings, type Thing } from '../../support/kube/objects.js';
 import { marbles } from '../../support/marbles.js';
 

@@ -1,10 +1,10 @@
 import { expect } from 'chai';
 import { BehaviorSubject } from 'rxjs';
 
-import { valueAt } from '../../../src/kube/json.js';
-import type { Leadership } from '../../../src/kube/leadership.js';
-import type { ObjectEvent } from '../../../src/kube/object-event.js';
-import { StatusCache } from '../../../src/kube/status-cache.js';
+import { valueAt } from '../../../src/kube/client/json.js';
+import type { Leadership } from '../../../src/kube/election/leadership.js';
+import type { ObjectEvent } from '../../../src/kube/events/object-event.js';
+import { StatusCache } from '../../../src/kube/watch/status-cache.js';
 import { PurgeStatusWriter } from '../../../src/purges/purge-status-writer.js';
 import { createLogger } from '../../../src/telemetry/logger.js';
 import { MemoryApi } from '../../support/kube/memory-api.js';

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
-import { listAt, textAt } from '../../../src/kube/json.js';
-import { StatusCache } from '../../../src/kube/status-cache.js';
+import { listAt, textAt } from '../../../src/kube/client/json.js';
+import { StatusCache } from '../../../src/kube/watch/status-cache.js';
 import type { PlannedStatus } from '../../../src/planning/status-plan.js';
 import type { StatusWriter } from '../../../src/status/status-writer.js';
 import { MemoryApi } from '../../support/kube/memory-api.js';

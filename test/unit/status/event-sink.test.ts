@@ -2,8 +2,8 @@ import { expect } from 'chai';
 import { BehaviorSubject } from 'rxjs';
 
 import type { EventReason, PlannedEvent } from '../../../src/planning/events.js';
-import { NOT_LEADING, type Leadership } from '../../../src/kube/leadership.js';
-import type { ObjectEvent } from '../../../src/kube/object-event.js';
+import { NOT_LEADING, type Leadership } from '../../../src/kube/election/leadership.js';
+import type { ObjectEvent } from '../../../src/kube/events/object-event.js';
 import { EventLog } from '../../../src/status/event-log.js';
 import { PatientEventSink } from '../../../src/status/patient-event-sink.js';
 import { KubeEventSink } from '../../../src/status/kube-event-sink.js';

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
-import { listAt } from '../../../src/kube/json.js';
-import { StatusCache } from '../../../src/kube/status-cache.js';
+import { listAt } from '../../../src/kube/client/json.js';
+import { StatusCache } from '../../../src/kube/watch/status-cache.js';
 import type { StatusWriter } from '../../../src/status/status-writer.js';
 import { MemoryApi } from '../../support/kube/memory-api.js';
 import { ManualClock } from '../../support/manual-clock.js';

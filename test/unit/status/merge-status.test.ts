@@ -3,7 +3,7 @@ import fc from 'fast-check';
 
 import type { Condition } from '../../../src/apis/meta.js';
 import type { DesiredStatus } from '../../../src/planning/status-plan.js';
-import { listAt, textAt, valueAt, type JsonObject } from '../../../src/kube/json.js';
+import { listAt, textAt, valueAt, type JsonObject } from '../../../src/kube/client/json.js';
 import { mergeStatus } from '../../../src/status/merge-status.js';
 import {
   condition,

@@ -3,7 +3,7 @@ import type { ParentReference } from '../../../src/apis/object-ref.js';
 import type { StoringState } from '../../../src/ir/storing-state.js';
 import type { PlannedStatus } from '../../../src/planning/status-plan.js';
 import { overlayStoring } from '../../../src/status/overlay-storing.js';
-import type { List } from '../../../src/util/list.js';
+import type { List } from '../../../src/util/collections/list.js';
 
 const STATE: StoringState = {
   route: 'HTTPRoute/ns/shop@Gateway/ns/edge',

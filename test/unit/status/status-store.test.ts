@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { listAt } from '../../../src/kube/json.js';
+import { listAt } from '../../../src/kube/client/json.js';
 import { StatusStore } from '../../../src/status/status-store.js';
 import { ManualClock } from '../../support/manual-clock.js';
 import { condition, CONTROLLER, planned, routeStatus } from '../../support/status/plans.js';

@@ -1,9 +1,9 @@
 import { expect } from 'chai';
 import { NEVER } from 'rxjs';
 
-import { valueAt } from '../../../src/kube/json.js';
-import { StatusCache } from '../../../src/kube/status-cache.js';
-import { TokenBucket } from '../../../src/kube/token-bucket.js';
+import { valueAt } from '../../../src/kube/client/json.js';
+import { StatusCache } from '../../../src/kube/watch/status-cache.js';
+import { TokenBucket } from '../../../src/kube/client/token-bucket.js';
 import { StatusWrite, type StatusWriteOutcome } from '../../../src/status/status-write.js';
 import { MemoryApi } from '../../support/kube/memory-api.js';
 import { recordingLogger } from '../../support/kube/objects.js';

@@ -3,11 +3,11 @@ import { BehaviorSubject } from 'rxjs';
 
 import type { Kind } from '../../../src/apis/kinds.js';
 import type { PlannedStatus } from '../../../src/planning/status-plan.js';
-import { KubeApiError } from '../../../src/kube/kube-api-error.js';
-import { listAt, textAt, valueAt } from '../../../src/kube/json.js';
-import { NOT_LEADING, type Leadership } from '../../../src/kube/leadership.js';
-import type { ServedKind } from '../../../src/kube/resource-path.js';
-import { StatusCache } from '../../../src/kube/status-cache.js';
+import { KubeApiError } from '../../../src/kube/client/kube-api-error.js';
+import { listAt, textAt, valueAt } from '../../../src/kube/client/json.js';
+import { NOT_LEADING, type Leadership } from '../../../src/kube/election/leadership.js';
+import type { ServedKind } from '../../../src/kube/client/resource-path.js';
+import { StatusCache } from '../../../src/kube/watch/status-cache.js';
 import { StatusWriter } from '../../../src/status/status-writer.js';
 import { MemoryApi } from '../../support/kube/memory-api.js';
 import { recordingLogger, type LogLine } from '../../support/kube/objects.js';

@@ -10,8 +10,8 @@ import { ConfigurationTables } from '../../../src/engine/data-plane/configuratio
 import { EMPTY_CONFIGURATION } from '../../../src/ir/proxy-configuration.js';
 import { createTranslator, translate } from '../../../src/translation/translate.js';
 import type { Translation } from '../../../src/translation/translation.js';
-import { sortedBy } from '../../../src/util/collections.js';
-import { amendMap } from '../../../src/util/versioned-map.js';
+import { sortedBy } from '../../../src/util/collections/collections.js';
+import { amendMap } from '../../../src/util/collections/versioned-map.js';
 import { clusterFrom } from '../../support/translation/cluster.js';
 import { fakeLibraries } from '../../support/translation/fake-libraries.js';
 import { arbitraryChange, healthyCluster, type Change } from '../../support/translation/random-cluster.js';

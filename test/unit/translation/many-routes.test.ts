@@ -5,7 +5,7 @@ import { ConfigurationTables } from '../../../src/engine/data-plane/configuratio
 import { splitDelta } from '../../../src/engine/data-plane/delta-parts.js';
 import { EMPTY_CONFIGURATION } from '../../../src/ir/proxy-configuration.js';
 import { createTranslator, translate } from '../../../src/translation/translate.js';
-import { sortedBy } from '../../../src/util/collections.js';
+import { sortedBy } from '../../../src/util/collections/collections.js';
 import { clusterFrom, objectFrom } from '../../support/translation/cluster.js';
 import { fakeLibraries } from '../../support/translation/fake-libraries.js';
 import { healthyCluster } from '../../support/translation/random-cluster.js';

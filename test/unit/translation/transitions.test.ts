@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { parseAllDocuments } from 'yaml';
 
 import type { AnyObject } from '../../../src/apis/objects.js';
-import { explainRequest } from '../../../src/app/explain.js';
+import { explainRequest } from '../../../src/diagnostics/explain.js';
 import type { StatusAddress } from '../../../src/graph/addresses/gateway-address.js';
 import { createTranslator, translate } from '../../../src/translation/translate.js';
 import type { Translation } from '../../../src/translation/translation.js';

@@ -1,6 +1,6 @@
 import { Type } from '@sinclair/typebox';
 
-import { REQUEST_KEY_PATTERN, REQUEST_KEYS } from '../../../util/request-key-name.js';
+import { REQUEST_KEY_PATTERN, REQUEST_KEYS } from '../../../formats/http/request-key-name.js';
 import { atomicList, duration } from '../../schema.js';
 import { networks } from './networks.js';
 

@@ -1,12 +1,12 @@
-import type { RequestHead } from '../../exchange/heads.js';
-import { Piece } from '../../exchange/piece.js';
+import type { RequestHead } from '../../exchange/message/heads.js';
+import { Piece } from '../../exchange/body/piece.js';
 import {
   AnswerCall,
   type AnswerCallOptions,
   type ServiceAnswer,
   type ServiceFault,
-} from '../../exchange/service-call.js';
-import { CERTAIN, isUnavailable, type UpstreamTarget } from '../../exchange/upstream.js';
+} from '../../exchange/attempts/service-call.js';
+import { CERTAIN, isUnavailable, type UpstreamTarget } from '../../exchange/contracts/upstream.js';
 
 /** Asks one endpoint of a service for something, without a body. Never rejects. */
 export function askService(

@@ -1,9 +1,9 @@
 import { messageOf } from '../../../util/errors.js';
 import type { Exchange } from '../../exchange/exchange.js';
-import type { FieldList } from '../../exchange/fields.js';
-import { isGrpc } from '../../exchange/grpc-answer.js';
-import { PlainResponseHead, type ResponseHead } from '../../exchange/heads.js';
-import { ANSWERED, CONTINUE, type StepOutcome, SUSPENDED } from '../../exchange/route-entry.js';
+import type { FieldList } from '../../exchange/message/fields.js';
+import { isGrpc } from '../../exchange/responses/grpc-answer.js';
+import { PlainResponseHead, type ResponseHead } from '../../exchange/message/heads.js';
+import { ANSWERED, CONTINUE, type StepOutcome, SUSPENDED } from '../../exchange/contracts/route-entry.js';
 import type { CompiledControl } from '../compiled-control.js';
 import type { Admission, Authenticator, Denial, Verdict } from './authenticator.js';
 

@@ -1,6 +1,6 @@
 import type { Exchange } from '../../exchange/exchange.js';
-import type { FieldList } from '../../exchange/fields.js';
-import type { RequestHead } from '../../exchange/heads.js';
+import type { FieldList } from '../../exchange/message/fields.js';
+import type { RequestHead } from '../../exchange/message/heads.js';
 import type { IdentityFields } from './identity-fields.js';
 
 /** A way to find out who asks. Keeps no state of a request. */

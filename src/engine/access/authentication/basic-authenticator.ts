@@ -1,7 +1,7 @@
 import { hash, randomBytes } from 'node:crypto';
-import { passwordFormatOf } from '../../../util/htpasswd.js';
+import { passwordFormatOf } from '../../../formats/credentials/htpasswd.js';
 import type { Exchange } from '../../exchange/exchange.js';
-import type { RequestHead } from '../../exchange/heads.js';
+import type { RequestHead } from '../../exchange/message/heads.js';
 import { type Authenticator, type Denial, denial, quoted, type Verdict } from './authenticator.js';
 import { ExpiringMap } from './expiring-map.js';
 import { fieldValueOf, IdentityFields } from './identity-fields.js';

@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
-import type { DownstreamContext } from '../../exchange/downstream.js';
+import type { DownstreamContext } from '../../exchange/contracts/downstream.js';
 import type { Exchange } from '../../exchange/exchange.js';
-import { FieldList } from '../../exchange/fields.js';
+import { FieldList } from '../../exchange/message/fields.js';
 import type { Pattern } from '../../routing/pattern.js';
 import { alternativeNamesOf } from '../../wire/tls/identity.js';
 import type { PeerCertificate } from '../../wire/wire.js';

@@ -1,5 +1,5 @@
 import type { Exchange } from '../../exchange/exchange.js';
-import type { RequestHead } from '../../exchange/heads.js';
+import type { RequestHead } from '../../exchange/message/heads.js';
 import {
   type Admission,
   ANONYMOUS,

@@ -1,10 +1,10 @@
 import { compilePattern } from '../../routing/pattern.js';
-import type { UpstreamTarget } from '../../exchange/upstream.js';
-import { PlainRequestHead } from '../../exchange/heads.js';
+import type { UpstreamTarget } from '../../exchange/contracts/upstream.js';
+import { PlainRequestHead } from '../../exchange/message/heads.js';
 import type { Signer } from '../../filters/signer.js';
 import type { TimerWheel } from '../../time/timer-wheel.js';
-import { publicKeysOf } from '../../../util/public-keys.js';
-import { revocationListsOf } from '../../../util/x509-details.js';
+import { publicKeysOf } from '../../../formats/credentials/public-keys.js';
+import { revocationListsOf } from '../../../formats/tls/x509-details.js';
 import type { CompiledControl } from '../compiled-control.js';
 import { memoryOfControl } from '../control-memory.js';
 import { AddressGuard } from '../ip-acl.js';

@@ -1,7 +1,7 @@
 import { hash, randomBytes, timingSafeEqual } from 'node:crypto';
 
 import type { Exchange } from '../../exchange/exchange.js';
-import type { RequestHead } from '../../exchange/heads.js';
+import type { RequestHead } from '../../exchange/message/heads.js';
 import { normalisePath } from '../../http/normalise-path.js';
 import { type Authenticator, type Denial, denial, quoted, type Verdict } from './authenticator.js';
 import type { Nonces } from './digest-nonces.js';

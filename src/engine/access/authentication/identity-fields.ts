@@ -1,4 +1,4 @@
-import type { Fields } from '../../exchange/fields.js';
+import type { Fields } from '../../exchange/message/fields.js';
 
 /** With more hyphens only the name itself and the one with underscores throughout are removed. */
 const MOST_HYPHENS = 5;

@@ -1,4 +1,4 @@
-import type { Fields } from '../../exchange/fields.js';
+import type { Fields } from '../../exchange/message/fields.js';
 
 /** The value of a field that may be there once: of two, the backend could take the one that nobody has looked at. */
 export function onlyValue(fields: Fields, name: string): string | undefined {

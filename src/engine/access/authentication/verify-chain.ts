@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 
-import { detailsOf, type RevocationList } from '../../../util/x509-details.js';
+import { detailsOf, type RevocationList } from '../../../formats/tls/x509-details.js';
 
 /** Whose certificates count. */
 export interface Trust {

@@ -1,11 +1,11 @@
 import type { RateLimit } from '../../../ir/access-control.js';
-import { NetworkTable } from '../../../util/network-table.js';
+import { NetworkTable } from '../../../formats/network/network-table.js';
 import { clientAddress } from '../../exchange/client-address.js';
 import type { Exchange } from '../../exchange/exchange.js';
-import { FieldBlock } from '../../exchange/fields.js';
-import type { ResponseHead } from '../../exchange/heads.js';
+import { FieldBlock } from '../../exchange/message/fields.js';
+import type { ResponseHead } from '../../exchange/message/heads.js';
 import { compileRequestKey, type RequestKey } from './request-key.js';
-import { ANSWERED, CONTINUE, type StepOutcome } from '../../exchange/route-entry.js';
+import { ANSWERED, CONTINUE, type StepOutcome } from '../../exchange/contracts/route-entry.js';
 import type { CompiledControl } from '../compiled-control.js';
 import { CountTable } from './count-table.js';
 

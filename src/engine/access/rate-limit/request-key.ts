@@ -1,5 +1,5 @@
 import { clientAddress } from '../../exchange/client-address.js';
-import { cookieOf } from '../../exchange/cookies.js';
+import { cookieOf } from '../../exchange/message/cookies.js';
 import type { Exchange } from '../../exchange/exchange.js';
 import { queryParam } from '../../routing/query-string.js';
 

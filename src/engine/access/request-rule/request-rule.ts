@@ -1,9 +1,9 @@
 import type { RequestRule } from '../../../ir/access-control.js';
 import type { RuleOutcome } from '../../../ir/request-rule.js';
 import type { Exchange } from '../../exchange/exchange.js';
-import { FieldList } from '../../exchange/fields.js';
-import { PlainResponseHead } from '../../exchange/heads.js';
-import { ANSWERED, type Captures, CONTINUE, type StepOutcome } from '../../exchange/route-entry.js';
+import { FieldList } from '../../exchange/message/fields.js';
+import { PlainResponseHead } from '../../exchange/message/heads.js';
+import { ANSWERED, type Captures, CONTINUE, type StepOutcome } from '../../exchange/contracts/route-entry.js';
 import type { CompiledControl } from '../compiled-control.js';
 import { RequestRewriter } from '../rewriter/rewriter.js';
 import { Template } from '../rewriter/template.js';

@@ -1,6 +1,6 @@
 import type { RuleInput } from '../../../ir/request-rule.js';
 import type { Exchange } from '../../exchange/exchange.js';
-import type { RequestHead } from '../../exchange/heads.js';
+import type { RequestHead } from '../../exchange/message/heads.js';
 import { queryParam } from '../../routing/query-string.js';
 
 /** What a rule looks at; undefined where the request does not have it. */

@@ -1,8 +1,8 @@
 import type { Rewriter } from '../../../ir/access-control.js';
-import { instructionProblem, type RewriteInstruction } from '../../../util/rewrite-instruction.js';
+import { instructionProblem, type RewriteInstruction } from '../../../formats/http/rewrite-instruction.js';
 import type { Exchange } from '../../exchange/exchange.js';
-import type { RequestHead } from '../../exchange/heads.js';
-import { type Captures, CONTINUE, type StepOutcome } from '../../exchange/route-entry.js';
+import type { RequestHead } from '../../exchange/message/heads.js';
+import { type Captures, CONTINUE, type StepOutcome } from '../../exchange/contracts/route-entry.js';
 import { toFieldValue, toPathLiteral, toQueryLiteral } from '../../filters/literal.js';
 import type { CompiledControl } from '../compiled-control.js';
 import { QueryEdit } from './query-edit.js';

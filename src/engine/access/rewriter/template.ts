@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 
 import { clientAddress } from '../../exchange/client-address.js';
 import type { Exchange } from '../../exchange/exchange.js';
-import type { Captures } from '../../exchange/route-entry.js';
+import type { Captures } from '../../exchange/contracts/route-entry.js';
 
 /** What a template may name of a request; a group of the same name comes first. */
 const VARIABLES: Readonly<Record<string, (exchange: Exchange) => string>> = {

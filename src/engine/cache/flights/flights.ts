@@ -1,6 +1,6 @@
 import type { TimerWheel } from '../../time/timer-wheel.js';
 import type { CacheRequest } from '../cache-request.js';
-import { RecentKeys } from '../recent-keys.js';
+import { RecentKeys } from '../keys/recent-keys.js';
 import type { CacheKey } from '../stores/cache-key.js';
 import { ALONE, type FlightBoard } from './flight-board.js';
 import { Flight } from './flight.js';

@@ -1,7 +1,7 @@
 import { FAILED, PENDING } from '../../wire/wire.js';
 import type { Exchange, ResponseSource } from '../../exchange/exchange.js';
-import type { ResponseHead } from '../../exchange/heads.js';
-import { Piece } from '../../exchange/piece.js';
+import type { ResponseHead } from '../../exchange/message/heads.js';
+import { Piece } from '../../exchange/body/piece.js';
 
 interface Part {
   /** Offset of its first byte. */

@@ -1,7 +1,7 @@
 import type { Exchange } from '../../exchange/exchange.js';
-import type { PlainRequestHead } from '../../exchange/heads.js';
-import type { BackgroundFetcher } from '../../exchange/response-cache.js';
-import type { ByteRange } from '../byte-ranges.js';
+import type { PlainRequestHead } from '../../exchange/message/heads.js';
+import type { BackgroundFetcher } from '../../exchange/contracts/response-cache.js';
+import type { ByteRange } from '../semantics/byte-ranges.js';
 import {
   addValidators,
   type CacheRequest,
@@ -10,15 +10,15 @@ import {
   unconditionalGet,
 } from '../cache-request.js';
 import type { CacheResult } from '../cache-result.js';
-import { conditionalAnswer, rangesOf } from '../conditional-answer.js';
+import { conditionalAnswer, rangesOf } from '../hits/conditional-answer.js';
 import { ALONE, type FlightBoard, type FlightOutcome } from '../flights/flight-board.js';
-import { HitHeads } from '../hit-heads.js';
-import { RecentKeys } from '../recent-keys.js';
+import { HitHeads } from '../hits/hit-heads.js';
+import { RecentKeys } from '../keys/recent-keys.js';
 import type { StoredResponse } from '../stored-response.js';
 import { cacheKeyOf } from '../stores/cache-key.js';
 import type { CacheStore, StoredObject } from '../stores/cache-store.js';
-import { standsInForError } from '../usability.js';
-import { variantKeyOf } from '../variants.js';
+import { standsInForError } from '../semantics/usability.js';
+import { variantKeyOf } from '../keys/variants.js';
 import { type FetchedSlice, SliceTap } from './slice-tap.js';
 import type { ArrivingSlice, HeldSlice } from './held-slice.js';
 import { SlicedAnswer, type SliceSource } from './sliced-answer.js';

@@ -1,19 +1,19 @@
 import type { Exchange } from '../../exchange/exchange.js';
-import type { Fields } from '../../exchange/fields.js';
-import type { ResponseHead } from '../../exchange/heads.js';
-import type { Piece } from '../../exchange/piece.js';
-import { type ResponseTap, SWALLOW, type TapVerdict } from '../../exchange/response-cache.js';
-import type { ByteRange } from '../byte-ranges.js';
+import type { Fields } from '../../exchange/message/fields.js';
+import type { ResponseHead } from '../../exchange/message/heads.js';
+import type { Piece } from '../../exchange/body/piece.js';
+import { type ResponseTap, SWALLOW, type TapVerdict } from '../../exchange/contracts/response-cache.js';
+import type { ByteRange } from '../semantics/byte-ranges.js';
 import type { CacheRequest } from '../cache-request.js';
-import { describeResponse } from '../describe-response.js';
+import { describeResponse } from '../admin/describe-response.js';
 import { ALONE, FAILED, type FlightOutcome, STORED } from '../flights/flight-board.js';
-import { receiveFields } from '../received-fields.js';
-import { renewedResponse } from '../renewed-response.js';
-import { assess } from '../storability.js';
+import { receiveFields } from '../semantics/received-fields.js';
+import { renewedResponse } from '../fetch/renewed-response.js';
+import { assess } from '../semantics/storability.js';
 import type { StoredResponse } from '../stored-response.js';
 import type { CacheKey } from '../stores/cache-key.js';
 import type { StoredObject } from '../stores/cache-store.js';
-import { putSignpost, variantKeyOf } from '../variants.js';
+import { putSignpost, variantKeyOf } from '../keys/variants.js';
 import { ArrivingSlice } from './held-slice.js';
 import {
   isSliced,

@@ -1,9 +1,9 @@
 import { FAILED, PENDING } from '../../wire/wire.js';
 import type { Exchange, ResponseSource } from '../../exchange/exchange.js';
-import type { ResponseHead } from '../../exchange/heads.js';
-import { Piece } from '../../exchange/piece.js';
-import type { ByteRange } from '../byte-ranges.js';
-import type { AnswerForm, AnswerPart } from '../conditional-answer.js';
+import type { ResponseHead } from '../../exchange/message/heads.js';
+import { Piece } from '../../exchange/body/piece.js';
+import type { ByteRange } from '../semantics/byte-ranges.js';
+import type { AnswerForm, AnswerPart } from '../hits/conditional-answer.js';
 import type { HeldSlice } from './held-slice.js';
 
 /** Where an answer has its bytes from. */

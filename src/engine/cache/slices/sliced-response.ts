@@ -4,8 +4,8 @@
  * Its description lies where the whole response would: with status 206, which nothing else that is stored has, and without a
  * body. Keys of slices have the validator in them, so parts of two versions never meet.
  */
-import type { ByteRange } from '../byte-ranges.js';
-import { parseHttpDate } from '../http-date.js';
+import type { ByteRange } from '../semantics/byte-ranges.js';
+import { parseHttpDate } from '../semantics/http-date.js';
 import type { StoredResponse } from '../stored-response.js';
 import { type CacheKey, cacheKeyOf } from '../stores/cache-key.js';
 import type { CacheStore, StoredObject } from '../stores/cache-store.js';

@@ -1,5 +1,5 @@
 import type { StoredResponse } from '../stored-response.js';
-import { isSameVariant } from '../vary.js';
+import { isSameVariant } from '../keys/vary.js';
 import type { CacheKey } from './cache-key.js';
 import { Cells } from './cells.js';
 import type {

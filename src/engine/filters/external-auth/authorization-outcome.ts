@@ -1,6 +1,6 @@
 import type { Exchange } from '../../exchange/exchange.js';
-import type { FieldList } from '../../exchange/fields.js';
-import { PlainResponseHead } from '../../exchange/heads.js';
+import type { FieldList } from '../../exchange/message/fields.js';
+import { PlainResponseHead } from '../../exchange/message/heads.js';
 
 /** How long the service may take, in ms. */
 export const AUTHORIZATION_TIMEOUT_MS = 10_000;

@@ -1,7 +1,7 @@
 import type { ExternalAuth } from '../../../ir/http-filter.js';
-import type { RequestStep, ResponseStep } from '../../exchange/route-entry.js';
+import type { RequestStep, ResponseStep } from '../../exchange/contracts/route-entry.js';
 import type { TimerWheel } from '../../time/timer-wheel.js';
-import type { UpstreamTarget } from '../../exchange/upstream.js';
+import type { UpstreamTarget } from '../../exchange/contracts/upstream.js';
 import { GrpcAuthorization } from './grpc-authorization.js';
 import { HttpAuthorization } from './http-authorization.js';
 

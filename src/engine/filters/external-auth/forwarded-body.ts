@@ -1,5 +1,5 @@
 import type { Exchange } from '../../exchange/exchange.js';
-import { ANSWERED, SUSPENDED, type StepOutcome } from '../../exchange/route-entry.js';
+import { ANSWERED, SUSPENDED, type StepOutcome } from '../../exchange/contracts/route-entry.js';
 
 const TOO_LARGE = 'external authorization: the body is larger than forwardBody.maxSize';
 

@@ -1,19 +1,19 @@
 import type { ExternalAuth } from '../../../ir/http-filter.js';
 import type { Exchange } from '../../exchange/exchange.js';
-import { FieldList, type Fields } from '../../exchange/fields.js';
-import { PlainRequestHead, type ResponseHead } from '../../exchange/heads.js';
-import { Piece } from '../../exchange/piece.js';
+import { FieldList, type Fields } from '../../exchange/message/fields.js';
+import { PlainRequestHead, type ResponseHead } from '../../exchange/message/heads.js';
+import { Piece } from '../../exchange/body/piece.js';
 import {
   ANSWERED,
   type RequestStep,
   type ResponseStep,
   type StepOutcome,
   SUSPENDED,
-} from '../../exchange/route-entry.js';
+} from '../../exchange/contracts/route-entry.js';
 import type { TimerWheel } from '../../time/timer-wheel.js';
-import { CERTAIN, isUnavailable, type UpstreamTarget } from '../../exchange/upstream.js';
+import { CERTAIN, isUnavailable, type UpstreamTarget } from '../../exchange/contracts/upstream.js';
 import { FAILED, WRITTEN, type WriteOutcome } from '../../wire/wire.js';
-import { ServiceCall } from '../../exchange/service-call.js';
+import { ServiceCall } from '../../exchange/attempts/service-call.js';
 import { AUTHORIZATION_TIMEOUT_MS, deny, refuse } from './authorization-outcome.js';
 import {
   decodeCheckResponse,

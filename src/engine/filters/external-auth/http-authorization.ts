@@ -1,12 +1,12 @@
 import type { ExternalAuth } from '../../../ir/http-filter.js';
 import type { Exchange } from '../../exchange/exchange.js';
-import { FieldList, type Fields } from '../../exchange/fields.js';
-import { PlainRequestHead } from '../../exchange/heads.js';
-import { Piece } from '../../exchange/piece.js';
-import { ANSWERED, type RequestStep, type StepOutcome, SUSPENDED } from '../../exchange/route-entry.js';
+import { FieldList, type Fields } from '../../exchange/message/fields.js';
+import { PlainRequestHead } from '../../exchange/message/heads.js';
+import { Piece } from '../../exchange/body/piece.js';
+import { ANSWERED, type RequestStep, type StepOutcome, SUSPENDED } from '../../exchange/contracts/route-entry.js';
 import type { TimerWheel } from '../../time/timer-wheel.js';
-import { CERTAIN, isUnavailable, type UpstreamTarget } from '../../exchange/upstream.js';
-import { AnswerCall, type ServiceAnswer, type ServiceFault } from '../../exchange/service-call.js';
+import { CERTAIN, isUnavailable, type UpstreamTarget } from '../../exchange/contracts/upstream.js';
+import { AnswerCall, type ServiceAnswer, type ServiceFault } from '../../exchange/attempts/service-call.js';
 import { AUTHORIZATION_TIMEOUT_MS, deny, refuse } from './authorization-outcome.js';
 import { askWithBody } from './forwarded-body.js';
 import { isForwardable, forwardableNames } from './forwardable-fields.js';

@@ -1,4 +1,4 @@
-import type { Fields } from '../../exchange/fields.js';
+import type { Fields } from '../../exchange/message/fields.js';
 import { latin1Slice } from '../../text/latin1.js';
 import { headerName, type HeaderName } from './header-names.js';
 import { hashAt, KNOWN_BYTES_SPARE, KnownBytes } from '../../text/known-bytes.js';

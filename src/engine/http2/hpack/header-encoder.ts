@@ -1,5 +1,5 @@
-import type { FieldBlock, Fields } from '../../exchange/fields.js';
-import { FieldList } from '../../exchange/fields.js';
+import type { FieldBlock, Fields } from '../../exchange/message/fields.js';
+import { FieldList } from '../../exchange/message/fields.js';
 import { latin1Write } from '../../text/latin1.js';
 import { encodeHuffman, huffmanLength } from './huffman.js';
 import { FieldLines } from './field-lines.js';

@@ -1,4 +1,4 @@
-import { NotCuttable, TokenReader } from '../statement-tokens.js';
+import { NotCuttable, TokenReader } from '../query/statement-tokens.js';
 import { conjunctionOf } from './sql-conditions.js';
 import { plainName, readColumn, readExpression, type Expression } from './sql-expression.js';
 import { CLICKHOUSE_SQL } from './sql-tokens.js';

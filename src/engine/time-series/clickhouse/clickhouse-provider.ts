@@ -1,7 +1,7 @@
 import type { Provider, QueryRequest, RangeQuestion, SubQuery } from '../provider.js';
-import { alignmentOf, statementHints } from '../query-hints.js';
+import { alignmentOf, statementHints } from '../query/query-hints.js';
 import { UnfitAnswer, type SeriesAnswer } from '../series.js';
-import { NotCuttable } from '../statement-tokens.js';
+import { NotCuttable } from '../query/statement-tokens.js';
 import { timeOf, type StepRange } from '../step-grid.js';
 import type { AnswerFormat } from './answer-format.js';
 import { readBucketQuery, type BucketQuery } from './bucket-query.js';

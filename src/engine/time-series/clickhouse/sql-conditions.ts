@@ -1,4 +1,4 @@
-import { TokenReader, type Token } from '../statement-tokens.js';
+import { TokenReader, type Token } from '../query/statement-tokens.js';
 import { CLICKHOUSE_SQL } from './sql-tokens.js';
 
 /** The conditions that all must hold, as they were written; brackets around several of them are taken away. */

@@ -1,4 +1,4 @@
-import { NotCuttable, type Token, type TokenReader } from '../statement-tokens.js';
+import { NotCuttable, type Token, type TokenReader } from '../query/statement-tokens.js';
 import { isForbiddenWord, isKnownFunction } from './sql-functions.js';
 
 export interface Expression {

@@ -1,4 +1,4 @@
-import type { TokenRules } from '../statement-tokens.js';
+import type { TokenRules } from '../query/statement-tokens.js';
 
 /** What ClickHouse's SQL is made of. Parameters (`{name:Type}`), lambdas and casts by `::` are not among it. */
 export const CLICKHOUSE_SQL: TokenRules = [

@@ -1,4 +1,4 @@
-import { delimitedPoints, splitPoints } from '../delimited-points.js';
+import { delimitedPoints, splitPoints } from '../store/delimited-points.js';
 import type { JoinedSeries, PointFormat } from '../provider.js';
 import type { Series } from '../series.js';
 

@@ -1,5 +1,5 @@
 import type { AheadQuestion, SubQuery } from '../provider.js';
-import { NotCuttable } from '../statement-tokens.js';
+import { NotCuttable } from '../query/statement-tokens.js';
 import type { RenderRequest } from './render-request.js';
 
 /** Ages of a window's start are asked for at these, so that a window that stands still is not asked about each second. */

@@ -1,5 +1,5 @@
 import type { Provider, QueryRequest, RangeQuestion, Reading, SubQuery } from '../provider.js';
-import { NotCuttable } from '../statement-tokens.js';
+import { NotCuttable } from '../query/statement-tokens.js';
 import { askForInterval, intervalOf } from './archive-interval.js';
 import {
   compareRenderSeries,

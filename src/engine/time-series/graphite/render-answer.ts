@@ -1,4 +1,4 @@
-import { delimitedPoints, splitPoints } from '../delimited-points.js';
+import { delimitedPoints, splitPoints } from '../store/delimited-points.js';
 import type { JoinedSeries } from '../provider.js';
 import { UnfitAnswer, type Series } from '../series.js';
 import { lengthOf, timeOf, type StepGrid, type StepRange } from '../step-grid.js';

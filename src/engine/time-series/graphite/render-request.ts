@@ -1,5 +1,5 @@
 import type { QueryRequest } from '../provider.js';
-import { NotCuttable } from '../statement-tokens.js';
+import { NotCuttable } from '../query/statement-tokens.js';
 import { readTarget } from './graphite-target.js';
 import { graphiteTime } from './graphite-time.js';
 

@@ -1,4 +1,4 @@
-import { NotCuttable } from '../statement-tokens.js';
+import { NotCuttable } from '../query/statement-tokens.js';
 import type { StepGrid, StepRange } from '../step-grid.js';
 import type { RenderRequest } from './render-request.js';
 

@@ -1,4 +1,4 @@
-import { delimitedPoints, splitPoints } from '../delimited-points.js';
+import { delimitedPoints, splitPoints } from '../store/delimited-points.js';
 import type { PointFormat } from '../provider.js';
 import { UnfitAnswer } from '../series.js';
 import { timeOf, type StepGrid, type StepRange } from '../step-grid.js';

@@ -1,6 +1,6 @@
 import type { Provider, QueryRequest, RangeQuestion } from '../provider.js';
-import { alignmentOf, statementHints } from '../query-hints.js';
-import { NotCuttable } from '../statement-tokens.js';
+import { alignmentOf, statementHints } from '../query/query-hints.js';
+import { NotCuttable } from '../query/statement-tokens.js';
 import type { StepRange } from '../step-grid.js';
 import { fluxQuestionOf } from './flux/flux-question.js';
 import { readInfluxAnswer } from './influx-answer.js';

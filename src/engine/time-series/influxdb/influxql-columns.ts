@@ -1,4 +1,4 @@
-import { NotCuttable, type TokenReader } from '../statement-tokens.js';
+import { NotCuttable, type TokenReader } from '../query/statement-tokens.js';
 
 /** What a column of a SELECT says of a bucket without data. */
 export type InfluxColumn =

@@ -1,4 +1,4 @@
-import { NotCuttable, type TokenReader } from '../statement-tokens.js';
+import { NotCuttable, type TokenReader } from '../query/statement-tokens.js';
 import { intersect, readTimeBound, type TimeBounds } from './influxql-time.js';
 
 /** A WHERE: the window, and everything else that must hold, as it was written. */

@@ -1,4 +1,4 @@
-import { NotCuttable, type TokenReader } from '../statement-tokens.js';
+import { NotCuttable, type TokenReader } from '../query/statement-tokens.js';
 import { nanosecondsOf } from './influxql-tokens.js';
 
 /** What becomes of buckets without data: no row, null, or a whole number. */

@@ -1,5 +1,5 @@
 import { INFLUXQL } from './influxql-tokens.js';
-import { NotCuttable, TokenReader } from '../statement-tokens.js';
+import { NotCuttable, TokenReader } from '../query/statement-tokens.js';
 import { readColumns, type InfluxColumn } from './influxql-columns.js';
 import { readConditions } from './influxql-conditions.js';
 import type { TimeBounds } from './influxql-time.js';

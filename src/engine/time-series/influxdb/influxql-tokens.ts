@@ -1,4 +1,4 @@
-import type { TokenRules } from '../statement-tokens.js';
+import type { TokenRules } from '../query/statement-tokens.js';
 
 /** What InfluxQL is made of. Bound parameters (`$name`) and patterns in place of a name are not among it. */
 export const INFLUXQL: TokenRules = [

@@ -1,5 +1,5 @@
 import type { Provider, QueryRequest, RangeQuestion, Reading, SubQuery } from '../provider.js';
-import { alignmentOf, readHints } from '../query-hints.js';
+import { alignmentOf, readHints } from '../query/query-hints.js';
 import { timeOf, type StepGrid, type StepRange } from '../step-grid.js';
 import { compareLabels } from './compare-labels.js';
 import { readMatrix } from './matrix.js';

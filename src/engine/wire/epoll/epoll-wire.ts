@@ -1,7 +1,7 @@
 import { acceptWith, openResolved } from '../begin-connection.js';
 import type { DatagramHandler, DatagramSocket } from '../datagrams/datagram-socket.js';
-import { loadBindings } from '../handle-bindings.js';
-import { HandleWire } from '../handle-wire.js';
+import { loadBindings } from '../handle/handle-bindings.js';
+import { HandleWire } from '../handle/handle-wire.js';
 import { loadOpenSsl } from '../openssl/library.js';
 import { OpenSslContext } from '../openssl/openssl-context.js';
 import { PIECE_BYTES, RecordQueues } from '../openssl/record-queues.js';

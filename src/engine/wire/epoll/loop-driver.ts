@@ -1,5 +1,5 @@
 /** How a reactor and Node's event loop share their thread. */
-import type { HandleBindings, TcpHandle } from '../handle-bindings.js';
+import type { HandleBindings, TcpHandle } from '../handle/handle-bindings.js';
 import type { LibuvLoop } from './libuv-loop.js';
 
 /** A way through libuv costs ten times a look for more events: up to so many are handled while it has work. */

@@ -1,4 +1,4 @@
-import type { HandleBindings } from '../handle-bindings.js';
+import type { HandleBindings } from '../handle/handle-bindings.js';
 import type { FaultReport } from '../wire.js';
 import type { WriteBatch } from '../write-batch.js';
 import type { DescriptorSet } from './descriptor-set.js';

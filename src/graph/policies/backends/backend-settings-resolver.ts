@@ -1,6 +1,6 @@
-import { changedKeys } from '../../../util/differences.js';
-import { shareStructure } from '../../../util/share-structure.js';
-import { amendMap } from '../../../util/versioned-map.js';
+import { changedKeys } from '../../../util/collections/differences.js';
+import { shareStructure } from '../../../util/collections/share-structure.js';
+import { amendMap } from '../../../util/collections/versioned-map.js';
 import type { ClassParameters } from '../../nodes/class-parameters.js';
 import type { BackendNode } from '../../nodes/http-rule.js';
 import type { ResolvedRoute, RouteNode } from '../../nodes/route.js';
@@ -11,7 +11,7 @@ import { type CachePolicyNode, winnerOf } from '../cache-policy.js';
 import type { KeySet } from '../counted-keys.js';
 import type { TricksterTrafficNode } from '../trickster-traffic/trickster-traffic-node.js';
 import { type BackendSettings, mergeBackendSettings, settingsOfClass } from './backend-settings.js';
-import type { List } from '../../../util/list.js';
+import type { List } from '../../../util/collections/list.js';
 
 /** What holds for one rule of a route as one Gateway serves it. Routes of bytes have one rule. */
 export interface RuleBackendSettings {

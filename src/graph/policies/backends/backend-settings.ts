@@ -1,7 +1,7 @@
 import type { BalancingMethod } from '../../../apis/policy/balancing.js';
 import type { BackendsSpec } from '../../../apis/policy/traffic/backends.js';
 import type { TricksterCachePolicy } from '../../../apis/policy/trickster-cache-policy.js';
-import { parseDuration } from '../../../util/duration.js';
+import { parseDuration } from '../../../util/text/duration.js';
 
 /** What one policy or class, or several merged, say about the endpoints of backends. Absent: nothing. */
 export interface BackendSettings {

@@ -1,5 +1,5 @@
 import type { TricksterTrafficPolicy } from '../../../apis/policy/traffic/trickster-traffic-policy.js';
-import { parseNetworkList } from '../../../util/network-list.js';
+import { parseNetworkList } from '../../../formats/network/network-list.js';
 import type { Scope } from '../../context.js';
 import { describeAbsent } from '../../references/absence.js';
 import type { SettingsReading } from './traffic-settings.js';

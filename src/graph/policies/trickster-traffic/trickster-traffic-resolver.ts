@@ -9,7 +9,7 @@ import { targetKeysOf } from '../policy-target.js';
 import { AttachedPolicies, type PolicyAttachments } from '../attached-policies.js';
 import type { KeySet } from '../counted-keys.js';
 import { examineTricksterTraffic, type TricksterTrafficNode } from './trickster-traffic-node.js';
-import type { List } from '../../../util/list.js';
+import type { List } from '../../../util/collections/list.js';
 import type { TricksterTrafficPolicy } from '../../../apis/policy/traffic/trickster-traffic-policy.js';
 
 /** The policies that hold for one rule of a route as one Gateway serves it, least specific first. */

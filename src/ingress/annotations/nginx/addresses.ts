@@ -1,5 +1,5 @@
 import type { TricksterTrafficPolicy } from '../../../apis/policy/traffic/trickster-traffic-policy.js';
-import { parseIpRange } from '../../../util/ip-range.js';
+import { parseIpRange } from '../../../formats/network/ip-range.js';
 import type { AnnotationReader } from '../annotation-reader.js';
 
 /**

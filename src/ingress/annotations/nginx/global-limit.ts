@@ -1,5 +1,5 @@
 import type { TricksterTrafficPolicy } from '../../../apis/policy/traffic/trickster-traffic-policy.js';
-import { parseDuration } from '../../../util/duration.js';
+import { parseDuration } from '../../../util/text/duration.js';
 import type { AnnotationReader } from '../annotation-reader.js';
 import { readNetworks } from './addresses.js';
 import { printDuration } from './print-duration.js';

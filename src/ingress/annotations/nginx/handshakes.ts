@@ -6,7 +6,7 @@ import {
   SESSION_RESUMPTION,
   type TlsOptions,
 } from '../../../graph/references/tls-options.js';
-import { isCipherList } from '../../../util/tls-parameters.js';
+import { isCipherList } from '../../../formats/tls/tls-parameters.js';
 import type { AnnotationReader } from '../annotation-reader.js';
 import type { IngressTraits } from '../ingress-traits.js';
 

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import * as frame from '../../../../src/engine/http2/frame.js';
-import { PlainResponseHead } from '../../../../src/engine/exchange/heads.js';
-import { Piece } from '../../../../src/engine/exchange/piece.js';
+import { PlainResponseHead } from '../../../../src/engine/exchange/message/heads.js';
+import { Piece } from '../../../../src/engine/exchange/body/piece.js';
 import { frameOf, RawPeer, uint32 } from '../../../support/engine/raw-http2.js';
 import { describeHttp2 } from '../../../support/engine/http2-server.js';
 import { AnsweringRunner } from '../../../support/engine/relay-runner.js';

@@ -1,10 +1,10 @@
 import * as grpc from '@grpc/grpc-js';
 import { expect } from 'chai';
-import { FieldList } from '../../../../src/engine/exchange/fields.js';
-import { PlainResponseHead } from '../../../../src/engine/exchange/heads.js';
-import { ANSWERED, SUSPENDED } from '../../../../src/engine/exchange/route-entry.js';
+import { FieldList } from '../../../../src/engine/exchange/message/fields.js';
+import { PlainResponseHead } from '../../../../src/engine/exchange/message/heads.js';
+import { ANSWERED, SUSPENDED } from '../../../../src/engine/exchange/contracts/route-entry.js';
 import { TimerWheel } from '../../../../src/engine/time/timer-wheel.js';
-import type { UpstreamTarget } from '../../../../src/engine/exchange/upstream.js';
+import type { UpstreamTarget } from '../../../../src/engine/exchange/contracts/upstream.js';
 import {
   compileExternalAuth,
   type CompiledAuthorization,

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import * as http2 from 'node:http2';
 import { createSecureContext } from 'node:tls';
 import { expect } from 'chai';
-import { HandleWire } from '../../../../src/engine/wire/handle-wire.js';
+import { HandleWire } from '../../../../src/engine/wire/handle/handle-wire.js';
 import { NodeServerContext } from '../../../../src/engine/wire/tls/secure-contexts.js';
 import type { ClientTlsOptions, ServerTlsOptions } from '../../../../src/engine/wire/wire.js';
 import { TestAuthority } from '../../../support/certificates.js';

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { createCountMemory, forgetActive } from '../../../../src/engine/access/rate-limit/count-memory.js';
 import { CountTable } from '../../../../src/engine/access/rate-limit/count-table.js';
 import { RateGuard } from '../../../../src/engine/access/rate-limit/rate-limit.js';
-import { PlainResponseHead } from '../../../../src/engine/exchange/heads.js';
+import { PlainResponseHead } from '../../../../src/engine/exchange/message/heads.js';
 import type { RateLimit } from '../../../../src/ir/access-control.js';
 import { rateLimitOf } from '../../../support/engine/access-fixture.js';
 import { FakeExchange } from '../../../support/engine/fake-exchange.js';

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 
 import { RequestRewriter } from '../../../../src/engine/access/rewriter/rewriter.js';
 import { PathPattern } from '../../../../src/engine/routing/pattern.js';
-import { instructionProblem } from '../../../../src/util/rewrite-instruction.js';
+import { instructionProblem } from '../../../../src/formats/http/rewrite-instruction.js';
 import { FakeExchange, routeEntryOf } from '../../../support/engine/fake-exchange.js';
 
 describe('RequestRewriter', () => {

@@ -5,8 +5,8 @@ import * as x509 from '@peculiar/asn1-x509';
 import { expect } from 'chai';
 
 import { chainProblem } from '../../../../src/engine/access/authentication/verify-chain.js';
-import { issueCertificate } from '../../../../src/util/issue-certificate.js';
-import { revocationListsOf } from '../../../../src/util/x509-details.js';
+import { issueCertificate } from '../../../../src/formats/tls/issue-certificate.js';
+import { revocationListsOf } from '../../../../src/formats/tls/x509-details.js';
 import { expired, forge, type IssuedCertificate, TestAuthority } from '../../../support/certificates.js';
 import { revocationList } from '../../../support/revocation-list.js';
 

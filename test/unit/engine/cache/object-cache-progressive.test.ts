@@ -1,8 +1,8 @@
 import { expect } from 'chai';
-import { FieldList } from '../../../../src/engine/exchange/fields.js';
-import { PlainResponseHead } from '../../../../src/engine/exchange/heads.js';
-import { Piece } from '../../../../src/engine/exchange/piece.js';
-import { SWALLOW } from '../../../../src/engine/exchange/response-cache.js';
+import { FieldList } from '../../../../src/engine/exchange/message/fields.js';
+import { PlainResponseHead } from '../../../../src/engine/exchange/message/heads.js';
+import { Piece } from '../../../../src/engine/exchange/body/piece.js';
+import { SWALLOW } from '../../../../src/engine/exchange/contracts/response-cache.js';
 import { CacheHarness, type PendingFetch } from '../../../support/engine/cache-harness.js';
 
 describe('ObjectCache: progressive collapsed forwarding', () => {

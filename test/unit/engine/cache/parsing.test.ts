@@ -1,16 +1,16 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
-import { parseRanges } from '../../../../src/engine/cache/byte-ranges.js';
-import { isNotModified, isRangeCurrent } from '../../../../src/engine/cache/conditional.js';
+import { parseRanges } from '../../../../src/engine/cache/semantics/byte-ranges.js';
+import { isNotModified, isRangeCurrent } from '../../../../src/engine/cache/semantics/conditional.js';
 import {
   fieldNamesOf,
   parseDirectives,
   parseSeconds,
   secondsOf,
-} from '../../../../src/engine/cache/directives.js';
-import { parseHttpDate } from '../../../../src/engine/cache/http-date.js';
-import { requestTermsOf } from '../../../../src/engine/cache/request-terms.js';
-import { FieldList } from '../../../../src/engine/exchange/fields.js';
+} from '../../../../src/engine/cache/semantics/directives.js';
+import { parseHttpDate } from '../../../../src/engine/cache/semantics/http-date.js';
+import { requestTermsOf } from '../../../../src/engine/cache/semantics/request-terms.js';
+import { FieldList } from '../../../../src/engine/exchange/message/fields.js';
 
 const NOW = Date.UTC(2026, 0, 2, 3, 4, 5);
 

@@ -6,7 +6,7 @@ import type { ServerContextOptions } from '../../../../src/engine/wire/tls/serve
 import { DEFAULT_LISTENER_SETTINGS, type Listener } from '../../../../src/ir/listener.js';
 import type { ClientValidation } from '../../../../src/ir/tls.js';
 import { SecretBytes } from '../../../../src/util/secret-bytes.js';
-import { doAtOnce } from '../../../../src/util/steps.js';
+import { doAtOnce } from '../../../../src/util/async/steps.js';
 import { selfSigned, TestAuthority } from '../../../support/certificates.js';
 
 const { certificate, privateKey } = selfSigned(['a.test']);

@@ -1,12 +1,12 @@
 import { expect } from 'chai';
 import type { RetryPolicy } from '../../../../src/ir/http.js';
-import { FieldList } from '../../../../src/engine/exchange/fields.js';
-import { PlainRequestHead, PlainResponseHead } from '../../../../src/engine/exchange/heads.js';
+import { FieldList } from '../../../../src/engine/exchange/message/fields.js';
+import { PlainRequestHead, PlainResponseHead } from '../../../../src/engine/exchange/message/heads.js';
 import type { HttpExchange } from '../../../../src/engine/exchange/http-exchange.js';
 import { HttpExchangeRunner } from '../../../../src/engine/exchange/http-exchange-runner.js';
-import { Piece } from '../../../../src/engine/exchange/piece.js';
-import { SWALLOW } from '../../../../src/engine/exchange/response-cache.js';
-import type { Unavailable, UpstreamFailure } from '../../../../src/engine/exchange/upstream.js';
+import { Piece } from '../../../../src/engine/exchange/body/piece.js';
+import { SWALLOW } from '../../../../src/engine/exchange/contracts/response-cache.js';
+import type { Unavailable, UpstreamFailure } from '../../../../src/engine/exchange/contracts/upstream.js';
 import { FAILED, PENDING, WRITTEN } from '../../../../src/engine/wire/wire.js';
 import { exchangeBetween as setUp, Tap } from '../../../support/engine/exchange-between.js';
 

@@ -1,10 +1,10 @@
 import { expect } from 'chai';
 import type { CachePolicy } from '../../../../src/ir/cache-policy.js';
 import type { Cors, HttpFilter, PathModifier } from '../../../../src/ir/http-filter.js';
-import { FieldList } from '../../../../src/engine/exchange/fields.js';
-import { PlainResponseHead } from '../../../../src/engine/exchange/heads.js';
-import { ANSWERED, CONTINUE, type StepOutcome } from '../../../../src/engine/exchange/route-entry.js';
-import type { UpstreamTarget } from '../../../../src/engine/exchange/upstream.js';
+import { FieldList } from '../../../../src/engine/exchange/message/fields.js';
+import { PlainResponseHead } from '../../../../src/engine/exchange/message/heads.js';
+import { ANSWERED, CONTINUE, type StepOutcome } from '../../../../src/engine/exchange/contracts/route-entry.js';
+import type { UpstreamTarget } from '../../../../src/engine/exchange/contracts/upstream.js';
 import {
   type CompiledFilters,
   compileFilters,

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 import type { HeaderOperation } from '../../../../src/ir/cache-policy.js';
-import { FieldList } from '../../../../src/engine/exchange/fields.js';
+import { FieldList } from '../../../../src/engine/exchange/message/fields.js';
 import { HeaderOperations } from '../../../../src/engine/filters/header-operations.js';
 
 /** The same, one operation after the other. */

@@ -1,8 +1,8 @@
 import { expect } from 'chai';
-import { FieldList } from '../../../../src/engine/exchange/fields.js';
-import { PlainResponseHead, type RequestHead } from '../../../../src/engine/exchange/heads.js';
-import { Piece } from '../../../../src/engine/exchange/piece.js';
-import type { UpstreamHandler, UpstreamTarget } from '../../../../src/engine/exchange/upstream.js';
+import { FieldList } from '../../../../src/engine/exchange/message/fields.js';
+import { PlainResponseHead, type RequestHead } from '../../../../src/engine/exchange/message/heads.js';
+import { Piece } from '../../../../src/engine/exchange/body/piece.js';
+import type { UpstreamHandler, UpstreamTarget } from '../../../../src/engine/exchange/contracts/upstream.js';
 import { MirrorClient } from '../../../../src/engine/filters/mirror-client.js';
 import { PENDING, WRITTEN, type WriteOutcome } from '../../../../src/engine/wire/wire.js';
 import { FakeExchange } from '../../../support/engine/fake-exchange.js';

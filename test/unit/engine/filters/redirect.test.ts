@@ -4,7 +4,7 @@ import {
   ANSWERED,
   type ResponseStep,
   type StepOutcome,
-} from '../../../../src/engine/exchange/route-entry.js';
+} from '../../../../src/engine/exchange/contracts/route-entry.js';
 import { Redirect } from '../../../../src/engine/filters/redirect.js';
 import type { RequestRedirect } from '../../../../src/ir/http-filter.js';
 import { FakeExchange, routeEntryOf } from '../../../support/engine/fake-exchange.js';

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import type { TokenPersistence } from '../../../../src/ir/http.js';
-import { PlainResponseHead } from '../../../../src/engine/exchange/heads.js';
+import { PlainResponseHead } from '../../../../src/engine/exchange/message/heads.js';
 import { SessionAffinity } from '../../../../src/engine/filters/session-affinity.js';
 import { SessionTokens } from '../../../../src/engine/filters/session-token.js';
 import { backendOf } from '../../../support/engine/cache-harness.js';

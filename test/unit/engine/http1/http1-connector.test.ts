@@ -1,13 +1,13 @@
 import { expect } from 'chai';
-import { PlainRequestHead } from '../../../../src/engine/exchange/heads.js';
-import { Piece } from '../../../../src/engine/exchange/piece.js';
+import { PlainRequestHead } from '../../../../src/engine/exchange/message/heads.js';
+import { Piece } from '../../../../src/engine/exchange/body/piece.js';
 import {
   ANY,
   CERTAIN,
   FRESH,
   type Reuse,
   type UpstreamHandler,
-} from '../../../../src/engine/exchange/upstream.js';
+} from '../../../../src/engine/exchange/contracts/upstream.js';
 import { Http1Connector } from '../../../../src/engine/http1/http1-connector.js';
 import { Http1UpstreamWorker } from '../../../../src/engine/http1/http1-upstream-worker.js';
 import { TimerWheel } from '../../../../src/engine/time/timer-wheel.js';

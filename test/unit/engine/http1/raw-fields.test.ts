@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
-import { FieldBlock, FieldList, type Fields } from '../../../../src/engine/exchange/fields.js';
+import { FieldBlock, FieldList, type Fields } from '../../../../src/engine/exchange/message/fields.js';
 import { parseRequestHead } from '../../../../src/engine/http1/parse-head.js';
 import { RawRequestHead } from '../../../../src/engine/http1/raw-heads.js';
 

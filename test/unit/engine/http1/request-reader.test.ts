@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import type { DownstreamContext } from '../../../../src/engine/exchange/downstream.js';
+import type { DownstreamContext } from '../../../../src/engine/exchange/contracts/downstream.js';
 import { TimerWheel } from '../../../../src/engine/time/timer-wheel.js';
 import { DEFAULT_DOWNSTREAM_TIMEOUTS, Http1Worker } from '../../../../src/engine/http1/http1-worker.js';
 import {

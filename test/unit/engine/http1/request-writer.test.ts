@@ -1,7 +1,7 @@
 import { expect } from 'chai';
-import { FieldList } from '../../../../src/engine/exchange/fields.js';
-import { PlainRequestHead } from '../../../../src/engine/exchange/heads.js';
-import { Piece } from '../../../../src/engine/exchange/piece.js';
+import { FieldList } from '../../../../src/engine/exchange/message/fields.js';
+import { PlainRequestHead } from '../../../../src/engine/exchange/message/heads.js';
+import { Piece } from '../../../../src/engine/exchange/body/piece.js';
 import { TimerWheel } from '../../../../src/engine/time/timer-wheel.js';
 import { Http1UpstreamWorker } from '../../../../src/engine/http1/http1-upstream-worker.js';
 import { RequestWriter } from '../../../../src/engine/http1/request-writer.js';

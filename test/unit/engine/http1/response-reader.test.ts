@@ -1,7 +1,7 @@
 import { expect } from 'chai';
-import { PlainRequestHead } from '../../../../src/engine/exchange/heads.js';
+import { PlainRequestHead } from '../../../../src/engine/exchange/message/heads.js';
 import { TimerWheel } from '../../../../src/engine/time/timer-wheel.js';
-import type { UpstreamHandler } from '../../../../src/engine/exchange/upstream.js';
+import type { UpstreamHandler } from '../../../../src/engine/exchange/contracts/upstream.js';
 import { Http1UpstreamWorker } from '../../../../src/engine/http1/http1-upstream-worker.js';
 import {
   AWAITING_HEAD,

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
-import { FieldList } from '../../../../src/engine/exchange/fields.js';
-import { PlainResponseHead } from '../../../../src/engine/exchange/heads.js';
-import { Piece } from '../../../../src/engine/exchange/piece.js';
+import { FieldList } from '../../../../src/engine/exchange/message/fields.js';
+import { PlainResponseHead } from '../../../../src/engine/exchange/message/heads.js';
+import { Piece } from '../../../../src/engine/exchange/body/piece.js';
 import { TimerWheel } from '../../../../src/engine/time/timer-wheel.js';
 import { DEFAULT_DOWNSTREAM_TIMEOUTS, Http1Worker } from '../../../../src/engine/http1/http1-worker.js';
 import { RawRequestHead } from '../../../../src/engine/http1/raw-heads.js';

@@ -1,8 +1,8 @@
 import { expect } from 'chai';
-import { PlainRequestHead } from '../../../../src/engine/exchange/heads.js';
-import { Piece } from '../../../../src/engine/exchange/piece.js';
+import { PlainRequestHead } from '../../../../src/engine/exchange/message/heads.js';
+import { Piece } from '../../../../src/engine/exchange/body/piece.js';
 import { TimerWheel } from '../../../../src/engine/time/timer-wheel.js';
-import { ANY, type UpstreamHandler } from '../../../../src/engine/exchange/upstream.js';
+import { ANY, type UpstreamHandler } from '../../../../src/engine/exchange/contracts/upstream.js';
 import { Http1UpstreamConnection } from '../../../../src/engine/http1/upstream-connection.js';
 import { Http1UpstreamWorker } from '../../../../src/engine/http1/http1-upstream-worker.js';
 import { BufferPool, type PooledBuffer } from '../../../../src/engine/wire/buffer-pool.js';

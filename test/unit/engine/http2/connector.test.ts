@@ -1,8 +1,8 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect } from 'chai';
-import { PlainRequestHead } from '../../../../src/engine/exchange/heads.js';
-import { Piece } from '../../../../src/engine/exchange/piece.js';
-import { ANY, type UpstreamFailure } from '../../../../src/engine/exchange/upstream.js';
+import { PlainRequestHead } from '../../../../src/engine/exchange/message/heads.js';
+import { Piece } from '../../../../src/engine/exchange/body/piece.js';
+import { ANY, type UpstreamFailure } from '../../../../src/engine/exchange/contracts/upstream.js';
 import { Http2Connector } from '../../../../src/engine/http2/connector.js';
 import { TimerWheel } from '../../../../src/engine/time/timer-wheel.js';
 import { WRITTEN } from '../../../../src/engine/wire/wire.js';

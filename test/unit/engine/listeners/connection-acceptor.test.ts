@@ -1,6 +1,6 @@
 import { expect } from 'chai';
-import { TrustedProxies } from '../../../../src/engine/exchange/connection-context.js';
-import type { DownstreamContext } from '../../../../src/engine/exchange/downstream.js';
+import { TrustedProxies } from '../../../../src/engine/exchange/contracts/connection-context.js';
+import type { DownstreamContext } from '../../../../src/engine/exchange/contracts/downstream.js';
 import { TimerWheel } from '../../../../src/engine/time/timer-wheel.js';
 import { StreamDestination } from '../../../../src/engine/l4/stream-destination.js';
 import {

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 import type { HttpMatch, HttpRoute, PathMatch } from '../../../../src/ir/http.js';
-import type { RequestHead } from '../../../../src/engine/exchange/heads.js';
+import type { RequestHead } from '../../../../src/engine/exchange/message/heads.js';
 import { toCandidate } from '../../../../src/engine/routing/candidate.js';
 import { PathTable } from '../../../../src/engine/routing/path-table.js';
 import { matchOf, pathMatch, requestOf, routeOf } from '../../../support/engine/routing-fixture.js';

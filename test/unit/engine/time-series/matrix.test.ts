@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { mergeSeries } from '../../../../src/engine/time-series/merge-series.js';
+import { mergeSeries } from '../../../../src/engine/time-series/store/merge-series.js';
 import { compareLabels } from '../../../../src/engine/time-series/prometheus/compare-labels.js';
 import { readMatrix } from '../../../../src/engine/time-series/prometheus/matrix.js';
 import { addWarning, joinFrames } from '../../../../src/engine/time-series/prometheus/query-notes.js';

@@ -4,7 +4,7 @@ import type {
   UpstreamFailure,
   UpstreamHandler,
   UpstreamStream,
-} from '../../../../src/engine/exchange/upstream.js';
+} from '../../../../src/engine/exchange/contracts/upstream.js';
 import { DatagramSession } from '../../../../src/engine/l4/datagram-session.js';
 import { Relay } from '../../../../src/engine/l4/relay.js';
 import { StreamDestination } from '../../../../src/engine/l4/stream-destination.js';

@@ -3,7 +3,7 @@ import type { Certificate } from '../../../../src/ir/tls.js';
 import type { UpstreamEndpoint, Upstream } from '../../../../src/ir/upstream.js';
 import { TestAuthority } from '../../../support/certificates.js';
 import { SecretBytes } from '../../../../src/util/secret-bytes.js';
-import { isUnavailable, type EndpointConnector } from '../../../../src/engine/exchange/upstream.js';
+import { isUnavailable, type EndpointConnector } from '../../../../src/engine/exchange/contracts/upstream.js';
 import { UpstreamRegistry } from '../../../../src/engine/upstream/upstream-registry.js';
 import { SecureContexts } from '../../../../src/engine/wire/tls/secure-contexts.js';
 import type { ClientTlsOptions } from '../../../../src/engine/wire/wire.js';

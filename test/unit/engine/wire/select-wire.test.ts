@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import { expect } from 'chai';
-import { NetWire } from '../../../../src/engine/wire/net-wire.js';
-import { findBindings } from '../../../../src/engine/wire/handle-bindings.js';
+import { NetWire } from '../../../../src/engine/wire/net/net-wire.js';
+import { findBindings } from '../../../../src/engine/wire/handle/handle-bindings.js';
 import { selectWire, shareWire, wireFactories } from '../../../../src/engine/wire/select-wire.js';
 import { testWire } from '../../../../src/engine/wire/self-test.js';
 import type { Connection, ConnectionHandler, ListenOptions, Wire } from '../../../../src/engine/wire/wire.js';

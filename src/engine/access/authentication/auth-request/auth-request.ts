@@ -1,8 +1,8 @@
 import type { Exchange } from '../../../exchange/exchange.js';
-import { FieldList, type Fields } from '../../../exchange/fields.js';
-import { PlainRequestHead } from '../../../exchange/heads.js';
-import type { ServiceAnswer, ServiceFault } from '../../../exchange/service-call.js';
-import type { UpstreamTarget } from '../../../exchange/upstream.js';
+import { FieldList, type Fields } from '../../../exchange/message/fields.js';
+import { PlainRequestHead } from '../../../exchange/message/heads.js';
+import type { ServiceAnswer, ServiceFault } from '../../../exchange/attempts/service-call.js';
+import type { UpstreamTarget } from '../../../exchange/contracts/upstream.js';
 import {
   forwardableNames,
   isAboutContent,

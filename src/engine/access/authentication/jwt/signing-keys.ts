@@ -1,6 +1,6 @@
 import { createLocalJWKSet, errors, type JSONWebKeySet, type JWTVerifyGetKey } from 'jose';
 import { messageOf } from '../../../../util/errors.js';
-import { publicKeysOf, type PublicKey } from '../../../../util/public-keys.js';
+import { publicKeysOf, type PublicKey } from '../../../../formats/credentials/public-keys.js';
 
 /** The keys that tokens are signed with. */
 export interface SigningKeys {

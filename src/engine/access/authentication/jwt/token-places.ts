@@ -1,5 +1,5 @@
-import { cookieOf, withoutCookie } from '../../../exchange/cookies.js';
-import type { RequestHead } from '../../../exchange/heads.js';
+import { cookieOf, withoutCookie } from '../../../exchange/message/cookies.js';
+import type { RequestHead } from '../../../exchange/message/heads.js';
 import { onlyValue } from '../only-value.js';
 import { queryParam } from '../../../routing/query-string.js';
 

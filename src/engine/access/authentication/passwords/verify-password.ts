@@ -1,6 +1,6 @@
 import { hash, timingSafeEqual } from 'node:crypto';
 import { compareSync } from 'bcryptjs';
-import { passwordFormatOf } from '../../../../util/htpasswd.js';
+import { passwordFormatOf } from '../../../../formats/credentials/htpasswd.js';
 import { md5Crypt } from './md5-crypt.js';
 import { SHA256, SHA512, shaCrypt } from './sha-crypt.js';
 

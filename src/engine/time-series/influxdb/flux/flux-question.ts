@@ -1,5 +1,5 @@
 import type { QueryRequest, RangeQuestion } from '../../provider.js';
-import { alignmentOf, statementHints } from '../../query-hints.js';
+import { alignmentOf, statementHints } from '../../query/query-hints.js';
 import { type StepRange, timeOf } from '../../step-grid.js';
 import { boundsFor, type InfluxWindow, windowOf } from '../influx-window.js';
 import { askFlux, readFluxRequest } from './flux-request.js';

@@ -1,6 +1,6 @@
 import { isRecord } from '../../../../util/is-record.js';
 import type { QueryRequest, SubQuery } from '../../provider.js';
-import { NotCuttable } from '../../statement-tokens.js';
+import { NotCuttable } from '../../query/statement-tokens.js';
 
 /** The lines that can stand above a table. All are asked for: without them nobody sees where the type of a column changes. */
 export const ANNOTATIONS = ['datatype', 'group', 'default'] as const;

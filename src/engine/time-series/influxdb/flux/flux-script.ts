@@ -1,5 +1,5 @@
 /** Reads the one form of Flux whose buckets provably do not depend on the window: from, range, filters, aggregateWindow, yield. */
-import { NotCuttable, type Token, TokenReader, type TokenRules } from '../../statement-tokens.js';
+import { NotCuttable, type Token, TokenReader, type TokenRules } from '../../query/statement-tokens.js';
 import type { TimeBounds } from '../influxql-time.js';
 import { durationOf, momentOf } from './flux-time.js';
 

@@ -2,7 +2,7 @@
  * A table of Flux as a series. Each of its rows names the window and the number of the table, so only what differs from row to
  * row is a point, `<start of the bucket in ms> <value>`; the rest is its name. Texts are latin-1, a character for each byte.
  */
-import { delimitedPoints } from '../../delimited-points.js';
+import { delimitedPoints } from '../../store/delimited-points.js';
 import type { Annotation } from './flux-request.js';
 
 export interface FluxTable {

@@ -1,4 +1,4 @@
-import { NotCuttable } from '../../statement-tokens.js';
+import { NotCuttable } from '../../query/statement-tokens.js';
 import { readDate } from '../influxql-time.js';
 import { nanosecondsOf } from '../influxql-tokens.js';
 

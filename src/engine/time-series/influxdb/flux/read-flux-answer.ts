@@ -1,4 +1,4 @@
-import { groupBy } from '../../../../util/collections.js';
+import { groupBy } from '../../../../util/collections/collections.js';
 import { type Series, type SeriesAnswer, UnfitAnswer } from '../../series.js';
 import { cellsOf, type FluxTable, isFromStorage, metricOf, ROW_COLUMNS } from './flux-table.js';
 

@@ -1,9 +1,9 @@
-import { parseDuration } from '../../../../util/duration.js';
-import { parseHtdigest } from '../../../../util/htdigest.js';
-import { parseHtpasswd, passwordsOf } from '../../../../util/htpasswd.js';
-import { publicKeysOf } from '../../../../util/public-keys.js';
+import { parseDuration } from '../../../../util/text/duration.js';
+import { parseHtdigest } from '../../../../formats/credentials/htdigest.js';
+import { parseHtpasswd, passwordsOf } from '../../../../formats/credentials/htpasswd.js';
+import { publicKeysOf } from '../../../../formats/credentials/public-keys.js';
 import { SecretBytes } from '../../../../util/secret-bytes.js';
-import { revocationListsOf } from '../../../../util/x509-details.js';
+import { revocationListsOf } from '../../../../formats/tls/x509-details.js';
 import type { Scope } from '../../../context.js';
 import { describeAbsent } from '../../../references/absence.js';
 import { readCaBundle } from '../../../references/ca-bundle.js';

@@ -1,5 +1,5 @@
 import type { HttpRouteFilter } from '../../../../apis/gateway/http-filter.js';
-import { parseIpRange } from '../../../../util/ip-range.js';
+import { parseIpRange } from '../../../../formats/network/ip-range.js';
 import type { IngressTraits } from '../../ingress-traits.js';
 import { readLocation } from '../location.js';
 import { withoutQuery } from '../redirects.js';

@@ -4,7 +4,7 @@ import {
   ClientCertificateAuthenticator,
   type ClientCertificateOptions,
 } from '../../../../../src/engine/access/authentication/client-certificate.js';
-import type { DownstreamContext } from '../../../../../src/engine/exchange/downstream.js';
+import type { DownstreamContext } from '../../../../../src/engine/exchange/contracts/downstream.js';
 import { compilePattern } from '../../../../../src/engine/routing/pattern.js';
 import { TestAuthority } from '../../../../support/certificates.js';
 import { FakeExchange } from '../../../../support/engine/fake-exchange.js';

@@ -3,7 +3,7 @@ import {
   fieldValueOf,
   IdentityFields,
 } from '../../../../../src/engine/access/authentication/identity-fields.js';
-import { FieldList } from '../../../../../src/engine/exchange/fields.js';
+import { FieldList } from '../../../../../src/engine/exchange/message/fields.js';
 
 describe('fields that only the gateway may fill in', () => {
   it('are removed in every spelling that a backend could take for them', () => {

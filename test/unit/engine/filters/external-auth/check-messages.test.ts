@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
-import { PlainRequestHead } from '../../../../../src/engine/exchange/heads.js';
+import { PlainRequestHead } from '../../../../../src/engine/exchange/message/heads.js';
 import {
   decodeCheckResponse,
   encodeCheckRequest,

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import type { ExternalAuth } from '../../../../../src/ir/http-filter.js';
-import { ANSWERED, type StepOutcome, SUSPENDED } from '../../../../../src/engine/exchange/route-entry.js';
+import { ANSWERED, type StepOutcome, SUSPENDED } from '../../../../../src/engine/exchange/contracts/route-entry.js';
 import { TimerWheel } from '../../../../../src/engine/time/timer-wheel.js';
 import { compileExternalAuth } from '../../../../../src/engine/filters/external-auth/external-auth.js';
 import { PlayedService } from '../../../../support/engine/played-service.js';

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
-import { FieldBlock, type Fields } from '../../../../../src/engine/exchange/fields.js';
+import { FieldBlock, type Fields } from '../../../../../src/engine/exchange/message/fields.js';
 import { FieldParser } from '../../../../../src/engine/http1/field-parser.js';
 import { RawFields } from '../../../../../src/engine/http1/raw-fields.js';
 import { HeaderDecoder } from '../../../../../src/engine/http2/hpack/header-decoder.js';

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { HeaderDecoder } from '../../../../../src/engine/http2/hpack/header-decoder.js';
 import { HeaderEncoder } from '../../../../../src/engine/http2/hpack/header-encoder.js';
 import { decodeHuffman, encodeHuffman } from '../../../../../src/engine/http2/hpack/huffman.js';
-import { FieldBlock, FieldList } from '../../../../../src/engine/exchange/fields.js';
+import { FieldBlock, FieldList } from '../../../../../src/engine/exchange/message/fields.js';
 
 function decode(decoder: HeaderDecoder, hex: string): string[] | undefined {
   const block = Buffer.from(hex.replaceAll(' ', ''), 'hex');

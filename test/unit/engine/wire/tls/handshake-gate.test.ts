@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 import { HandshakeGate } from '../../../../../src/engine/wire/tls/handshake-gate.js';
 import { NodeServerContext } from '../../../../../src/engine/wire/tls/secure-contexts.js';
-import { HandleWire } from '../../../../../src/engine/wire/handle-wire.js';
-import { NetWire } from '../../../../../src/engine/wire/net-wire.js';
+import { HandleWire } from '../../../../../src/engine/wire/handle/handle-wire.js';
+import { NetWire } from '../../../../../src/engine/wire/net/net-wire.js';
 import { until } from '../../../../support/until.js';
 import type { Probe } from '../../../../support/wire-probe.js';
 import { siteA, TlsBench } from '../../../../support/wire-tls-bench.js';

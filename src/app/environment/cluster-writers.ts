@@ -1,0 +1,179 @@
+import { randomUUID } from 'node:crypto';
+import { hostname } from 'node:os';
+
+import type { Observable, Subscription } from 'rxjs';
+
+import type { PassOutcome } from '../../aggregation/control-pass.js';
+import { existsIn } from '../../apis/cluster-snapshot.js';
+import type { Kind } from '../../apis/kinds.js';
+import type { Discovery } from '../../kube/discovery/discovery.js';
+import { EventRecorder } from '../../kube/events/event-recorder.js';
+import type { HttpKubeClient } from '../../kube/client/http-kube-client.js';
+import { loadKubeConfig, ownNamespace } from '../../kube/client/kube-config.js';
+import { LeaderElector } from '../../kube/election/leader-elector.js';
+import { type Leadership, type LeaderElection, neverLeading, withoutElection } from '../../kube/election/leadership.js';
+import { apiVersionOf } from '../../kube/client/resource-path.js';
+import { type ForeignPolicy, foreignPolicyEvents } from '../../planning/foreign-policy-events.js';
+import { NO_REPORTS, type PurgeReports } from '../../purges/purge-report.js';
+import { PurgeStatusWriter } from '../../purges/purge-status-writer.js';
+import { replicaNames } from '../../purges/replica-names.js';
+import { InfrastructureWriter } from '../../status/infrastructure-writer.js';
+import { KubeEventSink } from '../../status/kube-event-sink.js';
+import { PatientEventSink } from '../../status/patient-event-sink.js';
+import type { StatusMetrics } from '../../status/status-metrics.js';
+import { StatusWriter } from '../../status/status-writer.js';
+import { tracedClient } from '../../status/traced-client.js';
+import type { Metrics } from '../../telemetry/metrics.js';
+import type { ClusterAccess, ClusterConnection } from './connect-cluster.js';
+import { watchForeignPolicies } from './foreign-policy-watch.js';
+import type { OutcomeWriters } from './surroundings.js';
+
+/** Writes to the API server while this replica leads, and nothing before. */
+export class ClusterWriters implements OutcomeWriters {
+  readonly leadership$: Observable<Leadership>;
+  readonly #election: LeaderElection;
+  readonly #statuses: StatusWriter;
+  readonly #recorder: EventRecorder;
+  readonly #events: KubeEventSink;
+  readonly #patientEvents: PatientEventSink;
+  readonly #infrastructure: InfrastructureWriter;
+  /** Undefined where nothing is written. */
+  readonly #purges: PurgeStatusWriter | undefined;
+  readonly #foreign$: Observable<readonly ForeignPolicy[]>;
+  #foreign: readonly ForeignPolicy[] = [];
+  #foreignSubscription: Subscription | undefined;
+  #outcome: PassOutcome | undefined;
+
+  constructor(connection: ClusterConnection, { client, discovery, statuses }: ClusterAccess) {
+    const { options, clock, logger, metrics, spanTaker } = connection;
+    const identity = `${hostname()}_${randomUUID()}`;
+    this.#election = electionOf(connection, client, identity);
+    const { leadership$ } = this.#election;
+    this.leadership$ = leadership$;
+    this.#statuses = new StatusWriter({
+      client: tracedClient(client, clock, spanTaker),
+      findKind: (kind) => discovery.find(kind),
+      statuses,
+      leadership$,
+      controllerName: options.controllerName,
+      clock,
+      logger: logger.child({ component: 'status' }),
+      metrics: statusMetrics(metrics),
+    });
+    const eventLogger = logger.child({ component: 'events' });
+    this.#recorder = new EventRecorder({ client, identity, clock, logger: eventLogger });
+    this.#events = new KubeEventSink({
+      recorder: this.#recorder,
+      leadership$,
+      apiVersionOf: (kind) => servedVersion(discovery, kind),
+      logger: eventLogger,
+    });
+    this.#patientEvents = new PatientEventSink(this.#events, clock);
+    this.#infrastructure = new InfrastructureWriter({
+      client,
+      leadership$,
+      gatewayApiVersion: () => servedVersion(discovery, 'Gateway'),
+      clock,
+      logger: logger.child({ component: 'infrastructure' }),
+    });
+    this.#purges = options.isReadOnly
+      ? undefined
+      : new PurgeStatusWriter({
+          client,
+          statuses,
+          findKind: () => discovery.find('CachePurge'),
+          leadership$,
+          replica: process.env['POD_NAME'] ?? hostname(),
+          replicas: async () => options.publishedService && replicaNames(client, options.publishedService),
+          recorder: this.#recorder,
+          clock,
+          logger: logger.child({ component: 'purges' }),
+        });
+    this.#foreign$ = watchForeignPolicies(leadership$, {
+      client,
+      namespace: ownNamespace(loadKubeConfig(connection.input)),
+      logger: eventLogger,
+    });
+  }
+
+  get purges(): PurgeReports {
+    return this.#purges ?? NO_REPORTS;
+  }
+
+  publish(outcome: PassOutcome): void {
+    this.#outcome = outcome;
+    this.#purges?.follow(outcome.cluster.CachePurge);
+    this.#statuses.publish(outcome.statuses);
+    this.#publishEvents(outcome);
+    this.#infrastructure.publish(outcome);
+  }
+
+  start(): void {
+    this.#infrastructure.start();
+    this.#statuses.start();
+    this.#events.start();
+    this.#purges?.start();
+    this.#election.start();
+    this.#foreignSubscription = this.#foreign$.subscribe({
+      next: (policies) => {
+        this.#foreign = policies;
+        if (this.#outcome) this.#publishEvents(this.#outcome);
+      },
+      error: () => undefined, // it never fails
+    });
+  }
+
+  async stop(): Promise<void> {
+    this.#foreignSubscription?.unsubscribe();
+    this.#infrastructure.stop();
+    this.#patientEvents.stop();
+    this.#events.stop();
+    this.#purges?.stop();
+    this.#recorder.stop();
+    await this.#statuses.stop();
+    await this.#election.stop();
+  }
+
+  #publishEvents({ cluster, statuses, events }: PassOutcome): void {
+    const all = [...events, ...foreignPolicyEvents(this.#foreign, statuses)];
+    this.#patientEvents.publish(all, existsIn(cluster));
+  }
+}
+
+function electionOf(
+  { input, options, clock, logger }: ClusterConnection,
+  client: HttpKubeClient,
+  identity: string,
+): LeaderElection {
+  const { isReadOnly, leaderElection: settings } = options;
+  if (isReadOnly) return neverLeading();
+  if (!settings.enabled) return withoutElection();
+  return new LeaderElector({
+    client,
+    namespace: settings.namespace ?? ownNamespace(loadKubeConfig(input)),
+    name: settings.name,
+    identity,
+    clock,
+    logger: logger.child({ component: 'leader-election' }),
+    times: settings,
+  });
+}
+
+function servedVersion(discovery: Discovery, kind: Kind): string {
+  const served = discovery.find(kind);
+  return served ? apiVersionOf(served) : '';
+}
+
+function statusMetrics(metrics: Metrics): StatusMetrics {
+  return {
+    written: (kind) => {
+      metrics.increment('statusWrites', { kind });
+    },
+    failed: (kind) => {
+      metrics.increment('statusWriteFailures', { kind });
+    },
+    conflicted: (kind) => {
+      metrics.increment('statusWriteConflicts', { kind });
+    },
+  };
+}

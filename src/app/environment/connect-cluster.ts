@@ -1,0 +1,81 @@
+import { EMPTY } from 'rxjs';
+
+import type { SpanTaker } from '../../telemetry/tracing/pass-spans.js';
+import { Discovery } from '../../kube/discovery/discovery.js';
+import { HttpKubeClient } from '../../kube/client/http-kube-client.js';
+import { KubeAuthentication } from '../../kube/client/kube-authentication.js';
+import { sharedKeys } from '../../kube/keys/key-secret.js';
+import { loadKubeConfig, ownNamespace } from '../../kube/client/kube-config.js';
+import { reviewToken } from '../../kube/client/token-access.js';
+import { StatusCache } from '../../kube/watch/status-cache.js';
+import { findMissingListeners } from '../../status/missing-listeners.js';
+import type { Logger } from '../../telemetry/logger.js';
+import type { Metrics } from '../../telemetry/metrics.js';
+import type { Clock } from '../../util/async/clock.js';
+import { clusterSources } from './cluster-sources.js';
+import { ClusterWriters } from './cluster-writers.js';
+import type { KubernetesOptions } from '../../options/sections/kubernetes.js';
+import { reportGatewayApi } from '../../diagnostics/report-gateway-api.js';
+import type { Input } from '../../options/run-options.js';
+import type { Surroundings } from './surroundings.js';
+
+export interface ClusterConnection {
+  readonly input: Extract<Input, { type: 'cluster' }>;
+  readonly options: KubernetesOptions;
+  readonly version: string;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly metrics: Metrics;
+  readonly spanTaker: SpanTaker;
+}
+
+/** What reading and writing share. */
+export interface ClusterAccess {
+  readonly client: HttpKubeClient;
+  readonly discovery: Discovery;
+  /** Statuses as they were read last, for those who amend them. */
+  readonly statuses: StatusCache;
+}
+
+/** The cluster mode. Throws ERR_ENVIRONMENT when there is no configuration for a connection. */
+export function connectCluster(connection: ClusterConnection): Surroundings {
+  const { input, options, version, clock, logger, metrics } = connection;
+  const authentication = new KubeAuthentication(() => loadKubeConfig(input), clock);
+  const client = new HttpKubeClient(authentication, `trickster-gateway/${version}`);
+  const access: ClusterAccess = {
+    client,
+    discovery: new Discovery({ client, logger: logger.child({ component: 'discovery' }) }),
+    statuses: new StatusCache(options.controllerName),
+  };
+  const report = reportGatewayApi(access.discovery.served$, {
+    client,
+    logger: logger.child({ component: 'discovery' }),
+    metrics,
+  });
+  return {
+    sources: clusterSources(connection, access),
+    writers: new ClusterWriters(connection, access),
+    sharedKeys$: options.isReadOnly
+      ? EMPTY
+      : sharedKeys({
+          client,
+          namespace: ownNamespace(loadKubeConfig(input)),
+          name: 'trickster-gateway-session-keys',
+          clock,
+          logger: logger.child({ component: 'session-keys' }),
+        }),
+    tokens: { review: (token, namespace) => reviewToken(client, token, namespace) },
+    findMissing: (statuses, isLeading) => {
+      if (!access.discovery.find('Gateway') && !statuses.some(({ object }) => object.kind === 'Ingress'))
+        return ['the CRDs of the Gateway API are not installed, and there is no Ingress'];
+      // What the leader says itself holds; who never writes could wait for a status that nobody takes back.
+      return isLeading || options.isReadOnly
+        ? []
+        : findMissingListeners(statuses, (key) => access.statuses.get(key));
+    },
+    close: () => {
+      report.unsubscribe();
+      return client.close();
+    },
+  };
+}

@@ -1,0 +1,61 @@
+import { EMPTY, combineLatest, map, of } from 'rxjs';
+
+import { existsIn } from '../../apis/cluster-snapshot.js';
+import { type Kind, KINDS } from '../../apis/kinds.js';
+import { formatProblem } from '../../files/file-problem.js';
+import { FileSource } from '../../files/file-source.js';
+import { followMissingParents } from '../../files/missing-parents.js';
+import { DEFAULT_TIMING, type WatchTiming } from '../../files/watch-files.js';
+import { neverLeading } from '../../kube/election/leadership.js';
+import { NO_REPORTS } from '../../purges/purge-report.js';
+import { EventLog } from '../../status/event-log.js';
+import type { Logger } from '../../telemetry/logger.js';
+import type { Clock } from '../../util/async/clock.js';
+import type { Surroundings } from './surroundings.js';
+
+export interface FilesOptions {
+  readonly directory: string;
+  /** Changes that arrive within this many ms become one pass. */
+  readonly debounceMs: number;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** The standalone mode: objects from files, Events in the log, statuses at the management port only. */
+export function connectFiles({ directory, debounceMs, clock, logger }: FilesOptions): Surroundings {
+  const source = new FileSource(directory, { timing: timingOf(debounceMs) });
+  const events = new EventLog(clock, logger);
+  return {
+    sources: {
+      sourceOf: (kind) => source.sourceOf(kind),
+      debounceMs: 0, // the source waits until nothing is written any more
+      installedKinds$: of(new Set<Kind>(KINDS.map(({ kind }) => kind))),
+      problems$: combineLatest([source.problems$, source.state$.pipe(map(followMissingParents()))]).pipe(
+        map((problems) => problems.flat().map(formatProblem)),
+      ),
+      requestSecrets: () => undefined, // every Secret is in the files
+    },
+    writers: {
+      leadership$: neverLeading().leadership$,
+      purges: NO_REPORTS,
+      publish: (outcome) => {
+        events.publish(outcome.events, existsIn(outcome.cluster));
+      },
+      start: () => undefined,
+      stop: () => Promise.resolve(),
+    },
+    sharedKeys$: EMPTY, // a file of keys is what replicas have in common here
+    findMissing: () => [], // nobody else's status is known
+    close: () => Promise.resolve(),
+  };
+}
+
+/** One wait for both: that files are written to their end, and that what belongs together becomes one pass. */
+function timingOf(debounceMs: number): WatchTiming {
+  const { quietMs, maxMs } = DEFAULT_TIMING;
+  return {
+    ...DEFAULT_TIMING,
+    quietMs: Math.max(quietMs, debounceMs),
+    maxMs: Math.max(maxMs, debounceMs * 5),
+  };
+}

@@ -1,0 +1,29 @@
+import { EMPTY, map, switchMap, type Observable } from 'rxjs';
+
+import { targetsOf } from '../../files/target-refs.js';
+import { foreignPolicies, type ForeignPoliciesOptions } from '../../kube/watch/foreign-policies.js';
+import { textAt } from '../../kube/client/json.js';
+import type { Leadership } from '../../kube/election/leadership.js';
+import type { ForeignPolicy } from '../../planning/foreign-policy-events.js';
+import { isRecord } from '../../util/is-record.js';
+
+/** Policies of other products, while this replica leads: it alone tells about them. */
+export function watchForeignPolicies(
+  leadership$: Observable<Leadership>,
+  options: ForeignPoliciesOptions,
+): Observable<readonly ForeignPolicy[]> {
+  return leadership$.pipe(
+    switchMap(({ leading }) => (leading ? foreignPolicies(options) : EMPTY)),
+    map((objects) => objects.flatMap(toForeignPolicy)),
+  );
+}
+
+function toForeignPolicy(object: unknown): readonly ForeignPolicy[] {
+  if (!isRecord(object)) return [];
+  const targets = targetsOf(object);
+  if (targets.length === 0) return [];
+  const text = (...path: readonly string[]): string => textAt(object, ...path) ?? '';
+  const [group = ''] = text('apiVersion').split('/');
+  const name = `${text('metadata', 'namespace')}/${text('metadata', 'name')}`;
+  return [{ description: `${text('kind')} ${name} of ${group}`, targets }];
+}

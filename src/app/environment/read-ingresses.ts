@@ -1,0 +1,145 @@
+import { catchError, EMPTY, firstValueFrom } from 'rxjs';
+
+import { EMPTY_CLUSTER, type ClusterSnapshot } from '../../apis/cluster-snapshot.js';
+import { DEFINITIONS, type Kind } from '../../apis/kinds.js';
+import { keyOf } from '../../apis/meta.js';
+import type { ObjectsByKind } from '../../apis/objects.js';
+import { decodeObject } from '../../kube/watch/decode-object.js';
+import { HttpKubeClient } from '../../kube/client/http-kube-client.js';
+import { configMapKeysOf } from '../../ingress/annotations/read-traits.js';
+import { authorityKeyOf } from '../../ingress/migrate/missing-authorities.js';
+import { configMapKeysIn } from '../../ingress/nginx-defaults.js';
+import { isStatus } from '../../kube/client/kube-api-error.js';
+import { KubeAuthentication } from '../../kube/client/kube-authentication.js';
+import type { KubeClient } from '../../kube/client/kube-client.js';
+import { loadKubeConfig, type KubeConfigLocation } from '../../kube/client/kube-config.js';
+import { KubeListWatch } from '../../kube/watch/list-watch.js';
+import { collectionPath, objectPath, type ServedKind } from '../../kube/client/resource-path.js';
+import { systemClock } from '../../util/async/clock.js';
+import { messageOf } from '../../util/errors.js';
+import { productVersion } from '../../util/version.js';
+
+export interface ReadIngresses {
+  readonly cluster: ClusterSnapshot;
+  /** Of objects that could not be read. */
+  readonly problems: readonly string[];
+  /** Whether a Secret of CAs that is not among the objects does not exist: not everybody may read Secrets. */
+  readonly knowsSecrets: boolean;
+}
+
+/**
+ * The Ingresses of a cluster at this moment, with what they refer to. Rejects when the API server does not answer.
+ *
+ * @param nginxConfigMap key of the ConfigMap of ingress-nginx whose settings count
+ */
+export async function readIngresses(
+  location: KubeConfigLocation,
+  nginxConfigMap?: string,
+): Promise<ReadIngresses> {
+  const authentication = new KubeAuthentication(() => loadKubeConfig(location), systemClock);
+  const client = new HttpKubeClient(authentication, `trickster-gateway/${productVersion()}`);
+  try {
+    const [ingresses, classes, services, cachePolicies, trafficPolicies] = await Promise.all([
+      readKind(client, 'Ingress'),
+      readKind(client, 'IngressClass'),
+      readKind(client, 'Service'),
+      readKind(client, 'TricksterCachePolicy'),
+      readKind(client, 'TricksterTrafficPolicy'),
+    ]);
+    const all = [...ingresses.objects.values()];
+    const defaults = await readNamed(
+      client,
+      'ConfigMap',
+      nginxConfigMap === undefined ? [] : [nginxConfigMap],
+    );
+    const named = [
+      ...[...defaults.objects.values()].flatMap(({ data }) => configMapKeysIn(data)),
+      ...all.flatMap(configMapKeysOf),
+    ];
+    const [configMaps, secrets] = await Promise.all([
+      readNamed(client, 'ConfigMap', named),
+      readNamed(
+        client,
+        'Secret',
+        all.flatMap((ingress) => authorityKeyOf(ingress) ?? []),
+      ),
+    ]);
+    const read = [ingresses, classes, services, cachePolicies, trafficPolicies, defaults, configMaps];
+    return {
+      cluster: {
+        ...EMPTY_CLUSTER,
+        Ingress: ingresses.objects,
+        IngressClass: classes.objects,
+        Service: services.objects,
+        ConfigMap: new Map([...defaults.objects, ...configMaps.objects]),
+        Secret: secrets.objects,
+        TricksterCachePolicy: cachePolicies.objects,
+        TricksterTrafficPolicy: trafficPolicies.objects,
+      },
+      problems: read.flatMap(({ problems }) => problems),
+      knowsSecrets: secrets.problems.length === 0,
+    };
+  } finally {
+    await client.close();
+  }
+}
+
+interface ReadObjects<K extends Kind> {
+  readonly objects: ReadonlyMap<string, ObjectsByKind[K]>;
+  readonly problems: readonly string[];
+}
+
+async function readKind<K extends Kind>(client: KubeClient, kind: K): Promise<ReadObjects<K>> {
+  const path = collectionPath(servedKind(kind));
+  const { items } = await firstValueFrom(
+    new KubeListWatch(client, { path }).list().pipe(
+      // A cluster that we do not serve yet has no definitions of our own kinds.
+      catchError((error: unknown) => {
+        if (isStatus(error, 404)) return EMPTY;
+        throw error;
+      }),
+    ),
+    { defaultValue: { items: [] } },
+  );
+  return decodeAll(kind, items);
+}
+
+/** Some objects by their keys, as far as they are there: nobody else's are asked for. */
+async function readNamed<K extends Kind>(
+  client: KubeClient,
+  kind: K,
+  keys: readonly string[],
+): Promise<ReadObjects<K>> {
+  const refused: string[] = [];
+  const found = await Promise.all(
+    [...new Set(keys)].map(async (key) => {
+      const [namespace = '', name = ''] = key.split('/');
+      try {
+        return [await client.get(objectPath(servedKind(kind), { namespace, name }))];
+      } catch (error) {
+        if (isStatus(error, 403)) refused.push(messageOf(error));
+        else if (!isStatus(error, 404)) throw error;
+        return [];
+      }
+    }),
+  );
+  const { objects, problems } = decodeAll(kind, found.flat());
+  return { objects, problems: [...refused, ...problems] };
+}
+
+function servedKind(kind: Kind): ServedKind {
+  const { group, versions, plural, namespaced } = DEFINITIONS[kind];
+  const [version] = versions;
+  return { group, version: version ?? 'v1', plural, namespaced };
+}
+
+function decodeAll<K extends Kind>(kind: K, items: readonly unknown[]): ReadObjects<K> {
+  const objects = new Map<string, ObjectsByKind[K]>();
+  const problems: string[] = [];
+  for (const [index, item] of items.entries()) {
+    const decoded = decodeObject(kind, item);
+    if ('object' in decoded) objects.set(keyOf(decoded.object), decoded.object);
+    else problems.push(`${kind} ${String(index + 1)} of the cluster: ${decoded.problem}`);
+  }
+  return { objects, problems };
+}

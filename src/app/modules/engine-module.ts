@@ -1,0 +1,53 @@
+import { ContainerModule } from 'inversify';
+import { type BehaviorSubject, skip } from 'rxjs';
+
+import { StoringReport } from '../../engine/cache/admin/storing-report.js';
+import { WorkerPool } from '../../engine/workers/worker-pool.js';
+import { registerCaches } from '../../telemetry/cache-metrics.js';
+import type { Logger } from '../../telemetry/logger.js';
+import type { PrometheusMetrics } from '../../telemetry/metrics.js';
+import { registerTraffic } from '../../telemetry/traffic-metrics.js';
+import type { Tracing } from '../../telemetry/tracing/tracing.js';
+import { SPANS } from '../../engine/tracing/request-tracing.js';
+import { TOKENS } from '../../tokens.js';
+import type { Options } from '../../options/options.js';
+import { registerEndpoints } from '../../diagnostics/report-endpoints.js';
+import { reportBackends } from '../../diagnostics/report-backends.js';
+import { dataPlaneOptions, liveOptions, workersOf } from '../../options/run-options.js';
+
+/** The data plane on its worker threads, with its counters among the metrics. */
+export function engineModule(options$: BehaviorSubject<Options>): ContainerModule {
+  return new ContainerModule(({ bind }) => {
+    bind(TOKENS.Engine)
+      .toResolvedValue(
+        (logger: Logger, metrics: PrometheusMetrics, tracing: Tracing) => {
+          const options = options$.value;
+          const pool = new WorkerPool({
+            workers: workersOf(options),
+            dataPlane: dataPlaneOptions(options),
+            logger: logger.child({ component: 'engine' }),
+            metrics,
+          });
+          options$.pipe(skip(1)).subscribe({
+            next: (changed) => void pool.adjust(liveOptions(changed)),
+            error: (error: unknown) => {
+              logger.fatal({ err: error }, 'options of the engine ended, this is a bug');
+            },
+          });
+          registerTraffic(metrics.registry, pool);
+          registerCaches(metrics.registry, () => pool.caches());
+          reportBackends(pool.bus, logger);
+          registerEndpoints(metrics.registry, pool.endpoints);
+          pool.bus.subscribe(SPANS, ({ tracer, spans }) => {
+            tracing.add(tracer, spans);
+          });
+          return pool;
+        },
+        [TOKENS.Logger, TOKENS.Metrics, TOKENS.Tracing],
+      )
+      .inSingletonScope();
+    bind(TOKENS.StoringReport)
+      .toResolvedValue((engine: Pick<WorkerPool, 'bus'>) => new StoringReport(engine.bus), [TOKENS.Engine])
+      .inSingletonScope();
+  });
+}

@@ -1,0 +1,84 @@
+import { ContainerModule, type ServiceIdentifier } from 'inversify';
+import type { Observable } from 'rxjs';
+
+import { RECONCILERS } from '../../../controllers/reconcilers.js';
+import { Aggregator, type AggregatorInputs } from '../../aggregation/aggregator.js';
+import { ControlPass, type Translate } from '../../aggregation/control-pass.js';
+import { TracedPass } from '../../aggregation/traced-pass.js';
+import type { SpanTaker } from '../../telemetry/tracing/pass-spans.js';
+import { KINDS } from '../../apis/kinds.js';
+import type { ProxyEngine } from '../../ir/proxy-engine.js';
+import type { ResourceSource } from '../../kube/watch/resource-source.js';
+import { StatusStore } from '../../status/status-store.js';
+import type { Logger } from '../../telemetry/logger.js';
+import type { Metrics } from '../../telemetry/metrics.js';
+import { TOKENS } from '../../tokens.js';
+import type { TranslationSettings } from '../../translation/translate.js';
+import type { Clock } from '../../util/async/clock.js';
+import type { ObjectSources } from '../environment/surroundings.js';
+
+interface PipelineParts {
+  readonly controllerName: string;
+  readonly settings$: Observable<TranslationSettings>;
+  readonly accessControls$: AggregatorInputs['accessControls$'];
+  readonly translate: Translate;
+  readonly sources: ObjectSources;
+  readonly spanTaker: SpanTaker;
+}
+
+/** Sources, reconcilers, and what folds their snapshots into what is served. */
+export function pipelineModule({
+  controllerName,
+  settings$,
+  accessControls$,
+  translate,
+  sources: input,
+  spanTaker: taker,
+}: PipelineParts): ContainerModule {
+  return new ContainerModule(({ bind }) => {
+    for (const { kind } of KINDS) {
+      // Which kind's objects a source gives is known to whoever injects it by the kind's token.
+      const token = TOKENS.sources[kind] as ServiceIdentifier<ResourceSource>;
+      bind(token).toConstantValue(input.sourceOf(kind));
+    }
+    for (const reconciler of Object.values(RECONCILERS)) {
+      bind<ResourceSource>(TOKENS.Reconciler).to(reconciler).inSingletonScope();
+    }
+    bind(TOKENS.StatusStore)
+      .toResolvedValue((clock: Clock) => new StatusStore(controllerName, clock), [TOKENS.Clock])
+      .inSingletonScope();
+    bind(TOKENS.Aggregator)
+      .toResolvedValue(
+        (sources: ResourceSource[], engine: ProxyEngine, { logger, metrics, clock }: Tools) =>
+          new Aggregator(
+            { sources, installedKinds$: input.installedKinds$, settings$, accessControls$ },
+            new TracedPass(
+              { translate, engine },
+              { clock, taker },
+              (parts) => new ControlPass({ ...parts, logger, metrics, clock }),
+            ),
+            { debounceMs: input.debounceMs },
+          ),
+        [{ serviceIdentifier: TOKENS.Reconciler, isMultiple: true }, TOKENS.Engine, TOOLS],
+      )
+      .inSingletonScope();
+    bind(TOOLS)
+      .toResolvedValue(
+        (logger: Logger, metrics: Metrics, clock: Clock): Tools => ({
+          logger: logger.child({ component: 'control-pass' }),
+          metrics,
+          clock,
+        }),
+        [TOKENS.Logger, TOKENS.Metrics, TOKENS.Clock],
+      )
+      .inSingletonScope();
+  });
+}
+
+interface Tools {
+  readonly logger: Logger;
+  readonly metrics: Metrics;
+  readonly clock: Clock;
+}
+
+const TOOLS = Symbol('PipelineTools');

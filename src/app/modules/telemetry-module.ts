@@ -1,0 +1,32 @@
+import { ContainerModule } from 'inversify';
+import type { BehaviorSubject } from 'rxjs';
+
+import { createLog } from '../../telemetry/logger.js';
+import { PrometheusMetrics } from '../../telemetry/metrics.js';
+import { TOKENS } from '../../tokens.js';
+import { systemClock } from '../../util/async/clock.js';
+import type { Options } from '../../options/options.js';
+
+/** Clock, log and metrics. */
+export function telemetryModule(version: string, options$: BehaviorSubject<Options>): ContainerModule {
+  const log = createLog(options$.value.logging.level);
+  options$.subscribe({
+    next: ({ logging }) => {
+      log.setLevel(logging.level);
+    },
+    error: (error: unknown) => {
+      log.logger.fatal({ err: error }, 'options of the log ended, this is a bug');
+    },
+  });
+  return new ContainerModule(({ bind }) => {
+    bind(TOKENS.Clock).toConstantValue(systemClock);
+    bind(TOKENS.Logger).toConstantValue(log.logger);
+    bind(TOKENS.Metrics)
+      .toDynamicValue(() => {
+        const metrics = new PrometheusMetrics();
+        metrics.set('buildInfo', 1, { version, nodeversion: process.version });
+        return metrics;
+      })
+      .inSingletonScope();
+  });
+}

@@ -1,0 +1,50 @@
+import { type Container, ContainerModule } from 'inversify';
+import type { BehaviorSubject } from 'rxjs';
+
+import type { SpanTaker } from '../../telemetry/tracing/pass-spans.js';
+import type { Logger } from '../../telemetry/logger.js';
+import type { PrometheusMetrics } from '../../telemetry/metrics.js';
+import { Tracing } from '../../telemetry/tracing/tracing.js';
+import { TOKENS } from '../../tokens.js';
+import type { Options } from '../../options/options.js';
+
+/** The tracers of the configuration file. */
+export function tracingModule(version: string, options$: BehaviorSubject<Options>): ContainerModule {
+  return new ContainerModule(({ bind }) => {
+    bind(TOKENS.Tracing)
+      .toResolvedValue(
+        (logger: Logger, metrics: PrometheusMetrics) => {
+          const tracing = new Tracing({
+            version,
+            logger: logger.child({ component: 'tracing' }),
+            print: (line) => process.stdout.write(line),
+            count: (result, spans) => {
+              metrics.increment('tracingSpans', { result }, spans);
+            },
+          });
+          options$.subscribe({
+            next: (options) => {
+              tracing.setTracers(options.tracing);
+            },
+            error: (error: unknown) => {
+              logger.fatal({ err: error }, 'options of tracing ended, this is a bug');
+            },
+          });
+          return tracing;
+        },
+        [TOKENS.Logger, TOKENS.Metrics],
+      )
+      .inSingletonScope();
+  });
+}
+
+/** What the gateway does itself goes to the tracer that `kubernetes.defaults` names. */
+export function spanTaker(container: Container, options$: BehaviorSubject<Options>): SpanTaker {
+  return () => {
+    const { tracingName } = options$.value.classDefaults;
+    if (tracingName === undefined) return undefined;
+    return (spans) => {
+      container.get(TOKENS.Tracing).add(tracingName, spans);
+    };
+  };
+}

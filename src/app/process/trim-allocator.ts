@@ -1,0 +1,49 @@
+import { exhaustMap, filter, interval, Observable, type SchedulerLike, type Subscription } from 'rxjs';
+
+import { loadKoffi } from '../../engine/wire/load-koffi.js';
+
+const LOOK_MS = 10_000;
+const WORTHWHILE_BYTES = 4e6;
+
+export interface Allocator {
+  readonly residentBytes: () => number;
+  /** Begins to give free pages back, and says when that is over. */
+  readonly trim: (done: () => void) => void;
+}
+
+/**
+ * glibc keeps what was freed between what is in use: the work of V8's compilers, messages between threads, buffers of a burst.
+ * Whenever the process has grown, it is asked to give that back.
+ */
+export function trimAllocator(allocator = glibc(), scheduler?: SchedulerLike): Subscription {
+  let leastBytes = 0;
+  const hasGrown = (): boolean => {
+    const bytes = allocator.residentBytes();
+    leastBytes = Math.min(leastBytes, bytes);
+    return bytes > leastBytes + WORTHWHILE_BYTES;
+  };
+  const trim$ = new Observable<never>((subscriber) => {
+    allocator.trim(() => {
+      leastBytes = allocator.residentBytes();
+      subscriber.complete();
+    });
+  });
+  return interval(LOOK_MS, scheduler)
+    .pipe(
+      filter(hasGrown),
+      exhaustMap(() => trim$),
+    )
+    .subscribe({ error: () => undefined }); // another C library, or none that can be called
+}
+
+function glibc(): Allocator {
+  let trim: { async(pad: number, done: () => void): void } | undefined;
+  return {
+    residentBytes: () => process.memoryUsage.rss(),
+    trim: (done) => {
+      trim ??= loadKoffi().load(null).func('int malloc_trim(size_t)');
+      // In the pool of threads: it takes some ms.
+      trim.async(0, done);
+    },
+  };
+}

@@ -1,0 +1,20 @@
+import { type ClusterSnapshot } from '../../apis/cluster-snapshot.js';
+import { type Kind, KINDS } from '../../apis/kinds.js';
+import { translate } from '../../translation/translate.js';
+import type { Translation } from '../../translation/translation.js';
+import { readUsableControls } from '../../options/access-controls/read-usable-controls.js';
+import { createLibraries } from './libraries.js';
+import type { Options } from '../../options/options.js';
+import { publishedService } from './published-service.js';
+import { translationSettings } from './translation-settings.js';
+
+/** One pass over a snapshot, without an engine: for `translate` and `validate`. */
+export function translateSnapshot(options: Options, cluster: ClusterSnapshot): Translation {
+  const accessControls = readUsableControls(options);
+  return translate(translationSettings(options), createLibraries(Date.now), {
+    cluster,
+    ...publishedService(cluster, options.kubernetes.publishedService),
+    accessControls,
+    installedKinds: new Set<Kind>(KINDS.map(({ kind }) => kind)),
+  });
+}

@@ -1,0 +1,96 @@
+import { isDeepStrictEqual } from 'node:util';
+
+import { concatMap, distinctUntilChanged, EMPTY, map, type Observable, startWith, switchMap } from 'rxjs';
+
+import type { ReservedPort } from '../../graph/settings.js';
+import { DEFAULT_LISTENER_SETTINGS, type ListenerSettings } from '../../ir/listener.js';
+import type { TranslationSettings } from '../../translation/translate.js';
+import type { Logger } from '../../telemetry/logger.js';
+import { messageOf } from '../../util/errors.js';
+import { fileChanges } from '../../util/async/file-changes.js';
+import { formatIp, parseIp } from '../../formats/network/ip-range.js';
+import { readDefaultCertificate, watchedFile } from '../../secrets/default-certificate.js';
+import { configuredNames } from '../../options/configured-names.js';
+import type { Options } from '../../options/options.js';
+
+const POLL_MS = 1_000;
+
+/** New settings when something has changed that the translation knows of: it then begins without a memory. */
+export function translationSettings$(
+  options$: Observable<Options>,
+  logger: Pick<Logger, 'error'>,
+): Observable<TranslationSettings> {
+  const known = (options: Options): unknown => [
+    options.classDefaults,
+    options.listeners,
+    options.healthcheck,
+    options.healthchecks,
+    configuredNames(options),
+    options.tls,
+  ];
+  return options$.pipe(
+    distinctUntilChanged((before, after) => isDeepStrictEqual(known(before), known(after))),
+    switchMap((options) => {
+      const file = watchedFile(options.tls.defaultCertificate);
+      const renewals$ = file === undefined ? EMPTY : fileChanges(file, POLL_MS);
+      return renewals$.pipe(
+        startWith(undefined),
+        map(() => options),
+      );
+    }),
+    // A file that is gone for a moment, or written just now: what it said before holds.
+    concatMap((options) => {
+      try {
+        return [translationSettings(options)];
+      } catch (error) {
+        logger.error({ problem: messageOf(error) }, 'default certificate not taken up');
+        return [];
+      }
+    }),
+  );
+}
+
+/** What the translation has to know of the options. Throws ERR_CONFIG_INVALID when a file of theirs cannot be read. */
+export function translationSettings(options: Options): TranslationSettings {
+  const { kubernetes, management, metrics } = options;
+  const defaultCertificate = readDefaultCertificate(options.tls.defaultCertificate);
+  return {
+    controllerName: kubernetes.controllerName,
+    reservedPorts: [...reserved(management), ...reserved(metrics)],
+    defaults: options.classDefaults,
+    names: configuredNames(options),
+    ingress: ingressSettings(kubernetes),
+    listenerSettings: settingsByPort(options.listeners),
+    ...(defaultCertificate && { defaultCertificate }),
+    healthChecks: new Map(Object.entries(options.healthchecks)),
+    ...(options.healthcheck && { defaultHealthCheck: options.healthcheck }),
+  };
+}
+
+/** How Ingresses are served, here and by `migrate`. */
+export function ingressSettings({
+  controllerName,
+  ingressClass,
+  ingress,
+}: Options['kubernetes']): TranslationSettings['ingress'] {
+  return {
+    controllers: new Set([controllerName, ...ingress.controllers]),
+    ...(ingressClass !== undefined && { className: ingressClass }),
+    nginxAnnotations: ingress.nginxAnnotations,
+    ...(ingress.nginxConfigMap !== undefined && { nginxConfigMap: ingress.nginxConfigMap }),
+    httpPort: ingress.httpPort,
+    httpsPort: ingress.httpsPort,
+  };
+}
+
+function reserved({ address, port }: { readonly address: string; readonly port: number }): ReservedPort[] {
+  if (port === 0) return [];
+  const ip = parseIp(address);
+  return [{ port, ...(ip && { address: formatIp(ip) }) }];
+}
+
+/** The same object for the same port, as the translation wants it. */
+function settingsByPort(listeners: Options['listeners']): (port: number) => ListenerSettings {
+  const { default: fallback = DEFAULT_LISTENER_SETTINGS } = listeners;
+  return (port) => listeners[String(port)] ?? fallback;
+}

@@ -1,0 +1,48 @@
+import type { Logger } from '../telemetry/logger.js';
+import type { Metrics } from '../telemetry/metrics.js';
+import type { Clock } from '../util/async/clock.js';
+import type { OptionsState } from '../options/options-file.js';
+
+interface Tools {
+  readonly logger: Logger;
+  readonly metrics: Metrics;
+  readonly clock: Clock;
+}
+
+/** Says in log, metrics and status what became of the configuration file after each change of it. */
+export class ReloadReport {
+  readonly #tools: Tools;
+  #waiting: readonly string[] = [];
+  /** One sentence each; empty while all of the file holds. */
+  problems: readonly string[] = [];
+
+  constructor(tools: Tools) {
+    this.#tools = tools;
+    this.#succeeded();
+  }
+
+  add({ fault, changed, waiting }: Omit<OptionsState, 'options'>): void {
+    const { logger, metrics } = this.#tools;
+    if (fault !== undefined) {
+      metrics.set('configReloadSuccessful', 0);
+      logger.error({ problem: fault }, 'configuration file not taken up, what it said before holds');
+      this.problems = [`${fault}\n(what it said before holds)`];
+      return;
+    }
+    this.#succeeded();
+    for (const key of this.#waiting) metrics.set('configRestartRequired', 0, { key });
+    for (const key of waiting) metrics.set('configRestartRequired', 1, { key });
+    this.#waiting = waiting;
+    this.problems = waiting.map((key) => `configuration file: the new value of ${key} waits for a restart`);
+    if (waiting.length > 0) {
+      logger.warn({ changed, waiting }, 'configuration file taken up, but for keys that wait for a restart');
+    } else if (changed.length > 0) logger.info({ changed }, 'configuration file taken up');
+    else logger.info({}, 'configuration file read, nothing in it has changed');
+  }
+
+  #succeeded(): void {
+    const { metrics, clock } = this.#tools;
+    metrics.set('configReloadSuccessful', 1);
+    metrics.set('configReloadTime', Math.floor(clock.now() / 1000));
+  }
+}

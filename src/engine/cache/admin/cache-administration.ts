@@ -1,0 +1,92 @@
+import type { CachePolicy } from '../../../ir/cache-policy.js';
+import type { AddressReport, CacheSurvey, StoredVariant, SurveyRequest } from '../../../ir/cache-survey.js';
+import type { PurgeRequest } from '../../../ir/purge-request.js';
+import { purgesOf, storedFormsOf } from './purges-of.js';
+import type { MissReasons } from './miss-reasons.js';
+import { currentAge, type StoredResponse } from '../stored-response.js';
+import type { CacheStore } from '../stores/cache-store.js';
+import { SurveyBuilder } from './survey-builder.js';
+import { SIGNPOST_STATUS } from '../keys/variants.js';
+
+interface AdministeredCaches {
+  readonly stores: Iterable<CacheStore>;
+  readonly misses: MissReasons;
+  /** Those in force now. */
+  readonly policies: () => Iterable<CachePolicy>;
+}
+
+/** What operators ask of all caches of a thread. */
+export class CacheAdministration {
+  readonly #stores: readonly CacheStore[];
+  readonly #misses: MissReasons;
+  readonly #policies: () => Iterable<CachePolicy>;
+
+  constructor({ stores, misses, policies }: AdministeredCaches) {
+    this.#stores = [...stores];
+    this.#misses = misses;
+    this.#policies = policies;
+  }
+
+  /** How many responses were forgotten or marked. */
+  async purge(request: PurgeRequest): Promise<number> {
+    let purged = 0;
+    for (const purge of purgesOf(request, { nowMs: Date.now(), policies: this.#policies() })) {
+      const counts = await Promise.all(this.#stores.map((store) => store.purge(purge)));
+      purged += counts.reduce((sum, count) => sum + count, 0);
+    }
+    return purged;
+  }
+
+  async survey(request: SurveyRequest): Promise<CacheSurvey> {
+    const builder = new SurveyBuilder(request);
+    for (const store of this.#stores) {
+      await store.survey((entry) => {
+        builder.add(entry);
+      });
+    }
+    return builder.build();
+  }
+
+  inspect(url: string): AddressReport {
+    const policies = [...this.#policies()];
+    const uris = storedFormsOf(url, policies);
+    const nowMs = Date.now();
+    const found = this.#stores
+      .flatMap((store) => uris.flatMap((uri) => store.variantsOf(uri)))
+      .filter(({ status }) => status !== SIGNPOST_STATUS);
+    const series = found.filter(isOfSeries);
+    const bytes = series.reduce((sum, { length }) => sum + length, 0);
+    // Of a query, and no other to the same address.
+    const own = storedFormsOf(
+      url,
+      policies.filter(({ provider }) => provider === undefined),
+    );
+    const [last] = own.flatMap((uri) => this.#misses.of(uri) ?? []);
+    const below = [...new Set(this.#stores.flatMap((store) => store.below?.name ?? []))];
+    return {
+      stored: found.filter((each) => !isOfSeries(each)).map((response) => variantOf(response, nowMs)),
+      ...(series.length > 0 && { series: { objects: series.length, bytes } }),
+      ...(below.length > 0 && { below }),
+      ...(last && { last }),
+    };
+  }
+}
+
+/** Never fresh, and nothing to validate with: only who has stored it knows how long it holds. */
+function isOfSeries({ terms, etag, lastModified }: StoredResponse): boolean {
+  const isValidated = etag !== undefined || lastModified !== undefined;
+  return terms.lifetimeMs === 0 && terms.staleIfErrorMs === 0 && !terms.mustRevalidate && !isValidated;
+}
+
+function variantOf(response: StoredResponse, nowMs: number): StoredVariant {
+  const { status, length, terms, tags, selectors } = response;
+  const ageMs = currentAge(response, nowMs);
+  return {
+    status,
+    bytes: length,
+    ageSeconds: Math.round(ageMs / 1000),
+    freshSeconds: Math.round((terms.lifetimeMs - ageMs) / 1000),
+    tags,
+    varies: selectors.map(({ name }) => name),
+  };
+}

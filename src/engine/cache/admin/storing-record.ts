@@ -1,0 +1,47 @@
+import type { StoringState } from '../../../ir/storing-state.js';
+import type { BackendEntry, RuleEntry } from '../../exchange/contracts/route-entry.js';
+import { Topic } from '../../threads/message-bus.js';
+
+/** What a worker has seen since it told last. */
+export interface StoringNews extends Omit<StoringState, 'refusal'> {
+  readonly isStored: boolean;
+  readonly refusals: ReadonlyMap<string, number>;
+}
+
+export const STORING = new Topic<StoringNews>('storing');
+
+/**
+ * Notes whether anything of a backend was ever stored, and if not, why. It tells at the first, second, fourth, eighth … answer
+ * that was not, and once when one was; from then on it costs nothing.
+ */
+export class StoringRecord {
+  readonly #place: Omit<StoringState, 'refusal'>;
+  readonly #tell: (news: StoringNews) => void;
+  #refusals = new Map<string, number>();
+  #refused = 0;
+  #isStored = false;
+
+  constructor({ route, index, name }: RuleEntry, backend: BackendEntry, tell: (news: StoringNews) => void) {
+    this.#place = { route, ruleIndex: index, ruleName: name, upstream: backend.upstream?.key ?? '' };
+    this.#tell = tell;
+  }
+
+  noteStored(): void {
+    if (this.#isStored) return;
+    this.#isStored = true;
+    this.#publish();
+  }
+
+  noteRefusal(word: string): void {
+    if (this.#isStored) return;
+    this.#refusals.set(word, (this.#refusals.get(word) ?? 0) + 1);
+    this.#refused++;
+    const isPowerOfTwo = (this.#refused & (this.#refused - 1)) === 0;
+    if (isPowerOfTwo) this.#publish();
+  }
+
+  #publish(): void {
+    this.#tell({ ...this.#place, isStored: this.#isStored, refusals: this.#refusals });
+    this.#refusals = new Map();
+  }
+}

@@ -1,0 +1,90 @@
+import type { Exchange } from '../../exchange/exchange.js';
+import type { ResponseHead } from '../../exchange/message/heads.js';
+import type { Piece } from '../../exchange/body/piece.js';
+import type { CacheRequest } from '../cache-request.js';
+import { describeResponse } from '../admin/describe-response.js';
+import { assess } from '../semantics/storability.js';
+import type { StoredResponse } from '../stored-response.js';
+import type { BodyWriter, StoredObject } from '../stores/cache-store.js';
+import { putSignpost, variantKeyOf } from '../keys/variants.js';
+
+/** When and how the answer came. */
+export interface ArrivalTerms {
+  readonly tags: readonly string[];
+  readonly requestedAtMs: number;
+  readonly receivedAtMs: number;
+  /** The store's moment when the backend was asked. */
+  readonly since: number;
+}
+
+/** A response on its way into the store: its body is written while it passes. */
+export class ArrivingResponse {
+  readonly description: Omit<StoredResponse, 'length'>;
+  readonly #request: CacheRequest;
+  readonly #writer: BodyWriter;
+  readonly #mostBytes: number;
+  #written = 0;
+
+  private constructor(
+    request: CacheRequest,
+    description: Omit<StoredResponse, 'length'>,
+    writer: BodyWriter,
+    mostBytes: number,
+  ) {
+    this.#request = request;
+    this.description = description;
+    this.#writer = writer;
+    this.#mostBytes = mostBytes;
+  }
+
+  /** The word why it is not stored, when it is not. */
+  static begin(
+    request: CacheRequest,
+    exchange: Exchange,
+    { status, fields, contentLength }: ResponseHead,
+    { tags, requestedAtMs, receivedAtMs, since }: ArrivalTerms,
+  ): ArrivingResponse | string {
+    const { plan, store, uriKey } = request;
+    const terms = assess({ status, fields, receivedAtMs }, request.authorized, plan.rules);
+    if ('refusal' in terms) return terms.refusal;
+    const description = describeResponse(fields, {
+      uri: plan.keys.uriOf(request.exchange),
+      status,
+      terms,
+      tags,
+      plan,
+      // Not those of the request's own exchange: its head is gone when the client has left meanwhile.
+      requestFields: exchange.request.fields,
+      requestedAtMs,
+      receivedAtMs,
+    });
+    const mostBytes = plan.policy.maxObjectBytes ?? Infinity;
+    const length = contentLength < 0 ? undefined : contentLength;
+    if (length !== undefined && length > mostBytes) return 'size';
+    const writer = store.begin(variantKeyOf(uriKey, description.selectors), { length, since });
+    return writer ? new ArrivingResponse(request, description, writer, mostBytes) : 'size';
+  }
+
+  /** False: it is too large after all, and nothing of it is kept. */
+  write(piece: Piece): boolean {
+    const isFitting = this.#written + piece.length <= this.#mostBytes;
+    if (!isFitting) this.#writer.discard();
+    if (!isFitting || !this.#writer.write(piece.view())) return false;
+    this.#written += piece.length;
+    return true;
+  }
+
+  /** Undefined: there was no place for it, or a purge has meant it. */
+  commit(): StoredObject | undefined {
+    const stored = this.#writer.commit({ ...this.description, length: this.#written });
+    if (!stored) return undefined;
+    const { plan, store, uriKey } = this.#request;
+    plan.record.noteStored();
+    putSignpost(store, uriKey, stored.response);
+    return stored;
+  }
+
+  discard(): void {
+    this.#writer.discard();
+  }
+}

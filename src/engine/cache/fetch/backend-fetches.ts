@@ -1,0 +1,63 @@
+import { FieldList } from '../../exchange/message/fields.js';
+import { type BackgroundFetcher, FETCH } from '../../exchange/contracts/response-cache.js';
+import { addValidators, type CacheRequest, takeConditions, unconditionalGet } from '../cache-request.js';
+import { type Fetch, FetchTap } from './fetch-tap.js';
+import type { Flight } from '../flights/flight.js';
+import type { Flights } from '../flights/flights.js';
+import type { HitServer } from '../hits/hit-server.js';
+import type { StoredObject } from '../stores/cache-store.js';
+
+/** Why the backend is asked, and what it is to validate. */
+export type FetchCause = Pick<Fetch, 'stale' | 'reason'>;
+
+interface FetchServices {
+  readonly now: () => number;
+  readonly hits: HitServer;
+  readonly flights: Flights;
+  /** For stale-while-revalidate. */
+  readonly background: BackgroundFetcher | undefined;
+}
+
+/** Has the backend asked for what the store cannot answer, in a form whose answer is of use to the store as well. */
+export class BackendFetches {
+  readonly #services: FetchServices;
+
+  constructor(services: FetchServices) {
+    this.#services = services;
+  }
+
+  /** By the request itself; `flight`: on behalf of others too. */
+  begin(request: CacheRequest, { stale, reason }: FetchCause, flight?: Flight): typeof FETCH {
+    const { exchange } = request;
+    const { fields } = exchange.request;
+    flight?.beLedBy(exchange);
+    // Without a store for the answer the client's own conditions save more than ours.
+    const conditions = flight || stale ? takeConditions(fields) : new FieldList();
+    if (stale) addValidators(fields, stale.response);
+    const fetch = { request, stale, conditions, flight, reason, isBackground: false };
+    exchange.tap = new FetchTap(fetch, this.#services);
+    return FETCH;
+  }
+
+  /** By a request that had to wait. */
+  forward(request: CacheRequest, cause: FetchCause, flight?: Flight): void {
+    this.begin(request, cause, flight);
+    request.exchange.forward();
+  }
+
+  /** RFC 5861 §3. Answers whether the fetch is on its way, by this request or another. */
+  revalidateBehind(request: CacheRequest, stale: StoredObject): boolean {
+    const { background, flights } = this.#services;
+    if (!background) return false;
+    if (flights.of(request.key)) return true;
+    const flight = flights.begin(request);
+    if (!flight.isLedHere) return true;
+    const { exchange } = request;
+    const head = unconditionalGet(exchange);
+    addValidators(head.fields, stale.response);
+    const conditions = new FieldList();
+    const fetch = { request, stale, conditions, flight, reason: 'stale', isBackground: true };
+    background.fetch(exchange, head, new FetchTap(fetch, this.#services));
+    return true;
+  }
+}

@@ -1,0 +1,51 @@
+import type { Exchange } from '../../exchange/exchange.js';
+import type { ResponseHead } from '../../exchange/message/heads.js';
+import { RELAY, type ResponseTap, type TapVerdict } from '../../exchange/contracts/response-cache.js';
+import { type CachePlan } from '../cache-plan.js';
+import { applyPolicy, markMiss } from '../semantics/received-fields.js';
+
+/** Lets an answer pass that is not for the store; the policy's header operations and result header still apply. */
+export class BypassTap implements ResponseTap {
+  readonly #plan: CachePlan;
+  /** Parameter `fwd` of Cache-Status. */
+  readonly #reason: string;
+  readonly #inspect: ((head: ResponseHead) => void) | undefined;
+
+  constructor(plan: CachePlan, reason: string, inspect?: (head: ResponseHead) => void) {
+    this.#plan = plan;
+    this.#reason = reason;
+    this.#inspect = inspect;
+  }
+
+  onHead(exchange: Exchange, head: ResponseHead): TapVerdict {
+    const plan = this.#plan;
+    applyPolicy(plan, head.fields);
+    this.#inspect?.(head);
+    const result = {
+      status: 'proxy-only',
+      cacheStatus: `fwd=${this.#reason}; fwd-status=${head.status}`,
+    } as const;
+    markMiss(exchange, head.fields, result, { plan, uri: plan.keys.uriOf(exchange), nowMs: Date.now() });
+    return RELAY;
+  }
+
+  onData(): void {
+    // Nothing is kept.
+  }
+
+  onEnd(): void {
+    // Nothing is kept.
+  }
+
+  onAbort(): void {
+    // Nothing is kept.
+  }
+
+  onFailure(): boolean {
+    return false;
+  }
+
+  wantsRest(): boolean {
+    return false;
+  }
+}

@@ -1,0 +1,264 @@
+import type { Exchange } from '../../exchange/exchange.js';
+import type { Fields } from '../../exchange/message/fields.js';
+import type { ResponseHead } from '../../exchange/message/heads.js';
+import type { Piece } from '../../exchange/body/piece.js';
+import { RELAY, type ResponseTap, SWALLOW, type TapVerdict } from '../../exchange/contracts/response-cache.js';
+import { ArrivingResponse } from './arriving-response.js';
+import { type CacheRequest, freshnessContext, hitOf } from '../cache-request.js';
+import type { CacheResult } from '../cache-result.js';
+import type { StoredObject } from '../stores/cache-store.js';
+import { isNotModified, toNotModified } from '../semantics/conditional.js';
+import { ALONE, STALE, STORED } from '../flights/flight-board.js';
+import type { Flight } from '../flights/flight.js';
+import { LiveBody, type StoredBody } from '../flights/live-body.js';
+import type { HitServer, Lease } from '../hits/hit-server.js';
+import { markMiss, receiveFields } from '../semantics/received-fields.js';
+import { renewedResponse } from './renewed-response.js';
+import { standsInForError } from '../semantics/usability.js';
+
+/** What a fetch is for. */
+export interface Fetch {
+  readonly request: CacheRequest;
+  /** What the backend was asked to validate. */
+  readonly stale: StoredObject | undefined;
+  /** The client's conditions that were taken off the forwarded request. */
+  readonly conditions: Fields;
+  /** Those who wait for it. */
+  readonly flight: Flight | undefined;
+  /** Parameter `fwd` of Cache-Status: why the store could not answer. */
+  readonly reason: string;
+  /** Nobody but the store wants the answer (stale-while-revalidate). */
+  readonly isBackground: boolean;
+}
+
+interface FetchServices {
+  readonly now: () => number;
+  readonly hits: HitServer;
+}
+
+/** RFC 5861 §4. */
+const ERRORS: readonly number[] = [500, 502, 503, 504];
+
+/** Stores the answer to a GET while it passes, or renews what was stored. */
+export class FetchTap implements ResponseTap {
+  readonly #fetch: Fetch;
+  readonly #services: FetchServices;
+  readonly #requestedAtMs: number;
+  /** The store's moment then. */
+  readonly #since: number;
+  /** What is being stored. */
+  #arriving: ArrivingResponse | undefined;
+  /** Leased, so that what is validated can be served even when it is evicted meanwhile. */
+  #staleLease: Lease | undefined;
+  /** For those who get the body while it arrives. */
+  #live: LiveBody | undefined;
+  /** Undefined once the others have been told. */
+  #flight: Flight | undefined;
+
+  constructor(fetch: Fetch, services: FetchServices) {
+    this.#fetch = fetch;
+    this.#services = services;
+    this.#flight = fetch.flight;
+    const { stale, request } = fetch;
+    this.#requestedAtMs = services.now();
+    this.#since = request.store.moment;
+    const body = stale && request.store.lease(stale);
+    this.#staleLease = body && { object: stale, body };
+  }
+
+  onHead(exchange: Exchange, head: ResponseHead): TapVerdict {
+    const { request, stale } = this.#fetch;
+    const nowMs = this.#services.now();
+    const tags = receiveFields(request.plan, head.fields, nowMs);
+    if (stale) {
+      if (head.status === 304) return this.#renew(exchange, stale, head);
+      if (this.#isError(head.status) && this.#serveInstead(exchange, stale)) return SWALLOW;
+    }
+    return this.#arrive(exchange, head, { tags, nowMs });
+  }
+
+  onData(piece: Piece): void {
+    if (piece.length === 0) return;
+    this.#live?.push(piece);
+    const arriving = this.#arriving;
+    if (!arriving || arriving.write(piece)) return;
+    this.#arriving = undefined;
+    this.#noteLoss(arriving, 'size');
+    this.#takeFlight()?.end(ALONE);
+  }
+
+  onEnd(): void {
+    const arriving = this.#arriving;
+    const stored = arriving?.commit();
+    this.#arriving = undefined;
+    if (arriving && !stored) this.#noteLoss(arriving, 'not-kept');
+    if (stored) this.#takeFlight()?.end(STORED);
+    this.#handOver();
+    this.#live?.end(stored && this.#bodyOf(stored));
+    this.#releaseStale();
+  }
+
+  onAbort(): void {
+    this.#arriving?.discard();
+    this.#arriving = undefined;
+    this.#releaseStale();
+    this.#handOver();
+    this.#live?.abort();
+  }
+
+  onFailure(exchange: Exchange, status: number): boolean {
+    const { stale } = this.#fetch;
+    if (!stale || this.#fetch.isBackground) return false;
+    const { serveOnOriginDown = true } = this.#fetch.request.plan.policy;
+    if (serveOnOriginDown && this.#serveInstead(exchange, stale)) return true;
+    // RFC 9111 §5.2.2.2: a disconnected cache answers 504 for what it must not use.
+    if (!stale.response.terms.mustRevalidate || status === 504) return false;
+    exchange.refuse(504, 'the stored response must be revalidated, and the backend cannot be asked');
+    return true;
+  }
+
+  wantsRest(): boolean {
+    return (
+      this.#arriving !== undefined ||
+      this.#fetch.isBackground ||
+      (this.#flight ?? this.#live)?.isAwaited === true
+    );
+  }
+
+  #isError(status: number): boolean {
+    return (this.#fetch.request.plan.policy.staleIfErrorCodes ?? ERRORS).includes(status);
+  }
+
+  #arrive(
+    exchange: Exchange,
+    head: ResponseHead,
+    { tags, nowMs }: { readonly tags: readonly string[]; readonly nowMs: number },
+  ): TapVerdict {
+    const { isBackground, reason, request } = this.#fetch;
+    const forwarded = `fwd=${reason}; fwd-status=${head.status}`;
+    const times = { requestedAtMs: this.#requestedAtMs, receivedAtMs: nowMs };
+    const arriving = ArrivingResponse.begin(request, exchange, head, { ...times, tags, since: this.#since });
+    if (typeof arriving === 'string') {
+      // Errors are not what a policy is for, and parts have been looked at already.
+      if (head.status < 400 && head.status !== 206) request.plan.record.noteRefusal(arriving);
+      this.#decline(head.status);
+      this.#mark(exchange, head, { status: 'kmiss', cacheStatus: `${forwarded}; detail=${arriving}` });
+      return isBackground ? SWALLOW : RELAY;
+    }
+    this.#arriving = arriving;
+    if (isBackground) return SWALLOW;
+    // The client has it already: it gets the head only, while the body goes on to the store.
+    const { conditions } = this.#fetch;
+    if (head.status === 200 && isNotModified(conditions, arriving.description, nowMs)) toNotModified(head);
+    this.#mark(exchange, head, { status: 'kmiss', cacheStatus: `${forwarded}; stored` });
+    return this.#share(exchange, head, arriving.description) ? SWALLOW : RELAY;
+  }
+
+  /** Progressive: all who wait get the body while it arrives, the client of this fetch like the others. */
+  #share(exchange: Exchange, head: ResponseHead, arriving: ArrivingResponse['description']): boolean {
+    const { contentLength: length, status } = head;
+    const isProgressive = this.#fetch.request.plan.policy.collapsedForwarding === 'progressive';
+    if (!this.#flight || !isProgressive || length <= 0 || status === 304) return false;
+    const body = new LiveBody(length);
+    this.#live = body;
+    body.follow(exchange, head);
+    this.#flight.share({ response: { ...arriving, length }, body, since: this.#since });
+    return true;
+  }
+
+  #bodyOf(stored: StoredObject): StoredBody | undefined {
+    const { store } = this.#fetch.request;
+    const bytes = store.lease(stored);
+    const release = (): void => {
+      if (bytes) store.release(stored, bytes);
+    };
+    return bytes && { bytes, release };
+  }
+
+  #handOver(): void {
+    const { isBackground, request } = this.#fetch;
+    this.#takeFlight()?.handOver(isBackground ? undefined : request.exchange);
+  }
+
+  /** The answer is not for the store. */
+  #decline(status: number): void {
+    const { request, stale } = this.#fetch;
+    // What is stored is not what the origin says now.
+    if (stale && status < 400) request.store.remove(stale);
+    if (status < 500) this.#takeFlight()?.end(ALONE);
+    else this.#handOver();
+  }
+
+  /** The stored response is still the current one (RFC 9111 §4.3.4). */
+  #renew(exchange: Exchange, stale: StoredObject, head: ResponseHead): TapVerdict {
+    const { request, isBackground, conditions } = this.#fetch;
+    const nowMs = this.#services.now();
+    const times = { requestedAtMs: this.#requestedAtMs, receivedAtMs: nowMs };
+    const { response, isWithdrawn } = renewedResponse(request, stale.response, head.fields, times);
+    // Another fetch may have replaced it meanwhile; the client gets what was validated.
+    const next = request.store.replace(stale, response, this.#since) ?? { response };
+    if (!isBackground) {
+      const result: CacheResult = { status: 'rhit', cacheStatus: 'fwd=stale; fwd-status=304' };
+      const hit = hitOf(request, next, { ...result, conditions, nowMs });
+      if (!this.#services.hits.serve(exchange, hit, this.#takeStale())) {
+        exchange.refuse(502, 'the stored response was gone before it was validated');
+      }
+    }
+    if (isWithdrawn) {
+      for (const object of [stale, next]) request.store.remove(object);
+      this.#takeFlight()?.end(ALONE);
+    } else {
+      this.#takeFlight()?.end(STORED);
+    }
+    return SWALLOW;
+  }
+
+  /** RFC 5861 §4: the stored response instead of an error. */
+  #serveInstead(exchange: Exchange, stale: StoredObject): boolean {
+    const { request, conditions, isBackground } = this.#fetch;
+    const nowMs = this.#services.now();
+    if (!standsInForError(stale.response, freshnessContext(request, nowMs))) return false;
+    if (isBackground) return true;
+    const hit = hitOf(request, stale, {
+      status: 'hit',
+      cacheStatus: 'hit; detail=stale-if-error',
+      conditions,
+      nowMs,
+    });
+    if (!this.#services.hits.serve(exchange, hit, this.#takeStale())) return false;
+    this.#takeFlight()?.end(STALE);
+    return true;
+  }
+
+  #mark(exchange: Exchange, head: ResponseHead, result: CacheResult): void {
+    if (this.#fetch.isBackground) return;
+    const { plan, key, exchange: asked } = this.#fetch.request;
+    const uri = plan.keys.uriOf(asked);
+    markMiss(exchange, head.fields, result, { plan, uri, key, nowMs: this.#services.now() });
+  }
+
+  /** The client was told that it is stored, before anybody could know better. */
+  #noteLoss({ description: { uri, status } }: ArrivingResponse, refusal: string): void {
+    const { request, reason } = this.#fetch;
+    const { misses, record } = request.plan;
+    misses.note(uri, `fwd=${reason}; fwd-status=${String(status)}; detail=${refusal}`, this.#services.now());
+    record.noteRefusal(refusal);
+  }
+
+  #releaseStale(): void {
+    const lease = this.#takeStale();
+    if (lease) this.#fetch.request.store.release(lease.object, lease.body);
+  }
+
+  #takeStale(): Lease | undefined {
+    const lease = this.#staleLease;
+    this.#staleLease = undefined;
+    return lease;
+  }
+
+  #takeFlight(): Flight | undefined {
+    const flight = this.#flight;
+    this.#flight = undefined;
+    return flight;
+  }
+}

@@ -1,0 +1,45 @@
+import type { Exchange } from '../../exchange/exchange.js';
+import type { Fields } from '../../exchange/message/fields.js';
+import { BypassTap } from './bypass-tap.js';
+import { cacheUriOf } from '../keys/cache-keys.js';
+import type { CachePlan } from '../cache-plan.js';
+
+/** A tier that could not be told says so itself, and hears of it later. */
+const ignore = (): void => undefined;
+
+/** Lets a request pass that is no GET or HEAD: what it may have changed is forgotten. */
+export function methodTap(exchange: Exchange, plan: CachePlan, now: () => number): BypassTap {
+  const { method } = exchange.request;
+  if (method === 'OPTIONS' || method === 'TRACE') return new BypassTap(plan, 'method');
+  const uri = cacheUriOf(exchange);
+  return new BypassTap(plan, 'method', ({ status, fields }) => {
+    // RFC 9111 §4.4: an answer that is no error.
+    if (status < 200 || status >= 400) return;
+    const atMs = now();
+    for (const each of invalidatedUris(uri, fields)) {
+      const value = plan.keys.normalUri(each);
+      plan.store?.purge({ by: 'uri', value, isSoft: false, atMs }).catch(ignore);
+    }
+  });
+}
+
+/**
+ * URIs that a successful unsafe request makes invalid: its own, and those of Location and Content-Location on the
+ * same origin (RFC 9111 §4.4: another origin's must not be touched).
+ */
+function invalidatedUris(uri: string, response: Fields): readonly string[] {
+  const base = URL.parse(uri);
+  if (!base) return [uri];
+  const named = ['location', 'content-location'].flatMap((name) => response.getAll(name));
+  const others = named.flatMap((reference) => {
+    const target = URL.parse(reference, uri);
+    return target?.origin === base.origin ? [asStored(target, uri)] : [];
+  });
+  return [uri, ...others];
+}
+
+/** With the authority as it is stored. */
+function asStored({ pathname, search }: URL, uri: string): string {
+  const pathAt = uri.indexOf('/', uri.indexOf('://') + 3);
+  return (pathAt < 0 ? uri : uri.slice(0, pathAt)) + pathname + search;
+}

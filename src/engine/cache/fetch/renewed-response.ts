@@ -1,0 +1,43 @@
+import { FieldList, type Fields } from '../../exchange/message/fields.js';
+import type { CacheRequest } from '../cache-request.js';
+import { updatedFields } from '../admin/describe-response.js';
+import { dateOf, initialAge } from '../semantics/lifetime.js';
+import { tagsOf } from '../semantics/response-tags.js';
+import { assess } from '../semantics/storability.js';
+import type { StoredResponse } from '../stored-response.js';
+
+interface Renewal {
+  readonly response: StoredResponse;
+  /** The origin no longer allows it to be stored. */
+  readonly isWithdrawn: boolean;
+}
+
+export interface RenewalTimes {
+  readonly requestedAtMs: number;
+  readonly receivedAtMs: number;
+}
+
+/** A stored response after a 304 or HEAD said that it is current (RFC 9111 §4.3.4, §4.3.5). */
+export function renewedResponse(
+  { authorized, plan }: CacheRequest,
+  stored: StoredResponse,
+  answer: Fields,
+  { requestedAtMs, receivedAtMs }: RenewalTimes,
+): Renewal {
+  const fields = new FieldList(updatedFields(stored, answer));
+  const storability = assess({ status: stored.status, fields, receivedAtMs }, authorized, plan.rules);
+  const isWithdrawn = 'refusal' in storability;
+  const tags = tagsOf(answer, plan.tagFields);
+  const response: StoredResponse = {
+    ...stored,
+    terms: isWithdrawn ? stored.terms : storability,
+    fields: fields.toFlat(),
+    ageAtArrivalMs: initialAge(answer, requestedAtMs, receivedAtMs),
+    arrivedAtMs: receivedAtMs,
+    dateMs: dateOf(fields, receivedAtMs),
+    etag: fields.get('etag'),
+    lastModified: fields.get('last-modified'),
+    tags: tags.length > 0 ? tags : stored.tags,
+  };
+  return { response, isWithdrawn };
+}

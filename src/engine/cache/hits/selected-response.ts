@@ -1,0 +1,33 @@
+import type { CacheRequest } from '../cache-request.js';
+import { isSliced } from '../slices/sliced-response.js';
+import type { StoredObject } from '../stores/cache-store.js';
+import { SIGNPOST_STATUS } from '../keys/variants.js';
+import { isSelected } from '../keys/vary.js';
+
+/** Which of the stored responses a request selects (RFC 9111 §4.1); `found` is what lies under its key. */
+export function selectedOf(
+  { store, uriKey, key, exchange }: CacheRequest,
+  found: readonly StoredObject[] = store.lookup(key),
+): StoredObject | undefined {
+  // The key of a variant says already what the request has to say.
+  if (key !== uriKey) return found[0];
+  const { fields } = exchange.request;
+  for (const stored of found) {
+    // Another thread may have put a signpost here since the key was chosen.
+    if (stored.response.status !== SIGNPOST_STATUS && isSelected(stored.response, fields)) return stored;
+  }
+  return undefined;
+}
+
+/** What surely is selected, whatever the request says: the key of a variant has said all of it. */
+export function surelySelectedOf(
+  [first]: readonly StoredObject[],
+  isVariant: boolean,
+): StoredObject | undefined {
+  return isVariant || first?.response.selectors.length === 0 ? first : undefined;
+}
+
+/** A backend that says that a sliced response is current has not sent its body. */
+export function wholeOnly(stored: StoredObject | undefined): StoredObject | undefined {
+  return stored && !isSliced(stored) ? stored : undefined;
+}

@@ -1,0 +1,158 @@
+import { createHash } from 'node:crypto';
+import type { CachePolicy } from '../../../ir/cache-policy.js';
+import type { Exchange } from '../../exchange/exchange.js';
+import type { Fields } from '../../exchange/message/fields.js';
+import { type QueryChoice, queryChoiceOf, withChosenQuery } from './key-query.js';
+import { cookiesOf } from './request-cookies.js';
+import { type CacheKey, cacheKeyOf } from '../stores/cache-key.js';
+
+/** Hosts whose beginnings are kept. */
+const KEPT_HOSTS = 1024;
+/** Paths whose keys are kept, each for the host that asked last; longer ones are not. */
+const KEPT_PATHS = 1024;
+const LONGEST_KEPT_PATH = 256;
+
+/** The name of where a request came in, the same in every process that serves the same objects. */
+export type EntranceOf = (exchange: Exchange) => string;
+
+/** For who knows no names: sockets have other addresses elsewhere. */
+export const socketOf: EntranceOf = ({ context }) => context.listener;
+
+type KeyPolicy = Pick<CachePolicy, 'keyQuery' | 'keyHeaders' | 'keyCookies' | 'corsMode'>;
+
+interface KnownKey {
+  readonly beginning: string;
+  readonly key: CacheKey;
+}
+
+/**
+ * The keys of what answers a GET, for one backend and policy: who it belongs to, the Gateway's listener, the URL as the client asked
+ * for it, the path as it is forwarded when a filter changed it, and what the policy adds. Every part has its length
+ * before it.
+ *
+ * A key is the same object as the last time where it can be: then it need not be joined, hashed and compared again.
+ */
+export class CacheKeys {
+  readonly #owner: string;
+  readonly #query: QueryChoice | undefined;
+  readonly #headers: readonly string[];
+  readonly #cookies: readonly string[];
+  /** Of a request only the URL counts, and all of it. */
+  readonly #isUrlAll: boolean;
+  readonly #entranceOf: EntranceOf;
+  readonly #beginnings = new Map<string, string>();
+  readonly #known = new Map<string, KnownKey>();
+  #listener = '';
+  #authority = '';
+  /** Of the last listener and host. */
+  #beginning = '';
+
+  constructor(
+    owner: string,
+    { keyQuery, keyHeaders, keyCookies = [], corsMode }: KeyPolicy,
+    entranceOf: EntranceOf = socketOf,
+  ) {
+    this.#owner = owner;
+    this.#entranceOf = entranceOf;
+    this.#query = queryChoiceOf(keyQuery);
+    // What the backend allows may be for one origin, whether it says so in Vary or not.
+    const isCorsKept = corsMode === 'preserve' || corsMode === 'merge';
+    this.#headers = isCorsKept ? [...keyHeaders, 'origin'] : keyHeaders;
+    this.#cookies = keyCookies;
+    this.#isUrlAll = !this.#query && this.#headers.length === 0 && keyCookies.length === 0;
+  }
+
+  of(exchange: Exchange): CacheKey {
+    const { context, request, originalAuthority, originalPath } = exchange;
+    if (context.listener !== this.#listener || originalAuthority !== this.#authority) {
+      this.#listener = context.listener;
+      this.#authority = originalAuthority;
+      this.#beginning = this.#beginningOf(exchange);
+    }
+    return this.#isUrlAll && request.path === originalPath
+      ? this.#keyOfPath(originalPath)
+      : this.#keyOfParts(exchange);
+  }
+
+  /** What purges and invalidation find an answer by: its URI, with those query parameters only that are in the key. */
+  uriOf(exchange: Exchange): string {
+    return this.normalUri(cacheUriOf(exchange));
+  }
+
+  normalUri(uri: string): string {
+    return withChosenQuery(uri, this.#query);
+  }
+
+  #keyOfPath(path: string): CacheKey {
+    const known = this.#known.get(path);
+    if (known?.beginning === this.#beginning) return known.key;
+    const key = cacheKeyOf(this.#beginning + keyPart(path));
+    if (path.length > LONGEST_KEPT_PATH) return key;
+    if (this.#known.size >= KEPT_PATHS) this.#known.clear();
+    this.#known.set(path, { beginning: this.#beginning, key });
+    return key;
+  }
+
+  #keyOfParts({ request, originalPath }: Exchange): CacheKey {
+    let key = this.#beginning;
+    key += this.#query ? chosenQuery(originalPath, this.#query) : keyPart(originalPath);
+    if (request.path !== originalPath) key += keyPart(request.path.slice(0, request.queryStart));
+    for (const name of this.#headers) key += headerPart(request.fields, name);
+    if (this.#cookies.length > 0) key += cookiePart(request.fields, this.#cookies);
+    return cacheKeyOf(key);
+  }
+
+  /** The part that is the same for a listener and host: short, for a key that is not known is hashed. */
+  #beginningOf(exchange: Exchange): string {
+    const scheme = exchange.context.secure ? 'https' : 'http';
+    const authority = exchange.originalAuthority.toLowerCase();
+    const parts = [this.#entranceOf(exchange), scheme, authority].map(keyPart).join('');
+    let text = this.#beginnings.get(parts);
+    if (text === undefined) {
+      // 132 bits: nobody finds two of one digest.
+      text = createHash('sha256').update(this.#owner).update(parts).digest('base64url').slice(0, 22);
+      if (this.#beginnings.size >= KEPT_HOSTS) this.#beginnings.clear();
+      this.#beginnings.set(parts, text);
+    }
+    return text;
+  }
+}
+
+/** What invalidation and purges name: the target URI of the client's request, without a default port. */
+export function cacheUriOf({ context: { secure }, originalAuthority, originalPath }: Exchange): string {
+  const [scheme, defaultPort] = secure ? ['https', ':443'] : ['http', ':80'];
+  const authority = originalAuthority.toLowerCase();
+  const host = authority.endsWith(defaultPort) ? authority.slice(0, -defaultPort.length) : authority;
+  return `${scheme}://${host}${originalPath}`;
+}
+
+/** With its length before it, so that no two lists of parts look alike. */
+export function keyPart(text: string): string {
+  return `${text.length}:${text}`;
+}
+
+function chosenQuery(path: string, choice: QueryChoice): string {
+  const at = path.indexOf('?');
+  const queryAt = at < 0 ? path.length : at;
+  const pairs = choice.of(path.slice(queryAt + 1));
+  return keyPart(path.slice(0, queryAt)) + keyPart(pairs.map(keyPart).join(''));
+}
+
+/** Each cookie that counts, with all its values. */
+function cookiePart(fields: Fields, names: readonly string[]): string {
+  const cookies = cookiesOf(fields);
+  const parts = names.map((name) =>
+    keyPart(
+      cookies
+        .filter(([each]) => each === name)
+        .map(([, value]) => keyPart(value))
+        .join(''),
+    ),
+  );
+  return `c${parts.join('')}`;
+}
+
+/** Absent and empty are told apart. */
+function headerPart(fields: Fields, name: string): string {
+  return fields.has(name) ? `h${keyPart(fields.getAll(name).join(','))}` : 'a';
+}

@@ -1,0 +1,52 @@
+import type { KeyQuery } from '../../../ir/cache-policy.js';
+import { type NameTest, nameTest } from './name-test.js';
+
+/** The query parameters that a policy puts into the key. */
+export class QueryChoice {
+  readonly #isIncluding: boolean;
+  readonly #isSorted: boolean;
+  readonly #tests: readonly NameTest[];
+
+  constructor({ mode, names, isSorted }: KeyQuery) {
+    this.#isIncluding = mode === 'include';
+    this.#isSorted = isSorted;
+    this.#tests = names.map(nameTest);
+  }
+
+  /** `name=value` of each that counts, as it was sent, in an order that is the same for requests that are. */
+  of(query: string): readonly string[] {
+    const pairs = query.split('&').filter((pair) => pair !== '');
+    // Of those that are named each comes with all its values; the request's order of names does not matter.
+    if (this.#isIncluding)
+      return this.#tests.flatMap((isMeant) => sortedByName(pairs.filter((pair) => isMeant(nameOf(pair)))));
+    const rest = pairs.filter((pair) => !this.#tests.some((isMeant) => isMeant(nameOf(pair))));
+    return this.#isSorted ? sortedByName(rest) : rest;
+  }
+}
+
+/** Undefined: the whole query string counts, as it was sent. */
+export function queryChoiceOf(query: KeyQuery | undefined): QueryChoice | undefined {
+  const isAll = !query || (query.mode === 'exclude' && query.names.length === 0 && !query.isSorted);
+  return isAll ? undefined : new QueryChoice(query);
+}
+
+/** An address with those query parameters only that count. */
+export function withChosenQuery(uri: string, choice: QueryChoice | undefined): string {
+  const at = uri.indexOf('?');
+  if (!choice || at < 0) return uri;
+  const query = choice.of(uri.slice(at + 1)).join('&');
+  return uri.slice(0, at) + (query === '' ? '' : `?${query}`);
+}
+
+function nameOf(pair: string): string {
+  const at = pair.indexOf('=');
+  return at < 0 ? pair : pair.slice(0, at);
+}
+
+/** Values of one name stay in their order, which may mean something. */
+function sortedByName(pairs: readonly string[]): readonly string[] {
+  if (pairs.length < 2) return pairs;
+  const named = pairs.map((pair) => ({ pair, name: nameOf(pair) }));
+  named.sort((a, b) => (a.name === b.name ? 0 : a.name < b.name ? -1 : 1));
+  return named.map(({ pair }) => pair);
+}

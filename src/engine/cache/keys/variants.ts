@@ -1,0 +1,113 @@
+import type { Fields } from '../../exchange/message/fields.js';
+import { keyPart } from './cache-keys.js';
+import type { CacheRequest } from '../cache-request.js';
+import type { StoredResponse, Selector } from '../stored-response.js';
+import { type CacheKey, cacheKeyOf } from '../stores/cache-key.js';
+import type { CacheStore, StoredObject } from '../stores/cache-store.js';
+import { selectorsOf } from './vary.js';
+
+/** No response has it. */
+export const SIGNPOST_STATUS = 0;
+/** Combinations of request fields whose keys are kept for each signpost. */
+const KEPT_KEYS = 64;
+const LOOKS_PER_USE = 16;
+
+/**
+ * Where the variants of a URI are (RFC 9111 §4.1). Each has a key of its own, so there may be any number. Under the key of
+ * the URI there is a signpost then, which names the request fields that tell them apart.
+ */
+export class Variants {
+  readonly #signposts = new WeakMap<StoredObject, Signpost>();
+  #looks = 0;
+
+  /** The key to look under for what answers this request; `found` is what lies under that of the URI. */
+  keyOf(store: CacheStore, uriKey: CacheKey, request: Fields, [first]: readonly StoredObject[]): CacheKey {
+    if (first?.response.status !== SIGNPOST_STATUS) return uriKey;
+    this.#use(store, first);
+    let signpost = this.#signposts.get(first);
+    if (!signpost) {
+      signpost = new Signpost(uriKey, namesOn(first.response));
+      this.#signposts.set(first, signpost);
+    }
+    return signpost.keyOf(request);
+  }
+
+  /** For a request that has waited: by now its URI may have variants. */
+  keyNowOf({ store, uriKey, exchange }: CacheRequest): CacheKey {
+    return this.keyOf(store, uriKey, exchange.request.fields, store.lookup(uriKey));
+  }
+
+  /** For eviction: without the signpost its variants are not found. Now and then is often enough. */
+  #use(store: CacheStore, signpost: StoredObject): void {
+    if (this.#looks++ % LOOKS_PER_USE !== 0) return;
+    const body = store.lease(signpost);
+    if (body) store.release(signpost, body);
+  }
+}
+
+/** Keys of variants that were asked for, by what the request says where one field alone tells them apart. */
+class Signpost {
+  readonly #uriKey: CacheKey;
+  readonly #names: readonly string[];
+  readonly #single: string | undefined;
+  readonly #keys = new Map<string, CacheKey>();
+  #absent: CacheKey | undefined;
+  /** Compared first: that costs less than to read the field. */
+  #lastLine = '';
+  #lastKey: CacheKey | undefined;
+
+  constructor(uriKey: CacheKey, names: readonly string[]) {
+    this.#uriKey = uriKey;
+    this.#names = names;
+    this.#single = names.length === 1 ? names[0] : undefined;
+  }
+
+  keyOf(request: Fields): CacheKey {
+    const name = this.#single;
+    if (name === undefined) return this.#make(request);
+    if (this.#lastKey && request.isExactly(name, this.#lastLine)) return this.#lastKey;
+    const line = request.get(name);
+    if (line === undefined) return (this.#absent ??= this.#make(request));
+    // Several lines are rare enough to be put together each time.
+    return request.isExactly(name, line) ? this.#keyOfLine(line, request) : this.#make(request);
+  }
+
+  #keyOfLine(line: string, request: Fields): CacheKey {
+    let key = this.#keys.get(line);
+    if (!key) {
+      key = this.#make(request);
+      if (this.#keys.size >= KEPT_KEYS) this.#keys.clear();
+      this.#keys.set(line, key);
+    }
+    this.#lastLine = line;
+    this.#lastKey = key;
+    return key;
+  }
+
+  #make(request: Fields): CacheKey {
+    return variantKeyOf(this.#uriKey, selectorsOf(this.#names, request));
+  }
+}
+
+/** What a response that was chosen by these fields is stored under. */
+export function variantKeyOf(uriKey: CacheKey, selectors: readonly Selector[]): CacheKey {
+  if (selectors.length === 0) return uriKey;
+  const parts = selectors.map(
+    ({ name, value }) => keyPart(name) + (value === undefined ? '-' : keyPart(value)),
+  );
+  return cacheKeyOf(`${uriKey.text}|${parts.join('')}`);
+}
+
+/** Makes sure that a variant that was just stored is found. */
+export function putSignpost(store: CacheStore, uriKey: CacheKey, variant: StoredResponse): void {
+  const names = variant.selectors.map(({ name }) => name).join(',');
+  if (names === '') return;
+  const [first] = store.lookup(uriKey);
+  if (first?.response.status === SIGNPOST_STATUS && namesOn(first.response).join(',') === names) return;
+  const signpost = { ...variant, status: SIGNPOST_STATUS, fields: ['vary', names], selectors: [], length: 0 };
+  store.begin(uriKey, { length: 0, since: store.moment })?.commit(signpost);
+}
+
+function namesOn({ fields: [, names = ''] }: StoredResponse): readonly string[] {
+  return names.split(',');
+}

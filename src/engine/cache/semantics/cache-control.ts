@@ -1,0 +1,42 @@
+import type { Fields } from '../../exchange/message/fields.js';
+import { type Directives, parseDirectives } from './directives.js';
+
+/** What the origin says to this cache. */
+export interface CacheControl {
+  readonly directives: Directives;
+  /** From `CDN-Cache-Control`: then neither Cache-Control nor Expires counts (RFC 9213 §2.2). */
+  readonly isTargeted: boolean;
+}
+
+export function cacheControlOf(fields: Fields): CacheControl {
+  if (fields.has('cdn-cache-control')) {
+    const directives = parseTargeted(fields.getAll('cdn-cache-control').join(','));
+    if (directives) return { directives, isTargeted: true };
+  }
+  return { directives: parseDirectives(fields.getAll('cache-control')), isTargeted: false };
+}
+
+const KEY = '[a-z*][a-z0-9_.*-]*';
+const STRING = '"(?:[ !#-\\[\\]-~]|\\\\["\\\\])*"';
+const ITEM = `(?:${STRING}|-?\\d{1,15}(?:\\.\\d{1,3})?|[A-Za-z*][!#$%&'*+.^_\`|~:/\\w-]*|\\?[01]|:[A-Za-z0-9+/=]*:)`;
+/** A member of a dictionary (RFC 9651 §3.2); what it has as parameters means nothing here. */
+const MEMBER = new RegExp(`[ \\t]*(${KEY})(?:=(${ITEM}))?(?:; *${KEY}(?:=${ITEM})?)*[ \\t]*(,|$)`, 'y');
+
+/** Undefined when it is empty or no dictionary: then the field is as good as absent (RFC 9213 §2.1). */
+function parseTargeted(text: string): Directives | undefined {
+  const directives = new Map<string, string | true>();
+  MEMBER.lastIndex = 0;
+  for (;;) {
+    const [, key, item, end] = MEMBER.exec(text) ?? [];
+    if (key === undefined) return undefined;
+    directives.set(key, argumentOf(key, item));
+    if (end === '') return directives;
+  }
+}
+
+/** A number that is written as a text is none. */
+function argumentOf(key: string, item: string | undefined): string | true {
+  if (item === undefined || item === '?1') return true;
+  const isNames = key === 'no-cache' || key === 'private';
+  return isNames && item.startsWith('"') ? item.slice(1, -1) : item;
+}

@@ -1,0 +1,46 @@
+import type { ResponseHead } from '../../exchange/message/heads.js';
+import { BypassTap } from '../fetch/bypass-tap.js';
+import type { CacheRequest } from '../cache-request.js';
+import { renewedResponse, type RenewalTimes } from '../fetch/renewed-response.js';
+import type { StoredObject } from '../stores/cache-store.js';
+
+interface HeadAnswer extends RenewalTimes {
+  readonly head: ResponseHead;
+  /** The store's moment when it was asked for. */
+  readonly since: number;
+}
+
+/** Lets the answer to a HEAD pass: it renews a stored GET, or shows that it is outdated (RFC 9111 §4.3.5). */
+export function headTap(
+  request: CacheRequest,
+  stored: StoredObject | undefined,
+  now: () => number,
+): BypassTap {
+  if (!stored) return new BypassTap(request.plan, 'uri-miss; detail=head');
+  const asked = { requestedAtMs: now(), since: request.store.moment };
+  return new BypassTap(request.plan, 'stale', (head) => {
+    updateByHead(request, stored, { head, ...asked, receivedAtMs: now() });
+  });
+}
+
+function updateByHead(
+  request: CacheRequest,
+  object: StoredObject,
+  { head, since, ...times }: HeadAnswer,
+): void {
+  const stored = object.response;
+  if (head.status !== 200 || stored.status !== 200) return;
+  const { fields, contentLength } = head;
+  const isSame =
+    fields.get('etag') === stored.etag &&
+    fields.get('last-modified') === stored.lastModified &&
+    (contentLength < 0 || contentLength === stored.length);
+  const { store } = request;
+  if (!isSame) {
+    store.remove(object);
+    return;
+  }
+  const { response, isWithdrawn } = renewedResponse(request, stored, fields, times);
+  if (isWithdrawn) store.remove(object);
+  else store.replace(object, response, since);
+}

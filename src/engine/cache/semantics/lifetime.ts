@@ -1,0 +1,79 @@
+import type { CachePolicy } from '../../../ir/cache-policy.js';
+import type { Fields } from '../../exchange/message/fields.js';
+import type { CacheControl } from './cache-control.js';
+import { parseSeconds, secondsOf } from './directives.js';
+import { parseHttpDate } from './http-date.js';
+
+/** What a policy adds to the lifetimes that origins give. */
+export type FreshnessRules = Pick<
+  CachePolicy,
+  'defaultTtlMs' | 'overrideTtlMs' | 'minTtlMs' | 'heuristicPercent' | 'heuristicMaxMs'
+>;
+
+export interface ArrivedResponse {
+  readonly status: number;
+  readonly fields: Fields;
+  readonly receivedAtMs: number;
+}
+
+/** Codes that a lifetime may be guessed for (RFC 9110 §15.1). */
+const GUESSABLE: ReadonlySet<number> = new Set([200, 203, 204, 206, 300, 301, 308, 404, 405, 410, 414, 501]);
+/** RFC 9111 §4.2.2 warns of guesses beyond a day. */
+const DEFAULT_LONGEST_GUESS_MS = 24 * 60 * 60 * 1000;
+
+/**
+ * How long a response is fresh, in ms; undefined when nobody says. In this order: the policy's `overrideTTL`, the origin
+ * (RFC 9111 §4.2.1), a guess, the policy's `defaultTTL`. The policy's own lifetimes are for good answers alone.
+ */
+export function lifetimeOf(
+  response: ArrivedResponse,
+  control: CacheControl,
+  rules: FreshnessRules,
+): number | undefined {
+  const isGood = GUESSABLE.has(response.status) && response.status < 400;
+  if (isGood && rules.overrideTtlMs !== undefined) return rules.overrideTtlMs;
+  const given = givenLifetime(response, control) ?? guessedLifetime(response, control, rules);
+  if (!isGood) return given;
+  return given === undefined ? rules.defaultTtlMs : Math.max(given, rules.minTtlMs ?? 0);
+}
+
+/** `s-maxage`, then `max-age`, then Expires. */
+function givenLifetime(
+  { fields, receivedAtMs }: ArrivedResponse,
+  { directives, isTargeted }: CacheControl,
+): number | undefined {
+  const maxAge = secondsOf(directives, 's-maxage') ?? secondsOf(directives, 'max-age');
+  const expires = isTargeted ? undefined : fields.get('expires');
+  if (maxAge !== undefined || expires === undefined) return maxAge;
+  const dateMs = dateOf(fields, receivedAtMs);
+  // §5.3: what is no date, `0` above all, is in the past.
+  return Math.max(0, (parseHttpDate(expires, receivedAtMs) ?? dateMs) - dateMs);
+}
+
+/** RFC 9111 §4.2.2: what has not changed for long will not change soon. */
+function guessedLifetime(
+  { status, fields, receivedAtMs }: ArrivedResponse,
+  { directives }: CacheControl,
+  { heuristicPercent: percent = 0, heuristicMaxMs = DEFAULT_LONGEST_GUESS_MS }: FreshnessRules,
+): number | undefined {
+  const lastModified = fields.get('last-modified');
+  if (percent === 0 || lastModified === undefined) return undefined;
+  if (!GUESSABLE.has(status) && !directives.has('public')) return undefined;
+  const modifiedMs = parseHttpDate(lastModified, receivedAtMs);
+  if (modifiedMs === undefined) return undefined;
+  const unchangedMs = Math.max(0, dateOf(fields, receivedAtMs) - modifiedMs);
+  return Math.min(heuristicMaxMs, (unchangedMs * percent) / 100);
+}
+
+/** The response's Date, or when it came. */
+export function dateOf(fields: Fields, receivedAtMs: number): number {
+  const date = fields.get('date');
+  return (date === undefined ? undefined : parseHttpDate(date, receivedAtMs)) ?? receivedAtMs;
+}
+
+/** RFC 9111 §4.2.3: how old a response was when it arrived, in ms. */
+export function initialAge(fields: Fields, requestedAtMs: number, receivedAtMs: number): number {
+  const apparent = Math.max(0, receivedAtMs - dateOf(fields, receivedAtMs));
+  const said = parseSeconds(fields.get('age')?.split(',', 1)[0]?.trim() ?? '') ?? 0;
+  return Math.max(apparent, said + (receivedAtMs - requestedAtMs));
+}

@@ -1,0 +1,49 @@
+import type { Exchange } from '../../exchange/exchange.js';
+import type { Fields } from '../../exchange/message/fields.js';
+import type { CachePlan } from '../cache-plan.js';
+import { type CacheResult, resultFields } from '../cache-result.js';
+import { explanationOf } from '../admin/explanation.js';
+import { tagsOf } from './response-tags.js';
+import type { CacheKey } from '../stores/cache-key.js';
+
+/** What the policy changes of a backend's answer, before anybody looks at it. */
+export function applyPolicy({ responseOperations }: CachePlan, fields: Fields): void {
+  responseOperations?.apply(fields);
+  fields.remove('x-trickster-result');
+}
+
+/** The same for an answer that may be stored; answers its tags, which the policy may hide from clients. */
+export function receiveFields(plan: CachePlan, fields: Fields, nowMs: number): readonly string[] {
+  const tags = tagsOf(fields, plan.tagFields);
+  applyPolicy(plan, fields);
+  // RFC 9110 §6.6.1: a recipient with a clock adds what is missing.
+  if (!fields.has('date')) fields.add('date', new Date(nowMs).toUTCString());
+  return tags;
+}
+
+/** Tells the client, and whoever looks at the exchange, how its answer was made. */
+export function addResult(
+  exchange: Exchange,
+  fields: Fields,
+  { status, cacheStatus }: CacheResult,
+  { plan, key }: { readonly plan: CachePlan; readonly key?: CacheKey },
+): void {
+  exchange.cacheResult = status;
+  const explanation = explanationOf(plan, cacheStatus, key);
+  const flat = resultFields({ status, cacheStatus, explanation }, plan.policy.resultHeader);
+  for (let i = 0; i + 1 < flat.length; i += 2) fields.add(flat[i] ?? '', flat[i + 1] ?? '');
+}
+
+/** Who asked for what. */
+interface Asked {
+  readonly plan: CachePlan;
+  readonly uri: string;
+  readonly key?: CacheKey;
+  readonly nowMs: number;
+}
+
+/** The same when the backend was asked; the reason is kept for those who look for it later. */
+export function markMiss(exchange: Exchange, fields: Fields, result: CacheResult, asked: Asked): void {
+  asked.plan.misses.note(asked.uri, result.cacheStatus, asked.nowMs);
+  addResult(exchange, fields, result, asked);
+}

@@ -1,0 +1,86 @@
+import type { RetryPolicy } from '../../../ir/http.js';
+import { countsOf } from '../shared-counts.js';
+
+type BudgetPolicy = NonNullable<RetryPolicy['budget']>;
+
+/** What is counted for an interval, as offsets of its cells. */
+const INTERVAL = 0;
+const REQUESTS = 1;
+const RETRIES = 2;
+const INTERVAL_CELLS = 3;
+/** The current one, the one before, and one that nobody reads while it is begun. */
+const INTERVALS = 3;
+
+/**
+ * Bounds the retries of a rule to a share of its requests, in all workers together, so that a failing backend is not asked
+ * even more. Counts are those of the current interval and the one before, weighted by how much of it still counts.
+ */
+export class RetryBudget {
+  readonly #policy: BudgetPolicy;
+  readonly #cells: Int32Array;
+  readonly #now: () => number;
+
+  /** @param now in ms, the same for all threads. */
+  constructor(policy: BudgetPolicy, cells: Int32Array, now: () => number = Date.now) {
+    this.#policy = policy;
+    this.#cells = cells;
+    this.#now = now;
+  }
+
+  noteRequest(): void {
+    const at = this.#begin(Math.floor(this.#now() / this.#policy.intervalMs));
+    Atomics.add(this.#cells, at + REQUESTS, 1);
+  }
+
+  /** Whether one more retry is within the budget; it is counted then. */
+  take(): boolean {
+    const { percent, intervalMs, minRetriesPerSecond } = this.#policy;
+    const passed = this.#now() / intervalMs;
+    const interval = Math.floor(passed);
+    const at = this.#begin(interval);
+    const rest = 1 - (passed - interval);
+    const requests = this.#read(interval, REQUESTS) + this.#read(interval - 1, REQUESTS) * rest;
+    const allowed = Math.max((minRetriesPerSecond * intervalMs) / 1000, (percent / 100) * requests);
+    // Counted first: of two workers that want the last one, both see the other.
+    const retries = Atomics.add(this.#cells, at + RETRIES, 1) + 1;
+    if (retries + this.#read(interval - 1, RETRIES) * rest <= allowed) return true;
+    Atomics.sub(this.#cells, at + RETRIES, 1);
+    return false;
+  }
+
+  #read(interval: number, count: typeof REQUESTS | typeof RETRIES): number {
+    const at = cellOf(interval);
+    return Atomics.load(this.#cells, at + INTERVAL) === (interval | 0)
+      ? Atomics.load(this.#cells, at + count)
+      : 0;
+  }
+
+  /** The cells of an interval. Whoever comes first clears them; what another counts in that moment is lost. */
+  #begin(interval: number): number {
+    const at = cellOf(interval);
+    const before = Atomics.load(this.#cells, at + INTERVAL);
+    const name = interval | 0;
+    if (before !== name && Atomics.compareExchange(this.#cells, at + INTERVAL, before, name) === before) {
+      Atomics.store(this.#cells, at + REQUESTS, 0);
+      Atomics.store(this.#cells, at + RETRIES, 0);
+    }
+    return at;
+  }
+}
+
+function cellOf(interval: number): number {
+  return (interval % INTERVALS) * INTERVAL_CELLS;
+}
+
+const budgets = new WeakMap<RetryPolicy, RetryBudget>();
+
+/** The budget of a rule's policy, or undefined when it has none. */
+export function budgetOf(policy: RetryPolicy | undefined): RetryBudget | undefined {
+  if (!policy?.budget) return undefined;
+  let budget = budgets.get(policy);
+  if (!budget) {
+    budget = new RetryBudget(policy.budget, countsOf(policy));
+    budgets.set(policy, budget);
+  }
+  return budget;
+}

@@ -1,0 +1,100 @@
+import type { RetryPolicy } from '../../../ir/http.js';
+import type { UpstreamFailure } from '../contracts/upstream.js';
+
+/** Pause before a retry where the policy gives none. */
+export const DEFAULT_BACKOFF_MS = 25;
+/** Other endpoints that are tried at once when one cannot be connected to and no policy says otherwise. */
+const MAX_FAILOVERS = 2;
+/** Largest request body that is kept to be sent again. */
+const MAX_REPLAY_BYTES = 64 * 1024;
+
+/** Methods that may be sent twice (RFC 9110 section 9.2.2). */
+const IDEMPOTENT: ReadonlySet<string> = new Set(['GET', 'HEAD', 'PUT', 'DELETE', 'OPTIONS', 'TRACE']);
+
+/** What is known when an attempt has failed. */
+export interface AttemptOutcome {
+  readonly failure: UpstreamFailure;
+  readonly method: string;
+  /** The connection had served another request. */
+  readonly reused: boolean;
+  /** Attempts made by the policy or as failover, the failed one included; replacements of dead connections are not. */
+  readonly attempts: number;
+  /** A dead connection was replaced before. */
+  readonly replaced: boolean;
+}
+
+/**
+ * - `give-up`: the client gets an error.
+ * - `replace`: again at once, on a fresh connection to the same endpoint: the old one was dead already.
+ * - `failover`: again at once, at another endpoint: nothing was sent yet.
+ * - `retry`: again after the policy's pause.
+ */
+export type RetryDecision = 'give-up' | 'replace' | 'failover' | 'retry';
+
+export function isIdempotent(method: string): boolean {
+  return IDEMPOTENT.has(method);
+}
+
+/** An attempt that was begun. */
+interface BegunAttempt {
+  readonly policy: RetryPolicy | undefined;
+  readonly method: string;
+  readonly reused: boolean;
+}
+
+/**
+ * Whether another attempt is thinkable, for which the body of the request is kept. Without a policy what must not be sent
+ * twice is kept for a connection that has yet to be made.
+ */
+export function mayReplay(
+  { bytes, done }: { readonly bytes: number; readonly done: boolean },
+  { policy, method, reused }: BegunAttempt,
+): boolean {
+  if (done && bytes === 0) return false;
+  return bytes <= MAX_REPLAY_BYTES && (policy !== undefined || !reused || isIdempotent(method));
+}
+
+/** What to do after a failed attempt whose request can be sent again. */
+export function decideRetry(policy: RetryPolicy | undefined, outcome: AttemptOutcome): RetryDecision {
+  const { failure, attempts } = outcome;
+  if (failure.kind === 'early' && outcome.reused && !outcome.replaced && isIdempotent(outcome.method)) {
+    return 'replace';
+  }
+  if (!policy) return failure.kind === 'connect' && attempts <= MAX_FAILOVERS ? 'failover' : 'give-up';
+  return isRetriable(outcome) && attempts <= policy.attempts ? 'retry' : 'give-up';
+}
+
+/**
+ * GEP-1731: connection errors and timeouts are retried whatever the codes are. But a backend that has not answered may have
+ * acted all the same (RFC 9110 section 9.2.2).
+ */
+function isRetriable({ failure: { kind }, method }: AttemptOutcome): boolean {
+  if (kind === 'connect' || kind === 'exhausted') return true;
+  return (kind === 'early' || kind === 'timeout') && isIdempotent(method);
+}
+
+/** Whether an answer with this status is to be asked for again: by any method, when the author of a route names it. */
+export function isRetriedStatus(
+  policy: RetryPolicy | undefined,
+  {
+    status,
+    method,
+    attempts,
+  }: { readonly status: number; readonly method: string; readonly attempts: number },
+): boolean {
+  if (!policy || attempts > policy.attempts || !policy.codes.includes(status)) return false;
+  return !policy.onlyIdempotent || isIdempotent(method);
+}
+
+/** The status that the client gets. A connection that cannot be made is 503, never 502. */
+export function statusOf(failure: UpstreamFailure): number {
+  switch (failure.kind) {
+    case 'timeout':
+      return 504;
+    case 'protocol':
+    case 'truncated':
+      return 502;
+    default:
+      return 503;
+  }
+}

@@ -1,0 +1,145 @@
+import type { Transform } from 'node:stream';
+import { constants, createBrotliCompress, createGzip, createZstdCompress } from 'node:zlib';
+
+import type { ContentCoding } from '../../../ir/http.js';
+import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../../wire/wire.js';
+import type { DownstreamContext, DownstreamStream } from '../contracts/downstream.js';
+import type { InboundExchange } from '../exchange.js';
+import type { Fields } from '../message/fields.js';
+import { PlainResponseHead, type ResponseHead } from '../message/heads.js';
+import { Piece } from './piece.js';
+
+/** Quick levels and windows of 512 KiB at most, as each response has its own. They hold nothing back of what they were given. */
+const ENCODERS: Readonly<Record<ContentCoding, () => Transform>> = {
+  gzip: () => createGzip({ level: 4, flush: constants.Z_SYNC_FLUSH }),
+  br: () =>
+    createBrotliCompress({
+      flush: constants.BROTLI_OPERATION_FLUSH,
+      params: { [constants.BROTLI_PARAM_QUALITY]: 4, [constants.BROTLI_PARAM_LGWIN]: 19 },
+    }),
+  zstd: () =>
+    createZstdCompress({ flush: constants.ZSTD_e_flush, params: { [constants.ZSTD_c_compressionLevel]: 1 } }),
+};
+
+type Owner = Pick<InboundExchange, 'onResponseDrain' | 'onRequestAbort'>;
+
+/**
+ * Stands between an exchange and its client and compresses the body, beside the event loop. Until a piece has left, its producer
+ * waits as for a client that reads slowly.
+ */
+export class CompressedStream implements DownstreamStream {
+  readonly context: DownstreamContext;
+  readonly #stream: DownstreamStream;
+  readonly #exchange: Owner;
+  readonly #coding: ContentCoding;
+  readonly #encoder: Transform;
+  readonly #output: Buffer[] = [];
+  /** Leaves with the first bytes. */
+  #head: PlainResponseHead | undefined;
+  #trailers: Fields | undefined;
+  /** Pieces, and the end, that the encoder is at. */
+  #working = 0;
+  /** The encoder is done with something that has not been sent. */
+  #isDue = false;
+  /** The client has not taken what was sent last. */
+  #isHeldUp = false;
+  #isReleased = false;
+
+  constructor(stream: DownstreamStream, exchange: Owner, coding: ContentCoding) {
+    this.context = stream.context;
+    this.#stream = stream;
+    this.#exchange = exchange;
+    this.#coding = coding;
+    this.#encoder = ENCODERS[coding]()
+      .on('data', (bytes: Buffer) => this.#output.push(bytes))
+      .on('end', this.#onEncoded)
+      .on('error', ({ message }) => {
+        if (this.#isReleased) return;
+        stream.abort();
+        exchange.onRequestAbort(`the response cannot be compressed: ${message}`);
+      });
+  }
+
+  sendHead({ status, fields: given, protocol }: ResponseHead, piece: Piece): WriteOutcome {
+    const fields = given.toList();
+    for (const name of ['content-length', 'accept-ranges', 'content-digest', 'repr-digest'])
+      fields.remove(name);
+    fields.add('content-encoding', this.#coding);
+    // RFC 9110 section 8.8.3.3: other bytes must not have the same strong validator.
+    const etag = fields.get('etag');
+    if (etag?.startsWith('"')) fields.set('etag', `W/${etag}`);
+    this.#head = new PlainResponseHead(status, fields, -1, protocol);
+    return this.sendData(piece);
+  }
+
+  sendData(piece: Piece): WriteOutcome {
+    // A copy: when the client leaves, the piece is free while the encoder still reads.
+    const bytes = Buffer.allocUnsafe(piece.length);
+    piece.copyTo(bytes, 0);
+    this.#working++;
+    if (piece.last) this.#encoder.end(bytes);
+    else this.#encoder.write(bytes, this.#onEncoded);
+    return PENDING;
+  }
+
+  /** They leave later, like a piece. */
+  sendTrailers(fields: Fields): void {
+    this.#trailers = fields.toList();
+    this.sendData(new Piece().clear(true));
+  }
+
+  /** The client has taken what was sent. True: the exchange may go on. */
+  drained(): boolean {
+    this.#isHeldUp = false;
+    return this.#working === 0 && (!this.#isDue || this.#send());
+  }
+
+  readonly #onEncoded = (): void => {
+    if (this.#isReleased) return;
+    // What it has made and not handed out yet comes as `data`.
+    while (this.#encoder.read() !== null);
+    this.#working--;
+    this.#isDue = true;
+    if (this.#working === 0 && !this.#isHeldUp && this.#send()) this.#exchange.onResponseDrain();
+  };
+
+  /** Whether the exchange may go on. */
+  #send(): boolean {
+    const [head, trailers] = [this.#head, this.#trailers];
+    const bytes = Buffer.concat(this.#output.splice(0));
+    this.#head = undefined;
+    this.#isDue = false;
+    const piece = new Piece().set(bytes, 0, bytes.length, this.#encoder.writableEnded && !trailers);
+    const outcome = head ? this.#stream.sendHead(head, piece) : this.#stream.sendData(piece);
+    this.#isHeldUp = outcome === PENDING;
+    if (outcome === FAILED) this.#exchange.onRequestAbort('the client is gone');
+    else if (trailers) this.#stream.sendTrailers(trailers);
+    return outcome === WRITTEN;
+  }
+
+  sendInformational(head: ResponseHead): void {
+    this.#stream.sendInformational(head);
+  }
+
+  abort(): void {
+    this.#stream.abort();
+  }
+
+  resumeBody(): void {
+    this.#stream.resumeBody();
+  }
+
+  pauseBody(): void {
+    this.#stream.pauseBody();
+  }
+
+  tunnelEnd(): undefined {
+    return undefined;
+  }
+
+  release(): void {
+    this.#isReleased = true;
+    this.#encoder.destroy();
+    this.#stream.release();
+  }
+}

@@ -1,0 +1,144 @@
+import { Timer, type TimerWheel } from '../../time/timer-wheel.js';
+import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../../wire/wire.js';
+import { ByteAllowance, type ResponsePace } from './byte-allowance.js';
+import type { DownstreamContext, DownstreamStream } from '../contracts/downstream.js';
+import type { InboundExchange } from '../exchange.js';
+import type { Fields } from '../message/fields.js';
+import type { ResponseHead } from '../message/heads.js';
+import { Piece } from './piece.js';
+
+/**
+ * Stands between an exchange and its client when the response may not be as fast as it can. A piece that is too large for now is
+ * sent in parts; until the last of them has left, its producer waits as for a client that reads slowly.
+ */
+export class PacedStream extends Timer implements DownstreamStream {
+  readonly context: DownstreamContext;
+  /** Bytes of bodies that have gone. */
+  sent = 0;
+  readonly #stream: DownstreamStream;
+  readonly #exchange: Pick<InboundExchange, 'onResponseDrain' | 'onRequestAbort'>;
+  readonly #wheel: TimerWheel;
+  readonly #allowances: readonly ByteAllowance[];
+  readonly #part = new Piece();
+  /** What is still to be sent. */
+  readonly #rest = new Piece();
+  #isHolding = false;
+  #trailers: Fields | undefined;
+  /** The client has not taken what was sent last. */
+  #isHeldUp = false;
+
+  constructor(
+    stream: DownstreamStream,
+    exchange: Pick<InboundExchange, 'onResponseDrain' | 'onRequestAbort'>,
+    wheel: TimerWheel,
+    paces: readonly ResponsePace[],
+  ) {
+    super();
+    this.context = stream.context;
+    this.#stream = stream;
+    this.#exchange = exchange;
+    this.#wheel = wheel;
+    const now = wheel.now();
+    this.#allowances = paces.map((pace) => new ByteAllowance(pace, now));
+  }
+
+  sendHead(head: ResponseHead, piece: Piece): WriteOutcome {
+    this.#hold(piece);
+    return this.#outcomeOf(this.#stream.sendHead(head, this.#cut()));
+  }
+
+  sendData(piece: Piece): WriteOutcome {
+    this.#hold(piece);
+    return this.#sendRest();
+  }
+
+  sendTrailers(fields: Fields): void {
+    if (this.#isHolding) this.#trailers = fields.toList();
+    else this.#stream.sendTrailers(fields);
+  }
+
+  /** The client has taken what was sent. True: the exchange may go on. */
+  drained(): boolean {
+    this.#isHeldUp = false;
+    if (this.#isHolding) this.#wait();
+    return !this.#isHolding;
+  }
+
+  override expire(): void {
+    const outcome = this.#sendRest();
+    if (outcome === FAILED) this.#exchange.onRequestAbort('the client is gone');
+    else if (outcome === WRITTEN) this.#exchange.onResponseDrain();
+  }
+
+  #hold({ buffer, start, end, last, pooled }: Piece): void {
+    this.#rest.set(buffer, start, end, last).pooled = pooled;
+    this.#isHolding = true;
+  }
+
+  #sendRest(): WriteOutcome {
+    const part = this.#cut();
+    if (part.length === 0 && !part.last && this.#isHolding) {
+      this.#wait();
+      return PENDING;
+    }
+    return this.#outcomeOf(this.#stream.sendData(part));
+  }
+
+  /** What of the rest may go now. */
+  #cut(): Piece {
+    const { buffer, start, last, pooled, length } = this.#rest;
+    const now = this.#wheel.now();
+    const allowed = Math.min(...this.#allowances.map((allowance) => allowance.available(now)));
+    const bytes = Math.min(length, Math.max(0, allowed));
+    this.#isHolding = bytes < length;
+    this.#part.set(buffer, start, start + bytes, last && !this.#isHolding);
+    if (this.#isHolding) this.#rest.start += bytes;
+    else this.#part.pooled = pooled;
+    for (const allowance of this.#allowances) allowance.take(bytes);
+    this.sent += bytes;
+    return this.#part;
+  }
+
+  #outcomeOf(outcome: WriteOutcome): WriteOutcome {
+    this.#isHeldUp = outcome === PENDING;
+    if (outcome === FAILED) return FAILED;
+    if (this.#isHolding) {
+      if (!this.#isHeldUp) this.#wait();
+      return PENDING;
+    }
+    if (this.#trailers) this.#stream.sendTrailers(this.#trailers);
+    return outcome;
+  }
+
+  #wait(): void {
+    const now = this.#wheel.now();
+    this.#wheel.arm(this, Math.max(0, ...this.#allowances.map((allowance) => allowance.waitMs(now))));
+  }
+
+  sendInformational(head: ResponseHead): void {
+    this.#stream.sendInformational(head);
+  }
+
+  abort(): void {
+    this.#wheel.remove(this);
+    this.#stream.abort();
+  }
+
+  resumeBody(): void {
+    this.#stream.resumeBody();
+  }
+
+  pauseBody(): void {
+    this.#stream.pauseBody();
+  }
+
+  tunnelEnd(): undefined {
+    // Tunnels are not paced.
+    return undefined;
+  }
+
+  release(): void {
+    this.#wheel.remove(this);
+    this.#stream.release();
+  }
+}

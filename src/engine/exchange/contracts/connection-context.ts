@@ -1,0 +1,128 @@
+import { isIPv6 } from 'node:net';
+import type { ListenerSettings } from '../../../ir/listener.js';
+import { NetworkTable } from '../../../formats/network/network-table.js';
+import type { DownstreamContext } from './downstream.js';
+import { FieldBlock, type Fields } from '../message/fields.js';
+import type { Connection, PeerCertificate } from '../../wire/wire.js';
+
+/**
+ * Which fields tell a backend where a request came from: `x`: `X-Forwarded-For`, `-Proto`, `-Host`. `standard`: `Forwarded`
+ * (RFC 7239).
+ */
+export type ForwardedForm = 'x' | 'standard' | 'both' | 'none';
+
+/** Addresses whose word about clients is believed. */
+export class TrustedProxies {
+  readonly #table: NetworkTable;
+
+  /** Ranges that are none were refused when the configuration was read; here they match nothing, which is the safe reading. */
+  constructor(ranges: readonly string[]) {
+    this.#table = new NetworkTable(ranges.map((network) => ({ network, verdict: 1 })));
+  }
+
+  has(address: string): boolean {
+    return this.#table.find(address) === 1;
+  }
+}
+
+export interface ConnectionContextInit {
+  readonly listener: string;
+  readonly settings: ListenerSettings;
+  readonly secure: boolean;
+  readonly sniServer: string | undefined;
+  readonly remoteAddress: string;
+  readonly remotePort: number;
+  readonly localAddress: string;
+  readonly publicPort: number;
+  readonly trusted: boolean;
+  readonly forwarded: ForwardedForm;
+  /** Who knows the client's certificate: it is read when somebody asks. */
+  readonly connection?: Pick<Connection, 'peerCertificate'>;
+  readonly isClientVerified?: boolean;
+}
+
+/** The plain implementation of {@link DownstreamContext}. */
+export class ConnectionContext implements DownstreamContext {
+  readonly listener: string;
+  readonly settings: ListenerSettings;
+  readonly secure: boolean;
+  readonly sniServer: string | undefined;
+  readonly remoteAddress: string;
+  readonly remotePort: number;
+  readonly localAddress: string;
+  readonly publicPort: number;
+  readonly trusted: boolean;
+  readonly isClientVerified: boolean;
+  readonly #connection: Pick<Connection, 'peerCertificate'> | undefined;
+  readonly #form: ForwardedForm;
+  #lastAuthority: string | undefined = undefined;
+  #lastBlock: FieldBlock | undefined = undefined;
+
+  constructor(init: ConnectionContextInit) {
+    this.listener = init.listener;
+    this.settings = init.settings;
+    this.secure = init.secure;
+    this.sniServer = init.sniServer;
+    this.remoteAddress = withoutMapping(init.remoteAddress);
+    this.remotePort = init.remotePort;
+    this.localAddress = withoutMapping(init.localAddress);
+    this.publicPort = init.publicPort;
+    this.trusted = init.trusted;
+    this.#form = init.forwarded;
+    this.#connection = init.connection;
+    this.isClientVerified = init.isClientVerified ?? false;
+  }
+
+  get clientCertificate(): PeerCertificate | undefined {
+    return this.secure ? this.#connection?.peerCertificate() : undefined;
+  }
+
+  addForwarded(fields: Fields, authority: string): void {
+    if (this.trusted) mergeForwarded(fields, this.#forwarded(authority));
+    // Not for the first time, which mostly is the only one, or one of a client that asks many hosts: it costs more.
+    else if (authority === this.#lastAuthority) fields.addBlock(this.#preparedFor(authority));
+    else {
+      this.#lastAuthority = authority;
+      this.#lastBlock = undefined;
+      const flat = this.#forwarded(authority);
+      for (let i = 0; i + 1 < flat.length; i += 2) fields.add(flat[i] ?? '', flat[i + 1] ?? '');
+    }
+  }
+
+  #preparedFor(authority: string): FieldBlock {
+    return (this.#lastBlock ??= new FieldBlock(this.#forwarded(authority)));
+  }
+
+  #forwarded(authority: string): string[] {
+    const proto = this.secure ? 'https' : 'http';
+    const flat: string[] = [];
+    if (this.#form === 'x' || this.#form === 'both') {
+      flat.push('x-forwarded-for', this.remoteAddress, 'x-forwarded-proto', proto);
+      if (authority !== '') flat.push('x-forwarded-host', authority);
+    }
+    if (this.#form === 'standard' || this.#form === 'both') {
+      // RFC 7239 section 6: IPv6 in brackets, and what is not a token in quotes.
+      const client = isIPv6(this.remoteAddress) ? `"[${this.remoteAddress}]"` : this.remoteAddress;
+      const host = authority === '' ? '' : `;host="${authority}"`;
+      flat.push('forwarded', `for=${client}${host};proto=${proto}`);
+    }
+    return flat;
+  }
+}
+
+/** Sockets of both families say ::ffff:10.0.0.1; backends and lists know 10.0.0.1. */
+function withoutMapping(address: string): string {
+  return address.startsWith('::') ? address.replace(/^::ffff:(?=\d+\.)/i, '') : address;
+}
+
+/** Lists grow by the hop; what a trusted proxy said of scheme and host stays. */
+function mergeForwarded(fields: Fields, flat: readonly string[]): void {
+  for (let i = 0; i + 1 < flat.length; i += 2) {
+    const name = flat[i] ?? '';
+    const value = flat[i + 1] ?? '';
+    const before = fields.getAll(name);
+    if (before.length === 0) fields.add(name, value);
+    else if (name === 'forwarded' || name === 'x-forwarded-for')
+      fields.set(name, [...before, value].join(', '));
+  }
+}

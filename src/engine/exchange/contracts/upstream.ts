@@ -1,0 +1,125 @@
+import type { UpstreamEndpoint } from '../../../ir/upstream.js';
+import type { WriteOutcome } from '../../wire/wire.js';
+import type { DownstreamContext } from './downstream.js';
+import type { Fields } from '../message/fields.js';
+import type { RequestHead, ResponseHead } from '../message/heads.js';
+import type { Piece } from '../body/piece.js';
+import type { TunnelEnd } from '../tunnel.js';
+
+/** Opens requests to one endpoint: a pool of HTTP/1.1 connections or a few multiplexed HTTP/2 ones. */
+export interface EndpointConnector {
+  readonly endpoint: UpstreamEndpoint;
+  /**
+   * Sends the head and what there is of the body in one write where possible; connects first when it must. Never
+   * throws and never calls the handler before it returns. The head's fields are sent as they are: hop-by-hop
+   * fields were removed and own ones added before. What is needed after this call is copied in it.
+   */
+  open(request: OutboundRequest, handler: UpstreamHandler): UpstreamStream;
+  /** No new requests: idle connections are closed, busy ones when their last request has ended. */
+  retire(): void;
+  /** Ends everything at once; open requests fail. */
+  close(): void;
+}
+
+/** Which connection may carry a request: one that was just opened, because another one has ended under it, */
+export const FRESH = 0;
+/** or one that the backend surely keeps: for what must not be sent twice, */
+export const CERTAIN = 1;
+/** or any that is open. */
+export const ANY = 2;
+export type Reuse = typeof FRESH | typeof CERTAIN | typeof ANY;
+
+/** One attempt. The object may be reused by its owner after `open` returned. */
+export interface OutboundRequest {
+  readonly head: RequestHead;
+  /** First part of the body; `last` when it is the whole. */
+  readonly piece: Piece;
+  readonly reuse: Reuse;
+  /** Absent: the gateway itself asks. */
+  readonly client?: DownstreamContext;
+}
+
+/** The codec's end of one request towards a backend. */
+export interface UpstreamStream {
+  /** The connection served another request before: its death before the first byte says nothing of the backend. */
+  readonly reused: boolean;
+  readonly endpoint: UpstreamEndpoint;
+  /** `onUpstreamDrain` follows an answer `PENDING`. In a tunnel `last` closes our direction only. */
+  sendData(piece: Piece): WriteOutcome;
+  /** Ends the request. */
+  sendTrailers(fields: Fields): void;
+  /** What was `PENDING` at the handler has been taken: go on. */
+  resume(): void;
+  /** As that of the downstream. */
+  tunnelEnd(): TunnelEnd | undefined;
+  /**
+   * Nobody wants the response: give it up at once. The handler hears nothing more. `isLate`: because it took too long,
+   * which speaks against the endpoint.
+   */
+  abort(isLate?: boolean): void;
+}
+
+/**
+ * Hears the response. After a piece that was the last, `onUpstreamTrailers` or `onUpstreamFailure` nothing
+ * more is called.
+ */
+export interface UpstreamHandler {
+  /** 1xx other than 100 (which codecs swallow) and 101. */
+  onUpstreamInformational(head: ResponseHead): void;
+  /**
+   * The final head, or 101: then a tunnel follows. For HEAD, 204, 304 the piece is empty and last. The head may be
+   * a view of the piece's buffer directly before the piece: it is valid during the call.
+   */
+  onUpstreamHead(head: ResponseHead, piece: Piece): WriteOutcome;
+  onUpstreamData(piece: Piece): WriteOutcome;
+  /** The response ended with these trailers. */
+  onUpstreamTrailers(fields: Fields): void;
+  /** The request body may flow again. */
+  onUpstreamDrain(): void;
+  onUpstreamFailure(failure: UpstreamFailure): void;
+}
+
+/**
+ * - `connect`: refused, unreachable or timed out; no byte was sent.
+ * - `exhausted`: the gateway has no socket left to connect with, which is no fault of the endpoint.
+ * - `tls`: the handshake or the verification of the certificate failed; no byte of the request was sent.
+ * - `early`: the connection ended before the first byte of a response.
+ * - `timeout`: nothing came for longer than the connector waits.
+ * - `protocol`: the response breaks its framing.
+ * - `truncated`: the connection ended within the response.
+ */
+export interface UpstreamFailure {
+  readonly kind: 'connect' | 'exhausted' | 'tls' | 'early' | 'timeout' | 'protocol' | 'truncated';
+  /** For the access log: `ECONNREFUSED`, `bad chunk size`, … */
+  readonly detail: string;
+}
+
+/** Whom an endpoint is chosen for: one may always get the same. Where nobody looks at the bytes only the address is known. */
+export type Asker =
+  { readonly context: DownstreamContext; readonly request: RequestHead } | { readonly address: string };
+
+/** A backend as rules refer to it; the same object through every revision of its endpoints. */
+export interface UpstreamTarget {
+  readonly key: string;
+  /** As in its `BackendSettings`. */
+  readonly sendTimeoutMs?: number | undefined;
+  /**
+   * The next endpoint, or what stands for it. `preferred` is `address:port` of session persistence and is used
+   * while it exists and works; `avoided` is the endpoint of the failed try, used only when there is no other.
+   */
+  choose(
+    preferred: string | undefined,
+    avoided: UpstreamEndpoint | undefined,
+    asker?: Asker,
+  ): EndpointConnector | Unavailable;
+}
+
+/** No endpoint (503) or no request may be sent (its refusal's status). */
+export interface Unavailable {
+  readonly status: number;
+  readonly reason: string;
+}
+
+export function isUnavailable(choice: object): choice is Unavailable {
+  return 'status' in choice;
+}

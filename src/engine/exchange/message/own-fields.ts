@@ -1,0 +1,57 @@
+import type { DownstreamContext } from '../contracts/downstream.js';
+import { FieldBlock } from './fields.js';
+import type { RequestHead, ResponseHead } from './heads.js';
+
+/** How the gateway calls itself in `Via` (RFC 9110 section 7.6.3). */
+export const PSEUDONYM = 'trickster-gateway';
+
+/** What says that a message came through here, by the protocol that it came with. */
+interface OwnNames {
+  readonly via: FieldBlock;
+  /** With `Server`: to its clients a gateway is the origin (RFC 9110 sections 3.7 and 10.2.4). */
+  readonly serverAndVia: FieldBlock;
+}
+
+const NAMES_10 = namesFor('1.0');
+const NAMES_11 = namesFor('1.1');
+const NAMES_20 = namesFor('2.0');
+
+function namesFor(protocol: string): OwnNames {
+  const via = ['via', `${protocol} ${PSEUDONYM}`];
+  return { via: new FieldBlock(via), serverAndVia: new FieldBlock(['server', PSEUDONYM, ...via]) };
+}
+
+function namesOf(protocol: string): OwnNames {
+  if (protocol === '2.0') return NAMES_20;
+  return protocol === '1.0' ? NAMES_10 : NAMES_11;
+}
+
+let dateSecond = 0;
+let dateBlock = new FieldBlock([]);
+
+/** `Date` of this second, prepared. */
+export function dateNow(): FieldBlock {
+  const second = Math.floor(Date.now() / 1000);
+  if (second !== dateSecond) {
+    dateSecond = second;
+    dateBlock = new FieldBlock(['date', new Date(second * 1000).toUTCString()]);
+  }
+  return dateBlock;
+}
+
+/** Adds `Via` and what says where the request came from; the codec has removed what an untrusted client said of it. */
+export function addRequestFields(head: RequestHead, context: DownstreamContext): void {
+  context.addForwarded(head.fields, head.authority);
+  head.fields.addBlock(namesOf(head.protocol).via);
+}
+
+/** Adds `Via`; `Server` where the backend does not name itself, and `Date` where it had no clock (RFC 9110 section 6.6.1). */
+export function addResponseFields({ status, protocol, fields }: ResponseHead): void {
+  const { via, serverAndVia } = namesOf(protocol);
+  if (status < 200) {
+    fields.addBlock(via);
+    return;
+  }
+  fields.addBlock(fields.has('server') ? via : serverAndVia);
+  if (!fields.has('date')) fields.addBlock(dateNow());
+}

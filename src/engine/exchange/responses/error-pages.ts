@@ -1,0 +1,103 @@
+import type { ErrorPage } from '../../../ir/access-control.js';
+import type { Exchange } from '../exchange.js';
+import { FieldBlock, FieldList } from '../message/fields.js';
+import { type GatewayAnswer, gatewayAnswer } from './gateway-answer.js';
+import { PlainResponseHead, type ResponseHead } from '../message/heads.js';
+
+/** What went wrong. */
+export interface PageCause {
+  readonly status: number;
+  /** Nobody could be asked. */
+  readonly isUnavailable: boolean;
+}
+
+/** Has pages for errors. */
+export interface PageService {
+  /** Undefined when it gives none. Never rejects, and never calls back at once. */
+  ask(exchange: Exchange, cause: PageCause): Promise<GatewayAnswer | undefined>;
+}
+
+/** A page, or whom to ask for it: then the answer is for when there is none. */
+export interface ErrorAnswer extends GatewayAnswer {
+  readonly service?: PageService | undefined;
+}
+
+/** A page with whoever is asked for it. */
+export interface GivenPage extends Omit<ErrorPage, 'service'> {
+  readonly service: PageService | undefined;
+}
+
+interface PreparedPage {
+  /** Undefined: the plain answer. */
+  readonly text: { readonly type: FieldBlock; readonly body: Buffer } | undefined;
+  readonly service: PageService | undefined;
+  readonly replacesBackends: boolean;
+}
+
+/** Pages for errors, by status. Where these have none, those `above` may. */
+export class ErrorPages {
+  readonly #pages: ReadonlyMap<string, PreparedPage>;
+  readonly #above: ErrorPages | undefined;
+
+  constructor(pages: readonly GivenPage[], above?: ErrorPages) {
+    const prepared = new Map<string, PreparedPage>();
+    for (const { statuses, contentType, body, service, replacesBackends } of pages) {
+      const type = new FieldBlock(['content-type', contentType]);
+      const text = body === undefined ? undefined : { type, body: Buffer.from(body) };
+      const page = { text, service, replacesBackends };
+      for (const status of statuses) if (!prepared.has(status)) prepared.set(status, page);
+    }
+    this.#pages = prepared;
+    this.#above = above;
+  }
+
+  /** For an error of the gateway. */
+  answer(cause: PageCause): ErrorAnswer | undefined {
+    const page = this.#find(cause);
+    if (!page) return undefined;
+    const { status } = cause;
+    const { text, service } = page;
+    if (!text) return { ...gatewayAnswer(status), service };
+    const fields = new FieldList(['cache-control', 'no-store'], text.type);
+    const head = new PlainResponseHead(status, fields, text.body.length);
+    return { head, body: text.body, service };
+  }
+
+  /** For an error of a backend, whose other fields stay. */
+  replace({ status, fields, protocol }: ResponseHead): ErrorAnswer | undefined {
+    if (status < 400) return undefined;
+    const page = this.#find({ status, isUnavailable: false });
+    if (!page?.replacesBackends) return undefined;
+    const { text, service } = page;
+    if (!text) return { ...gatewayAnswer(status), service };
+    const kept = fields.toList();
+    for (const name of OF_THE_CONTENT) kept.remove(name);
+    kept.addBlock(text.type);
+    const head = new PlainResponseHead(status, kept, text.body.length, protocol);
+    return { head, body: text.body, service };
+  }
+
+  #find(cause: PageCause): PreparedPage | undefined {
+    const { status, isUnavailable } = cause;
+    const own =
+      (isUnavailable ? this.#pages.get('unavailable') : undefined) ??
+      this.#pages.get(String(status)) ??
+      this.#pages.get(status < 500 ? '4xx' : '5xx');
+    return own ?? (this.#above && this.#above.#find(cause));
+  }
+}
+
+/** What a response says of a content that is not sent. */
+const OF_THE_CONTENT = [
+  'accept-ranges',
+  'content-disposition',
+  'content-encoding',
+  'content-language',
+  'content-length',
+  'content-location',
+  'content-range',
+  'content-type',
+  'digest',
+  'etag',
+  'last-modified',
+];

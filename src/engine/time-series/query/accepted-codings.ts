@@ -1,0 +1,21 @@
+import { preferredCodings } from '../../exchange/message/content-codings.js';
+
+/** Codings that answers are compressed with, and read from backends, the best first. */
+const CODINGS = ['zstd', 'gzip'] as const;
+export type Coding = (typeof CODINGS)[number];
+
+const NONE: readonly Coding[] = [];
+const KEPT = 64;
+/** Clients say the same each time. */
+const known = new Map<string, readonly Coding[]>();
+
+/** Which of them a client takes, by its Accept-Encoding (RFC 9110 §12.5.3), what it likes best first. */
+export function acceptedCodings(header: string | undefined): readonly Coding[] {
+  if (header === undefined || header === '') return NONE;
+  const found = known.get(header);
+  if (found) return found;
+  if (known.size >= KEPT) known.clear();
+  const accepted = preferredCodings(header, CODINGS);
+  known.set(header, accepted);
+  return accepted;
+}

@@ -1,0 +1,69 @@
+import { createHash } from 'node:crypto';
+
+import { BypassTap } from '../../cache/fetch/bypass-tap.js';
+import { cacheUriOf, keyPart } from '../../cache/keys/cache-keys.js';
+import type { CachePlan } from '../../cache/cache-plan.js';
+import type { CacheStore } from '../../cache/stores/cache-store.js';
+import type { Exchange } from '../../exchange/exchange.js';
+import { type CacheVerdict, FETCH } from '../../exchange/contracts/response-cache.js';
+
+/** A query of a client, and who may see its answer. */
+export interface ClientQuery {
+  readonly exchange: Exchange;
+  readonly plan: CachePlan;
+  readonly store: CacheStore;
+  /** Who asks, as far as it decides what may be seen. */
+  readonly tenant: string;
+  /** Wants what the backend says now; it is stored in place of what is there. */
+  readonly isReload: boolean;
+}
+
+/** What is stored of an answer is found by it. */
+export interface SeriesIdentity {
+  readonly store: CacheStore;
+  /** Unique; the key of everything that is stored begins with it. */
+  readonly key: string;
+  /** Address without the query, by which it is purged. */
+  readonly uri: string;
+  /** Of the route that asks. */
+  readonly namespace: string;
+  /** How long a point may be used, in ms. */
+  readonly ttlMs: number;
+}
+
+const DEFAULT_TTL_MS = 6 * 3_600_000;
+const KEPT_DIGESTS = 4096;
+const digests = new Map<string, string>();
+
+/** @param question everything that the answer depends on but the window and who asks. */
+export function identityOf({ exchange, plan, store, tenant }: ClientQuery, question: string): SeriesIdentity {
+  const { path, queryStart } = exchange.request;
+  const authority = exchange.originalAuthority.toLowerCase();
+  const owner = [plan.owner, plan.entranceOf(exchange), authority, path.slice(0, queryStart)];
+  const key = digestOf([...owner, question, tenant].map(keyPart).join(''));
+  const [uri = ''] = cacheUriOf(exchange).split('?', 1);
+  const ttlMs = plan.policy.seriesTtlMs ?? DEFAULT_TTL_MS;
+  return { store, key, uri, namespace: plan.namespace, ttlMs };
+}
+
+/** A dashboard that refreshes has the same one each time. */
+function digestOf(text: string): string {
+  const known = digests.get(text);
+  if (known !== undefined) return known;
+  if (digests.size >= KEPT_DIGESTS) digests.clear();
+  const digest = `series:${createHash('sha256').update(text).digest('base64url')}`;
+  digests.set(text, digest);
+  return digest;
+}
+
+/** The answer is the backend's alone, because of what is asked; its Cache-Status says why. */
+export function pass(client: ClientQuery, reason: string): CacheVerdict {
+  client.plan.record.noteRefusal(reason);
+  return passAsAsked(client, reason);
+}
+
+/** Likewise, because the client or the policy wants it. */
+export function passAsAsked({ exchange, plan }: ClientQuery, reason: string): CacheVerdict {
+  exchange.tap = new BypassTap(plan, `bypass; detail=${reason}`);
+  return FETCH;
+}

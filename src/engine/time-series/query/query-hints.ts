@@ -1,0 +1,47 @@
+import type { StepAlignment } from '../../../ir/cache-policy.js';
+import type { QueryRequest } from '../provider.js';
+import { commentsOf, type TokenRules } from './statement-tokens.js';
+
+/** What a comment in a query asks of the cache, in Trickster's words. */
+export interface QueryHints {
+  /** `trickster-backfill-tolerance:60`, in seconds. */
+  readonly volatileMs?: number;
+  /** `trickster-step-align:off`. */
+  readonly stepAlignment?: StepAlignment;
+}
+
+const HINT = /\btrickster-([a-z-]+):[ \t]*([\w.]+)/g;
+const ALIGNMENTS: readonly StepAlignment[] = [
+  'truncate',
+  'drop',
+  'partial',
+  'partial_start',
+  'partial_end',
+  'off',
+];
+
+/** A query's own word wins over the policy's. */
+export function alignmentOf(
+  { stepAlignment: hinted }: QueryHints,
+  { stepAlignment = 'off' }: Pick<QueryRequest, 'stepAlignment'>,
+): StepAlignment {
+  return hinted ?? stepAlignment;
+}
+
+/** What a statement of a language with comments in it asks for. */
+export function statementHints(statement: string, rules: TokenRules): QueryHints {
+  return statement.includes('trickster-') ? readHints(commentsOf(statement, rules)) : NONE;
+}
+
+const NONE: QueryHints = {};
+
+/** @param comments of the query; what is not known in them is for somebody else. */
+export function readHints(comments: string): QueryHints {
+  const hints = new Map([...comments.matchAll(HINT)].map(([, name = '', value = '']) => [name, value]));
+  const seconds = hints.get('volatile-window') ?? hints.get('backfill-tolerance');
+  const stepAlignment = ALIGNMENTS.find((mode) => mode === hints.get('step-align'));
+  return {
+    ...(seconds !== undefined && /^\d{1,9}$/.test(seconds) && { volatileMs: Number(seconds) * 1000 }),
+    ...(stepAlignment && { stepAlignment }),
+  };
+}

@@ -1,0 +1,54 @@
+import type { Exchange } from '../../exchange/exchange.js';
+import { PlainRequestHead, type RequestHead } from '../../exchange/message/heads.js';
+import { acceptedCodings } from './accepted-codings.js';
+import type { QueryRequest, SubQuery } from '../provider.js';
+
+export function queryRequestOf(
+  { request, backend }: Exchange,
+  body: Buffer | undefined,
+  askedAtMs: number,
+): QueryRequest {
+  const { method, path, queryStart, fields } = request;
+  return {
+    method,
+    path: path.slice(0, queryStart),
+    search: path.slice(queryStart + 1),
+    contentType: (fields.get('content-type') ?? '').toLowerCase(),
+    body,
+    stepAlignment: backend?.policy?.stepAlignment ?? 'off',
+    askedAtMs,
+  };
+}
+
+/** Fields of a client that speak of its own answer. */
+const NOT_ASKED = ['if-none-match', 'if-modified-since', 'range', 'if-range'];
+
+/** Has the backend give the whole answer, in a coding that is read here as well. */
+export function askPlainly({ fields }: RequestHead): void {
+  for (const name of NOT_ASKED) fields.remove(name);
+  const codings = acceptedCodings(fields.get('accept-encoding'));
+  if (codings.length > 0) fields.set('accept-encoding', codings.join(', '));
+  else fields.remove('accept-encoding');
+}
+
+/**
+ * The head of a request of our own, in the name of a client. Few points are asked for without compression, which would cost
+ * the backend and us more than it saves.
+ */
+export function subRequestHead(
+  { request }: Exchange,
+  { path, body, contentType }: SubQuery,
+  isLong: boolean,
+): PlainRequestHead {
+  const head = PlainRequestHead.of(request);
+  askPlainly(head);
+  head.fields.remove('expect');
+  if (!isLong) head.fields.remove('accept-encoding');
+  head.path = path;
+  if (contentType !== undefined) head.fields.set('content-type', contentType);
+  if (body) {
+    head.contentLength = body.length;
+    head.fields.set('content-length', String(body.length));
+  }
+  return head;
+}

@@ -1,0 +1,220 @@
+import type { ResultStatus } from '../../cache/cache-result.js';
+import { addResult } from '../../cache/semantics/received-fields.js';
+import { cacheKeyOf } from '../../cache/stores/cache-key.js';
+import type { StoredObject } from '../../cache/stores/cache-store.js';
+import {
+  ALONE,
+  FAILED,
+  type FlightBoard,
+  type FlightClaim,
+  type FlightOutcome,
+  STORED,
+  UNANSWERED,
+} from '../../cache/flights/flight-board.js';
+import { FieldList, type Fields } from '../../exchange/message/fields.js';
+import { type CacheVerdict, FETCH, TAKEN } from '../../exchange/contracts/response-cache.js';
+import { acceptedCodings } from '../query/accepted-codings.js';
+import { type BackendAnswer, decodeAnswer } from '../fetch/backend-answer.js';
+import { type ClientQuery, identityOf, type SeriesIdentity } from '../query/client-query.js';
+import { crossOriginFields } from './cross-origin-fields.js';
+import { describeStored } from '../describe-stored.js';
+import { handOn } from '../fetch/hand-on.js';
+import type { ObjectQuestion } from '../provider.js';
+import { askPlainly } from '../query/query-request.js';
+import { type Recorded, RecordingTap } from '../fetch/recording-tap.js';
+import { sendPieces } from './send-answer.js';
+import { PATIENCE_MS, THREAD_PATIENCE_MS } from '../fetch/series-flights.js';
+import { DEFAULT_VOLATILE_MS } from '../store/volatile-window.js';
+
+/** A question that somebody has now. */
+interface AskedObject extends ClientQuery {
+  readonly question: ObjectQuestion;
+  readonly identity: SeriesIdentity;
+}
+
+type ObjectOutcome =
+  | { readonly type: 'answer'; readonly answer: BackendAnswer }
+  /** The backend gave none. */
+  | { readonly type: 'failed'; readonly status: number }
+  /** Too large to be given to all: each asks for itself. */
+  | { readonly type: 'too-large' }
+  /** Nobody knows: one of those who waited asks again. */
+  | { readonly type: 'lost' };
+
+interface ObjectFlight {
+  readonly startedAtMs: number;
+  readonly waiting: ((outcome: ObjectOutcome) => void)[];
+}
+
+interface ObjectResponderOptions {
+  readonly board: FlightBoard;
+  readonly now: () => number;
+}
+
+/** Answers that are stored as a whole for a short time, for each who may see them. */
+export class ObjectResponder {
+  readonly #board: FlightBoard;
+  readonly #now: () => number;
+  readonly #flights = new Map<string, ObjectFlight>();
+
+  constructor({ board, now }: ObjectResponderOptions) {
+    this.#board = board;
+    this.#now = now;
+  }
+
+  answer(client: ClientQuery, question: ObjectQuestion): CacheVerdict {
+    const asked = { ...client, question, identity: identityOf(client, question.key) };
+    if (!client.isReload && this.#answerStored(asked)) return TAKEN;
+    const flight = this.#flights.get(asked.identity.key);
+    if (!flight || this.#now() - flight.startedAtMs > PATIENCE_MS) return this.#ask(asked);
+    this.#await(asked, flight);
+    return TAKEN;
+  }
+
+  #answerStored(asked: AskedObject): boolean {
+    const { store, key } = asked.identity;
+    const [stored] = store.lookup(cacheKeyOf(key));
+    const leftMs = stored ? this.#leftMs(asked, stored) : 0;
+    const leased = stored && leftMs > 0 ? store.lease(stored) : undefined;
+    if (!stored || !leased) return false;
+    const { length, fields, arrivedAtMs } = stored.response;
+    const body = Buffer.from(leased.subarray(0, length));
+    store.release(stored, leased);
+    const head = new FieldList([...fields]);
+    const ageSeconds = Math.max(0, Math.floor((this.#now() - arrivedAtMs) / 1000));
+    head.set('age', String(ageSeconds));
+    describe(asked, head, 'hit', `hit; ttl=${String(Math.floor(leftMs / 1000))}`);
+    const [accepted] = acceptedCodings(asked.exchange.request.fields.get('accept-encoding'));
+    sendPieces(asked.exchange, head, [body], { accepted });
+    return true;
+  }
+
+  /** How long it still holds: for good when it was asked after its data had become final. */
+  #leftMs({ question, identity, plan }: AskedObject, { response: { arrivedAtMs } }: StoredObject): number {
+    const { volatileMs = DEFAULT_VOLATILE_MS, maxTtlMs = Infinity, defaultTtlMs } = plan.policy;
+    const finalAtMs = (question.settledAtMs ?? Infinity) + volatileMs;
+    const ttlMs = arrivedAtMs >= finalAtMs ? identity.ttlMs : (defaultTtlMs ?? question.ttlMs);
+    return arrivedAtMs + Math.min(ttlMs, maxTtlMs) - this.#now();
+  }
+
+  #await(asked: AskedObject, { waiting }: ObjectFlight): void {
+    const { exchange } = asked;
+    waiting.push((outcome) => {
+      if (exchange.closed) return;
+      if (outcome.type === 'answer') handOn(asked, outcome.answer, 'proxy-hit');
+      else if (outcome.type === 'failed')
+        exchange.refuse(outcome.status, 'the backend gave others no answer');
+      else if (!this.#answerStored(asked)) this.#askAgain(asked, outcome.type === 'too-large');
+    });
+  }
+
+  #askAgain(asked: AskedObject, isAlone: boolean): void {
+    const { key } = asked.identity;
+    const known = isAlone ? undefined : this.#flights.get(key);
+    if (known) {
+      this.#await(asked, known);
+      return;
+    }
+    const flight = isAlone ? undefined : this.#begin(key);
+    this.#record(asked, flight, undefined);
+    asked.exchange.forward();
+  }
+
+  #begin(key: string): ObjectFlight {
+    const flight = { startedAtMs: this.#now(), waiting: [] };
+    this.#flights.set(key, flight);
+    return flight;
+  }
+
+  #ask(asked: AskedObject): CacheVerdict {
+    const { key } = asked.identity;
+    const flight = this.#begin(key);
+    const endWaiting = (outcome: FlightOutcome): void => {
+      clearTimeout(patience);
+      this.#end(key, flight, toldBy(outcome));
+    };
+    const claim = this.#board.claim(cacheKeyOf(key), endWaiting);
+    const patience = claim ? undefined : setTimeout(endWaiting, THREAD_PATIENCE_MS, FAILED);
+    if (!claim) {
+      this.#await(asked, flight);
+      return TAKEN;
+    }
+    this.#record(asked, flight, claim);
+    return FETCH;
+  }
+
+  /** The client's own exchange asks; what comes is stored, and for all who wait. */
+  #record(asked: AskedObject, flight: ObjectFlight | undefined, claim: FlightClaim | undefined): void {
+    const { exchange, identity, plan } = asked;
+    const since = identity.store.moment;
+    askPlainly(exchange.request);
+    exchange.tap = new RecordingTap({
+      mostBytes: identity.store.maxObjectBytes,
+      onHead: (_exchange, { status, fields }) => {
+        plan.responseOperations?.apply(fields);
+        const result = status === 200 ? 'kmiss' : 'proxy-error';
+        describe(asked, fields, result, `fwd=uri-miss; fwd-status=${String(status)}`);
+      },
+      done: (recorded) => {
+        this.#settle(asked, recorded, since, (outcome) => {
+          claim?.end(CLAIM_ENDS[outcome.type]);
+          if (flight) this.#end(identity.key, flight, outcome);
+        });
+      },
+    });
+  }
+
+  #settle(
+    asked: AskedObject,
+    recorded: Recorded,
+    since: number,
+    done: (outcome: ObjectOutcome) => void,
+  ): void {
+    if (recorded.type !== 'answer') {
+      done(recorded);
+      return;
+    }
+    decodeAnswer(recorded.answer, MOST_DECODED_BYTES, (answer) => {
+      if (answer?.status === 200 && asked.question.isWhole(answer.body)) this.#keep(asked, answer, since);
+      done(answer ? { type: 'answer', answer } : { type: 'too-large' });
+    });
+  }
+
+  #keep({ identity, plan }: AskedObject, { fields, body }: BackendAnswer, since: number): void {
+    const writer = identity.store.begin(cacheKeyOf(identity.key), { length: body.length, since });
+    if (!writer?.write(body)) return;
+    const said = [
+      'content-type',
+      fields.get('content-type') ?? 'application/json',
+      ...crossOriginFields(fields),
+    ];
+    writer.commit(describeStored(identity, { length: body.length, arrivedAtMs: this.#now(), fields: said }));
+    plan.record.noteStored();
+  }
+
+  #end(key: string, flight: ObjectFlight, outcome: ObjectOutcome): void {
+    if (this.#flights.get(key) === flight) this.#flights.delete(key);
+    for (const tell of flight.waiting.splice(0)) tell(outcome);
+  }
+}
+
+/** What another thread says. */
+function toldBy(outcome: FlightOutcome): ObjectOutcome {
+  if (outcome === UNANSWERED) return { type: 'failed', status: 504 };
+  return { type: outcome === ALONE ? 'too-large' : 'lost' };
+}
+
+/** What other threads are told. */
+const CLAIM_ENDS = { answer: STORED, failed: UNANSWERED, 'too-large': ALONE, lost: FAILED } as const;
+
+const MOST_DECODED_BYTES = 64 * 1024 * 1024;
+
+function describe(
+  { exchange, plan, identity }: AskedObject,
+  fields: Fields,
+  status: ResultStatus,
+  cacheStatus: string,
+): void {
+  fields.remove('x-trickster-result');
+  addResult(exchange, fields, { status, cacheStatus }, { plan, key: cacheKeyOf(identity.key) });
+}

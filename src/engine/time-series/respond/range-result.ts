@@ -1,0 +1,81 @@
+import type { CachePlan } from '../../cache/cache-plan.js';
+import type { ResultStatus } from '../../cache/cache-result.js';
+import type { Fields } from '../../exchange/message/fields.js';
+import { explanationOf } from '../../cache/admin/explanation.js';
+import { cacheKeyOf } from '../../cache/stores/cache-key.js';
+import type { RangeReport } from './range-answer.js';
+import type { AskedQuestion } from '../fetch/series-fetcher.js';
+import { commonSteps, timeOf, type StepGrid, type StepRange } from '../step-grid.js';
+
+/** In Trickster's words. */
+export function statusOf({ fetched, failed, held, wasShared }: RangeReport): ResultStatus {
+  if (failed.length > 0) return 'phit';
+  if (fetched.length === 0) return wasShared ? 'proxy-hit' : 'hit';
+  return held > 0 || wasShared ? 'phit' : 'kmiss';
+}
+
+/** Parameters of our member of Cache-Status (RFC 9211 §2). */
+const CACHE_STATUS: Readonly<Partial<Record<ResultStatus, string>>> = {
+  hit: 'hit',
+  phit: 'fwd=partial',
+  'proxy-hit': 'fwd=miss; collapsed',
+};
+
+interface AnsweredQuestion extends Pick<AskedQuestion, 'question' | 'identity'> {
+  /** Absent: nothing was fetched for it. */
+  readonly storable?: StepRange;
+}
+
+/** Whether something of what was fetched is stored, and if not, why. */
+function storingText({ fetched }: RangeReport, { question: { whole }, storable }: AnsweredQuestion): string {
+  if (fetched.length === 0 || !storable) return '';
+  if (fetched.some((range) => commonSteps(range, storable))) return '; stored';
+  const [first] = fetched.flatMap((range) => commonSteps(range, whole ?? range) ?? []);
+  if (!first) return '; detail=partial-buckets';
+  return first.from > storable.to ? '; detail=volatile' : '; detail=retention';
+}
+
+/** Says in the head of an answer how it was made. */
+export function addRangeResult(
+  plan: CachePlan,
+  fields: Fields,
+  report: RangeReport,
+  answered: AnsweredQuestion,
+): void {
+  const {
+    question: { grid },
+    identity,
+  } = answered;
+  const { policy } = plan;
+  const status = statusOf(report);
+  const cacheStatus = (CACHE_STATUS[status] ?? 'fwd=uri-miss') + storingText(report, answered);
+  fields.add('cache-status', `trickster-gateway; ${cacheStatus}`);
+  if (policy.resultHeader !== 'expose') return;
+  const { fetched, failed } = report;
+  const explanation =
+    policy.explain === true ? explanationOf(plan, cacheStatus, cacheKeyOf(identity.key)) : '';
+  fields.set(
+    'x-trickster-result',
+    `engine=DeltaProxyCache; status=${status}${rangesText('fetched', fetched, grid)}${rangesText('failed', failed, grid)}${explanation}`,
+  );
+}
+
+/** The backend's own words are handed on, of an error or of more than series. */
+export function addWordsResult(
+  { policy }: CachePlan,
+  fields: Fields,
+  status: number,
+  result: ResultStatus = status >= 400 ? 'proxy-error' : 'proxy-only',
+): ResultStatus {
+  fields.add('cache-status', `trickster-gateway; fwd=miss; fwd-status=${String(status)}`);
+  if (policy.resultHeader === 'expose')
+    fields.set('x-trickster-result', `engine=DeltaProxyCache; status=${result}`);
+  return result;
+}
+
+/** In ms since 1970. */
+function rangesText(name: string, ranges: readonly StepRange[], grid: StepGrid): string {
+  if (ranges.length === 0) return '';
+  const texts = ranges.map(({ from, to }) => `${String(timeOf(grid, from))}-${String(timeOf(grid, to))}`);
+  return `; ${name}=[${texts.join(';')}]`;
+}

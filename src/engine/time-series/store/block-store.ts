@@ -1,0 +1,140 @@
+import { cacheKeyOf, type CacheKey } from '../../cache/stores/cache-key.js';
+import type { CacheStore, StoredObject } from '../../cache/stores/cache-store.js';
+import type { SeriesIdentity } from '../query/client-query.js';
+import { describeStored } from '../describe-stored.js';
+import { decodeBlock, encodeBlock, type SeriesBlock } from './series-block.js';
+import type { JoinedPart } from './series-part.js';
+
+/** Most bytes of blocks that a thread keeps ready beside the store, whose memory is slow to read. */
+const NEAR_BYTES = 32 * 1024 * 1024;
+/** Objects that one block may take; one that needs more is not stored. */
+const MOST_CHUNKS = 64;
+/** Of a chunk: how many there are, and which write they are from. */
+const CHUNK_HEAD_BYTES = 8;
+
+interface WrittenBlock {
+  readonly parts: readonly JoinedPart[];
+  /** What stands between two points. */
+  readonly separator: Buffer;
+  /** The store's moment when the fetch of it began. */
+  readonly since: number;
+}
+
+interface NearBlock {
+  readonly block: SeriesBlock;
+  readonly bytes: number;
+}
+
+/**
+ * Blocks of series in the store of the object cache: they share its budget, its eviction and its purges. A block that is larger
+ * than an object may be is stored as several.
+ */
+export class BlockStore {
+  readonly #now: () => number;
+  /** The one used last comes last. The store gives the same object as long as nothing has changed. */
+  readonly #near = new Map<StoredObject, NearBlock>();
+  #nearBytes = 0;
+  #writes = 0;
+
+  constructor(now: () => number) {
+    this.#now = now;
+  }
+
+  /** The parts whose time is not over. */
+  find({ store, key, ttlMs }: SeriesIdentity, name: string): SeriesBlock {
+    const [stored] = store.lookup(blockKey(key, name));
+    if (!stored) return NOTHING;
+    const block = this.#nearby(stored) ?? this.#read({ store, key }, name, stored);
+    const oldestMs = this.#now() - ttlMs;
+    return block.every(({ fetchedAtMs }) => fetchedAtMs >= oldestMs)
+      ? block
+      : block.filter(({ fetchedAtMs }) => fetchedAtMs >= oldestMs);
+  }
+
+  remove({ store, key }: SeriesIdentity, name: string): void {
+    const [stored] = store.lookup(blockKey(key, name));
+    if (stored) store.remove(stored);
+  }
+
+  keep(identity: SeriesIdentity, name: string, { parts, separator, since }: WrittenBlock): void {
+    const { store, key } = identity;
+    const bytes = encodeBlock(parts, separator);
+    const room = store.maxObjectBytes - CHUNK_HEAD_BYTES;
+    const count = Math.ceil(bytes.length / room);
+    if (room <= 0 || count > MOST_CHUNKS) return;
+    const head = Buffer.alloc(CHUNK_HEAD_BYTES);
+    head.writeUInt32LE(count);
+    head.writeUInt32LE((Math.random() * 2 ** 31 + ++this.#writes) >>> 0, 4);
+    const arrivedAtMs = Math.min(...parts.map(({ fetchedAtMs }) => fetchedAtMs));
+    // The first one comes last: who finds it finds the others.
+    for (let chunk = count - 1; chunk >= 0; chunk--) {
+      const body = bytes.subarray(chunk * room, (chunk + 1) * room);
+      const length = CHUNK_HEAD_BYTES + body.length;
+      const writer = store.begin(chunkKey(key, name, chunk), { length, since, isPart: true });
+      if (!writer?.write(head) || !writer.write(body)) return;
+      const stored = writer.commit(describeStored(identity, { length, arrivedAtMs, fields: [] }));
+      if (!stored) return;
+      if (chunk === 0) this.#keepNear(stored, decodeBlock(bytes), bytes.length);
+    }
+  }
+
+  #nearby(stored: StoredObject): SeriesBlock | undefined {
+    const near = this.#near.get(stored);
+    if (!near) return undefined;
+    this.#near.delete(stored);
+    this.#near.set(stored, near);
+    return near.block;
+  }
+
+  #read(
+    { store, key }: Pick<SeriesIdentity, 'store' | 'key'>,
+    name: string,
+    first: StoredObject,
+  ): SeriesBlock {
+    const chunks: Buffer[] = [];
+    let count = 1;
+    for (let chunk = 0; chunk < count; chunk++) {
+      const stored = chunk === 0 ? first : store.lookup(chunkKey(key, name, chunk))[0];
+      const bytes = stored && copyOf(store, stored);
+      // Evicted, or from another write.
+      if (!bytes || (chunks[0] && bytes.compare(chunks[0], 0, CHUNK_HEAD_BYTES, 0, CHUNK_HEAD_BYTES) !== 0))
+        return NOTHING;
+      count = bytes.readUInt32LE();
+      chunks.push(bytes);
+    }
+    const [only, ...others] = chunks.map((chunk) => chunk.subarray(CHUNK_HEAD_BYTES));
+    const bytes = others.length === 0 && only ? only : Buffer.concat([...(only ? [only] : []), ...others]);
+    const block = decodeBlock(bytes);
+    this.#keepNear(first, block, bytes.length);
+    return block;
+  }
+
+  #keepNear(stored: StoredObject, block: SeriesBlock, bytes: number): void {
+    this.#near.set(stored, { block, bytes });
+    this.#nearBytes += bytes;
+    for (const [oldest, { bytes: freed }] of this.#near) {
+      if (this.#nearBytes <= NEAR_BYTES) break;
+      this.#near.delete(oldest);
+      this.#nearBytes -= freed;
+    }
+  }
+}
+
+const NOTHING: SeriesBlock = [];
+
+/** Of a block, and of its first chunk. */
+export function blockKey(key: string, name: string): CacheKey {
+  return cacheKeyOf(`${key}#${name}`);
+}
+
+function chunkKey(key: string, name: string, chunk: number): CacheKey {
+  return chunk === 0 ? blockKey(key, name) : cacheKeyOf(`${key}#${name}.${String(chunk)}`);
+}
+
+function copyOf(store: CacheStore, stored: StoredObject): Buffer | undefined {
+  const leased = store.lease(stored);
+  if (!leased) return undefined;
+  const bytes = Buffer.from(leased.subarray(0, stored.response.length));
+  store.release(stored, leased);
+  return bytes;
+}

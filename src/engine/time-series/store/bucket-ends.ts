@@ -1,0 +1,45 @@
+import type { StepAlignment } from '../../../ir/cache-policy.js';
+import type { StepRange } from '../step-grid.js';
+
+/** What becomes of the buckets that a window cuts. */
+interface BucketEnds {
+  /** `whole`: the first bucket has all of its data, also what lies before the window. */
+  readonly start: 'cut' | 'whole' | 'dropped';
+  readonly end: 'cut' | 'dropped';
+}
+
+const ENDS: Readonly<Record<StepAlignment, BucketEnds>> = {
+  truncate: { start: 'whole', end: 'dropped' },
+  drop: { start: 'dropped', end: 'dropped' },
+  partial: { start: 'cut', end: 'cut' },
+  partial_start: { start: 'cut', end: 'dropped' },
+  partial_end: { start: 'dropped', end: 'cut' },
+  off: { start: 'cut', end: 'cut' },
+};
+
+/** The buckets of a window, and those of them that it does not cut. */
+export interface BucketWindow {
+  readonly steps: StepRange;
+  readonly whole: StepRange;
+}
+
+export interface AlignedWindow extends BucketWindow {
+  /** It has other ends than were asked for. */
+  readonly isRealigned: boolean;
+  /** It begins earlier than was asked for. */
+  readonly isWidened: boolean;
+}
+
+/** Empty (`to` before `from`) when the window has no whole bucket and no other is wanted. */
+export function alignBuckets({ steps, whole }: BucketWindow, alignment: StepAlignment): AlignedWindow {
+  const { start, end } = ENDS[alignment];
+  const from = start === 'dropped' ? whole.from : steps.from;
+  const to = end === 'dropped' ? whole.to : steps.to;
+  const isWidened = start === 'whole' && whole.from > from;
+  return {
+    steps: { from, to },
+    whole: { from: isWidened ? from : whole.from, to: whole.to },
+    isRealigned: from !== steps.from || to !== steps.to || isWidened,
+    isWidened,
+  };
+}

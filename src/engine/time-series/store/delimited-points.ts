@@ -1,0 +1,58 @@
+import type { PointFormat } from '../provider.js';
+
+/** How points stand in a text of a database. */
+export interface Delimited {
+  /** Between two points, and never within one. */
+  readonly separator: Buffer;
+  /** Time in ms of the point between two places of a text; undefined when there is none to read. */
+  readonly timeAt: (points: Buffer, start: number, end: number) => number | undefined;
+}
+
+/** Points that are searched and cut as text, so an answer is made by copying. Several may have the same time. */
+export function delimitedPoints({ separator, timeAt }: Delimited): PointFormat {
+  const endOf = (points: Buffer, start: number): number => {
+    const end = points.indexOf(separator, start);
+    return end < 0 ? points.length : end;
+  };
+  const timeFrom = (points: Buffer, start: number): number | undefined =>
+    timeAt(points, start, endOf(points, start));
+  /** Where the first point at or after a time begins; the length and a separator when there is none. */
+  const firstFrom = (points: Buffer, ms: number): number => {
+    let low = 0;
+    let high = points.length + separator.length;
+    while (low < high) {
+      // The first one that begins in the second half, or else the one that is known to begin at `low`.
+      const next = endOf(points, (low + high) >>> 1) + separator.length;
+      const start = next < high ? next : low;
+      if ((timeFrom(points, start) ?? ms) < ms) low = endOf(points, start) + separator.length;
+      else high = start;
+    }
+    return high;
+  };
+  return {
+    separator,
+    crop: (points, fromMs, toMs) => {
+      const start = firstFrom(points, fromMs);
+      const end = firstFrom(points, toMs + 1) - separator.length;
+      return start < end ? points.subarray(start, end) : points.subarray(0, 0);
+    },
+    span: (points) => {
+      const last = points.lastIndexOf(separator);
+      const first = timeFrom(points, 0);
+      const final = timeFrom(points, last < 0 ? 0 : last + separator.length);
+      return first === undefined || final === undefined ? undefined : [first, final];
+    },
+  };
+}
+
+/** The points of a text, each a view of it. */
+export function splitPoints(points: Buffer, separator: Buffer): readonly Buffer[] {
+  const all: Buffer[] = [];
+  let start = 0;
+  for (;;) {
+    const end = points.indexOf(separator, start);
+    if (end < 0) return [...all, points.subarray(start)];
+    all.push(points.subarray(start, end));
+    start = end + separator.length;
+  }
+}

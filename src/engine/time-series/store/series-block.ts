@@ -1,0 +1,75 @@
+import type { JoinedPart, SeriesPart } from './series-part.js';
+import type { StepRange } from '../step-grid.js';
+
+/** Steps of one block of the grid. Longer ones are copied more with each new point, shorter ones are looked up more. */
+export const BLOCK_STEPS = 256;
+
+/** What is stored under one key: the known parts of so many steps, in their order and with gaps between them. */
+export type SeriesBlock = readonly SeriesPart[];
+
+/** The blocks that a window touches. */
+export function blocksOf({ from, to }: StepRange): readonly number[] {
+  const first = Math.floor(from / BLOCK_STEPS);
+  return Array.from({ length: Math.floor(to / BLOCK_STEPS) - first + 1 }, (_, index) => first + index);
+}
+
+/** The steps of a block. */
+export function stepsOf(block: number): StepRange {
+  return { from: block * BLOCK_STEPS, to: (block + 1) * BLOCK_STEPS - 1 };
+}
+
+type Description = readonly (Omit<SeriesPart, 'series'> & {
+  /** Name and length of the points of each series. */
+  readonly series: readonly (readonly [metric: string, length: number])[];
+})[];
+
+const LENGTH_BYTES = 4;
+
+/** As it is stored: length of the description, description, points. */
+export function encodeBlock(parts: readonly JoinedPart[], separator: Buffer): Buffer {
+  let length = 0;
+  const description: Description = parts.map((part) => ({
+    ...part,
+    series: part.series.map(({ metric, pieces }) => {
+      let bytes = separator.length * (pieces.length - 1);
+      for (const piece of pieces) bytes += piece.length;
+      length += bytes;
+      return [metric, bytes];
+    }),
+  }));
+  const text = Buffer.from(JSON.stringify(description));
+  const target = Buffer.allocUnsafeSlow(LENGTH_BYTES + text.length + length);
+  target.writeUInt32LE(text.length);
+  let at = LENGTH_BYTES + text.copy(target, LENGTH_BYTES);
+  for (const { series } of parts)
+    for (const { pieces } of series) at = joinInto(target, at, { pieces, separator });
+  return target;
+}
+
+function joinInto(
+  target: Buffer,
+  start: number,
+  { pieces, separator }: { readonly pieces: readonly Buffer[]; readonly separator: Buffer },
+): number {
+  let at = start;
+  for (const piece of pieces) {
+    if (at > start) at += separator.copy(target, at);
+    at += piece.copy(target, at);
+  }
+  return at;
+}
+
+/** @param bytes as `encodeBlock` made them; the points of the result are views of them. */
+export function decodeBlock(bytes: Buffer): SeriesBlock {
+  const textEnd = LENGTH_BYTES + bytes.readUInt32LE();
+  // Nobody else writes under these keys.
+  const description = JSON.parse(bytes.toString('utf8', LENGTH_BYTES, textEnd)) as Description;
+  let at = textEnd;
+  return description.map((part) => ({
+    ...part,
+    series: part.series.map(([metric, length]) => ({
+      metric,
+      points: bytes.subarray(at, (at += length)),
+    })),
+  }));
+}

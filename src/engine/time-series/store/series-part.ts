@@ -1,0 +1,86 @@
+import { mergeSeries } from './merge-series.js';
+import type { JoinedSeries, RangeQuestion } from '../provider.js';
+import type { Series, SeriesFrame } from '../series.js';
+import { missingRanges, timeOf, type StepRange } from '../step-grid.js';
+
+/** What is known of a query between two steps, both included. */
+export interface SeriesPart extends StepRange {
+  /** When the oldest of it was fetched, in ms since 1970: later points do not make it younger. */
+  readonly fetchedAtMs: number;
+  readonly frame: SeriesFrame;
+  readonly series: readonly Series[];
+}
+
+/** A part between two of its steps. Each series is cropped at both ends; one without a point there is left out. */
+export function cropPart(
+  part: SeriesPart,
+  { from, to }: StepRange,
+  { grid, points: format }: Pick<RangeQuestion, 'grid' | 'points'>,
+): SeriesPart {
+  if (from <= part.from && to >= part.to) return part;
+  const range = { from: Math.max(from, part.from), to: Math.min(to, part.to) };
+  const [fromMs, toMs] = [timeOf(grid, range.from), timeOf(grid, range.to)];
+  const series: Series[] = [];
+  for (const { metric, points } of part.series) {
+    const cropped = format.crop(points, fromMs, toMs);
+    if (cropped.length > 0) series.push({ metric, points: cropped });
+  }
+  return { ...range, fetchedAtMs: part.fetchedAtMs, frame: part.frame, series };
+}
+
+/** A part whose points are still in pieces. */
+export interface JoinedPart extends Omit<SeriesPart, 'series'> {
+  readonly series: readonly JoinedSeries[];
+}
+
+/** What parts have beside some steps; those are sorted and do not overlap. */
+export function withoutSteps(
+  parts: readonly SeriesPart[],
+  steps: readonly StepRange[],
+  question: Pick<RangeQuestion, 'grid' | 'points'>,
+): SeriesPart[] {
+  return parts.flatMap((part) => missingRanges(part, steps).map((range) => cropPart(part, range, question)));
+}
+
+/** What stands around the series of neighbours when they are one answer. */
+export function frameOf(
+  parts: readonly Pick<SeriesPart, 'frame'>[],
+  question: Pick<RangeQuestion, 'joinFrames'>,
+): SeriesFrame {
+  const frames = parts.map(({ frame }) => frame);
+  return question.joinFrames?.(frames) ?? frames.at(-1) ?? { head: '', tail: '' };
+}
+
+/** Makes one part of those that touch each other; they are sorted and do not overlap. */
+export function joinNeighbours(
+  parts: readonly SeriesPart[],
+  question: Pick<RangeQuestion, 'compare' | 'joinFrames'>,
+): readonly JoinedPart[] {
+  const groups: SeriesPart[][] = [];
+  for (const part of parts) {
+    const group = groups.at(-1);
+    if (group?.at(-1)?.to === part.from - 1) group.push(part);
+    else groups.push([part]);
+  }
+  return groups.flatMap((group) => joinParts(group, question));
+}
+
+function joinParts(
+  parts: readonly SeriesPart[],
+  question: Pick<RangeQuestion, 'compare' | 'joinFrames'>,
+): JoinedPart[] {
+  const [first, last] = [parts[0], parts.at(-1)];
+  if (!first || !last) return [];
+  return [
+    {
+      from: first.from,
+      to: last.to,
+      fetchedAtMs: Math.min(...parts.map(({ fetchedAtMs }) => fetchedAtMs)),
+      frame: frameOf(parts, question),
+      series: mergeSeries(
+        parts.map(({ series }) => series),
+        question,
+      ),
+    },
+  ];
+}

@@ -1,0 +1,47 @@
+import { createPublicKey } from 'node:crypto';
+import { messageOf } from '../../util/errors.js';
+
+/** A JSON Web Key (RFC 7517) without private parts. */
+export type PublicKey = Readonly<Record<string, unknown>>;
+
+const ASYMMETRIC: ReadonlySet<unknown> = new Set(['RSA', 'EC', 'OKP']);
+/** RFC 7518 section 6: whoever has one of these could sign. */
+const PRIVATE_PARTS: ReadonlySet<string> = new Set(['d', 'p', 'q', 'dp', 'dq', 'qi', 'oth', 'k', 'priv']);
+
+/**
+ * The public keys in a JSON Web Key Set, or in PEM (keys or certificates). The text is the reason why there is none; it
+ * repeats nothing of what was read. Keys that cannot verify signatures are left out.
+ */
+export function publicKeysOf(text: string): readonly PublicKey[] | string {
+  const keys = text.trimStart().startsWith('-----BEGIN') ? keysOfPem(text) : keysOfSet(text);
+  if (typeof keys === 'string') return keys;
+  return keys.length > 0 ? keys : 'there is no RSA, EC or OKP key in it';
+}
+
+function keysOfSet(text: string): readonly PublicKey[] | string {
+  let parsed: unknown;
+  try {
+    parsed = JSON.parse(text);
+  } catch {
+    return 'it is neither a JSON Web Key Set nor PEM';
+  }
+  const keys: unknown = isRecord(parsed) ? parsed['keys'] : undefined;
+  if (!Array.isArray(keys)) return 'it has no list "keys"';
+  return keys
+    .filter(isRecord)
+    .filter(({ kty, use }) => ASYMMETRIC.has(kty) && (use === undefined || use === 'sig'))
+    .map((key) => Object.fromEntries(Object.entries(key).filter(([name]) => !PRIVATE_PARTS.has(name))));
+}
+
+function keysOfPem(text: string): readonly PublicKey[] | string {
+  const blocks = text.match(/-----BEGIN [A-Z ]+-----[^-]+-----END [A-Z ]+-----/g) ?? [];
+  try {
+    return blocks.map((block) => ({ ...createPublicKey(block).export({ format: 'jwk' }) }));
+  } catch (error) {
+    return `its PEM cannot be read: ${messageOf(error)}`;
+  }
+}
+
+function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}

@@ -1,0 +1,37 @@
+import { TRICKSTER_GROUP } from '../../apis/groups.js';
+import { isJsonObject, valueAt, textAt } from './json.js';
+import type { KubeClient } from './kube-client.js';
+
+/** What the API server says of a token. */
+export type TokenAccess =
+  { readonly caller: string } | { readonly status: 401 | 403; readonly reason: string };
+
+/**
+ * Lets in whoever may create CachePurges: in one namespace, or in all of them. So the roles that decide about the resource decide about
+ * the management port as well. Rejects when the API server does not answer.
+ */
+export async function reviewToken(
+  client: Pick<KubeClient, 'create'>,
+  token: string,
+  namespace: string | undefined,
+): Promise<TokenAccess> {
+  const review = await client.create('/apis/authentication.k8s.io/v1/tokenreviews', {
+    apiVersion: 'authentication.k8s.io/v1',
+    kind: 'TokenReview',
+    spec: { token },
+  });
+  const user = valueAt(review, 'status', 'user');
+  const caller = textAt(user, 'username');
+  if (valueAt(review, 'status', 'authenticated') !== true || !isJsonObject(user) || caller === undefined)
+    return { status: 401, reason: 'the cluster does not know the token' };
+  const { uid, groups, extra } = user;
+  const attributes = { group: TRICKSTER_GROUP, resource: 'cachepurges', verb: 'create' };
+  const access = await client.create('/apis/authorization.k8s.io/v1/subjectaccessreviews', {
+    apiVersion: 'authorization.k8s.io/v1',
+    kind: 'SubjectAccessReview',
+    spec: { user: caller, uid, groups, extra, resourceAttributes: { ...attributes, namespace } },
+  });
+  if (valueAt(access, 'status', 'allowed') === true) return { caller };
+  const where = namespace === undefined ? 'in all namespaces' : `in namespace ${namespace}`;
+  return { status: 403, reason: `${caller} may not create cachepurges.${TRICKSTER_GROUP} ${where}` };
+}

@@ -1,0 +1,49 @@
+import {
+  asyncScheduler,
+  distinctUntilChanged,
+  map,
+  NEVER,
+  of,
+  switchMap,
+  timer,
+  type Observable,
+  type SchedulerLike,
+} from 'rxjs';
+
+import { GATEWAY_GROUP } from '../../apis/groups.js';
+import type { KindDescription } from '../../apis/kinds.js';
+import type { KubernetesObject } from '../../apis/meta.js';
+import type { ServedKinds } from './discovery.js';
+import type { ServedKind } from '../client/resource-path.js';
+import type { ResourceSnapshot } from '../watch/resource-source.js';
+import { sameValue } from '../watch/same-value.js';
+
+/** An API server that starts may not know its CRDs yet; after so long it has none, and Ingresses are served alone. */
+const ABSENT_MS = 15_000;
+
+/**
+ * The objects of a kind for as long as it is served. An optional kind that is not gives an empty snapshot. A required
+ * one is waited for; when it goes, the last snapshot stays, because its objects were reported as deleted before.
+ */
+export function followDiscovery<T extends KubernetesObject>(
+  { kind, group, required }: KindDescription,
+  served$: Observable<ServedKinds>,
+  open: (served: ServedKind) => Observable<ResourceSnapshot<T>>,
+  scheduler: SchedulerLike = asyncScheduler,
+): Observable<ResourceSnapshot<T>> {
+  const nothing: ResourceSnapshot<T> = new Map<string, T>();
+  let wasServed = false;
+  return served$.pipe(
+    map((served) => served.get(kind)),
+    distinctUntilChanged((a, b) => sameValue(a, b)),
+    switchMap((served) => {
+      if (served !== undefined) {
+        wasServed = true;
+        return open(served);
+      }
+      if (!required) return of(nothing);
+      if (wasServed || group !== GATEWAY_GROUP) return NEVER;
+      return timer(ABSENT_MS, scheduler).pipe(map(() => nothing));
+    }),
+  );
+}

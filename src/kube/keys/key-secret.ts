@@ -1,0 +1,145 @@
+import { randomBytes } from 'node:crypto';
+
+import { Observable } from 'rxjs';
+
+import type { Logger } from '../../telemetry/logger.js';
+import type { Clock } from '../../util/async/clock.js';
+import { messageOf } from '../../util/errors.js';
+import { isJsonObject, type JsonObject, valueAt } from '../client/json.js';
+import { isStatus } from '../client/kube-api-error.js';
+import type { KubeClient } from '../client/kube-client.js';
+import { collectionPath, objectPath } from '../client/resource-path.js';
+
+export interface KeySecretOptions {
+  readonly client: Pick<KubeClient, 'get' | 'create' | 'replace'>;
+  readonly namespace: string;
+  readonly name: string;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+const SECRETS = { group: '', version: 'v1', plural: 'secrets', namespaced: true };
+const KEY_BYTES = 32;
+const DAY_MS = 24 * 60 * 60 * 1000;
+const CHECK_MS = 10 * 60 * 1000;
+const RETRY_MS = 30 * 1000;
+const CONFLICT_MS = 1000;
+/** A key gets a successor after this long, */
+const LIFE_MS = 30 * DAY_MS;
+/** which all replicas have read before the first of them uses it, */
+const NOTICE_MS = 60 * 60 * 1000;
+/** and is understood until there are so many after it. */
+const MOST_KEYS = 12;
+
+/** When a key is used from, in ms since 1970, and its bytes. */
+type DatedKey = readonly [sinceMs: number, key: Buffer];
+
+/** The key to use first, then earlier and coming ones. */
+export type SharedKeys = readonly [Buffer, ...Buffer[]];
+
+/**
+ * Keys that all replicas share, in a Secret of their namespace; nothing until they are known. Whoever comes first makes
+ * it, and whoever finds the newest key old adds the next; the resourceVersion sees to it that only one does. An entry is
+ * named by the second from which on its key is the one to use.
+ */
+export function sharedKeys(options: KeySecretOptions): Observable<SharedKeys> {
+  return new Observable((subscriber) => {
+    const stop = new AbortController();
+    const secret = new KeySecret(options, stop.signal);
+    void secret.follow((keys) => {
+      subscriber.next(keys);
+    });
+    return () => {
+      stop.abort();
+    };
+  });
+}
+
+class KeySecret {
+  readonly #options: KeySecretOptions;
+  readonly #stop: AbortSignal;
+
+  constructor(options: KeySecretOptions, stop: AbortSignal) {
+    this.#options = options;
+    this.#stop = stop;
+  }
+
+  async follow(publish: (keys: SharedKeys) => void): Promise<void> {
+    const { clock } = this.#options;
+    while (!this.#stop.aborted) {
+      const pause = await this.#check(publish);
+      await clock.sleep(pause, this.#stop);
+    }
+  }
+
+  /** Answers the time until the next look. */
+  async #check(publish: (keys: SharedKeys) => void): Promise<number> {
+    const { clock, logger, name, namespace } = this.#options;
+    try {
+      const keys = inOrderOfUse(await this.#ensure(), clock.now());
+      if (keys) publish(keys);
+      return CHECK_MS;
+    } catch (error) {
+      // Another replica was faster: what it wrote is to be read.
+      if (this.#stop.aborted || isStatus(error, 409)) return CONFLICT_MS;
+      logger.warn(
+        { secret: `${namespace}/${name}`, problem: messageOf(error) },
+        'keys that replicas share cannot be had: others do not know the sessions that begin here',
+      );
+      return RETRY_MS;
+    }
+  }
+
+  async #ensure(): Promise<readonly DatedKey[]> {
+    const { client, clock, namespace, name } = this.#options;
+    const path = objectPath(SECRETS, { namespace, name });
+    const secret = await this.#read(path);
+    const keys = keysOf(secret);
+    const newest = keys[0]?.[0];
+    const now = clock.now();
+    if (newest !== undefined && now - newest < LIFE_MS) return keys;
+    const next: DatedKey = [newest === undefined ? now : now + NOTICE_MS, randomBytes(KEY_BYTES)];
+    const all = [next, ...keys].slice(0, MOST_KEYS);
+    const body = secretBody(valueAt(secret, 'metadata') ?? { namespace, name }, all);
+    const written = secret
+      ? await client.replace(path, body, this.#stop)
+      : await client.create(collectionPath(SECRETS, namespace), body, this.#stop);
+    return keysOf(written);
+  }
+
+  async #read(path: string): Promise<unknown> {
+    try {
+      return await this.#options.client.get(path, this.#stop);
+    } catch (error) {
+      if (isStatus(error, 404)) return undefined;
+      throw error;
+    }
+  }
+}
+
+function inOrderOfUse(keys: readonly DatedKey[], now: number): SharedKeys | undefined {
+  const current = keys.find(([sinceMs]) => sinceMs <= now) ?? keys.at(-1);
+  return current && [current[1], ...keys.filter((key) => key !== current).map(([, key]) => key)];
+}
+
+/** The newest first. What is no key of ours is passed over. */
+function keysOf(secret: unknown): readonly DatedKey[] {
+  const data = valueAt(secret, 'data');
+  if (!isJsonObject(data)) return [];
+  return Object.entries(data)
+    .map(([name, value]): DatedKey => [Number(name) * 1000, Buffer.from(String(value), 'base64')])
+    .filter(([sinceMs, key]) => Number.isFinite(sinceMs) && key.length >= KEY_BYTES)
+    .sort(([one], [other]) => other - one);
+}
+
+function secretBody(metadata: unknown, keys: readonly DatedKey[]): JsonObject {
+  return {
+    apiVersion: 'v1',
+    kind: 'Secret',
+    type: 'Opaque',
+    metadata,
+    data: Object.fromEntries(
+      keys.map(([sinceMs, key]) => [String(Math.floor(sinceMs / 1000)), key.toString('base64')]),
+    ),
+  };
+}

@@ -1,0 +1,25 @@
+import type { Rewriter } from '../../ir/access-control.js';
+import type { RewriteInstruction } from '../../formats/http/rewrite-instruction.js';
+
+/** Trickster allows as many. */
+const MOST_CHAINED = 32;
+
+/** A rewriter with those that it names in `chain exec` in their places. Throws when one is not there, or names itself. */
+export function readRewriter(
+  key: string,
+  instructions: readonly RewriteInstruction[],
+  all: Readonly<Record<string, readonly RewriteInstruction[]>>,
+): Rewriter {
+  let chained = 0;
+  const unchain = (some: readonly RewriteInstruction[]): readonly RewriteInstruction[] =>
+    some.flatMap((instruction) => {
+      const [what, , name = ''] = instruction;
+      if (what !== 'chain') return [instruction];
+      const next = Object.hasOwn(all, name) ? all[name] : undefined;
+      if (!next) throw new Error(`"${name}" is not in request_rewriters`);
+      if (++chained > MOST_CHAINED)
+        throw new Error(`more than ${String(MOST_CHAINED)} rewriters are chained, or one names itself`);
+      return unchain(next);
+    });
+  return { key, type: 'rewriter', instructions: unchain(instructions) };
+}

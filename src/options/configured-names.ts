@@ -1,0 +1,21 @@
+import type { ConfiguredNames } from '../graph/nodes/class-parameters.js';
+import { controlNames, type ControlSections } from './access-controls/configured-controls.js';
+import type { DecodedSections } from './schema.js';
+
+/** What classes and policies may name. */
+export function configuredNames(
+  sections: ControlSections & Pick<DecodedSections, 'caches' | 'negativeCaches' | 'tracing' | 'healthchecks'>,
+): ConfiguredNames {
+  const { caches, negativeCaches, tracing, healthchecks } = sections;
+  return {
+    caches: namesOf(caches),
+    negativeCaches: namesOf(negativeCaches),
+    tracers: namesOf(tracing),
+    healthChecks: namesOf(healthchecks),
+    controls: controlNames(sections),
+  };
+}
+
+function namesOf(section: object): ReadonlySet<string> {
+  return new Set(Object.keys(section));
+}

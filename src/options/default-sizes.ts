@@ -1,0 +1,16 @@
+import type { ProcessLimits } from '../util/process/process-limits.js';
+
+const MIB = 1024 * 1024;
+/** An idle worker takes 28 MiB, and a busy one its young objects and buffers as well. */
+const WORKER_BYTES = 96 * MIB;
+const MOST_CACHE_BYTES = 512 * MIB;
+
+/** One for each core, as long as all of them fit into half of the memory. */
+export function defaultWorkers({ cores, memoryBytes }: ProcessLimits): number {
+  return Math.max(1, Math.min(cores, Math.floor(memoryBytes / 2 / WORKER_BYTES)));
+}
+
+/** 512 MiB, but no more than a quarter of the memory. */
+export function defaultCacheBytes({ memoryBytes }: ProcessLimits): number {
+  return Math.min(MOST_CACHE_BYTES, Math.floor(memoryBytes / 4));
+}

@@ -1,0 +1,20 @@
+import { readFileSync } from 'node:fs';
+
+import { decodeText } from '../files/decode-text.js';
+import { messageOf, OperatorError } from '../util/errors.js';
+import type { OptionValues } from './option-values.js';
+import { type ParsedOptions, parseWithValues } from './parse-options.js';
+
+/** The configuration file, or the defaults without one. Throws ERR_CONFIG_INVALID. */
+export function loadOptions(file: string | undefined, overrides?: OptionValues): ParsedOptions {
+  if (file === undefined) return parseWithValues('', 'the default configuration', overrides);
+  return parseWithValues(readText(file), file, overrides);
+}
+
+function readText(file: string): string {
+  try {
+    return decodeText(readFileSync(file));
+  } catch (cause) {
+    throw new OperatorError('ERR_CONFIG_INVALID', `${file} cannot be read: ${messageOf(cause)}`, { cause });
+  }
+}

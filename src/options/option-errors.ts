@@ -1,0 +1,81 @@
+import { type TSchema, TypeGuard } from '@sinclair/typebox';
+import { Value, type ValueError, ValueErrorType, ValuePointer } from '@sinclair/typebox/value';
+
+import { nearest } from '../util/text/nearest.js';
+import { isValueSchema, memberOf, type NameFacts } from './fields.js';
+
+/** One sentence for each faulty key: `mgmt.listen_prt: unknown key, did you mean listen_port?` */
+export function describeErrors(root: TSchema, values: unknown): readonly string[] {
+  const problems = new Map<string, string>();
+  for (const error of Value.Errors(root, values)) {
+    for (const path of placesOf(error, values)) {
+      // The first error of a place says what is wrong, the others what follows from it.
+      if (problems.has(path)) continue;
+      problems.set(path, `${placeOf(path)}: ${describe(root, { ...error, path })}`);
+    }
+  }
+  return [...problems.values()];
+}
+
+/** Of names that must not be, TypeBox reports the first one of a section only. */
+function placesOf({ type, path, schema }: ValueError, values: unknown): readonly string[] {
+  if (type !== ValueErrorType.ObjectAdditionalProperties || !TypeGuard.IsRecord(schema)) return [path];
+  const section = path.slice(0, path.lastIndexOf('/'));
+  const names = Object.keys(Object(ValuePointer.Get(values, section)) as object);
+  const patterns = Object.keys(schema.patternProperties).map((pattern) => new RegExp(pattern));
+  return names
+    .filter((name) => !patterns.some((pattern) => pattern.test(name)))
+    .map((name) => `${section}/${name.replaceAll('~', '~0').replaceAll('/', '~1')}`);
+}
+
+function placeOf(path: string): string {
+  return path === '' ? 'the file' : segmentsOf(path).join('.');
+}
+
+/** Of a JSON pointer. */
+function segmentsOf(path: string): string[] {
+  return path
+    .slice(1)
+    .split('/')
+    .map((segment) => segment.replaceAll('~1', '/').replaceAll('~0', '~'));
+}
+
+function describe(root: TSchema, { type, path, schema, value }: ValueError): string {
+  if (type === ValueErrorType.ObjectAdditionalProperties) return unknownKey(root, segmentsOf(path));
+  if (type === ValueErrorType.ObjectRequiredProperty) return 'is missing';
+  if (type === ValueErrorType.ArrayMinItems) return 'must not be empty';
+  if (isValueSchema(schema)) {
+    const reading = schema.read(value);
+    if ('problem' in reading) return reading.problem;
+  }
+  return TypeGuard.IsArray(schema) ? 'must be a list, such as [a, b]' : 'must be a section with keys';
+}
+
+function unknownKey(root: TSchema, segments: readonly string[]): string {
+  const parent = segments
+    .slice(0, -1)
+    .reduce<TSchema | undefined>((schema, segment) => schema && memberOf(schema, segment), root);
+  const { known, mustBe } = keysOf(parent);
+  const key = segments.at(-1) ?? '';
+  const near = nearest(key, known) ?? keysBelow(root).find((each) => each.endsWith(`.${key}`));
+  return `unknown key${near === undefined ? '' : `, did you mean ${near}?`}${mustBe === undefined ? '' : ` (must be ${mustBe})`}`;
+}
+
+/** Every key with its sections: for one that stands in the wrong section. */
+function keysBelow(schema: TSchema, path = ''): readonly string[] {
+  if (!TypeGuard.IsObject(schema)) return [];
+  return Object.entries(schema.properties).flatMap(([key, member]) => [
+    `${path}${key}`,
+    ...keysBelow(member, `${path}${key}.`),
+  ]);
+}
+
+function keysOf(schema: TSchema | undefined): {
+  readonly known: readonly string[];
+  readonly mustBe?: string;
+} {
+  if (schema && TypeGuard.IsObject(schema)) return { known: Object.keys(schema.properties) };
+  // What `named` has put there.
+  const { likely = [], mustBe } = (schema ?? {}) as Partial<NameFacts>;
+  return { known: likely, ...(mustBe !== undefined && { mustBe }) };
+}

@@ -1,0 +1,22 @@
+import { debounceTime, map, merge, NEVER, type Observable } from 'rxjs';
+
+import { fileChanges } from '../util/async/file-changes.js';
+import type { OptionsFile, OptionsState } from './options-file.js';
+
+const POLL_MS = 2_000;
+/** A file that is written in place is empty for a moment. */
+const QUIET_MS = 100;
+
+/** What holds after each change of the configuration file, and whenever `again$` asks for it. */
+export function optionReloads(
+  options: OptionsFile,
+  again$: Observable<unknown>,
+  pollMs = POLL_MS,
+): Observable<OptionsState> {
+  // Flags and defaults do not change.
+  if (options.file === undefined) return NEVER;
+  return merge(fileChanges(options.file, pollMs), again$).pipe(
+    debounceTime(QUIET_MS),
+    map(() => options.reload()),
+  );
+}

@@ -1,0 +1,55 @@
+import { type TSchema, TypeGuard } from '@sinclair/typebox';
+import { Value } from '@sinclair/typebox/value';
+
+import { isRecord } from '../util/is-record.js';
+import { memberOf } from './fields.js';
+import { describeErrors } from './option-errors.js';
+import { parseYaml } from './parse-yaml.js';
+import { OptionsSchema } from './schema.js';
+
+/** A part of the configuration file: sections, keys and values as they stand there. */
+export type OptionValues = Readonly<Record<string, unknown>>;
+
+/**
+ * The keys and values of a configuration file, checked, with every default. What `overrides` holds wins over the file.
+ * `problems` name each fault with its key or line.
+ */
+export function readOptionValues(
+  text: string,
+  overrides: OptionValues = {},
+): { readonly values: OptionValues } | { readonly problems: readonly string[] } {
+  const parsed = parseYaml(text);
+  if ('problems' in parsed) return parsed;
+  const present = withoutAbsent(OptionsSchema, parsed.value);
+  // Defaults of defaults (a record whose default has members with defaults) take a second round.
+  const given: unknown = Value.Default(OptionsSchema, overlaid(present, overrides));
+  const values: unknown = Value.Default(OptionsSchema, given);
+  const problems = describeErrors(OptionsSchema, values);
+  return isRecord(values) && problems.length === 0 ? { values } : { problems };
+}
+
+/** A key without a value, as when all lines of a section are commented out, is as if it were not there. */
+function withoutAbsent(schema: TSchema | undefined, given: unknown): unknown {
+  // Defaults would be filled into a list as well, and its elements be called keys.
+  if (Array.isArray(given) && !TypeGuard.IsArray(schema)) return String(given);
+  if (!schema || !isRecord(given)) return given;
+  const isNamed = TypeGuard.IsRecord(schema);
+  return Object.fromEntries(
+    Object.entries(given).flatMap(([key, value]) => {
+      const member = memberOf(schema, key);
+      // A name is one even when there is nothing to say about it.
+      const present = value === null && isNamed && TypeGuard.IsObject(member) ? {} : value;
+      return present === null ? [] : [[key, withoutAbsent(member, present)]];
+    }),
+  );
+}
+
+function overlaid(below: unknown, above: unknown): unknown {
+  if (!isRecord(above)) return above;
+  if (!isRecord(below)) return below; // a section that is none: the schema refuses it
+  const changed = Object.entries(above).map(([key, value]) => [
+    key,
+    key in below ? overlaid(below[key], value) : value,
+  ]);
+  return { ...below, ...Object.fromEntries(changed) };
+}

@@ -1,0 +1,25 @@
+import { LineCounter, parseDocument } from 'yaml';
+
+import { messageOf } from '../util/errors.js';
+
+/** What a YAML document says, or its problems with their lines. */
+export function parseYaml(
+  text: string,
+): { readonly value: unknown } | { readonly problems: readonly string[] } {
+  const lines = new LineCounter();
+  // Pretty errors quote the line, in which a password may stand.
+  const document = parseDocument(text, { lineCounter: lines, uniqueKeys: true, prettyErrors: false });
+  if (document.errors.length > 0) {
+    return {
+      problems: document.errors.map(({ code, message, pos }) => {
+        const said = code === 'MULTIPLE_DOCS' ? 'a second document begins: remove the line ---' : message;
+        return `line ${String(lines.linePos(pos[0]).line)}: ${said}`;
+      }),
+    };
+  }
+  try {
+    return { value: document.toJS() ?? {} };
+  } catch (error) {
+    return { problems: [messageOf(error)] }; // an alias without its anchor
+  }
+}

@@ -1,0 +1,48 @@
+import type { Observable } from 'rxjs';
+
+import type { DataPlaneOptions, LiveOptions } from '../engine/data-plane/data-plane-options.js';
+import { processLimits } from '../util/process/process-limits.js';
+import { defaultWorkers } from './default-sizes.js';
+import type { OptionsState } from './options-file.js';
+import type { Options } from './options.js';
+
+/** Where objects come from. */
+export type Input =
+  | { readonly type: 'files'; readonly directory: string }
+  | { readonly type: 'cluster'; readonly kubeconfig?: string; readonly inCluster?: boolean };
+
+/** Everything a process is started with. */
+export interface RunOptions {
+  readonly input: Input;
+  readonly options: Options;
+  /** What holds after each change of the configuration file. */
+  readonly reloads$?: Observable<OptionsState>;
+  readonly version: string;
+}
+
+export function workersOf({ engine }: Options): number {
+  return engine.workers === 0 ? defaultWorkers(processLimits()) : engine.workers;
+}
+
+/** Settings of the data plane. */
+export function dataPlaneOptions(options: Options): DataPlaneOptions {
+  return {
+    ...liveOptions(options),
+    wire: options.engine.wire,
+    reusePort: workersOf(options) > 1,
+    caches: options.caches,
+    tagFields: options.purge.tagFields,
+  };
+}
+
+/** What of them can change while the data plane serves. */
+export function liveOptions({ logging, accessLog, negativeCaches, tracing }: Options): LiveOptions {
+  return { logLevel: logging.level, accessLog, negativeCaches, tracers: samplingOf(tracing) };
+}
+
+/** Where spans go is nothing for workers, and may hold a credential. */
+function samplingOf(tracers: Options['tracing']): LiveOptions['tracers'] {
+  return Object.fromEntries(
+    Object.entries(tracers).map(([tracer, { sampleRate }]) => [tracer, { sampleRate }]),
+  );
+}

@@ -1,0 +1,47 @@
+import { compileAccessLogFormat } from '../../engine/access-log/access-log-format.js';
+import type { AccessLogOptions } from '../../engine/access-log/access-log-writer.js';
+import { section, value } from '../fields.js';
+import { messageOf } from '../../util/errors.js';
+import { readFlag, type Reader, readShare, readText } from '../readers.js';
+
+const readFormat: Reader<string> = (given) => {
+  const reading = readText(given);
+  if ('problem' in reading) return reading;
+  try {
+    compileAccessLogFormat(reading.value);
+    return reading;
+  } catch (error) {
+    return { problem: messageOf(error) };
+  }
+};
+
+export const accessLogSection = section(
+  {
+    enabled: value(readFlag, {
+      default: false,
+      isLive: true,
+      meaning: 'one line for each request on standard output',
+    }),
+    format: value(readFormat, {
+      default: 'json',
+      isLive: true,
+      meaning: '`common`, `combined`, `json`, or a text with [tokens](#access-log) such as `%h %r %s`',
+    }),
+    sample_rate: value(readShare, {
+      default: 1,
+      isLive: true,
+      meaning: 'share of the requests that are logged, 0 to 1',
+    }),
+    users: value(readFlag, {
+      default: false,
+      isLive: true,
+      meaning: 'lines have the name of who has signed in ([authentication](authentication.md))',
+    }),
+  },
+  (given): AccessLogOptions => ({
+    enabled: given.enabled,
+    format: given.format,
+    sampleRate: given.sample_rate,
+    users: given.users,
+  }),
+);

@@ -1,0 +1,68 @@
+import { Type } from '@sinclair/typebox';
+
+import type { TierOptions } from '../../engine/cache/tiers/tier-options.js';
+import { processLimits } from '../../util/process/process-limits.js';
+import { defaultCacheBytes } from '../default-sizes.js';
+import { named, section, value } from '../fields.js';
+import { oneOf, readDuration, sizeFrom } from '../readers.js';
+import { filesystemSection, indexSection } from './filesystem.js';
+import { redisSection } from './redis.js';
+
+/** A cache that policies and classes name. */
+export interface CacheOptions {
+  /** Of the whole process. */
+  readonly maxSizeBytes: number;
+  readonly maxObjectSizeBytes: number;
+  /** Below memory. */
+  readonly tier?: TierOptions;
+}
+
+const memorySection = section(
+  {
+    max_size_bytes: Type.Optional(
+      value(sizeFrom(0), {
+        otherwise: '512Mi, or a quarter of the memory of the container where that is less',
+        meaning: 'budget of the process, a hard limit; all worker threads use one store',
+      }),
+    ),
+  },
+  (given) => ({ maxSizeBytes: given.max_size_bytes ?? defaultCacheBytes(processLimits()) }),
+);
+
+const cacheSection = section(
+  {
+    provider: value(oneOf(['memory', 'filesystem', 'redis']), {
+      default: 'memory',
+      meaning:
+        'where responses are kept besides memory, which is always in front ([caching](caching.md#keep-it-over-restarts))',
+    }),
+    memory: memorySection,
+    filesystem: filesystemSection,
+    index: indexSection,
+    redis: redisSection,
+    max_object_size_bytes: value(sizeFrom(0), {
+      default: 8_388_608,
+      meaning:
+        'larger responses are streamed and not stored; of those that clients want ranges of, the parts are',
+    }),
+  },
+  ({ provider, memory, filesystem, index, redis, max_object_size_bytes }): CacheOptions => ({
+    ...memory,
+    maxObjectSizeBytes: max_object_size_bytes,
+    ...(provider === 'filesystem' && { tier: { ...filesystem, ...index } }),
+    ...(provider === 'redis' && { tier: redis }),
+  }),
+);
+
+export const cachesSection = named(cacheSection, { named: 'name', default: { default: {} } });
+
+/** Lifetimes in ms by status. */
+export const negativeCachesSection = named(
+  named(
+    value(readDuration, {
+      meaning: 'how long an answer with this status (300 to 599) is kept, whatever it says itself',
+    }),
+    { named: 'status', pattern: '^[3-5]\\d\\d$', mustBe: 'a status from 300 to 599, such as 404' },
+  ),
+  { named: 'name', isLive: true, default: { default: {} } },
+);

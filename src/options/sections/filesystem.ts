@@ -1,0 +1,46 @@
+import { Type } from '@sinclair/typebox';
+
+import type { FilesOptions } from '../../engine/cache/tiers/tier-options.js';
+import { section, value } from '../fields.js';
+import { readDuration, type Reader, readName, sizeFrom } from '../readers.js';
+
+/** There has to be place for some objects, and for a log of what changes. */
+const LEAST_BYTES = 16 * 1024 * 1024;
+
+const readBudget: Reader<number> = (given) => {
+  const reading = sizeFrom(0)(given);
+  return 'value' in reading && reading.value < LEAST_BYTES ? { problem: 'must be at least 16Mi' } : reading;
+};
+
+/** Files below memory. */
+export const filesystemSection = section(
+  {
+    cache_path: value(readName, {
+      default: '/tmp/trickster',
+      meaning: 'folder of the provider `filesystem`; one process uses it at a time',
+    }),
+    max_size_bytes: value(readBudget, {
+      default: '1Gi',
+      meaning: 'budget of the folder, a hard limit',
+    }),
+    read_timeout: value(readDuration, {
+      default: '250ms',
+      meaning: 'what the disk has not given by then is fetched from the backend',
+    }),
+  },
+  (given): FilesOptions => ({
+    provider: 'filesystem',
+    folder: given.cache_path,
+    maxSizeBytes: given.max_size_bytes,
+    readTimeoutMs: given.read_timeout,
+  }),
+);
+
+export const indexSection = section(
+  {
+    max_size_bytes: Type.Optional(
+      value(readBudget, { meaning: "Trickster's name for `filesystem.max_size_bytes`, and stronger" }),
+    ),
+  },
+  (given) => ({ ...(given.max_size_bytes !== undefined && { maxSizeBytes: given.max_size_bytes }) }),
+);

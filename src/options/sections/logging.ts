@@ -1,0 +1,29 @@
+import type { LogLevel } from '../../telemetry/logger.js';
+import { section, value } from '../fields.js';
+import { oneOf } from '../readers.js';
+
+export interface LoggingOptions {
+  readonly level: LogLevel;
+}
+
+const LEVELS: readonly LogLevel[] = ['trace', 'debug', 'info', 'warn', 'error', 'silent'];
+
+/** In any case, and in the words of other programs. */
+export const readLogLevel = oneOf(
+  LEVELS,
+  new Map([
+    ['warning', 'warn'],
+    ['off', 'silent'],
+  ]),
+);
+
+export const loggingSection = section(
+  {
+    log_level: value(readLogLevel, {
+      default: 'info',
+      isLive: true,
+      meaning: LEVELS.map((level) => `\`${level}\``).join(', '),
+    }),
+  },
+  (given): LoggingOptions => ({ level: given.log_level }),
+);

@@ -1,0 +1,72 @@
+import type { TracerOptions } from '../../telemetry/tracing/tracer-options.js';
+import { list, named, section, value } from '../fields.js';
+import { oneOf, readDuration, readFlag, readName, type Reader, readShare, readText } from '../readers.js';
+
+const COLLECTOR_PATH = '/v1/traces';
+
+/** `host:port`, as Trickster has it, or a whole address. */
+const readEndpoint: Reader<string> = (given) => {
+  const problem = {
+    problem: 'must be the address of a collector, such as http://collector:4318 or collector:4318',
+  };
+  if (typeof given !== 'string' || given.trim() === '') return problem;
+  const text = given.includes('://') ? given : `http://${given}`;
+  if (!URL.canParse(text)) return problem;
+  const url = new URL(text);
+  if (url.protocol !== 'http:' && url.protocol !== 'https:') return problem;
+  if (url.pathname === '/') url.pathname = COLLECTOR_PATH;
+  return { value: url.href };
+};
+
+const tracerSection = section(
+  {
+    provider: value(oneOf(['otlp', 'stdout', 'none']), {
+      default: 'none',
+      meaning:
+        '`otlp` posts spans to a collector, `stdout` prints them, `none` only passes the trace of a request on',
+    }),
+    protocol: value(oneOf(['http']), { default: 'http', meaning: 'OTLP as JSON over HTTP' }),
+    endpoint: value(readEndpoint, {
+      default: 'http://localhost:4318',
+      meaning: 'of the collector; without a path it is `/v1/traces`',
+    }),
+    service_name: value(readName, { default: 'trickster', meaning: '`service.name` of the spans' }),
+    timeout: value(readDuration, { default: '10s', meaning: 'for a batch of spans' }),
+    headers: named(value(readText, { meaning: '' }), {
+      named: 'header',
+      default: {},
+      meaning: 'sent to the collector with each batch',
+    }),
+    disable_compression: value(readFlag, {
+      default: false,
+      meaning: 'send batches as they are, not in gzip',
+    }),
+    sample_rate: value(readShare, {
+      default: 1,
+      meaning:
+        'share of the requests that begin a trace, 0 to 1; those that have one are followed when their client is',
+    }),
+    tags: named(value(readText, { meaning: '' }), {
+      named: 'name',
+      default: {},
+      meaning: 'attributes that each span gets',
+    }),
+    omit_tags: list(value(readName, { meaning: '' }), {
+      default: [],
+      meaning: 'names of attributes that spans do not get',
+    }),
+  },
+  (given): TracerOptions => ({
+    provider: given.provider,
+    endpoint: given.endpoint,
+    serviceName: given.service_name,
+    timeoutMs: given.timeout,
+    headers: given.headers,
+    isCompressed: !given.disable_compression,
+    sampleRate: given.sample_rate,
+    tags: given.tags,
+    omittedTags: given.omit_tags,
+  }),
+);
+
+export const tracingSection = named(tracerSection, { named: 'name', isLive: true, default: {} });

@@ -1,0 +1,48 @@
+import { SecretBytes } from '../secret-bytes.js';
+
+/**
+ * The next value of something, made of parts of the previous one wherever they are equal: the previous value itself
+ * when nothing changed, so that whoever compares by reference sees only what did. Looks into plain objects and
+ * arrays, whose order of keys does not count, and compares secrets; everything else is one value.
+ */
+export function shareStructure<T>(previous: unknown, next: T): T;
+export function shareStructure(previous: unknown, next: unknown): unknown {
+  if (Object.is(previous, next)) return previous;
+  if (previous instanceof SecretBytes && next instanceof SecretBytes && previous.equals(next))
+    return previous;
+  if (Array.isArray(previous) && Array.isArray(next)) return shareList(previous, next);
+  return isPlain(previous) && isPlain(next) ? shareObject(previous, next) : next;
+}
+
+function shareList(previous: readonly unknown[], next: readonly unknown[]): readonly unknown[] {
+  // Parts that are in both lists stay as they are wherever they moved, and nothing else takes anything from them.
+  const [held, wanted] = [new Set(previous), new Set(next)];
+  let same = previous.length === next.length;
+  const shared = next.map((item: unknown, index) => {
+    const before = previous[index];
+    const part = held.has(item) || wanted.has(before) ? item : shareStructure(before, item);
+    same &&= Object.is(part, before);
+    return part;
+  });
+  return same ? previous : shared;
+}
+
+function shareObject(previous: PlainObject, next: PlainObject): PlainObject {
+  // A copy has every name of its own: assigning `__proto__` to an empty object would change what it inherits from.
+  const shared: Record<string, unknown> = { ...next };
+  const names = Object.keys(next);
+  let same = Object.keys(previous).length === names.length;
+  for (const name of names) {
+    const isKnown = Object.hasOwn(previous, name);
+    const part = isKnown ? shareStructure(previous[name], next[name]) : next[name];
+    shared[name] = part;
+    same &&= isKnown && Object.is(part, previous[name]);
+  }
+  return same ? previous : shared;
+}
+
+type PlainObject = Readonly<Record<string, unknown>>;
+
+function isPlain(value: unknown): value is PlainObject {
+  return typeof value === 'object' && value !== null && Object.getPrototypeOf(value) === Object.prototype;
+}

@@ -1,0 +1,62 @@
+import { expect } from 'chai';
+import { type StoringNews, STORING } from '../../../../../src/engine/cache/admin/storing-record.js';
+import { StoringReport } from '../../../../../src/engine/cache/admin/storing-report.js';
+import { BusNode } from '../../../../../src/engine/threads/message-bus.js';
+import { CacheHarness } from '../../../../support/engine/cache-harness.js';
+
+describe('the report of storing', () => {
+  /** Two workers, each with a cache of its own, and what the main thread makes of their news. */
+  const setup = () => {
+    const listeners: ((news: StoringNews) => void)[] = [];
+    const bus = new BusNode();
+    bus.join({
+      notify: () => undefined,
+      onNotice: (listener) =>
+        listeners.push((value) => {
+          listener({ topic: STORING.name, value: structuredClone(value), keepsLast: false });
+        }),
+    });
+    const report = new StoringReport(bus);
+    let news = 0;
+    let changes = 0;
+    report.onChange = () => changes++;
+    const worker = () =>
+      new CacheHarness({
+        onStoring: (each) => {
+          news++;
+          for (const listener of listeners) listener(each);
+        },
+      });
+    return { report, workers: [worker(), worker()] as const, counts: () => ({ news, changes }) };
+  };
+  const refusals = (report: StoringReport) => report.states.map(({ refusal }) => refusal);
+
+  it('names the reason that was seen most over all workers', () => {
+    const { report, workers, counts } = setup();
+    const [one, two] = workers;
+    for (let i = 0; i < 4; i++) one.ask({ target: `/${i}` }, { headers: { 'cache-control': 'private' } });
+    expect(refusals(report), 'too few answers to say anything').to.deep.equal([]);
+    for (let i = 0; i < 16; i++) two.ask({ target: `/${i}` });
+    expect(refusals(report)).to.deep.equal(['no-lifetime']);
+    expect(counts(), 'told ever more rarely').to.deep.equal({ news: 8, changes: 2 });
+  });
+
+  it('is content for good as soon as one answer was stored', () => {
+    const { report, workers, counts } = setup();
+    const [one, two] = workers;
+    for (let i = 0; i < 8; i++) one.ask({ target: `/${i}` });
+    expect(refusals(report)).to.deep.equal(['no-lifetime']);
+    two.ask({ target: '/a' }, { headers: { 'cache-control': 'max-age=60' } });
+    expect(refusals(report)).to.deep.equal([undefined]);
+    const { news } = counts();
+    for (let i = 0; i < 99; i++) two.ask({ target: `/${i}` });
+    expect(refusals(report)).to.deep.equal([undefined]);
+    expect(counts().news, 'nothing more to tell').to.equal(news);
+  });
+
+  it('does not count errors', () => {
+    const { report, workers } = setup();
+    for (let i = 0; i < 20; i++) workers[0].ask({ target: `/${i}` }, { status: 500 });
+    expect(refusals(report)).to.deep.equal([]);
+  });
+});

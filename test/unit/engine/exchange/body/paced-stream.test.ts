@@ -1,0 +1,102 @@
+import { expect } from 'chai';
+
+import type { ResponsePace } from '../../../../../src/engine/exchange/body/byte-allowance.js';
+import { FieldList } from '../../../../../src/engine/exchange/message/fields.js';
+import { PlainResponseHead } from '../../../../../src/engine/exchange/message/heads.js';
+import { PacedStream } from '../../../../../src/engine/exchange/body/paced-stream.js';
+import { Piece } from '../../../../../src/engine/exchange/body/piece.js';
+import { TimerWheel } from '../../../../../src/engine/time/timer-wheel.js';
+import { FAILED, PENDING, WRITTEN } from '../../../../../src/engine/wire/wire.js';
+import { Client } from '../../../../support/engine/exchange-between.js';
+
+describe('PacedStream', () => {
+  let now = 0;
+  let calls: string[] = [];
+
+  function paced(...paces: ResponsePace[]) {
+    now = 0;
+    calls = [];
+    const client = new Client();
+    const wheel = new TimerWheel(10, () => now);
+    const exchange = {
+      onResponseDrain: () => {
+        calls.push('go on');
+      },
+      onRequestAbort: () => {
+        calls.push('gone');
+      },
+    };
+    const stream = new PacedStream(client, exchange, wheel, paces);
+    /** What the client gets in so many ms. */
+    const pass = (ms: number): string => {
+      const before = client.heard.length;
+      for (const end = now + ms; now < end;) {
+        now += 10;
+        wheel.advance();
+      }
+      return client.heard.slice(before).join('').replaceAll('data ', '');
+    };
+    return { client, stream, pass };
+  }
+
+  const piece = (text: string, last = false): Piece =>
+    new Piece().set(Buffer.from(text), 0, text.length, last);
+  const text = (length: number): string => 'x'.repeat(length);
+
+  it('sends what is too fast in parts, and holds its producer up until all of it has left', () => {
+    const { client, stream, pass } = paced({ bytesPerSecond: 100, afterBytes: 0 });
+    expect(stream.sendHead(new PlainResponseHead(200), piece(text(100), true))).to.equal(PENDING);
+    expect(client.heard).to.deep.equal(['head 200', `data ${text(10)}`]);
+    expect(pass(500).length).to.be.within(35, 50);
+    expect(calls).to.deep.equal([]);
+    expect(pass(600).at(-1)).to.equal('.');
+    expect(calls).to.deep.equal(['go on']);
+    expect(client.heard.join('').match(/x/g)).to.have.length(100);
+  });
+
+  it('lets the first bytes go', () => {
+    const { client, stream } = paced({ bytesPerSecond: 100, afterBytes: 90 });
+    expect(stream.sendHead(new PlainResponseHead(200), piece(text(50)))).to.equal(WRITTEN);
+    expect(stream.sendData(piece(text(51)))).to.equal(PENDING);
+    expect(client.heard.at(-1)).to.equal(`data ${text(50)}`);
+  });
+
+  it('keeps to the strictest limit', () => {
+    const { stream, pass } = paced(
+      { bytesPerSecond: 1000, afterBytes: 0 },
+      { bytesPerSecond: 10, afterBytes: 0 },
+    );
+    stream.sendHead(new PlainResponseHead(200), piece(text(100)));
+    expect(pass(1000).length).to.be.within(8, 10);
+  });
+
+  it('waits for a client that does not read, and for the time after that', () => {
+    const { client, stream, pass } = paced({ bytesPerSecond: 100, afterBytes: 0 });
+    client.outcome = PENDING;
+    stream.sendHead(new PlainResponseHead(200), piece(text(30), true));
+    expect(pass(1000)).to.equal('');
+    client.outcome = WRITTEN;
+    expect(stream.drained()).to.equal(false);
+    expect(pass(100)).to.equal(`${text(20)}.`);
+    expect(stream.drained()).to.equal(true);
+  });
+
+  it('sends trailers behind the body', () => {
+    const { stream, pass } = paced({ bytesPerSecond: 100, afterBytes: 0 });
+    stream.sendHead(new PlainResponseHead(200), piece(text(12)));
+    stream.sendTrailers(new FieldList(['x-sum', '1']));
+    expect(pass(200)).to.equal('xxtrailers x-sum 1');
+  });
+
+  it('notices that the client is gone, and is silent after its end', () => {
+    const lost = paced({ bytesPerSecond: 100, afterBytes: 0 });
+    lost.stream.sendHead(new PlainResponseHead(200), piece(text(30)));
+    lost.client.outcome = FAILED;
+    lost.pass(200);
+    expect(calls).to.deep.equal(['gone']);
+    const released = paced({ bytesPerSecond: 100, afterBytes: 0 });
+    released.stream.sendHead(new PlainResponseHead(200), piece(text(30)));
+    released.stream.release();
+    expect(released.pass(200)).to.equal('');
+  });
+});

@@ -1,0 +1,36 @@
+import { expect } from 'chai';
+
+import { loadOptions } from '../../../src/options/load-options.js';
+import { TemporaryDirectory } from '../../support/temporary-directory.js';
+
+const TEXT = 'mgmt:\n  listen_address: "ä"\n  listen_port: 9000\n';
+
+describe('loadOptions', () => {
+  let directory: TemporaryDirectory;
+
+  beforeEach(() => {
+    directory = new TemporaryDirectory();
+  });
+
+  afterEach(() => {
+    directory.remove();
+  });
+
+  const windows = TEXT.replaceAll('\n', '\r\n');
+  const encodings: Readonly<Record<string, Buffer>> = {
+    'UTF-8': Buffer.from(TEXT),
+    'UTF-8 with a byte-order mark and Windows line ends': Buffer.from(`\ufeff${windows}`),
+    'UTF-16, little endian': Buffer.from(`\ufeff${windows}`, 'utf16le'),
+    'UTF-16, big endian': Buffer.from(`\ufeff${windows}`, 'utf16le').swap16(),
+  };
+  for (const [name, bytes] of Object.entries(encodings)) {
+    it(`reads a file in ${name}`, () => {
+      const { options } = loadOptions(directory.write('config.yaml', bytes));
+      expect(options.management).to.include({ address: 'ä', port: 9000 });
+    });
+  }
+
+  it('names a file that is not there', () => {
+    expect(() => loadOptions(directory.at('none.yaml'))).to.throw(/none\.yaml cannot be read: ENOENT/);
+  });
+});
