@@ -32,7 +32,7 @@ export default defineConfig(
   {
     // The byte-level hot paths of the engine are flat on purpose: a call or an allocation per byte or per
     // request is what they must not have. They keep the file and parameter limits.
-    files: ['src/engine/{wire,http,http1,http2}/**/*.ts'],
+    files: ['src/engine/{transport,http,http1,http2}/**/*.ts'],
     rules: { complexity: ['error', 40], 'max-lines-per-function': ['error', 120], 'max-depth': ['error', 5] },
   },
   {

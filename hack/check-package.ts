@@ -1,6 +1,6 @@
 /**
  * Installs the package as its users do, from a packed file and from a git URL, each into a folder of its own outside of
- * the checkout, and gets an answer through it. Ends with `N passed, N failed`.
+ * the checkout, and gets a response through it. Ends with `N passed, N failed`.
  */
 import { execFileSync, spawn } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -25,7 +25,7 @@ function npm(directory: string, ...words: string[]): string {
 }
 
 /** Runs `trickster-gateway` of a folder with the sample, until the sample answers. */
-async function answerThrough(directory: string): Promise<string> {
+async function responseThrough(directory: string): Promise<string> {
   const bin = path.join(directory, 'node_modules/.bin');
   const gateway = spawn(
     path.join(bin, 'trickster-gateway'),
@@ -42,7 +42,7 @@ async function answerThrough(directory: string): Promise<string> {
     });
   });
   try {
-    return await Promise.race([ended, answerWithin(START_MS)]);
+    return await Promise.race([ended, responseWithin(START_MS)]);
   } finally {
     const stopped = ended.catch(() => undefined);
     gateway.kill();
@@ -50,7 +50,7 @@ async function answerThrough(directory: string): Promise<string> {
   }
 }
 
-async function answerWithin(ms: number): Promise<string> {
+async function responseWithin(ms: number): Promise<string> {
   const deadline = performance.now() + ms;
   for (;;) {
     try {
@@ -78,8 +78,8 @@ async function check(name: string, source: string): Promise<boolean> {
       `node@${devDependencies.node}`,
       source,
     );
-    const answer = await answerThrough(directory);
-    console.log(`ok   ${name}: ${answer.trim()}`);
+    const reply = await responseThrough(directory);
+    console.log(`ok   ${name}: ${reply.trim()}`);
     return true;
   } catch (error) {
     console.log(`FAIL ${name}: ${error instanceof Error ? error.message : String(error)}`);

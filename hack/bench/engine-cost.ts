@@ -9,7 +9,12 @@ import { exportJWK, generateKeyPair, SignJWT } from 'jose';
 import type { CacheShare } from '../../src/engine/cache/stores/open-stores.js';
 import { SharedCaches } from '../../src/engine/cache/stores/shared/shared-caches.js';
 import { DataPlane } from '../../src/engine/data-plane/data-plane.js';
-import { type Connection, type Wire, type WriteOutcome, WRITTEN } from '../../src/engine/wire/wire.js';
+import {
+  type Connection,
+  type Transport,
+  type WriteOutcome,
+  WRITTEN,
+} from '../../src/engine/transport/transport.js';
 import { configurationDelta } from '../../src/engine/data-plane/configuration-delta.js';
 import { inlineMore } from '../../src/engine/workers/inlining.js';
 import type { AccessControl } from '../../src/ir/access-control.js';
@@ -107,7 +112,7 @@ const CONTROLS: readonly AccessControl[] = [
 /** Backends that were asked and have not answered yet. */
 const asked: Socket[] = [];
 
-function answerAll(): void {
+function responseAll(): void {
   for (let socket = asked.pop(); socket; socket = asked.pop()) socket.deliver(RESPONSE);
 }
 
@@ -161,7 +166,7 @@ const CACHES = { default: { maxSizeBytes: 100_000_000, maxObjectSizeBytes: 1_000
 /** A data plane that serves the configuration; answers what makes it accept a connection. */
 async function serve(share?: CacheShare): Promise<(connection: Connection) => void> {
   let accept: ((connection: Connection) => void) | undefined;
-  const wire: Wire = {
+  const transport: Transport = {
     name: 'handle',
     createServerContext: () => {
       throw new Error('no target has TLS');
@@ -183,9 +188,9 @@ async function serve(share?: CacheShare): Promise<(connection: Connection) => vo
     },
   };
   const plane = new DataPlane({
-    wire,
+    transport,
     options: {
-      wire: 'handle',
+      transport: 'handle',
       logLevel: 'silent',
       reusePort: false,
       caches: CACHES,
@@ -213,7 +218,7 @@ async function connect(accept: (connection: Connection) => void, request: Buffer
     // Connected, asked, answered.
     for (let turn = 0; turn < 3; turn++) {
       await nextTurn();
-      answerAll();
+      responseAll();
     }
   }
   return clients;
@@ -224,7 +229,7 @@ async function round(clients: readonly Socket[], request: Buffer): Promise<numbe
   const started = process.threadCpuUsage();
   for (let turn = 0; turn < TURNS_PER_ROUND; turn++) {
     for (const client of clients) client.deliver(request);
-    answerAll();
+    responseAll();
     if (turn % 100 === 0) await nextTurn();
   }
   const spent = process.threadCpuUsage(started);
@@ -263,14 +268,14 @@ class Target {
 
   async run(): Promise<void> {
     this.times.push(await round(this.#clients, this.#request));
-    // Soon, before the buffer that the answer lies in is used again.
+    // Soon, before the buffer that the response lies in is used again.
     this.#check();
   }
 
   #check(): void {
-    const answer = this.#clients[0]?.last?.toString('latin1') ?? '';
-    if (!answer.startsWith('HTTP/1.1 200 OK\r\n') || !this.#expected.test(answer)) {
-      throw new Error(`${this.#name} was answered with ${answer.slice(0, 300)}`);
+    const response = this.#clients[0]?.last?.toString('latin1') ?? '';
+    if (!response.startsWith('HTTP/1.1 200 OK\r\n') || !this.#expected.test(response)) {
+      throw new Error(`${this.#name} was answered with ${response.slice(0, 300)}`);
     }
   }
 
@@ -282,7 +287,7 @@ class Target {
   }
 }
 
-/** What is asked for, and what the answer has in it. */
+/** What is asked for, and what the response has in it. */
 const CACHED = ['/cached', /status=hit/] as const;
 const TARGETS: readonly (readonly [target: string, expected: RegExp])[] = [
   ['/plain', /via: 1\.1 trickster-gateway/],

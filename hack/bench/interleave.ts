@@ -4,7 +4,7 @@ import { family } from './process-meter.js';
 /** Long beside the time that it takes to fill the processor's caches, short beside the moods of a shared machine. */
 const TURN_MS = 50;
 
-/** Until the work is done only one of the processes runs at a time. The load of the others waits for its answers. */
+/** Until the work is done only one of the processes runs at a time. The load of the others waits for its responses. */
 export async function interleave<T>(pids: readonly number[], work: Promise<T>): Promise<T> {
   const families = pids.map(family);
   let turn = 0;

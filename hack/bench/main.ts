@@ -3,7 +3,7 @@
  * `build/bench/results.json` and `build/bench/report.md`. Exit status 1 when a target is missed, or a scenario
  * could not be measured: the others are still measured and reported.
  *
- * ROUNDS (4), SECONDS_EACH (3) and WARM_SECONDS (4) are the effort, CONTENDERS limits who takes part, WIRE chooses the product's, and
+ * ROUNDS (4), SECONDS_EACH (3) and WARM_SECONDS (4) are the effort, CONTENDERS limits who takes part, TRANSPORT chooses the product's, and
  * BASELINE=DIRECTORY has another build of the product (a `dist`) take part as `baseline`.
  * With INTERLEAVE=1 contenders whose CPU time is compared take short turns within each round.
  */
@@ -17,7 +17,7 @@ import { ensurePrograms } from './prerequisites.js';
 import { renderReport, type Failure } from './report.js';
 import type { Lane, Scenario } from './scenario.js';
 import { SCENARIOS } from './scenarios/scenarios.js';
-import { judge, passes } from './verdicts.js';
+import { evaluate, passes } from './verdicts.js';
 
 function chosen(names: readonly string[]): readonly Scenario[] {
   const unknown = names.filter((name) => !SCENARIOS.some((scenario) => scenario.name === name));
@@ -89,7 +89,7 @@ async function main(): Promise<void> {
   const report = renderReport(measured, failures, new Date());
   writeFileSync(path.join(BUILD, 'report.md'), report);
   console.log(`\n${report}`);
-  if (failures.length > 0 || !measured.flatMap((each) => judge(each)).every(passes)) process.exitCode = 1;
+  if (failures.length > 0 || !measured.flatMap((each) => evaluate(each)).every(passes)) process.exitCode = 1;
 }
 
 try {

@@ -17,6 +17,8 @@ import { spreadOf, type Spread } from './spread.js';
 export interface Result {
   readonly scenario: string;
   readonly contender: string;
+  readonly transport: string | null;
+  /** The former name of `transport`, for readers of results.json. */
   readonly wire: string | null;
   readonly requestsPerSecond: Spread;
   readonly cpuMicrosPerRequest: Spread;
@@ -165,7 +167,8 @@ function summarise(
   return {
     scenario: scenario.name,
     contender: lane.name,
-    wire: contenderOf(lane, contenders).wire,
+    transport: contenderOf(lane, contenders).transport,
+    wire: contenderOf(lane, contenders).transport,
     requestsPerSecond: spreadOf(taken.map(({ perSecond }) => perSecond)),
     cpuMicrosPerRequest: spreadOf(cpuMicrosOfRounds),
     cpuMicrosOfRounds,

@@ -1,7 +1,7 @@
 import { cpus, release } from 'node:os';
 import type { Measured, Result } from './measure-scenario.js';
 import type { Spread } from './spread.js';
-import { judge, passes, reachesStretch, type Verdict } from './verdicts.js';
+import { evaluate, passes, reachesStretch, type Verdict } from './verdicts.js';
 
 /** A scenario that has no numbers. */
 export interface Failure {
@@ -24,7 +24,7 @@ export function renderReport(
     'Ratios are of capacity per core: CPU time per request of the peer by ours, medians of alternating rounds; more is',
     'better. Rows of latency are p99 of ours by the peer’s; less is better.',
     '',
-    ...renderVerdicts(measured.flatMap((each) => judge(each))),
+    ...renderVerdicts(measured.flatMap((each) => evaluate(each))),
     ...failures.flatMap(({ scenario, problem }) => [`**${scenario} was not measured**: ${problem}`, '']),
     ...measured.flatMap(renderScenario),
   ].join('\n');
@@ -53,7 +53,7 @@ function renderScenario({ scenario, results, facts }: Measured): string[] {
 }
 
 function renderResult(result: Result): string {
-  const name = result.wire === null ? result.contender : `${result.contender} (${result.wire})`;
+  const name = result.transport === null ? result.contender : `${result.contender} (${result.transport})`;
   const cells = [
     name,
     spread(result.requestsPerSecond, 0),

@@ -22,7 +22,7 @@ export function reachesStretch({ value, stretch, rising }: Verdict): boolean {
   return rising ? value >= stretch : value <= stretch;
 }
 
-export function judge({ scenario, results, facts }: Measured): Verdict[] {
+export function evaluate({ scenario, results, facts }: Measured): Verdict[] {
   const subject = results.find(({ contender }) => contender === (scenario.subject ?? 'trickster'));
   // CONTENDERS has left it out: nothing is judged.
   if (!subject) return [];

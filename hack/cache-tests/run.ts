@@ -37,7 +37,7 @@ const TESTS = {
   },
 };
 
-/** The default policy, unless `heuristics` says for what share of its age an answer without a lifetime is fresh. */
+/** The default policy, unless `heuristics` says for what share of its age a response without a lifetime is fresh. */
 const policy = (heuristics: string | undefined) => ({
   apiVersion: 'trickstercache.org/v1alpha1',
   kind: 'TricksterCachePolicy',

@@ -1,12 +1,12 @@
-import type { Answer } from './gateway.js';
+import type { Response } from './gateway.js';
 import { routeObject, serviceObject, sliceObject, type Endpoint, type ScaleObject } from './objects.js';
 
 /** Something that happens to a cluster all day. */
 export interface Change {
   readonly route: number;
   readonly objects: readonly ScaleObject[];
-  /** Whether an answer shows that it is served. */
-  readonly isServed: (answer: Answer) => boolean;
+  /** Whether a response shows that it is served. */
+  readonly isServed: (response: Response) => boolean;
 }
 
 /** Each answers with its port. */
@@ -17,7 +17,11 @@ export const CHANGES: Readonly<Record<string, (nth: number, size: number, origin
   'changed route': (nth, size) => {
     const route = (nth * 37) % size;
     const marker = `change-${String(nth)}`;
-    return { route, objects: [routeObject(route, marker)], isServed: (answer) => answer.marker === marker };
+    return {
+      route,
+      objects: [routeObject(route, marker)],
+      isServed: (response) => response.marker === marker,
+    };
   },
   'changed endpoints': (nth, size, origins) => {
     // 37 and the sizes have no common factor: a route is met again when all have been, and moves back then.

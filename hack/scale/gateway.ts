@@ -10,7 +10,7 @@ import type { ScaleInput } from './inputs.js';
 import { addressOf, GATEWAYS, hostOf, PORT } from './objects.js';
 
 /** What a route answers: the marker of the route and the name of the origin. */
-export interface Answer {
+export interface Response {
   readonly marker: string;
   readonly origin: string;
 }
@@ -66,7 +66,7 @@ export class MeasuredGateway {
   }
 
   /** Undefined while the route does not serve. */
-  ask(route: number): Promise<Answer | undefined> {
+  ask(route: number): Promise<Response | undefined> {
     return new Promise((resolve) => {
       const fail = (): void => {
         resolve(undefined);
@@ -87,12 +87,12 @@ export class MeasuredGateway {
   }
 
   /** Resolves when the route answers as expected: with the time in ms that it took. */
-  async until(route: number, isExpected: (answer: Answer) => boolean, pauseMs = 1): Promise<number> {
+  async until(route: number, isExpected: (reply: Response) => boolean, pauseMs = 1): Promise<number> {
     const started = performance.now();
     for (;;) {
-      const answer = await this.ask(route);
+      const reply = await this.ask(route);
       const elapsed = performance.now() - started;
-      if (answer && isExpected(answer)) return elapsed;
+      if (reply && isExpected(reply)) return elapsed;
       this.#checkAlive();
       if (elapsed > PATIENCE_MS) throw new Error(`route ${String(route)} does not serve what it should`);
       await wait(pauseMs);

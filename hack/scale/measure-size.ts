@@ -35,8 +35,8 @@ export async function measureSize(
     const seconds = (): string => ((performance.now() - started) / 1000).toFixed(1);
     await gateway.until(size - 1, () => true, 20);
     const served = seconds();
-    const isTold = await gateway.untilAccepted(input, size - 1);
-    const accepted = isTold ? `, accepted after ${seconds()} s` : '';
+    const isReported = await gateway.untilAccepted(input, size - 1);
+    const accepted = isReported ? `, accepted after ${seconds()} s` : '';
     console.log(`${name}, ${String(size)} routes: served after ${served} s${accepted}`);
     await new Measurement({ input, gateway, size, origins, trafficOrigin: native.port }).print();
   } finally {

@@ -62,7 +62,7 @@ export function trafficObjects(origin: Endpoint): readonly ScaleObject[] {
   return [gatewayObject(name, address), serviceNamed(name), sliceNamed(name, origin), route];
 }
 
-/** A route whose answers carry the marker. */
+/** A route whose responses carry the marker. */
 export function routeObject(route: number, marker: string): ScaleObject {
   const set = [{ name: 'x-marker', value: marker }];
   return httpRoute(nameOf(route), {

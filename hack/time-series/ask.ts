@@ -1,13 +1,13 @@
 import { request } from 'node:http';
 
-export interface Question {
+export interface ThreadMethod {
   /** With the query string. */
   readonly path: string;
   /** Sent by POST: a form, or a statement. */
   readonly body?: URLSearchParams | string;
 }
 
-export interface Answer {
+export interface Response {
   readonly status: number;
   readonly contentType: string;
   readonly body: string;
@@ -17,12 +17,12 @@ export interface Answer {
 
 const TYPES = { form: 'application/x-www-form-urlencoded', statement: 'text/plain;charset=UTF-8' };
 
-/** Asks a server of this machine by a name that only the gateway knows. Rejects when there is no whole answer. */
+/** Asks a server of this machine by a name that only the gateway knows. Rejects when there is no whole response. */
 export function ask(
   port: number,
-  { path, body }: Question,
+  { path, body }: ThreadMethod,
   { host = '127.0.0.1', signal }: { readonly host?: string; readonly signal?: AbortSignal } = {},
-): Promise<Answer> {
+): Promise<Response> {
   return new Promise((resolve, reject) => {
     const text = body?.toString() ?? '';
     const type = typeof body === 'string' ? TYPES.statement : TYPES.form;

@@ -1,6 +1,6 @@
 import { setTimeout as wait } from 'node:timers/promises';
 
-import { type Answer, ask, type Question } from './ask.js';
+import { type Response, ask, type ThreadMethod } from './ask.js';
 import { FAULTS, type FaultyRelay } from './faulty-relay.js';
 import { describeDifference, type Result } from './result.js';
 import type { Server } from './server.js';
@@ -25,56 +25,54 @@ export async function compareFaults({ relay, server, gateway }: FaultOptions): P
   const result = { passed: 0, failed: 0 };
   const { end } = server;
   for (const [name, fault] of Object.entries(FAULTS)) {
-    const questions = ['cold', 'half stored'].map((state) =>
-      questionOf(`${name}, ${state}`, end - 2 * HOUR, end),
-    );
+    const queries = ['cold', 'half stored'].map((state) => queryOf(`${name}, ${state}`, end - 2 * HOUR, end));
     // Half of the second one is stored before.
-    await ask(gateway, questionOf(`${name}, half stored`, end - 2 * HOUR, end - HOUR), { host: FAULTY_HOST });
+    await ask(gateway, queryOf(`${name}, half stored`, end - 2 * HOUR, end - HOUR), { host: FAULTY_HOST });
     const leaves = name === 'silence' ? AbortSignal.timeout(PATIENCE_MS) : undefined;
     relay.fault = fault;
     const during = await Promise.all(
-      questions.map((question) => askBoth(question, relay.port, gateway, leaves)),
+      queries.map((seriesQuery) => askBoth(seriesQuery, relay.port, gateway, leaves)),
     );
     relay.fault = undefined;
     if (leaves) await wait(FORGOTTEN_MS);
-    const after = await Promise.all(questions.map((question) => askBoth(question, server.port, gateway)));
-    for (const { question, own, ours } of [...during, ...after]) {
+    const after = await Promise.all(queries.map((seriesQuery) => askBoth(seriesQuery, server.port, gateway)));
+    for (const { seriesQuery, own, ours } of [...during, ...after]) {
       const isRight =
         own === undefined ? ours === undefined || ours.status >= 500 : textOf(own) === textOf(ours);
       result[isRight ? 'passed' : 'failed'] += 1;
       if (!isRight)
-        describeDifference(question, { ours: textOf(ours), own: textOf(own), result: ours?.result ?? '' });
+        describeDifference(seriesQuery, { ours: textOf(ours), own: textOf(own), result: ours?.result ?? '' });
     }
   }
   return result;
 }
 
-/** The name makes it a question of its own. */
-function questionOf(name: string, from: number, to: number): Question {
+/** The name makes it a query of its own. */
+function queryOf(name: string, from: number, to: number): ThreadMethod {
   const query = `lab_gauge{series!="${name}"}`;
   const parameters = new URLSearchParams({ query, start: String(from), end: String(to), step: '60' });
   return { path: `/api/v1/query_range?${parameters.toString()}` };
 }
 
 interface Compared {
-  readonly question: Question;
-  /** Undefined: there was no whole answer. */
-  readonly own: Answer | undefined;
-  readonly ours: Answer | undefined;
+  readonly seriesQuery: ThreadMethod;
+  /** Undefined: there was no whole response. */
+  readonly own: Response | undefined;
+  readonly ours: Response | undefined;
 }
 
 async function askBoth(
-  question: Question,
+  seriesQuery: ThreadMethod,
   backend: number,
   gateway: number,
   signal?: AbortSignal,
 ): Promise<Compared> {
-  const askOne = (port: number, host: string): Promise<Answer | undefined> =>
-    ask(port, question, { host, ...(signal && { signal }) }).catch(() => undefined);
+  const askOne = (port: number, host: string): Promise<Response | undefined> =>
+    ask(port, seriesQuery, { host, ...(signal && { signal }) }).catch(() => undefined);
   const [own, ours] = await Promise.all([askOne(backend, 'prometheus.test'), askOne(gateway, FAULTY_HOST)]);
-  return { question, own, ours };
+  return { seriesQuery, own, ours };
 }
 
-function textOf(answer: Answer | undefined): string {
-  return answer ? `${String(answer.status)} ${answer.contentType} ${answer.body}` : 'no answer';
+function textOf(response: Response | undefined): string {
+  return response ? `${String(response.status)} ${response.contentType} ${response.body}` : 'no answer';
 }

@@ -1,5 +1,5 @@
 import type { ProviderName } from '../../src/ir/cache-policy.js';
-import type { Question } from './ask.js';
+import type { ThreadMethod } from './ask.js';
 import type { Server } from './server.js';
 
 export interface Window {
@@ -8,18 +8,18 @@ export interface Window {
   readonly stepMs: number;
 }
 
-export interface DatabaseQuestion extends Question {
+export interface DatabaseQuery extends ThreadMethod {
   /** The points that it is about, of a series with this name; absent: nobody counts them. */
   readonly points?: Window & { readonly name: string };
 }
 
-/** A kind of server whose answers the gateway stores. */
+/** A kind of server whose responses the gateway stores. */
 export interface Database {
   readonly provider: ProviderName;
   start(directory: string): Promise<Server>;
   /** What one refresh of a dashboard asks for. */
-  ask(window: Window): readonly DatabaseQuestion[];
-  /** An answer without what differs from one time to the next. */
+  ask(window: Window): readonly DatabaseQuery[];
+  /** A response without what differs from one time to the next. */
   readonly settled?: (body: string) => string;
 }
 

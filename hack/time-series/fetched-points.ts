@@ -1,12 +1,12 @@
-import type { Answer } from './ask.js';
-import type { DatabaseQuestion } from './database.js';
+import type { Response } from './ask.js';
+import type { DatabaseQuery } from './database.js';
 
 /** What was fetched beside what any cache has to fetch: each point once. */
 export class FetchedPoints {
   readonly #needed = new Set<string>();
   #fetched = 0;
 
-  count({ points }: DatabaseQuestion, { result }: Answer): void {
+  count({ points }: DatabaseQuery, { result }: Response): void {
     if (!points || /proxy-(?:only|error)/.test(result)) return;
     const { name, fromMs, toMs, stepMs } = points;
     for (let at = fromMs; at <= toMs; at += stepMs)

@@ -4,7 +4,7 @@ import path from 'node:path';
 
 import { freePort } from '../../test/support/free-port.js';
 import { unpackPackages } from './packages.js';
-import type { Database, DatabaseQuestion, Window } from './database.js';
+import type { Database, DatabaseQuery, Window } from './database.js';
 import { dataEnd, isReady, type Server, start } from './server.js';
 
 const STEP_SECONDS = 15;
@@ -93,12 +93,12 @@ const PANELS = [
 const ODD_STEP_MS = 7000;
 
 /** Dashboards ask for whole steps; programs ask for any time. */
-function ask({ fromMs, toMs, stepMs }: Window): readonly DatabaseQuestion[] {
+function ask({ fromMs, toMs, stepMs }: Window): readonly DatabaseQuery[] {
   const whole = { fromMs: floorTo(fromMs, stepMs), toMs: floorTo(toMs, stepMs), stepMs };
   return [
-    ...PANELS.map((query, index) => questionOf(query, whole, index % 2 === 0)),
-    questionOf('lab_gauge', { fromMs, toMs, stepMs }, true),
-    questionOf('sum(lab_gauge)', { fromMs: floorTo(fromMs, 1000), toMs, stepMs: ODD_STEP_MS }, true),
+    ...PANELS.map((query, index) => queryOf(query, whole, index % 2 === 0)),
+    queryOf('lab_gauge', { fromMs, toMs, stepMs }, true),
+    queryOf('sum(lab_gauge)', { fromMs: floorTo(fromMs, 1000), toMs, stepMs: ODD_STEP_MS }, true),
   ];
 }
 
@@ -106,7 +106,7 @@ function floorTo(ms: number, unit: number): number {
   return Math.floor(ms / unit) * unit;
 }
 
-function questionOf(name: string, window: Window, isForm: boolean): DatabaseQuestion {
+function queryOf(name: string, window: Window, isForm: boolean): DatabaseQuery {
   const [start = '', end = '', step = ''] = [window.fromMs, window.toMs, window.stepMs].map((ms) =>
     String(ms / 1000),
   );

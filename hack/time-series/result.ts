@@ -1,4 +1,4 @@
-import type { Answer, Question } from './ask.js';
+import type { Response, ThreadMethod } from './ask.js';
 
 export interface Result {
   readonly passed: number;
@@ -12,15 +12,15 @@ export function sumOf(results: readonly Result[]): Result {
   };
 }
 
-/** Says where two answers differ first. */
+/** Says where two responses differ first. */
 export function describeDifference(
-  { path, body }: Question,
-  { ours, own, result }: { readonly ours: string; readonly own: string } & Pick<Answer, 'result'>,
+  { path, body }: ThreadMethod,
+  { ours, own, result }: { readonly ours: string; readonly own: string } & Pick<Response, 'result'>,
 ): void {
   let at = 0;
   while (at < ours.length && ours[at] === own[at]) at += 1;
   const from = Math.max(0, at - 80);
-  const question = decodeURIComponent(`${path} ${body?.toString() ?? ''}`.replaceAll('+', ' '));
-  console.log(`FAIL ${question} (${result})`);
+  const query = decodeURIComponent(`${path} ${body?.toString() ?? ''}`.replaceAll('+', ' '));
+  console.log(`FAIL ${query} (${result})`);
   console.log(`   ${ours.slice(from, at + 120)}\n ≠ ${own.slice(from, at + 120)}`);
 }

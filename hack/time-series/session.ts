@@ -1,6 +1,6 @@
-/** What somebody does with a dashboard, and whether the gateway's answers are the database's own. */
+/** What somebody does with a dashboard, and whether the gateway's responses are the database's own. */
 import { Dice } from '../../test/support/seeded-random.js';
-import { type Answer, ask } from './ask.js';
+import { type Response, ask } from './ask.js';
 import { type Database, hostOf, type Window } from './database.js';
 import { FetchedPoints } from './fetched-points.js';
 import { describeDifference, type Result } from './result.js';
@@ -46,21 +46,21 @@ export async function compareSession(
   const result = { passed: 0, failed: 0 };
   const points = new FetchedPoints();
   const host = hostOf(database);
-  for (const question of [...windows(server.end * 1000, rounds)].flatMap((window) => database.ask(window))) {
-    const [own, ours] = await Promise.all([ask(server.port, question), ask(gateway, question, { host })]);
+  for (const query of [...windows(server.end * 1000, rounds)].flatMap((window) => database.ask(window))) {
+    const [own, ours] = await Promise.all([ask(server.port, query), ask(gateway, query, { host })]);
     const status = /status=([a-z-]+)/.exec(ours.result)?.[1] ?? 'none';
     statuses.set(status, (statuses.get(status) ?? 0) + 1);
-    points.count(question, ours);
+    points.count(query, ours);
     const texts = { ours: textOf(database, ours), own: textOf(database, own) };
     const isSame = texts.ours === texts.own;
     result[isSame ? 'passed' : 'failed'] += 1;
-    if (!isSame) describeDifference(question, { ...texts, result: ours.result });
+    if (!isSame) describeDifference(query, { ...texts, result: ours.result });
   }
   const counts = [...statuses].map(([status, count]) => `${String(count)} ${status}`).join(', ');
   console.log(`${database.provider}: ${counts}${points.toString()}`);
   return result;
 }
 
-function textOf({ settled = (body) => body }: Database, { status, contentType, body }: Answer): string {
+function textOf({ settled = (body) => body }: Database, { status, contentType, body }: Response): string {
   return `${String(status)} ${contentType} ${settled(body)}`;
 }

@@ -15,7 +15,7 @@ const MOST_STEPS = 250;
 
 /**
  * Clusters on the way from one to another, each with some more of the objects in which they differ. Who remembers what it has
- * seen takes up a large change piece by piece with them. What is left is for the cluster itself.
+ * seen takes up a large change chunk by chunk with them. What is left is for the cluster itself.
  */
 export function* approach(before: ClusterSnapshot, after: ClusterSnapshot): Generator<ClusterSnapshot> {
   let cluster = after;

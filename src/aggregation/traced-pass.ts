@@ -1,5 +1,5 @@
 import type { ProxyEngine } from '../ir/proxy-engine.js';
-import { type PassPhase, passSpans, type SpanTaker } from '../telemetry/tracing/pass-spans.js';
+import { type PassPhase, passSpans, type SpanConsumer } from '../telemetry/tracing/pass-spans.js';
 import type { Clock } from '../util/async/clock.js';
 import type { Pass } from './aggregator.js';
 import type { PassInput, PassOutcome, Translate } from './control-pass.js';
@@ -13,12 +13,12 @@ interface TracedParts {
 export class TracedPass implements Pass {
   readonly #pass: { run(input: PassInput): Promise<PassOutcome | undefined> };
   readonly #clock: Clock;
-  readonly #taker: SpanTaker;
+  readonly #taker: SpanConsumer;
   #phases: PassPhase[] = [];
 
   constructor(
     { translate, engine }: TracedParts,
-    { clock, taker }: { readonly clock: Clock; readonly taker: SpanTaker },
+    { clock, taker }: { readonly clock: Clock; readonly taker: SpanConsumer },
     create: (parts: TracedParts) => { run(input: PassInput): Promise<PassOutcome | undefined> },
   ) {
     this.#clock = clock;

@@ -1,6 +1,6 @@
 /**
  * A value of an enumeration that this version does not know, from an API server whose CRDs are newer. The object is
- * read all the same: only the part that holds the value cannot be honoured, and the graph says so.
+ * read all the same: only the part that holds the value cannot be supported, and the graph says so.
  */
 export type UnsupportedValue = `${typeof MARK}${string}`;
 

@@ -35,7 +35,7 @@ import { describeImpaired, EndpointLog } from '../diagnostics/report-endpoints.j
 import { ReloadReport } from '../diagnostics/reload-report.js';
 import type { RunOptions } from '../options/run-options.js';
 import { sessionKeyOf } from '../secrets/session-key.js';
-import type { Surroundings } from './environment/surroundings.js';
+import type { Environment } from './environment/environment.js';
 import { CachePurges } from '../purges/cache-purges.js';
 import { telemetryModule } from './modules/telemetry-module.js';
 import { spanTaker, tracingModule } from './modules/tracing-module.js';
@@ -46,7 +46,7 @@ interface Parts {
   readonly container: Container;
   readonly options$: BehaviorSubject<Options>;
   readonly reloads$: Observable<OptionsState>;
-  readonly surroundings: Surroundings;
+  readonly environment: Environment;
   readonly onApplied: (outcome: PassOutcome) => void;
 }
 
@@ -54,7 +54,7 @@ async function connect(
   { input, options, version }: RunOptions,
   container: Container,
   options$: BehaviorSubject<Options>,
-): Promise<Surroundings> {
+): Promise<Environment> {
   const clock = container.get(TOKENS.Clock);
   const logger = container.get(TOKENS.Logger);
   if (input.type === 'files') {
@@ -84,7 +84,7 @@ export class GatewayProcess {
   readonly #namedSecrets = new NamedSecrets();
   readonly #purges: CachePurges;
   readonly #container: Container;
-  readonly #surroundings: Surroundings;
+  readonly #environment: Environment;
   readonly #logger: Logger;
   readonly #readiness = new Readiness(() => this.#findMissing());
   readonly #certificates = new ServedCertificates();
@@ -109,22 +109,22 @@ export class GatewayProcess {
     const container = new Container();
     const options$ = new BehaviorSubject(run.options);
     container.load(telemetryModule(run.version, options$), tracingModule(run.version, options$));
-    const surroundings = await connect(run, container, options$);
+    const environment = await connect(run, container, options$);
     return new GatewayProcess({
       container,
-      surroundings,
+      environment,
       options$,
       reloads$: run.reloads$ ?? NEVER,
       onApplied,
     });
   }
 
-  private constructor({ container, surroundings, options$, reloads$, onApplied }: Parts) {
+  private constructor({ container, environment, options$, reloads$, onApplied }: Parts) {
     this.#options$ = options$;
     this.#reloads$ = reloads$;
     this.#onApplied = onApplied;
     this.#container = container;
-    this.#surroundings = surroundings;
+    this.#environment = environment;
     container.load(
       engineModule(options$),
       pipelineModule({
@@ -132,7 +132,7 @@ export class GatewayProcess {
         settings$: translationSettings$(options$, container.get(TOKENS.Logger)),
         accessControls$: followControls(options$, container.get(TOKENS.Logger)),
         translate: this.#createTranslate(),
-        sources: surroundings.sources,
+        sources: environment.sources,
         spanTaker: spanTaker(container, options$),
       }),
     );
@@ -141,7 +141,7 @@ export class GatewayProcess {
     this.#classKeys = new ClassSessionKeys(this.#logger);
     this.#purges = new CachePurges({
       purger: container.get(TOKENS.Engine),
-      reports: surroundings.writers.purges,
+      reports: environment.writers.purges,
       clock: container.get(TOKENS.Clock),
       logger: this.#logger,
     });
@@ -160,7 +160,7 @@ export class GatewayProcess {
       this.#logger.fatal({ err: problem }, 'a stream of the control plane failed, this is a bug');
     };
     this.#subscriptions.add(
-      this.#surroundings.sources.problems$.subscribe({
+      this.#environment.sources.problems$.subscribe({
         next: (problems) => {
           this.#reportProblems(problems);
         },
@@ -190,7 +190,7 @@ export class GatewayProcess {
       if (this.#outcome) this.#publishStatuses(this.#outcome);
     };
     this.#followEndpoints();
-    this.#surroundings.writers.start();
+    this.#environment.writers.start();
   }
 
   /** Not ready, then drained, then ended. `immediately` ends everything at once. */
@@ -208,8 +208,8 @@ export class GatewayProcess {
     this.#subscriptions.unsubscribe();
     this.#options$.complete();
     this.#purges.stop();
-    await this.#surroundings.writers.stop();
-    await this.#surroundings.close();
+    await this.#environment.writers.stop();
+    await this.#environment.close();
     await this.#origin?.close();
     await Promise.all(this.#endpoints.map((endpoint) => endpoint.close()));
     await this.#container.get(TOKENS.Tracing).close();
@@ -261,7 +261,7 @@ export class GatewayProcess {
         actions: { '/trickster/purge': purgeAction(engine, this.#logger) },
         gate: new TokenGate({
           tokenFile: management.tokenFile,
-          reviewer: management.kubernetesTokens ? this.#surroundings.tokens : undefined,
+          reviewer: management.kubernetesTokens ? this.#environment.tokens : undefined,
         }),
       }),
       await ManagementServer.listen({
@@ -288,7 +288,7 @@ export class GatewayProcess {
     return publishKeys(this.#container.get(TOKENS.Engine).bus, {
       sessionKey: sessionKeyOf(file),
       // Who gives the replicas a file has seen to it.
-      sharedKeys$: file === undefined ? this.#surroundings.sharedKeys$ : EMPTY,
+      sharedKeys$: file === undefined ? this.#environment.sharedKeys$ : EMPTY,
       classKeys$: this.#classKeys.keys$,
       onError,
     });
@@ -305,7 +305,7 @@ export class GatewayProcess {
 
   #followLeadership(error: (problem: unknown) => void): Subscription {
     const metrics = this.#container.get(TOKENS.Metrics);
-    return this.#surroundings.writers.leadership$.subscribe({
+    return this.#environment.writers.leadership$.subscribe({
       next: ({ leading }) => {
         this.#isLeading = leading;
         metrics.set('leader', leading ? 1 : 0);
@@ -324,7 +324,7 @@ export class GatewayProcess {
 
   #publish(outcome: PassOutcome): void {
     const { kubernetes, tls } = this.#options$.value;
-    const { sources } = this.#surroundings;
+    const { sources } = this.#environment;
     this.#outcome = outcome;
     this.#certificates.update(outcome.configuration.certificates, this.#container.get(TOKENS.Clock).now());
     if (outcome.result) {
@@ -345,7 +345,7 @@ export class GatewayProcess {
     const opened = [...(result?.listeners.values() ?? [])];
     if (opened.length > 0 && opened.every(({ state }) => state === 'failed'))
       return ['no port can be opened, see /trickster/status'];
-    return statuses ? this.#surroundings.findMissing(statuses, this.#isLeading) : [];
+    return statuses ? this.#environment.findMissing(statuses, this.#isLeading) : [];
   }
 
   /** Again when requests have shown something that is worth saying. */
@@ -355,7 +355,7 @@ export class GatewayProcess {
     this.#container.get(TOKENS.StatusStore).publish(statuses);
     const { impaired } = this.#container.get(TOKENS.Engine).endpoints;
     const events = outcome.events.concat(failingBackendEvents(impaired, outcome.cluster));
-    this.#surroundings.writers.publish({ ...outcome, statuses, events });
+    this.#environment.writers.publish({ ...outcome, statuses, events });
   }
 }
 

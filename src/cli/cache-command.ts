@@ -1,7 +1,7 @@
 import type { AddressReport, CacheOverview, StoredAddress, StoredVariant } from '../ir/cache-survey.js';
 import { describeRefusal } from '../status/storing-refusals.js';
 import { OperatorError } from '../util/errors.js';
-import { askManagement } from './ask-management.js';
+import { queryManagement } from './query-management.js';
 
 export interface CacheOptions {
   /** Base URL of the management port. */
@@ -20,14 +20,14 @@ export async function cacheCommand(url: string | undefined, options: CacheOption
     url === undefined ? { most, ...(host !== undefined && { host }) } : { url },
   );
   // Our own process's answers; their shapes are these types'.
-  const answer = await askManagement(mgmt, `/trickster/cache?${query.toString()}`);
-  if (output === 'json') return `${JSON.stringify(answer, undefined, 2)}\n`;
-  if (url === undefined) return describeSurvey(answer as CacheOverview, Date.now());
-  const explained = (await askManagement(mgmt, `/trickster/explain?${query.toString()}`)) as Explained;
-  return describeAddress(answer as AddressReport, explained, Date.now());
+  const response = await queryManagement(mgmt, `/trickster/cache?${query.toString()}`);
+  if (output === 'json') return `${JSON.stringify(response, undefined, 2)}\n`;
+  if (url === undefined) return describeSurvey(response as CacheOverview, Date.now());
+  const explained = (await queryManagement(mgmt, `/trickster/explain?${query.toString()}`)) as Explained;
+  return describeAddress(response as AddressReport, explained, Date.now());
 }
 
-/** What is read of the answer to `explain`. */
+/** What is read of the response to `explain`. */
 export interface Explained {
   readonly problem?: string;
   readonly answers?: readonly {
@@ -106,11 +106,11 @@ function describeLast({ said, atMs }: NonNullable<AddressReport['last']>, nowMs:
   ];
 }
 
-function reasonsOf({ problem, answers = [] }: Explained, wasAsked: boolean): readonly string[] {
+function reasonsOf({ problem, answers: responses = [] }: Explained, wasAsked: boolean): readonly string[] {
   // Behind a load balancer or a forwarded port the address that people know is not the listener's.
   if (problem !== undefined) return wasAsked ? [] : [problem];
-  const backends = answers.flatMap((answer) => answer.backends ?? []);
-  const routes = answers.flatMap(({ route }) => route ?? []);
+  const backends = responses.flatMap((response) => response.backends ?? []);
+  const routes = responses.flatMap(({ route }) => route ?? []);
   if (backends.length === 0) return ['no route with a backend answers for it; see trickster-gateway explain'];
   if (!backends.some(({ cached }) => cached))
     return [`no TricksterCachePolicy with handler proxycache governs ${routes.join(', ')}`];

@@ -1,7 +1,7 @@
 import { stringify } from 'yaml';
 
 import { OperatorError } from '../util/errors.js';
-import { askManagement } from './ask-management.js';
+import { queryManagement } from './query-management.js';
 
 export interface ExplainOptions {
   /** Base URL of the management port. */
@@ -24,6 +24,6 @@ export async function explainCommand(words: readonly string[], options: ExplainO
     ['url', url],
     ...(options.header ?? []).map((header): [string, string] => ['header', header]),
   ]);
-  const answer = await askManagement(options.mgmt, `/trickster/explain?${query.toString()}`);
-  return options.output === 'json' ? `${JSON.stringify(answer, undefined, 2)}\n` : stringify(answer);
+  const response = await queryManagement(options.mgmt, `/trickster/explain?${query.toString()}`);
+  return options.output === 'json' ? `${JSON.stringify(response, undefined, 2)}\n` : stringify(response);
 }

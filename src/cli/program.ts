@@ -7,7 +7,7 @@ import { buffer } from 'node:stream/consumers';
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
 
 import { integerWithin, type Reader } from '../options/readers.js';
-import { MOST_WORKERS, readWire } from '../options/sections/engine.js';
+import { MOST_WORKERS, readTransport } from '../options/sections/engine.js';
 import { readLogLevel } from '../options/sections/logging.js';
 import { STANDARD_INPUT } from '../files/read-files.js';
 import { mappedStack } from '../telemetry/mapped-stack.js';
@@ -49,7 +49,7 @@ function createProgram(exit: Exit): Command {
   addRun(program, exit);
   addOffline(program, exit);
   addMigrate(program, exit);
-  addQuestions(program);
+  addQueryCommands(program);
   addPurge(program);
   addDemoOrigin(program);
   return program;
@@ -74,7 +74,12 @@ function addRun(program: Command, exit: Exit): void {
       ),
     )
     .addOption(
-      fromEnvironment('--wire <wire>', 'transport: auto, epoll, handle or net').argParser(readBy(readWire)),
+      fromEnvironment('--transport <name>', 'socket implementation: auto, epoll, handle or net').argParser(
+        readBy(readTransport),
+      ),
+    )
+    .addOption(
+      fromEnvironment('--wire <name>', 'former name of --transport').argParser(readBy(readTransport)),
     )
     .addOption(
       fromEnvironment('--log-level <level>', 'trace, debug, info, warn, error or silent').argParser(
@@ -163,7 +168,7 @@ function addDemoOrigin(program: Command): void {
 }
 
 /** Commands that ask a running process. */
-function addQuestions(program: Command): void {
+function addQueryCommands(program: Command): void {
   program
     .command('explain')
     .description('say which listener, route, rule and backend a request meets, and why')

@@ -19,7 +19,9 @@ export interface RunFlags {
   readonly kubeconfig?: string;
   readonly source?: string;
   readonly workers?: number;
-  readonly wire?: Options['engine']['wire'];
+  readonly transport?: Options['engine']['transport'];
+  /** The former name of `transport`. */
+  readonly wire?: Options['engine']['transport'];
   readonly defaultSslCertificate?: string;
   readonly logLevel?: string;
 }
@@ -62,9 +64,18 @@ function inputOf({ source, kubeconfig }: RunFlags, { kubernetes }: Options): Inp
 }
 
 /** Flags that are keys of the configuration file as well, in its form. */
-function valuesOf({ workers, wire, logLevel, defaultSslCertificate }: RunFlags): OptionValues {
+function valuesOf({
+  workers,
+  wire,
+  transport = wire,
+  logLevel,
+  defaultSslCertificate,
+}: RunFlags): OptionValues {
   return {
-    engine: { ...(workers !== undefined && { workers }), ...(wire !== undefined && { wire }) },
+    engine: {
+      ...(workers !== undefined && { workers }),
+      ...(transport !== undefined && { transport, wire: transport }),
+    },
     tls: { ...(defaultSslCertificate !== undefined && { default_certificate: defaultSslCertificate }) },
     logging: { ...(logLevel !== undefined && { log_level: logLevel }) },
   };

@@ -3,7 +3,7 @@ import type { ProxyConfiguration } from '../ir/proxy-configuration.js';
 
 type Served = Pick<ProxyConfiguration, 'routes' | 'virtualHosts' | 'policies'>;
 
-/** A line for each rule: where it is asked, whose it is, and whether its answers are stored. */
+/** A line for each rule: where it is asked, whose it is, and whether its responses are stored. */
 export function servedRules({ routes, virtualHosts, policies }: Served): readonly string[] {
   const hosts = new Map<string, Set<string>>();
   for (const { hostname, routes: keys } of virtualHosts)

@@ -4,7 +4,7 @@ import type { StoredCondition } from '../apis/meta.js';
 import type { ObjectRef, ParentReference } from '../apis/object-ref.js';
 import { isBad } from '../planning/condition-state.js';
 import { OperatorError } from '../util/errors.js';
-import { askManagement } from './ask-management.js';
+import { queryManagement } from './query-management.js';
 import { kindNamed } from './kind-names.js';
 
 export interface StatusOptions {
@@ -40,13 +40,13 @@ export async function statusCommand(name: string | undefined, options: StatusOpt
 
 async function fetchStatuses(mgmt: string): Promise<readonly ShownStatus[]> {
   // Our own process's answer; its shape is this type's.
-  return (await askManagement(mgmt, '/trickster/status')) as readonly ShownStatus[];
+  return (await queryManagement(mgmt, '/trickster/status')) as readonly ShownStatus[];
 }
 
 /** What is wrong beyond what the status of an object says: files, and the configuration. */
 async function problemLines(mgmt: string): Promise<string> {
   // Our own process's answer again.
-  const problems = (await askManagement(mgmt, '/trickster/problems')) as readonly string[];
+  const problems = (await queryManagement(mgmt, '/trickster/problems')) as readonly string[];
   return problems.map((problem) => `BAD ${problem.replaceAll('\n', '\n    ')}\n`).join('');
 }
 

@@ -29,7 +29,7 @@ export function statusProblems({ object, status }: PlannedStatus, state: FilesSt
   );
 }
 
-interface Complaint extends Fault {
+interface ReportedFault extends Fault {
   /** One of those that the condition's message joins. */
   readonly message: string;
 }
@@ -38,7 +38,7 @@ interface Complaint extends Fault {
 const NOTES: ReadonlySet<string> = new Set(['OverlappingTLSConfig', 'InsecureFrontendValidationMode']);
 
 function describe(
-  { part, condition, message }: Complaint,
+  { part, condition, message }: ReportedFault,
   state: FilesState,
 ): Pick<FileProblem, 'severity' | 'message'> {
   if (NOTES.has(condition.type)) return { severity: 'note', message: `${part}${message}` };

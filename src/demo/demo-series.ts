@@ -5,7 +5,7 @@ const MOST_POINTS = 11_000;
 export function demoSeries(parameters: URLSearchParams): string {
   const [start, end, step] = ['start', 'end', 'step'].map((name) => Number(parameters.get(name)));
   if (start === undefined || end === undefined || step === undefined || !(step > 0) || !(end >= start))
-    return answer('error', { errorType: 'bad_data', error: 'start, end and step must be seconds' });
+    return response('error', { errorType: 'bad_data', error: 'start, end and step must be seconds' });
   const points = Math.min(MOST_POINTS, Math.floor((end - start) / step) + 1);
   const result = PODS.map((pod, series) => ({
     metric: { __name__: 'requests', pod },
@@ -14,9 +14,9 @@ export function demoSeries(parameters: URLSearchParams): string {
       return [time, (50 + 20 * Math.sin(time / 600 + series)).toFixed(2)];
     }),
   }));
-  return answer('success', { data: { resultType: 'matrix', result } });
+  return response('success', { data: { resultType: 'matrix', result } });
 }
 
-function answer(status: string, rest: object): string {
+function response(status: string, rest: object): string {
   return JSON.stringify({ status, ...rest });
 }

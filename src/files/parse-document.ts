@@ -19,7 +19,7 @@ export interface ParsedDocument {
 }
 
 /**
- * Keys are texts, as in JSON. No message shows a piece of the text, and none is written to the console by the
+ * Keys are texts, as in JSON. No message shows a chunk of the text, and none is written to the console by the
  * library: it may be of a Secret.
  */
 const OPTIONS = { merge: true, stringKeys: true, prettyErrors: false, logLevel: 'error' } as const;

@@ -42,7 +42,7 @@ export function serviceEndpoints(service: Service): ServiceEndpoints {
   };
 }
 
-/** Names are not resolved: an answer that changes would have to change the slice. `localhost` is known. */
+/** Names are not resolved: a response that changes would have to change the slice. `localhost` is known. */
 function parseEndpoint(item: string, { spec }: Service): AnnotatedEndpoint | undefined {
   const [, portName, bracketed, plain = '', port] =
     /^(?:([a-z0-9-]+)=)?(?:\[([^\]]+)\]|([^[\]:]+)):(\d{1,5})$/.exec(item) ?? [];

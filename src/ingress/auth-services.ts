@@ -1,7 +1,7 @@
 import type { IngressBackend } from '../apis/ingress/index.js';
 import { closedWhereUnguarded, type IngressTraits } from './annotations/ingress-traits.js';
 import type { ServedIngress } from './served-ingress.js';
-import type { Services } from './asked-objects.js';
+import type { Services } from './tracked-objects.js';
 
 /**
  * The Ingresses of a class, of which some are guarded by whoever serves a path of their own host (`https://$host/oauth2/auth`):
@@ -27,7 +27,7 @@ interface Found {
   readonly service: NonNullable<IngressBackend['service']>;
 }
 
-/** Whoever has the longest path that the question is below, at the first host of the Ingress. */
+/** Whoever has the longest path that the query is below, at the first host of the Ingress. */
 function findService(
   { hosts: [first] }: ServedIngress,
   authPath: string,

@@ -29,7 +29,7 @@ export function withCanaries<T extends ServedIngress>(members: readonly T[]): re
       .flatMap(({ ingress, hosts }) => placesOf(ingress, hosts).map(([key]) => key)),
   );
   return members.map((member) => {
-    if (member.traits.canary) return { ...member, hosts: [], traits: judged(member, taken) };
+    if (member.traits.canary) return { ...member, hosts: [], traits: evaluated(member, taken) };
     const hasCanary = placesOf(member.ingress, member.hosts).some(([key]) => canaries.has(key));
     return hasCanary
       ? { ...member, hosts: member.hosts.map((host) => joined(member, host, canaries)) }
@@ -59,7 +59,7 @@ function joined(
 }
 
 /** Whoever waits for the requests of a canary should hear that there are none. */
-function judged(
+function evaluated(
   { ingress, hosts, traits }: ServedIngress,
   taken: ReadonlySet<string>,
 ): ServedIngress['traits'] {

@@ -16,7 +16,7 @@ import { type IngressSettings, NGINX_CONTROLLER } from './settings.js';
 
 export interface ClaimedIngress extends IngressClaim, ServedIngress {
   readonly key: string;
-  readonly honoursNginx: boolean;
+  readonly supportsNginx: boolean;
 }
 
 interface Rows {
@@ -57,8 +57,8 @@ export class ClaimedIngresses {
     const settings = this.#settings;
     const claim = claimIngress(ingress, lookup.find('classes', ALL) ?? new Map(), settings);
     if (!claim) return undefined;
-    const honoursNginx = settings.nginxAnnotations || isOfNginx(claim, settings);
-    const traits = this.#traitsOf(ingress, honoursNginx, lookup);
+    const supportsNginx = settings.nginxAnnotations || isOfNginx(claim, settings);
+    const traits = this.#traitsOf(ingress, supportsNginx, lookup);
     const withoutCertificate =
       settings.defaultCertificate === undefined && traits.passesTls !== true ? tlsWithoutSecret(ingress) : [];
     return {
@@ -67,18 +67,18 @@ export class ClaimedIngresses {
       ingress,
       hosts: hostsOf(ingress),
       traits,
-      honoursNginx,
+      supportsNginx,
       ...(withoutCertificate.length > 0 && { withoutCertificate }),
     };
   }
 
-  #traitsOf(ingress: Ingress, honoursNginx: boolean, lookup: Lookup<Rows>): ServedIngress['traits'] {
+  #traitsOf(ingress: Ingress, supportsNginx: boolean, lookup: Lookup<Rows>): ServedIngress['traits'] {
     const { nginxConfigMap } = this.#settings;
     const all = viewOf(lookup, 'configMaps');
-    const configMaps = honoursNginx ? configMapsFor(ingress, all) : [];
+    const configMaps = supportsNginx ? configMapsFor(ingress, all) : [];
     const nginx =
-      honoursNginx && nginxConfigMap !== undefined ? nginxDefaults(nginxConfigMap, all) : undefined;
-    return readTraits(ingress, { honoursNginx, configMaps, names: this.#names, nginx });
+      supportsNginx && nginxConfigMap !== undefined ? nginxDefaults(nginxConfigMap, all) : undefined;
+    return readTraits(ingress, { supportsNginx, configMaps, names: this.#names, nginx });
   }
 }
 

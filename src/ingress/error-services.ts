@@ -2,7 +2,7 @@ import { chunksOf } from '../util/collections/collections.js';
 import type { ErrorService, IngressTraits } from './annotations/ingress-traits.js';
 import type { IngressHost } from './ingress-hosts.js';
 import type { ServedIngress } from './served-ingress.js';
-import type { Services } from './asked-objects.js';
+import type { Services } from './tracked-objects.js';
 
 /** What the API allows of statuses for one page. */
 const MOST_STATUSES = 64;

@@ -13,7 +13,7 @@ import { joinLists, type List } from '../util/collections/list.js';
 import type { KnownNames } from './annotations/read-traits.js';
 import { withAuthServices } from './auth-services.js';
 import { withCanaries } from './canaries.js';
-import { AskedObjects, type Services } from './asked-objects.js';
+import { TrackedObjects, type Services } from './tracked-objects.js';
 import { type ClaimedIngress, ClaimedIngresses } from './claimed-ingresses.js';
 import { withClientCertificates } from './client-certificates.js';
 import { askingForCertificates, authoritiesOf, authorityGrants } from './implied-client-certificates.js';
@@ -43,7 +43,7 @@ export interface ExpandedCluster {
 interface Expansion extends Omit<ExpandedCluster, 'cluster'> {
   readonly inputs: readonly unknown[];
   /** Services change all day, while few of them concern an Ingress. */
-  readonly services: AskedObjects<Service>;
+  readonly services: TrackedObjects<Service>;
 }
 
 const NONE: readonly ServedIngress[] = [];
@@ -72,7 +72,7 @@ export class IngressExpander {
       !sameItems(this.#last.inputs, inputs) ||
       !this.#last.services.areSameIn(cluster.Service)
     ) {
-      const services = new AskedObjects(cluster.Service);
+      const services = new TrackedObjects(cluster.Service);
       const guarded = withClientCertificates(withAuthServices(claimed, services));
       const ingresses = withServerSnippets(
         withOtherNames(withCanaries(withErrorServices(guarded, services))),
@@ -107,7 +107,7 @@ export class IngressExpander {
         ...authorityGrants(gateway, authorities),
         gateway,
       );
-      if (first.honoursNginx) others.push(impliedHeaders(gateway));
+      if (first.supportsNginx) others.push(impliedHeaders(gateway));
       for (const expanded of this.#expandNamespaces(ofClass, first.className, services)) {
         const { listenerSet } = expanded;
         namespaces.push(expanded);
@@ -131,12 +131,12 @@ export class IngressExpander {
     className: string,
     services: Services,
   ): readonly ExpandedNamespace[] {
-    const surroundings = { hosts: hostUses(ofClass), services };
+    const environment = { hosts: hostUses(ofClass), services };
     return [...groupBy(ofClass, ({ ingress }) => ingress.metadata.namespace)].map(([namespace, members]) => {
       const key = `${namespace}/${className}`;
       const expander = this.#namespaces.find(key) ?? new NamespaceExpander(this.#settings);
       this.#namespaces.set(key, expander);
-      return expander.expand(members, surroundings);
+      return expander.expand(members, environment);
     });
   }
 }

@@ -5,9 +5,9 @@ import { routeNameOf } from '../apis/ingress/implied-names.js';
 import type { Ingress, IngressBackend } from '../apis/ingress/index.js';
 import { CLIENT_CERTIFICATE, UNVERIFIED } from '../graph/policies/backend-tls-options.js';
 import type { BackendTlsTraits, IngressTraits } from './annotations/ingress-traits.js';
-import type { Services } from './asked-objects.js';
+import type { Services } from './tracked-objects.js';
 
-interface Asking {
+interface FetchContext {
   readonly ingress: Ingress;
   readonly traits: IngressTraits;
 }
@@ -16,7 +16,7 @@ type Target = BackendTlsPolicy['spec']['targetRefs'][number];
 
 /** A policy for each port that Ingresses want TLS with: that of the first of them, unless somebody has written one. */
 export function* impliedBackendTls(
-  asking: Iterable<Asking>,
+  asking: Iterable<FetchContext>,
   cluster: Pick<ClusterSnapshot, 'BackendTLSPolicy'> & { readonly Service: Services },
 ): Iterable<BackendTlsPolicy> {
   const taken = new Set(

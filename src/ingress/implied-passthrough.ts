@@ -4,7 +4,7 @@ import { GATEWAY_GROUP } from '../apis/groups.js';
 import { GATEWAY_NAMESPACE, routeNameOf } from '../apis/ingress/implied-names.js';
 import { toBackendRef } from './backend-reference.js';
 import type { ServedIngress } from './served-ingress.js';
-import type { Services } from './asked-objects.js';
+import type { Services } from './tracked-objects.js';
 
 interface Passthrough {
   readonly listenerSet: ListenerSet;

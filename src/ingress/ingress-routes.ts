@@ -6,7 +6,7 @@ import { type CertificatesByHost, hasCertificate, listenerNameOf } from './impli
 import { impliedRoutes, type RouteParts } from './implied-route.js';
 import { wantsRegex } from './path-match.js';
 import type { ServedIngress } from './served-ingress.js';
-import type { Services } from './asked-objects.js';
+import type { Services } from './tracked-objects.js';
 
 /** What all Ingresses of a class make of a host, as bits. */
 export type HostUse = number;

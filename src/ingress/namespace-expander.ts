@@ -12,7 +12,7 @@ import { type HostUse, routesOf } from './ingress-routes.js';
 import type { IngressSettings } from './settings.js';
 
 /** What counts from outside of the Ingresses themselves. */
-interface Surroundings {
+interface Environment {
   readonly services: Service;
   readonly hosts: HostUse;
 }
@@ -28,18 +28,18 @@ export class NamespaceExpander {
   readonly #settings: IngressSettings;
   readonly #routes = new Memo<readonly HttpRoute[]>();
   readonly #policies = new Memo<readonly ImpliedObject[]>();
-  #last: Recorded<Surroundings, ExpandedNamespace> | undefined;
+  #last: Recorded<Environment, ExpandedNamespace> | undefined;
 
   constructor(settings: IngressSettings) {
     this.#settings = settings;
   }
 
-  expand(members: readonly ClaimedIngress[], surroundings: Views<Surroundings>): ExpandedNamespace {
-    this.#last = renew(this.#last, members, surroundings, (lookup) => this.#expand(members, lookup));
+  expand(members: readonly ClaimedIngress[], environment: Views<Environment>): ExpandedNamespace {
+    this.#last = renew(this.#last, members, environment, (lookup) => this.#expand(members, lookup));
     return this.#last.result;
   }
 
-  #expand(members: readonly ClaimedIngress[], lookup: Lookup<Surroundings>): ExpandedNamespace {
+  #expand(members: readonly ClaimedIngress[], lookup: Lookup<Environment>): ExpandedNamespace {
     const ordered = [...members].sort((a, b) => compareAge(agedOf(a), agedOf(b)));
     const [oldest] = ordered;
     const { httpsPort, defaultCertificate } = this.#settings;
@@ -49,7 +49,7 @@ export class NamespaceExpander {
     );
     // ingress-nginx serves every host over TLS as well.
     const unsecured =
-      defaultCertificate !== undefined && oldest?.honoursNginx
+      defaultCertificate !== undefined && oldest?.supportsNginx
         ? hostsWithout(certificates, ordered)
         : new Set<string>();
     const around = {

@@ -1,7 +1,7 @@
 import type { ConfigMap } from '../apis/core/index.js';
 import type { Ingress } from '../apis/ingress/index.js';
 import { readFlag } from './annotations/annotation-reader.js';
-import type { ConfigMaps } from './asked-objects.js';
+import type { ConfigMaps } from './tracked-objects.js';
 
 /** What the ConfigMap of ingress-nginx says for all Ingresses. */
 export interface NginxDefaults {

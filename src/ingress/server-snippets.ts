@@ -61,8 +61,8 @@ function underServer(
   { traffic }: ServerTraits,
   filters: IngressTraits['filters'] = [],
 ): IngressTraits {
-  const isAnswer = (traffic?.ipACL?.status ?? traffic?.answer) !== undefined;
-  const isHeard = traffic && (isAnswer || !traits.traffic?.ipACL);
+  const isResponse = (traffic?.ipACL?.status ?? traffic?.answer) !== undefined;
+  const isHeard = traffic && (isResponse || !traits.traffic?.ipACL);
   return {
     ...traits,
     ...(isHeard && { traffic: { ...traits.traffic, ...traffic } }),

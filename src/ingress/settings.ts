@@ -14,5 +14,5 @@ export interface IngressSettings {
   readonly httpsPort: number;
 }
 
-/** The controller whose annotations are honoured on Ingresses of its classes. */
+/** The controller whose annotations are supported on Ingresses of its classes. */
 export const NGINX_CONTROLLER = 'k8s.io/ingress-nginx';

@@ -15,8 +15,8 @@ export type AccessControl =
   | ErrorPageSet
   | Rewriter
   | ResponseRewriter
-  | RequestCopies
-  | FixedAnswer
+  | RequestMirrors
+  | DirectResponse
   | RequestRule;
 
 interface KeyedControl {
@@ -107,7 +107,7 @@ export interface ErrorPageSet extends KeyedControl {
 export interface ErrorPage {
   /** `404`, or `4xx` for those without a page of their own; `unavailable`, whatever its status, when no backend could be asked. */
   readonly statuses: readonly string[];
-  /** Who is asked for the page; the text is for when there is no answer. */
+  /** Who is asked for the page; the text is for when there is no response. */
   readonly service?: ErrorPageSource;
   readonly contentType: string;
   /** Only with `service` it may be absent: the plain answer. */
@@ -144,7 +144,7 @@ export interface ResponseChange {
 }
 
 /** Somebody gets a copy of each request that was let in. */
-export interface RequestCopies extends KeyedControl {
+export interface RequestMirrors extends KeyedControl {
   readonly type: 'request-copies';
   /** Its `path` stands before that of the request. */
   readonly service: ServiceAddress;
@@ -153,8 +153,8 @@ export interface RequestCopies extends KeyedControl {
   readonly hasBody: boolean;
 }
 
-/** Everybody who was let in gets the same answer. */
-export interface FixedAnswer extends KeyedControl {
+/** Everybody who was let in gets the same response. */
+export interface DirectResponse extends KeyedControl {
   readonly type: 'fixed-answer';
   readonly status: number;
   readonly contentType: string;

@@ -80,14 +80,14 @@ export interface AuthRequest {
   readonly requestHeaders?: readonly string[];
   /** What it is told besides. */
   readonly setHeaders: readonly { readonly name: string; readonly value: SecretBytes }[];
-  /** Headers of its answer that the backend gets. */
+  /** Headers of its response that the backend gets. */
   readonly responseHeaders: readonly string[];
-  /** Headers of its answer that the client gets with the backend's response. */
+  /** Headers of its response that the client gets with the backend's response. */
   readonly clientHeaders: readonly string[];
-  /** Header of its answer that names the user. */
+  /** Header of its response that names the user. */
   readonly userHeader?: string;
   readonly signIn?: SignIn;
-  readonly memory?: AnswerMemory;
+  readonly memory?: ResponseMemory;
   /** Whether requests pass while the service does not answer. */
   readonly failOpen: boolean;
 }
@@ -102,10 +102,10 @@ export interface SignIn {
   readonly parameter: string;
 }
 
-export interface AnswerMemory {
-  /** Requests that have all of these in common get the same answer. */
+export interface ResponseMemory {
+  /** Requests that have all of these in common get the same response. */
   readonly key: readonly RequestPart[];
-  /** How long an answer counts, by its status. */
+  /** How long a response counts, by its status. */
   readonly durations: readonly { readonly status: number; readonly durationMs: number }[];
 }
 

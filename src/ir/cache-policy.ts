@@ -37,22 +37,22 @@ export interface CachePolicy {
   readonly negativeCacheName?: string;
   /** Upper bound of a stored response's freshness, in ms. */
   readonly maxTtlMs?: number;
-  /** Lifetime in ms of good answers that give none. */
+  /** Lifetime in ms of good responses that give none. */
   readonly defaultTtlMs?: number;
-  /** Lifetime in ms of good answers, whatever lifetime they give. */
+  /** Lifetime in ms of good responses, whatever lifetime they give. */
   readonly overrideTtlMs?: number;
-  /** Lower bound in ms of the lifetime that good answers give themselves. */
+  /** Lower bound in ms of the lifetime that good responses give themselves. */
   readonly minTtlMs?: number;
-  /** Status → lifetime in ms, whatever lifetime the answer gives. */
+  /** Status → lifetime in ms, whatever lifetime the response gives. */
   readonly statusTtls?: Readonly<Record<string, number>>;
-  /** Share of the time since Last-Modified that an answer without a lifetime is fresh for; absent or 0: none. */
+  /** Share of the time since Last-Modified that a response without a lifetime is fresh for; absent or 0: none. */
   readonly heuristicPercent?: number;
   /** Longest lifetime in ms that comes of it; absent: a day. */
   readonly heuristicMaxMs?: number;
   /** What backends say that send no stale-while-revalidate or stale-if-error (RFC 5861), in ms. */
   readonly staleWhileRevalidateMs?: number;
   readonly staleIfErrorMs?: number;
-  /** Answers that stale-if-error is about; absent: 500, 502, 503 and 504. */
+  /** Responses that stale-if-error is about; absent: 500, 502, 503 and 504. */
   readonly staleIfErrorCodes?: readonly number[];
   /** Whether it is also about backends that cannot be reached; absent: yes. */
   readonly serveOnOriginDown?: boolean;
@@ -61,9 +61,9 @@ export interface CachePolicy {
   /** Requests that are left to the backend: with one of these cookies (`a*`: all that begin with it) or fields. */
   readonly bypassCookies?: readonly string[];
   readonly bypassHeaders?: readonly string[];
-  /** Answers that set a cookie are stored without it; absent: they are not stored. */
+  /** Responses that set a cookie are stored without it; absent: they are not stored. */
   readonly storesWithoutCookies?: boolean;
-  /** How long a backend may take to begin its answer, in ms; 0 means none. */
+  /** How long a backend may take to begin its response, in ms; 0 means none. */
   readonly timeoutMs?: number;
   /** Query parameters in the key; absent means the whole query string. */
   readonly keyQuery?: KeyQuery;
@@ -81,7 +81,7 @@ export interface CachePolicy {
   readonly collapsedForwarding: 'basic' | 'progressive' | 'off';
   /** How long a request waits for another one's answer before it asks itself, in ms; absent: as long as for its own. */
   readonly collapseWaitMs?: number;
-  /** How long nobody waits for a key whose answer could not be stored, in ms. */
+  /** How long nobody waits for a key whose response could not be stored, in ms. */
   readonly hitForMissMs?: number;
   /** Larger answers are not stored. */
   readonly maxObjectBytes?: number;

@@ -23,7 +23,7 @@ export interface RouteHits {
 export interface StoredSum {
   readonly objects: number;
   readonly bytes: number;
-  /** Answers that were given from the store. */
+  /** Responses that were given from the store. */
   readonly hits: number;
 }
 

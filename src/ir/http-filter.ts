@@ -1,4 +1,4 @@
-/** What a rule or a backendRef does to a request or its answer. Values are literal: no template, no variable. */
+/** What a rule or a backendRef does to a request or its response. Values are literal: no template, no variable. */
 export type HttpFilter =
   HeaderModifier | RequestRedirect | UrlRewrite | RequestMirror | Cors | ExternalAuth | RequestTrace;
 

@@ -46,7 +46,7 @@ export interface HttpRule {
   readonly sessionPersistence?: SessionPersistence;
   /** Key into `ProxyConfiguration.policies`; a backend's own wins. */
   readonly policy?: string;
-  /** Set when the rule cannot be honoured: its matches answer this and never fall through. */
+  /** Set when the rule cannot be supported: its matches answer this and never fall through. */
   readonly refusal?: Refusal;
 }
 
@@ -83,7 +83,7 @@ export interface ValueMatch {
   readonly value: string;
 }
 
-/** A share of a rule's traffic: an upstream, or the answer that stands for an invalid reference. */
+/** A share of a rule's traffic: an upstream, or the response that stands for an invalid reference. */
 export interface WeightedBackend {
   readonly weight: number;
   /** Key into `ProxyConfiguration.upstreams`. */
@@ -100,9 +100,9 @@ export interface WeightedBackend {
 export interface HttpTimeouts {
   /** The whole exchange, retries included. */
   readonly requestMs?: number;
-  /** One attempt at a backend, to the end of its answer. */
+  /** One attempt at a backend, to the end of its response. */
   readonly backendRequestMs?: number;
-  /** How long a backend may take to begin its answer; a policy's `timeoutMs` wins. Absent: the engine's default. */
+  /** How long a backend may take to begin its response; a policy's `timeoutMs` wins. Absent: the engine's default. */
   readonly answerMs?: number;
 }
 

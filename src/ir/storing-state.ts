@@ -1,4 +1,4 @@
-/** How it goes with the answers of a backend whose policy wants them stored. */
+/** How it goes with the responses of a backend whose policy wants them stored. */
 export interface StoringState {
   /** `HttpRoute.key`. */
   readonly route: string;

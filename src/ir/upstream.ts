@@ -25,7 +25,7 @@ export interface UpstreamEndpoint {
   readonly isLeaving?: true;
 }
 
-/** An answer the gateway makes itself because something that was asked for cannot be honoured. */
+/** A response the gateway makes itself because something that was asked for cannot be supported. */
 export interface Refusal {
   readonly status: 500 | 502 | 503;
   /** One sentence for the access log and `explain`; never sent to the client. */
@@ -99,11 +99,11 @@ export interface HttpProbe {
   readonly host?: string;
   readonly headers: readonly (readonly [name: string, value: string])[];
   readonly body?: string;
-  /** Of good answers: from the first to the last of each. */
+  /** Of good responses: from the first to the last of each. */
   readonly statuses: readonly (readonly [first: number, last: number])[];
   /** Each must be there with this value. */
   readonly answerHeaders: readonly (readonly [name: string, value: string])[];
-  /** What a good answer contains. */
+  /** What a good response contains. */
   readonly answerBody?: string;
 }
 
@@ -121,9 +121,9 @@ export interface GrpcProbe {
 
 /** Takes endpoints out for a time that fail while they serve. */
 export interface Ejection {
-  /** Errors in a row: 5xx, no connection, no answer in time. */
+  /** Errors in a row: 5xx, no connection, no response in time. */
   readonly errors: number;
-  /** An answer that takes longer to begin is an error. */
+  /** A response that takes longer to begin is an error. */
   readonly slowMs?: number;
   /** The first time out; each further one is twice as long, up to `maxMs`. */
   readonly baseMs: number;

@@ -5,12 +5,12 @@ import type { OptionValues } from './option-values.js';
 import type { Options } from './options.js';
 import { decodeOptions, type ParsedOptions } from './parse-options.js';
 import { OptionsSchema } from './schema.js';
-import { takeUpValues } from './take-up-values.js';
+import { reloadValues } from './reload-values.js';
 
 /** What holds, and what of the file does not. */
 export interface OptionsState {
   readonly options: Options;
-  /** Keys whose value was taken up just now. */
+  /** Keys whose value was picked up just now. */
   readonly changed: readonly string[];
   /** Keys whose value in the file waits for a restart. */
   readonly waiting: readonly string[];
@@ -38,14 +38,14 @@ export class OptionsFile {
   /** Reads the file again and takes up what can change while the process runs. Never throws. */
   reload(): OptionsState {
     try {
-      return this.#takeUp(loadOptions(this.file, this.#overrides).values, new Set());
+      return this.#reloadValue(loadOptions(this.file, this.#overrides).values, new Set());
     } catch (error) {
       return { options: this.options, changed: [], waiting: [], fault: messageOf(error) };
     }
   }
 
-  #takeUp(wanted: OptionValues, held: ReadonlySet<string>): OptionsState {
-    const { value, changed, waiting } = takeUpValues(
+  #reloadValue(wanted: OptionValues, held: ReadonlySet<string>): OptionsState {
+    const { value, changed, waiting } = reloadValues(
       OptionsSchema,
       { running: this.#running.values, wanted },
       held,
@@ -61,6 +61,6 @@ export class OptionsFile {
     const problems = decoded.problems.map(({ key }) => key);
     if (problems.every((key) => held.has(key)))
       return { options: this.options, changed: [], waiting: problems };
-    return this.#takeUp(wanted, new Set([...held, ...problems]));
+    return this.#reloadValue(wanted, new Set([...held, ...problems]));
   }
 }

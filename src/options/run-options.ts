@@ -28,7 +28,7 @@ export function workersOf({ engine }: Options): number {
 export function dataPlaneOptions(options: Options): DataPlaneOptions {
   return {
     ...liveOptions(options),
-    wire: options.engine.wire,
+    transport: options.engine.transport,
     reusePort: workersOf(options) > 1,
     caches: options.caches,
     tagFields: options.purge.tagFields,

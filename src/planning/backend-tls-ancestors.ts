@@ -31,7 +31,7 @@ export function backendTlsAncestors(
       const winner = lostTo(target);
       return winner ? [`${describe(target)} is governed by the older BackendTLSPolicy ${winner.id}`] : [];
     });
-    const accepted = judge(node, lost, targets.length);
+    const accepted = evaluate(node, lost, targets.length);
     const [namespace = '', name = ''] = gateway.split('/');
     return {
       ancestorRef: { group: GATEWAY_GROUP, kind: 'Gateway', namespace, name },
@@ -41,7 +41,7 @@ export function backendTlsAncestors(
   });
 }
 
-function judge(node: BackendTlsNode, lost: readonly string[], targets: number): Condition {
+function evaluate(node: BackendTlsNode, lost: readonly string[], targets: number): Condition {
   if (lost.length === 0) return node.accepted;
   if (lost.length === targets) return backendTlsConditions.conflicted(lost.join('; '));
   return node.accepted.status === 'True'

@@ -29,7 +29,7 @@ export interface PlannedStatuses {
 }
 
 /** What decides about listeners besides themselves. */
-interface Circumstances {
+interface ResolutionInputs {
   readonly graph: Graph;
   readonly hasListenerSets: boolean;
   /** By Gateway. */
@@ -67,7 +67,7 @@ export class StatusPlanner {
     const across = this.#overlapsAcross.get('all', [...graph.gateways, ...graph.listenerSets], () =>
       overlapsAcross(graph),
     );
-    const circumstances: Circumstances = {
+    const resolutionInputs: ResolutionInputs = {
       graph,
       hasListenerSets: installedKinds.has('ListenerSet'),
       siblings,
@@ -83,8 +83,8 @@ export class StatusPlanner {
     const ofRoutes = this.#routes.plan(graph.routes);
     const others = [
       ...graph.classes.map((node) => this.#planClass(node, features)),
-      ...graph.gateways.map((gateway) => this.#planGateway(gateway, circumstances)),
-      ...this.#planListenerSets(circumstances),
+      ...graph.gateways.map((gateway) => this.#planGateway(gateway, resolutionInputs)),
+      ...this.#planListenerSets(resolutionInputs),
       ...graph.policies.traffic.map((node) => this.#planTraffic(node)),
     ];
     this.#events.set('owners', this.#planEvents(graph));
@@ -105,7 +105,7 @@ export class StatusPlanner {
 
   #planGateway(
     gateway: ResolvedGateway,
-    { graph, hasListenerSets, siblings, overlapsOf }: Circumstances,
+    { graph, hasListenerSets, siblings, overlapsOf }: ResolutionInputs,
   ): PlannedStatus {
     const { node, address, listeners } = gateway;
     const sets = siblings.get(node.id) ?? [];
@@ -137,19 +137,19 @@ export class StatusPlanner {
     });
   }
 
-  #planListenerSets(circumstances: Circumstances): readonly PlannedStatus[] {
-    const { gateways: all, listenerSets } = circumstances.graph;
+  #planListenerSets(resolutionInputs: ResolutionInputs): readonly PlannedStatus[] {
+    const { gateways: all, listenerSets } = resolutionInputs.graph;
     const gateways = new Map(all.map((gateway) => [gateway.node.id, gateway]));
     return listenerSets.flatMap((set) => {
       const gateway = gateways.get(set.node.gateway);
-      return gateway ? [this.#planListenerSet(set, gateway, circumstances)] : [];
+      return gateway ? [this.#planListenerSet(set, gateway, resolutionInputs)] : [];
     });
   }
 
   #planListenerSet(
     set: ResolvedListenerSet,
     gateway: ResolvedGateway,
-    { graph, overlapsOf }: Circumstances,
+    { graph, overlapsOf }: ResolutionInputs,
   ): PlannedStatus {
     const { node, accepted, programmed, listeners } = set;
     const overlaps = overlapsOf(gateway);

@@ -32,7 +32,7 @@ export function cachePolicyAncestors(
   reach: Lookup<CacheReachRows>,
   controllerName: string,
 ): readonly AncestorStatus[] {
-  const judge = (target: PolicyTarget, absence: string | undefined): Condition => {
+  const evaluate = (target: PolicyTarget, absence: string | undefined): Condition => {
     if (absence !== undefined) return cachePolicyConditions.targetNotFound(absence);
     const winner = winnerOf(reach.find('byTarget', target.key)) ?? node;
     return winner.id === node.id
@@ -40,7 +40,7 @@ export function cachePolicyAncestors(
       : cachePolicyConditions.conflicted(describeTarget(target), winner.id);
   };
   return entryForEach(node.targets, controllerName, (target, index) => {
-    const verdict = node.refused ?? judge(target, missing[index]);
+    const verdict = node.refused ?? evaluate(target, missing[index]);
     const effective =
       verdict.status === 'True'
         ? effectiveOf(target, node.cachingFields, reach)

@@ -4,7 +4,7 @@ import { objectRefOf } from '../apis/object-ref.js';
 import type { HeldStatus } from '../status/status-store.js';
 import { compareText } from '../util/collections/collections.js';
 import type { ReplicaResult } from './purge-report.js';
-import { judge, timeOf, withLine, withVerdict } from './purge-status.js';
+import { evaluate, timeOf, withLine, withVerdict } from './purge-status.js';
 
 const REPLICA = 'this process';
 
@@ -13,8 +13,8 @@ export class OwnResults {
   readonly #held = new Map<string, HeldStatus>();
 
   note(purge: CachePurge, result: ReplicaResult, nowMs: number): void {
-    const told = withLine({}, { name: REPLICA, time: timeOf(nowMs), ...result });
-    const status = withVerdict(told, judge(told, [REPLICA], purge.spec.soft), nowMs);
+    const published = withLine({}, { name: REPLICA, time: timeOf(nowMs), ...result });
+    const status = withVerdict(published, evaluate(published, [REPLICA], purge.spec.soft), nowMs);
     const { generation = 1 } = purge.metadata;
     this.#held.set(keyOf(purge), { object: objectRefOf('CachePurge', purge), generation, status });
   }

@@ -17,7 +17,7 @@ import type { Clock } from '../util/async/clock.js';
 import { messageOf } from '../util/errors.js';
 import type { PurgeReports, ReplicaResult } from './purge-report.js';
 import {
-  judge,
+  evaluate,
   type ReplicaLine,
   timeOf,
   type Verdict,
@@ -133,21 +133,21 @@ export class PurgeStatusWriter implements PurgeReports {
     const finishedMs = finishedMsOf(observed.status);
     // Before this replica has reported, there is nothing to wait for.
     if (line && finishedMs === undefined && this.#term?.isCurrent() === true)
-      return this.#judge(purge, { ...observed, status: withLine(observed.status, line) }, path);
+      return this.#evaluate(purge, { ...observed, status: withLine(observed.status, line) }, path);
     if (line) await this.#write(purge, { ...observed, status: withLine(observed.status, line) }, path);
     return finishedMs === undefined ? undefined : this.#expire(purge, finishedMs, path);
   }
 
   /** For the leader. */
-  async #judge(purge: CachePurge, told: ObservedStatus, path: string): Promise<number> {
+  async #evaluate(purge: CachePurge, published: ObservedStatus, path: string): Promise<number> {
     const { replicas, clock } = this.#options;
     const term = this.#term;
     const expected = await replicas();
-    const status = withoutGone(told.status, expected);
-    const verdict = judge(status, expected, purge.spec.soft);
-    await this.#write(purge, { ...told, status: withVerdict(status, verdict, clock.now()) }, path);
+    const status = withoutGone(published.status, expected);
+    const verdict = evaluate(status, expected, purge.spec.soft);
+    await this.#write(purge, { ...published, status: withVerdict(status, verdict, clock.now()) }, path);
     if (!verdict.isFinal) return LOOK_MS;
-    if (term) this.#tell(purge, verdict, { apiVersion: told.apiVersion, term });
+    if (term) this.#notify(purge, verdict, { apiVersion: published.apiVersion, term });
     return 0;
   }
 
@@ -162,7 +162,7 @@ export class PurgeStatusWriter implements PurgeReports {
     await this.#options.statuses.learn({ kind, key: keyOf(purge) }, written);
   }
 
-  #tell(
+  #notify(
     { kind, metadata }: CachePurge,
     { condition: { status, message } }: Verdict,
     { apiVersion, term }: { readonly apiVersion: string; readonly term: LeadershipTerm },

@@ -30,7 +30,7 @@ export function withoutGone(status: unknown, expected: readonly string[] | undef
 }
 
 /** `expected`: replicas that take part, as far as it is known. */
-export function judge(status: unknown, expected: readonly string[] | undefined, isSoft: boolean): Verdict {
+export function evaluate(status: unknown, expected: readonly string[] | undefined, isSoft: boolean): Verdict {
   const lines = listAt(status, 'replicas');
   const names = lines.map(nameOf);
   const missing = (expected ?? []).filter((name) => !names.includes(name));

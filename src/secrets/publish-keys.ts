@@ -4,7 +4,7 @@ import { combineLatest, interval, type Observable, of, startWith, Subscription }
 
 import { SESSION_KEYS, TICKET_KEYS } from '../engine/data-plane/process-keys.js';
 import type { MessageBus } from '../engine/threads/message-bus.js';
-import { TICKET_KEY_BYTES } from '../engine/wire/tls/server-context.js';
+import { TICKET_KEY_BYTES } from '../engine/transport/tls/server-context.js';
 import type { SharedKeys } from '../kube/keys/key-secret.js';
 
 export interface KeysToPublish {

@@ -230,7 +230,7 @@ export class StatusWriter implements StatusSink {
       this.#written.set(text, { at: this.#options.clock.now(), generation: planned.generation });
     if (newest !== planned) return;
     this.#synced.set(text, { planned, stored });
-    // The watch may have told of a later change before the answer came.
+    // The watch may have told of a later change before the response came.
     if (wrote) this.#observed(key);
   }
 }

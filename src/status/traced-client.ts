@@ -1,4 +1,4 @@
-import { passSpans, type SpanTaker } from '../telemetry/tracing/pass-spans.js';
+import { passSpans, type SpanConsumer } from '../telemetry/tracing/pass-spans.js';
 import type { Clock } from '../util/async/clock.js';
 import { messageOf } from '../util/errors.js';
 import type { StatusWriterOptions } from './status-writer-options.js';
@@ -6,7 +6,7 @@ import type { StatusWriterOptions } from './status-writer-options.js';
 type Client = StatusWriterOptions['client'];
 
 /** The same client, with a trace for each status that is written while somebody wants it. */
-export function tracedClient(client: Client, clock: Clock, taker: SpanTaker): Client {
+export function tracedClient(client: Client, clock: Clock, taker: SpanConsumer): Client {
   return {
     recovered$: client.recovered$,
     get: (path, signal) => client.get(path, signal),
@@ -14,7 +14,7 @@ export function tracedClient(client: Client, clock: Clock, taker: SpanTaker): Cl
       const take = taker();
       if (!take) return client.replace(path, body, signal);
       const startMs = clock.now();
-      const tell = (failure?: string): void => {
+      const notify = (failure?: string): void => {
         take(
           passSpans({
             name: 'kgw.status',
@@ -27,10 +27,10 @@ export function tracedClient(client: Client, clock: Clock, taker: SpanTaker): Cl
       };
       try {
         const stored = await client.replace(path, body, signal);
-        tell();
+        notify();
         return stored;
       } catch (error) {
-        tell(messageOf(error));
+        notify(messageOf(error));
         throw error;
       }
     },

@@ -109,7 +109,7 @@ export class TrafficCounters {
     this.#integers = new Int32Array(memory);
   }
 
-  /** One answered request. `status` is 100 to 599; `durationMs` from its first byte to the answer's last. */
+  /** One answered request. `status` is 100 to 599; `durationMs` from its first byte to the response's last. */
   countRequest(row: number, status: number, durationMs: number, bytes: ByteCounts): void {
     const slots = this.#slots;
     const base = WORKER_ROW + row * LISTENER_ROW;
@@ -199,7 +199,7 @@ export class TrafficCounters {
   }
 
   /** Whether a request was counted in the row. */
-  hasAnswered(row: number): boolean {
+  hasResponded(row: number): boolean {
     const first = WORKER_ROW + row * LISTENER_ROW + LISTENER_LAYOUT.responses;
     for (let slot = first; slot < first + 5; slot++) if (this.#slots[slot] !== 0) return true;
     return false;

@@ -25,7 +25,7 @@ export function registerTraffic(registry: Registry, source: TrafficSource): void
   const rows = (of: CountedKind): [string, number][] => {
     const blocks = source.blocks();
     return [...source.rows(of)].filter(
-      ([, row]) => of === 'listeners' || blocks.some((block) => block.hasAnswered(row)),
+      ([, row]) => of === 'listeners' || blocks.some((block) => block.hasResponded(row)),
     );
   };
   const counts = (of: CountedKind): [string, ListenerCounts[]][] =>

@@ -8,7 +8,7 @@ import { parseDuration } from '../util/text/duration.js';
 import { liesBelow } from '../formats/http/lies-below.js';
 import { parseSize } from '../util/text/size.js';
 import { toAuthentication } from './authentication.js';
-import { PLAIN_TEXT, toAnswer, toCopies } from './policy-answers.js';
+import { PLAIN_TEXT, toResponse, toCopies } from './policy-responses.js';
 import { comesBack, toRewriters } from './rewriters.js';
 import { withRuleSettings } from './rule-settings.js';
 import { UpstreamNames, type UpstreamRequest } from './upstream-request.js';
@@ -152,7 +152,7 @@ export function guardRules(
     });
     const copies = isRedirect
       ? []
-      : policies.flatMap((policy) => [...toCopies(policy, upstreams), ...toAnswer(policy)]);
+      : policies.flatMap((policy) => [...toCopies(policy, upstreams), ...toResponse(policy)]);
     const rewriters = policies.flatMap((policy) => toRewriters(policy, rule));
     controls.push(...pages, ...own, ...copies, ...rewriters);
     const keys = (some: readonly AccessControl[]): readonly string[] => some.map(({ key }) => key);

@@ -8,7 +8,7 @@ import type {
 } from '../graph/policies/trickster-traffic/authentication/authentication-settings.js';
 import type { Authentication, IpAcl } from '../ir/access-control.js';
 import type {
-  AnswerMemory,
+  ResponseMemory,
   AuthRequest,
   BasicAuth,
   CertificatePart,
@@ -138,7 +138,7 @@ function toAuthRequest(settings: AuthServiceSettings, parts: AuthenticationParts
   };
 }
 
-function toMemory({ key, durations }: NonNullable<AuthServiceSettings['cache']>): AnswerMemory {
+function toMemory({ key, durations }: NonNullable<AuthServiceSettings['cache']>): ResponseMemory {
   const given = durations ?? [{ statuses: DEFAULT_CACHED, durationMs: DEFAULT_CACHED_MS }];
   return {
     key: key.map(toRequestPart),

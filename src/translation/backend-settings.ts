@@ -12,12 +12,12 @@ export interface ConfiguredHealthChecks {
 }
 
 const TIMES = { intervalMs: 5_000, timeoutMs: 3_000, failureThreshold: 3, recoveryThreshold: 3 } as const;
-/** A redirect is a good answer, too. */
+/** A redirect is a good response, too. */
 const GOOD_STATUSES = [[200, 399]] as const;
 const EJECTION = { errors: 5, baseMs: 30_000, maxMs: 300_000, maxPercent: 50 } as const;
 
 /** What is spoken with the endpoints. */
-export interface SpokenWith {
+export interface BackendProtocol {
   readonly protocol: ir.Upstream['protocol'];
   readonly isUdp: boolean;
 }
@@ -25,16 +25,16 @@ export interface SpokenWith {
 /** Merged settings as the engine has them; nothing is left of those that are the default. */
 export function toBackendSettings(
   settings: BackendSettings,
-  spoken: SpokenWith,
+  negotiated: BackendProtocol,
   configured: ConfiguredHealthChecks,
 ): ir.BackendSettings {
   const { connectTimeoutMs = 0, slowStartMs = 0, panicPercent } = settings;
-  const health = toHealthCheck(settings, spoken, configured);
+  const health = toHealthCheck(settings, negotiated, configured);
   const ejection = toEjection(settings.ejection);
   return {
     ...toBalancing(settings),
-    ...toProxyProtocol(settings, spoken),
-    ...toRequestSettings(settings, spoken),
+    ...toProxyProtocol(settings, negotiated),
+    ...toRequestSettings(settings, negotiated),
     ...(health && { health }),
     ...(ejection && { ejection }),
     ...(connectTimeoutMs > 0 && { connectTimeoutMs }),
@@ -60,7 +60,7 @@ function toBalancing(settings: BackendSettings): Pick<ir.BackendSettings, 'balan
 /** How requests are sent, as far as it concerns the protocol. */
 function toRequestSettings(
   { fastCGI, sendTimeout, keepAlive }: BackendSettings,
-  { protocol }: SpokenWith,
+  { protocol }: BackendProtocol,
 ): ir.BackendSettings {
   return {
     ...(protocol !== 'stream' && sendTimeout !== undefined && { sendTimeoutMs: msOf(sendTimeout, 0) }),
@@ -72,7 +72,7 @@ function toRequestSettings(
 /** Other connections are used for one client after another. */
 function toProxyProtocol(
   { proxyProtocol }: BackendSettings,
-  { protocol, isUdp }: SpokenWith,
+  { protocol, isUdp }: BackendProtocol,
 ): Pick<ir.BackendSettings, 'proxyProtocol'> {
   return proxyProtocol && protocol === 'stream' && !isUdp
     ? { proxyProtocol: proxyProtocol === 'v1' ? 1 : 2 }
@@ -116,7 +116,7 @@ export function toRequestKey(text: string): ir.RequestKey {
 
 function toHealthCheck(
   { healthMode, healthCheck, healthCheckName }: BackendSettings,
-  { protocol, isUdp }: SpokenWith,
+  { protocol, isUdp }: BackendProtocol,
   { healthChecks, defaultHealthCheck }: ConfiguredHealthChecks,
 ): ir.HealthCheck | undefined {
   const isProbed = healthMode === undefined ? healthCheckName !== undefined : healthMode === 'probe';

@@ -29,7 +29,7 @@ export function toCachePolicy(settings: CacheSettings): CachePolicy {
   return { key: `${content.handler}-${fingerprint(text)}`, ...content };
 }
 
-/** Who names a lifetime for answers without one wants no other, unless they say how to guess it. */
+/** Who names a lifetime for responses without one wants no other, unless they say how to guess it. */
 function isGuessWanted({ defaultTtlMs, heuristicMaxMs }: CacheSettings): boolean {
   return defaultTtlMs === undefined || heuristicMaxMs !== undefined;
 }

@@ -7,7 +7,7 @@ import type { UpstreamNames } from './upstream-request.js';
 
 /**
  * The order of application: who may ask at all comes first, then what the request becomes (a mirror gets it as
- * changed by the header filters), then where it goes, last what the answer becomes.
+ * changed by the header filters), then where it goes, last what the response becomes.
  */
 const ORDER: Readonly<Record<ir.HttpFilter['type'], number>> = {
   trace: -1,

@@ -20,7 +20,7 @@ export type HttpCarryingRoute = Extract<RouteNode, { kind: 'HTTPRoute' | 'GRPCRo
 interface RuleTraits {
   /** How the endpoints of backends are chosen and watched, by the index of the rule. */
   readonly backendSettings?: ReadonlyMap<number, RuleBackendSettings>;
-  /** Time in ms that a backend has to begin its answer when the rule says nothing. */
+  /** Time in ms that a backend has to begin its response when the rule says nothing. */
   readonly answerMs?: number;
   readonly tracer?: string;
   /** Undefined when RE2 takes the pattern. */
@@ -95,7 +95,7 @@ function describe(rule: HttpRuleNode | GrpcRuleNode, matches: readonly ir.HttpMa
   return { index, ...(name !== undefined && { name }), matches };
 }
 
-/** A rule that cannot be honoured is not dropped: a broader rule would serve its requests without what it asked for. */
+/** A rule that cannot be supported is not dropped: a broader rule would serve its requests without what it asked for. */
 function refuse(rule: RuleBase, fault: RuleFault, { regexProblem }: RuleTraits): ir.HttpRule {
   const isBad = (pattern: string): boolean => regexProblem(pattern) !== undefined;
   return {

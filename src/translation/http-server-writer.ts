@@ -9,7 +9,7 @@ import { changedKeys } from '../util/collections/differences.js';
 import { PathConflicts } from './path-conflicts.js';
 import type { VirtualHost } from '../ir/http.js';
 import type { Server } from '../ir/listener.js';
-import { mergeVirtualHosts, virtualHostKey, type AskedRoutes, type ServerDraft } from './http-servers.js';
+import { mergeVirtualHosts, virtualHostKey, type HostRoutes, type ServerDraft } from './http-servers.js';
 import { servedRouteKey } from '../graph/policies/policies.js';
 import type { RoutesByHostname } from './attached-routes.js';
 import { toServerTls } from './tls.js';
@@ -24,11 +24,11 @@ export interface WrittenServer {
 }
 
 /** A host with the routes that answer for it. */
-export interface AskingHost {
-  readonly asked: readonly AskedRoutes[];
+export interface HostWithRoutes {
+  readonly asked: readonly HostRoutes[];
 }
 
-interface WrittenHost extends AskingHost {
+interface WrittenHost extends HostWithRoutes {
   readonly virtualHost: VirtualHost;
   readonly events: readonly PlannedEvent[];
 }
@@ -68,12 +68,12 @@ export class HttpServerWriter {
   }
 
   /** Whether the same is asked for every host of the server, although its listeners may have other routes for others. */
-  #isSame(before: ServerDraft, { hostname, listeners, answering }: ServerDraft): boolean {
+  #isSame(before: ServerDraft, { hostname, listeners, responding }: ServerDraft): boolean {
     return (
       sameItems(before.listeners, listeners) &&
-      before.answering.length === answering.length &&
-      answering.every(({ listener, routes }, index) => {
-        const was = before.answering[index];
+      before.responding.length === responding.length &&
+      responding.every(({ listener, routes }, index) => {
+        const was = before.responding[index];
         if (was?.listener !== listener) return false;
         if (was.routes === routes) return true;
         const changed = this.#changedHostnames(was.routes, routes);
@@ -82,7 +82,7 @@ export class HttpServerWriter {
     );
   }
 
-  /** The same question comes from thousands of servers. */
+  /** The same query comes from thousands of servers. */
   #changedHostnames(before: RoutesByHostname, after: RoutesByHostname): readonly string[] {
     const known = this.#changes.get(after);
     if (known?.before === before) return known.hostnames;
@@ -112,16 +112,16 @@ export class HttpServerWriter {
     draft: ServerDraft,
     before: RememberedServer,
   ): Omit<RememberedServer, 'draft'> | undefined {
-    const { hostname: server, answering, listeners } = draft;
+    const { hostname: server, responding, listeners } = draft;
     const isSimilar =
       sameItems(before.draft.listeners, listeners) &&
-      sameItems(before.draft.answering.map(listenerOf), answering.map(listenerOf)) &&
-      answering.every(({ listener }) => listener.hostname === server);
+      sameItems(before.draft.responding.map(listenerOf), responding.map(listenerOf)) &&
+      responding.every(({ listener }) => listener.hostname === server);
     if (!isSimilar) return undefined;
     const { known } = before;
     const changes = new Map<string, WrittenHost | undefined>();
     for (const hostname of changedHosts(before.draft, draft)) {
-      const asked = answering.flatMap(({ listener: { gateway }, routes }) => {
+      const asked = responding.flatMap(({ listener: { gateway }, routes }) => {
         const own = routes.get(hostname);
         return own ? [{ gateway, routes: own }] : [];
       });
@@ -139,7 +139,7 @@ export class HttpServerWriter {
     for (const servers of this.#sockets.values()) servers.endGeneration();
   }
 
-  #writeHost(place: Place, asked: readonly AskedRoutes[], before: WrittenHost | undefined): WrittenHost {
+  #writeHost(place: Place, asked: readonly HostRoutes[], before: WrittenHost | undefined): WrittenHost {
     const { socket, server, hostname } = place;
     if (before && isSame(before.asked, asked)) return before;
     const key = virtualHostKey(socket, server, hostname);
@@ -157,7 +157,7 @@ export class HttpServerWriter {
   }
 }
 
-function listenerOf({ listener }: ServerDraft['answering'][number]): ListenerNode {
+function listenerOf({ listener }: ServerDraft['responding'][number]): ListenerNode {
   return listener;
 }
 
@@ -168,8 +168,8 @@ function hostnameOf({ virtualHost }: Pick<WrittenHost, 'virtualHost'>): string {
 /** Hostnames for which one of the same listeners has other routes than before. */
 function changedHosts(before: ServerDraft, after: ServerDraft): ReadonlySet<string> {
   return new Set(
-    after.answering.flatMap(({ routes }, index) => {
-      const was = before.answering[index]?.routes;
+    after.responding.flatMap(({ routes }, index) => {
+      const was = before.responding[index]?.routes;
       return was ? [...changedKeys(was, routes)] : [];
     }),
   );
@@ -182,7 +182,7 @@ interface Place {
   readonly hostname: string;
 }
 
-function isSame(a: readonly AskedRoutes[], b: readonly AskedRoutes[]): boolean {
+function isSame(a: readonly HostRoutes[], b: readonly HostRoutes[]): boolean {
   return (
     a.length === b.length &&
     a.every(({ gateway, routes }, index) => b[index]?.gateway === gateway && b[index].routes === routes)

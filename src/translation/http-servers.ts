@@ -15,11 +15,11 @@ export interface ServerDraft {
   /** Those with the hostname, the oldest first; TLS is that of the first. */
   readonly listeners: readonly ListenerNode[];
   /** Those whose routes are asked: of each Gateway one. */
-  readonly answering: readonly RoutesOfListener[];
+  readonly responding: readonly RoutesOfListener[];
 }
 
 /** The routes that answer for a host, as one Gateway serves them. */
-export interface AskedRoutes {
+export interface HostRoutes {
   readonly gateway: string;
   readonly routes: readonly RouteNode[];
 }
@@ -45,9 +45,9 @@ export function draftHttpServers(
   const hostnames = new Set([...byHostname.keys(), ...extra.keys()]);
   return [...hostnames].sort().map((hostname) => {
     const own = byHostname.get(hostname);
-    const answering = shares ? answeringFor(hostname, byHostname) : (own ?? []);
+    const responding = shares ? respondingFor(hostname, byHostname) : (own ?? []);
     const first = own ?? [extra.get(hostname)].flatMap((one) => one ?? []);
-    return { hostname, listeners: first.map(({ listener }) => listener), answering };
+    return { hostname, listeners: first.map(({ listener }) => listener), responding };
   });
 }
 
@@ -78,7 +78,7 @@ function ownServersOfHosts([oldest, ...others]: readonly RoutesOfListener[]): Ma
 }
 
 /** Each Gateway's most specific listener for the hosts of the server. */
-function answeringFor(
+function respondingFor(
   hostname: string,
   byHostname: ReadonlyMap<string, readonly RoutesOfListener[]>,
 ): readonly RoutesOfListener[] {
@@ -96,16 +96,16 @@ function answeringFor(
 interface HostDraft {
   /** Its hostname as the routes have it: what decides between two that meet in one virtual host. */
   readonly written: string;
-  readonly asked: AskedRoutes[];
+  readonly asked: HostRoutes[];
 }
 
 /** What each hostname of a server asks. */
 export function mergeVirtualHosts({
   hostname: server,
-  answering,
+  responding,
 }: ServerDraft): ReadonlyMap<string, HostDraft> {
   const hosts = new Map<string, HostDraft>();
-  for (const { listener, routes } of answering) {
+  for (const { listener, routes } of responding) {
     for (const written of hostnamesWithin(server, listener, routes)) {
       const hostname = intersectHostnames(written, server) ?? server;
       const asked = { gateway: listener.gateway, routes: routes.get(written) ?? [] };

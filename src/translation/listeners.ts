@@ -14,7 +14,7 @@ import { KeptOrder } from '../util/collections/kept-order.js';
 import type { RoutesByHostname } from './attached-routes.js';
 import type { ConfiguredHealthChecks } from './backend-settings.js';
 import { draftHttpServers } from './http-servers.js';
-import { type AskingHost, HttpServerWriter, type WrittenServer } from './http-server-writer.js';
+import { type HostWithRoutes, HttpServerWriter, type WrittenServer } from './http-server-writer.js';
 import { draftStreamServers, loserEvents, toStreamApplication, type StreamServerDraft } from './l4.js';
 import type { Socket } from './sockets.js';
 import { toServerTls } from './tls.js';
@@ -37,7 +37,7 @@ interface WrittenListeners {
   readonly listeners: readonly Listener[];
   readonly virtualHosts: List<VirtualHost>;
   /** Those that ask routes. */
-  readonly hosts: List<AskingHost>;
+  readonly hosts: List<HostWithRoutes>;
   /** Upstreams of stream applications. */
   readonly requests: readonly UpstreamRequest[];
   /** About routes whose matches are never reached. */
@@ -60,7 +60,7 @@ export class ListenerWriter {
   readonly #httpServers = this.#memories.keep(new HttpServerWriter());
   readonly #streamServers = this.#memories.keep(new Memo<StreamServer>());
   readonly #virtualHosts = new JoinedLists<VirtualHost>();
-  readonly #hosts = new JoinedLists<AskingHost>();
+  readonly #hosts = new JoinedLists<HostWithRoutes>();
   readonly #hostOrder = new KeptOrder<VirtualHost>((a, b) => compareText(a.key, b.key));
 
   constructor(healthChecks: ConfiguredHealthChecks) {

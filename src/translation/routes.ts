@@ -22,7 +22,7 @@ import type { ConfiguredHealthChecks } from './backend-settings.js';
 import { guardRules } from './access-controls.js';
 import { governRules } from './cache-policies.js';
 import type { GatewayTrait } from './gateway-traits.js';
-import type { AskingHost } from './http-server-writer.js';
+import type { HostWithRoutes } from './http-server-writer.js';
 import { toRules, type HttpCarryingRoute } from './http-rules.js';
 import { SharedElements } from './shared-elements.js';
 import { UpstreamNames, type UpstreamRequest } from './upstream-request.js';
@@ -88,7 +88,7 @@ export class RouteWriter {
   /** Keys of upstreams. */
   #usedOtherwise = new Set<string>();
   readonly #interner = new Interner();
-  #hosts: List<AskingHost> = [];
+  #hosts: List<HostWithRoutes> = [];
   #governance: Governance = {
     settings: new Map(),
     traffic: new Map(),
@@ -103,7 +103,7 @@ export class RouteWriter {
   }
 
   /** Everything that virtual hosts ask, sorted by key; requests of one upstream once. */
-  write(hosts: List<AskingHost>, governance: Governance): WrittenRoutes {
+  write(hosts: List<HostWithRoutes>, governance: Governance): WrittenRoutes {
     const touched = this.#follow(hosts);
     for (const key of this.#governedAnew(governance)) touched.add(key);
     this.#governance = governance;
@@ -135,11 +135,11 @@ export class RouteWriter {
   }
 
   /** Keys of the routes that a host begins or ceases to ask. */
-  #follow(hosts: List<AskingHost>): Set<string> {
+  #follow(hosts: List<HostWithRoutes>): Set<string> {
     const { removed, added } = listDifference(this.#hosts, hosts);
     this.#hosts = hosts;
     const touched = new Set<string>();
-    const count = (host: AskingHost, amount: number): void => {
+    const count = (host: HostWithRoutes, amount: number): void => {
       for (const { gateway, routes } of host.asked) {
         for (const route of routes) {
           if (route.kind !== 'HTTPRoute' && route.kind !== 'GRPCRoute') continue;

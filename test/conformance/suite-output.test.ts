@@ -33,10 +33,10 @@ const parallel = [
   '',
 ].join('\n');
 
-function read(text: string, pieces: number): SuiteOutput {
+function read(text: string, chunks: number): SuiteOutput {
   let time = 0;
   const output = new SuiteOutput(undefined, () => ++time);
-  const size = Math.ceil(text.length / pieces);
+  const size = Math.ceil(text.length / chunks);
   for (let at = 0; at < text.length; at += size) output.write(text.slice(at, at + size));
   return output;
 }

@@ -35,7 +35,7 @@ const FROM_OTHERS = ['Resolved', 'PolicyNotApplied', 'EndpointsFailing'];
 
 describe('every condition constructor and every reason of an Event appears in a golden case', () => {
   const called = new Set<string>();
-  const told = new Set<string>(FROM_OTHERS);
+  const published = new Set<string>(FROM_OTHERS);
 
   before(() => {
     const undo = Object.entries(GROUPS).flatMap(([group, members]) =>
@@ -49,7 +49,7 @@ describe('every condition constructor and every reason of an Event appears in a 
     );
     for (const file of readdirSync(folder).filter((name) => name.endsWith('.in.yaml'))) {
       const one = readCase(readFileSync(new URL(file, folder), 'utf8'));
-      for (const { reason } of runCase(one, one.objects).events) told.add(reason);
+      for (const { reason } of runCase(one, one.objects).events) published.add(reason);
     }
     for (const restore of undo) restore();
   });
@@ -63,6 +63,6 @@ describe('every condition constructor and every reason of an Event appears in a 
   }
 
   it('reasons of Events', () => {
-    expect([...told].sort()).to.deep.equal(Object.keys(EVENT_REASONS).sort());
+    expect([...published].sort()).to.deep.equal(Object.keys(EVENT_REASONS).sort());
   });
 });

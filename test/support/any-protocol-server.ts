@@ -5,7 +5,7 @@ import { createServer, type Server, type Socket } from 'node:net';
 
 import type { IssuedCertificate } from './certificates.js';
 
-type Answer = (request: IncomingMessage, response: ServerResponse) => void;
+type Response = (request: IncomingMessage, response: ServerResponse) => void;
 
 const TLS_HANDSHAKE = 0x16;
 const HTTP2_PREFACE = 'PRI ';
@@ -23,11 +23,11 @@ export class AnyProtocolServer {
   }
 
   static async start(
-    answer: Answer,
+    reply: Response,
     { certificate, privateKey }: IssuedCertificate,
   ): Promise<AnyProtocolServer> {
-    const handler = answer as never;
-    const plain = createHttpServer(answer);
+    const handler = reply as never;
+    const plain = createHttpServer(reply);
     const plain2 = createHttp2Server(handler);
     const secure: Http2SecureServer = createSecureServer(
       // Whoever shows a certificate is heard, and so is everybody else.

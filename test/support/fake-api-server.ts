@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { isJsonObject, textAt, valueAt, type JsonObject } from '../../src/kube/client/json.js';
 import { withStatus } from './kube/memory-api.js';
 
-/** What a request gets in place of an answer. */
+/** What a request gets in place of a response. */
 export type Fault =
   | { readonly status: number; readonly retryAfter?: number; readonly message?: string }
   /** The connection is reset: before the answer, or in the middle of a watch. */
@@ -70,7 +70,7 @@ export class FakeApiServer {
 
   private constructor() {
     this.#server = createServer((request, response) => {
-      void this.#answer(request, response);
+      void this.#sendResponse(request, response);
     });
   }
 
@@ -162,7 +162,7 @@ export class FakeApiServer {
     return this.requests.filter((request) => request.method === method && request.path === path).length;
   }
 
-  async #answer(incoming: IncomingMessage, response: ServerResponse): Promise<void> {
+  async #sendResponse(incoming: IncomingMessage, response: ServerResponse): Promise<void> {
     let text = '';
     for await (const chunk of incoming) text += String(chunk);
     const url = new URL(incoming.url ?? '/', 'http://api');
@@ -262,7 +262,7 @@ export class FakeApiServer {
       return;
     }
     const watcher: Watcher = { collection: path, selects: selector(query), response };
-    for (const change of this.#changes) if (change.version > since) tell(watcher, change);
+    for (const change of this.#changes) if (change.version > since) notify(watcher, change);
     this.#watchers.add(watcher);
     response.on('close', () => this.#watchers.delete(watcher));
   }
@@ -300,7 +300,7 @@ export class FakeApiServer {
   #changed(path: string, type: Change['type'], object: JsonObject, before: JsonObject | undefined): void {
     const change = { version: this.#version, collection: path, type, object, before };
     this.#changes.push(change);
-    for (const watcher of this.#watchers) tell(watcher, change);
+    for (const watcher of this.#watchers) notify(watcher, change);
   }
 }
 
@@ -314,7 +314,7 @@ function spoil(response: ServerResponse, fault: Fault): void {
 }
 
 /** An object that leaves or enters a selection is deleted or added for who watches it. */
-function tell({ collection, selects, response }: Watcher, change: Change): void {
+function notify({ collection, selects, response }: Watcher, change: Change): void {
   if (!belongs(change.collection, collection)) return;
   const is = change.type !== 'DELETED' && selects(change.object);
   const was = change.before !== undefined && selects(change.before);

@@ -21,16 +21,16 @@ export function output(text: string): Buffer {
 
 /** A FastCGI responder on the loopback address. */
 export async function startApplication(
-  answer: (call: CgiCall) => Buffer,
+  response: (call: CgiCall) => Buffer,
 ): Promise<{ readonly port: number; stop(): void }> {
   const server = createServer((socket) => {
-    serve(socket, answer);
+    serve(socket, response);
   }).listen(0, '127.0.0.1');
   await once(server, 'listening');
   return { port: (server.address() as AddressInfo).port, stop: () => server.close() };
 }
 
-function serve(socket: Socket, answer: (call: CgiCall) => Buffer): void {
+function serve(socket: Socket, response: (call: CgiCall) => Buffer): void {
   let rest = Buffer.alloc(0);
   const params: Buffer[] = [];
   const body: Buffer[] = [];
@@ -43,7 +43,7 @@ function serve(socket: Socket, answer: (call: CgiCall) => Buffer): void {
       if (type === 4) params.push(content);
       if (type === 5) body.push(content);
       if (type === 5 && content.length === 0)
-        socket.end(answer({ variables: pairsOf(Buffer.concat(params)), body: Buffer.concat(body) }));
+        socket.end(response({ variables: pairsOf(Buffer.concat(params)), body: Buffer.concat(body) }));
     }
   });
 }

@@ -58,7 +58,7 @@ export class RedisServer {
   async run(): Promise<void> {
     const all = argumentsOf(this.#args, this.port);
     this.#process = spawn(BINARY ?? 'redis-server', all, { stdio: 'ignore' });
-    await until(() => answers(this.port));
+    await until(() => responses(this.port));
   }
 
   signal(name: NodeJS.Signals): void {
@@ -81,7 +81,7 @@ function argumentsOf(more: readonly string[], port: number): readonly string[] {
     : [...place, '--save', '', '--appendonly', 'no', ...more];
 }
 
-function answers(port: number): Promise<boolean> {
+function responses(port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = createConnection({ port, host: '127.0.0.1' });
     socket.on('connect', () => {

@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { createSecureContext } from 'node:tls';
-import { loadBindings, type TcpHandle } from '../../../src/engine/wire/handle/handle-bindings.js';
+import { loadBindings, type TcpHandle } from '../../../src/engine/transport/handle/handle-bindings.js';
 
 const [http, https, origin, chainFile = '', keyFile = ''] = process.argv.slice(2);
 const LOOPBACK = '127.0.0.1';

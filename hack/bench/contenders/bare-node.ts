@@ -13,5 +13,5 @@ export async function startBareNode({ origin, certificate }: Setup): Promise<Con
     ...[certificate.chainFile, certificate.keyFile],
   ];
   const child = await PinnedProcess.start({ name, core: PROXY_CORE, command, port: http });
-  return { name, wire: null, origin, http, https, process: child };
+  return { name, transport: null, origin, http, https, process: child };
 }

@@ -170,7 +170,7 @@ export function hostRoutes(count: number): object[] {
   }));
 }
 
-/** A route whose rule is another one each time, and says so in its answers. */
+/** A route whose rule is another one each time, and says so in its responses. */
 export function changingRoute(revision: number): object {
   const responseHeaderModifier = { set: [{ name: 'X-Revision', value: String(revision) }] };
   return {

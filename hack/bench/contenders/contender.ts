@@ -26,8 +26,8 @@ export interface Setup {
 
 export interface Contender {
   readonly name: ContenderName;
-  /** The product's wire. */
-  readonly wire: string | null;
+  /** The product's transport. */
+  readonly transport: string | null;
   /** Port of its backend. */
   readonly origin: number;
   /** HTTP/1.1; with gRPC h2c; of streams TCP and UDP. */

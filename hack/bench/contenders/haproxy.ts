@@ -16,7 +16,7 @@ export async function startHaproxy(setup: Setup): Promise<Contender> {
     command: ['haproxy', '-db', '-f', file],
     port: http,
   });
-  return { name: 'haproxy', wire: null, origin: setup.origin, http, https, process };
+  return { name: 'haproxy', transport: null, origin: setup.origin, http, https, process };
 }
 
 function sectionsOf(setup: Setup, http: number, https: number): string {

@@ -21,7 +21,7 @@ export async function startNginx(setup: Setup): Promise<Contender> {
   });
   return {
     name: 'nginx',
-    wire: null,
+    transport: null,
     origin: setup.origin,
     http,
     https,

@@ -20,7 +20,7 @@ const ROUTES = { http: httpRoutes, grpc: grpcRoute, series: seriesRoute, streams
 
 /**
  * The product as shipped: built, started by its own command, configured by files, metrics on, access log off. One
- * worker, as its peers. `WIRE=net`, `handle` or `epoll` forces a wire, `CPU_PROFILE=DIRECTORY` makes Node profile it.
+ * worker, as its peers. `TRANSPORT=net`, `handle` or `epoll` forces a transport, `CPU_PROFILE=DIRECTORY` makes Node profile it.
  */
 export function startTrickster(setup: Setup): Promise<Contender> {
   return start('trickster', path.join(ROOT, 'dist'), setup);
@@ -34,7 +34,8 @@ export function startBaseline(setup: Setup): Promise<Contender> {
 async function start(name: 'trickster' | 'baseline', build: string, setup: Setup): Promise<Contender> {
   const [http = 0, https = 0, management = 0, metrics = 0] = await freePorts(4);
   // By name, so that no fallback is measured unnoticed; another build may not know the name.
-  const wire = process.env['WIRE'] ?? (name === 'baseline' ? 'auto' : 'epoll');
+  const transport =
+    process.env['TRANSPORT'] ?? process.env['WIRE'] ?? (name === 'baseline' ? 'auto' : 'epoll');
   const source = path.join(setup.directory, 'source');
   const configuration = path.join(setup.directory, 'trickster.yaml');
   mkdirSync(source, { recursive: true });
@@ -42,7 +43,8 @@ async function start(name: 'trickster' | 'baseline', build: string, setup: Setup
     configuration,
     stringify({
       kubernetes: { defaults: { addressing: 'pool' } },
-      engine: { workers: 1, wire },
+      // A baseline may be a release that knows only the former name of the key.
+      engine: { workers: 1, [name === 'baseline' ? 'wire' : 'transport']: transport },
       mgmt: { listen_port: management },
       metrics: { listen_address: '127.0.0.1', listen_port: metrics },
       logging: { log_level: 'warn' },
@@ -62,7 +64,7 @@ async function start(name: 'trickster' | 'baseline', build: string, setup: Setup
   if (setup.traffic !== 'streams') await child.listens(https, START_DEADLINE_MS);
   return {
     name,
-    wire,
+    transport,
     origin: setup.origin,
     http,
     https,

@@ -28,5 +28,5 @@ sub vcl_recv {
     ],
     port: http,
   });
-  return { name: 'varnish', wire: null, origin, http, https: 0, process };
+  return { name: 'varnish', transport: null, origin, http, https: 0, process };
 }

@@ -23,7 +23,7 @@ const HEADERS = [
 export async function wrk({ url, connections, seconds, headers, script }: WrkOptions): Promise<LoadResult> {
   const output = await runProgram([
     ...['wrk', '-t', '1', '-c', String(connections), '-d', `${seconds}s`, '--latency'],
-    // An answer of megabytes that is compressed first takes seconds on a busy machine.
+    // A response of megabytes that is compressed first takes seconds on a busy machine.
     ...['--timeout', '30s'],
     ...[...(script === undefined ? HEADERS : []), ...(headers ?? [])].flatMap((header) => ['-H', header]),
     ...(script === undefined ? [] : ['-s', script]),

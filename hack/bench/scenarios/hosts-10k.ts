@@ -72,7 +72,7 @@ async function heapsOf({ metrics = 0 }: Contender): Promise<{ main: number; work
   };
 }
 
-/** From the write of a file to the first answer that follows it. */
+/** From the write of a file to the first response that follows it. */
 async function swapMs(contender: Contender, revision: number): Promise<number> {
   contender.change?.(revision);
   const started = performance.now();

@@ -7,7 +7,7 @@ import { itemPath, type FieldProblem } from '../validation/field-problem.js';
 import { authenticationProblems } from './authentication.js';
 import { problemWhen } from './rule.js';
 
-/** Everything that makes a policy one that cannot be honoured, beyond its targets. */
+/** Everything that makes a policy one that cannot be supported, beyond its targets. */
 export function* trafficPolicyProblems(policy: TricksterTrafficPolicy): Generator<FieldProblem> {
   yield* controlsOfServices(policy);
   yield* authenticationProblems(policy);

@@ -7,7 +7,7 @@ import { KubeSources, type NamespaceScope } from '../../kube/watch/kube-sources.
 import type { Metrics } from '../../telemetry/metrics.js';
 import type { ClusterAccess, ClusterConnection } from './connect-cluster.js';
 import type { KubernetesOptions } from '../../options/sections/kubernetes.js';
-import type { ObjectSources } from './surroundings.js';
+import type { ObjectSources } from './environment.js';
 
 /** Follows the objects of the API server. */
 export function clusterSources(

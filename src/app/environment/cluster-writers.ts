@@ -11,7 +11,12 @@ import { EventRecorder } from '../../kube/events/event-recorder.js';
 import type { HttpKubeClient } from '../../kube/client/http-kube-client.js';
 import { loadKubeConfig, ownNamespace } from '../../kube/client/kube-config.js';
 import { LeaderElector } from '../../kube/election/leader-elector.js';
-import { type Leadership, type LeaderElection, neverLeading, withoutElection } from '../../kube/election/leadership.js';
+import {
+  type Leadership,
+  type LeaderElection,
+  neverLeading,
+  withoutElection,
+} from '../../kube/election/leadership.js';
 import { apiVersionOf } from '../../kube/client/resource-path.js';
 import { type ForeignPolicy, foreignPolicyEvents } from '../../planning/foreign-policy-events.js';
 import { NO_REPORTS, type PurgeReports } from '../../purges/purge-report.js';
@@ -19,14 +24,14 @@ import { PurgeStatusWriter } from '../../purges/purge-status-writer.js';
 import { replicaNames } from '../../purges/replica-names.js';
 import { InfrastructureWriter } from '../../status/infrastructure-writer.js';
 import { KubeEventSink } from '../../status/kube-event-sink.js';
-import { PatientEventSink } from '../../status/patient-event-sink.js';
+import { DelayedEventSink } from '../../status/delayed-event-sink.js';
 import type { StatusMetrics } from '../../status/status-metrics.js';
 import { StatusWriter } from '../../status/status-writer.js';
 import { tracedClient } from '../../status/traced-client.js';
 import type { Metrics } from '../../telemetry/metrics.js';
 import type { ClusterAccess, ClusterConnection } from './connect-cluster.js';
 import { watchForeignPolicies } from './foreign-policy-watch.js';
-import type { OutcomeWriters } from './surroundings.js';
+import type { OutcomeWriters } from './environment.js';
 
 /** Writes to the API server while this replica leads, and nothing before. */
 export class ClusterWriters implements OutcomeWriters {
@@ -35,7 +40,7 @@ export class ClusterWriters implements OutcomeWriters {
   readonly #statuses: StatusWriter;
   readonly #recorder: EventRecorder;
   readonly #events: KubeEventSink;
-  readonly #patientEvents: PatientEventSink;
+  readonly #patientEvents: DelayedEventSink;
   readonly #infrastructure: InfrastructureWriter;
   /** Undefined where nothing is written. */
   readonly #purges: PurgeStatusWriter | undefined;
@@ -68,7 +73,7 @@ export class ClusterWriters implements OutcomeWriters {
       apiVersionOf: (kind) => servedVersion(discovery, kind),
       logger: eventLogger,
     });
-    this.#patientEvents = new PatientEventSink(this.#events, clock);
+    this.#patientEvents = new DelayedEventSink(this.#events, clock);
     this.#infrastructure = new InfrastructureWriter({
       client,
       leadership$,

@@ -1,6 +1,6 @@
 import { EMPTY } from 'rxjs';
 
-import type { SpanTaker } from '../../telemetry/tracing/pass-spans.js';
+import type { SpanConsumer } from '../../telemetry/tracing/pass-spans.js';
 import { Discovery } from '../../kube/discovery/discovery.js';
 import { HttpKubeClient } from '../../kube/client/http-kube-client.js';
 import { KubeAuthentication } from '../../kube/client/kube-authentication.js';
@@ -17,7 +17,7 @@ import { ClusterWriters } from './cluster-writers.js';
 import type { KubernetesOptions } from '../../options/sections/kubernetes.js';
 import { reportGatewayApi } from '../../diagnostics/report-gateway-api.js';
 import type { Input } from '../../options/run-options.js';
-import type { Surroundings } from './surroundings.js';
+import type { Environment } from './environment.js';
 
 export interface ClusterConnection {
   readonly input: Extract<Input, { type: 'cluster' }>;
@@ -26,7 +26,7 @@ export interface ClusterConnection {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly metrics: Metrics;
-  readonly spanTaker: SpanTaker;
+  readonly spanTaker: SpanConsumer;
 }
 
 /** What reading and writing share. */
@@ -38,7 +38,7 @@ export interface ClusterAccess {
 }
 
 /** The cluster mode. Throws ERR_ENVIRONMENT when there is no configuration for a connection. */
-export function connectCluster(connection: ClusterConnection): Surroundings {
+export function connectCluster(connection: ClusterConnection): Environment {
   const { input, options, version, clock, logger, metrics } = connection;
   const authentication = new KubeAuthentication(() => loadKubeConfig(input), clock);
   const client = new HttpKubeClient(authentication, `trickster-gateway/${version}`);

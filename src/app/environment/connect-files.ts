@@ -11,7 +11,7 @@ import { NO_REPORTS } from '../../purges/purge-report.js';
 import { EventLog } from '../../status/event-log.js';
 import type { Logger } from '../../telemetry/logger.js';
 import type { Clock } from '../../util/async/clock.js';
-import type { Surroundings } from './surroundings.js';
+import type { Environment } from './environment.js';
 
 export interface FilesOptions {
   readonly directory: string;
@@ -22,7 +22,7 @@ export interface FilesOptions {
 }
 
 /** The standalone mode: objects from files, Events in the log, statuses at the management port only. */
-export function connectFiles({ directory, debounceMs, clock, logger }: FilesOptions): Surroundings {
+export function connectFiles({ directory, debounceMs, clock, logger }: FilesOptions): Environment {
   const source = new FileSource(directory, { timing: timingOf(debounceMs) });
   const events = new EventLog(clock, logger);
   return {

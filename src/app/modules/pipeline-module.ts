@@ -5,7 +5,7 @@ import { RECONCILERS } from '../../../controllers/reconcilers.js';
 import { Aggregator, type AggregatorInputs } from '../../aggregation/aggregator.js';
 import { ControlPass, type Translate } from '../../aggregation/control-pass.js';
 import { TracedPass } from '../../aggregation/traced-pass.js';
-import type { SpanTaker } from '../../telemetry/tracing/pass-spans.js';
+import type { SpanConsumer } from '../../telemetry/tracing/pass-spans.js';
 import { KINDS } from '../../apis/kinds.js';
 import type { ProxyEngine } from '../../ir/proxy-engine.js';
 import type { ResourceSource } from '../../kube/watch/resource-source.js';
@@ -15,7 +15,7 @@ import type { Metrics } from '../../telemetry/metrics.js';
 import { TOKENS } from '../../tokens.js';
 import type { TranslationSettings } from '../../translation/translate.js';
 import type { Clock } from '../../util/async/clock.js';
-import type { ObjectSources } from '../environment/surroundings.js';
+import type { ObjectSources } from '../environment/environment.js';
 
 interface PipelineParts {
   readonly controllerName: string;
@@ -23,7 +23,7 @@ interface PipelineParts {
   readonly accessControls$: AggregatorInputs['accessControls$'];
   readonly translate: Translate;
   readonly sources: ObjectSources;
-  readonly spanTaker: SpanTaker;
+  readonly spanTaker: SpanConsumer;
 }
 
 /** Sources, reconcilers, and what folds their snapshots into what is served. */

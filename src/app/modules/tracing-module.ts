@@ -1,7 +1,7 @@
 import { type Container, ContainerModule } from 'inversify';
 import type { BehaviorSubject } from 'rxjs';
 
-import type { SpanTaker } from '../../telemetry/tracing/pass-spans.js';
+import type { SpanConsumer } from '../../telemetry/tracing/pass-spans.js';
 import type { Logger } from '../../telemetry/logger.js';
 import type { PrometheusMetrics } from '../../telemetry/metrics.js';
 import { Tracing } from '../../telemetry/tracing/tracing.js';
@@ -39,7 +39,7 @@ export function tracingModule(version: string, options$: BehaviorSubject<Options
 }
 
 /** What the gateway does itself goes to the tracer that `kubernetes.defaults` names. */
-export function spanTaker(container: Container, options$: BehaviorSubject<Options>): SpanTaker {
+export function spanTaker(container: Container, options$: BehaviorSubject<Options>): SpanConsumer {
   return () => {
     const { tracingName } = options$.value.classDefaults;
     if (tracingName === undefined) return undefined;

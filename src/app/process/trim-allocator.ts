@@ -1,6 +1,6 @@
 import { exhaustMap, filter, interval, Observable, type SchedulerLike, type Subscription } from 'rxjs';
 
-import { loadKoffi } from '../../engine/wire/load-koffi.js';
+import { loadKoffi } from '../../engine/transport/load-koffi.js';
 
 const LOOK_MS = 10_000;
 const WORTHWHILE_BYTES = 4e6;

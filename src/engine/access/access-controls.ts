@@ -8,7 +8,7 @@ import { messageOf } from '../../util/errors.js';
 import type { Exchange } from '../exchange/exchange.js';
 import type { ResponseHead } from '../exchange/message/heads.js';
 import {
-  ANSWERED,
+  RESPONDED,
   CONTINUE,
   type RequestStep,
   type ResponseStep,
@@ -20,16 +20,16 @@ import {
 } from './authentication/compile-authentication.js';
 import { BodyGuard } from './body-limit.js';
 import type { CompiledControl } from './compiled-control.js';
-import { Answerer } from './fixed-answer.js';
+import { DirectResponseStep } from './direct-response.js';
 import { memoryOfControl } from './control-memory.js';
-import { PageSetter } from './error-pages.js';
+import { ErrorPageStep } from './error-pages.js';
 import { HeaderGuard } from './header-acl.js';
 import { AddressGuard } from './ip-acl.js';
 import type { PlainControl } from './plain-control.js';
-import { type CopyServices, RequestCopier } from './request-copies.js';
-import { RequestJudge } from './request-rule/request-rule.js';
+import { type MirrorServices, RequestMirrorStep } from './request-mirrors.js';
+import { RuleEvaluator } from './request-rule/request-rule.js';
 import { ResponsePacer } from './response-rate.js';
-import { PlaceRewriter } from './response-rewriter.js';
+import { LocationRewriter } from './response-rewriter.js';
 import { RequestRewriter } from './rewriter/rewriter.js';
 import { RateGuard } from './rate-limit/rate-limit.js';
 
@@ -59,7 +59,7 @@ interface ControlTraits {
 }
 
 /** What controls need from the engine. */
-export interface ControlServices extends AuthenticationServices, CopyServices {
+export interface ControlServices extends AuthenticationServices, MirrorServices {
   readonly onFault: (control: string, problem: string) => void;
 }
 
@@ -148,17 +148,17 @@ function compile(control: PlainControl, services: ControlServices): CompiledCont
     case 'response-rate':
       return new ResponsePacer(control);
     case 'error-pages':
-      return new PageSetter(control, services);
+      return new ErrorPageStep(control, services);
     case 'rewriter':
       return new RequestRewriter(control);
     case 'response-rewriter':
-      return new PlaceRewriter(control);
+      return new LocationRewriter(control);
     case 'request-copies':
-      return new RequestCopier(control, services);
+      return new RequestMirrorStep(control, services);
     case 'fixed-answer':
-      return new Answerer(control);
+      return new DirectResponseStep(control);
     case 'request-rule':
-      return new RequestJudge(control);
+      return new RuleEvaluator(control);
     case 'authentication':
       return compileAuthentication(control, services);
   }
@@ -192,6 +192,6 @@ class Place implements RequestStep {
   run(exchange: Exchange): StepOutcome {
     if (this.#control) return this.#control.admit(exchange);
     exchange.refuse(500, `the access control ${this.key} cannot be used`);
-    return ANSWERED;
+    return RESPONDED;
   }
 }

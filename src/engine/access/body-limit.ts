@@ -1,6 +1,6 @@
 import type { BodyLimit } from '../../ir/access-control.js';
 import type { Exchange } from '../exchange/exchange.js';
-import { ANSWERED, CONTINUE, type StepOutcome } from '../exchange/contracts/route-entry.js';
+import { RESPONDED, CONTINUE, type StepOutcome } from '../exchange/contracts/route-entry.js';
 import type { CompiledControl } from './compiled-control.js';
 
 /** Refuses bodies that are too large: at once where their length is known, else when they are. */
@@ -12,6 +12,6 @@ export class BodyGuard implements CompiledControl {
   }
 
   admit(exchange: Exchange): StepOutcome {
-    return exchange.limitBody(this.#maxBytes) ? CONTINUE : ANSWERED;
+    return exchange.limitBody(this.#maxBytes) ? CONTINUE : RESPONDED;
   }
 }

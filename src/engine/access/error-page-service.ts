@@ -3,12 +3,12 @@ import type { ErrorPageSource } from '../../ir/access-control.js';
 import type { PageCause, PageService } from '../exchange/responses/error-pages.js';
 import type { Exchange } from '../exchange/exchange.js';
 import { FieldList } from '../exchange/message/fields.js';
-import type { GatewayAnswer } from '../exchange/responses/gateway-answer.js';
+import type { GatewayResponse } from '../exchange/responses/gateway-response.js';
 import { PlainRequestHead, PlainResponseHead } from '../exchange/message/heads.js';
 import type { UpstreamTarget } from '../exchange/contracts/upstream.js';
 import { isAboutContent, isForwardable } from '../filters/external-auth/forwardable-fields.js';
 import type { TimerWheel } from '../time/timer-wheel.js';
-import { askService } from './authentication/ask-service.js';
+import { callService } from './authentication/call-service.js';
 
 /** What is needed to ask for pages. */
 export interface PageServices {
@@ -32,18 +32,18 @@ export class ErrorPageService implements PageService {
     this.#services = services;
   }
 
-  async ask(exchange: Exchange, cause: PageCause): Promise<GatewayAnswer | undefined> {
+  async ask(exchange: Exchange, cause: PageCause): Promise<GatewayResponse | undefined> {
     const { upstream, wheel } = this.#services;
-    const answer = await askService(upstream(this.#source.upstream), this.#question(exchange, cause), {
+    const response = await callService(upstream(this.#source.upstream), this.#query(exchange, cause), {
       wheel,
       timeoutMs: TIMEOUT_MS,
       mostBytes: MOST_BYTES,
       needsBody: () => true,
     });
-    if ('detail' in answer || answer.isCut) return undefined;
-    const { status, body } = answer;
+    if ('detail' in response || response.isCut) return undefined;
+    const { status, body } = response;
     const fields = new FieldList();
-    answer.fields.forEach((name, value) => {
+    response.fields.forEach((name, value) => {
       if (isForwardable(name)) fields.add(name, value);
     });
     // Also for HEAD, whose body is not sent.
@@ -51,7 +51,7 @@ export class ErrorPageService implements PageService {
     return { head: new PlainResponseHead(status, fields, body.length), body };
   }
 
-  #question(exchange: Exchange, cause: PageCause): PlainRequestHead {
+  #query(exchange: Exchange, cause: PageCause): PlainRequestHead {
     const { path, queryStart } = exchange.request;
     return new PlainRequestHead({
       method: 'GET',
@@ -70,7 +70,7 @@ export class ErrorPageService implements PageService {
       if (isForwardable(name) && !isAboutContent(name) && !CREDENTIALS.has(name)) fields.add(name, value);
     });
     const [service, port] = backendOf(exchange);
-    const told = {
+    const published = {
       'x-code': String(isUnavailable ? 503 : status),
       'x-format': request.fields.get('accept'),
       'x-original-uri': originalPath,
@@ -79,7 +79,7 @@ export class ErrorPageService implements PageService {
       'x-service-port': port,
       'x-request-id': request.fields.get('x-request-id') ?? randomUUID().replaceAll('-', ''),
     };
-    for (const [name, value] of Object.entries(told)) {
+    for (const [name, value] of Object.entries(published)) {
       // What is not known the client must not say either.
       if (value === undefined) fields.remove(name);
       else fields.set(name, value);

@@ -6,7 +6,7 @@ import type { CompiledControl } from './compiled-control.js';
 import { ErrorPageService, type PageServices } from './error-page-service.js';
 
 /** Gives an exchange its error pages. What is more general was asked before, and its pages stay for other statuses. */
-export class PageSetter implements CompiledControl {
+export class ErrorPageStep implements CompiledControl {
   readonly #given: readonly GivenPage[];
   /** Mostly the same ones are above. */
   #above: ErrorPages | undefined = undefined;

@@ -1,6 +1,6 @@
 import type { HeaderAcl } from '../../ir/access-control.js';
 import type { Exchange } from '../exchange/exchange.js';
-import { ANSWERED, CONTINUE, type StepOutcome } from '../exchange/contracts/route-entry.js';
+import { RESPONDED, CONTINUE, type StepOutcome } from '../exchange/contracts/route-entry.js';
 import { compilePatternSet, type PatternSet } from '../routing/pattern.js';
 import type { CompiledControl } from './compiled-control.js';
 
@@ -20,7 +20,7 @@ export class HeaderGuard implements CompiledControl {
       const values = name === 'host' ? [request.hostname] : request.fields.getAll(name);
       if (values.every((value) => patterns.matching(value).length === 0)) continue;
       exchange.refuse(403, `its ${name} is kept out by ${this.#key}`);
-      return ANSWERED;
+      return RESPONDED;
     }
     return CONTINUE;
   }

@@ -1,7 +1,7 @@
 import type { IpAcl } from '../../ir/access-control.js';
 import { clientAddress } from '../exchange/client-address.js';
 import type { Exchange } from '../exchange/exchange.js';
-import { ANSWERED, CONTINUE, type StepOutcome } from '../exchange/contracts/route-entry.js';
+import { RESPONDED, CONTINUE, type StepOutcome } from '../exchange/contracts/route-entry.js';
 import type { CompiledControl } from './compiled-control.js';
 import { LONGEST, NetworkTable, type Precedence } from '../../formats/network/network-table.js';
 
@@ -43,6 +43,6 @@ export class AddressGuard implements CompiledControl {
     const { action, status } = this.#acl;
     if (action === 'drop') exchange.drop(this.#detail);
     else exchange.refuse(status, this.#detail);
-    return ANSWERED;
+    return RESPONDED;
   }
 }

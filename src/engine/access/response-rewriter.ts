@@ -6,7 +6,7 @@ import { CONTINUE, type StepOutcome } from '../exchange/contracts/route-entry.js
 import type { CompiledControl } from './compiled-control.js';
 
 /** Changes where redirects of backends lead, and where their cookies hold. */
-export class PlaceRewriter implements CompiledControl {
+export class LocationRewriter implements CompiledControl {
   readonly #locations: readonly ResponseChange[];
   readonly #domains: readonly ResponseChange[];
   readonly #paths: readonly ResponseChange[];

@@ -2,13 +2,13 @@ import type { CachePolicy } from '../../ir/cache-policy.js';
 import { backendNameOf } from '../../ir/upstream.js';
 import type { BackendEntry, RuleEntry } from '../exchange/contracts/route-entry.js';
 import { type ResponseChanges, responseChangesOf } from '../filters/policy-response-headers.js';
-import { CacheKeys, type EntranceOf, keyPart, socketOf } from './keys/cache-keys.js';
+import { CacheKeys, type EntryPointOf, keyPart, socketOf } from './keys/cache-keys.js';
 import { MissReasons } from './admin/miss-reasons.js';
 import { Bypass, ReloadRules } from './semantics/request-rules.js';
 import { DEFAULT_TAG_FIELDS } from './semantics/response-tags.js';
 import type { CacheStore } from './stores/cache-store.js';
 import type { StoringRules } from './semantics/storability.js';
-import { type StoringNews, StoringRecord } from './admin/storing-record.js';
+import { type StoringUpdate, StoringRecord } from './admin/storing-record.js';
 
 /** The caches of the configuration file, by name, and what holds for all of them. */
 export interface CacheStores {
@@ -18,9 +18,9 @@ export interface CacheStores {
   /** Response fields that have tags, in lower case; absent: {@link DEFAULT_TAG_FIELDS}. */
   readonly tagFields?: readonly string[] | undefined;
   readonly misses?: MissReasons;
-  readonly entranceOf?: EntranceOf;
+  readonly entranceOf?: EntryPointOf;
   /** Hears how storing goes. */
-  readonly onStoring?: (news: StoringNews) => void;
+  readonly onStoring?: (update: StoringUpdate) => void;
 }
 
 /** What a backend's policy means, made once. */
@@ -35,7 +35,7 @@ export interface CachePlan {
   readonly bypass: Bypass | undefined;
   readonly reloads: ReloadRules | undefined;
   readonly keys: CacheKeys;
-  readonly entranceOf: EntranceOf;
+  readonly entranceOf: EntryPointOf;
   /** Of the route. */
   readonly namespace: string;
   readonly tagFields: readonly string[];

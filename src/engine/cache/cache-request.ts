@@ -71,7 +71,7 @@ export function freshnessContext({ terms, plan }: CacheRequest, nowMs: number): 
   return { nowMs, request: terms, policy: plan.policy };
 }
 
-/** A stored response as the answer to a request. */
+/** A stored response as the response to a request. */
 export function hitOf(
   request: CacheRequest,
   stored: StoredObject,

@@ -2,7 +2,7 @@
  * The object cache: a shared HTTP cache (RFC 9111) between an exchange and its backend.
  *
  * In: exchanges whose backend has a caching policy. Out: answers from a store, or a tap that stores, renews or
- * invalidates while the backend's answer passes. It knows exchanges and stores, never a codec or a socket, and
+ * invalidates while the backend's response passes. It knows exchanges and stores, never a codec or a socket, and
  * errors that the gateway makes itself never reach it, so an outage is not cached.
  */
 import { isIdentified } from '../exchange/exchange-record.js';
@@ -22,7 +22,7 @@ import { BypassTap } from './fetch/bypass-tap.js';
 import { type CachePlan, CachePlans, type CacheStores } from './cache-plan.js';
 import { type CacheRequest, freshnessContext, hitOf, SPECIAL } from './cache-request.js';
 import { CollapsedForwarding } from './flights/collapsed-forwarding.js';
-import { type FlightBoard, OWN_BOARD } from './flights/flight-board.js';
+import { type FlightTable, OWN_TABLE } from './flights/flight-table.js';
 import { Flights } from './flights/flights.js';
 import { headTap } from './semantics/head-update.js';
 import { HitServer } from './hits/hit-server.js';
@@ -42,7 +42,7 @@ export interface ObjectCacheOptions extends CacheStores {
   /** In ms since 1970. */
   readonly now?: () => number;
   /** Where workers agree about who fetches; without it this one is alone. */
-  readonly board?: FlightBoard;
+  readonly sharedTable?: FlightTable;
 }
 
 export class ObjectCache implements ResponseCache {
@@ -56,15 +56,15 @@ export class ObjectCache implements ResponseCache {
   readonly #slices: SliceServer | undefined;
 
   constructor(options: ObjectCacheOptions) {
-    const { background, timers, now = Date.now, board = OWN_BOARD } = options;
+    const { background, timers, now = Date.now, sharedTable = OWN_TABLE } = options;
     const again = (request: CacheRequest): void => {
-      this.#answerAgain(request);
+      this.#respondAgain(request);
     };
     this.#plans = new CachePlans(options);
     this.#now = now;
     const hits = this.#hits;
     const variants = this.#variants;
-    const flights = new Flights({ now, timers, board });
+    const flights = new Flights({ now, timers, sharedTable });
     const fetches = new BackendFetches({ now, hits, flights, background });
     this.#flights = flights;
     this.#fetches = fetches;
@@ -72,7 +72,7 @@ export class ObjectCache implements ResponseCache {
     const forward = (request: CacheRequest): void => {
       fetches.forward(request, { stale: undefined, reason: 'miss' });
     };
-    this.#slices = background && new SliceServer({ now, background, board, again, forward });
+    this.#slices = background && new SliceServer({ now, background, sharedTable, again, forward });
   }
 
   admit(exchange: Exchange): CacheVerdict {
@@ -101,7 +101,7 @@ export class ObjectCache implements ResponseCache {
     const found = key === uriKey ? under : store.lookup(key);
     if (isPlain && this.#serveAgain(exchange, plan, surelySelectedOf(found, key !== uriKey))) return TAKEN;
     const authorized = isAuthorized(exchange, isPlain);
-    return this.#answer({ exchange, plan, store, uriKey, key, terms, authorized, isPlain }, found);
+    return this.#sendResponse({ exchange, plan, store, uriKey, key, terms, authorized, isPlain }, found);
   }
 
   /** A plain GET gets what others were given a moment ago. */
@@ -111,7 +111,7 @@ export class ObjectCache implements ResponseCache {
   }
 
   /** `found` is what lies under the key, where that is known already. */
-  #answer(request: CacheRequest, found?: readonly StoredObject[]): CacheVerdict {
+  #sendResponse(request: CacheRequest, found?: readonly StoredObject[]): CacheVerdict {
     const { exchange, uriKey, key } = request;
     const nowMs = this.#now();
     const stored = selectedOf(request, found);
@@ -135,7 +135,7 @@ export class ObjectCache implements ResponseCache {
 
   /**
    * Has the tier below memory looked through before anybody is asked to fetch; the request begins anew then. Those who want the same wait
-   * for one answer, and whoever comes while it is fetched waits for that.
+   * for one response, and whoever comes while it is fetched waits for that.
    */
   #recall(request: CacheRequest, stored: StoredObject | undefined): boolean {
     const { exchange, store, key, recalled } = request;
@@ -145,7 +145,7 @@ export class ObjectCache implements ResponseCache {
     if ((stored && !below.isShared) || this.#flights.isUncacheable(key)) return false;
     return below.recall({ key: key.text, uri: request.plan.keys.uriOf(exchange) }, (isFound) => {
       const from = isFound ? below.name : undefined;
-      if (!exchange.closed) this.#answerAgain({ ...request, recalled: { key: key.text, from } });
+      if (!exchange.closed) this.#respondAgain({ ...request, recalled: { key: key.text, from } });
     });
   }
 
@@ -166,9 +166,9 @@ export class ObjectCache implements ResponseCache {
   }
 
   /** After waiting, as if the request came now. */
-  #answerAgain(request: CacheRequest): void {
+  #respondAgain(request: CacheRequest): void {
     const key = this.#variants.keyNowOf(request);
-    if (this.#answer({ ...request, key }) === FETCH) request.exchange.forward();
+    if (this.#sendResponse({ ...request, key }) === FETCH) request.exchange.forward();
   }
 
   #pass(exchange: Exchange, tap: BypassTap): CacheVerdict {

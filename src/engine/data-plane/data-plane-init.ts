@@ -2,24 +2,24 @@ import type { Logger } from '../../telemetry/logger.js';
 import type { TrafficCounters } from '../../telemetry/traffic-counters.js';
 import type { CacheShare } from '../cache/stores/open-stores.js';
 import type { MessageBus } from '../threads/message-bus.js';
-import type { EndpointBoard } from '../upstream/endpoint-board.js';
-import type { Wire } from '../wire/wire.js';
+import type { EndpointTable } from '../upstream/endpoint-table.js';
+import type { Transport } from '../transport/transport.js';
 import type { DataPlaneOptions } from './data-plane-options.js';
 
 /** What a thread gives its data plane. */
 export interface DataPlaneInit {
-  readonly wire: Wire;
+  readonly transport: Transport;
   readonly options: DataPlaneOptions;
   readonly counters: TrafficCounters;
   /** Those of the other workers. */
   readonly peers?: readonly TrafficCounters[];
   readonly logger: Logger;
-  /** News of the other workers and for them. */
+  /** Updates of the other workers and for them. */
   readonly bus: MessageBus;
   /** What it has in common with them; absent when it is alone. */
   readonly share?: CacheShare;
   /** What all of them know of endpoints. */
-  readonly endpoints?: EndpointBoard;
+  readonly endpoints?: EndpointTable;
   /** See `SessionTable`. */
   readonly sessions?: SharedArrayBuffer;
 }

@@ -15,7 +15,7 @@ export interface LiveOptions {
 
 /** What a data plane is started with. */
 export interface DataPlaneOptions extends LiveOptions {
-  readonly wire: 'auto' | 'epoll' | 'handle' | 'net';
+  readonly transport: 'auto' | 'epoll' | 'handle' | 'net';
   /** Several workers bind the same ports. */
   readonly reusePort: boolean;
   /** Named caches of the configuration file. */

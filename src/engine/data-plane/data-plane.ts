@@ -16,9 +16,9 @@ import { ListenerManager } from '../listeners/listener-manager.js';
 import { TimerWheel } from '../time/timer-wheel.js';
 import { RequestTracing } from '../tracing/request-tracing.js';
 import { EndpointStates } from '../upstream/endpoint-states.js';
-import { BufferPool, debugBuffers } from '../wire/buffer-pool.js';
-import { HandshakeGate } from '../wire/tls/handshake-gate.js';
-import { SecureContexts } from '../wire/tls/secure-contexts.js';
+import { BufferPool, debugBuffers } from '../transport/buffer-pool.js';
+import { HandshakeGate } from '../transport/tls/handshake-gate.js';
+import { SecureContexts } from '../transport/tls/secure-contexts.js';
 import { BackendWatch } from './backend-watch.js';
 import type { ConfigurationDelta } from './configuration-delta.js';
 import { connectionCounts } from './connection-counts.js';
@@ -51,13 +51,13 @@ export class DataPlane {
 
   constructor(init: DataPlaneInit) {
     this.#init = init;
-    const { wire, options, counters, logger, bus } = init;
+    const { transport, options, counters, logger, bus } = init;
     this.#tracing = new RequestTracing(bus);
     this.#observer = new TrafficObserver(counters, new BackendWatch(bus), this.#tracing);
     this.#caches = new ThreadCaches(init, () => this.#revisions.policies());
     this.adjust(options);
 
-    const contexts = new SecureContexts((server) => wire.createServerContext(server));
+    const contexts = new SecureContexts((server) => transport.createServerContext(server));
     bus.subscribe(TICKET_KEYS, (keys) => {
       contexts.setTicketKeys(Buffer.from(keys, 'hex'));
     });
@@ -76,7 +76,7 @@ export class DataPlane {
     });
     this.#streams = new StreamPlane({
       ...shared,
-      wire,
+      transport,
       counters: counters.cells,
       runtime: (listener) => this.#revisions.runtimeOf(listener),
       reusePort: options.reusePort,
@@ -163,17 +163,17 @@ export class DataPlane {
   }
 
   #createListeners(counts: ConnectionCounts): ListenerManager {
-    const { wire, options } = this.#init;
+    const { transport, options } = this.#init;
     const acceptor = new ConnectionAcceptor({
       runtime: (listener) => this.#revisions.runtimeOf(listener),
       servers: this.#http.protocols,
       streams: this.#streams,
       counts,
-      handshakes: new HandshakeGate(wire),
+      handshakes: new HandshakeGate(transport),
       wheel: this.#wheel,
     });
     return new ListenerManager({
-      wire,
+      transport,
       reusePort: options.reusePort,
       accept: (listener, connection) => {
         acceptor.accept(listener, connection);

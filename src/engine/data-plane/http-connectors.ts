@@ -8,11 +8,11 @@ import type { TimerWheel } from '../time/timer-wheel.js';
 import type { ConnectorFactory } from '../upstream/balanced-upstream.js';
 import { SchemeConnector } from '../upstream/scheme-connector.js';
 import { WatchedConnector } from '../upstream/watched-connector.js';
-import type { BufferPool } from '../wire/buffer-pool.js';
-import type { ClientTlsOptions, Wire } from '../wire/wire.js';
+import type { BufferPool } from '../transport/buffer-pool.js';
+import type { ClientTlsOptions, Transport } from '../transport/transport.js';
 
 interface ConnectorServices {
-  readonly wire: Wire;
+  readonly transport: Transport;
   readonly wheel: TimerWheel;
   readonly counters: Counters;
   readonly buffers: BufferPool;
@@ -20,15 +20,16 @@ interface ConnectorServices {
 
 /** What reaches endpoints that answer requests, in the protocol of their upstream. */
 export function httpConnectors(services: ConnectorServices): ConnectorFactory {
-  const { wire, wheel, counters } = services;
+  const { transport: baseTransport, wheel, counters } = services;
   const worker = new Http1UpstreamWorker(services);
   return (upstream, endpoint, tls, report) => {
     const { protocol, connectTimeoutMs, fastCgi = {}, isSingleUse = false } = upstream;
     const create = (transport: { readonly tls?: ClientTlsOptions }): EndpointConnector => {
       const options = { endpoint, connectTimeoutMs, ...transport };
-      if (protocol === 'h2c') return new Http2Connector({ ...options, wire, wheel, counters });
+      if (protocol === 'h2c')
+        return new Http2Connector({ ...options, transport: baseTransport, wheel, counters });
       if (protocol === 'fastcgi')
-        return new FastCgiConnector({ ...options, wire, counters, settings: fastCgi });
+        return new FastCgiConnector({ ...options, transport: baseTransport, counters, settings: fastCgi });
       return new Http1Connector(worker, { ...options, isSingleUse });
     };
     const usual = create(tls ? { tls } : {});

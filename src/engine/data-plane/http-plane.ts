@@ -20,8 +20,8 @@ import type { RequestTracing } from '../tracing/request-tracing.js';
 import type { EndpointStates } from '../upstream/endpoint-states.js';
 import { SessionTable } from '../upstream/session-table.js';
 import { type UpstreamChanges, UpstreamRegistry } from '../upstream/upstream-registry.js';
-import type { BufferPool } from '../wire/buffer-pool.js';
-import type { SecureContexts } from '../wire/tls/secure-contexts.js';
+import type { BufferPool } from '../transport/buffer-pool.js';
+import type { SecureContexts } from '../transport/tls/secure-contexts.js';
 import type { Steps } from '../../util/async/steps.js';
 import { ConfigurationTables } from './configuration-tables.js';
 import type { DataPlaneInit } from './data-plane-init.js';
@@ -59,13 +59,13 @@ export class HttpPlane {
 
   constructor(init: DataPlaneInit, services: HttpPlaneServices) {
     this.#services = services;
-    const { wire, counters, logger } = init;
+    const { transport, counters, logger } = init;
     const { wheel, buffers, contexts, endpoints, counts } = services;
     this.#mirror = new MirrorClient(counters);
     this.#controls = this.#createControls(logger);
     this.#upstreams = new UpstreamRegistry(
       contexts,
-      httpConnectors({ wire, wheel, counters: counters.cells, buffers }),
+      httpConnectors({ transport, wheel, counters: counters.cells, buffers }),
       endpoints,
     );
     const rules = new RuleCompiler(this.#ruleServices(init));

@@ -6,8 +6,8 @@ import { TrustedProxies } from '../exchange/contracts/connection-context.js';
 import type { ListenerRuntime, TlsServer } from '../listeners/connection-acceptor.js';
 import { StreamDestination } from '../l4/stream-destination.js';
 import { HostTable } from '../routing/host-table.js';
-import { CertificateChoice } from '../wire/tls/certificate-choice.js';
-import type { SecureContexts } from '../wire/tls/secure-contexts.js';
+import { CertificateChoice } from '../transport/tls/certificate-choice.js';
+import type { SecureContexts } from '../transport/tls/secure-contexts.js';
 
 interface Compiled {
   readonly servers: readonly TlsServer[];

@@ -6,7 +6,7 @@ import {
 } from '../http2/downstream-connection.js';
 import type { DownstreamContext } from '../exchange/contracts/downstream.js';
 import type { ConnectionCounts, ProtocolServers } from '../listeners/connection-acceptor.js';
-import type { Connection } from '../wire/wire.js';
+import type { Connection } from '../transport/transport.js';
 
 const WRITE_MS = 60_000;
 const QUIET_MS = 60_000;

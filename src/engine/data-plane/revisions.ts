@@ -26,7 +26,7 @@ interface PreparedRevision extends Revision {
 }
 
 /** What a revision is served by. */
-interface Servants {
+interface RevisionServices {
   readonly http: HttpPlane;
   readonly streams: StreamPlane;
   readonly runtimes: ListenerRuntimes;
@@ -35,11 +35,11 @@ interface Servants {
 
 /** The revision that is served, and the way to the next one: prepared first, then committed or discarded. */
 export class Revisions {
-  readonly #servants: Servants;
+  readonly #servants: RevisionServices;
   #serving: Revision = { number: 0, tables: new ConfigurationTables(undefined, {}), runtimes: new Map() };
   #prepared: PreparedRevision | undefined;
 
-  constructor(servants: Servants) {
+  constructor(servants: RevisionServices) {
     this.#servants = servants;
   }
 

@@ -16,7 +16,7 @@ import type { SessionTable } from '../upstream/session-table.js';
 import { TableAffinity } from '../upstream/table-affinity.js';
 import { WeightedBackends } from '../upstream/weighted-backends.js';
 
-/** Time in ms that a backend has to begin its answer when nobody says otherwise. */
+/** Time in ms that a backend has to begin its response when nobody says otherwise. */
 const DEFAULT_AWAIT_HEAD_MS = 60_000;
 
 export interface RuleServices extends FilterServices {

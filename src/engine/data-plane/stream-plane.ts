@@ -8,7 +8,7 @@ import { StreamRelays } from '../l4/stream-relays.js';
 import type { RelayServer } from '../listeners/connection-acceptor.js';
 import type { EndpointStates } from '../upstream/endpoint-states.js';
 import { type UpstreamChanges, UpstreamRegistry } from '../upstream/upstream-registry.js';
-import type { SecureContexts } from '../wire/tls/secure-contexts.js';
+import type { SecureContexts } from '../transport/tls/secure-contexts.js';
 
 type StreamPlaneInit = Omit<RelayServices, 'upstreams'> &
   Omit<DatagramServices, 'upstreams'> & {

@@ -2,13 +2,13 @@ import { isDeepStrictEqual } from 'node:util';
 
 import type { CachePolicy } from '../../ir/cache-policy.js';
 import { CacheAdministration } from '../cache/admin/cache-administration.js';
-import type { EntranceOf } from '../cache/keys/cache-keys.js';
-import { SharedFlightBoard } from '../cache/flights/shared-flight-board.js';
+import type { EntryPointOf } from '../cache/keys/cache-keys.js';
+import { SharedFlightTable } from '../cache/flights/shared-flight-table.js';
 import { MissReasons } from '../cache/admin/miss-reasons.js';
 import { type NegativeCaches, updateNegativeCaches } from '../cache/semantics/negative-caches.js';
 import { ObjectCache } from '../cache/object-cache.js';
 import { type OpenStores, openStores } from '../cache/stores/open-stores.js';
-import { STORING, type StoringNews } from '../cache/admin/storing-record.js';
+import { STORING, type StoringUpdate } from '../cache/admin/storing-record.js';
 import type { TierConnection } from '../cache/tiers/tier-protocol.js';
 import { MEMORY_STATE, type TierState } from '../cache/tiers/tier-state.js';
 import type { HttpExchangeRunner } from '../exchange/http-exchange-runner.js';
@@ -41,7 +41,7 @@ export class ThreadCaches {
   }
 
   /** @param background fetches what is to be stored and no client waits for. */
-  responses(background: HttpExchangeRunner, timers: TimerWheel, entranceOf: EntranceOf): ResponseCache {
+  responses(background: HttpExchangeRunner, timers: TimerWheel, entranceOf: EntryPointOf): ResponseCache {
     const { share, bus, counters } = this.#init;
     const options = {
       stores: this.#opened.stores,
@@ -50,14 +50,14 @@ export class ThreadCaches {
       misses: this.#misses,
       entranceOf,
       background,
-      onStoring: (news: StoringNews) => {
-        bus.publish(STORING, news);
+      onStoring: (update: StoringUpdate) => {
+        bus.publish(STORING, update);
       },
     };
-    const board = share && new SharedFlightBoard(share.flights, share.thread);
+    const sharedTable = share && new SharedFlightTable(share.flights, share.thread);
     return new CacheSelection(
-      new ObjectCache({ ...options, timers, ...(board && { board }) }),
-      new DeltaCache({ ...options, board, counters: counters.cells }),
+      new ObjectCache({ ...options, timers, ...(sharedTable && { sharedTable }) }),
+      new DeltaCache({ ...options, sharedTable, counters: counters.cells }),
     );
   }
 
@@ -69,7 +69,7 @@ export class ThreadCaches {
     this.#opened.links.get(cache)?.connect(connection);
   }
 
-  /** News wake the main thread, so there are none while nothing happens. */
+  /** Updates wake the main thread, so there are none while nothing happens. */
   publishUsage(): void {
     const { bus, options } = this.#init;
     for (const [cache, { statistics }] of this.#opened.reported) {

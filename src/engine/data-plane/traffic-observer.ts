@@ -67,7 +67,7 @@ export class TrafficObserver implements ExchangeObserver {
   }
 
   onExchangeEnd(record: ExchangeRecord): void {
-    // A client that left before an answer gets the status that the log of many proxies gives it.
+    // A client that left before a response gets the status that the log of many proxies gives it.
     const status = record.status === 0 ? 499 : record.status;
     const bytes = this.#bytes;
     bytes.received = record.request.bytes + record.requestBytes;
@@ -95,7 +95,7 @@ export class TrafficObserver implements ExchangeObserver {
     const upstream = record.attempts > 0 ? record.backend?.upstream : undefined;
     const backendRow = upstream && this.#rows.get(upstream.key);
     if (backendRow === undefined) return;
-    const answeredAt = record.upstreamHeadAt === 0 ? record.endedAt : record.upstreamHeadAt;
-    counters.countRequest(backendRow, status, answeredAt - record.upstreamStartedAt, this.#bytes);
+    const respondedAt = record.upstreamHeadAt === 0 ? record.endedAt : record.upstreamHeadAt;
+    counters.countRequest(backendRow, status, respondedAt - record.upstreamStartedAt, this.#bytes);
   }
 }

@@ -1,20 +1,20 @@
 /**
  * One request and its response, independent of the codec.
  *
- * In: a head and body pieces from a {@link DownstreamStream}; an answer from a backend, the cache, a filter or the
+ * In: a head and body chunks from a {@link DownstreamStream}; a response from a backend, the cache, a filter or the
  * gateway itself. Out: the response to that stream and one {@link ExchangeRecord}. It must not know a codec.
  *
  * Order: route → rule's request steps → backend by affinity or weight → backend's request steps → cache → attempts →
  * tap → response steps (backend's, then rule's) → client.
  */
-import type { WriteOutcome } from '../wire/wire.js';
+import type { WriteOutcome } from '../transport/transport.js';
 import type { ResponsePace } from './body/byte-allowance.js';
 import type { DownstreamContext } from './contracts/downstream.js';
 import type { ErrorPages } from './responses/error-pages.js';
 import type { Caller, ExchangeRecord } from './exchange-record.js';
 import type { Fields } from './message/fields.js';
 import type { RequestHead, ResponseHead, SharedResponseHead } from './message/heads.js';
-import type { Piece } from './body/piece.js';
+import type { BodyChunk } from './body/body-chunk.js';
 import type { BackendEntry, RouteEntry } from './contracts/route-entry.js';
 import type { ResponseTap } from './contracts/response-cache.js';
 import type { TraceContext } from './message/trace-context.js';
@@ -55,24 +55,24 @@ export interface Exchange extends ExchangeRecord {
   /** After the cache answered `TAKEN`: asks the backend after all. */
   forward(): void;
 
-  /** A whole answer made here; response steps are not applied. */
-  answer(head: ResponseHead, body?: Buffer): void;
+  /** A whole response made here; response steps are not applied. */
+  sendResponse(head: ResponseHead, body?: Buffer): void;
   /**
    * The gateway's own error: small, uniform, as gRPC trailers when the request is gRPC. `detail` is logged only. `fields`
    * (name, value, …) are added to it.
    */
   refuse(status: number, detail: string, fields?: readonly string[]): void;
 
-  /** Ends the request without an answer, and with it the connection or stream. `detail` is logged only. */
+  /** Ends the request without a response, and with it the connection or stream. `detail` is logged only. */
   drop(detail: string): void;
 
-  /** Streams an answer that another layer produces (the cache); response steps are applied to the head. */
-  respondHead(head: ResponseHead, piece: Piece, source: ResponseSource): WriteOutcome;
+  /** Streams a response that another layer produces (the cache); response steps are applied to the head. */
+  respondHead(head: ResponseHead, chunk: BodyChunk, source: ResponseSource): WriteOutcome;
   /** The same with a head that other exchanges send as well; its own steps get a copy of it. */
-  respondShared(head: SharedResponseHead, piece: Piece, source: ResponseSource): WriteOutcome;
-  respondData(piece: Piece): WriteOutcome;
+  respondShared(head: SharedResponseHead, chunk: BodyChunk, source: ResponseSource): WriteOutcome;
+  respondData(chunk: BodyChunk): WriteOutcome;
   respondTrailers(fields: Fields): void;
-  /** The answer cannot be completed: the client must notice. */
+  /** The response cannot be completed: the client must notice. */
   respondAbort(detail: string): void;
 
   /**
@@ -80,7 +80,7 @@ export interface Exchange extends ExchangeRecord {
    * larger (the first `limit` bytes and the rest are still forwarded) or the client left. Only while suspended.
    */
   collectBody(limit: number, done: (body: Buffer | undefined) => void): void;
-  /** Hears every piece of the request body from its first byte on; only before the first attempt. */
+  /** Hears every chunk of the request body from its first byte on; only before the first attempt. */
   tapBody(tap: RequestBodyTap): void;
 }
 
@@ -94,15 +94,15 @@ export interface ResponseSource {
 
 /** Mirrors. Must copy what it keeps; slow ones must drop, not block. */
 export interface RequestBodyTap {
-  /** `piece.last` ends the body. */
-  onBody(piece: Piece): void;
+  /** `chunk.last` ends the body. */
+  onBody(chunk: BodyChunk): void;
   onBodyAbort(): void;
 }
 
 /** What a downstream codec calls on the exchange that it began. */
 export interface InboundExchange {
   /** More of the request body. `PENDING`: the codec holds back until `resumeBody`. */
-  onRequestData(piece: Piece): WriteOutcome;
+  onRequestData(chunk: BodyChunk): WriteOutcome;
   /** The request body ended with trailers. */
   onRequestTrailers(fields: Fields): void;
   /** The client left, or broke its own framing. No call to the stream follows. */

@@ -5,7 +5,7 @@ import type { ExchangeServices } from './exchange-services.js';
 import type { Exchange, InboundExchange } from './exchange.js';
 import type { RequestHead } from './message/heads.js';
 import { HttpExchange } from './http-exchange.js';
-import { Piece } from './body/piece.js';
+import { BodyChunk } from './body/body-chunk.js';
 import type { BackgroundFetcher, ResponseTap } from './contracts/response-cache.js';
 
 const NO_BODY = Buffer.alloc(0);
@@ -21,8 +21,8 @@ export class HttpExchangeRunner implements ExchangeRunner, BackgroundFetcher {
     this.#services = services;
   }
 
-  begin(stream: DownstreamStream, head: RequestHead, piece: Piece): InboundExchange {
-    const exchange = new HttpExchange(this.#services, stream, head, piece);
+  begin(stream: DownstreamStream, head: RequestHead, chunk: BodyChunk): InboundExchange {
+    const exchange = new HttpExchange(this.#services, stream, head, chunk);
     exchange.begin();
     return exchange;
   }
@@ -33,7 +33,7 @@ export class HttpExchangeRunner implements ExchangeRunner, BackgroundFetcher {
 
   fetch(like: Exchange, head: RequestHead, tap: ResponseTap, body: Buffer = NO_BODY): void {
     const stream = new DetachedStream(like.context);
-    const piece = new Piece().set(body, 0, body.length, true);
-    new HttpExchange(this.#services, stream, head, piece).beginLike(like, tap);
+    const chunk = new BodyChunk().set(body, 0, body.length, true);
+    new HttpExchange(this.#services, stream, head, chunk).beginLike(like, tap);
   }
 }

@@ -1,6 +1,6 @@
 import { performance } from 'node:perf_hooks';
 import type { UpstreamEndpoint } from '../../ir/upstream.js';
-import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../wire/wire.js';
+import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../transport/transport.js';
 import * as counter from '../../telemetry/engine-counters.js';
 import { DetachedStream } from './body/detached-stream.js';
 import type { DownstreamStream } from './contracts/downstream.js';
@@ -8,7 +8,7 @@ import type { ExchangeServices } from './exchange-services.js';
 import type { Exchange, InboundExchange } from './exchange.js';
 import type { Fields } from './message/fields.js';
 import { PlainRequestHead, type RequestHead, type ResponseHead } from './message/heads.js';
-import { Piece } from './body/piece.js';
+import { BodyChunk } from './body/body-chunk.js';
 import type { ResponseTap } from './contracts/response-cache.js';
 import {
   DEFAULT_BACKOFF_MS,
@@ -27,7 +27,7 @@ import type { Unavailable, UpstreamFailure, UpstreamHandler, UpstreamStream } fr
 const NO_UPSTREAM: Unavailable = { status: 500, reason: 'the backend has no upstream' };
 
 /** Passed down within one call, never kept. */
-const scratch = new Piece();
+const scratch = new BodyChunk();
 
 /** The exchange of {@link Exchange}; made for one request by `HttpExchangeRunner`. */
 export class HttpExchange extends StagedExchange implements InboundExchange, UpstreamHandler {
@@ -41,7 +41,7 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
   #replaced = false;
   #replacements = 0;
 
-  constructor(services: ExchangeServices, stream: DownstreamStream, request: RequestHead, first: Piece) {
+  constructor(services: ExchangeServices, stream: DownstreamStream, request: RequestHead, first: BodyChunk) {
     super(services, stream, request, first);
     this.#held = request.expectContinue;
   }
@@ -87,7 +87,7 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
     const { body, request } = this;
     body.fill(scratch);
     const reuse = this.#replaced ? FRESH : isIdempotent(request.method) ? ANY : CERTAIN;
-    const upstream = choice.open({ head: request, piece: scratch, reuse, client: this.context }, this);
+    const upstream = choice.open({ head: request, chunk: scratch, reuse, client: this.context }, this);
     this.#upstream = upstream;
     if (this.#mayReplay()) body.keepFirst();
     else body.forget();
@@ -136,7 +136,7 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
     } else this.#failover(failure);
   }
 
-  /** Another endpoint, unless there is none: then the first failure is the answer. */
+  /** Another endpoint, unless there is none: then the first failure is the response. */
   #failover(failure: UpstreamFailure): void {
     const failed = this.endpoint;
     this.preferred = undefined;
@@ -154,11 +154,11 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
 
   // — the body of the request —
 
-  onRequestData(piece: Piece): WriteOutcome {
+  onRequestData(chunk: BodyChunk): WriteOutcome {
     if (this.closed || this.awaitsPage) return WRITTEN;
     const upstream = this.#upstream;
-    if (this.tunnel) return this.#sendIntoTunnel(piece);
-    this.body.receive(piece, upstream && !this.#mayReplay() ? 0 : Infinity);
+    if (this.tunnel) return this.#sendIntoTunnel(chunk);
+    this.body.receive(chunk, upstream && !this.#mayReplay() ? 0 : Infinity);
     if (this.maxBodyBytes >= 0 && this.body.bytes > this.maxBodyBytes) {
       this.#tooLarge();
       return WRITTEN;
@@ -167,15 +167,15 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
       if (!this.#upstream) this.hold();
       return WRITTEN;
     }
-    if (piece.last) this.requestSent();
-    return this.#sendBody(upstream, piece);
+    if (chunk.last) this.requestSent();
+    return this.#sendBody(upstream, chunk);
   }
 
-  #sendBody(upstream: UpstreamStream, piece: Piece): WriteOutcome {
-    const outcome = upstream.sendData(piece);
+  #sendBody(upstream: UpstreamStream, chunk: BodyChunk): WriteOutcome {
+    const outcome = upstream.sendData(chunk);
     if (outcome !== PENDING) return outcome;
     this.#owesResume = true;
-    if (!piece.last && !this.isCommitted) this.awaitDrain();
+    if (!chunk.last && !this.isCommitted) this.awaitDrain();
     return outcome;
   }
 
@@ -202,11 +202,11 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
     else this.refuse(413, 'the body of the request is too large');
   }
 
-  #sendIntoTunnel(piece: Piece): WriteOutcome {
-    this.body.bytes += piece.length;
-    const outcome = this.#upstream?.sendData(piece) ?? FAILED;
+  #sendIntoTunnel(chunk: BodyChunk): WriteOutcome {
+    this.body.bytes += chunk.length;
+    const outcome = this.#upstream?.sendData(chunk) ?? FAILED;
     if (outcome === PENDING) this.#owesResume = true;
-    if (piece.last && this.tunnel?.endDirection()) this.finish('complete', '');
+    if (chunk.last && this.tunnel?.endDirection()) this.finish('complete', '');
     return outcome;
   }
 
@@ -230,15 +230,15 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
     if (!this.responded && !this.closed) this.stream.sendInformational(head);
   }
 
-  onUpstreamHead(head: ResponseHead, piece: Piece): WriteOutcome {
+  onUpstreamHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
     if (this.closed) return FAILED;
     this.upstreamHeadAt = performance.now();
     this.headReceived();
-    if (head.status === 408 && this.#isOfIdleness(head, piece.last)) return FAILED;
-    if (this.#asksAgain(head.status, piece.last)) return FAILED;
+    if (head.status === 408 && this.#isOfIdleness(head, chunk.last)) return FAILED;
+    if (this.#asksAgain(head.status, chunk.last)) return FAILED;
     if (head.status === 101) this.#enterTunnel();
-    else if (piece.last) this.#upstream = undefined;
-    const outcome = this.relayHead(head, piece);
+    else if (chunk.last) this.#upstream = undefined;
+    const outcome = this.relayHead(head, chunk);
     if (this.tunnel) this.#letFlow();
     return outcome;
   }
@@ -258,12 +258,12 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
     return true;
   }
 
-  /** The policy of the rule does not take this answer: another attempt follows. */
+  /** The policy of the rule does not take this response: another attempt follows. */
   #asksAgain(status: number, isOver: boolean): boolean {
     const policy = this.rule?.retry;
     const attempts = this.attempts - this.#replacements;
-    const answered = { status, method: this.request.method, attempts };
-    if (!isRetriedStatus(policy, answered) || !this.body.isComplete) return false;
+    const hasResponse = { status, method: this.request.method, attempts };
+    if (!isRetriedStatus(policy, hasResponse) || !this.body.isComplete) return false;
     if (!this.takeRetry()) return false;
     if (!isOver) this.#upstream?.abort();
     this.#upstream = undefined;
@@ -272,11 +272,11 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
     return true;
   }
 
-  onUpstreamData(piece: Piece): WriteOutcome {
+  onUpstreamData(chunk: BodyChunk): WriteOutcome {
     if (this.closed) return FAILED;
-    if (piece.length > 0) this.tap?.onData(piece);
-    if (piece.last && !this.tunnel) this.#upstream = undefined;
-    return this.relayData(piece);
+    if (chunk.length > 0) this.tap?.onData(chunk);
+    if (chunk.last && !this.tunnel) this.#upstream = undefined;
+    return this.relayData(chunk);
   }
 
   onUpstreamTrailers(trailers: Fields): void {

@@ -1,27 +1,27 @@
 import { performance } from 'node:perf_hooks';
 import type { Compression } from '../../ir/http.js';
 import * as counter from '../../telemetry/engine-counters.js';
-import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../wire/wire.js';
+import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../transport/transport.js';
 import type { ResponsePace } from './body/byte-allowance.js';
 import { CompressedStream } from './body/compressed-stream.js';
 import { negotiateCoding } from './message/content-codings.js';
 import type { Termination } from './exchange-record.js';
 import type { Exchange, RequestBodyTap, ResponseSource } from './exchange.js';
 import type { Fields } from './message/fields.js';
-import type { ErrorAnswer, PageCause } from './responses/error-pages.js';
-import { gatewayAnswer } from './responses/gateway-answer.js';
-import { grpcAnswer, isGrpc } from './responses/grpc-answer.js';
+import type { ErrorResponse, PageCause } from './responses/error-pages.js';
+import { gatewayResponse } from './responses/gateway-response.js';
+import { grpcResponse, isGrpc } from './responses/grpc-response.js';
 import { PlainResponseHead, type ResponseHead, type SharedResponseHead } from './message/heads.js';
 import { addResponseFields, dateNow } from './message/own-fields.js';
 import { PacedStream } from './body/paced-stream.js';
-import { Piece } from './body/piece.js';
+import { BodyChunk } from './body/body-chunk.js';
 import { SWALLOW, type ResponseTap } from './contracts/response-cache.js';
 import { applyResponseSteps, changesResponses } from './responses/response-steps.js';
 import { TimedExchange } from './timed-exchange.js';
 import type { Tunnel } from './tunnel.js';
 
 /** Passed down within one call, never kept. */
-const scratch = new Piece();
+const scratch = new BodyChunk();
 
 /**
  * The response of an exchange on its way to the client: made here, streamed by another layer, or a backend's, which the tap
@@ -75,27 +75,27 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
       : callback;
   }
 
-  // — a whole answer —
+  // — a whole response —
 
-  answer(head: ResponseHead, body = EMPTY): void {
-    this.#answerWith(head, body, 'complete', '');
+  sendResponse(head: ResponseHead, body = EMPTY): void {
+    this.#respondWith(head, body, 'complete', '');
   }
 
   refuse(status: number, detail: string, fields: readonly string[] = NO_FIELDS): void {
     const cause = { status, isUnavailable: this.isUnavailable };
-    const page: ErrorAnswer = isGrpc(this.request)
-      ? { head: grpcAnswer(status, detail), body: EMPTY }
-      : (this.errorPages?.answer(cause) ?? gatewayAnswer(status));
-    const send = ({ head, body }: ErrorAnswer): void => {
+    const page: ErrorResponse = isGrpc(this.request)
+      ? { head: grpcResponse(status, detail), body: EMPTY }
+      : (this.errorPages?.sendResponse(cause) ?? gatewayResponse(status));
+    const send = ({ head, body }: ErrorResponse): void => {
       for (let i = 0; i + 1 < fields.length; i += 2) head.fields.add(fields[i] ?? '', fields[i + 1] ?? '');
-      this.#answerWith(head, body, 'gateway', detail);
+      this.#respondWith(head, body, 'gateway', detail);
     };
     if (page.service) this.#awaitPage(page, cause, send);
     else send(page);
   }
 
-  /** The page is sent when its service has given it. It is never asked about its own answer. */
-  #awaitPage(page: ErrorAnswer, cause: PageCause, send: (page: ErrorAnswer) => void): void {
+  /** The page is sent when its service has given it. It is never asked about its own response. */
+  #awaitPage(page: ErrorResponse, cause: PageCause, send: (page: ErrorResponse) => void): void {
     if (this.closed || this.responded) return;
     this.responded = true;
     this.awaitsPage = true;
@@ -117,7 +117,7 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
     this.finish('gateway', detail);
   }
 
-  #answerWith(head: ResponseHead, body: Buffer, termination: Termination, detail: string): void {
+  #respondWith(head: ResponseHead, body: Buffer, termination: Termination, detail: string): void {
     if (this.closed || this.responded) return;
     this.responded = true;
     this.abandon();
@@ -130,28 +130,28 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
     else this.finish(termination, detail, this.responseHeadAt);
   }
 
-  // — an answer of another layer —
+  // — a response of another layer —
 
-  respondHead(head: ResponseHead, piece: Piece, source: ResponseSource): WriteOutcome {
+  respondHead(head: ResponseHead, chunk: BodyChunk, source: ResponseSource): WriteOutcome {
     if (this.closed || this.responded) return FAILED;
     this.responded = true;
     this.source = source;
-    return this.#relay(head, piece, performance.now());
+    return this.#relay(head, chunk, performance.now());
   }
 
-  respondShared(head: SharedResponseHead, piece: Piece, source: ResponseSource): WriteOutcome {
+  respondShared(head: SharedResponseHead, chunk: BodyChunk, source: ResponseSource): WriteOutcome {
     if (this.closed || this.responded) return FAILED;
     this.responded = true;
     this.source = source;
     return this.#transmit(
       changesResponses(this) ? PlainResponseHead.of(head) : head,
-      piece,
+      chunk,
       performance.now(),
     );
   }
 
-  respondData(piece: Piece): WriteOutcome {
-    return this.closed ? FAILED : this.#send(piece);
+  respondData(chunk: BodyChunk): WriteOutcome {
+    return this.closed ? FAILED : this.#send(chunk);
   }
 
   respondTrailers(trailers: Fields): void {
@@ -166,31 +166,31 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
     if (!this.closed) this.breakOff(detail);
   }
 
-  // — the answer of a backend —
+  // — the response of a backend —
 
   /** A response was begun, to whomever: there is no other attempt. */
   protected get isCommitted(): boolean {
     return this.responded || this.#swallowing;
   }
 
-  protected relayHead(head: ResponseHead, piece: Piece): WriteOutcome {
-    const isSwallowed = this.tap !== undefined && this.#swallows(this.tap, head, piece);
-    if (piece.last) this.#endTap(undefined);
+  protected relayHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
+    const isSwallowed = this.tap !== undefined && this.#swallows(this.tap, head, chunk);
+    if (chunk.last) this.#endTap(undefined);
     if (isSwallowed) return WRITTEN;
     this.responded = true;
-    return this.#relay(head, piece, this.upstreamHeadAt);
+    return this.#relay(head, chunk, this.upstreamHeadAt);
   }
 
-  #swallows(tap: ResponseTap, head: ResponseHead, piece: Piece): boolean {
+  #swallows(tap: ResponseTap, head: ResponseHead, chunk: BodyChunk): boolean {
     this.#swallowing = tap.onHead(this, head) === SWALLOW;
-    if (piece.length > 0) tap.onData(piece);
+    if (chunk.length > 0) tap.onData(chunk);
     return this.#swallowing;
   }
 
   /** What the tap has heard goes on to the client: with the last byte it has what others will be given. */
-  protected relayData(piece: Piece): WriteOutcome {
-    if (piece.last && !this.tunnel) this.#endTap(undefined);
-    return this.#swallowing ? WRITTEN : this.#send(piece);
+  protected relayData(chunk: BodyChunk): WriteOutcome {
+    if (chunk.last && !this.tunnel) this.#endTap(undefined);
+    return this.#swallowing ? WRITTEN : this.#send(chunk);
   }
 
   protected relayTrailers(trailers: Fields): void {
@@ -198,13 +198,13 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
     if (!this.#swallowing) this.respondTrailers(trailers);
   }
 
-  /** No attempt gave an answer. */
+  /** No attempt gave a response. */
   protected giveUp(status: number, detail: string): void {
     const { tap } = this;
     this.tap = undefined;
-    const isAnswered = tap?.onFailure(this, status) ?? false;
+    const isResponded = tap?.onFailure(this, status) ?? false;
     tap?.onAbort();
-    if (!isAnswered && !this.responded) this.refuse(status, detail);
+    if (!isResponded && !this.responded) this.refuse(status, detail);
   }
 
   #endTap(trailers: Fields | undefined): void {
@@ -216,23 +216,23 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
   // — to the client —
 
   /** Sends the head of a backend's or stored response. */
-  #relay(head: ResponseHead, piece: Piece, now: number): WriteOutcome {
+  #relay(head: ResponseHead, chunk: BodyChunk, now: number): WriteOutcome {
     addResponseFields(head);
-    return this.#transmit(head, piece, now);
+    return this.#transmit(head, chunk, now);
   }
 
   /** Sends a head that has our own fields, as the rule wants it. */
-  #transmit(head: ResponseHead, piece: Piece, now: number): WriteOutcome {
+  #transmit(head: ResponseHead, chunk: BodyChunk, now: number): WriteOutcome {
     const page = this.errorPages?.replace(head);
-    if (page && !isGrpc(this.request)) return this.#sendPage(page, head.status, piece.last);
-    const isOver = piece.last;
+    if (page && !isGrpc(this.request)) return this.#sendPage(page, head.status, chunk.last);
+    const isOver = chunk.last;
     applyResponseSteps(this, head);
     if (this.#paces !== NO_PACES && head.status !== 101) this.#pace();
     if (this.rule?.compression) this.#compress(this.rule.compression, head);
     this.status = head.status;
     this.responseHeadAt = now;
-    this.responseBytes = piece.length;
-    const outcome = this.stream.sendHead(head, piece);
+    this.responseBytes = chunk.length;
+    const outcome = this.stream.sendHead(head, chunk);
     this.isHeldUp = outcome === PENDING;
     if (outcome === FAILED) this.onRequestAbort('the client is gone');
     else if (isOver) this.#complete(now);
@@ -253,12 +253,12 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
   }
 
   /** In place of a response that has come; what there is of it behind its head is not wanted. */
-  #sendPage(page: ErrorAnswer, status: number, isOver: boolean): WriteOutcome {
+  #sendPage(page: ErrorResponse, status: number, isOver: boolean): WriteOutcome {
     if (isOver) this.source = undefined;
     this.responded = false;
-    const send = ({ head, body }: ErrorAnswer): void => {
+    const send = ({ head, body }: ErrorResponse): void => {
       applyResponseSteps(this, head);
-      this.answer(head, body);
+      this.sendResponse(head, body);
     };
     if (page.service) this.#awaitPage(page, { status, isUnavailable: false }, send);
     else send(page);
@@ -274,10 +274,10 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
     this.breakOff('nothing was sent for too long', 'timeout');
   }
 
-  #send(piece: Piece): WriteOutcome {
-    const isOver = piece.last;
-    this.responseBytes += piece.length;
-    const outcome = this.stream.sendData(piece);
+  #send(chunk: BodyChunk): WriteOutcome {
+    const isOver = chunk.last;
+    this.responseBytes += chunk.length;
+    const outcome = this.stream.sendData(chunk);
     this.isHeldUp = outcome === PENDING;
     if (outcome === FAILED) this.onRequestAbort('the client is gone');
     else if (isOver && this.tunnel?.endDirection() !== false) this.#complete(performance.now());

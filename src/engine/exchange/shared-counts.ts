@@ -1,6 +1,6 @@
 /**
  * Numbers of rules that hold for all workers together, in memory that they share: how many retries there were, which request
- * is the one to copy. The main thread makes a piece of memory for each route that counts anything, and sends it along
+ * is the one to copy. The main thread makes a chunk of memory for each route that counts anything, and sends it along
  * with the route; each worker finds the same part of it for the same part of the route.
  */
 import type { HttpFilter } from '../../ir/http-filter.js';

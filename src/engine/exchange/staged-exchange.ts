@@ -1,9 +1,15 @@
 import { PASS, FETCH } from './contracts/response-cache.js';
 import type { RequestBodyTap } from './exchange.js';
 import { addRequestFields } from './message/own-fields.js';
-import { Piece } from './body/piece.js';
+import { BodyChunk } from './body/body-chunk.js';
 import { RespondingExchange } from './responding-exchange.js';
-import { CONTINUE, SUSPENDED, type RequestStep, type RouteEntry, type StepOutcome } from './contracts/route-entry.js';
+import {
+  CONTINUE,
+  SUSPENDED,
+  type RequestStep,
+  type RouteEntry,
+  type StepOutcome,
+} from './contracts/route-entry.js';
 
 const RULE_STEPS = 0;
 const BACKEND_STEPS = 1;
@@ -24,7 +30,7 @@ export abstract class StagedExchange extends RespondingExchange {
   protected abstract hold(): void;
 
   tapBody(tap: RequestBodyTap): void {
-    this.body.tap(tap, new Piece());
+    this.body.tap(tap, new BodyChunk());
   }
 
   protected findRoute(): void {

@@ -6,10 +6,10 @@ import type { DownstreamContext, DownstreamStream } from './contracts/downstream
 import type { Caller, ExchangeRecord, Termination } from './exchange-record.js';
 import type { ErrorPages } from './responses/error-pages.js';
 import type { ExchangeServices } from './exchange-services.js';
-import { isGrpc } from './responses/grpc-answer.js';
+import { isGrpc } from './responses/grpc-response.js';
 import { grpcTimeoutOf } from './message/grpc-timeout.js';
 import type { RequestHead } from './message/heads.js';
-import type { Piece } from './body/piece.js';
+import type { BodyChunk } from './body/body-chunk.js';
 import { InboundBody, NO_BODY } from './body/inbound-body.js';
 import type { BackendEntry, RouteEntry, RuleEntry } from './contracts/route-entry.js';
 import { budgetOf } from './attempts/retry-budget.js';
@@ -57,7 +57,7 @@ export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Ca
   /** A call of gRPC: its caller says how long it may take. */
   #mayBeQuiet = false;
 
-  constructor(services: ExchangeServices, stream: DownstreamStream, request: RequestHead, first: Piece) {
+  constructor(services: ExchangeServices, stream: DownstreamStream, request: RequestHead, first: BodyChunk) {
     this.services = services;
     this.stream = stream;
     this.context = stream.context;

@@ -1,5 +1,5 @@
-import { Forwarder, RECEIVED, SENT, type Direction, type ForwardedBytes } from '../wire/forwarder.js';
-import type { Connection, ConnectionHandler, WireError } from '../wire/wire.js';
+import { Forwarder, RECEIVED, SENT, type Direction, type ForwardedBytes } from '../transport/forwarder.js';
+import type { Connection, ConnectionHandler, TransportError } from '../transport/transport.js';
 
 /** What of a codec's stream a tunnel needs: both kinds have it. */
 interface TunnelStream {
@@ -95,7 +95,7 @@ class TunnelForwarder extends Forwarder {
     this.#codec.onDrain();
   }
 
-  override onClose(error: WireError | undefined): void {
+  override onClose(error: TransportError | undefined): void {
     this.#codec.onClose(error);
   }
 }

@@ -2,7 +2,7 @@ import type { FastCgi } from '../../ir/upstream.js';
 import { BodyStore } from '../exchange/body/body-store.js';
 import type { DownstreamContext } from '../exchange/contracts/downstream.js';
 import { PlainRequestHead } from '../exchange/message/heads.js';
-import type { Piece } from '../exchange/body/piece.js';
+import type { BodyChunk } from '../exchange/body/body-chunk.js';
 import type { OutboundRequest } from '../exchange/contracts/upstream.js';
 import { cgiVariables } from './cgi-variables.js';
 import { encodeBeginning, encodeBody } from './records.js';
@@ -28,17 +28,17 @@ export class CgiRequest {
     return (this.#held?.bytes ?? 0) > MOST_HELD_BYTES;
   }
 
-  /** What can be sent with this piece, in memory of its own. */
-  encode(piece: Piece): Buffer {
+  /** What can be sent with this chunk, in memory of its own. */
+  encode(chunk: BodyChunk): Buffer {
     const [head, held] = [this.#head, this.#held];
-    if (!held) return encodeBody(piece.view(), piece.last);
-    held.add(piece);
+    if (!held) return encodeBody(chunk.view(), chunk.last);
+    held.add(chunk);
     if (head.contentLength < 0) {
-      if (!piece.last) return Buffer.alloc(0);
+      if (!chunk.last) return Buffer.alloc(0);
       head.contentLength = held.bytes;
     }
     this.#held = undefined;
     const variables = cgiVariables(head, this.#client, this.#settings);
-    return Buffer.concat([encodeBeginning(variables), encodeBody(held.join(), piece.last)]);
+    return Buffer.concat([encodeBeginning(variables), encodeBody(held.join(), chunk.last)]);
   }
 }

@@ -1,8 +1,8 @@
 import type { FastCgi, UpstreamEndpoint } from '../../ir/upstream.js';
 import * as counter from '../../telemetry/engine-counters.js';
 import { connectFailureOf } from '../exchange/attempts/connect-failure.js';
-import { gatewayAnswer } from '../exchange/responses/gateway-answer.js';
-import { Piece } from '../exchange/body/piece.js';
+import { gatewayResponse } from '../exchange/responses/gateway-response.js';
+import { BodyChunk } from '../exchange/body/body-chunk.js';
 import type {
   OutboundRequest,
   UpstreamFailure,
@@ -15,18 +15,18 @@ import {
   type ConnectionHandler,
   FAILED,
   PENDING,
-  type Wire,
-  type WireError,
+  type Transport,
+  type TransportError,
   type WriteOutcome,
   WRITTEN,
-} from '../wire/wire.js';
+} from '../transport/transport.js';
 import { CgiRequest } from './cgi-request.js';
 import { CgiResponse, type ResponsePart } from './cgi-response.js';
 import { BadResponse } from './records.js';
 
 /** How an application is reached. */
 export interface FastCgiOptions {
-  readonly wire: Wire;
+  readonly transport: Transport;
   readonly counters: counter.Counters;
   readonly endpoint: UpstreamEndpoint;
   readonly connectTimeoutMs: number;
@@ -63,24 +63,24 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler {
     this.#response = new CgiResponse(request.head.method);
     this.#handler = handler;
     this.#onOver = onOver;
-    this.sendData(request.piece);
+    this.sendData(request.chunk);
   }
 
-  sendData(piece: Piece): WriteOutcome {
+  sendData(chunk: BodyChunk): WriteOutcome {
     if (!this.#handler || this.#request.isTooLong) return WRITTEN;
-    const bytes = this.#request.encode(piece);
+    const bytes = this.#request.encode(chunk);
     if (bytes.length === 0) {
       this.#refuseWhenTooLong();
       return WRITTEN;
     }
-    const { wire, endpoint, connectTimeoutMs: timeoutMs, tls } = this.#options;
-    this.#connection ??= wire.connect({ ...endpoint, timeoutMs, ...(tls && { tls }) }, this);
+    const { transport, endpoint, connectTimeoutMs: timeoutMs, tls } = this.#options;
+    this.#connection ??= transport.connect({ ...endpoint, timeoutMs, ...(tls && { tls }) }, this);
     return this.#connection.write(bytes);
   }
 
   /** CGI has no trailers. */
   sendTrailers(): void {
-    this.sendData(new Piece().clear(true));
+    this.sendData(new BodyChunk().clear(true));
   }
 
   resume(): void {
@@ -133,7 +133,7 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler {
     this.#handler?.onUpstreamDrain();
   }
 
-  onClose(error: WireError | undefined): void {
+  onClose(error: TransportError | undefined): void {
     const detail = error?.code ?? 'the backend closed the connection';
     if (this.#isConnected) {
       this.#count(counter.UPSTREAM_CONNECTIONS_ACTIVE, -1);
@@ -148,7 +148,7 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler {
     if (!this.#request.isTooLong) return;
     // The handler hears nothing within a call of its own.
     queueMicrotask(() => {
-      this.#deliver({ ...gatewayAnswer(411), isLast: true });
+      this.#deliver({ ...gatewayResponse(411), isLast: true });
     });
   }
 
@@ -156,8 +156,8 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler {
     const handler = this.#handler;
     if (!handler || (!head && !isLast && body.length === 0)) return;
     if (isLast) this.abort();
-    const piece = new Piece().set(body, 0, body.length, isLast);
-    const outcome = head ? handler.onUpstreamHead(head, piece) : handler.onUpstreamData(piece);
+    const chunk = new BodyChunk().set(body, 0, body.length, isLast);
+    const outcome = head ? handler.onUpstreamHead(head, chunk) : handler.onUpstreamData(chunk);
     if (outcome === PENDING) this.#connection?.pause();
     else if (outcome === FAILED) this.abort();
   }

@@ -1,5 +1,5 @@
 /**
- * What the filters of a rule or backendRef do to a request and its answer, as flat lists of steps.
+ * What the filters of a rule or backendRef do to a request and its response, as flat lists of steps.
  *
  * In: the IR's filters and what they need from the engine. Out: steps that the exchange runs. Made once per rule;
  * a rule without filters has empty lists. Steps know heads, never a codec, and do no I/O but through
@@ -12,7 +12,7 @@
 import { toExactLength } from '../../util/collections/collections.js';
 import type { CachePolicy } from '../../ir/cache-policy.js';
 import type { ExternalAuth, HttpFilter } from '../../ir/http-filter.js';
-import { ANSWERED, type RequestStep, type ResponseStep } from '../exchange/contracts/route-entry.js';
+import { RESPONDED, type RequestStep, type ResponseStep } from '../exchange/contracts/route-entry.js';
 import type { UpstreamTarget } from '../exchange/contracts/upstream.js';
 import { CorsPolicy } from './cors.js';
 import type { CompiledAuthorization } from './external-auth/external-auth.js';
@@ -106,7 +106,7 @@ function resolve(key: string | undefined, services: FilterServices): UpstreamTar
 const DENY: RequestStep = {
   run: (exchange) => {
     exchange.refuse(500, 'the external authorization service of the rule cannot be resolved');
-    return ANSWERED;
+    return RESPONDED;
   },
 };
 

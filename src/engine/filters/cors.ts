@@ -3,7 +3,7 @@ import type { Exchange } from '../exchange/exchange.js';
 import { FieldList, type Fields } from '../exchange/message/fields.js';
 import { PlainResponseHead, type RequestHead } from '../exchange/message/heads.js';
 import {
-  ANSWERED,
+  RESPONDED,
   CONTINUE,
   type RequestStep,
   type ResponseStep,
@@ -27,12 +27,12 @@ export function isPreflight({ method, fields }: RequestHead): boolean {
 
 /**
  * HTTPCORSFilter. Preflights are answered here and never forwarded; other requests are forwarded whatever their
- * origin, and the answer's CORS fields are ours alone.
+ * origin, and the response's CORS fields are ours alone.
  */
 export class CorsPolicy {
   readonly #cors: Cors;
   readonly #permits: OriginTest;
-  /** Every origin gets the same answer: `*`. */
+  /** Every origin gets the same response: `*`. */
   readonly #anyOrigin: boolean;
   readonly #methods: string;
   readonly #headers: string;
@@ -49,40 +49,40 @@ export class CorsPolicy {
 
   /** Answers preflights. */
   readonly requestStep: RequestStep = {
-    run: (exchange) => (isPreflight(exchange.request) ? this.#answerPreflight(exchange) : CONTINUE),
+    run: (exchange) => (isPreflight(exchange.request) ? this.#respondToPreflight(exchange) : CONTINUE),
   };
 
-  /** Marks the answers to other requests. */
+  /** Marks the responses to other requests. */
   readonly responseStep: ResponseStep = {
     run: ({ request }, head) => {
       this.#decorate(request, head.fields);
     },
   };
 
-  #answerPreflight(exchange: Exchange): StepOutcome {
+  #respondToPreflight(exchange: Exchange): StepOutcome {
     const { fields } = exchange.request;
-    const answer = new FieldList();
+    const response = new FieldList();
     const origin = fields.get('origin');
-    if (this.#allowOrigin(origin, answer)) {
+    if (this.#allowOrigin(origin, response)) {
       // With credentials `*` is no wildcard (Fetch §3.2.5), so what was asked for is echoed.
       addUnlessEmpty(
-        answer,
+        response,
         'access-control-allow-methods',
         echo(this.#methods, fields, 'access-control-request-method'),
       );
       addUnlessEmpty(
-        answer,
+        response,
         'access-control-allow-headers',
         echo(this.#headers, fields, 'access-control-request-headers'),
       );
       if (this.#expose !== '*' || !this.#cors.allowCredentials) {
-        addUnlessEmpty(answer, 'access-control-expose-headers', this.#expose);
+        addUnlessEmpty(response, 'access-control-expose-headers', this.#expose);
       }
-      answer.add('access-control-max-age', String(this.#cors.maxAgeSeconds));
+      response.add('access-control-max-age', String(this.#cors.maxAgeSeconds));
     }
-    answer.add('vary', 'Origin, Access-Control-Request-Method, Access-Control-Request-Headers');
-    exchange.answer(new PlainResponseHead(204, answer, 0));
-    return ANSWERED;
+    response.add('vary', 'Origin, Access-Control-Request-Method, Access-Control-Request-Headers');
+    exchange.sendResponse(new PlainResponseHead(204, response, 0));
+    return RESPONDED;
   }
 
   #decorate(request: RequestHead, fields: Fields): void {

@@ -3,12 +3,17 @@ import type { HeaderModifier } from '../../ir/http-filter.js';
 import type { Exchange } from '../exchange/exchange.js';
 import { FieldBlock, type Fields } from '../exchange/message/fields.js';
 import type { ResponseHead } from '../exchange/message/heads.js';
-import { CONTINUE, type RequestStep, type ResponseStep, type StepOutcome } from '../exchange/contracts/route-entry.js';
+import {
+  CONTINUE,
+  type RequestStep,
+  type ResponseStep,
+  type StepOutcome,
+} from '../exchange/contracts/route-entry.js';
 import { toFieldValue } from './literal.js';
 
 /**
  * Operations on fields, in order, as what they come to: fields that go, and then fields that come. Names in lower case,
- * values ready for the wire.
+ * values ready for the transport.
  */
 export class HeaderOperations implements ResponseStep {
   readonly #gone: readonly string[];

@@ -1,7 +1,7 @@
 import type { TrafficCounters } from '../../telemetry/traffic-counters.js';
 import type { Exchange, RequestBodyTap } from '../exchange/exchange.js';
 import { PlainRequestHead } from '../exchange/message/heads.js';
-import { Piece } from '../exchange/body/piece.js';
+import { BodyChunk } from '../exchange/body/body-chunk.js';
 import {
   CERTAIN,
   type EndpointConnector,
@@ -11,15 +11,15 @@ import {
   type UpstreamStream,
   type UpstreamTarget,
 } from '../exchange/contracts/upstream.js';
-import { PENDING, WRITTEN, type WriteOutcome } from '../wire/wire.js';
-import type { CopyChange, MirrorSender } from './mirror.js';
+import { PENDING, WRITTEN, type WriteOutcome } from '../transport/transport.js';
+import type { MirrorChange, MirrorSender } from './mirror.js';
 
 /** Copies that may be on their way at a time; more are dropped. */
 const MOST_IN_FLIGHT = 1024;
 /** What of a body waits for a mirror that is slower than the backend; a copy that needs more is given up. */
 const MOST_WAITING_BYTES = 256 * 1024;
 
-/** Sends copies of requests and throws their answers away. A mirror that is slow or gone costs the request nothing. */
+/** Sends copies of requests and throws their responses away. A mirror that is slow or gone costs the request nothing. */
 export class MirrorClient implements MirrorSender {
   readonly #counters: Pick<TrafficCounters, 'count'>;
   #inFlight = 0;
@@ -28,7 +28,7 @@ export class MirrorClient implements MirrorSender {
     this.#counters = counters;
   }
 
-  send(exchange: Exchange, upstream: UpstreamTarget, change?: CopyChange): void {
+  send(exchange: Exchange, upstream: UpstreamTarget, change?: MirrorChange): void {
     const connector = upstream.choose(undefined, undefined);
     if (this.#inFlight >= MOST_IN_FLIGHT || isUnavailable(connector)) {
       this.#counters.count('mirrorsDropped', 1);
@@ -43,7 +43,7 @@ export class MirrorClient implements MirrorSender {
   }
 }
 
-function apply({ authority, path, hasBody }: CopyChange, head: PlainRequestHead): void {
+function apply({ authority, path, hasBody }: MirrorChange, head: PlainRequestHead): void {
   if (authority !== undefined) head.authority = authority;
   head.path = path;
   if (hasBody) return;
@@ -65,25 +65,25 @@ class MirrorCopy implements UpstreamHandler, RequestBodyTap {
     this.#onOver = onOver;
   }
 
-  open(exchange: Exchange, connector: EndpointConnector, change?: CopyChange): void {
+  open(exchange: Exchange, connector: EndpointConnector, change?: MirrorChange): void {
     const head = PlainRequestHead.of(exchange.request);
     if (change) apply(change, head);
     const hasBody = head.contentLength !== 0;
-    const request: OutboundRequest = { head, piece: new Piece().clear(!hasBody), reuse: CERTAIN };
+    const request: OutboundRequest = { head, chunk: new BodyChunk().clear(!hasBody), reuse: CERTAIN };
     this.#stream = connector.open(request, this);
     if (hasBody) exchange.tapBody(this);
   }
 
-  onBody(piece: Piece): void {
+  onBody(chunk: BodyChunk): void {
     if (this.#over) return;
-    const bytes = piece.copy();
+    const bytes = chunk.copy();
     if (!this.#blocked) {
-      this.#send(bytes, piece.last);
+      this.#send(bytes, chunk.last);
       return;
     }
     this.#waiting.push(bytes);
     this.#waitingBytes += bytes.length;
-    this.#lastWaits = piece.last;
+    this.#lastWaits = chunk.last;
     if (this.#waitingBytes > MOST_WAITING_BYTES) this.#giveUp();
   }
 
@@ -104,12 +104,12 @@ class MirrorCopy implements UpstreamHandler, RequestBodyTap {
     // Nobody wants to know.
   }
 
-  onUpstreamHead(_head: unknown, piece: Piece): WriteOutcome {
-    return this.#discard(piece);
+  onUpstreamHead(_head: unknown, chunk: BodyChunk): WriteOutcome {
+    return this.#discard(chunk);
   }
 
-  onUpstreamData(piece: Piece): WriteOutcome {
-    return this.#discard(piece);
+  onUpstreamData(chunk: BodyChunk): WriteOutcome {
+    return this.#discard(chunk);
   }
 
   onUpstreamTrailers(): void {
@@ -121,12 +121,12 @@ class MirrorCopy implements UpstreamHandler, RequestBodyTap {
   }
 
   #send(bytes: Buffer, last: boolean): void {
-    const outcome = this.#stream?.sendData(new Piece().set(bytes, 0, bytes.length, last));
+    const outcome = this.#stream?.sendData(new BodyChunk().set(bytes, 0, bytes.length, last));
     this.#blocked = outcome === PENDING;
   }
 
-  #discard(piece: Piece): WriteOutcome {
-    if (piece.last) this.#end(true);
+  #discard(chunk: BodyChunk): WriteOutcome {
+    if (chunk.last) this.#end(true);
     return WRITTEN;
   }
 

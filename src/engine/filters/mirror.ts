@@ -7,11 +7,11 @@ import type { UpstreamTarget } from '../exchange/contracts/upstream.js';
 /** Sends copies of requests; answers are thrown away. Must neither throw nor delay the exchange. */
 export interface MirrorSender {
   /** The exchange's head as it is now; the body is heard with `exchange.tapBody`. */
-  send(exchange: Exchange, upstream: UpstreamTarget, change?: CopyChange): void;
+  send(exchange: Exchange, upstream: UpstreamTarget, change?: MirrorChange): void;
 }
 
 /** What is different in a copy. */
-export interface CopyChange {
+export interface MirrorChange {
   readonly authority: string | undefined;
   readonly path: string;
   readonly hasBody: boolean;

@@ -3,7 +3,7 @@ import type { Exchange } from '../exchange/exchange.js';
 import { FieldList } from '../exchange/message/fields.js';
 import { PlainResponseHead } from '../exchange/message/heads.js';
 import { applyResponseSteps } from '../exchange/responses/response-steps.js';
-import { ANSWERED, type RequestStep, type StepOutcome } from '../exchange/contracts/route-entry.js';
+import { RESPONDED, type RequestStep, type StepOutcome } from '../exchange/contracts/route-entry.js';
 import { compilePathModifier, fragmentOf, type PathRewrite } from './path-modifier.js';
 
 const DEFAULT_PORT = { http: 80, https: 443 } as const;
@@ -25,8 +25,8 @@ export class Redirect implements RequestStep {
     const head = new PlainResponseHead(this.#filter.status, fields, 0);
     // What else the rule says about responses holds for this one, Strict-Transport-Security above all.
     applyResponseSteps(exchange, head);
-    exchange.answer(head);
-    return ANSWERED;
+    exchange.sendResponse(head);
+    return RESPONDED;
   }
 
   #location(exchange: Exchange): string {

@@ -1,7 +1,7 @@
 /**
  * Active health checks: one prober for the process, in the main thread.
  *
- * In: the upstreams of the configuration that is served. Out: what workers read on the board of endpoints, and results for
+ * In: the upstreams of the configuration that is served. Out: what workers read on the shared table of endpoints, and results for
  * metrics. It asks the endpoints of these upstreams and nobody else, in the way that requests take: same protocol, same TLS.
  */
 import type { Certificate } from '../../ir/tls.js';
@@ -12,7 +12,7 @@ import type { EndpointConnector } from '../exchange/contracts/upstream.js';
 import { isUnavailable } from '../exchange/contracts/upstream.js';
 import type { StreamEndpoint } from '../l4/stream-endpoint.js';
 import type { UpstreamRegistry } from '../upstream/upstream-registry.js';
-import type { Wire } from '../wire/wire.js';
+import type { Transport } from '../transport/transport.js';
 import { ProbeLoop, type ProbeResult } from './probe-loop.js';
 import { grpcProbe, httpProbe, type Probe, tcpProbe } from './probes.js';
 
@@ -24,7 +24,7 @@ export interface ProbedEndpoint {
 }
 
 export interface HealthCheckServices {
-  readonly wire: Wire;
+  readonly transport: Transport;
   readonly http: UpstreamRegistry;
   readonly streams: UpstreamRegistry<StreamEndpoint>;
   readonly onResult: (probed: ProbedEndpoint, result: ProbeResult) => void;
@@ -108,7 +108,7 @@ export class HealthChecks {
   }
 
   #probe(probed: ProbedEndpoint, check: HealthCheck): Probe {
-    const { wire, http, streams } = this.#services;
+    const { transport, http, streams } = this.#services;
     const { probe } = check;
     switch (probe.type) {
       case 'http':
@@ -116,7 +116,7 @@ export class HealthChecks {
       case 'grpc':
         return grpcProbe(reach<EndpointConnector>(http, probed), probe, check);
       case 'tcp':
-        return tcpProbe(wire, reach<StreamEndpoint>(streams, probed), check);
+        return tcpProbe(transport, reach<StreamEndpoint>(streams, probed), check);
     }
   }
 }

@@ -1,7 +1,7 @@
 import type { Fields } from '../exchange/message/fields.js';
 import { FieldList } from '../exchange/message/fields.js';
 import type { ResponseHead } from '../exchange/message/heads.js';
-import type { Piece } from '../exchange/body/piece.js';
+import type { BodyChunk } from '../exchange/body/body-chunk.js';
 import {
   ANY,
   type EndpointConnector,
@@ -11,12 +11,12 @@ import {
   type UpstreamHandler,
   type UpstreamStream,
 } from '../exchange/contracts/upstream.js';
-import { FAILED, WRITTEN, type WriteOutcome } from '../wire/wire.js';
+import { FAILED, WRITTEN, type WriteOutcome } from '../transport/transport.js';
 
-/** What of an answer is read; whoever checks a body puts what matters into its beginning. */
+/** What of a response is read; whoever checks a body puts what matters into its beginning. */
 const MOST_BYTES = 64 * 1024;
 
-export interface ProbeAnswer {
+export interface ProbeResponse {
   readonly status: number;
   readonly fields: Fields;
   readonly body: Buffer;
@@ -24,11 +24,11 @@ export interface ProbeAnswer {
 }
 
 /** Asks an endpoint once. Rejects with what went wrong, in words for people, after `timeoutMs` at the latest. */
-export async function askEndpoint(
+export async function callEndpoint(
   connector: EndpointConnector,
   request: Omit<OutboundRequest, 'reuse'>,
   timeoutMs: number,
-): Promise<ProbeAnswer> {
+): Promise<ProbeResponse> {
   const deadline = performance.now() + timeoutMs;
   try {
     return await new ProbeCall().ask(connector, { ...request, reuse: ANY }, timeoutMs);
@@ -42,20 +42,24 @@ export async function askEndpoint(
 class StaleConnection extends Error {}
 
 class ProbeCall implements UpstreamHandler {
-  readonly #answer = Promise.withResolvers<ProbeAnswer>();
+  readonly #response = Promise.withResolvers<ProbeResponse>();
   #stream: UpstreamStream | undefined;
   #head: { readonly status: number; readonly fields: Fields } | undefined;
   readonly #parts: Buffer[] = [];
   #length = 0;
 
-  async ask(connector: EndpointConnector, request: OutboundRequest, timeoutMs: number): Promise<ProbeAnswer> {
+  async ask(
+    connector: EndpointConnector,
+    request: OutboundRequest,
+    timeoutMs: number,
+  ): Promise<ProbeResponse> {
     const timer = setTimeout(() => {
       this.#stream?.abort();
-      this.#answer.reject(new Error(`no answer within ${String(Math.round(timeoutMs))} ms`));
+      this.#response.reject(new Error(`no answer within ${String(Math.round(timeoutMs))} ms`));
     }, timeoutMs);
     this.#stream = connector.open(request, this);
     try {
-      return await this.#answer.promise;
+      return await this.#response.promise;
     } finally {
       clearTimeout(timer);
     }
@@ -65,15 +69,15 @@ class ProbeCall implements UpstreamHandler {
     // The answer follows.
   }
 
-  onUpstreamHead({ status, fields }: ResponseHead, piece: Piece): WriteOutcome {
+  onUpstreamHead({ status, fields }: ResponseHead, chunk: BodyChunk): WriteOutcome {
     this.#head = { status, fields: fields.toList() };
-    return this.onUpstreamData(piece);
+    return this.onUpstreamData(chunk);
   }
 
-  onUpstreamData(piece: Piece): WriteOutcome {
-    this.#parts.push(piece.copy());
-    this.#length += piece.length;
-    if (piece.last) this.#end(NO_FIELDS);
+  onUpstreamData(chunk: BodyChunk): WriteOutcome {
+    this.#parts.push(chunk.copy());
+    this.#length += chunk.length;
+    if (chunk.last) this.#end(NO_FIELDS);
     else if (this.#length > MOST_BYTES) {
       this.#stream?.abort();
       this.#end(NO_FIELDS);
@@ -92,11 +96,11 @@ class ProbeCall implements UpstreamHandler {
 
   onUpstreamFailure({ kind, detail }: UpstreamFailure): void {
     const isStale = kind === 'early' && this.#stream?.reused === true;
-    this.#answer.reject(isStale ? new StaleConnection(detail) : new Error(detail));
+    this.#response.reject(isStale ? new StaleConnection(detail) : new Error(detail));
   }
 
   #end(trailers: Fields): void {
-    if (this.#head) this.#answer.resolve({ ...this.#head, body: Buffer.concat(this.#parts), trailers });
+    if (this.#head) this.#response.resolve({ ...this.#head, body: Buffer.concat(this.#parts), trailers });
   }
 }
 

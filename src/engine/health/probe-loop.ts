@@ -25,7 +25,7 @@ export class ProbeLoop {
   readonly #init: ProbeLoopInit;
   #timer: NodeJS.Timeout;
   #stopped = false;
-  /** Undefined before the first answer. */
+  /** Undefined before the first response. */
   #isOut: boolean | undefined;
   /** Answers in a row that speak against what holds. */
   #contrary = 0;
@@ -51,11 +51,11 @@ export class ProbeLoop {
     if (this.#stopped) return;
     const ms = performance.now() - startedAt;
     onResult({ ms, problem });
-    this.#judge(problem);
+    this.#evaluate(problem);
     this.#timer = this.#in(Math.max(0, check.intervalMs - ms));
   }
 
-  #judge(problem: string | undefined): void {
+  #evaluate(problem: string | undefined): void {
     const { check, onVerdict } = this.#init;
     const isBad = problem !== undefined;
     if (isBad === this.#isOut) {

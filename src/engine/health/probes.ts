@@ -1,15 +1,15 @@
 import type { GrpcProbe, HealthCheck, HttpProbe } from '../../ir/upstream.js';
 import { FieldList } from '../exchange/message/fields.js';
 import { PlainRequestHead } from '../exchange/message/heads.js';
-import { Piece } from '../exchange/body/piece.js';
+import { BodyChunk } from '../exchange/body/body-chunk.js';
 import type { EndpointConnector } from '../exchange/contracts/upstream.js';
 import { ProtoWriter, readMessage } from '../filters/external-auth/protobuf.js';
 import type { StreamEndpoint } from '../l4/stream-endpoint.js';
 import { addressOf } from '../upstream/balanced-upstream.js';
-import type { ConnectionHandler, Wire } from '../wire/wire.js';
-import { askEndpoint, type ProbeAnswer } from './probe-call.js';
+import type { ConnectionHandler, Transport } from '../transport/transport.js';
+import { callEndpoint, type ProbeResponse } from './probe-call.js';
 
-/** One question to one endpoint. Rejects with what is wrong. */
+/** One query to one endpoint. Rejects with what is wrong. */
 export type Probe = () => Promise<void>;
 
 export function httpProbe(connector: EndpointConnector, probe: HttpProbe, { timeoutMs }: HealthCheck): Probe {
@@ -27,12 +27,12 @@ export function httpProbe(connector: EndpointConnector, probe: HttpProbe, { time
       fields,
       contentLength: body.length,
     });
-    const piece = new Piece().set(body, 0, body.length, true);
-    check(await askEndpoint(connector, { head, piece }, timeoutMs), probe);
+    const chunk = new BodyChunk().set(body, 0, body.length, true);
+    check(await callEndpoint(connector, { head, chunk }, timeoutMs), probe);
   };
 }
 
-function check({ status, fields, body }: ProbeAnswer, probe: HttpProbe): void {
+function check({ status, fields, body }: ProbeResponse, probe: HttpProbe): void {
   if (!probe.statuses.some(([first, last]) => status >= first && status <= last))
     throw new Error(`status ${String(status)}`);
   for (const [name, value] of probe.answerHeaders) {
@@ -67,18 +67,22 @@ export function grpcProbe(
       contentLength: -1,
       acceptsTrailers: true,
     });
-    const piece = new Piece().set(body, 0, body.length, true);
-    const answer = await askEndpoint(connector, { head, piece }, timeoutMs);
-    if (answer.status !== 200) throw new Error(`status ${String(answer.status)}`);
-    const status = answer.trailers.get('grpc-status') ?? answer.fields.get('grpc-status');
+    const chunk = new BodyChunk().set(body, 0, body.length, true);
+    const response = await callEndpoint(connector, { head, chunk }, timeoutMs);
+    if (response.status !== 200) throw new Error(`status ${String(response.status)}`);
+    const status = response.trailers.get('grpc-status') ?? response.fields.get('grpc-status');
     if (status !== '0') throw new Error(`gRPC status ${status ?? 'missing'}`);
-    const serving = readMessage(answer.body.subarray(PREFIX_BYTES))?.find(({ field }) => field === 1);
+    const serving = readMessage(response.body.subarray(PREFIX_BYTES))?.find(({ field }) => field === 1);
     if (serving?.number !== SERVING) throw new Error('it says that it is not serving');
   };
 }
 
 /** A connection can be made; with TLS where the traffic has it. */
-export function tcpProbe(wire: Wire, { endpoint, tls }: StreamEndpoint, { timeoutMs }: HealthCheck): Probe {
+export function tcpProbe(
+  transport: Transport,
+  { endpoint, tls }: StreamEndpoint,
+  { timeoutMs }: HealthCheck,
+): Probe {
   return () =>
     new Promise((resolve, reject) => {
       const handler: ConnectionHandler = {
@@ -95,7 +99,7 @@ export function tcpProbe(wire: Wire, { endpoint, tls }: StreamEndpoint, { timeou
         },
       };
       const { address, port } = endpoint;
-      const connection = wire.connect({ address, port, timeoutMs, ...(tls && { tls }) }, handler);
+      const connection = transport.connect({ address, port, timeoutMs, ...(tls && { tls }) }, handler);
     });
 }
 

@@ -1,4 +1,4 @@
-import type { WireError } from '../wire/wire.js';
+import type { TransportError } from '../transport/transport.js';
 import type { Http1UpstreamConnection } from './upstream-connection.js';
 
 /** What its pool does for a connection. */
@@ -13,5 +13,5 @@ export interface ConnectionOwner {
   onDropped(idleMs: number): void;
   onGone(connection: Http1UpstreamConnection): void;
   /** Why a connection could not be made, as a kind of failure. */
-  kindOf(error: WireError | undefined): 'connect' | 'exhausted' | 'tls';
+  kindOf(error: TransportError | undefined): 'connect' | 'exhausted' | 'tls';
 }

@@ -1,8 +1,8 @@
 import type { DownstreamContext } from '../exchange/contracts/downstream.js';
 import { Timer } from '../time/timer-wheel.js';
 import type { TunnelCodec, TunnelEnd } from '../exchange/tunnel.js';
-import { FAILED, PENDING } from '../wire/wire.js';
-import type { Connection, WireError, WriteOutcome } from '../wire/wire.js';
+import { FAILED, PENDING } from '../transport/transport.js';
+import type { Connection, TransportError, WriteOutcome } from '../transport/transport.js';
 import { Http1DownstreamStream, type StreamConnection } from './downstream-stream.js';
 import type { Http1Worker } from './http1-worker.js';
 import type { RawRequestHead } from './raw-heads.js';
@@ -36,7 +36,7 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
   rosterPlace = -1;
   readonly context: DownstreamContext;
   readonly #worker: Http1Worker;
-  readonly #wire: Connection;
+  readonly #transport: Connection;
   readonly #requests: RequestReader;
   readonly #response: ResponseWriter;
   readonly #stream: Http1DownstreamStream;
@@ -47,19 +47,19 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
   /** The client sent FIN. */
   #ended = false;
 
-  constructor(worker: Http1Worker, wire: Connection, context: DownstreamContext) {
+  constructor(worker: Http1Worker, transport: Connection, context: DownstreamContext) {
     super();
     this.#worker = worker;
-    this.#wire = wire;
+    this.#transport = transport;
     this.context = context;
-    this.#requests = new RequestReader(worker, wire, context);
-    this.#response = new ResponseWriter(worker, wire);
+    this.#requests = new RequestReader(worker, transport, context);
+    this.#response = new ResponseWriter(worker, transport);
     this.#stream = new Http1DownstreamStream(this, worker, this.#requests, this.#response);
   }
 
   /** Begins to read; `received` came before (behind a PROXY header, for example). */
   start(received: Buffer): void {
-    this.#wire.handler = this;
+    this.#transport.handler = this;
     this.#requests.buffer.share();
     this.#worker.wheel.arm(this, this.context.settings.readHeaderTimeoutMs);
     if (received.length > 0) {
@@ -77,7 +77,7 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
 
   /** Ends at once. */
   destroy(): void {
-    if (this.#requests.phase !== CLOSED) this.#wire.destroy();
+    if (this.#requests.phase !== CLOSED) this.#transport.destroy();
   }
 
   // — the client —
@@ -104,7 +104,7 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
       else if (!this.#response.done) this.#lose('the client closed before the response');
     } else if (this.#requests.phase !== CLOSED && !this.#response.pending) {
       // Nothing that was written is still on its way.
-      this.#wire.destroy();
+      this.#transport.destroy();
     }
   }
 
@@ -113,11 +113,11 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
     if (this.#requests.phase === SERVING) {
       this.#armForExchange();
       this.#stream.drained();
-    } else if (this.#ended) this.#wire.destroy();
+    } else if (this.#ended) this.#transport.destroy();
     else if (this.#requests.phase === AWAITING_HEAD) this.#goOn();
   }
 
-  onClose(error: WireError | undefined): void {
+  onClose(error: TransportError | undefined): void {
     if (this.#requests.phase === CLOSED) return;
     this.#leave();
     this.#stream.lose(error ? `the client's connection failed: ${error.code}` : 'the client closed');
@@ -130,7 +130,7 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
       this.#lose(pending ? 'the client does not read' : 'the body of the request stalled', 408);
     } else if (phase === AWAITING_HEAD && buffer.ahead && !pending) {
       this.#refuse(408, 'the head of the request took too long');
-    } else if (phase !== CLOSED) this.#wire.destroy();
+    } else if (phase !== CLOSED) this.#transport.destroy();
   }
 
   // — the request in progress —
@@ -138,8 +138,8 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
   abort(): void {
     if (this.#requests.phase === CLOSED) return;
     // An end of the connection would pass for the end of such a body.
-    if (this.#response.framing === FRAMING_CLOSE) this.#wire.reset();
-    else this.#wire.destroy();
+    if (this.#response.framing === FRAMING_CLOSE) this.#transport.reset();
+    else this.#transport.destroy();
   }
 
   onBodyWanted(): void {
@@ -157,7 +157,7 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
   }
 
   onTunnelOutputEnd(): void {
-    this.#wire.end();
+    this.#transport.end();
   }
 
   onReleased(): void {
@@ -169,7 +169,7 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
     const { phase, body, held, buffer } = this.#requests;
     const isOpen = phase === SERVING && body.tunnel && !held && !this.#ended;
     const isIdle = buffer.idle && !this.#response.pending;
-    return isOpen && isIdle ? { connection: this.#wire, codec: this } : undefined;
+    return isOpen && isIdle ? { connection: this.#transport, codec: this } : undefined;
   }
 
   holdReading(): void {
@@ -231,7 +231,7 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
         return;
       case NO_HTTP:
         this.#worker.runner.reject(this.context, status, problem);
-        this.#wire.destroy();
+        this.#transport.destroy();
         return;
       case PREFACE:
         this.#handOver();
@@ -242,7 +242,7 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
 
   #begin(head: RawRequestHead): void {
     this.#final = head.close && !head.chunked && head.contentLength <= 0;
-    if (this.#final && head.upgrade === '') this.#wire.expectNothing?.();
+    if (this.#final && head.upgrade === '') this.#transport.expectNothing?.();
     this.#worker.wheel.disarm(this);
     if (this.#stream.begin(head)) this.#armForExchange();
     else this.#afterExchange();
@@ -267,7 +267,7 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
   /** What still comes of the body or tunnel is nobody's. */
   #stopBody(): void {
     const { body } = this.#requests;
-    if (body.tunnel) this.#wire.handler = this;
+    if (body.tunnel) this.#transport.handler = this;
     body.stop();
   }
 
@@ -287,9 +287,9 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
   #finish(): void {
     this.#requests.linger();
     const { wheel, timeouts } = this.#worker;
-    if (this.#final) this.#wire.close();
-    else this.#wire.end();
-    if (this.#ended && !this.#response.pending) this.#wire.destroy();
+    if (this.#final) this.#transport.close();
+    else this.#transport.end();
+    if (this.#ended && !this.#response.pending) this.#transport.destroy();
     else wheel.arm(this, this.#response.pending ? timeouts.writeMs : timeouts.lingerMs);
   }
 
@@ -307,7 +307,7 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
   /** Answers without an exchange, and closes. */
   #refuse(status: number, problem: string): void {
     this.#worker.runner.reject(this.context, status, problem);
-    if (this.#response.refuse(status) === FAILED) this.#wire.destroy();
+    if (this.#response.refuse(status) === FAILED) this.#transport.destroy();
     else this.#finish();
   }
 
@@ -324,7 +324,7 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
     const { buffer } = this.#requests;
     this.#leave();
     buffer.setReading(false);
-    this.#worker.http2?.(this.#wire, this.context, buffer.takeRest());
+    this.#worker.http2?.(this.#transport, this.context, buffer.takeRest());
   }
 
   /** The connection is no longer ours. */

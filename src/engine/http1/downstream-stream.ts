@@ -2,9 +2,9 @@ import type { DownstreamContext, DownstreamStream } from '../exchange/contracts/
 import type { InboundExchange } from '../exchange/exchange.js';
 import type { Fields } from '../exchange/message/fields.js';
 import type { ResponseHead } from '../exchange/message/heads.js';
-import type { Piece } from '../exchange/body/piece.js';
+import type { BodyChunk } from '../exchange/body/body-chunk.js';
 import type { TunnelEnd } from '../exchange/tunnel.js';
-import { FAILED, PENDING, type WriteOutcome } from '../wire/wire.js';
+import { FAILED, PENDING, type WriteOutcome } from '../transport/transport.js';
 import type { Http1Worker } from './http1-worker.js';
 import type { RawRequestHead } from './raw-heads.js';
 import { SERVING, type RequestReader } from './request-reader.js';
@@ -66,27 +66,27 @@ export class Http1DownstreamStream implements DownstreamStream {
     this.#response.reset(head);
     this.#beginning = true;
     this.#released = false;
-    const exchange = worker.runner.begin(this, head, worker.piece);
+    const exchange = worker.runner.begin(this, head, worker.chunk);
     this.#beginning = false;
     if (this.#isReleased()) return false;
     this.#keep(exchange, head);
     return true;
   }
 
-  /** The worker's piece is more of the body. */
+  /** The worker's chunk is more of the body. */
   deliverBody(): void {
     const { body, buffer } = this.#requests;
-    const { piece } = this.#worker;
+    const { chunk } = this.#worker;
     const exchange = this.#exchange;
-    if (exchange && (piece.length > 0 || piece.last)) {
-      if (exchange.onRequestData(piece) === PENDING && this.#exchange) buffer.borrowed = true;
+    if (exchange && (chunk.length > 0 || chunk.last)) {
+      if (exchange.onRequestData(chunk) === PENDING && this.#exchange) buffer.borrowed = true;
     }
     if (body.trailers && !body.active) this.#exchange?.onRequestTrailers(body.trailers);
   }
 
   /** The client's direction of the tunnel has ended. */
   endTunnelInput(): void {
-    this.#exchange?.onRequestData(this.#worker.piece.clear(true));
+    this.#exchange?.onRequestData(this.#worker.chunk.clear(true));
   }
 
   /** The response may flow again. */
@@ -115,22 +115,22 @@ export class Http1DownstreamStream implements DownstreamStream {
     this.#response.informational(head);
   }
 
-  sendHead(head: ResponseHead, piece: Piece): WriteOutcome {
+  sendHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
     const requests = this.#requests;
     const response = this.#response;
     if (requests.phase !== SERVING) return FAILED;
     if (this.#worker.draining || this.#head?.close !== false) response.close = true;
     // RFC 9110 section 10.1.1: a client that was not told to continue may or may not send the body now.
-    if (requests.continueDue || (piece.last && requests.isRestLong)) response.close = true;
-    const outcome = response.head(head, piece);
+    if (requests.continueDue || (chunk.last && requests.isRestLong)) response.close = true;
+    const outcome = response.head(head, chunk);
     if (response.framing === FRAMING_TUNNEL) this.#requests.beginTunnel();
     return this.#written(outcome);
   }
 
-  sendData(piece: Piece): WriteOutcome {
+  sendData(chunk: BodyChunk): WriteOutcome {
     if (this.#requests.phase !== SERVING) return FAILED;
-    const outcome = this.#response.data(piece);
-    if (piece.last && this.#response.framing === FRAMING_TUNNEL) this.#connection.onTunnelOutputEnd();
+    const outcome = this.#response.data(chunk);
+    if (chunk.last && this.#response.framing === FRAMING_TUNNEL) this.#connection.onTunnelOutputEnd();
     return this.#written(outcome);
   }
 

@@ -9,7 +9,7 @@ import {
   type UpstreamHandler,
   type UpstreamStream,
 } from '../exchange/contracts/upstream.js';
-import type { ClientTlsOptions, WireError } from '../wire/wire.js';
+import type { ClientTlsOptions, TransportError } from '../transport/transport.js';
 import { IdleAllowance } from './idle-allowance.js';
 import type { ConnectionOwner } from './connection-owner.js';
 import type { Http1UpstreamWorker } from './http1-upstream-worker.js';
@@ -98,7 +98,7 @@ export class Http1Connector implements EndpointConnector, ConnectionOwner {
     if (at >= 0) this.#idle.splice(at, 1);
   }
 
-  kindOf(error: WireError | undefined): 'connect' | 'exhausted' | 'tls' {
+  kindOf(error: TransportError | undefined): 'connect' | 'exhausted' | 'tls' {
     return connectFailureOf(error, this.#options.tls !== undefined);
   }
 
@@ -107,7 +107,7 @@ export class Http1Connector implements EndpointConnector, ConnectionOwner {
     const connection = new Http1UpstreamConnection(this.#worker, this, endpoint);
     this.#all.add(connection);
     connection.connect((handler) =>
-      this.#worker.wire.connect(
+      this.#worker.transport.connect(
         { address: endpoint.address, port: endpoint.port, timeoutMs: connectTimeoutMs, ...(tls && { tls }) },
         handler,
       ),

@@ -7,8 +7,8 @@
 import type { DownstreamContext } from '../exchange/contracts/downstream.js';
 import type { ExchangeRunner } from '../exchange/exchange-runner.js';
 import type { TimerWheel } from '../time/timer-wheel.js';
-import type { Connection } from '../wire/wire.js';
-import type { BufferPool } from '../wire/buffer-pool.js';
+import type { Connection } from '../transport/transport.js';
+import type { BufferPool } from '../transport/buffer-pool.js';
 import { Http1DownstreamConnection } from './downstream-connection.js';
 import {
   DEFAULT_DOWNSTREAM_TIMEOUTS,
@@ -49,8 +49,8 @@ export class Http1Server {
   }
 
   /** Serves a connection from now on; `received` are bytes that were read from it already. */
-  serve(wire: Connection, context: DownstreamContext, received: Buffer = EMPTY): void {
-    const connection = new Http1DownstreamConnection(this.#worker, wire, context);
+  serve(transport: Connection, context: DownstreamContext, received: Buffer = EMPTY): void {
+    const connection = new Http1DownstreamConnection(this.#worker, transport, context);
     this.#connections.add(connection);
     connection.start(received);
   }

@@ -1,8 +1,8 @@
 import type { Counters } from '../../telemetry/engine-counters.js';
-import { Piece } from '../exchange/body/piece.js';
+import { BodyChunk } from '../exchange/body/body-chunk.js';
 import type { TimerWheel } from '../time/timer-wheel.js';
-import type { Wire } from '../wire/wire.js';
-import type { BufferPool } from '../wire/buffer-pool.js';
+import type { Transport } from '../transport/transport.js';
+import type { BufferPool } from '../transport/buffer-pool.js';
 import { RawResponseHead } from './raw-heads.js';
 import { newScratch, nextScratch } from './scratch.js';
 
@@ -14,24 +14,24 @@ const SCRATCH_BYTES = 128 * 1024;
  * event loop except buffers that a connection has taken for itself.
  */
 export class Http1UpstreamWorker {
-  readonly wire: Wire;
+  readonly transport: Transport;
   readonly wheel: TimerWheel;
   readonly counters: Counters;
   readonly buffers: BufferPool;
   /** Where heads are written. */
   scratch = newScratch(SCRATCH_BYTES);
   readonly head = new RawResponseHead();
-  readonly piece = new Piece();
+  readonly chunk = new BodyChunk();
   /** Where idle connections without a buffer read: whatever comes there is one byte too many. */
   readonly trap = Buffer.allocUnsafeSlow(64);
 
   constructor(options: {
-    readonly wire: Wire;
+    readonly transport: Transport;
     readonly wheel: TimerWheel;
     readonly counters: Counters;
     readonly buffers: BufferPool;
   }) {
-    this.wire = options.wire;
+    this.transport = options.transport;
     this.wheel = options.wheel;
     this.counters = options.counters;
     this.buffers = options.buffers;
@@ -41,7 +41,7 @@ export class Http1UpstreamWorker {
     this.counters[cell] = (this.counters[cell] ?? 0) + by;
   }
 
-  /** The wire keeps the first `end` bytes of the scratch until its write is done. */
+  /** The transport keeps the first `end` bytes of the scratch until its write is done. */
   leaveScratch(end: number): void {
     this.scratch = nextScratch(this.scratch, end);
   }

@@ -1,17 +1,17 @@
-import { Piece } from '../exchange/body/piece.js';
+import { BodyChunk } from '../exchange/body/body-chunk.js';
 import type { DownstreamContext } from '../exchange/contracts/downstream.js';
 import type { ExchangeRunner } from '../exchange/exchange-runner.js';
 import type { TimerWheel } from '../time/timer-wheel.js';
-import type { Connection } from '../wire/wire.js';
-import type { BufferPool } from '../wire/buffer-pool.js';
-import { READ_BYTES } from '../wire/buffer-pool.js';
+import type { Connection } from '../transport/transport.js';
+import type { BufferPool } from '../transport/buffer-pool.js';
+import { READ_BYTES } from '../transport/buffer-pool.js';
 import type { Http1DownstreamConnection } from './downstream-connection.js';
 import { RawRequestHead } from './raw-heads.js';
 import { ResponseForm } from './response-encoder.js';
 import { newScratch, nextScratch } from './scratch.js';
 
 /** The bytes begin an HTTP/2 connection by prior knowledge; the callee takes the connection over. */
-export type Http2Takeover = (wire: Connection, context: DownstreamContext, received: Buffer) => void;
+export type Http2Takeover = (transport: Connection, context: DownstreamContext, received: Buffer) => void;
 
 /** Waits of client connections, in ms. */
 export interface DownstreamTimeouts {
@@ -45,7 +45,7 @@ export class Http1Worker {
   readonly landing = Buffer.allocUnsafeSlow(READ_BYTES);
   /** Where heads are written. */
   scratch = newScratch(SCRATCH_BYTES);
-  readonly piece = new Piece();
+  readonly chunk = new BodyChunk();
   readonly form = new ResponseForm();
   readonly runner: ExchangeRunner;
   readonly wheel: TimerWheel;
@@ -82,7 +82,7 @@ export class Http1Worker {
     if (this.#heads.length < KEPT_HEADS) this.#heads.push(head);
   }
 
-  /** The wire keeps the first `end` bytes of the scratch until its write is done. */
+  /** The transport keeps the first `end` bytes of the scratch until its write is done. */
   leaveScratch(end: number): void {
     this.scratch = nextScratch(this.scratch, end);
   }

@@ -1,6 +1,6 @@
-import type { Piece } from '../exchange/body/piece.js';
-import type { Connection } from '../wire/wire.js';
-import { HEADROOM, type PooledBuffer } from '../wire/buffer-pool.js';
+import type { BodyChunk } from '../exchange/body/body-chunk.js';
+import type { Connection } from '../transport/transport.js';
+import { HEADROOM, type PooledBuffer } from '../transport/buffer-pool.js';
 import type { Http1Worker } from './http1-worker.js';
 
 /**
@@ -9,7 +9,7 @@ import type { Http1Worker } from './http1-worker.js';
  */
 export class InboundBuffer {
   own: PooledBuffer | undefined = undefined;
-  /** The exchange has the bytes of the last piece until it asks for more. */
+  /** The exchange has the bytes of the last chunk until it asks for more. */
   borrowed = false;
   /** Bytes that were read but whose turn has not come. */
   ahead: Buffer | undefined = undefined;
@@ -17,15 +17,15 @@ export class InboundBuffer {
   bytes: Buffer = EMPTY;
   from = 0;
   to = 0;
-  /** The wire is no longer ours: it is not told where to read. */
+  /** The transport is no longer ours: it is not told where to read. */
   #left = false;
   #reading = false;
   readonly #worker: Http1Worker;
-  readonly #wire: Connection;
+  readonly #transport: Connection;
 
-  constructor(worker: Http1Worker, wire: Connection) {
+  constructor(worker: Http1Worker, transport: Connection) {
     this.#worker = worker;
-    this.#wire = wire;
+    this.#transport = transport;
   }
 
   /** Everything that was read has been passed on and taken. */
@@ -81,27 +81,27 @@ export class InboundBuffer {
   }
 
   share(): void {
-    if (!this.#left) this.#wire.readInto(this.#worker.landing);
+    if (!this.#left) this.#transport.readInto(this.#worker.landing);
   }
 
   setReading(wanted: boolean): void {
     if (wanted === this.#reading) return;
     this.#reading = wanted;
-    if (wanted) this.#wire.resume();
-    else this.#wire.pause();
+    if (wanted) this.#transport.resume();
+    else this.#transport.pause();
   }
 
-  /** The piece ends what was read: in a buffer of our own the room around it is free. */
-  giveRoom(piece: Piece): void {
-    if (piece.buffer !== this.own?.full) return;
-    piece.roomBefore = piece.start;
-    piece.roomAfter = piece.buffer.length - piece.end;
+  /** The chunk ends what was read: in a buffer of our own the room around it is free. */
+  giveRoom(chunk: BodyChunk): void {
+    if (chunk.buffer !== this.own?.full) return;
+    chunk.roomBefore = chunk.start;
+    chunk.roomAfter = chunk.buffer.length - chunk.end;
   }
 
   take(): void {
     if (this.own) return;
     this.own = this.#worker.buffers.acquire();
-    this.#wire.readInto(this.own.landing);
+    this.#transport.readInto(this.own.landing);
   }
 
   /** Nothing more of it is needed, unless it is borrowed. */
@@ -113,7 +113,7 @@ export class InboundBuffer {
     this.#worker.buffers.release(own);
   }
 
-  /** The exchange is over, but the wire towards the backend may still have bytes of it: a borrowed buffer is left to it. */
+  /** The exchange is over, but the transport towards the backend may still have bytes of it: a borrowed buffer is left to it. */
   abandon(): void {
     if (!this.borrowed) return;
     this.borrowed = false;
@@ -121,7 +121,7 @@ export class InboundBuffer {
     this.share();
   }
 
-  /** The wire is somebody else's, or gone. */
+  /** The transport is somebody else's, or gone. */
   leave(): void {
     this.#left = true;
     this.ahead = undefined;

@@ -1,5 +1,11 @@
 import type { FieldBlock } from '../exchange/message/fields.js';
-import { CALL_BYTES, FieldList, writeFieldLine, type FieldNames, type Fields } from '../exchange/message/fields.js';
+import {
+  CALL_BYTES,
+  FieldList,
+  writeFieldLine,
+  type FieldNames,
+  type Fields,
+} from '../exchange/message/fields.js';
 import { HOST, idOf, maskOf } from '../http/known-fields.js';
 
 /** Numbers per field: start and end of the name, start and end of the value, id. */

@@ -1,5 +1,5 @@
 import type { FieldList } from '../exchange/message/fields.js';
-import type { Piece } from '../exchange/body/piece.js';
+import type { BodyChunk } from '../exchange/body/body-chunk.js';
 import { ChunkedDecoder } from './chunked-decoder.js';
 import type { RawRequestHead } from './raw-heads.js';
 
@@ -8,7 +8,7 @@ const LENGTH = 1;
 const CHUNKED = 2;
 const TUNNEL = 3;
 
-/** Cuts the bytes behind a request head into the pieces of its body. */
+/** Cuts the bytes behind a request head into the chunks of its body. */
 export class RequestBody {
   /** What was wrong with the framing. */
   problem = '';
@@ -52,30 +52,30 @@ export class RequestBody {
   }
 
   /**
-   * Takes what belongs to the body from `buffer[start, end)` and makes `piece` its payload. Answers the offset behind it, or
-   * -1 with `problem`. With trailers the piece is not the last: they follow it.
+   * Takes what belongs to the body from `buffer[start, end)` and makes `chunk` its payload. Answers the offset behind it, or
+   * -1 with `problem`. With trailers the chunk is not the last: they follow it.
    */
-  read(buffer: Buffer, start: number, end: number, piece: Piece): number {
+  read(buffer: Buffer, start: number, end: number, chunk: BodyChunk): number {
     switch (this.#form) {
       case LENGTH: {
         const behind = Math.min(end, start + this.#left);
         this.#left -= behind - start;
         if (this.#left === 0) this.#form = NONE;
-        piece.set(buffer, start, behind, this.#left === 0);
+        chunk.set(buffer, start, behind, this.#left === 0);
         return behind;
       }
       case CHUNKED:
-        return this.#readChunked(buffer, start, end, piece);
+        return this.#readChunked(buffer, start, end, chunk);
       case TUNNEL:
-        piece.set(buffer, start, end, false);
+        chunk.set(buffer, start, end, false);
         return end;
       default:
-        piece.clear(true);
+        chunk.clear(true);
         return start;
     }
   }
 
-  #readChunked(buffer: Buffer, start: number, end: number, piece: Piece): number {
+  #readChunked(buffer: Buffer, start: number, end: number, chunk: BodyChunk): number {
     const decoder = this.#decoder;
     if (!decoder) return -1;
     const behind = decoder.decode(buffer, start, end);
@@ -87,7 +87,7 @@ export class RequestBody {
       this.#form = NONE;
       this.trailers = decoder.trailers;
     }
-    piece.set(buffer, decoder.from, decoder.to, decoder.done && !decoder.trailers);
+    chunk.set(buffer, decoder.from, decoder.to, decoder.done && !decoder.trailers);
     return behind;
   }
 }

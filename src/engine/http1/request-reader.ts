@@ -1,6 +1,6 @@
 import type { DownstreamContext } from '../exchange/contracts/downstream.js';
 import { isForeignPreface } from '../http/preface.js';
-import type { Connection } from '../wire/wire.js';
+import type { Connection } from '../transport/transport.js';
 import type { Http1Worker } from './http1-worker.js';
 import { InboundBuffer } from './inbound-buffer.js';
 import { parseRequestHead } from './parse-head.js';
@@ -22,9 +22,9 @@ export const CLOSED = 4;
 export const NOTHING = 0;
 /** A first part of a head has come. */
 export const HEAD_BEGUN = -1;
-/** A request: its head is {@link RequestReader.head}, what came of its body is the worker's piece. */
+/** A request: its head is {@link RequestReader.head}, what came of its body is the worker's chunk. */
 export const REQUEST = 1;
-/** The worker's piece is more of its body. */
+/** The worker's chunk is more of its body. */
 export const BODY = 2;
 /** The framing of its body is broken: `problem` says how. */
 export const BROKEN_BODY = 3;
@@ -34,7 +34,7 @@ export const DISCARDED = 4;
 export const ENDLESS = 5;
 /** No request that is served: `status` and `problem` say why. */
 export const BAD_REQUEST = 6;
-/** No HTTP at all, likewise: the connection is closed without an answer. */
+/** No HTTP at all, likewise: the connection is closed without a response. */
 export const NO_HTTP = 7;
 /** The connection speaks HTTP/2: {@link InboundBuffer.takeRest} has what came. */
 export const PREFACE = 8;
@@ -62,7 +62,7 @@ const LF = 10;
 const PRI = 0x50524920;
 
 /**
- * The request direction of a client connection: cuts what comes into heads and pieces of bodies, keeps what comes ahead of
+ * The request direction of a client connection: cuts what comes into heads and chunks of bodies, keeps what comes ahead of
  * its turn, and reads only as long as somebody wants it. What follows from that is the connection's business.
  */
 export class RequestReader {
@@ -86,9 +86,9 @@ export class RequestReader {
   #first = true;
   #discarded = 0;
 
-  constructor(worker: Http1Worker, wire: Connection, context: DownstreamContext) {
+  constructor(worker: Http1Worker, transport: Connection, context: DownstreamContext) {
     this.#worker = worker;
-    this.buffer = new InboundBuffer(worker, wire);
+    this.buffer = new InboundBuffer(worker, transport);
     this.#context = context;
   }
 
@@ -129,7 +129,7 @@ export class RequestReader {
     this.releaseBuffer();
   }
 
-  /** The exchange wants the body (again), and has done with the piece before. */
+  /** The exchange wants the body (again), and has done with the chunk before. */
   resume(): void {
     this.held = false;
     this.buffer.borrowed = false;
@@ -155,7 +155,7 @@ export class RequestReader {
     this.buffer.ahead = undefined;
   }
 
-  /** The wire is no longer ours. */
+  /** The transport is no longer ours. */
   leave(): void {
     this.phase = CLOSED;
     this.buffer.leave();
@@ -211,7 +211,7 @@ export class RequestReader {
     this.#skippedLine = false;
     this.#first = false;
     body.begin(head);
-    const behind = body.read(buffer.bytes, behindHead, buffer.to, this.#worker.piece);
+    const behind = body.read(buffer.bytes, behindHead, buffer.to, this.#worker.chunk);
     if (behind < 0) {
       this.#worker.giveHead(head);
       return this.#refuse(BAD_REQUEST, 400, body.problem);
@@ -233,17 +233,17 @@ export class RequestReader {
 
   #readBody(): ReadEvent {
     const { body, buffer } = this;
-    const { piece } = this.#worker;
-    const behind = body.read(buffer.bytes, buffer.from, buffer.to, piece);
+    const { chunk } = this.#worker;
+    const behind = body.read(buffer.bytes, buffer.from, buffer.to, chunk);
     if (behind < 0) return this.#refuse(BROKEN_BODY, 400, body.problem);
     buffer.from = behind;
-    if (behind === buffer.to) buffer.giveRoom(piece);
+    if (behind === buffer.to) buffer.giveRoom(chunk);
     return BODY;
   }
 
   #dropBody(): ReadEvent {
     const { body, buffer } = this;
-    const behind = body.read(buffer.bytes, buffer.from, buffer.to, this.#worker.piece);
+    const behind = body.read(buffer.bytes, buffer.from, buffer.to, this.#worker.chunk);
     this.#discarded += buffer.to - buffer.from;
     if (behind < 0 || this.#discarded > MAX_DISCARDED_BYTES) {
       buffer.skip();

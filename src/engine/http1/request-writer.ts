@@ -1,7 +1,7 @@
 import type { Fields } from '../exchange/message/fields.js';
 import type { RequestHead } from '../exchange/message/heads.js';
-import type { Piece } from '../exchange/body/piece.js';
-import { FAILED, PENDING, WRITTEN, type Connection, type WriteOutcome } from '../wire/wire.js';
+import type { BodyChunk } from '../exchange/body/body-chunk.js';
+import { FAILED, PENDING, WRITTEN, type Connection, type WriteOutcome } from '../transport/transport.js';
 import {
   CHUNK_END_BYTES,
   CHUNK_SIZE_BYTES,
@@ -29,7 +29,7 @@ export class RequestWriter {
   readonly #worker: Http1UpstreamWorker;
   /** What the first request says of the connection. */
   readonly #connectionField: Buffer;
-  #wire: Connection | undefined;
+  #transport: Connection | undefined;
   #chunked = false;
   #queue: Buffer[] = [];
 
@@ -38,8 +38,8 @@ export class RequestWriter {
     this.#worker = worker;
   }
 
-  attach(wire: Connection): void {
-    this.#wire = wire;
+  attach(transport: Connection): void {
+    this.#transport = transport;
   }
 
   /** What follows is a direction of a tunnel, which ends by itself. */
@@ -59,34 +59,34 @@ export class RequestWriter {
   }
 
   /** The head with what there is of the body, in one write unless the body is large. */
-  begin(head: RequestHead, piece: Piece): WriteOutcome {
+  begin(head: RequestHead, chunk: BodyChunk): WriteOutcome {
     const { scratch } = this.#worker;
-    this.done = piece.last;
+    this.done = chunk.last;
     this.tunnel = false;
     this.#chunked = head.contentLength < 0;
     let end = encodeRequestHead(head, scratch, 0, this.connected ? undefined : this.#connectionField);
     if (end < 0) return FAILED;
-    const { length } = piece;
+    const { length } = chunk;
     if (end + CHUNK_SIZE_BYTES + length + CHUNK_END_BYTES > scratch.length) {
       this.#writeScratch(scratch, end);
-      return this.data(piece);
+      return this.data(chunk);
     }
-    end = this.#chunked ? this.#putChunk(scratch, end, piece) : end + copyPiece(piece, scratch, end);
+    end = this.#chunked ? this.#putChunk(scratch, end, chunk) : end + copyChunk(chunk, scratch, end);
     return this.#writeScratch(scratch, end);
   }
 
-  data(piece: Piece): WriteOutcome {
-    const { length, buffer } = piece;
-    if (piece.last) this.done = true;
-    if (!this.#chunked || this.tunnel) return length === 0 ? WRITTEN : this.#write(piece.view());
-    if (length === 0) return piece.last ? this.#write(LAST_CHUNK) : WRITTEN;
-    const ending = piece.last ? DATA_END_AND_LAST_CHUNK : CRLF;
-    if (piece.roomBefore >= CHUNK_SIZE_BYTES && piece.roomAfter >= CHUNK_END_BYTES) {
-      const start = writeChunkSizeBefore(buffer, piece.start, length);
-      return this.#write(buffer.subarray(start, writeBytes(buffer, piece.end, ending)));
+  data(chunk: BodyChunk): WriteOutcome {
+    const { length, buffer } = chunk;
+    if (chunk.last) this.done = true;
+    if (!this.#chunked || this.tunnel) return length === 0 ? WRITTEN : this.#write(chunk.view());
+    if (length === 0) return chunk.last ? this.#write(LAST_CHUNK) : WRITTEN;
+    const ending = chunk.last ? DATA_END_AND_LAST_CHUNK : CRLF;
+    if (chunk.roomBefore >= CHUNK_SIZE_BYTES && chunk.roomAfter >= CHUNK_END_BYTES) {
+      const start = writeChunkSizeBefore(buffer, chunk.start, length);
+      return this.#write(buffer.subarray(start, writeBytes(buffer, chunk.end, ending)));
     }
     const { scratch } = this.#worker;
-    return this.#writeScratch(scratch, this.#putChunk(scratch, 0, piece));
+    return this.#writeScratch(scratch, this.#putChunk(scratch, 0, chunk));
   }
 
   trailers(fields: Fields): void {
@@ -98,39 +98,39 @@ export class RequestWriter {
     else this.#writeScratch(scratch, writeBytes(scratch, end, CRLF));
   }
 
-  #putChunk(scratch: Buffer, offset: number, piece: Piece): number {
+  #putChunk(scratch: Buffer, offset: number, chunk: BodyChunk): number {
     let at = offset;
-    if (piece.length > 0) {
+    if (chunk.length > 0) {
       const sizeEnd = at + CHUNK_SIZE_BYTES;
-      const sizeStart = writeChunkSizeBefore(scratch, sizeEnd, piece.length);
+      const sizeStart = writeChunkSizeBefore(scratch, sizeEnd, chunk.length);
       scratch.copyWithin(at, sizeStart, sizeEnd);
       at += sizeEnd - sizeStart;
-      at += copyPiece(piece, scratch, at);
+      at += copyChunk(chunk, scratch, at);
       at = writeBytes(scratch, at, CRLF);
     }
-    return piece.last ? writeBytes(scratch, at, LAST_CHUNK) : at;
+    return chunk.last ? writeBytes(scratch, at, LAST_CHUNK) : at;
   }
 
   #writeScratch(scratch: Buffer, end: number): WriteOutcome {
     const { connected } = this;
-    if (connected && this.#wire?.writeCopy?.(scratch, 0, end) === true) return WRITTEN;
+    if (connected && this.#transport?.writeCopy?.(scratch, 0, end) === true) return WRITTEN;
     const outcome = this.#write(scratch.subarray(0, end));
     if (outcome === PENDING && connected && scratch === this.#worker.scratch) this.#worker.leaveScratch(end);
     return outcome;
   }
 
   #write(bytes: Buffer): WriteOutcome {
-    if (!this.connected || !this.#wire) {
+    if (!this.connected || !this.#transport) {
       this.#queue.push(Buffer.from(bytes));
       this.pending = true;
       return PENDING;
     }
-    const outcome = this.#wire.write(bytes);
+    const outcome = this.#transport.write(bytes);
     if (outcome === PENDING) this.pending = true;
     return outcome;
   }
 }
 
-function copyPiece(piece: Piece, target: Buffer, offset: number): number {
-  return piece.length === 0 ? 0 : piece.buffer.copy(target, offset, piece.start, piece.end);
+function copyChunk(chunk: BodyChunk, target: Buffer, offset: number): number {
+  return chunk.length === 0 ? 0 : chunk.buffer.copy(target, offset, chunk.start, chunk.end);
 }

@@ -1,8 +1,8 @@
 import type { FieldList } from '../exchange/message/fields.js';
 import type { RequestHead } from '../exchange/message/heads.js';
 import type { UpstreamHandler } from '../exchange/contracts/upstream.js';
-import { HEADROOM, type PooledBuffer } from '../wire/buffer-pool.js';
-import type { Connection } from '../wire/wire.js';
+import { HEADROOM, type PooledBuffer } from '../transport/buffer-pool.js';
+import type { Connection } from '../transport/transport.js';
 import { ChunkedDecoder } from './chunked-decoder.js';
 import type { Http1UpstreamWorker } from './http1-upstream-worker.js';
 import { parseResponseHead } from './parse-head.js';
@@ -19,9 +19,9 @@ export const TUNNEL = 5;
 
 /** What a read has brought: nothing to pass on, */
 export const NOTHING = 0;
-/** the final head with the first piece, */
+/** the final head with the first chunk, */
 export const HEAD = 1;
-/** another piece, */
+/** another chunk, */
 export const BODY = 2;
 /** or what is no HTTP: `problem` says why. */
 export const MALFORMED = 3;
@@ -34,7 +34,7 @@ const HEAD_TOO_LARGE = 'the head of the response is too large';
 type InterimHandler = Pick<UpstreamHandler, 'onUpstreamInformational'>;
 
 /**
- * The response direction of a connection to a backend, however it is cut into reads. Heads and pieces are the worker's.
+ * The response direction of a connection to a backend, however it is cut into reads. Heads and chunks are the worker's.
  * The buffer is the connection's own, with room before the bytes for a rewritten head.
  */
 export class ResponseReader {
@@ -46,7 +46,7 @@ export class ResponseReader {
   /** Seconds that the backend says it keeps it idle; 0: it does not say. */
   keepAliveSeconds = 0;
   readonly #worker: Http1UpstreamWorker;
-  #wire: Connection | undefined;
+  #transport: Connection | undefined;
   #buffer: PooledBuffer | undefined;
   /** Bytes of an unfinished head at the start of the buffer. */
   #filled = 0;
@@ -60,8 +60,8 @@ export class ResponseReader {
     this.#worker = worker;
   }
 
-  attach(wire: Connection): void {
-    this.#wire = wire;
+  attach(transport: Connection): void {
+    this.#transport = transport;
   }
 
   /** Some of the response has come. */
@@ -99,10 +99,10 @@ export class ResponseReader {
   takeBuffer(): void {
     if (this.#buffer) return;
     this.#buffer = this.#worker.buffers.acquire();
-    this.#wire?.readInto(this.#buffer.wideLanding);
+    this.#transport?.readInto(this.#buffer.wideLanding);
   }
 
-  /** The client's side has the bytes of the last piece: the buffer is theirs now (`Piece.pooled`). */
+  /** The client's side has the bytes of the last chunk: the buffer is theirs now (`Chunk.pooled`). */
   leaveBuffer(): void {
     this.#buffer = undefined;
   }
@@ -111,7 +111,7 @@ export class ResponseReader {
   giveBuffer(): void {
     if (this.#buffer) this.#worker.buffers.release(this.#buffer);
     this.#buffer = undefined;
-    this.#wire?.readInto(this.#worker.trap);
+    this.#transport?.readInto(this.#worker.trap);
   }
 
   /** `length` bytes have come; the handler hears of interim responses, and may give up. */
@@ -141,7 +141,7 @@ export class ResponseReader {
     }
     if (this.#filled > 0) {
       this.#filled = 0;
-      this.#wire?.readInto(own.wideLanding);
+      this.#transport?.readInto(own.wideLanding);
     }
     if (!this.#beginBody(head)) return this.#malformed('the backend upgraded unasked');
     return this.#cut(own, at, end) ? HEAD : MALFORMED;
@@ -159,7 +159,7 @@ export class ResponseReader {
     if (at > HEADROOM) own.full.copyWithin(HEADROOM, at, end);
     if (length === 0 && this.#filled === 0) return NOTHING;
     this.#filled = length;
-    this.#wire?.readInto(length === 0 ? own.wideLanding : own.wideLanding.subarray(length));
+    this.#transport?.readInto(length === 0 ? own.wideLanding : own.wideLanding.subarray(length));
     return NOTHING;
   }
 
@@ -190,7 +190,7 @@ export class ResponseReader {
     return true;
   }
 
-  /** Makes the worker's piece the payload of `own.full[start, end)`. */
+  /** Makes the worker's chunk the payload of `own.full[start, end)`. */
   #cut(own: PooledBuffer, start: number, end: number): boolean {
     let from = start;
     let to = end;
@@ -217,7 +217,7 @@ export class ResponseReader {
     // What comes behind is of no use to anybody, and of a backend that cannot be trusted with another request.
     if (behind < end) this.keeps = false;
     // Everything before was consumed: a head that lies there is written before the room is used.
-    this.#worker.piece.setPooled(own, from, to, last);
+    this.#worker.chunk.setPooled(own, from, to, last);
     return true;
   }
 }

@@ -1,9 +1,9 @@
 import type { Fields } from '../exchange/message/fields.js';
-import { gatewayAnswer } from '../exchange/responses/gateway-answer.js';
+import { gatewayResponse } from '../exchange/responses/gateway-response.js';
 import type { ResponseHead } from '../exchange/message/heads.js';
-import type { Piece } from '../exchange/body/piece.js';
-import type { PooledBuffer } from '../wire/buffer-pool.js';
-import { FAILED, PENDING, WRITTEN, type Connection, type WriteOutcome } from '../wire/wire.js';
+import type { BodyChunk } from '../exchange/body/body-chunk.js';
+import type { PooledBuffer } from '../transport/buffer-pool.js';
+import { FAILED, PENDING, WRITTEN, type Connection, type WriteOutcome } from '../transport/transport.js';
 import {
   CHUNK_END_BYTES,
   CHUNK_SIZE_BYTES,
@@ -41,26 +41,26 @@ export class ResponseWriter {
   begun = false;
   /** Everything of the response was written. */
   done = false;
-  /** The wire has not taken everything yet. */
+  /** The transport has not taken everything yet. */
   pending = false;
   /** The connection ends with this response: said in its head, or the only way to end its body. */
   close = false;
   /** The body cannot be ended without the end of the connection. */
   framing: Framing = FRAMING_NONE;
   readonly #worker: Http1Worker;
-  readonly #wire: Connection;
+  readonly #transport: Connection;
   /** Bytes that the announced length leaves to be sent. */
   #left = 0;
   #isHead = false;
   #minor = 1;
   #upgrade = '';
   #framedEnd = 0;
-  /** The wire still has bytes in it. */
+  /** The transport still has bytes in it. */
   #kept: PooledBuffer | undefined = undefined;
 
-  constructor(worker: Http1Worker, wire: Connection) {
+  constructor(worker: Http1Worker, transport: Connection) {
     this.#worker = worker;
-    this.#wire = wire;
+    this.#transport = transport;
   }
 
   /** For the response to this request. `pending` and `close` are of the connection and stay. */
@@ -73,7 +73,7 @@ export class ResponseWriter {
     this.framing = FRAMING_NONE;
   }
 
-  /** The wire has taken everything. */
+  /** The transport has taken everything. */
   drained(): void {
     this.pending = false;
     const kept = this.#kept;
@@ -82,15 +82,15 @@ export class ResponseWriter {
     this.#worker.buffers.release(kept);
   }
 
-  /** The answer to something that is no request. */
+  /** The response to something that is no request. */
   refuse(status: number): WriteOutcome {
     this.#isHead = false;
     this.#minor = 1;
     this.#upgrade = '';
     this.done = false;
     this.close = true;
-    const { head, body } = gatewayAnswer(status);
-    return this.head(head, this.#worker.piece.set(body, 0, body.length, true));
+    const { head, body } = gatewayResponse(status);
+    return this.head(head, this.#worker.chunk.set(body, 0, body.length, true));
   }
 
   informational(head: ResponseHead): void {
@@ -107,16 +107,16 @@ export class ResponseWriter {
     if (!this.begun) this.write(statusContinue);
   }
 
-  head(head: ResponseHead, piece: Piece): WriteOutcome {
+  head(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
     this.begun = true;
     const { shared } = head;
-    if (shared && this.#isPlain(head, piece)) {
-      const isSmall = piece.length <= MOST_SHARED_BYTES;
-      const bytes = (shared.http1 ??= this.#compose(head, isSmall ? piece : undefined));
-      if (bytes) return this.#writeWhole(bytes, isSmall ? undefined : piece.view());
+    if (shared && this.#isPlain(head, chunk)) {
+      const isSmall = chunk.length <= MOST_SHARED_BYTES;
+      const bytes = (shared.http1 ??= this.#compose(head, isSmall ? chunk : undefined));
+      if (bytes) return this.#writeWhole(bytes, isSmall ? undefined : chunk.view());
     }
     const { form } = this.#worker;
-    this.#chooseFraming(head, piece);
+    this.#chooseFraming(head, chunk);
     form.framing = this.framing;
     form.close = this.close;
     form.upgrade = this.#upgrade;
@@ -132,12 +132,12 @@ export class ResponseWriter {
       end = encodeResponseHead(head, form, scratch, 0);
       if (end < 0) return FAILED;
     }
-    return this.#keep(piece, this.#writeHeadAndBody(scratch, end, piece));
+    return this.#keep(chunk, this.#writeHeadAndBody(scratch, end, chunk));
   }
 
   /** Every client that gets the whole of it with nothing to say about the connection gets the same bytes. */
-  #isPlain(head: ResponseHead, piece: Piece): boolean {
-    const isWhole = piece.last && piece.length > 0 && piece.length === head.contentLength;
+  #isPlain(head: ResponseHead, chunk: BodyChunk): boolean {
+    const isWhole = chunk.last && chunk.length > 0 && chunk.length === head.contentLength;
     return isWhole && !this.#isHead && !this.close && this.#minor === 1;
   }
 
@@ -147,13 +147,13 @@ export class ResponseWriter {
     this.#left = 0;
     this.done = true;
     if (body) return this.write(bytes, body);
-    const outcome = this.#wire.writeConstant(bytes);
+    const outcome = this.#transport.writeConstant(bytes);
     if (outcome === PENDING) this.pending = true;
     return outcome;
   }
 
   /** Bytes of their own: they are sent again and again. */
-  #compose(head: ResponseHead, piece: Piece | undefined): Buffer | undefined {
+  #compose(head: ResponseHead, chunk: BodyChunk | undefined): Buffer | undefined {
     const { form, scratch } = this.#worker;
     form.framing = FRAMING_LENGTH;
     form.length = head.contentLength;
@@ -162,36 +162,36 @@ export class ResponseWriter {
     const end = encodeResponseHead(head, form, scratch, 0);
     if (end < 0) return undefined;
     const bytes = scratch.subarray(0, end);
-    return piece ? Buffer.concat([bytes, piece.view()]) : Buffer.from(bytes);
+    return chunk ? Buffer.concat([bytes, chunk.view()]) : Buffer.from(bytes);
   }
 
-  data(piece: Piece): WriteOutcome {
-    return this.#keep(piece, this.#writeData(piece));
+  data(chunk: BodyChunk): WriteOutcome {
+    return this.#keep(chunk, this.#writeData(chunk));
   }
 
-  /** The buffer of a last piece is ours when the wire has not taken everything. */
-  #keep(piece: Piece, outcome: WriteOutcome): WriteOutcome {
-    if (outcome === PENDING && piece.pooled) this.#kept = piece.pooled;
+  /** The buffer of a last chunk is ours when the transport has not taken everything. */
+  #keep(chunk: BodyChunk, outcome: WriteOutcome): WriteOutcome {
+    if (outcome === PENDING && chunk.pooled) this.#kept = chunk.pooled;
     return outcome;
   }
 
-  #writeData(piece: Piece): WriteOutcome {
-    const { length } = piece;
+  #writeData(chunk: BodyChunk): WriteOutcome {
+    const { length } = chunk;
     switch (this.framing) {
       case FRAMING_LENGTH:
-        if (length > this.#left || (piece.last && length < this.#left)) return FAILED;
+        if (length > this.#left || (chunk.last && length < this.#left)) return FAILED;
         this.#left -= length;
-        this.done = piece.last;
-        return length === 0 ? WRITTEN : this.write(piece.view());
+        this.done = chunk.last;
+        return length === 0 ? WRITTEN : this.write(chunk.view());
       case FRAMING_CHUNKED:
-        this.done = piece.last;
-        return this.#chunk(piece);
+        this.done = chunk.last;
+        return this.#chunk(chunk);
       case FRAMING_NONE:
-        this.done = piece.last;
+        this.done = chunk.last;
         return WRITTEN;
       default:
-        this.done = piece.last;
-        return length === 0 ? WRITTEN : this.write(piece.view());
+        this.done = chunk.last;
+        return length === 0 ? WRITTEN : this.write(chunk.view());
     }
   }
 
@@ -207,12 +207,12 @@ export class ResponseWriter {
   }
 
   write(bytes: Buffer, more?: Buffer): WriteOutcome {
-    const outcome = this.#wire.write(bytes, more);
+    const outcome = this.#transport.write(bytes, more);
     if (outcome === PENDING) this.pending = true;
     return outcome;
   }
 
-  #chooseFraming(head: ResponseHead, piece: Piece): void {
+  #chooseFraming(head: ResponseHead, chunk: BodyChunk): void {
     const { status, contentLength } = head;
     if (status === 101) {
       this.framing = FRAMING_TUNNEL;
@@ -223,8 +223,8 @@ export class ResponseWriter {
       this.done = true;
       return;
     }
-    this.#left = contentLength >= 0 ? contentLength : piece.length;
-    if (contentLength >= 0 || piece.last) {
+    this.#left = contentLength >= 0 ? contentLength : chunk.length;
+    if (contentLength >= 0 || chunk.last) {
       this.framing = FRAMING_LENGTH;
     } else if (this.#minor === 1) {
       this.framing = FRAMING_CHUNKED;
@@ -235,81 +235,81 @@ export class ResponseWriter {
   }
 
   /** One write where possible: the head goes before the body in the body's buffer, or the body behind the head. */
-  #writeHeadAndBody(scratch: Buffer, end: number, piece: Piece): WriteOutcome {
-    if (this.framing === FRAMING_NONE || (piece.length === 0 && !piece.last))
+  #writeHeadAndBody(scratch: Buffer, end: number, chunk: BodyChunk): WriteOutcome {
+    if (this.framing === FRAMING_NONE || (chunk.length === 0 && !chunk.last))
       return this.#writeScratch(scratch, end);
     if (this.framing === FRAMING_CHUNKED) {
-      const { length } = piece;
-      if (length > 0 && piece.roomBefore >= end + CHUNK_SIZE_BYTES && piece.roomAfter >= CHUNK_END_BYTES) {
-        const start = this.#frameInPlace(piece);
-        scratch.copy(piece.buffer, start - end, 0, end);
-        return this.#writeRange(piece.buffer, start - end, this.#framedEnd);
+      const { length } = chunk;
+      if (length > 0 && chunk.roomBefore >= end + CHUNK_SIZE_BYTES && chunk.roomAfter >= CHUNK_END_BYTES) {
+        const start = this.#frameInPlace(chunk);
+        scratch.copy(chunk.buffer, start - end, 0, end);
+        return this.#writeRange(chunk.buffer, start - end, this.#framedEnd);
       }
       if (end + CHUNK_SIZE_BYTES + length + CHUNK_END_BYTES <= scratch.length) {
-        return this.#writeScratch(scratch, this.#putChunk(scratch, end, piece));
+        return this.#writeScratch(scratch, this.#putChunk(scratch, end, chunk));
       }
       this.#writeScratch(scratch, end);
-      return this.#writeData(piece);
+      return this.#writeData(chunk);
     }
-    const { length, buffer, start } = piece;
+    const { length, buffer, start } = chunk;
     if (this.framing === FRAMING_LENGTH) {
-      if (length > this.#left || (piece.last && length < this.#left)) return FAILED;
+      if (length > this.#left || (chunk.last && length < this.#left)) return FAILED;
       this.#left -= length;
     }
-    this.done = piece.last;
+    this.done = chunk.last;
     if (length === 0) return this.#writeScratch(scratch, end);
-    if (piece.roomBefore >= end) {
+    if (chunk.roomBefore >= end) {
       scratch.copy(buffer, start - end, 0, end);
-      return this.#writeRange(buffer, start - end, piece.end);
+      return this.#writeRange(buffer, start - end, chunk.end);
     }
     if (length <= COPIED_BYTES && end + length <= scratch.length) {
-      return this.#writeScratch(scratch, end + piece.copyTo(scratch, end));
+      return this.#writeScratch(scratch, end + chunk.copyTo(scratch, end));
     }
-    return this.#writeScratch(scratch, end, piece.view());
+    return this.#writeScratch(scratch, end, chunk.view());
   }
 
-  #putChunk(scratch: Buffer, offset: number, piece: Piece): number {
-    this.done = piece.last;
+  #putChunk(scratch: Buffer, offset: number, chunk: BodyChunk): number {
+    this.done = chunk.last;
     let at = offset;
-    if (piece.length > 0) {
+    if (chunk.length > 0) {
       const sizeEnd = at + CHUNK_SIZE_BYTES;
-      const sizeStart = writeChunkSizeBefore(scratch, sizeEnd, piece.length);
+      const sizeStart = writeChunkSizeBefore(scratch, sizeEnd, chunk.length);
       scratch.copyWithin(at, sizeStart, sizeEnd);
       at += sizeEnd - sizeStart;
-      at += piece.copyTo(scratch, at);
+      at += chunk.copyTo(scratch, at);
       at = writeBytes(scratch, at, CRLF);
     }
-    return piece.last ? writeBytes(scratch, at, LAST_CHUNK) : at;
+    return chunk.last ? writeBytes(scratch, at, LAST_CHUNK) : at;
   }
 
-  #chunk(piece: Piece): WriteOutcome {
-    const { length, buffer } = piece;
-    if (length === 0) return piece.last ? this.write(LAST_CHUNK) : WRITTEN;
-    if (piece.roomBefore >= CHUNK_SIZE_BYTES && piece.roomAfter >= CHUNK_END_BYTES) {
-      const start = this.#frameInPlace(piece);
+  #chunk(chunk: BodyChunk): WriteOutcome {
+    const { length, buffer } = chunk;
+    if (length === 0) return chunk.last ? this.write(LAST_CHUNK) : WRITTEN;
+    if (chunk.roomBefore >= CHUNK_SIZE_BYTES && chunk.roomAfter >= CHUNK_END_BYTES) {
+      const start = this.#frameInPlace(chunk);
       return this.#writeRange(buffer, start, this.#framedEnd);
     }
     const { scratch } = this.#worker;
     if (CHUNK_SIZE_BYTES + length + CHUNK_END_BYTES <= scratch.length) {
-      return this.#writeScratch(scratch, this.#putChunk(scratch, 0, piece));
+      return this.#writeScratch(scratch, this.#putChunk(scratch, 0, chunk));
     }
     const size = Buffer.allocUnsafe(CHUNK_SIZE_BYTES);
     this.write(size.subarray(writeChunkSizeBefore(size, CHUNK_SIZE_BYTES, length)));
-    this.write(piece.view());
-    this.write(piece.last ? DATA_END_AND_LAST_CHUNK : CRLF);
+    this.write(chunk.view());
+    this.write(chunk.last ? DATA_END_AND_LAST_CHUNK : CRLF);
     return this.pending ? PENDING : WRITTEN;
   }
 
-  /** Puts the form of a chunk around the piece; answers its start, its end is `#framedEnd`. */
-  #frameInPlace(piece: Piece): number {
-    this.done = piece.last;
-    this.#framedEnd = writeBytes(piece.buffer, piece.end, piece.last ? DATA_END_AND_LAST_CHUNK : CRLF);
-    return writeChunkSizeBefore(piece.buffer, piece.start, piece.length);
+  /** Puts the form of a chunk around the chunk; answers its start, its end is `#framedEnd`. */
+  #frameInPlace(chunk: BodyChunk): number {
+    this.done = chunk.last;
+    this.#framedEnd = writeBytes(chunk.buffer, chunk.end, chunk.last ? DATA_END_AND_LAST_CHUNK : CRLF);
+    return writeChunkSizeBefore(chunk.buffer, chunk.start, chunk.length);
   }
 
-  /** A view costs more than the copy that the wire makes of few bytes. */
+  /** A view costs more than the copy that the transport makes of few bytes. */
   #writeRange(buffer: Buffer, start: number, end: number): WriteOutcome {
-    return this.#wire.writeCopy?.(buffer, start, end) === true
+    return this.#transport.writeCopy?.(buffer, start, end) === true
       ? WRITTEN
       : this.write(buffer.subarray(start, end));
   }

@@ -1,6 +1,6 @@
 import * as counter from '../../telemetry/engine-counters.js';
 import type { Fields } from '../exchange/message/fields.js';
-import type { Piece } from '../exchange/body/piece.js';
+import type { BodyChunk } from '../exchange/body/body-chunk.js';
 import { Timer } from '../time/timer-wheel.js';
 import type { TunnelCodec, TunnelEnd } from '../exchange/tunnel.js';
 import type {
@@ -13,9 +13,9 @@ import {
   PENDING,
   type Connection,
   type ConnectionHandler,
-  type WireError,
+  type TransportError,
   type WriteOutcome,
-} from '../wire/wire.js';
+} from '../transport/transport.js';
 import type { UpstreamEndpoint } from '../../ir/upstream.js';
 import type { ConnectionOwner } from './connection-owner.js';
 import type { Http1UpstreamWorker } from './http1-upstream-worker.js';
@@ -37,7 +37,7 @@ const CONNECTED = 1;
 const CLOSED = 2;
 
 /**
- * How long an idle connection keeps its buffer, in ms: telling the wire of another one costs memory each time, so that
+ * How long an idle connection keeps its buffer, in ms: telling the transport of another one costs memory each time, so that
  * is not for connections in use.
  */
 const WARM_MS = 2_000;
@@ -50,21 +50,21 @@ export class Http1UpstreamConnection extends Timer implements UpstreamStream, Tu
   readonly #owner: ConnectionOwner;
   readonly #request: RequestWriter;
   readonly #response: ResponseReader;
-  #wire: Connection | undefined;
+  #transport: Connection | undefined;
   #state = CONNECTING;
   #handler: UpstreamHandler | undefined;
   #parkedAt = 0;
   /** How long it stays in the pool after it gave its buffer back. */
   #coldMs = 0;
-  /** The handler has the last piece until it resumes us. */
+  /** The handler has the last chunk until it resumes us. */
   #borrowed = false;
   /** A call of the handler is running: our buffer may be in use. */
   #calling = false;
   /** `sendData` said `PENDING`. */
   #owesDrain = false;
   #ended = false;
-  /** The wire says when it reads: until then no buffer is needed, and all use the one that is in the processor's cache. */
-  #isToldOfReads = false;
+  /** The transport says when it reads: until then no buffer is needed, and all use the one that is in the processor's cache. */
+  #isNotifiedOfReads = false;
 
   constructor(worker: Http1UpstreamWorker, owner: ConnectionOwner, endpoint: UpstreamEndpoint) {
     super();
@@ -91,21 +91,21 @@ export class Http1UpstreamConnection extends Timer implements UpstreamStream, Tu
 
   /** `connect` begins a connection with this as its handler. */
   connect(connect: (handler: ConnectionHandler) => Connection): void {
-    this.#wire = connect(this);
-    this.#request.attach(this.#wire);
-    this.#response.attach(this.#wire);
+    this.#transport = connect(this);
+    this.#request.attach(this.#transport);
+    this.#response.attach(this.#transport);
   }
 
   /** Sends a request; only when idle or connecting. */
-  begin({ head, piece }: OutboundRequest, handler: UpstreamHandler): void {
+  begin({ head, chunk }: OutboundRequest, handler: UpstreamHandler): void {
     this.#handler = handler;
     this.#response.expect(head);
     if (this.#state === CONNECTED) {
       this.reused = true;
       this.#worker.wheel.disarm(this);
-      if (!this.#isToldOfReads) this.#response.takeBuffer();
+      if (!this.#isNotifiedOfReads) this.#response.takeBuffer();
     }
-    this.#request.begin(head, piece);
+    this.#request.begin(head, chunk);
   }
 
   /** In the pool: waits for the next request for `ms`, soon without a buffer of its own. */
@@ -129,10 +129,10 @@ export class Http1UpstreamConnection extends Timer implements UpstreamStream, Tu
 
   // — the exchange —
 
-  sendData(piece: Piece): WriteOutcome {
-    const outcome = this.#request.data(piece);
+  sendData(chunk: BodyChunk): WriteOutcome {
+    const outcome = this.#request.data(chunk);
     if (outcome === PENDING) this.#owesDrain = true;
-    if (this.#response.phase === TUNNEL && piece.last) this.#endTunnelOutput();
+    if (this.#response.phase === TUNNEL && chunk.last) this.#endTunnelOutput();
     return outcome;
   }
 
@@ -143,19 +143,19 @@ export class Http1UpstreamConnection extends Timer implements UpstreamStream, Tu
   resume(): void {
     if (!this.#borrowed) return;
     this.#borrowed = false;
-    if (this.#state !== CLOSED) this.#wire?.resume();
+    if (this.#state !== CLOSED) this.#transport?.resume();
   }
 
   tunnelEnd(): TunnelEnd | undefined {
     const { pending, done } = this.#request;
     const isOpen = this.#response.phase === TUNNEL && !done && !this.#ended;
     const isStill = !this.#borrowed && !pending;
-    return isOpen && isStill && this.#wire ? { connection: this.#wire, codec: this } : undefined;
+    return isOpen && isStill && this.#transport ? { connection: this.#transport, codec: this } : undefined;
   }
 
   holdReading(): void {
     this.#borrowed = true;
-    this.#wire?.pause();
+    this.#transport?.pause();
   }
 
   awaitDrain(): void {
@@ -176,7 +176,7 @@ export class Http1UpstreamConnection extends Timer implements UpstreamStream, Tu
     this.#worker.count(counter.UPSTREAM_CONNECTIONS_ACTIVE, 1);
     this.#worker.count(counter.UPSTREAM_CONNECTIONS_TOTAL, 1);
     this.#response.takeBuffer();
-    this.#wire?.resume();
+    this.#transport?.resume();
     this.#request.flush();
     this.#reportDrain();
   }
@@ -191,26 +191,26 @@ export class Http1UpstreamConnection extends Timer implements UpstreamStream, Tu
   }
 
   beforeRead(): void {
-    this.#isToldOfReads = true;
+    this.#isNotifiedOfReads = true;
     if (this.#handler) this.#response.takeBuffer();
   }
 
   onRead(_buffer: Buffer, length: number): void {
     const handler = this.#handler;
     if (!handler) {
-      // Bytes that nobody asked for would be the answer to the next request of somebody else. Most are a 408.
+      // Bytes that nobody asked for would be the response to the next request of somebody else. Most are a 408.
       this.#worker.count(counter.UPSTREAM_POISONED_TOTAL, 1);
       this.#drop();
       return;
     }
-    const { head, piece } = this.#worker;
+    const { head, chunk } = this.#worker;
     switch (this.#response.read(length, handler)) {
       case HEAD:
         if (this.#response.phase === TUNNEL) this.#request.beginTunnel();
-        this.#deliver(head, piece);
+        this.#deliver(head, chunk);
         return;
       case BODY:
-        this.#deliver(undefined, piece);
+        this.#deliver(undefined, chunk);
         return;
       case MALFORMED:
         this.#fail('protocol', this.#response.problem);
@@ -230,10 +230,10 @@ export class Http1UpstreamConnection extends Timer implements UpstreamStream, Tu
         return;
       case BODY_CLOSE:
         this.#response.complete();
-        this.#deliver(undefined, this.#worker.piece.clear(true));
+        this.#deliver(undefined, this.#worker.chunk.clear(true));
         return;
       case TUNNEL:
-        this.#handler?.onUpstreamData(this.#worker.piece.clear(true));
+        this.#handler?.onUpstreamData(this.#worker.chunk.clear(true));
         this.#closeTunnel();
         return;
       case COMPLETE:
@@ -244,7 +244,7 @@ export class Http1UpstreamConnection extends Timer implements UpstreamStream, Tu
     }
   }
 
-  onClose(error: WireError | undefined): void {
+  onClose(error: TransportError | undefined): void {
     if (this.#state === CLOSED) return;
     const code = error?.code ?? 'closed';
     if (this.#state === CONNECTING) {
@@ -277,16 +277,16 @@ export class Http1UpstreamConnection extends Timer implements UpstreamStream, Tu
 
   // — the response —
 
-  /** Passes a piece on, and a head before it. */
-  #deliver(head: RawResponseHead | undefined, piece: Piece): void {
+  /** Passes a chunk on, and a head before it. */
+  #deliver(head: RawResponseHead | undefined, chunk: BodyChunk): void {
     const handler = this.#handler;
     if (!handler) return;
     const isOver = this.#response.phase === COMPLETE;
-    const trailers = isOver && !piece.last ? this.#response.trailers : undefined;
-    if (!head && piece.length === 0 && !isOver) return;
+    const trailers = isOver && !chunk.last ? this.#response.trailers : undefined;
+    if (!head && chunk.length === 0 && !isOver) return;
     if (isOver && !trailers) this.#handler = undefined;
     this.#calling = true;
-    let outcome = head ? handler.onUpstreamHead(head, piece) : handler.onUpstreamData(piece);
+    let outcome = head ? handler.onUpstreamHead(head, chunk) : handler.onUpstreamData(chunk);
     if (trailers && this.#handler) {
       this.#handler = undefined;
       handler.onUpstreamTrailers(trailers);
@@ -306,7 +306,7 @@ export class Http1UpstreamConnection extends Timer implements UpstreamStream, Tu
       this.#destroy();
       return;
     }
-    if (this.#isToldOfReads) this.#response.giveBuffer();
+    if (this.#isNotifiedOfReads) this.#response.giveBuffer();
     else this.#response.takeBuffer();
     this.#owner.onIdle(this);
   }
@@ -321,7 +321,7 @@ export class Http1UpstreamConnection extends Timer implements UpstreamStream, Tu
   // — ends —
 
   #endTunnelOutput(): void {
-    this.#wire?.end();
+    this.#transport?.end();
     this.#closeTunnel();
   }
 
@@ -345,7 +345,7 @@ export class Http1UpstreamConnection extends Timer implements UpstreamStream, Tu
     if (this.#state === CONNECTED) this.#worker.count(counter.UPSTREAM_CONNECTIONS_ACTIVE, -1);
     this.#state = CLOSED;
     this.#worker.wheel.remove(this);
-    this.#wire?.destroy();
+    this.#transport?.destroy();
     this.#response.stop(!this.#calling && !this.#borrowed);
     this.#owner.onGone(this);
   }

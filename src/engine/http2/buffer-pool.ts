@@ -1,4 +1,4 @@
-import { debugBuffers } from '../wire/buffer-pool.js';
+import { debugBuffers } from '../transport/buffer-pool.js';
 
 /** Size of every pooled buffer. */
 export const POOLED_LENGTH = 65_536;

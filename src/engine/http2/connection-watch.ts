@@ -30,7 +30,7 @@ export interface WatchLimits {
 }
 
 const LONGEST_PERIOD_MS = 2500;
-/** How long an answer to a PING may take. */
+/** How long a response to a PING may take. */
 const PONG_MS = 60_000;
 
 /**

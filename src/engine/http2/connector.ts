@@ -9,14 +9,14 @@ import {
   type UpstreamHandler,
 } from '../exchange/contracts/upstream.js';
 import type { UpstreamEndpoint } from '../../ir/upstream.js';
-import { NO_HANDLER } from '../wire/wire-faults.js';
-import type { ClientTlsOptions, Wire } from '../wire/wire.js';
+import { NO_HANDLER } from '../transport/transport-faults.js';
+import type { ClientTlsOptions, Transport } from '../transport/transport.js';
 import type { WatchLimits } from './connection-watch.js';
 import { Http2UpstreamConnection, type UpstreamConnectionOwner } from './upstream-connection.js';
 import type { Http2UpstreamStream } from './upstream-stream.js';
 
 export interface Http2ConnectorOptions {
-  readonly wire: Wire;
+  readonly transport: Transport;
   readonly endpoint: UpstreamEndpoint;
   /** Time in ms to open a connection. */
   readonly connectTimeoutMs: number;
@@ -93,10 +93,10 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
   }
 
   #connect(): Http2UpstreamConnection {
-    const { wire, endpoint, connectTimeoutMs, tls, wheel, limits } = this.#options;
+    const { transport: baseTransport, endpoint, connectTimeoutMs, tls, wheel, limits } = this.#options;
     const target = { address: endpoint.address, port: endpoint.port, timeoutMs: connectTimeoutMs };
     // No callback runs within the call, and the connection becomes the handler at once.
-    const transport = wire.connect(tls ? { ...target, tls } : target, NO_HANDLER);
+    const transport = baseTransport.connect(tls ? { ...target, tls } : target, NO_HANDLER);
     const connection = new Http2UpstreamConnection(transport, this, {
       secure: tls !== undefined,
       wheel,

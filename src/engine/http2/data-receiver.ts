@@ -23,7 +23,7 @@ export interface DataReceiverHost<S extends ReceivingStream> {
 
 /**
  * The DATA of one connection on its way to the streams: what comes for one of them in a row is gathered and handed on as
- * one piece, at the latest when the read ends. Whoever stops the gathering hands on or drops what was gathered: the next
+ * one chunk, at the latest when the read ends. Whoever stops the gathering hands on or drops what was gathered: the next
  * stream, of any connection, finds nothing of it.
  */
 export class DataReceiver<S extends ReceivingStream> {

@@ -2,9 +2,9 @@ import type { DownstreamContext } from '../exchange/contracts/downstream.js';
 import type { ExchangeRunner } from '../exchange/exchange-runner.js';
 import { FieldList } from '../exchange/message/fields.js';
 import { PlainRequestHead } from '../exchange/message/heads.js';
-import { Piece } from '../exchange/body/piece.js';
+import { BodyChunk } from '../exchange/body/body-chunk.js';
 import type { TimerWheel } from '../time/timer-wheel.js';
-import type { Connection } from '../wire/wire.js';
+import type { Connection } from '../transport/transport.js';
 import { ConnectionWatch } from './connection-watch.js';
 import { Http2DownstreamStream } from './downstream-stream.js';
 import { readTrailers } from './field-rules.js';
@@ -41,7 +41,7 @@ export const DEFAULT_MAX_CONCURRENT_STREAMS = 100;
 /** RFC 9113 §10.5.1: too large a head is answered. */
 const FIELDS_TOO_LARGE = 431;
 const PING_PAYLOAD = Buffer.from('draining', 'latin1');
-const piece = new Piece();
+const chunk = new BodyChunk();
 
 /** The connection of an HTTP/2 client: requests in, responses out. */
 export class Http2DownstreamConnection extends Http2Connection<
@@ -56,14 +56,14 @@ export class Http2DownstreamConnection extends Http2Connection<
   /** `announced`: new streams may still be on their way. `final`: the client knows the last one. */
   #draining: 'no' | 'announced' | 'final' = 'no';
 
-  /** @param onClose called once, when the wire has closed. */
+  /** @param onClose called once, when the transport has closed. */
   constructor(
-    wire: Connection,
+    transport: Connection,
     context: DownstreamContext,
     options: Http2DownstreamOptions,
     onClose: () => void,
   ) {
-    super(wire, true, true);
+    super(transport, true, true);
     this.#context = context;
     this.#options = options;
     this.#onClose = onClose;
@@ -75,9 +75,9 @@ export class Http2DownstreamConnection extends Http2Connection<
     });
   }
 
-  /** Takes the wire over. `received` are bytes that were read before the protocol was known. */
+  /** Takes the transport over. `received` are bytes that were read before the protocol was known. */
   start(received: Buffer): void {
-    this.wire.handler = this;
+    this.transport.handler = this;
     this.sendPreface([
       SETTINGS_MAX_CONCURRENT_STREAMS,
       this.#options.maxConcurrentStreams,
@@ -114,9 +114,9 @@ export class Http2DownstreamConnection extends Http2Connection<
     this.onStreamClosed();
   }
 
-  /** The wire is given up without a word. */
+  /** The transport is given up without a word. */
   destroy(): void {
-    this.wire.destroy();
+    this.transport.destroy();
   }
 
   get isDraining(): boolean {
@@ -160,14 +160,14 @@ export class Http2DownstreamConnection extends Http2Connection<
       return;
     }
     if (block.tooLarge) {
-      this.#answer(id, FIELDS_TOO_LARGE, ends);
+      this.#sendResponse(id, FIELDS_TOO_LARGE, ends);
       return;
     }
     const template = block.malformed
       ? MALFORMED
       : (block.template ??= readRequest(block.fields, this.#context.trusted));
     if (typeof template !== 'number') this.#open(id, block, template, ends);
-    else if (template !== MALFORMED) this.#answer(id, template, ends);
+    else if (template !== MALFORMED) this.#sendResponse(id, template, ends);
     else this.#refuseMalformed(id);
   }
 
@@ -212,7 +212,7 @@ export class Http2DownstreamConnection extends Http2Connection<
     // What a tunnel carries is not a body: the request is complete without it.
     if (ends || isTunnel) {
       this.flushGathered();
-      stream.begin(this.#options.runner, piece.clear(true));
+      stream.begin(this.#options.runner, chunk.clear(true));
     } else this.gatherFor(stream);
   }
 
@@ -229,8 +229,8 @@ export class Http2DownstreamConnection extends Http2Connection<
     stream.takeTrailers(fields.length > 0 ? new FieldList(fields) : undefined);
   }
 
-  /** The codec's own answer to what never becomes an exchange. */
-  #answer(id: number, status: number, ends: boolean): void {
+  /** The codec's own response to what never becomes an exchange. */
+  #sendResponse(id: number, status: number, ends: boolean): void {
     this.#options.runner.reject(this.#context, status, 'refused request head');
     this.encoder.begin();
     this.encoder.status(status);
@@ -265,7 +265,7 @@ export class Http2DownstreamConnection extends Http2Connection<
   protected override onStreamClosed(): void {
     if (this.#draining === 'final' && this.streams.size === 0 && !this.stopped) {
       this.stopped = true;
-      this.endWire();
+      this.endTransport();
     }
   }
 

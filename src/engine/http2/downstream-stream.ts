@@ -3,8 +3,8 @@ import type { InboundExchange } from '../exchange/exchange.js';
 import type { ExchangeRunner } from '../exchange/exchange-runner.js';
 import type { FieldList, Fields } from '../exchange/message/fields.js';
 import type { RequestHead, ResponseHead } from '../exchange/message/heads.js';
-import type { Piece } from '../exchange/body/piece.js';
-import { FAILED, WRITTEN, type WriteOutcome } from '../wire/wire.js';
+import type { BodyChunk } from '../exchange/body/body-chunk.js';
+import { FAILED, WRITTEN, type WriteOutcome } from '../transport/transport.js';
 import { INTERNAL_ERROR, NO_ERROR } from './frame.js';
 import { Http2Stream, type StreamHost } from './http2-stream.js';
 
@@ -35,11 +35,11 @@ export class Http2DownstreamStream extends Http2Stream implements DownstreamStre
     return this.#begun;
   }
 
-  /** @param piece what came of the body with the head. */
-  begin(runner: ExchangeRunner, piece: Piece): void {
-    const { length } = piece;
+  /** @param chunk what came of the body with the head. */
+  begin(runner: ExchangeRunner, chunk: BodyChunk): void {
+    const { length } = chunk;
     this.#begun = true;
-    const exchange = runner.begin(this, this.#head, piece);
+    const exchange = runner.begin(this, this.#head, chunk);
     // The exchange may be over already: then it may serve another stream by now.
     if (!this.#released) this.#exchange = exchange;
     this.consume(length);
@@ -51,7 +51,7 @@ export class Http2DownstreamStream extends Http2Stream implements DownstreamStre
     if (!this.gone && !this.localClosed) this.#writeHead(head.status, head.fields, false);
   }
 
-  sendHead(head: ResponseHead, piece: Piece): WriteOutcome {
+  sendHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
     if (this.gone || this.localClosed) return FAILED;
     const { status } = head;
     this.#awaitsContinue = false;
@@ -66,19 +66,19 @@ export class Http2DownstreamStream extends Http2Stream implements DownstreamStre
       });
     } else {
       this.#isBodyless = this.#head.method === 'HEAD' || status === 204 || status === 304;
-      const ends = this.#isBodyless || (piece.last && piece.length === 0);
+      const ends = this.#isBodyless || (chunk.last && chunk.length === 0);
       this.#writeHead(status, head.fields, ends);
       if (ends) {
         this.endLocal();
         return WRITTEN;
       }
     }
-    return piece.length > 0 || piece.last ? this.send(piece) : WRITTEN;
+    return chunk.length > 0 || chunk.last ? this.send(chunk) : WRITTEN;
   }
 
-  sendData(piece: Piece): WriteOutcome {
+  sendData(chunk: BodyChunk): WriteOutcome {
     // The body of a fill that the client was answered 304 for: it goes to the store, not to the client.
-    return this.#isBodyless ? WRITTEN : this.send(piece);
+    return this.#isBodyless ? WRITTEN : this.send(chunk);
   }
 
   sendTrailers(fields: Fields): void {
@@ -115,8 +115,8 @@ export class Http2DownstreamStream extends Http2Stream implements DownstreamStre
 
   // ---- what the connection calls
 
-  protected override deliver(piece: Piece): WriteOutcome {
-    return this.#exchange?.onRequestData(piece) ?? FAILED;
+  protected override deliver(chunk: BodyChunk): WriteOutcome {
+    return this.#exchange?.onRequestData(chunk) ?? FAILED;
   }
 
   protected override deliverTrailers(fields: FieldList): void {

@@ -164,7 +164,7 @@ export class FrameReader {
     }
     const taken = Math.min(this.#left, end - at);
     const payload = Math.max(0, Math.min(taken, this.#left - this.#padding));
-    // A zero-length read in the middle of a frame is no news.
+    // A zero-length read in the middle of a frame is no updates.
     const isWhole = taken === this.#left;
     this.#left -= taken;
     if (isWhole) this.#inData = false;

@@ -1,6 +1,6 @@
-import { PENDING, WRITTEN, type Connection } from '../wire/wire.js';
+import { PENDING, WRITTEN, type Connection } from '../transport/transport.js';
 import { bufferPool, POOLED_LENGTH } from './buffer-pool.js';
-import { atTurnEnd, type TurnEndTask } from '../wire/turn-end.js';
+import { atTurnEnd, type TurnEndTask } from '../transport/turn-end.js';
 import {
   CONTINUATION,
   DATA,
@@ -17,7 +17,7 @@ import {
   WINDOW_UPDATE,
 } from './frame.js';
 
-/** A peer that makes us answer and does not read the answers is given up at this many bytes. */
+/** A peer that makes us answer and does not read the responses is given up at this many bytes. */
 const MAX_QUEUED = 1_048_576;
 const NONE: Buffer = Buffer.alloc(0);
 
@@ -25,27 +25,27 @@ const NONE: Buffer = Buffer.alloc(0);
  * The output of one connection: frames are appended to one buffer that is written once per turn of the event loop.
  *
  * Ownership: the buffer is borrowed from the pool by the first frame. A write that is `WRITTEN` gives it back; one
- * that is `PENDING` leaves it with the wire until `onDrain`. DATA is only taken while nothing is pending, so that a
+ * that is `PENDING` leaves it with the transport until `onDrain`. DATA is only taken while nothing is pending, so that a
  * slow reader holds one buffer and not one for each stream.
  */
 export class FrameWriter implements TurnEndTask {
-  /** The peer, or the wire, can no longer be served: nothing is sent any more. */
+  /** The peer, or the transport, can no longer be served: nothing is sent any more. */
   failed = false;
   /** Frames are kept but not written yet (the connection is being made). */
   corked: boolean;
 
-  readonly #wire: Connection;
+  readonly #transport: Connection;
   #buffer = NONE;
   #length = 0;
   #pending = NONE;
   #scheduled = false;
 
-  constructor(wire: Connection, corked: boolean) {
-    this.#wire = wire;
+  constructor(transport: Connection, corked: boolean) {
+    this.#transport = transport;
     this.corked = corked;
   }
 
-  /** Nothing waits to be written or to be taken by the wire. */
+  /** Nothing waits to be written or to be taken by the transport. */
   get idle(): boolean {
     return this.#length === 0 && this.#pending === NONE;
   }
@@ -68,7 +68,7 @@ export class FrameWriter implements TurnEndTask {
 
   payload(source: Buffer, start: number, end: number): void {
     if (this.failed || start === end) return;
-    // The last byte by itself: see `Piece.copyTo`.
+    // The last byte by itself: see `Chunk.copyTo`.
     source.copy(this.#buffer, this.#length, start, end - 1);
     this.#length += end - start;
     this.#buffer[this.#length - 1] = source[end - 1] ?? 0;
@@ -142,7 +142,7 @@ export class FrameWriter implements TurnEndTask {
   #write(): void {
     if (this.#length === 0 || this.corked || this.failed || this.#pending !== NONE) return;
     const buffer = this.#buffer;
-    const outcome = this.#wire.write(buffer.subarray(0, this.#length));
+    const outcome = this.#transport.write(buffer.subarray(0, this.#length));
     this.#length = 0;
     this.#buffer = NONE;
     if (outcome === WRITTEN) bufferPool.release(buffer);
@@ -150,14 +150,14 @@ export class FrameWriter implements TurnEndTask {
     else this.failed = true;
   }
 
-  /** The wire has taken what was `PENDING`. */
+  /** The transport has taken what was `PENDING`. */
   onDrain(): void {
     if (this.#pending !== NONE) bufferPool.release(this.#pending);
     this.#pending = NONE;
     this.#write();
   }
 
-  /** The connection is closed: nothing is with the wire any more. */
+  /** The connection is closed: nothing is with the transport any more. */
   onClose(): void {
     this.failed = true;
     if (this.#pending !== NONE) bufferPool.release(this.#pending);

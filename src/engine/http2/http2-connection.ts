@@ -1,13 +1,13 @@
 /**
  * One HTTP/2 connection (RFC 9113), what both ends have in common: frames, settings, flow control, errors, floods.
  *
- * In: bytes of a {@link Connection}. Out: header blocks, body pieces and resets to streams; frames to the writer. It
+ * In: bytes of a {@link Connection}. Out: header blocks, body chunks and resets to streams; frames to the writer. It
  * must not know requests or responses: {@link DownstreamConnection} and {@link UpstreamConnection} do.
  *
  * Bounds: a header block is at most 64 KiB, also as a field list; received bytes that nobody took at most 8 MiB, which
- * is the sum of the receive windows; output one buffer of 64 KiB and the answers to control frames, at most 1 MiB.
+ * is the sum of the receive windows; output one buffer of 64 KiB and the responses to control frames, at most 1 MiB.
  */
-import type { Connection } from '../wire/wire.js';
+import type { Connection } from '../transport/transport.js';
 import { FloodAllowance } from './flood-allowance.js';
 import { ClosedStreams, ENDED, RESET_BY_PEER, RESET_BY_US } from './closed-streams.js';
 import { DataReceiver, type DataReceiverHost } from './data-receiver.js';
@@ -53,8 +53,8 @@ export abstract class Http2Connection<S extends Http2Stream, T>
   /** Streams reset before they ended, by the peer or by its fault (CVE-2023-44487, CVE-2025-8671). */
   readonly #resets = new FloodAllowance(1000, 100);
 
-  constructor(wire: Connection, isServer: boolean, connected: boolean) {
-    super(wire, connected);
+  constructor(transport: Connection, isServer: boolean, connected: boolean) {
+    super(transport, connected);
     this.#isServer = isServer;
   }
 

@@ -1,4 +1,4 @@
-import type { Connection, ConnectionHandler, WireError } from '../wire/wire.js';
+import type { Connection, ConnectionHandler, TransportError } from '../transport/transport.js';
 import { FloodAllowance } from './flood-allowance.js';
 import { ENHANCE_YOUR_CALM } from './frame.js';
 import { FrameWriter } from './frame-writer.js';
@@ -11,15 +11,15 @@ const sharedReadBuffer = Buffer.allocUnsafeSlow(65_536);
 
 const PROBE = Buffer.from('presence', 'latin1');
 
-/** An HTTP/2 connection towards its wire: input until it is stopped, output, and the ways in which it ends. */
+/** An HTTP/2 connection towards its transport: input until it is stopped, output, and the ways in which it ends. */
 export abstract class Http2Link implements ConnectionHandler {
   readonly writer: FrameWriter;
   /** A fatal error was made or received: nothing is read any more. */
   stopped = false;
-  /** The wire is closed. */
+  /** The transport is closed. */
   closed = false;
 
-  protected readonly wire: Connection;
+  protected readonly transport: Connection;
   /** The highest stream that the peer has begun. */
   protected lastStreamId = 0;
   /** Frames that cost us work and bring nothing: earned back by streams and DATA. */
@@ -37,9 +37,9 @@ export abstract class Http2Link implements ConnectionHandler {
   #ends = false;
   #awaitsPong = false;
 
-  constructor(wire: Connection, connected: boolean) {
-    this.wire = wire;
-    this.writer = new FrameWriter(wire, !connected);
+  constructor(transport: Connection, connected: boolean) {
+    this.transport = transport;
+    this.writer = new FrameWriter(transport, !connected);
   }
 
   protected abstract onInput(buffer: Buffer, start: number, end: number): void;
@@ -50,11 +50,11 @@ export abstract class Http2Link implements ConnectionHandler {
   /** {@link fail} has ended the connection for us; the peer may still have to notice. */
   protected abstract onFailed(detail: string): void;
   /** Called once, last. */
-  protected abstract onClosed(error: WireError | undefined): void;
+  protected abstract onClosed(error: TransportError | undefined): void;
 
   protected startReading(): void {
-    this.wire.readInto(sharedReadBuffer);
-    this.wire.resume();
+    this.transport.readInto(sharedReadBuffer);
+    this.transport.resume();
   }
 
   onConnect(): void {
@@ -73,25 +73,25 @@ export abstract class Http2Link implements ConnectionHandler {
     this.reads++;
     if (this.stopped) {
       this.#dropped += end - start;
-      if (this.#dropped > MAX_DROPPED) this.wire.destroy();
+      if (this.#dropped > MAX_DROPPED) this.transport.destroy();
       return;
     }
     this.onInput(buffer, start, end);
-    if (this.writer.failed && !this.closed) this.wire.destroy();
+    if (this.writer.failed && !this.closed) this.transport.destroy();
   }
 
   onEnd(): void {
     // HTTP/2 knows no half-closed connections: streams end by frames.
-    this.wire.destroy();
+    this.transport.destroy();
   }
 
   onDrain(): void {
     this.writer.onDrain();
     if (!this.#ends) this.onWritable();
-    else if (this.writer.idle) this.wire.end();
+    else if (this.writer.idle) this.transport.end();
   }
 
-  onClose(error: WireError | undefined): void {
+  onClose(error: TransportError | undefined): void {
     this.stopped = true;
     this.closed = true;
     this.writer.onClose();
@@ -104,16 +104,16 @@ export abstract class Http2Link implements ConnectionHandler {
     if (this.stopped) return;
     this.stopped = true;
     this.writer.goAway(this.lastStreamId, code);
-    this.endWire();
+    this.endTransport();
     this.onEnded(detail);
     this.onFailed(detail);
   }
 
   /** Sends FIN once everything is written. */
-  protected endWire(): void {
+  protected endTransport(): void {
     this.#ends = true;
     this.writer.flush();
-    if (this.writer.idle) this.wire.end();
+    if (this.writer.idle) this.transport.end();
   }
 
   /** Asks whether the peer is still there. @returns false when it has not answered the last time. */

@@ -1,7 +1,7 @@
 import type { FieldList } from '../exchange/message/fields.js';
 import { type Fields } from '../exchange/message/fields.js';
-import { Piece } from '../exchange/body/piece.js';
-import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../wire/wire.js';
+import { BodyChunk } from '../exchange/body/body-chunk.js';
+import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../transport/transport.js';
 import { bufferPool } from './buffer-pool.js';
 import { DEFAULT_WINDOW } from './frame.js';
 import type { FrameWriter } from './frame-writer.js';
@@ -38,7 +38,7 @@ const NONE: Buffer = Buffer.alloc(0);
 
 /**
  * One stream (RFC 9113 §5): both flow-control windows, what waits to be sent, and what was received while nobody
- * took it. Each direction has at most one piece outstanding; received bytes are bounded by the window we granted.
+ * took it. Each direction has at most one chunk outstanding; received bytes are bounded by the window we granted.
  */
 export abstract class Http2Stream {
   /** 0 while the stream waits for its connection. */
@@ -60,7 +60,7 @@ export abstract class Http2Stream {
   receiveWindow = DEFAULT_WINDOW;
   receiveLimit = DEFAULT_WINDOW;
 
-  // Output that waits: one piece, then perhaps trailers.
+  // Output that waits: one chunk, then perhaps trailers.
   #out = NONE;
   #outStart = 0;
   #outEnd = 0;
@@ -100,8 +100,8 @@ export abstract class Http2Stream {
     this.#outTrailers = undefined;
   }
 
-  /** A piece of the message's body. May be empty when it is the last. */
-  protected abstract deliver(piece: Piece): WriteOutcome;
+  /** A chunk of the message's body. May be empty when it is the last. */
+  protected abstract deliver(chunk: BodyChunk): WriteOutcome;
   protected abstract deliverTrailers(fields: FieldList): void;
   /** What {@link send} answered `PENDING` for has been sent. */
   protected abstract onSent(): void;
@@ -119,19 +119,19 @@ export abstract class Http2Stream {
     return this.#out !== NONE || this.#outTrailers !== undefined;
   }
 
-  protected send(piece: Piece): WriteOutcome {
+  protected send(chunk: BodyChunk): WriteOutcome {
     if (this.gone || this.localClosed) return FAILED;
     if (this.#out === NONE) {
-      this.#out = piece.buffer;
-      this.#outStart = piece.start;
-      this.#outEnd = piece.end;
+      this.#out = chunk.buffer;
+      this.#outStart = chunk.start;
+      this.#outEnd = chunk.end;
     } else {
       // Only what was sent along with the head may still wait here, and that is a copy.
-      this.#out = Buffer.concat([this.#out.subarray(this.#outStart, this.#outEnd), piece.view()]);
+      this.#out = Buffer.concat([this.#out.subarray(this.#outStart, this.#outEnd), chunk.view()]);
       this.#outStart = 0;
       this.#outEnd = this.#out.length;
     }
-    this.#outLast = piece.last;
+    this.#outLast = chunk.last;
     return this.pump(Infinity) ? WRITTEN : PENDING;
   }
 
@@ -251,28 +251,28 @@ export abstract class Http2Stream {
 
   /**
    * Hands on received bytes, or keeps a copy while they are not wanted.
-   * @returns true when the piece's buffer was given away.
+   * @returns true when the chunk's buffer was given away.
    */
-  take(piece: Piece): boolean {
+  take(chunk: BodyChunk): boolean {
     if (this.gone) return false;
     if (this.#discards) {
-      this.consume(piece.length);
+      this.consume(chunk.length);
       return false;
     }
-    if (!this.#paused && this.#heldLength === 0) return this.#offer(piece);
-    if (piece.length > 0) this.#hold(piece);
+    if (!this.#paused && this.#heldLength === 0) return this.#offer(chunk);
+    if (chunk.length > 0) this.#hold(chunk);
     return false;
   }
 
   /** One buffer however small the frames are; the receive window bounds it. */
-  #hold(piece: Piece): void {
-    const needed = this.#heldLength + piece.length;
+  #hold(chunk: BodyChunk): void {
+    const needed = this.#heldLength + chunk.length;
     if (needed > this.#held.length) {
       const larger = Buffer.allocUnsafe(Math.max(needed, this.#held.length * 2));
       this.#held.copy(larger, 0, 0, this.#heldLength);
       this.#held = larger;
     }
-    piece.copyTo(this.#held, this.#heldLength);
+    chunk.copyTo(this.#held, this.#heldLength);
     this.#heldLength = needed;
   }
 
@@ -311,7 +311,7 @@ export abstract class Http2Stream {
       this.#held = NONE;
       this.#heldLength = 0;
       const last = this.remoteClosed && this.#inTrailers === undefined;
-      this.#offer(new Piece().set(held, 0, length, last));
+      this.#offer(new BodyChunk().set(held, 0, length, last));
     }
     if (!this.pausedInput) this.#deliverEnd();
   }
@@ -320,13 +320,13 @@ export abstract class Http2Stream {
     if (!this.remoteClosed || this.#ended || this.gone) return;
     this.#ended = true;
     if (this.#inTrailers) this.deliverTrailers(this.#inTrailers);
-    else this.deliver(new Piece().clear(true));
+    else this.deliver(new BodyChunk().clear(true));
   }
 
-  #offer(piece: Piece): boolean {
-    const { length, last, buffer } = piece;
+  #offer(chunk: BodyChunk): boolean {
+    const { length, last, buffer } = chunk;
     if (last) this.#ended = true;
-    const outcome = this.deliver(piece);
+    const outcome = this.deliver(chunk);
     if (outcome === PENDING) {
       this.#paused = true;
       this.#pinned = buffer;

@@ -1,4 +1,4 @@
-import { Piece } from '../exchange/body/piece.js';
+import { BodyChunk } from '../exchange/body/body-chunk.js';
 import { bufferPool } from './buffer-pool.js';
 
 /** Room before and after the payload: a codec puts a head or a chunk's framing there. */
@@ -7,11 +7,11 @@ const ROOM_AFTER = 16;
 
 /**
  * Payload on its way from a connection's read buffer to an exchange. The read buffer is shared by all connections of
- * the thread, so payload is moved here first; consecutive DATA frames of one stream become one piece. One gather
+ * the thread, so payload is moved here first; consecutive DATA frames of one stream become one chunk. One gather
  * serves the whole thread: it is empty whenever the event loop turns.
  */
 class InboundGather {
-  readonly #piece = new Piece();
+  readonly #chunk = new BodyChunk();
   #buffer = bufferPool.take();
   #end = ROOM;
 
@@ -23,13 +23,13 @@ class InboundGather {
     return taken;
   }
 
-  /** Everything since the last call, as one piece; appending starts anew. */
-  finish(last: boolean): Piece {
-    const piece = this.#piece.set(this.#buffer, ROOM, this.#end, last);
-    piece.roomBefore = ROOM;
-    piece.roomAfter = this.#buffer.length - this.#end;
+  /** Everything since the last call, as one chunk; appending starts anew. */
+  finish(last: boolean): BodyChunk {
+    const chunk = this.#chunk.set(this.#buffer, ROOM, this.#end, last);
+    chunk.roomBefore = ROOM;
+    chunk.roomAfter = this.#buffer.length - this.#end;
     this.#end = ROOM;
-    return piece;
+    return chunk;
   }
 
   /** Forgets everything since the last call of {@link finish}. */
@@ -37,7 +37,7 @@ class InboundGather {
     this.#end = ROOM;
   }
 
-  /** The last piece's buffer belongs to someone else now. */
+  /** The last chunk's buffer belongs to someone else now. */
   giveAway(): void {
     this.#buffer = bufferPool.take();
   }

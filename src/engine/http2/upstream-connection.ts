@@ -1,9 +1,9 @@
-import { Piece } from '../exchange/body/piece.js';
+import { BodyChunk } from '../exchange/body/body-chunk.js';
 import { PlainRequestHead, PlainResponseHead, type RequestHead } from '../exchange/message/heads.js';
 import type { OutboundRequest, UpstreamFailure, UpstreamHandler } from '../exchange/contracts/upstream.js';
 import type { TimerWheel } from '../time/timer-wheel.js';
-import { isExhaustion } from '../wire/wire-faults.js';
-import type { Connection, WireError } from '../wire/wire.js';
+import { isExhaustion } from '../transport/transport-faults.js';
+import type { Connection, TransportError } from '../transport/transport.js';
 import { ConnectionWatch, type WatchLimits } from './connection-watch.js';
 import { readTrailers } from './field-rules.js';
 import {
@@ -56,7 +56,7 @@ const NO_TUNNELS: UpstreamFailure = {
   detail: 'the backend does not take upgrades over HTTP/2',
 };
 
-const piece = new Piece();
+const chunk = new BodyChunk();
 
 /** A connection to an HTTP/2 backend: requests out, responses in, many at a time. */
 export class Http2UpstreamConnection extends Http2Connection<Http2UpstreamStream, ResponseTemplate> {
@@ -72,13 +72,13 @@ export class Http2UpstreamConnection extends Http2Connection<Http2UpstreamStream
   #unconnected: UpstreamFailure | undefined;
   readonly #watch: ConnectionWatch;
 
-  constructor(wire: Connection, owner: UpstreamConnectionOwner, options: UpstreamConnectionOptions) {
-    super(wire, false, false);
+  constructor(transport: Connection, owner: UpstreamConnectionOwner, options: UpstreamConnectionOptions) {
+    super(transport, false, false);
     this.#owner = owner;
     this.#secure = options.secure;
     this.#watch = new ConnectionWatch(this, options.wheel, options.limits);
     if (options.maxStreams !== undefined) this.peer.maxConcurrentStreams = Math.max(options.maxStreams, 1);
-    wire.handler = this;
+    transport.handler = this;
     this.writer.bytes(CLIENT_PREFACE);
     // RFC 9113 §8.4: nobody could use what is pushed.
     this.sendPreface([SETTINGS_ENABLE_PUSH, 0, SETTINGS_MAX_HEADER_LIST_SIZE, MAX_HEADER_LENGTH]);
@@ -112,9 +112,9 @@ export class Http2UpstreamConnection extends Http2Connection<Http2UpstreamStream
       this.#holdUpgrade(stream, head);
     } else if (this.#mayStart()) {
       this.#start(stream, head);
-      stream.sendFirst(request.piece);
+      stream.sendFirst(request.chunk);
     } else if (this.#waiting.length < MAX_WAITING) {
-      stream.sendFirst(request.piece);
+      stream.sendFirst(request.chunk);
       this.#waiting.push({ stream, head: PlainRequestHead.of(head) });
     } else {
       // The handler hears nothing before this call has returned.
@@ -180,7 +180,7 @@ export class Http2UpstreamConnection extends Http2Connection<Http2UpstreamStream
   }
 
   destroy(): void {
-    this.wire.destroy();
+    this.transport.destroy();
   }
 
   #retire(): void {
@@ -192,13 +192,13 @@ export class Http2UpstreamConnection extends Http2Connection<Http2UpstreamStream
   #closeIfDone(): void {
     if (this.#usable || this.load > 0 || this.stopped) return;
     this.stopped = true;
-    this.endWire();
+    this.endTransport();
   }
 
   override onConnect(): void {
-    if (this.#secure && this.wire.alpn !== 'h2') {
+    if (this.#secure && this.transport.alpn !== 'h2') {
       this.#unconnected = { kind: 'tls', detail: 'the backend did not choose h2 by ALPN' };
-      this.wire.destroy();
+      this.transport.destroy();
       return;
     }
     this.#connected = true;
@@ -243,7 +243,7 @@ export class Http2UpstreamConnection extends Http2Connection<Http2UpstreamStream
     if (!ends) this.gatherFor(stream);
     else {
       this.flushGathered();
-      stream.take(piece.clear(true));
+      stream.take(chunk.clear(true));
     }
   }
 
@@ -312,7 +312,7 @@ export class Http2UpstreamConnection extends Http2Connection<Http2UpstreamStream
     this.#loseWaiting({ kind: 'connect', detail });
   }
 
-  override onClose(error: WireError | undefined): void {
+  override onClose(error: TransportError | undefined): void {
     if (!this.#connected && error) this.#unconnected ??= toFailure(error);
     super.onClose(error);
   }
@@ -331,7 +331,7 @@ export class Http2UpstreamConnection extends Http2Connection<Http2UpstreamStream
 const SYSTEM_ERRORS = /^(?:E(?!PROTO)[A-Z0-9]+|ERR_UNKNOWN)$/;
 
 /** Why no connection was made. */
-function toFailure(error: WireError): UpstreamFailure {
+function toFailure(error: TransportError): UpstreamFailure {
   if (isExhaustion(error)) return { kind: 'exhausted', detail: error.code };
   return { kind: SYSTEM_ERRORS.test(error.code) ? 'connect' : 'tls', detail: error.code };
 }

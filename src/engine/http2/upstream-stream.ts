@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { FieldList, Fields } from '../exchange/message/fields.js';
 import { PlainResponseHead, type RequestHead } from '../exchange/message/heads.js';
-import { Piece } from '../exchange/body/piece.js';
+import { BodyChunk } from '../exchange/body/body-chunk.js';
 import type {
   OutboundRequest,
   UpstreamFailure,
@@ -9,7 +9,7 @@ import type {
   UpstreamStream,
 } from '../exchange/contracts/upstream.js';
 import type { UpstreamEndpoint } from '../../ir/upstream.js';
-import { FAILED, PENDING, type WriteOutcome } from '../wire/wire.js';
+import { FAILED, PENDING, type WriteOutcome } from '../transport/transport.js';
 import { CANCEL, REFUSED_STREAM } from './frame.js';
 import { Http2Stream, type Loss, type StreamHost } from './http2-stream.js';
 import type { ResponseTemplate } from './response-head.js';
@@ -69,12 +69,12 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
     this.#owner = owner;
     this.#handler = init.handler;
     this.reused = init.reused;
-    const { head, piece } = request;
+    const { head, chunk } = request;
     this.#head = head;
     this.#isHead = head.method === 'HEAD';
     this.#upgrade = head.upgrade;
     this.#webSocketKey = head.upgrade === 'websocket' ? (head.fields.get('sec-websocket-key') ?? '') : '';
-    this.#endsWithHead = piece.last && piece.length === 0 && head.upgrade === '';
+    this.#endsWithHead = chunk.last && chunk.length === 0 && head.upgrade === '';
   }
 
   get endpoint(): UpstreamEndpoint {
@@ -88,17 +88,17 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
   // ---- what the connection calls
 
   /** The first part of the body, which the caller does not keep. */
-  sendFirst(piece: Piece): void {
-    if (this.#endsWithHead || this.#upgrade !== '' || (piece.length === 0 && !piece.last)) return;
-    this.#note(piece);
-    if (this.send(piece) === PENDING) this.detachOutput();
+  sendFirst(chunk: BodyChunk): void {
+    if (this.#endsWithHead || this.#upgrade !== '' || (chunk.length === 0 && !chunk.last)) return;
+    this.#note(chunk);
+    if (this.send(chunk) === PENDING) this.detachOutput();
   }
 
   /** Keeps what is sent, for as long as it is little. */
-  #note(piece: Piece): void {
-    this.#sentLast = piece.last;
+  #note(chunk: BodyChunk): void {
+    this.#sentLast = chunk.last;
     if (this.#sentLength > MAX_REPLAYED) return;
-    const { length } = piece;
+    const { length } = chunk;
     if (length === 0) return;
     this.#sentLength += length;
     if (this.#sentLength > MAX_REPLAYED) {
@@ -106,7 +106,7 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
       return;
     }
     const copy = Buffer.allocUnsafe(length);
-    piece.buffer.copy(copy, 0, piece.start, piece.end);
+    chunk.buffer.copy(copy, 0, chunk.start, chunk.end);
     if (this.#sent) this.#sent.push(copy);
     else this.#sent = [copy];
   }
@@ -116,7 +116,7 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
     this.renew(host);
     const bytes = Buffer.concat(this.#sent ?? []);
     if (bytes.length > 0 || (this.#sentLast && !this.#endsWithHead)) {
-      this.send(new Piece().set(bytes, 0, bytes.length, this.#sentLast));
+      this.send(new BodyChunk().set(bytes, 0, bytes.length, this.#sentLast));
     }
     if (this.#sentTrailers) this.sendEnd(this.#sentTrailers);
   }
@@ -173,12 +173,12 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
     return status !== 204 || contentLength <= 0;
   }
 
-  protected override deliver(piece: Piece): WriteOutcome {
-    const { last } = piece;
+  protected override deliver(chunk: BodyChunk): WriteOutcome {
+    const { last } = chunk;
     const head = this.#response;
     this.#response = undefined;
     if (last && !this.#isTunnel) this.#finish();
-    const outcome = head ? this.#handler.onUpstreamHead(head, piece) : this.#handler.onUpstreamData(piece);
+    const outcome = head ? this.#handler.onUpstreamHead(head, chunk) : this.#handler.onUpstreamData(chunk);
     if (last) this.#dropRequest();
     return outcome;
   }
@@ -238,10 +238,10 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
 
   // ---- what the exchange calls
 
-  sendData(piece: Piece): WriteOutcome {
+  sendData(chunk: BodyChunk): WriteOutcome {
     if (this.#over) return FAILED;
-    this.#note(piece);
-    const outcome = this.send(piece);
+    this.#note(chunk);
+    const outcome = this.send(chunk);
     if (outcome === PENDING) this.#owesDrain = true;
     return outcome;
   }

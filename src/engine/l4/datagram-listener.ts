@@ -9,9 +9,13 @@
  */
 import { isUnavailable } from '../exchange/contracts/upstream.js';
 import type { Listener, ListenerSettings } from '../../ir/listener.js';
-import type { DatagramHandler, DatagramPeer, DatagramSocket } from '../wire/datagrams/datagram-socket.js';
-import { RECEIVED, SENT } from '../wire/forwarder.js';
-import type { WireError } from '../wire/wire.js';
+import type {
+  DatagramHandler,
+  DatagramPeer,
+  DatagramSocket,
+} from '../transport/datagrams/datagram-socket.js';
+import { RECEIVED, SENT } from '../transport/forwarder.js';
+import type { TransportError } from '../transport/transport.js';
 import { DatagramSession } from './datagram-session.js';
 import type { RelayServices } from './relay-services.js';
 import type { StreamDestination } from './stream-destination.js';
@@ -26,10 +30,13 @@ export interface DatagramRuntime {
   readonly stream: StreamDestination | undefined;
 }
 
-export interface DatagramServices extends Pick<RelayServices, 'wire' | 'wheel' | 'counts' | 'upstreams'> {
+export interface DatagramServices extends Pick<
+  RelayServices,
+  'transport' | 'wheel' | 'counts' | 'upstreams'
+> {
   readonly runtime: (listener: string) => DatagramRuntime | undefined;
   readonly reusePort: boolean;
-  readonly onFault: (listener: string, error: WireError) => void;
+  readonly onFault: (listener: string, error: TransportError) => void;
 }
 
 export class DatagramListener implements DatagramHandler {
@@ -45,7 +52,7 @@ export class DatagramListener implements DatagramHandler {
   private constructor(listener: string, services: DatagramServices) {
     this.#listener = listener;
     this.#services = services;
-    this.#socket = services.wire.createDatagramSocket(this);
+    this.#socket = services.transport.createDatagramSocket(this);
     this.#bytes = services.counts.bytes(listener);
   }
 
@@ -73,7 +80,7 @@ export class DatagramListener implements DatagramHandler {
     session.send(datagram);
   }
 
-  onFault(error: WireError): void {
+  onFault(error: TransportError): void {
     this.#services.onFault(this.#listener, error);
   }
 
@@ -96,7 +103,7 @@ export class DatagramListener implements DatagramHandler {
     client: DatagramPeer,
     { listener: { settings }, stream: destination }: DatagramRuntime,
   ): DatagramSession | undefined {
-    const { wire, wheel, counts, upstreams } = this.#services;
+    const { transport, wheel, counts, upstreams } = this.#services;
     const upstream = destination?.next(client.address);
     const endpoint =
       upstream === undefined ? undefined : upstreams.get(upstream)?.choose(undefined, undefined, client);
@@ -108,7 +115,7 @@ export class DatagramListener implements DatagramHandler {
       endpoint,
       destination,
       idleMs: settings.udpIdleTimeoutMs,
-      wire,
+      transport,
       wheel,
       onReply: (datagram) => {
         this.#reply(datagram, client);

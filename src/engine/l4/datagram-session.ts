@@ -1,7 +1,7 @@
 import { Timer, type TimerWheel } from '../time/timer-wheel.js';
-import type { DatagramHandler, DatagramSocket } from '../wire/datagrams/datagram-socket.js';
-import { isExhaustion } from '../wire/wire-faults.js';
-import type { Wire, WireError } from '../wire/wire.js';
+import type { DatagramHandler, DatagramSocket } from '../transport/datagrams/datagram-socket.js';
+import { isExhaustion } from '../transport/transport-faults.js';
+import type { Transport, TransportError } from '../transport/transport.js';
 import type { StreamDestination } from './stream-destination.js';
 import type { EndpointUser, StreamEndpoint } from './stream-endpoint.js';
 
@@ -12,7 +12,7 @@ export interface DatagramSessionInit {
   readonly destination: StreamDestination;
   /** Time in ms without a datagram in either direction after which it is over. */
   readonly idleMs: number;
-  readonly wire: Wire;
+  readonly transport: Transport;
   readonly wheel: TimerWheel;
   readonly onReply: (datagram: Buffer) => void;
   readonly onOver: () => void;
@@ -30,7 +30,7 @@ export class DatagramSession extends Timer implements EndpointUser, DatagramHand
   readonly #init: DatagramSessionInit;
   readonly #socket: DatagramSocket;
   readonly #startedAt = performance.now();
-  #answered = false;
+  #hasResponse = false;
   /** Nothing is sent any more. It may be so from the start, when there is no socket left. */
   over = false;
 
@@ -39,7 +39,7 @@ export class DatagramSession extends Timer implements EndpointUser, DatagramHand
     this.#init = init;
     this.upstream = init.upstream;
     this.destination = init.destination;
-    this.#socket = init.wire.createDatagramSocket(this);
+    this.#socket = init.transport.createDatagramSocket(this);
     init.endpoint.add(this);
     const fault = this.#socket.connect(init.endpoint.endpoint);
     if (fault) this.onFault(fault);
@@ -54,13 +54,13 @@ export class DatagramSession extends Timer implements EndpointUser, DatagramHand
   onDatagram(datagram: Buffer): void {
     const { wheel, idleMs, endpoint, onReply } = this.#init;
     wheel.arm(this, idleMs);
-    if (!this.#answered) endpoint.report?.succeeded(performance.now() - this.#startedAt);
-    this.#answered = true;
+    if (!this.#hasResponse) endpoint.report?.succeeded(performance.now() - this.#startedAt);
+    this.#hasResponse = true;
     onReply(datagram);
   }
 
   /** Nobody listens there, or there is no way. */
-  onFault(fault: WireError): void {
+  onFault(fault: TransportError): void {
     if (this.over) return;
     if (isExhaustion(fault)) this.end();
     else this.#fail();

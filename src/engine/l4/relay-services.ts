@@ -1,9 +1,9 @@
 import type { Counters } from '../../telemetry/engine-counters.js';
 import type { TimerWheel } from '../time/timer-wheel.js';
 import type { UpstreamRegistry } from '../upstream/upstream-registry.js';
-import type { BufferPool } from '../wire/buffer-pool.js';
-import type { ForwardedBytes } from '../wire/forwarder.js';
-import type { Wire } from '../wire/wire.js';
+import type { BufferPool } from '../transport/buffer-pool.js';
+import type { ForwardedBytes } from '../transport/forwarder.js';
+import type { Transport } from '../transport/transport.js';
 import type { StreamEndpoint } from './stream-endpoint.js';
 
 /** Counts by listener key. */
@@ -15,7 +15,7 @@ export interface StreamCounts {
 
 /** What all relays and sessions of a worker share. */
 export interface RelayServices {
-  readonly wire: Wire;
+  readonly transport: Transport;
   readonly wheel: TimerWheel;
   readonly buffers: BufferPool;
   readonly counters: Counters;

@@ -1,12 +1,12 @@
-import type { BufferPool, PooledBuffer } from '../wire/buffer-pool.js';
-import { Forwarder, type Direction, type ForwardedBytes } from '../wire/forwarder.js';
-import type { Connection, ConnectionHandler, WireError } from '../wire/wire.js';
+import type { BufferPool, PooledBuffer } from '../transport/buffer-pool.js';
+import { Forwarder, type Direction, type ForwardedBytes } from '../transport/forwarder.js';
+import type { Connection, ConnectionHandler, TransportError } from '../transport/transport.js';
 
 /** Hears of a side what is not bytes. */
 export interface RelayOwner {
   sideConnected(side: RelaySide): void;
   sideEnded(side: RelaySide): void;
-  sideClosed(side: RelaySide, error: WireError | undefined): void;
+  sideClosed(side: RelaySide, error: TransportError | undefined): void;
 }
 
 export interface RelaySideInit {
@@ -19,7 +19,7 @@ export interface RelaySideInit {
 /**
  * One of the two connections of a relay: what it reads is written to the other one.
  *
- * It owns its buffer alone. A piece that the other side has not taken yet (`PENDING`) is not overwritten because
+ * It owns its buffer alone. A chunk that the other side has not taken yet (`PENDING`) is not overwritten because
  * reading pauses until it has; the buffer goes back when both connections have closed, so nothing refers to it.
  */
 export class RelaySide extends Forwarder {
@@ -71,7 +71,7 @@ export class RelaySide extends Forwarder {
     this.#owner.sideEnded(this);
   }
 
-  override onClose(error: WireError | undefined): void {
+  override onClose(error: TransportError | undefined): void {
     this.closed = true;
     this.#owner.sideClosed(this, error);
   }

@@ -2,12 +2,12 @@ import type { UpstreamEndpoint } from '../../ir/upstream.js';
 import * as counter from '../../telemetry/engine-counters.js';
 import { IdleWatch, type Carrier } from '../time/idle-watch.js';
 import { Timer } from '../time/timer-wheel.js';
-import { type Asker, isUnavailable } from '../exchange/contracts/upstream.js';
+import { type BalancingSubject, isUnavailable } from '../exchange/contracts/upstream.js';
 import { type ProxyEnds, writeProxyHeader } from '../proxy-protocol/write-proxy-header.js';
 import type { BalancedUpstream } from '../upstream/balanced-upstream.js';
-import { RECEIVED, SENT, type ForwardedBytes } from '../wire/forwarder.js';
-import { isExhaustion } from '../wire/wire-faults.js';
-import { PENDING, type Connection, type WireError } from '../wire/wire.js';
+import { RECEIVED, SENT, type ForwardedBytes } from '../transport/forwarder.js';
+import { isExhaustion } from '../transport/transport-faults.js';
+import { PENDING, type Connection, type TransportError } from '../transport/transport.js';
 import type { RelayServices } from './relay-services.js';
 import { RelaySide, type RelayOwner } from './relay-side.js';
 import type { EndpointUser, StreamEndpoint } from './stream-endpoint.js';
@@ -44,7 +44,7 @@ export class Relay extends Timer implements RelayOwner, EndpointUser, Carrier {
   readonly #init: RelayInit;
   readonly #bytes: ForwardedBytes;
   readonly #client: RelaySide;
-  readonly #asker: Asker;
+  readonly #subject: BalancingSubject;
   /** What the client has sent before it came here. */
   #received: Buffer;
   readonly #ends: ProxyEnds;
@@ -61,7 +61,7 @@ export class Relay extends Timer implements RelayOwner, EndpointUser, Carrier {
     this.#init = init;
     this.#received = arrival.received;
     this.#ends = arrival.ends;
-    this.#asker = { address: arrival.ends.source.address };
+    this.#subject = { address: arrival.ends.source.address };
     this.#bytes = services.counts.bytes(init.listener);
     this.#client = new RelaySide(this, {
       bytes: this.#bytes,
@@ -113,7 +113,7 @@ export class Relay extends Timer implements RelayOwner, EndpointUser, Carrier {
   }
 
   get carried(): number {
-    return this.#client.pieces + (this.#upstream?.pieces ?? 0);
+    return this.#client.chunks + (this.#upstream?.chunks ?? 0);
   }
 
   onIdle(): void {
@@ -125,7 +125,7 @@ export class Relay extends Timer implements RelayOwner, EndpointUser, Carrier {
     if (this.#established) this.#otherOf(side)?.connection.end();
   }
 
-  sideClosed(side: RelaySide, error: WireError | undefined): void {
+  sideClosed(side: RelaySide, error: TransportError | undefined): void {
     const other = this.#otherOf(side);
     if (side !== this.#client && !this.#established) this.#connectFailed(error);
     else if (!other || other.closed) this.#finish();
@@ -147,11 +147,11 @@ export class Relay extends Timer implements RelayOwner, EndpointUser, Carrier {
   }
 
   #connect(failed: UpstreamEndpoint | undefined): void {
-    const { wire } = this.#services;
-    const choice = this.#init.upstream?.choose(undefined, failed, this.#asker);
+    const { transport } = this.#services;
+    const choice = this.#init.upstream?.choose(undefined, failed, this.#subject);
     const isHopeless = !choice || isUnavailable(choice) || choice.endpoint === failed;
     if (isHopeless || this.#attempts === MAX_ATTEMPTS) {
-      // Not an orderly end, which might be taken for an empty answer.
+      // Not an orderly end, which might be taken for an empty response.
       this.#client.connection.reset();
       return;
     }
@@ -164,7 +164,7 @@ export class Relay extends Timer implements RelayOwner, EndpointUser, Carrier {
       bytes: this.#bytes,
       direction: SENT,
       connect: (handler) =>
-        wire.connect(
+        transport.connect(
           {
             address: endpoint.address,
             port: endpoint.port,
@@ -176,7 +176,7 @@ export class Relay extends Timer implements RelayOwner, EndpointUser, Carrier {
     });
   }
 
-  #connectFailed(error: WireError | undefined): void {
+  #connectFailed(error: TransportError | undefined): void {
     count(this.#services.counters, counter.UPSTREAM_CONNECT_FAILURES, 1);
     const failed = this.#endpoint;
     // A client that leaves meanwhile ends the attempt, too.

@@ -1,7 +1,7 @@
 import type { UpstreamEndpoint, Upstream } from '../../ir/upstream.js';
 import type { EndpointReport } from '../upstream/endpoint-report.js';
 import { addressOf, type Connector } from '../upstream/balanced-upstream.js';
-import type { ClientTlsOptions } from '../wire/wire.js';
+import type { ClientTlsOptions } from '../transport/transport.js';
 
 /** A relay or a session: it hears whether its endpoint is still one. */
 export interface EndpointUser {

@@ -5,7 +5,7 @@
  * endpoint and back, with ends, resets and back-pressure of each direction. It must not look at the bytes.
  */
 import type { Listener } from '../../ir/listener.js';
-import type { Connection } from '../wire/wire.js';
+import type { Connection } from '../transport/transport.js';
 import type { RelayServices } from './relay-services.js';
 import { Relay, type Arrival } from './relay.js';
 import type { StreamDestination } from './stream-destination.js';

@@ -8,10 +8,10 @@ import { ProxyHeaderReader } from '../proxy-protocol/proxy-header-reader.js';
 import type { Arrival } from '../l4/relay.js';
 import type { StreamDestination } from '../l4/stream-destination.js';
 import type { HostTable } from '../routing/host-table.js';
-import { CLIENT_HELLO_LIMIT, readClientHello } from '../wire/tls/client-hello.js';
-import type { CertificateChoice } from '../wire/tls/certificate-choice.js';
-import type { HandshakeGate } from '../wire/tls/handshake-gate.js';
-import type { Connection, ConnectionHandler, ServerTlsOptions } from '../wire/wire.js';
+import { CLIENT_HELLO_LIMIT, readClientHello } from '../transport/tls/client-hello.js';
+import type { CertificateChoice } from '../transport/tls/certificate-choice.js';
+import type { HandshakeGate } from '../transport/tls/handshake-gate.js';
+import type { Connection, ConnectionHandler, ServerTlsOptions } from '../transport/transport.js';
 
 /** A server of a TLS socket with what its handshakes need; undefined `tls` when its certificates cannot be used. */
 export interface TlsServer {
@@ -28,7 +28,7 @@ export interface ListenerRuntime {
   /** By SNI; empty on sockets without TLS. */
   readonly tlsServers: HostTable<TlsServer>;
   /**
-   * For clients that send no SNI, such as those of `https://127.0.0.1`: an answer says more than a handshake that is
+   * For clients that send no SNI, such as those of `https://127.0.0.1`: a response says more than a handshake that is
    * cut. Only requests for this server's own hosts are served.
    */
   readonly tlsWithoutName: TlsServer | undefined;

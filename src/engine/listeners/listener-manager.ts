@@ -1,12 +1,12 @@
 import type { Listener } from '../../ir/listener.js';
 import type { ListenerOutcome } from '../../ir/proxy-engine.js';
 import { messageOf } from '../../util/errors.js';
-import { SILENT_ACCEPT_MS, type Acceptor, type Connection, type Wire } from '../wire/wire.js';
+import { SILENT_ACCEPT_MS, type Acceptor, type Connection, type Transport } from '../transport/transport.js';
 
 const BACKLOG = 4096;
 
 export interface ListenerManagerOptions {
-  readonly wire: Wire;
+  readonly transport: Transport;
   readonly reusePort: boolean;
   /** Gets every connection with the key of its listener. */
   readonly accept: (listener: string, connection: Connection) => void;
@@ -75,8 +75,8 @@ export class ListenerManager {
   }
 
   #listen({ key, address, port }: Listener): Promise<OpenSocket> {
-    const { wire, reusePort, accept } = this.#options;
-    return wire.listen({
+    const { transport, reusePort, accept } = this.#options;
+    return transport.listen({
       address,
       port,
       backlog: BACKLOG,

@@ -1,5 +1,5 @@
 import { Timer, type TimerWheel } from '../time/timer-wheel.js';
-import type { Connection, ConnectionHandler } from '../wire/wire.js';
+import type { Connection, ConnectionHandler } from '../transport/transport.js';
 import { parseProxyHeader, type ProxyHeader } from './parse-proxy-header.js';
 
 /** A header is read in one go nearly always; this is more than the largest. */

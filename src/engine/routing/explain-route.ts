@@ -20,7 +20,7 @@ interface RouteExplanation {
 }
 
 /** Where a request comes in: a listener's key and, for TLS, the name in the ClientHello. */
-interface Entrance {
+interface EntryPoint {
   readonly listener: string;
   readonly sni?: string;
 }
@@ -28,16 +28,16 @@ interface Entrance {
 /** Answers from the very tables that serve, so that what is explained is what happens. */
 export function explainRoute<R>(
   tables: RoutingTables<R>,
-  entrance: Entrance,
+  entryPoint: EntryPoint,
   head: RequestHead,
 ): RouteExplanation {
   const host = head.hostname;
-  const table = tables.listener(entrance.listener);
+  const table = tables.listener(entryPoint.listener);
   if (!table) return { outcome: 'no-listener', host };
-  const reached = { host, listener: entrance.listener };
+  const reached = { host, listener: entryPoint.listener };
   const server = table.servers.find(host);
   if (table.listener.protocol === 'tls') {
-    const sniServer = serverBySni(table, entrance.sni);
+    const sniServer = serverBySni(table, entryPoint.sni);
     if (!sniServer) return { outcome: 'no-server', ...reached };
     if (sniServer !== server) return { outcome: 'misdirected', ...reached };
   }

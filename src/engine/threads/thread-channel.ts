@@ -1,9 +1,9 @@
 /**
- * One end of what two threads say to each other: questions with numbers, of which several can be open at once, and
+ * One end of what two threads say to each other: queries with numbers, of which several can be open at once, and
  * notices that nobody asked for.
  *
- * Every question is settled once: answered, failed by who was asked, or failed by `close` when that thread is gone. An
- * answer without an open question is late, and dropped.
+ * Every query is settled once: answered, failed by who was asked, or failed by `close` when that thread is gone. An
+ * answer without an open query is late, and dropped.
  */
 import type { Transferable } from 'node:worker_threads';
 
@@ -11,22 +11,22 @@ import { messageOf } from '../../util/errors.js';
 import type { Notice, NoticeLink } from './message-bus.js';
 
 /** What one thread may ask another. Both ends name the same constant. */
-export class Question<Asked, Answer> {
+export class ThreadMethod<RequestInfo, Response> {
   constructor(readonly name: string) {}
 
   /** Both ends are this program, so the name vouches for the types. */
-  readAsked(value: unknown): Asked {
-    return value as Asked;
+  readAsked(value: unknown): RequestInfo {
+    return value as RequestInfo;
   }
 
-  readAnswer(value: unknown): Answer {
-    return value as Answer;
+  readResponse(value: unknown): Response {
+    return value as Response;
   }
 }
 
 type Message =
   | { readonly type: 'question'; readonly id: number; readonly name: string; readonly value: unknown }
-  | { readonly type: 'answer'; readonly id: number; readonly value: unknown }
+  | { readonly type: 'response'; readonly id: number; readonly value: unknown }
   | { readonly type: 'failure'; readonly id: number; readonly reason: string }
   | { readonly type: 'notice'; readonly notice: Notice };
 
@@ -36,7 +36,7 @@ export interface ThreadPort {
   on(event: 'message', listener: (message: unknown) => void): unknown;
 }
 
-interface OpenQuestion {
+interface PendingCall {
   readonly resolve: (value: unknown) => void;
   readonly reject: (error: Error) => void;
 }
@@ -44,7 +44,7 @@ interface OpenQuestion {
 export class ThreadChannel implements NoticeLink {
   readonly #port: ThreadPort;
   readonly #responders = new Map<string, (value: unknown) => unknown>();
-  readonly #open = new Map<number, OpenQuestion>();
+  readonly #open = new Map<number, PendingCall>();
   #onNotice: ((notice: Notice) => void) | undefined;
   #lastId = 0;
   #closed: Error | undefined;
@@ -62,29 +62,29 @@ export class ThreadChannel implements NoticeLink {
    * Rejects with the text of what the other thread threw, or with the reason that `close` was given. `transfer`: what is in the value
    * and belongs to the other thread from then on.
    */
-  ask<Asked, Answer>(
-    question: Question<Asked, Answer>,
-    value: NoInfer<Asked>,
+  ask<RequestInfo, Response>(
+    query: ThreadMethod<RequestInfo, Response>,
+    value: NoInfer<RequestInfo>,
     transfer?: readonly Transferable[],
-  ): Promise<Answer> {
+  ): Promise<Response> {
     if (this.#closed) return Promise.reject(this.#closed);
     const id = (this.#lastId += 1);
     return new Promise((resolve, reject) => {
-      this.#send({ type: 'question', id, name: question.name, value }, transfer);
+      this.#send({ type: 'question', id, name: query.name, value }, transfer);
       this.#open.set(id, {
-        resolve: (answer) => {
-          resolve(question.readAnswer(answer));
+        resolve: (response) => {
+          resolve(query.readResponse(response));
         },
         reject,
       });
     });
   }
 
-  respond<Asked, Answer>(
-    question: Question<Asked, Answer>,
-    responder: (value: Asked) => Answer | Promise<Answer>,
+  respond<RequestInfo, Response>(
+    query: ThreadMethod<RequestInfo, Response>,
+    responder: (value: RequestInfo) => Response | Promise<Response>,
   ): void {
-    this.#responders.set(question.name, (value) => responder(question.readAsked(value)));
+    this.#responders.set(query.name, (value) => responder(query.readAsked(value)));
   }
 
   notify(notice: Notice): void {
@@ -107,7 +107,7 @@ export class ThreadChannel implements NoticeLink {
       case 'question':
         void this.#reply(message.id, message.name, message.value);
         return;
-      case 'answer':
+      case 'response':
         this.#settle(message.id)?.resolve(message.value);
         return;
       case 'failure':
@@ -122,13 +122,13 @@ export class ThreadChannel implements NoticeLink {
     try {
       const responder = this.#responders.get(name);
       if (!responder) throw new Error(`no responder for ${name}`);
-      this.#send({ type: 'answer', id, value: await responder(asked) });
+      this.#send({ type: 'response', id, value: await responder(asked) });
     } catch (error) {
       this.#send({ type: 'failure', id, reason: messageOf(error) });
     }
   }
 
-  #settle(id: number): OpenQuestion | undefined {
+  #settle(id: number): PendingCall | undefined {
     const open = this.#open.get(id);
     this.#open.delete(id);
     return open;

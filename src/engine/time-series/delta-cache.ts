@@ -1,17 +1,22 @@
 /**
  * The time series cache: answers range queries from what is stored and fetches only what is missing.
  *
- * In: exchanges whose policy names a provider. Out: their answers, put together from text that the backend wrote. What it
- * cannot prove to be the backend's own answer it leaves to the backend.
+ * In: exchanges whose policy names a provider. Out: their responses, put together from text that the backend wrote. What it
+ * cannot prove to be the backend's own response it leaves to the backend.
  */
 import { COUNTERS_LENGTH, type Counters, QUERIES_REJECTED } from '../../telemetry/engine-counters.js';
 import { CachePlans, type CacheStores } from '../cache/cache-plan.js';
-import { type FlightBoard, OWN_BOARD } from '../cache/flights/flight-board.js';
+import { type FlightTable, OWN_TABLE } from '../cache/flights/flight-table.js';
 import type { Exchange } from '../exchange/exchange.js';
 import { FieldList } from '../exchange/message/fields.js';
 import { PlainResponseHead } from '../exchange/message/heads.js';
-import { PASS, TAKEN, type BackgroundFetcher, type CacheVerdict } from '../exchange/contracts/response-cache.js';
-import { AheadAnswers } from './query/ahead-answers.js';
+import {
+  PASS,
+  TAKEN,
+  type BackgroundFetcher,
+  type CacheVerdict,
+} from '../exchange/contracts/response-cache.js';
+import { PreliminaryResponses } from './query/preliminary-responses.js';
 import { type ClientQuery, identityOf, pass, passAsAsked } from './query/client-query.js';
 import { clientTermsOf } from './query/client-terms.js';
 import { KnownQueries, type KnownQuery } from './query/known-queries.js';
@@ -32,12 +37,12 @@ export interface DeltaCacheOptions extends CacheStores {
   /** Where it counts. */
   readonly counters?: Counters;
   /** Absent: there is no other thread. */
-  readonly board?: FlightBoard | undefined;
+  readonly sharedTable?: FlightTable | undefined;
   /** In ms since 1970. */
   readonly now?: () => number;
 }
 
-type AheadReading = Extract<Reading, { type: 'ahead' }>;
+type PreliminaryReading = Extract<Reading, { type: 'ahead' }>;
 
 interface ProviderQuery extends ClientQuery {
   readonly provider: Provider;
@@ -49,17 +54,17 @@ export class DeltaCache {
   readonly #ranges: RangeResponder;
   readonly #counters: Counters;
   readonly #objects: ObjectResponder;
-  readonly #ahead: AheadAnswers;
+  readonly #ahead: PreliminaryResponses;
   readonly #now: () => number;
 
   constructor(options: DeltaCacheOptions) {
-    const { background, board = OWN_BOARD, now = Date.now, counters = UNREAD } = options;
+    const { background, sharedTable = OWN_TABLE, now = Date.now, counters = UNREAD } = options;
     this.#counters = counters;
     this.#plans = new CachePlans(options);
     this.#now = now;
-    this.#ranges = new RangeResponder({ background, board, now, counters });
-    this.#objects = new ObjectResponder({ board, now });
-    this.#ahead = new AheadAnswers(background, now);
+    this.#ranges = new RangeResponder({ background, sharedTable, now, counters });
+    this.#objects = new ObjectResponder({ sharedTable, now });
+    this.#ahead = new PreliminaryResponses(background, now);
   }
 
   /** PASS: no query, so the object cache may have it. */
@@ -75,16 +80,16 @@ export class DeltaCache {
     const tenant = this.#known.tenantOf(plan, exchange);
     const client = { exchange, plan, store: plan.store, tenant, isReload, provider };
     if (refusal !== undefined) return passAsAsked(client, refusal);
-    if (request.contentLength === 0) return this.#answer(client, undefined);
+    if (request.contentLength === 0) return this.#sendResponse(client, undefined);
     exchange.collectBody(MOST_FORM_BYTES, (body) => {
       if (exchange.closed) return;
-      const verdict = body ? this.#answer(client, body) : pass(client, 'form-size');
+      const verdict = body ? this.#sendResponse(client, body) : pass(client, 'form-size');
       if (verdict !== TAKEN) exchange.forward();
     });
     return TAKEN;
   }
 
-  #answer(client: ProviderQuery, body: Buffer | undefined): CacheVerdict {
+  #sendResponse(client: ProviderQuery, body: Buffer | undefined): CacheVerdict {
     return this.#follow(client, this.#known.find(client, body, this.#now()));
   }
 
@@ -95,21 +100,25 @@ export class DeltaCache {
       this.#counters[QUERIES_REJECTED] = (this.#counters[QUERIES_REJECTED] ?? 0) + 1;
       return refuse(client, problem);
     }
-    if (reading.type === 'ahead') return this.#askAhead(client, known, reading);
-    if (reading.type === 'object') return this.#objects.answer(client, reading.question);
+    if (reading.type === 'ahead') return this.#sendPreliminary(client, known, reading);
+    if (reading.type === 'object') return this.#objects.sendResponse(client, reading.seriesQuery);
     if (reading.type === 'backend') return pass(client, reading.reason);
-    return this.#ranges.answer(client, known, reading.question);
+    return this.#ranges.sendResponse(client, known, reading.seriesQuery);
   }
 
-  #askAhead(client: ProviderQuery, known: KnownQuery, { questions, then }: AheadReading): CacheVerdict {
+  #sendPreliminary(
+    client: ProviderQuery,
+    known: KnownQuery,
+    { questions: queries, then }: PreliminaryReading,
+  ): CacheVerdict {
     const { exchange } = client;
-    const asked = questions.map(({ key, query }) => ({ query, identity: identityOf(client, key).key }));
+    const asked = queries.map(({ key, query }) => ({ query, identity: identityOf(client, key).key }));
     const remembered = this.#ahead.find(asked);
     if (remembered) return this.#follow(client, { ...known, reading: then(remembered) });
-    this.#ahead.ask(exchange, asked, (answers) => {
+    this.#ahead.ask(exchange, asked, (responses) => {
       if (exchange.closed) return;
-      const verdict = answers
-        ? this.#follow(client, { ...known, reading: then(answers) })
+      const verdict = responses
+        ? this.#follow(client, { ...known, reading: then(responses) })
         : pass(client, 'nothing-known');
       if (verdict !== TAKEN) exchange.forward();
     });
@@ -122,6 +131,6 @@ function refuse({ exchange, provider }: ProviderQuery, problem: string): CacheVe
   const description = provider.describeProblem?.(problem) ?? { error: problem };
   const body = Buffer.from(JSON.stringify(description));
   const fields = new FieldList(['content-type', 'application/json', 'content-length', String(body.length)]);
-  exchange.answer(new PlainResponseHead(400, fields, body.length), body);
+  exchange.sendResponse(new PlainResponseHead(400, fields, body.length), body);
   return TAKEN;
 }

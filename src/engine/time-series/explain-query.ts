@@ -40,6 +40,6 @@ export function explainQuery(
 function reasonToPass(reading: Reading, policy: CachePolicy, askedAtMs: number): string | undefined {
   if (reading.type === 'backend') return reading.reason;
   if (reading.type !== 'range') return undefined;
-  const { question } = reading;
-  return isUnsettled(question, settledBefore(question, policy, askedAtMs)) ? 'at-modifier' : undefined;
+  const { seriesQuery: query } = reading;
+  return isUnsettled(query, settledBefore(query, policy, askedAtMs)) ? 'at-modifier' : undefined;
 }

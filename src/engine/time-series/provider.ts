@@ -5,7 +5,7 @@
 import type { StepAlignment } from '../../ir/cache-policy.js';
 import type { QueryHints } from './query/query-hints.js';
 import type { QuerySize } from './query/query-limits.js';
-import type { Series, SeriesAnswer, SeriesFrame } from './series.js';
+import type { Series, SeriesResponse, SeriesFrame } from './series.js';
 import type { StepGrid, StepRange } from './step-grid.js';
 
 export interface Provider {
@@ -39,13 +39,13 @@ export type Reading =
   /** Something must be known of the database first. */
   | {
       readonly type: 'ahead';
-      readonly questions: readonly AheadQuestion[];
-      readonly then: (answers: readonly Buffer[]) => Reading;
+      readonly questions: readonly PreliminaryQuery[];
+      readonly then: (responses: readonly Buffer[]) => Reading;
     }
   /** Put together of what is stored and what is missing. */
-  | { readonly type: 'range'; readonly question: RangeQuestion }
+  | { readonly type: 'range'; readonly seriesQuery: RangeQuery }
   /** Stored as a whole for a short time. */
-  | { readonly type: 'object'; readonly question: ObjectQuestion }
+  | { readonly type: 'object'; readonly seriesQuery: ObjectQuery }
   | {
       /** For the backend alone. */
       readonly type: 'backend';
@@ -55,16 +55,16 @@ export type Reading =
       readonly size?: QuerySize | undefined;
     };
 
-/** A small question, whose answer holds for some minutes. */
-export interface AheadQuestion {
-  /** Everything that the answer depends on but who asks. */
+/** A small query, whose response holds for some minutes. */
+export interface PreliminaryQuery {
+  /** Everything that the response depends on but who asks. */
   readonly key: string;
   readonly query: SubQuery;
 }
 
-/** A question whose value at each step is the same whatever window is asked for. */
-export interface RangeQuestion {
-  /** Everything that an answer depends on but the window and who asks. */
+/** A query whose value at each step is the same whatever window is asked for. */
+export interface RangeQuery {
+  /** Everything that a response depends on but the window and who asks. */
   readonly key: string;
   readonly grid: StepGrid;
   readonly steps: StepRange;
@@ -78,40 +78,40 @@ export interface RangeQuestion {
   /** The latest time that every step reads (`@ 1700000000`), in ms since 1970. */
   readonly pinnedMs: number | undefined;
   readonly points: PointFormat;
-  /** Of an answer; JSON when absent. */
+  /** Of a response; JSON when absent. */
   readonly contentType?: string;
-  /** The same question for other steps. */
+  /** The same query for other steps. */
   ask(steps: StepRange): SubQuery;
   /**
-   * The series of an answer to {@link ask}, or to the client's own request, in its order.
+   * The series of a response to {@link ask}, or to the client's own request, in its order.
    * @throws UnfitAnswer when it is partial, has warnings, is an error or is not understood: it is never stored.
    */
-  parse(body: Buffer, steps: StepRange): SeriesAnswer;
-  /** The order of two series in an answer, by what {@link Series.metric} says of them. */
+  parse(body: Buffer, steps: StepRange): SeriesResponse;
+  /** The order of two series in a response, by what {@link Series.metric} says of them. */
   compare(metric: string, other: string): number;
   /**
-   * An answer as the backend would have written it, in pieces that follow each other. Undefined: what is known in parts does
+   * A response as the backend would have written it, in chunks that follow each other. Undefined: what is known in parts does
    * not say what the whole is.
    */
   write(frame: SeriesFrame, series: readonly JoinedSeries[]): readonly Buffer[] | undefined;
   /** What comments of the query ask for. */
   readonly hints?: QueryHints;
-  /** The frame of an answer that is made of neighbouring ones; that of the last when absent. */
+  /** The frame of a response that is made of neighbouring ones; that of the last when absent. */
   joinFrames?(frames: readonly SeriesFrame[]): SeriesFrame;
-  /** The frame of an answer that says that a part of it is missing; without it no such answer is given. */
+  /** The frame of a response that says that a part of it is missing; without it no such response is given. */
   warn?(frame: SeriesFrame, warning: string): SeriesFrame;
-  /** `ask` asks for other rows than the client does, so neither is given an answer that is meant for the other. */
+  /** `ask` asks for other rows than the client does, so neither is given a response that is meant for the other. */
   readonly isRewritten?: boolean;
 }
 
-export interface ObjectQuestion {
-  /** Everything that the answer depends on but who asks. */
+export interface ObjectQuery {
+  /** Everything that the response depends on but who asks. */
   readonly key: string;
-  /** How long an answer holds. */
+  /** How long a response holds. */
   readonly ttlMs: number;
-  /** The latest data that it reads, in ms since 1970: when that is final, the answer holds as long as stored points. */
+  /** The latest data that it reads, in ms since 1970: when that is final, the response holds as long as stored points. */
   readonly settledAtMs?: number | undefined;
-  /** Whether an answer with status 200 may be stored: it is whole and no error. */
+  /** Whether a response with status 200 may be stored: it is whole and no error. */
   isWhole(body: Buffer): boolean;
 }
 
@@ -124,7 +124,7 @@ export interface SubQuery {
   readonly contentType?: string;
 }
 
-/** How the points of one series stand in an answer: text in the order of their times, which is cut and never rewritten. */
+/** How the points of one series stand in a response: text in the order of their times, which is cut and never rewritten. */
 export interface PointFormat {
   /** What stands between two points. */
   readonly separator: Buffer;
@@ -134,7 +134,7 @@ export interface PointFormat {
   span(points: Buffer): readonly [firstMs: number, lastMs: number] | undefined;
 }
 
-/** A series with its points in pieces that follow each other, without the separators between them. */
+/** A series with its points in chunks that follow each other, without the separators between them. */
 export interface JoinedSeries extends Pick<Series, 'metric'> {
-  readonly pieces: readonly Buffer[];
+  readonly chunks: readonly Buffer[];
 }

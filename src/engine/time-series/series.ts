@@ -1,5 +1,5 @@
-/** The answer to a range query. Names and points stay the text that the backend wrote. */
-export interface SeriesAnswer {
+/** The response to a range query. Names and points stay the text that the backend wrote. */
+export interface SeriesResponse {
   readonly frame: SeriesFrame;
   readonly series: readonly Series[];
 }
@@ -19,5 +19,5 @@ export interface Series {
   readonly points: Buffer;
 }
 
-/** An answer that is for its client alone, and never stored: partial, with warnings, an error, or not understood. */
-export class UnfitAnswer extends Error {}
+/** A response that is for its client alone, and never stored: partial, with warnings, an error, or not understood. */
+export class UncacheableResponse extends Error {}

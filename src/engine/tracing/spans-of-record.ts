@@ -37,10 +37,10 @@ function requestSpan(record: ExchangeRecord, { traceId, spanId, parentId }: Trac
   };
 }
 
-/** The last attempt: earlier ones had no answer that counts. */
+/** The last attempt: earlier ones had no response that counts. */
 function backendSpan(record: ExchangeRecord, { traceId, spanId, backendSpanId }: TraceContext): Span {
   const { backend, endpoint, attempts, upstreamStartedAt, upstreamHeadAt, endedAt } = record;
-  const hasAnswered = upstreamHeadAt > 0;
+  const hasResponded = upstreamHeadAt > 0;
   return {
     traceId,
     spanId: backendSpanId,
@@ -52,9 +52,9 @@ function backendSpan(record: ExchangeRecord, { traceId, spanId, backendSpanId }:
       'backend.name': backend?.upstream?.key ?? '',
       ...(endpoint && { 'server.address': endpoint.address, 'server.port': endpoint.port }),
       'http.request.resend_count': attempts - 1,
-      ...(hasAnswered && { 'backend.head_ms': upstreamHeadAt - upstreamStartedAt }),
+      ...(hasResponded && { 'backend.head_ms': upstreamHeadAt - upstreamStartedAt }),
     },
-    ...(!hasAnswered && { failure: record.detail }),
+    ...(!hasResponded && { failure: record.detail }),
   };
 }
 

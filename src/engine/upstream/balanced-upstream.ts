@@ -1,7 +1,7 @@
 import { toExactLength } from '../../util/collections/collections.js';
 import { isWatched, type UpstreamEndpoint, type Upstream } from '../../ir/upstream.js';
-import type { Asker, EndpointConnector, Unavailable } from '../exchange/contracts/upstream.js';
-import type { ClientTlsOptions } from '../wire/wire.js';
+import type { BalancingSubject, EndpointConnector, Unavailable } from '../exchange/contracts/upstream.js';
+import type { ClientTlsOptions } from '../transport/transport.js';
 import { EndpointReport } from './endpoint-report.js';
 import type { EndpointState } from './endpoint-state.js';
 import type { EndpointStates } from './endpoint-states.js';
@@ -79,10 +79,10 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> {
   choose(
     preferred: string | undefined,
     avoided: UpstreamEndpoint | undefined,
-    asker?: Asker,
+    subject?: BalancingSubject,
   ): C | Unavailable {
     if (this.#unavailable) return this.#unavailable;
-    if (this.#watched) return this.#watched.choose(preferred, avoided, asker) ?? NO_ENDPOINT;
+    if (this.#watched) return this.#watched.choose(preferred, avoided, subject) ?? NO_ENDPOINT;
     if (preferred !== undefined) {
       const connector = this.#byAddress.get(preferred);
       if (connector) return connector;

@@ -1,5 +1,5 @@
 import type { Balancing } from '../../ir/upstream.js';
-import type { Asker } from '../exchange/contracts/upstream.js';
+import type { BalancingSubject } from '../exchange/contracts/upstream.js';
 import type { EndpointState } from './endpoint-state.js';
 import { MaglevTable } from './maglev.js';
 import { highest, highestOnes } from './rendezvous.js';
@@ -17,7 +17,7 @@ export interface Member {
 
 /** One way of balancing over members that are all usable; there is at least one. `avoided` is taken when it is alone. */
 export interface Picker<M extends Member> {
-  pick(avoided: M | undefined, asker: Asker | undefined): M | undefined;
+  pick(avoided: M | undefined, subject: BalancingSubject | undefined): M | undefined;
 }
 
 export interface PickerOptions {
@@ -35,7 +35,7 @@ export function createPicker<M extends Member>(
 ): Picker<M> {
   const { slowStartMs, random } = options;
   const share = ({ state }: M): number => (slowStartMs > 0 ? state.warmth(slowStartMs) : 1);
-  const inTurn = new InTurn(members, slowStartMs > 0 ? share : undefined, random);
+  const inTurn = new RoundRobin(members, slowStartMs > 0 ? share : undefined, random);
   // Who has just come gets its part of the turns, and in a turn as much as it may have beside the others.
   const requests: Load<M> = (member) => {
     const part = share(member);
@@ -46,18 +46,18 @@ export function createPicker<M extends Member>(
     case 'rr':
       return inTurn;
     case 'p2c':
-      return new BetterOfTwo(members, requests, random);
+      return new PowerOfTwoChoices(members, requests, random);
     case 'lc':
-      return new Least(members, requests);
+      return new LeastLoaded(members, requests);
     case 'lt':
-      return new Least(
+      return new LeastLoaded(
         members,
         (member) => (member.state.latencyMs || fastestOf(members)) * requests(member),
       );
     case 'hrw': {
       const find = finderOf(members, subsetSize, options);
       return {
-        pick: (avoided, asker) => (asker ? find(hashOf(asker, key), avoided) : inTurn.pick(avoided)),
+        pick: (avoided, subject) => (subject ? find(hashOf(subject, key), avoided) : inTurn.pick(avoided)),
       };
     }
   }
@@ -79,7 +79,7 @@ function finderOf<M extends Member>(
   return (hash, avoided) => (table ? table.find(hash, avoided) : highest(members, hash, avoided));
 }
 
-/** What is taken for the latency of who has not answered yet, in ms: nobody may get everything until the first answer. */
+/** What is taken for the latency of who has not answered yet, in ms: nobody may get everything until the first response. */
 function fastestOf(members: readonly Member[]): number {
   const known = members.map(({ state }) => state.latencyMs).filter((ms) => ms > 0);
   return known.length > 0 ? Math.min(...known) : 1;
@@ -90,7 +90,7 @@ const LEFT_OUT = 1e9;
 
 type Load<M> = (member: M) => number;
 
-class InTurn<M extends Member> implements Picker<M> {
+class RoundRobin<M extends Member> implements Picker<M> {
   readonly #members: readonly M[];
   readonly #share: ((member: M) => number) | undefined;
   readonly #random: () => number;
@@ -124,7 +124,7 @@ class InTurn<M extends Member> implements Picker<M> {
   }
 }
 
-class BetterOfTwo<M extends Member> implements Picker<M> {
+class PowerOfTwoChoices<M extends Member> implements Picker<M> {
   readonly #members: readonly M[];
   readonly #load: Load<M>;
   readonly #random: () => number;
@@ -147,7 +147,7 @@ class BetterOfTwo<M extends Member> implements Picker<M> {
   }
 }
 
-class Least<M extends Member> implements Picker<M> {
+class LeastLoaded<M extends Member> implements Picker<M> {
   readonly #members: readonly M[];
   readonly #load: Load<M>;
   #turn = 0;

@@ -3,7 +3,7 @@ import {
   EJECTED,
   EJECTED_UNTIL,
   EJECTIONS,
-  type EndpointBoard,
+  type EndpointTable,
   ERRORS,
   IN_FLIGHT,
   LAST_ERROR,
@@ -14,9 +14,9 @@ import {
   STREAK,
   ticksOf,
   WARM_SINCE,
-} from './endpoint-board.js';
+} from './endpoint-table.js';
 
-/** Errors that have no status, as the board keeps them: smaller than any status. */
+/** Errors that have no status, as the shared table keeps them: smaller than any status. */
 export const ERROR_KINDS = ['', 'no connection', 'no answer in time', 'a broken answer', 'too slow'] as const;
 export type ErrorKind = Exclude<(typeof ERROR_KINDS)[number], ''>;
 
@@ -33,19 +33,19 @@ const LEAST_WARMTH = 0.1;
 /** One endpoint as all threads see it. */
 export class EndpointState {
   readonly row: number;
-  readonly #board: EndpointBoard;
+  readonly #sharedTable: EndpointTable;
   readonly #cells: Int32Array;
   readonly #at: number;
 
-  constructor(board: EndpointBoard, row: number) {
+  constructor(sharedTable: EndpointTable, row: number) {
     this.row = row;
-    this.#board = board;
-    this.#cells = board.cells;
-    this.#at = board.at(row);
+    this.#sharedTable = sharedTable;
+    this.#cells = sharedTable.cells;
+    this.#at = sharedTable.at(row);
   }
 
-  isOn(board: EndpointBoard): boolean {
-    return this.#board === board;
+  isOn(sharedTable: EndpointTable): boolean {
+    return this.#sharedTable === sharedTable;
   }
 
   get inFlight(): number {
@@ -68,7 +68,7 @@ export class EndpointState {
   /** Time in ms until it comes back; 0: it is not ejected. */
   get ejectedForMs(): number {
     if (this.#read(EJECTED) === 0) return 0;
-    return Math.max(0, msOf((this.#read(EJECTED_UNTIL) - this.#board.ticks) | 0));
+    return Math.max(0, msOf((this.#read(EJECTED_UNTIL) - this.#sharedTable.ticks) | 0));
   }
 
   get lastError(): string {
@@ -81,7 +81,7 @@ export class EndpointState {
   warmth(slowStartMs: number): number {
     const since = this.#read(WARM_SINCE);
     if (since === 0) return 1;
-    const elapsedMs = msOf((this.#board.ticks - since) | 0);
+    const elapsedMs = msOf((this.#sharedTable.ticks - since) | 0);
     if (elapsedMs >= 0 && elapsedMs < slowStartMs) return Math.max(LEAST_WARMTH, elapsedMs / slowStartMs);
     this.#write(WARM_SINCE, 0);
     return 1;
@@ -92,17 +92,17 @@ export class EndpointState {
     const inFlight = this.inFlight;
     for (let cell = 0; cell <= LAST_ERROR; cell++) this.#write(cell, 0);
     this.#write(IN_FLIGHT, inFlight);
-    if (!isWarm) this.#write(WARM_SINCE, this.#board.ticks);
+    if (!isWarm) this.#write(WARM_SINCE, this.#sharedTable.ticks);
   }
 
   begin(): void {
     Atomics.add(this.#cells, this.#at + IN_FLIGHT, 1);
-    this.#board.own[this.row] = (this.#board.own[this.row] ?? 0) + 1;
+    this.#sharedTable.own[this.row] = (this.#sharedTable.own[this.row] ?? 0) + 1;
   }
 
   end(): void {
     Atomics.sub(this.#cells, this.#at + IN_FLIGHT, 1);
-    this.#board.own[this.row] = (this.#board.own[this.row] ?? 0) - 1;
+    this.#sharedTable.own[this.row] = (this.#sharedTable.own[this.row] ?? 0) - 1;
   }
 
   /** It has answered. */
@@ -128,18 +128,18 @@ export class EndpointState {
   eject(ejection: Ejection): void {
     const streak = this.#read(STREAK) + 1;
     this.#write(STREAK, streak);
-    this.#write(EJECTED_UNTIL, (this.#board.ticks + ticksOf(timeOut(ejection, streak))) | 0);
+    this.#write(EJECTED_UNTIL, (this.#sharedTable.ticks + ticksOf(timeOut(ejection, streak))) | 0);
     this.#write(EJECTIONS, this.ejections + 1);
     this.#write(EJECTED, 1);
-    this.#board.changed();
+    this.#sharedTable.changed();
   }
 
   /** Its time out is over: it is back, and out again with its next error. True: now. */
   returnWhenDue(errors: number): boolean {
     if (this.#read(EJECTED) === 0 || this.ejectedForMs > 0) return false;
     this.#write(ERRORS, errors - 1);
-    this.#write(WARM_SINCE, this.#board.ticks);
-    if (Atomics.compareExchange(this.#cells, this.#at + EJECTED, 1, 0) === 1) this.#board.changed();
+    this.#write(WARM_SINCE, this.#sharedTable.ticks);
+    if (Atomics.compareExchange(this.#cells, this.#at + EJECTED, 1, 0) === 1) this.#sharedTable.changed();
     return true;
   }
 
@@ -147,19 +147,19 @@ export class EndpointState {
   setProbedOut(isOut: boolean): void {
     if (this.isProbedOut === isOut) return;
     this.#write(PROBED_OUT, isOut ? 1 : 0);
-    if (!isOut) this.#write(WARM_SINCE, this.#board.ticks);
-    this.#board.changed();
+    if (!isOut) this.#write(WARM_SINCE, this.#sharedTable.ticks);
+    this.#sharedTable.changed();
   }
 
   /** In service for as long as it was out before: it is like any other. */
   #isSteady(ejection: Ejection): boolean {
-    const sinceReturn = (this.#board.ticks - this.#read(EJECTED_UNTIL)) | 0;
+    const sinceReturn = (this.#sharedTable.ticks - this.#read(EJECTED_UNTIL)) | 0;
     return msOf(sinceReturn) >= timeOut(ejection, this.#read(STREAK));
   }
 
   /** Threads may overwrite each other's: it is an average. */
   #noteLatency(ms: number): void {
-    const { ticks } = this.#board;
+    const { ticks } = this.#sharedTable;
     const before = this.#read(LATENCY);
     const passedMs = msOf((ticks - this.#read(LATENCY_AT)) | 0);
     // What came within the same instant counts a little, too.

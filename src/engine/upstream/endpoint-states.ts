@@ -1,5 +1,5 @@
 import type { Upstream } from '../../ir/upstream.js';
-import { EndpointBoard, joinedRows } from './endpoint-board.js';
+import { EndpointTable, joinedRows } from './endpoint-table.js';
 import { EndpointState } from './endpoint-state.js';
 
 /** Endpoints that no other thread knows, at a time. */
@@ -10,12 +10,12 @@ const OWN_ROWS = 1_024;
  * data plane is alone, are known in this thread only.
  */
 export class EndpointStates {
-  readonly #shared: EndpointBoard | undefined;
-  #own: EndpointBoard | undefined;
+  readonly #shared: EndpointTable | undefined;
+  #own: EndpointTable | undefined;
   readonly #freeRows: number[] = [];
   #nextRow = 0;
 
-  constructor(shared: EndpointBoard | undefined) {
+  constructor(shared: EndpointTable | undefined) {
     this.#shared = shared;
   }
 
@@ -42,7 +42,7 @@ export class EndpointStates {
   }
 
   #createOwn(): EndpointState {
-    this.#own ??= new EndpointBoard(EndpointBoard.allocate(1, OWN_ROWS), 0);
+    this.#own ??= new EndpointTable(EndpointTable.allocate(1, OWN_ROWS), 0);
     const state = new EndpointState(this.#own, this.#freeRows.pop() ?? this.#nextRow++ % OWN_ROWS);
     state.reset(true);
     return state;

@@ -1,6 +1,6 @@
 import { backendNameOf, type RequestKey } from '../../ir/upstream.js';
 import type { BackendChoice, BackendEntry } from '../exchange/contracts/route-entry.js';
-import type { Asker } from '../exchange/contracts/upstream.js';
+import type { BalancingSubject } from '../exchange/contracts/upstream.js';
 import { hashText } from './hash.js';
 import { highestByWeight } from './rendezvous.js';
 import { hashOf } from './request-key.js';
@@ -27,7 +27,7 @@ export class KeyedBackends implements BackendChoice {
     }));
   }
 
-  next(asker: Asker): BackendEntry | undefined {
-    return highestByWeight(this.#members, hashOf(asker, this.#key))?.entry;
+  next(subject: BalancingSubject): BackendEntry | undefined {
+    return highestByWeight(this.#members, hashOf(subject, this.#key))?.entry;
   }
 }

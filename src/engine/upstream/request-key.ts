@@ -3,19 +3,19 @@ import { clientAddress } from '../exchange/client-address.js';
 import { cookieOf } from '../exchange/message/cookies.js';
 import type { RequestHead } from '../exchange/message/heads.js';
 import { queryParam } from '../routing/query-string.js';
-import type { Asker } from '../exchange/contracts/upstream.js';
+import type { BalancingSubject } from '../exchange/contracts/upstream.js';
 import { hashText } from './hash.js';
 
 const BY_ADDRESS: RequestKey = { source: 'client-ip' };
 
 /** What tells the asker from others. Who lacks the header, cookie or parameter is known by the address. */
-export function requestKeyOf(asker: Asker, key: RequestKey = BY_ADDRESS): string {
-  if ('address' in asker) return asker.address;
-  return valueOf(asker.request, key) ?? clientAddress(asker);
+export function requestKeyOf(subject: BalancingSubject, key: RequestKey = BY_ADDRESS): string {
+  if ('address' in subject) return subject.address;
+  return valueOf(subject.request, key) ?? clientAddress(subject);
 }
 
-export function hashOf(asker: Asker, key: RequestKey | undefined): number {
-  return hashText(requestKeyOf(asker, key));
+export function hashOf(subject: BalancingSubject, key: RequestKey | undefined): number {
+  return hashText(requestKeyOf(subject, key));
 }
 
 function valueOf(request: RequestHead, key: RequestKey): string | undefined {

@@ -2,9 +2,9 @@ import type { Certificate, UpstreamTls } from '../../ir/tls.js';
 import type { Upstream } from '../../ir/upstream.js';
 import { messageOf } from '../../util/errors.js';
 import type { EndpointConnector } from '../exchange/contracts/upstream.js';
-import { createIdentityCheck } from '../wire/tls/identity.js';
-import type { SecureContexts } from '../wire/tls/secure-contexts.js';
-import type { ClientTlsOptions } from '../wire/wire.js';
+import { createIdentityCheck } from '../transport/tls/identity.js';
+import type { SecureContexts } from '../transport/tls/secure-contexts.js';
+import type { ClientTlsOptions } from '../transport/transport.js';
 import { EndpointStates } from './endpoint-states.js';
 import {
   BalancedUpstream,

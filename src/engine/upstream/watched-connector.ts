@@ -6,7 +6,7 @@ import { performance } from 'node:perf_hooks';
 import type { UpstreamEndpoint } from '../../ir/upstream.js';
 import type { Fields } from '../exchange/message/fields.js';
 import type { ResponseHead } from '../exchange/message/heads.js';
-import type { Piece } from '../exchange/body/piece.js';
+import type { BodyChunk } from '../exchange/body/body-chunk.js';
 import type { TunnelEnd } from '../exchange/tunnel.js';
 import type {
   EndpointConnector,
@@ -15,7 +15,7 @@ import type {
   UpstreamHandler,
   UpstreamStream,
 } from '../exchange/contracts/upstream.js';
-import { FAILED, type WriteOutcome } from '../wire/wire.js';
+import { FAILED, type WriteOutcome } from '../transport/transport.js';
 import type { EndpointReport } from './endpoint-report.js';
 import { type ErrorKind, GRPC_STATUS } from './endpoint-state.js';
 
@@ -67,7 +67,7 @@ class WatchedAttempt implements UpstreamHandler, UpstreamStream {
   #isOver = false;
   /** Until the head of the response; -1: none has come. */
   #headMs = -1;
-  #isJudged = false;
+  #isEvaluated = false;
   /** After 101: both directions are open, and end one by one. Else only the backend's counts. */
   #isTunnel = false;
   #open = 1;
@@ -92,9 +92,9 @@ class WatchedAttempt implements UpstreamHandler, UpstreamStream {
     return this.#inner().endpoint;
   }
 
-  sendData(piece: Piece): WriteOutcome {
-    const { last } = piece;
-    const outcome = this.#inner().sendData(piece);
+  sendData(chunk: BodyChunk): WriteOutcome {
+    const { last } = chunk;
+    const outcome = this.#inner().sendData(chunk);
     // Of a plain request the response is still to come.
     if (last && this.#isTunnel) this.#endDirection();
     return outcome;
@@ -124,23 +124,23 @@ class WatchedAttempt implements UpstreamHandler, UpstreamStream {
     this.#handler.onUpstreamInformational(head);
   }
 
-  onUpstreamHead(head: ResponseHead, piece: Piece): WriteOutcome {
+  onUpstreamHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
     this.#headMs = performance.now() - this.#startedAt;
-    this.#judgeHead(head, piece.last);
+    this.#evaluateHead(head, chunk.last);
     if (head.status === 101) {
       this.#isTunnel = true;
       this.#open = 2;
-    } else if (piece.last) this.#end();
-    return this.#heard(this.#handler.onUpstreamHead(head, piece));
+    } else if (chunk.last) this.#end();
+    return this.#heard(this.#handler.onUpstreamHead(head, chunk));
   }
 
-  onUpstreamData(piece: Piece): WriteOutcome {
-    if (piece.last) this.#endDirection();
-    return this.#heard(this.#handler.onUpstreamData(piece));
+  onUpstreamData(chunk: BodyChunk): WriteOutcome {
+    if (chunk.last) this.#endDirection();
+    return this.#heard(this.#handler.onUpstreamData(chunk));
   }
 
   onUpstreamTrailers(fields: Fields): void {
-    this.#judgeCall(fields);
+    this.#evaluateCall(fields);
     this.#end();
     this.#handler.onUpstreamTrailers(fields);
   }
@@ -153,7 +153,7 @@ class WatchedAttempt implements UpstreamHandler, UpstreamStream {
     // The end of a connection that was kept says nothing of the endpoint.
     const error = failure.kind === 'early' && this.reused ? undefined : ERROR_OF[failure.kind];
     if (error !== undefined) this.#failed(error);
-    this.#isJudged = true;
+    this.#isEvaluated = true;
     this.#end();
     this.#handler.onUpstreamFailure(failure);
   }
@@ -165,27 +165,27 @@ class WatchedAttempt implements UpstreamHandler, UpstreamStream {
   }
 
   /** A call of gRPC says last how it went. */
-  #judgeHead({ status, fields }: ResponseHead, isOver: boolean): void {
+  #evaluateHead({ status, fields }: ResponseHead, isOver: boolean): void {
     if (status >= 500) this.#failed(status);
-    else if (isOver) this.#judgeCall(fields);
+    else if (isOver) this.#evaluateCall(fields);
     else if (fields.get('content-type')?.startsWith('application/grpc') !== true) this.#succeeded();
   }
 
-  #judgeCall(fields: Fields): void {
+  #evaluateCall(fields: Fields): void {
     const status = fields.get('grpc-status');
     if (status !== undefined && GRPC_ERRORS.has(status)) this.#failed(GRPC_STATUS + Number(status));
     else this.#succeeded();
   }
 
   #succeeded(): void {
-    if (this.#isJudged) return;
-    this.#isJudged = true;
+    if (this.#isEvaluated) return;
+    this.#isEvaluated = true;
     this.#report.succeeded(this.#headMs);
   }
 
   #failed(error: number | ErrorKind): void {
-    if (this.#isJudged) return;
-    this.#isJudged = true;
+    if (this.#isEvaluated) return;
+    this.#isEvaluated = true;
     this.#report.failed(this.#headMs < 0 ? performance.now() - this.#startedAt : this.#headMs, error);
   }
 

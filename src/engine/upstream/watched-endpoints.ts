@@ -1,5 +1,5 @@
 import type { Balancing, BackendSettings, Ejection, UpstreamEndpoint } from '../../ir/upstream.js';
-import type { Asker } from '../exchange/contracts/upstream.js';
+import type { BalancingSubject } from '../exchange/contracts/upstream.js';
 import { createPicker, type Member, type Picker } from './endpoint-picker.js';
 import type { EndpointState } from './endpoint-state.js';
 import type { EndpointStates } from './endpoint-states.js';
@@ -58,7 +58,7 @@ export class WatchedEndpoints<C extends { readonly endpoint: UpstreamEndpoint }>
   choose(
     preferred: string | undefined,
     avoided: UpstreamEndpoint | undefined,
-    asker: Asker | undefined,
+    subject: BalancingSubject | undefined,
   ): C | undefined {
     if (this.#version !== this.#options.states.version || this.#now() >= this.#dueAt) this.#refresh();
     if (preferred !== undefined) {
@@ -66,7 +66,7 @@ export class WatchedEndpoints<C extends { readonly endpoint: UpstreamEndpoint }>
       if (kept && this.#usable.has(kept)) return kept.connector;
     }
     const failed = avoided && this.#members.find(({ connector }) => connector.endpoint === avoided);
-    return this.#picker?.pick(failed, asker)?.connector;
+    return this.#picker?.pick(failed, subject)?.connector;
   }
 
   /** An endpoint has failed once more than it may. */
@@ -88,7 +88,7 @@ export class WatchedEndpoints<C extends { readonly endpoint: UpstreamEndpoint }>
     const waits = [...this.#byName.values()].map(({ state }) => state.ejectedForMs).filter((ms) => ms > 0);
     this.#dueAt = waits.length > 0 ? this.#now() + Math.min(...waits) : Infinity;
     const usable = usableOf(this.#members, settings.panicPercent);
-    this.#usable = new Set([...usable, ...this.#leaving.filter(isWell)]);
+    this.#usable = new Set([...usable, ...this.#leaving.filter(isHealthy)]);
     this.#picker =
       usable.length === 0
         ? undefined
@@ -100,7 +100,7 @@ export class WatchedEndpoints<C extends { readonly endpoint: UpstreamEndpoint }>
   }
 }
 
-function isWell({ state }: { readonly state: EndpointState }): boolean {
+function isHealthy({ state }: { readonly state: EndpointState }): boolean {
   return !state.isProbedOut && state.ejectedForMs === 0;
 }
 
@@ -109,7 +109,7 @@ export function usableOf<M extends { readonly state: EndpointState }>(
   members: readonly M[],
   panicPercent = 0,
 ): readonly M[] {
-  const usable = members.filter(isWell);
+  const usable = members.filter(isHealthy);
   const isPanic = usable.length === 0 || usable.length * 100 < panicPercent * members.length;
   return isPanic ? members : usable;
 }

@@ -1,7 +1,7 @@
 import { isWatched, type Upstream } from '../../ir/upstream.js';
 import type { ConfigurationDelta } from '../data-plane/configuration-delta.js';
 import { addressOf } from '../upstream/balanced-upstream.js';
-import { type EndpointBoard, MOST_ENDPOINTS } from '../upstream/endpoint-board.js';
+import { type EndpointTable, MOST_ENDPOINTS } from '../upstream/endpoint-table.js';
 import { EndpointState } from '../upstream/endpoint-state.js';
 import type { List } from '../../util/collections/list.js';
 
@@ -10,15 +10,15 @@ export type RowsOfUpstreams = readonly (readonly [upstream: string, rows: readon
 
 const NONE = -1;
 
-/** Gives endpoints of watched upstreams their rows on the board; one that stays keeps its own. */
+/** Gives endpoints of watched upstreams their rows on the shared table; one that stays keeps its own. */
 export class EndpointRows {
-  readonly #board: EndpointBoard;
+  readonly #sharedTable: EndpointTable;
   readonly #states = new Map<string, ReadonlyMap<string, EndpointState>>();
   #free: EndpointState[] = [];
   #next = 0;
 
-  constructor(board: EndpointBoard) {
-    this.#board = board;
+  constructor(sharedTable: EndpointTable) {
+    this.#sharedTable = sharedTable;
   }
 
   /** For the upstreams of a revision that is about to be served. */
@@ -78,7 +78,7 @@ export class EndpointRows {
 
   /** Nothing may still be going on for who had the row before. */
   #take(): EndpointState | undefined {
-    if (this.#next < MOST_ENDPOINTS) return new EndpointState(this.#board, this.#next++);
+    if (this.#next < MOST_ENDPOINTS) return new EndpointState(this.#sharedTable, this.#next++);
     const idle = this.#free.find(({ inFlight }) => inFlight <= 0);
     this.#free = this.#free.filter((state) => state !== idle);
     return idle;

@@ -13,13 +13,13 @@ import { httpConnectors } from '../data-plane/http-connectors.js';
 import { HealthChecks, type ProbedEndpoint } from '../health/health-checks.js';
 import { StreamEndpoints, type StreamEndpoint } from '../l4/stream-endpoint.js';
 import { TimerWheel } from '../time/timer-wheel.js';
-import { EndpointBoard } from '../upstream/endpoint-board.js';
+import { EndpointTable } from '../upstream/endpoint-table.js';
 import type { EndpointState } from '../upstream/endpoint-state.js';
 import { UpstreamRegistry } from '../upstream/upstream-registry.js';
 import { usableOf } from '../upstream/watched-endpoints.js';
-import { BufferPool } from '../wire/buffer-pool.js';
-import { NetWire } from '../wire/net/net-wire.js';
-import { SecureContexts } from '../wire/tls/secure-contexts.js';
+import { BufferPool } from '../transport/buffer-pool.js';
+import { NetTransport } from '../transport/net/net-transport.js';
+import { SecureContexts } from '../transport/tls/secure-contexts.js';
 import { EndpointRows } from './endpoint-rows.js';
 import type { List } from '../../util/collections/list.js';
 
@@ -33,7 +33,7 @@ export interface EndpointWatchOptions {
 }
 
 export class EndpointWatch implements WatchedBackends {
-  readonly board: EndpointBoard;
+  readonly sharedTable: EndpointTable;
   readonly rows: EndpointRows;
   onChange: () => void = () => undefined;
   readonly #options: EndpointWatchOptions;
@@ -47,8 +47,8 @@ export class EndpointWatch implements WatchedBackends {
 
   constructor(options: EndpointWatchOptions) {
     this.#options = options;
-    this.board = new EndpointBoard(EndpointBoard.allocate(options.workers), 0);
-    this.rows = new EndpointRows(this.board);
+    this.sharedTable = new EndpointTable(EndpointTable.allocate(options.workers), 0);
+    this.rows = new EndpointRows(this.sharedTable);
   }
 
   /** What is served now. */
@@ -133,8 +133,8 @@ export class EndpointWatch implements WatchedBackends {
 
   #createChecks(): HealthChecks {
     const { logger, metrics } = this.#options;
-    const wire = new NetWire(({ code, error }) => {
-      logger.error({ code, err: error }, 'wire fault in a health check');
+    const transport = new NetTransport(({ code, error }) => {
+      logger.error({ code, err: error }, 'transport fault in a health check');
     });
     const wheel = new TimerWheel();
     wheel.start();
@@ -143,10 +143,10 @@ export class EndpointWatch implements WatchedBackends {
     const counters = new Float64Array(COUNTERS_LENGTH);
     const streamEndpoints = new StreamEndpoints();
     return new HealthChecks({
-      wire,
+      transport,
       http: new UpstreamRegistry(
         contexts,
-        httpConnectors({ wire, wheel, counters, buffers: new BufferPool({ debug: false }) }),
+        httpConnectors({ transport, wheel, counters, buffers: new BufferPool({ debug: false }) }),
       ),
       streams: new UpstreamRegistry<StreamEndpoint>(contexts, (...endpoint) =>
         streamEndpoints.create(...endpoint),
@@ -156,12 +156,12 @@ export class EndpointWatch implements WatchedBackends {
         metrics.observe('probeLatency', ms / 1_000, { backend: backendNameOf(upstream), result });
       },
       onVerdict: (probed, problem) => {
-        this.#judge(probed, problem);
+        this.#evaluate(probed, problem);
       },
     });
   }
 
-  #judge({ upstream, endpoint }: ProbedEndpoint, problem: string | undefined): void {
+  #evaluate({ upstream, endpoint }: ProbedEndpoint, problem: string | undefined): void {
     const id = `${upstream}|${endpoint}`;
     if (problem === undefined) this.#problems.delete(id);
     else this.#problems.set(id, problem);

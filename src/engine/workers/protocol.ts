@@ -9,7 +9,7 @@ import type { CacheShare } from '../cache/stores/open-stores.js';
 import type { TierConnection } from '../cache/tiers/tier-protocol.js';
 import type { ConfigurationDelta } from '../data-plane/configuration-delta.js';
 import type { DataPlaneOptions, LiveOptions } from '../data-plane/data-plane-options.js';
-import { Question } from '../threads/thread-channel.js';
+import { ThreadMethod } from '../threads/thread-channel.js';
 import type { RowsOfUpstreams } from './endpoint-rows.js';
 import type { CountMemories } from './shared-memories.js';
 
@@ -26,25 +26,25 @@ export interface PreparedRevision {
 
 export type Outcomes = readonly (readonly [listener: string, outcome: ListenerOutcome])[];
 
-/** Answered with the name of the wire, as soon as the worker can be asked for more. */
-export const START = new Question<undefined, string>('start');
+/** Answered with the name of the transport, as soon as the worker can be asked for more. */
+export const START = new ThreadMethod<undefined, string>('start');
 /** A part of the delta of the next `PREPARE`, which has the last one: a worker serves nobody while it reads a message. */
-export const STAGE = new Question<ConfigurationDelta, undefined>('stage');
-export const PREPARE = new Question<PreparedRevision, undefined>('prepare');
-export const COMMIT = new Question<number, Outcomes>('commit');
-export const DISCARD = new Question<undefined, undefined>('discard');
-export const ADJUST = new Question<LiveOptions, undefined>('adjust');
+export const STAGE = new ThreadMethod<ConfigurationDelta, undefined>('stage');
+export const PREPARE = new ThreadMethod<PreparedRevision, undefined>('prepare');
+export const COMMIT = new ThreadMethod<number, Outcomes>('commit');
+export const DISCARD = new ThreadMethod<undefined, undefined>('discard');
+export const ADJUST = new ThreadMethod<LiveOptions, undefined>('adjust');
 /** Of what all workers have in common: one of them is asked. Answered with how many responses that was, when none is served any more. */
-export const PURGE = new Question<PurgeRequest, number>('purge');
+export const PURGE = new ThreadMethod<PurgeRequest, number>('purge');
 /** Likewise. */
-export const SURVEY = new Question<SurveyRequest, CacheSurvey>('survey');
+export const SURVEY = new ThreadMethod<SurveyRequest, CacheSurvey>('survey');
 /** Of one address; each worker knows of its own requests only. */
-export const INSPECT = new Question<string, AddressReport>('inspect');
+export const INSPECT = new ThreadMethod<string, AddressReport>('inspect');
 /** A way to the tier below the memory of a cache. */
-export const CONNECT_TIER = new Question<TierConnection & { readonly cache: string }, undefined>(
+export const CONNECT_TIER = new ThreadMethod<TierConnection & { readonly cache: string }, undefined>(
   'connect tier',
 );
-export const DRAIN = new Question<{ readonly timeoutMs: number }, undefined>('drain');
+export const DRAIN = new ThreadMethod<{ readonly timeoutMs: number }, undefined>('drain');
 
 /** Handed to a worker when it is started. */
 export interface WorkerStart {
@@ -52,10 +52,10 @@ export interface WorkerStart {
   /** Counters of the other workers: limits hold for all of them together. */
   readonly peers: readonly SharedArrayBuffer[];
   readonly options: DataPlaneOptions;
-  /** See `shareWire`. */
-  readonly wireChoice: Int32Array;
+  /** See `shareTransport`. */
+  readonly transportChoice: Int32Array;
   readonly share: CacheShare;
-  /** See `EndpointBoard`. */
+  /** See `EndpointTable`. */
   readonly endpoints: SharedArrayBuffer;
   /** See `SessionTable`. */
   readonly sessions: SharedArrayBuffer;

@@ -1,7 +1,7 @@
 import type { AccessControl, RateLimit } from '../../ir/access-control.js';
 import type { Logger } from '../../telemetry/logger.js';
 import { messageOf } from '../../util/errors.js';
-import { ToldCounts, type Untold } from '../access/rate-limit/told-counts.js';
+import { PublishedCounts, type UnpublishedCount } from '../access/rate-limit/published-counts.js';
 import { ProblemLog } from '../cache/tiers/problem-log.js';
 import type { RedisClient } from '../cache/tiers/redis/create-client.js';
 import type { RedisOptions } from '../cache/tiers/tier-options.js';
@@ -18,7 +18,7 @@ const PATIENCE_MS = 5_000;
 
 interface Shared {
   readonly limit: RateLimit;
-  readonly counts: ToldCounts;
+  readonly counts: PublishedCounts;
 }
 
 /**
@@ -48,7 +48,7 @@ export class ReplicaCounts {
     this.#limits = controls.flatMap((limit) => {
       if (limit.type !== 'rate-limit' || limit.requests === 0) return [];
       const memory = memoryOf(limit.key);
-      return memory ? [{ limit, counts: new ToldCounts(memory) }] : [];
+      return memory ? [{ limit, counts: new PublishedCounts(memory) }] : [];
     });
     this.#useSeeds();
     if (this.#limits.length > 0 && !this.#timer) this.#turnLater();
@@ -129,11 +129,11 @@ export class ReplicaCounts {
   /** What is lost on the way is known to this replica alone. */
   async #exchange(client: RedisClient, { limit, counts }: Shared): Promise<void> {
     const now = Math.floor(Date.now() / limit.windowMs) | 0;
-    const untold = counts.take(now, MOST_KEYS);
+    const unpublished = counts.take(now, MOST_KEYS);
     await Promise.all(
-      [...new Set(untold.map(({ window }) => window))].map(async (window) => {
-        const own = untold.filter((one) => one.window === window);
-        const { totals, previous } = await this.#tell(client, limit, window, own);
+      [...new Set(unpublished.map(({ window }) => window))].map(async (window) => {
+        const own = unpublished.filter((one) => one.window === window);
+        const { totals, previous } = await this.#notify(client, limit, window, own);
         own.forEach((one, index) => {
           counts.learn(one, Number(totals[index]), Number(previous[index]));
         });
@@ -141,13 +141,18 @@ export class ReplicaCounts {
     );
   }
 
-  async #tell(client: RedisClient, limit: RateLimit, window: number, told: readonly Untold[]) {
+  async #notify(
+    client: RedisClient,
+    limit: RateLimit,
+    window: number,
+    published: readonly UnpublishedCount[],
+  ) {
     // The braces keep the keys of a limit at one server of a cluster.
     const keyOf = (of: number): string =>
       `${this.#options.keyPrefix}:limits:{${limit.key}}:${String(limit.windowMs)}:${String(of)}`;
     const pipeline = client.pipeline();
-    pipeline.hmget(keyOf(window - 1), ...told.map(({ key }) => key));
-    for (const { key, requests } of told) pipeline.hincrby(keyOf(window), key, requests);
+    pipeline.hmget(keyOf(window - 1), ...published.map(({ key }) => key));
+    for (const { key, requests } of published) pipeline.hincrby(keyOf(window), key, requests);
     pipeline.pexpire(keyOf(window), 3 * limit.windowMs);
     const results = (await pipeline.exec()) ?? [];
     const [previous, ...totals] = results.map(([error, result]) => {

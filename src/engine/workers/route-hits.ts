@@ -2,7 +2,7 @@ import type { RouteHits } from '../../ir/cache-survey.js';
 import { CACHE_STATUSES, type CacheStatus } from '../../telemetry/traffic-counters.js';
 import type { TrafficSource } from '../../telemetry/traffic-metrics.js';
 
-/** Nobody waited for the backend to make an answer. */
+/** Nobody waited for the backend to make a response. */
 const HITS: ReadonlySet<CacheStatus> = new Set(['hit', 'nchit', 'rhit', 'phit', 'proxy-hit']);
 
 /** How well each route that caches does since this process began, behind all its Gateways; the busiest first. */

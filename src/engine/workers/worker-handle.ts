@@ -3,7 +3,7 @@ import { Worker } from 'node:worker_threads';
 import { messageOf, OperatorError } from '../../util/errors.js';
 import type { TierConnection } from '../cache/tiers/tier-protocol.js';
 import { ThreadChannel } from '../threads/thread-channel.js';
-import { DescriptorSet } from '../wire/epoll/descriptor-set.js';
+import { DescriptorSet } from '../transport/epoll/descriptor-set.js';
 import { inlineMore } from './inlining.js';
 import type { LiveOptions } from '../data-plane/data-plane-options.js';
 import {

@@ -13,7 +13,7 @@ import { LowerTiers } from '../cache/tiers/lower-tiers.js';
 import { MEMORY_STATE, type TierState } from '../cache/tiers/tier-state.js';
 import type { DataPlaneOptions, LiveOptions } from '../data-plane/data-plane-options.js';
 import { BusNode, type MessageBus } from '../threads/message-bus.js';
-import type { Question } from '../threads/thread-channel.js';
+import type { ThreadMethod } from '../threads/thread-channel.js';
 import { INSPECT, type Outcomes, PURGE, SURVEY, type WorkerStart } from './protocol.js';
 import { CounterRows } from './counter-rows.js';
 import { SessionTable } from '../upstream/session-table.js';
@@ -58,7 +58,7 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
   readonly #sessions = SessionTable.allocate();
   /** How the endpoints are that have settings of their own. */
   readonly endpoints: EndpointWatch;
-  readonly #wireChoice = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
+  readonly #transportChoice = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
   readonly #bus = new BusNode();
   #dataPlane: DataPlaneOptions;
   #serving = EMPTY_CONFIGURATION;
@@ -97,7 +97,7 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
     for (const slot of this.#slots) this.#start(slot);
   }
 
-  /** To every worker and from each of them; one worker's news reaches the others through it. */
+  /** To every worker and from each of them; one worker's updates reaches the others through it. */
   get bus(): MessageBus {
     return this.#bus;
   }
@@ -207,11 +207,14 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
   }
 
   /** About what workers have in common. One that dies over it has not told how far it came: another one begins anew. */
-  async #askOne<Asked, Answer>(question: Question<Asked, Answer>, value: NoInfer<Asked>): Promise<Answer> {
+  async #askOne<RequestInfo, Response>(
+    query: ThreadMethod<RequestInfo, Response>,
+    value: NoInfer<RequestInfo>,
+  ): Promise<Response> {
     for (const { worker } of this.#slots) {
       if (!worker) continue;
       try {
-        return await worker.channel.ask(question, value);
+        return await worker.channel.ask(query, value);
       } catch (error) {
         if (!isLoss(error)) throw error;
       }
@@ -242,15 +245,15 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
       peers,
       options: this.#dataPlane,
       share,
-      wireChoice: this.#wireChoice,
-      endpoints: this.endpoints.board.memory,
+      transportChoice: this.#transportChoice,
+      endpoints: this.endpoints.sharedTable.memory,
       sessions: this.#sessions,
     };
     const worker: WorkerHandle = spawn(start, (lost) => {
       if (slot.worker) this.#bus.leave(slot.worker.channel);
       slot.worker = undefined;
       slot.counters.resetLevels();
-      this.endpoints.board.forget(slot.thread);
+      this.endpoints.sharedTable.forget(slot.thread);
       this.#memories.workerLost();
       if (this.#closing) return;
       metrics.increment('workerRestarts');

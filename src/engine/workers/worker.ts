@@ -7,11 +7,11 @@ import { TrafficCounters } from '../../telemetry/traffic-counters.js';
 import { compactHeap } from '../../util/process/heap.js';
 import { endAccessLog } from '../access-log/access-log-writer.js';
 import { DataPlane } from '../data-plane/data-plane.js';
-import { EndpointBoard, joinRows } from '../upstream/endpoint-board.js';
+import { EndpointTable, joinRows } from '../upstream/endpoint-table.js';
 import { BusNode } from '../threads/message-bus.js';
 import { ThreadChannel } from '../threads/thread-channel.js';
-import { DescriptorSet } from '../wire/epoll/descriptor-set.js';
-import { shareWire, wireFactories } from '../wire/select-wire.js';
+import { DescriptorSet } from '../transport/epoll/descriptor-set.js';
+import { shareTransport, transportFactories } from '../transport/select-transport.js';
 import { joinMemories } from './shared-memories.js';
 import {
   ADJUST,
@@ -33,26 +33,26 @@ import { TerminationLock } from '../threads/termination-lock.js';
 if (!parentPort) throw new Error('this file is the entry of a worker thread');
 
 // What the pool hands over; nobody else starts this file.
-const { counters, peers, options, share, wireChoice, endpoints, sessions, descriptors, lock } =
+const { counters, peers, options, share, transportChoice, endpoints, sessions, descriptors, lock } =
   workerData as WorkerData;
 const log = createLog(options.logLevel);
 const logger = log.logger.child({ component: 'engine' });
 
-const factories = wireFactories(new DescriptorSet(descriptors));
-const wire = await shareWire(wireChoice, options.wire, logger, {
+const factories = transportFactories(new DescriptorSet(descriptors));
+const transport = await shareTransport(transportChoice, options.transport, logger, {
   ...factories,
   epoll: (report) => new TerminationLock(lock).hold(() => factories.epoll(report)),
 });
 const bus = new BusNode();
 const dataPlane = new DataPlane({
-  wire,
+  transport,
   options,
   counters: new TrafficCounters(counters),
   peers: peers.map((memory) => new TrafficCounters(memory)),
   logger,
   bus,
   share,
-  endpoints: new EndpointBoard(endpoints, share.thread),
+  endpoints: new EndpointTable(endpoints, share.thread),
   sessions,
 });
 
@@ -63,7 +63,7 @@ process.on('uncaughtException', (error) => {
 
 const channel = new ThreadChannel(parentPort);
 bus.join(channel);
-channel.respond(START, () => wire.name);
+channel.respond(START, () => transport.name);
 const staged: ConfigurationDelta[] = [];
 channel.respond(STAGE, async (part) => {
   staged.push(part);

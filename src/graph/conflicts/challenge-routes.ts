@@ -6,7 +6,7 @@ const CHALLENGES = '/.well-known/acme-challenge/';
  * Whether a route does nothing but answer ACME challenges (RFC 8555 section 8.3), each at its exact path. Who issues the
  * certificates of a Gateway makes such routes in the Gateway's namespace, for hostnames that routes of others serve.
  */
-export function answersChallenges(route: RouteNode): boolean {
+export function servesChallenges(route: RouteNode): boolean {
   return (
     route.kind === 'HTTPRoute' &&
     route.rules.rules.every(({ matches }) =>

@@ -2,7 +2,7 @@ import { GATEWAY_NAMESPACE, isImplied } from '../../apis/ingress/implied-names.j
 import type { ListDifference } from '../../util/collections/differences.js';
 import type { ListenerNode } from '../nodes/listener.js';
 import type { HostRefusal, RouteNode } from '../nodes/route.js';
-import { answersChallenges } from './challenge-routes.js';
+import { servesChallenges } from './challenge-routes.js';
 import { HostClaims } from './host-claims.js';
 import type { HostClaim } from './host-owner.js';
 import type { List } from '../../util/collections/list.js';
@@ -163,7 +163,7 @@ function claimOfRoute(
   { hostname, place }: Pick<Claim, 'hostname' | 'place'>,
   { listener, address, crossNamespacePaths }: SharedListener,
 ): Claim {
-  const isGuest = route.namespace === listener.owner.namespace && answersChallenges(route);
+  const isGuest = route.namespace === listener.owner.namespace && servesChallenges(route);
   return {
     port: listener.port,
     address,

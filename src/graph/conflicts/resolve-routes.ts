@@ -5,7 +5,7 @@ import { listDifference, type ListDifference } from '../../util/collections/diff
 import { shareStructure } from '../../util/collections/share-structure.js';
 import { resolveRoute, type HostRefusal, type RouteNode, type ResolvedRoute } from '../nodes/route.js';
 import { AttachedCounts } from './attached-counts.js';
-import { answersChallenges } from './challenge-routes.js';
+import { servesChallenges } from './challenge-routes.js';
 import type { SharedListener, SharedListeners } from './host-ownership.js';
 import { hostnameConflict, type Verdict } from './listener-conflicts.js';
 import { MixedRoutes } from './mixed-routes.js';
@@ -129,7 +129,7 @@ function withoutSameWants({ removed, added }: ListDifference<RouteNode>): ListDi
       const isSame =
         is.parents === was?.parents &&
         is.createdAt === was.createdAt &&
-        answersChallenges(is) === answersChallenges(was);
+        servesChallenges(is) === servesChallenges(was);
       return isSame ? [is.key] : [];
     }),
   );

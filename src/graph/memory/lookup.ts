@@ -2,8 +2,8 @@ import { GenerationCache, sameItems } from './memo.js';
 import { shareStructure } from '../../util/collections/share-structure.js';
 
 /**
- * Answers questions about the cluster by table and key. Every computation over objects asks through this interface,
- * which makes what it depends on known: {@link renew} keeps a result while every answer it was made from
+ * Answers queries about the cluster by table and key. Every computation over objects asks through this interface,
+ * which makes what it depends on known: {@link renew} keeps a result while every response it was made from
  * is still the same object.
  */
 export interface Lookup<Rows> {
@@ -24,11 +24,11 @@ export function viewOf<Rows, K extends keyof Rows>(lookup: Lookup<Rows>, table: 
 export interface Recorded<Rows, T> {
   /** The object itself, and whatever was not looked up. */
   readonly inputs: readonly unknown[];
-  readonly answers: readonly Answer<Rows>[];
+  readonly answers: readonly Response<Rows>[];
   readonly result: T;
 }
 
-interface Answer<Rows> {
+interface Response<Rows> {
   readonly table: keyof Rows;
   readonly key: string;
   readonly value: unknown;
@@ -42,20 +42,20 @@ export function renew<Rows, T>(
   compute: (lookup: Lookup<Rows>) => T,
 ): Recorded<Rows, T> {
   if (known && sameItems(known.inputs, inputs) && stillTrue(known.answers, tables)) return known;
-  // The rules of a route mostly ask the same: each question is kept once.
-  const answers = new Map<string, Answer<Rows>>();
+  // The rules of a route mostly ask the same: each query is kept once.
+  const responses = new Map<string, Response<Rows>>();
   const result = compute({
     find: (table, key) => {
       const value = tables[table].get(key);
-      answers.set(`${String(table)}/${key}`, { table, key, value });
+      responses.set(`${String(table)}/${key}`, { table, key, value });
       return value;
     },
   });
-  return { inputs, answers: [...answers.values()], result: shareStructure(known?.result, result) };
+  return { inputs, answers: [...responses.values()], result: shareStructure(known?.result, result) };
 }
 
-function stillTrue<Rows>(answers: readonly Answer<Rows>[], tables: Views<Rows>): boolean {
-  for (const { table, key, value } of answers) if (tables[table].get(key) !== value) return false;
+function stillTrue<Rows>(responses: readonly Response<Rows>[], tables: Views<Rows>): boolean {
+  for (const { table, key, value } of responses) if (tables[table].get(key) !== value) return false;
   return true;
 }
 

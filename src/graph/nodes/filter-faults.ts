@@ -21,7 +21,7 @@ const FRAMING: ReadonlySet<string> = new Set([
   'upgrade',
 ]);
 
-/** The first thing about a list of filters that cannot be honoured. */
+/** The first thing about a list of filters that cannot be supported. */
 export function findFilterFault(
   filters: readonly HttpRouteFilter[],
   rule: { readonly field: string; readonly prefixOnly: boolean },

@@ -7,7 +7,7 @@ import { findSessionFault } from './session-fault.js';
 import {
   findFiltersFault,
   findUnsupportedField,
-  judgeRules,
+  evaluateRules,
   resolveBackends,
   resolveFilters,
 } from './rule.js';
@@ -23,7 +23,7 @@ export interface GrpcRulesNode extends RulesVerdict {
 /** Checks the rules of a GRPCRoute and follows their references; parents play no part. */
 export function examineGrpcRules(route: GrpcRoute, scope: Scope): GrpcRulesNode {
   const rules = (route.spec.rules ?? []).map((rule, index) => examineRule(rule, index, route, scope));
-  return { rules, ...judgeRules(rules) };
+  return { rules, ...evaluateRules(rules) };
 }
 
 function examineRule(rule: GrpcRouteRule, index: number, route: GrpcRoute, scope: Scope): GrpcRuleNode {

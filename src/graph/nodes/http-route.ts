@@ -14,7 +14,7 @@ import {
   findFiltersFault,
   findTimeoutsFault,
   findUnsupportedField,
-  judgeRules,
+  evaluateRules,
   resolveBackends,
   resolveFilters,
 } from './rule.js';
@@ -33,7 +33,7 @@ export interface HttpRulesNode extends RulesVerdict {
 /** Checks the rules of an HTTPRoute and follows their references; parents play no part. */
 export function examineHttpRules(route: HttpRoute, scope: Scope): HttpRulesNode {
   const rules = route.spec.rules.map((rule, index) => examineRule(rule, index, route, scope));
-  return { rules, ...judgeRules(rules) };
+  return { rules, ...evaluateRules(rules) };
 }
 
 function examineRule(rule: HttpRouteRule, index: number, route: HttpRoute, scope: Scope): HttpRuleNode {

@@ -69,7 +69,7 @@ function resolveParent(
 ): ResolvedParent {
   const attached = withoutRefused(parent.attached, refusals);
   const refused = parent.refused ?? (attached.length === 0 ? lostAll(parent, refusals) : undefined);
-  const accepted = refused ?? judge(rules);
+  const accepted = refused ?? evaluate(rules);
   const endsTls = attached.some(({ listener }) => listener.tls?.mode === 'terminate');
   const unresolved = (endsTls ? rules.unresolvedAfterTls : undefined) ?? rules.unresolved;
   const conditions = [accepted, unresolved ?? routeConditions.resolvedRefs()];
@@ -111,7 +111,7 @@ export function describeRefusals(refusals: readonly HostRefusal[]): string {
     .join('; ');
 }
 
-function judge(rules: RulesVerdict): Condition {
+function evaluate(rules: RulesVerdict): Condition {
   if (!rules.nothingLeft) return routeConditions.accepted();
   const message = describeFaults(rules);
   return rules.faults.every(({ reason }) => reason === 'IncompatibleFilters')

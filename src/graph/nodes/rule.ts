@@ -99,7 +99,7 @@ function unsupported(cause: string): RuleFault {
   return { reason: 'UnsupportedValue', cause };
 }
 
-interface JudgedRule {
+interface EvaluatedRule {
   readonly index: number;
   readonly filters: readonly FilterNode[];
   readonly backends: readonly BackendNode[];
@@ -107,7 +107,7 @@ interface JudgedRule {
 }
 
 /** Puts what is wrong with single rules together. */
-export function judgeRules(rules: readonly JudgedRule[]): RulesVerdict {
+export function evaluateRules(rules: readonly EvaluatedRule[]): RulesVerdict {
   const faults = rules.flatMap(({ index, fault }) => (fault ? [{ index, ...fault }] : []));
   const unresolved = combineProblems(rules.flatMap(referencesOf));
   return {
@@ -117,7 +117,7 @@ export function judgeRules(rules: readonly JudgedRule[]): RulesVerdict {
   };
 }
 
-function referencesOf({ filters, backends }: JudgedRule): readonly ResolvedBackend[] {
+function referencesOf({ filters, backends }: EvaluatedRule): readonly ResolvedBackend[] {
   return [
     ...backends.flatMap((one) => [one.backend, ...one.filters.flatMap(({ backend }) => backend ?? [])]),
     ...filters.flatMap(({ backend }) => backend ?? []),

@@ -4,7 +4,7 @@ import type { RuleFault } from './http-rule.js';
 
 const TOKEN = /^[A-Za-z0-9!#$%&'*+\-.^_`|~]+$/;
 
-/** What cannot be honoured of a session persistence (GEP-1619). */
+/** What cannot be supported of a session persistence (GEP-1619). */
 export function findSessionFault(session: SessionPersistence | undefined): RuleFault | undefined {
   if (!session) return undefined;
   const { type, cookieConfig, absoluteTimeout, sessionName } = session;

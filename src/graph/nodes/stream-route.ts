@@ -3,11 +3,11 @@ import type { TlsRoute } from '../../apis/gateway/tls-route.js';
 import type { UdpRoute } from '../../apis/gateway/udp-route.js';
 import type { Scope } from '../context.js';
 import type { BackendNode, RulesVerdict } from './http-rule.js';
-import { findUnsupportedField, judgeRules, resolveBackends } from './rule.js';
+import { findUnsupportedField, evaluateRules, resolveBackends } from './rule.js';
 
 /** The rules of a TLSRoute, TCPRoute or UDPRoute: there is exactly one, and it only has backends. */
 export interface StreamRulesNode extends RulesVerdict {
-  /** None when the rule asks for something that cannot be honoured. */
+  /** None when the rule asks for something that cannot be supported. */
   readonly backends: readonly BackendNode[];
 }
 
@@ -24,10 +24,10 @@ export function examineStreamRules(
     return { index, filters: [], backends, ...(fault && { fault }) };
   });
   const asTheyCome = nodes.map((node) => ({ ...node, backends: node.backends.map(withoutFault) }));
-  const { unresolved } = judgeRules(nodes);
+  const { unresolved } = evaluateRules(nodes);
   return {
     backends: nodes.flatMap(({ backends, fault }) => (fault ? [] : backends)),
-    ...judgeRules(asTheyCome),
+    ...evaluateRules(asTheyCome),
     ...(unresolved && { unresolvedAfterTls: unresolved }),
   };
 }

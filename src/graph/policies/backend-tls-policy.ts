@@ -91,7 +91,7 @@ function targetsOf({ metadata, spec }: BackendTlsPolicy): readonly BackendTlsTar
   );
 }
 
-/** What this version of the CRD would have refused, and what cannot be honoured. */
+/** What this version of the CRD would have refused, and what cannot be supported. */
 function findFault(policy: BackendTlsPolicy): string | undefined {
   const { spec } = policy;
   const {

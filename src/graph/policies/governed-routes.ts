@@ -21,7 +21,7 @@ interface Governance<Rule, Reach extends string> {
 }
 
 /** What decides besides a route and the name of its Gateway. */
-interface Circumstances {
+interface ResolutionInputs {
   /** What policies say, by the key of their target. */
   readonly said: ReadonlyMap<string, unknown>;
   /** The parameters of each Gateway, where they count. */
@@ -35,7 +35,7 @@ export class GovernedRoutes<Rule, Reach extends string> {
   /** By key of the route, then Gateway. */
   readonly #governed = new Map<string, ReadonlyMap<string, Governed<Rule, Reach>>>();
   readonly #routes = new RoutesByTarget();
-  #circumstances: Circumstances = { said: new Map() };
+  #resolutionInputs: ResolutionInputs = { said: new Map() };
   #rules: RulesByGateway<Rule> = new Map();
 
   constructor(...names: readonly Reach[]) {
@@ -46,11 +46,11 @@ export class GovernedRoutes<Rule, Reach extends string> {
   /** @param govern undefined: nothing does */
   follow(
     routes: List<ResolvedRoute>,
-    circumstances: Circumstances,
+    resolutionInputs: ResolutionInputs,
     govern: (route: RouteNode, gateway: string) => Governed<Rule, Reach> | undefined,
   ): Governance<Rule, Reach> {
     const changes = new Map<string, Map<string, readonly Rule[] | undefined>>();
-    for (const [key, resolved] of this.#outdated(routes, circumstances)) {
+    for (const [key, resolved] of this.#outdated(routes, resolutionInputs)) {
       const before = this.#governed.get(key) ?? new Map<string, never>();
       const after = new Map<string, Governed<Rule, Reach>>();
       for (const gateway of resolved ? gatewaysOf(resolved) : []) {
@@ -66,9 +66,12 @@ export class GovernedRoutes<Rule, Reach extends string> {
   }
 
   /** By key; undefined: the route is gone. */
-  #outdated(routes: List<ResolvedRoute>, now: Circumstances): ReadonlyMap<string, ResolvedRoute | undefined> {
-    const { said, parameters } = this.#circumstances;
-    this.#circumstances = now;
+  #outdated(
+    routes: List<ResolvedRoute>,
+    now: ResolutionInputs,
+  ): ReadonlyMap<string, ResolvedRoute | undefined> {
+    const { said, parameters } = this.#resolutionInputs;
+    this.#resolutionInputs = now;
     const { removed, added } = this.#routes.follow(routes);
     const concerned = parameters === now.parameters ? this.#routes.at(changedKeys(said, now.said)) : routes;
     const outdated = new Map<string, ResolvedRoute | undefined>();

@@ -135,8 +135,8 @@ export class PolicyResolver {
   ): Pick<Policies, 'cacheReach' | 'cacheSettings'> {
     const governable =
       byTarget.size > 0 || [...this.#parameters.values()].some(namesCache) ? routes : NO_ROUTES;
-    const circumstances = { said: byTarget, parameters: this.#parameters };
-    const { rules, reach } = this.#governed.follow(governable, circumstances, (route, gateway) => {
+    const resolutionInputs = { said: byTarget, parameters: this.#parameters };
+    const { rules, reach } = this.#governed.follow(governable, resolutionInputs, (route, gateway) => {
       if (route.kind !== 'HTTPRoute' && route.kind !== 'GRPCRoute') return undefined;
       const parameters = this.#parameters.get(gateway) ?? {};
       const settings = routeCacheSettings({ route, gateway, parameters }, byTarget);

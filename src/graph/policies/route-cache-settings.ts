@@ -40,7 +40,7 @@ export interface RouteCacheSettings {
 
 /**
  * Merges what governs a route, least specific first: class parameters, Gateway, HTTPRoute, rule, Service, port. A
- * Service's policy touches only the backends that are this Service, so the siblings of a weighted rule may differ. Answers to gRPC
+ * Service's policy touches only the backends that are this Service, so the siblings of a weighted rule may differ. Responses to gRPC
  * are never stored, so of policies that reach a GRPCRoute only the rest holds.
  */
 export function routeCacheSettings(

@@ -30,13 +30,13 @@ export function examineTrafficPolicy(
   return {
     ref: objectRefOf('XBackendTrafficPolicy', policy),
     generation: policy.metadata.generation ?? 0,
-    accepted: judge(policy, services, find),
+    accepted: evaluate(policy, services, find),
     gateways: [...gateways].sort(),
     ...ignoredFieldsOf(policy),
   };
 }
 
-function judge(
+function evaluate(
   policy: BackendTrafficPolicy,
   services: readonly string[],
   { services: existing, policiesOf }: Parameters<typeof examineTrafficPolicy>[2],

@@ -144,7 +144,7 @@ function both<T>(some: readonly T[] = [], more: readonly T[] = []): readonly T[]
   return [...some, ...more];
 }
 
-/** Paths whose guard cannot be honoured are closed. */
+/** Paths whose guard cannot be supported are closed. */
 export function closedWhereUnguarded(traits: IngressTraits): IngressTraits {
   if (!traits.problems?.some(({ isGuard }) => isGuard)) return traits;
   // Nothing else holds: a password would get past the addresses where one of both is enough.

@@ -1,7 +1,7 @@
 import type { ConfigMap } from '../../apis/core/index.js';
 import type { Ingress } from '../../apis/ingress/index.js';
 import type { ConfiguredNames } from '../../graph/nodes/class-parameters.js';
-import type { ConfigMaps } from '../asked-objects.js';
+import type { ConfigMaps } from '../tracked-objects.js';
 import { defaultsFor, type NginxDefaults } from '../nginx-defaults.js';
 import { AnnotationReader } from './annotation-reader.js';
 import { closedWhereUnguarded, type IngressTraits, mergeTraits } from './ingress-traits.js';
@@ -56,23 +56,23 @@ export function configMapsFor(ingress: Ingress, all: ConfigMaps): readonly Confi
   return configMapKeysOf(ingress).flatMap((key) => all.get(key) ?? []);
 }
 
-/** What the annotations of an Ingress ask for; those of ingress-nginx only where they are honoured. */
+/** What the annotations of an Ingress ask for; those of ingress-nginx only where they are supported. */
 export function readTraits(
   ingress: Ingress,
   {
-    honoursNginx,
+    supportsNginx,
     configMaps,
     names,
     nginx,
   }: {
-    readonly honoursNginx: boolean;
+    readonly supportsNginx: boolean;
     readonly configMaps: readonly ConfigMap[];
     readonly names?: KnownNames | undefined;
     readonly nginx?: NginxDefaults | undefined;
   },
 ): IngressTraits {
   const context = { configMaps: new Map(configMaps.map((one) => [one.metadata.name, one])), names, nginx };
-  const dialects = honoursNginx ? [NGINX_DIALECT, TRICKSTER_DIALECT] : [TRICKSTER_DIALECT];
+  const dialects = supportsNginx ? [NGINX_DIALECT, TRICKSTER_DIALECT] : [TRICKSTER_DIALECT];
   const parts = dialects.flatMap(({ prefix, readers }) => {
     const annotations = new AnnotationReader(
       prefix,
@@ -83,7 +83,7 @@ export function readTraits(
     const read = readers.map((reader) => reader(annotations, ingress, context));
     return [...read, { problems: annotations.problems() }];
   });
-  const uncounted = honoursNginx ? [] : uncountedAnnotations(ingress, NGINX_DIALECT.prefix);
+  const uncounted = supportsNginx ? [] : uncountedAnnotations(ingress, NGINX_DIALECT.prefix);
   const all = uncounted.length > 0 ? [...parts, { problems: uncounted }] : parts;
   return all.length === 0 ? NONE : closedWhereUnguarded(mergeTraits(all));
 }

@@ -9,8 +9,8 @@ import type { KubeClient, KubePatch, ListPage, ListQuery, Selection, WatchQuery 
 import { LineSplitter } from './line-splitter.js';
 import { Reachability } from './reachability.js';
 
-/** The API server itself gives up after a minute; a little more lets its own answer through. */
-const ANSWER_TIMEOUT_MS = 70_000;
+/** The API server itself gives up after a minute; a little more lets its own response through. */
+const RESPONSE_TIMEOUT_MS = 70_000;
 /** etcd takes no object above some megabytes. */
 const MAX_LINE_LENGTH = 16 * 1024 * 1024;
 const MAX_STATUS_LENGTH = 64 * 1024;
@@ -70,17 +70,17 @@ export class HttpKubeClient implements KubeClient {
       signal,
       streams: true,
     };
-    const answer = await this.#send(call);
+    const response = await this.#send(call);
     const splitter = new LineSplitter(MAX_LINE_LENGTH);
     try {
-      for await (const chunk of answer.body) {
+      for await (const chunk of response.body) {
         const lines = splitter.push(Buffer.isBuffer(chunk) ? chunk : Buffer.from(String(chunk)));
         if (lines.length > 0) yield lines;
       }
       const rest = splitter.end();
       if (rest.length > 0) yield rest;
     } catch (error) {
-      throw unanswered(call, error);
+      throw pending(call, error);
     }
   }
 
@@ -117,32 +117,32 @@ export class HttpKubeClient implements KubeClient {
   }
 
   async #json(call: Call): Promise<unknown> {
-    const answer = await this.#send(call);
+    const response = await this.#send(call);
     try {
-      return await answer.body.json();
+      return await response.body.json();
     } catch (error) {
-      throw unanswered(call, error);
+      throw pending(call, error);
     }
   }
 
-  /** Rejects unless the answer is a success. */
+  /** Rejects unless the response is a success. */
   async #send(call: Call): Promise<Dispatcher.ResponseData> {
-    let answer: Dispatcher.ResponseData;
+    let response: Dispatcher.ResponseData;
     try {
-      answer = await this.#request(call);
+      response = await this.#request(call);
     } catch (error) {
       if (call.signal?.aborted !== true) this.#reachability.saw(0);
-      throw unanswered(call, error);
+      throw pending(call, error);
     }
-    this.#reachability.saw(answer.statusCode);
-    if (answer.statusCode < 300) return answer;
+    this.#reachability.saw(response.statusCode);
+    if (response.statusCode < 300) return response;
 
-    if (answer.statusCode === 401) this.#authentication.refused();
-    const retryAfter = answer.headers['retry-after'];
-    const status = parseStatus(await answer.body.text().catch(() => ''));
+    if (response.statusCode === 401) this.#authentication.refused();
+    const retryAfter = response.headers['retry-after'];
+    const status = parseStatus(await response.body.text().catch(() => ''));
     throw refusal(
       describe(call),
-      answer.statusCode,
+      response.statusCode,
       status,
       typeof retryAfter === 'string' ? retryAfter : undefined,
     );
@@ -158,8 +158,8 @@ export class HttpKubeClient implements KubeClient {
         ...(call.body === undefined ? {} : { 'content-type': call.contentType ?? 'application/json' }),
         ...headers,
       },
-      headersTimeout: ANSWER_TIMEOUT_MS,
-      bodyTimeout: call.streams === true ? 0 : ANSWER_TIMEOUT_MS,
+      headersTimeout: RESPONSE_TIMEOUT_MS,
+      bodyTimeout: call.streams === true ? 0 : RESPONSE_TIMEOUT_MS,
       ...(call.body === undefined ? {} : { body: JSON.stringify(call.body) }),
       ...(call.signal === undefined ? {} : { signal: call.signal }),
       ...(dispatcher === undefined ? {} : { dispatcher }),
@@ -184,7 +184,7 @@ function describe({ method, path }: Call): string {
   return `${method} ${path}`;
 }
 
-function unanswered(call: Call, error: unknown): KubeApiError {
+function pending(call: Call, error: unknown): KubeApiError {
   if (error instanceof KubeApiError) return error;
   return new KubeApiError(`${describe(call)}: ${messageOf(error)}`, {
     status: 0,

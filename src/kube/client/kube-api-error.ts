@@ -2,7 +2,7 @@ import { OperatorError, type ErrorCode } from '../../util/errors.js';
 import { listAt, numberAt, textAt } from './json.js';
 
 export interface KubeApiFailure {
-  /** HTTP status, 0 when no answer came. */
+  /** HTTP status, 0 when no response came. */
   readonly status: number;
   /** `reason` of the API server's Status object, for example `Expired` or `AlreadyExists`. */
   readonly reason: string;
@@ -45,7 +45,7 @@ export class WatchBrokenError extends OperatorError {
   }
 }
 
-/** Makes the error of an answer that is not a success; `body` is a Status object when the API server made it. */
+/** Makes the error of a response that is not a success; `body` is a Status object when the API server made it. */
 export function refusal(request: string, status: number, body: unknown, retryAfter?: string): KubeApiError {
   const reason = textAt(body, 'reason') ?? '';
   const message = textAt(body, 'message') ?? `status ${status}`;

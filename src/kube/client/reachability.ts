@@ -2,7 +2,7 @@ import { Subject, type Observable } from 'rxjs';
 
 /** Whether the API server answers, as all requests of one client see it. */
 export class Reachability {
-  /** A request has been answered, the first one after others had no answer. Hot. */
+  /** A request has been answered, the first one after others had no response. Hot. */
   readonly recovered$: Observable<void>;
   readonly #recovered$ = new Subject<void>();
   #lost = false;
@@ -11,7 +11,7 @@ export class Reachability {
     this.recovered$ = this.#recovered$.asObservable();
   }
 
-  /** Status 0: there was no answer. One from 500 on may come from what stands before an API server that is away. */
+  /** Status 0: there was no response. One from 500 on may come from what stands before an API server that is away. */
   saw(status: number): void {
     const recovered = this.#lost && !isUnreached(status);
     this.#lost = isUnreached(status);

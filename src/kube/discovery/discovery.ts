@@ -42,7 +42,7 @@ const HURRIED_MS = 5_000;
 const SOON_MS = 500;
 
 /**
- * Learns which kinds there are, again and again. A group version that does not answer keeps its last answer; a kind
+ * Learns which kinds there are, again and again. A group version that does not answer keeps its last response; a kind
  * counts as gone only when two probes in a row do not see it, since an API server that starts may not know its CRDs yet.
  */
 export class Discovery {
@@ -52,7 +52,7 @@ export class Discovery {
   readonly #kinds: readonly KindDescription[];
   readonly #soon$ = new Subject<void>();
   /** Plurals by `group/version`. */
-  readonly #answers = new Map<string, ReadonlySet<string>>();
+  readonly #responses = new Map<string, ReadonlySet<string>>();
   #served: ServedKinds | undefined;
   #suspects: ReadonlySet<Kind> = new Set();
   #reported = '';
@@ -100,7 +100,7 @@ export class Discovery {
       (apiVersion) => apiVersion,
     );
     await Promise.all([...byVersion.keys()].map((apiVersion) => this.#ask(apiVersion)));
-    if ([...byVersion.keys()].every((apiVersion) => this.#answers.has(apiVersion))) yield this.#resolve();
+    if ([...byVersion.keys()].every((apiVersion) => this.#responses.has(apiVersion))) yield this.#resolve();
   }
 
   async #ask(apiVersion: string): Promise<void> {
@@ -108,9 +108,9 @@ export class Discovery {
     try {
       const list = await this.#options.client.get(path);
       const names = listAt(list, 'resources').map((resource) => textAt(resource, 'name') ?? '');
-      this.#answers.set(apiVersion, new Set(names));
+      this.#responses.set(apiVersion, new Set(names));
     } catch (error) {
-      if (isStatus(error, 404)) this.#answers.set(apiVersion, new Set());
+      if (isStatus(error, 404)) this.#responses.set(apiVersion, new Set());
       else this.#options.logger.warn({ apiVersion, problem: messageOf(error) }, 'discovery failed');
     }
   }
@@ -135,7 +135,7 @@ export class Discovery {
 
   #find({ group, versions, plural, namespaced }: KindDescription): ServedKind | undefined {
     const version = versions.find((candidate) =>
-      this.#answers.get(apiVersionOf({ group, version: candidate }))?.has(plural),
+      this.#responses.get(apiVersionOf({ group, version: candidate }))?.has(plural),
     );
     return version === undefined ? undefined : { group, version, plural, namespaced };
   }

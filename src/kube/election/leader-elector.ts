@@ -33,7 +33,7 @@ export interface LeaseTimes {
 const DEFAULT_TIMES: LeaseTimes = { leaseDurationMs: 15_000, renewDeadlineMs: 10_000, retryPeriodMs: 2_000 };
 const LEASES = { group: 'coordination.k8s.io', version: 'v1', plural: 'leases', namespaced: true };
 
-interface Reign {
+interface ActiveTerm {
   readonly abort: AbortController;
   readonly term: LeadershipTerm;
   renewedAt: number;
@@ -53,7 +53,7 @@ export class LeaderElector implements LeaderElection {
   readonly #stop = new AbortController();
   #lease: Lease | undefined;
   #leaseSeenAt = 0;
-  #reign: Reign | undefined;
+  #activeTerm: ActiveTerm | undefined;
   #running: Promise<void> | undefined;
 
   constructor(options: LeaderElectorOptions) {
@@ -68,7 +68,7 @@ export class LeaderElector implements LeaderElection {
   }
 
   async stop(): Promise<void> {
-    const reigned = this.#reign !== undefined;
+    const reigned = this.#activeTerm !== undefined;
     this.#end('stopped');
     this.#stop.abort();
     await this.#running;
@@ -90,14 +90,14 @@ export class LeaderElector implements LeaderElection {
     const abort = new AbortController();
     const finished = new AbortController();
     const begun = clock.now();
-    const reign = this.#reign;
+    const activeTerm = this.#activeTerm;
     void clock
       .sleep(this.#times.renewDeadlineMs, AbortSignal.any([finished.signal, this.#stop.signal]))
       .then(() => {
         abort.abort();
       });
     try {
-      if (await this.#claim(abort.signal)) this.#claimed(begun, reign);
+      if (await this.#claim(abort.signal)) this.#claimed(begun, activeTerm);
       else this.#end('another holds the Lease');
     } catch (error) {
       if (!this.#stop.signal.aborted) logger.warn({ problem: messageOf(error) }, 'lease attempt failed');
@@ -127,7 +127,7 @@ export class LeaderElector implements LeaderElection {
   async #renewUnread(path: string, signal: AbortSignal): Promise<boolean> {
     const { client, identity } = this.#options;
     const lease = this.#lease;
-    if (this.#reign === undefined || lease?.holder !== identity) return false;
+    if (this.#activeTerm === undefined || lease?.holder !== identity) return false;
     try {
       this.#see(await client.replace(path, leaseBody(lease.metadata, this.#claimOf(lease)), signal));
       return true;
@@ -163,7 +163,7 @@ export class LeaderElector implements LeaderElection {
   #claimOf(lease: Lease | undefined) {
     const now = microTime(this.#options.clock.now());
     // A renewal keeps the number of the term, everything else begins a new one, also after ourselves.
-    const renewal = this.#reign !== undefined && lease?.holder === this.#options.identity;
+    const renewal = this.#activeTerm !== undefined && lease?.holder === this.#options.identity;
     return {
       holder: this.#options.identity,
       durationMs: this.#times.leaseDurationMs,
@@ -174,48 +174,49 @@ export class LeaderElector implements LeaderElection {
   }
 
   /** Counts from before the request: nobody else can have seen an earlier time. */
-  #claimed(at: number, renewed: Reign | undefined): void {
+  #claimed(at: number, renewed: ActiveTerm | undefined): void {
     if (this.#stop.signal.aborted) return;
     if (renewed === undefined) this.#begin(at);
     // Else the deadline ended the term while the answer was on its way: the next attempt begins another.
-    else if (this.#reign === renewed) renewed.renewedAt = at;
+    else if (this.#activeTerm === renewed) renewed.renewedAt = at;
   }
 
   #begin(at: number): void {
     const abort = new AbortController();
     const number = this.#lease?.transitions ?? 0;
-    const reign: Reign = {
+    const activeTerm: ActiveTerm = {
       abort,
       renewedAt: at,
-      term: { number, signal: abort.signal, isCurrent: () => this.#holds(reign) },
+      term: { number, signal: abort.signal, isCurrent: () => this.#holds(activeTerm) },
     };
-    if (!this.#holds(reign)) return;
-    this.#reign = reign;
+    if (!this.#holds(activeTerm)) return;
+    this.#activeTerm = activeTerm;
     this.#options.logger.info({ term: number }, 'leading');
-    this.#leadership$.next({ leading: true, term: reign.term });
-    void this.#guard(reign);
+    this.#leadership$.next({ leading: true, term: activeTerm.term });
+    void this.#guard(activeTerm);
   }
 
-  #holds(reign: Reign): boolean {
-    return !reign.abort.signal.aborted && this.#options.clock.now() < this.#deadline(reign);
+  #holds(activeTerm: ActiveTerm): boolean {
+    return !activeTerm.abort.signal.aborted && this.#options.clock.now() < this.#deadline(activeTerm);
   }
 
-  #deadline({ renewedAt }: Reign): number {
+  #deadline({ renewedAt }: ActiveTerm): number {
     return renewedAt + this.#times.renewDeadlineMs;
   }
 
-  async #guard(reign: Reign): Promise<void> {
+  async #guard(activeTerm: ActiveTerm): Promise<void> {
     const { clock } = this.#options;
-    while (this.#holds(reign)) await clock.sleep(this.#deadline(reign) - clock.now(), reign.abort.signal);
-    if (this.#reign === reign) this.#end('the Lease could not be renewed in time');
+    while (this.#holds(activeTerm))
+      await clock.sleep(this.#deadline(activeTerm) - clock.now(), activeTerm.abort.signal);
+    if (this.#activeTerm === activeTerm) this.#end('the Lease could not be renewed in time');
   }
 
   #end(reason: string): void {
-    const reign = this.#reign;
-    if (reign === undefined) return;
-    this.#reign = undefined;
-    reign.abort.abort();
-    this.#options.logger.info({ term: reign.term.number, reason }, 'not leading any more');
+    const activeTerm = this.#activeTerm;
+    if (activeTerm === undefined) return;
+    this.#activeTerm = undefined;
+    activeTerm.abort.abort();
+    this.#options.logger.info({ term: activeTerm.term.number, reason }, 'not leading any more');
     this.#leadership$.next(NOT_LEADING);
   }
 

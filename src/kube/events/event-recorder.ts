@@ -46,7 +46,7 @@ const MAX_MESSAGE = 1024;
 
 /**
  * Writes core/v1 Events, which `kubectl describe` shows. An event that repeats is one object with a count: its name
- * is made from what it says, so also the next leader finds it. Events are news, not state: one that the API
+ * is made from what it says, so also the next leader finds it. Events are updates, not state: one that the API
  * server answers some times without taking it is dropped and logged.
  */
 export class EventRecorder {
@@ -121,7 +121,7 @@ export class EventRecorder {
     work.attempts += 1;
     const refused = error instanceof KubeApiError && [400, 403, 404, 422].includes(error.status);
     if (!work.term.isCurrent()) return undefined;
-    // 500 is an answer: it may be that of a webhook, and about this Event.
+    // 500 is a response: it may be that of a webhook, and about this Event.
     const isAway = error instanceof KubeApiError && isUnreached(error.status) && error.status !== 500;
     if (refused || (work.attempts >= MAX_ATTEMPTS && !isAway)) {
       const { kind, namespace, name } = object;

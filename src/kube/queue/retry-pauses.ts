@@ -6,7 +6,7 @@ import { isUnreached } from '../client/reachability.js';
 
 export interface RetryPausesOptions {
   readonly backoff?: BackoffLimits;
-  /** Somebody's request was answered again: what waits because it had no answer need not wait any longer. */
+  /** Somebody's request was answered again: what waits because it had no response need not wait any longer. */
   readonly recovered$?: Observable<unknown>;
   readonly scheduler: SchedulerLike;
   readonly random: () => number;

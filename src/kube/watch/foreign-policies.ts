@@ -74,7 +74,7 @@ function texts(rule: unknown, field: string): readonly string[] {
 /** `group/version`; undefined where the product is not installed. */
 async function preferredVersion(client: Pick<KubeClient, 'get'>, group: string): Promise<string | undefined> {
   return ifReadable(
-    client.get(`/apis/${group}`).then((answer) => textAt(answer, 'preferredVersion', 'groupVersion')),
+    client.get(`/apis/${group}`).then((response) => textAt(response, 'preferredVersion', 'groupVersion')),
   );
 }
 
@@ -90,9 +90,9 @@ async function listAll(client: Pick<KubeClient, 'list'>, path: string): Promise<
   return items;
 }
 
-async function ifReadable<T>(answer: Promise<T>): Promise<T | undefined> {
+async function ifReadable<T>(response: Promise<T>): Promise<T | undefined> {
   try {
-    return await answer;
+    return await response;
   } catch (error) {
     // A rule that holds in one namespace does not allow to list all.
     if (isStatus(error, 404) || isStatus(error, 403)) return undefined;

@@ -12,7 +12,7 @@ export interface RawList {
   readonly resourceVersion: string;
 }
 
-/** The two questions a Reflector asks. Both Observables start their request when subscribed and end it when unsubscribed. */
+/** The two queries a Reflector asks. Both Observables start their request when subscribed and end it when unsubscribed. */
 export interface ListWatch {
   /** All pages as one value. */
   list(): Observable<RawList>;

@@ -68,12 +68,12 @@ export class StatusCache {
   }
 
   /**
-   * Takes the answer to a read or write that has just begun, which is mostly ahead of the watch. But what the watch says
+   * Takes the response to a read or write that has just begun, which is mostly ahead of the watch. But what the watch says
    * meanwhile may be newer, and stays: the end of the object above all. No change is announced.
    */
-  async learn(key: StatusKey, answer: Promise<unknown>): Promise<ObservedStatus> {
+  async learn(key: StatusKey, response: Promise<unknown>): Promise<ObservedStatus> {
     const version = this.get(key)?.resourceVersion;
-    const observed = this.#toObserved(await answer);
+    const observed = this.#toObserved(await response);
     if (version !== undefined && this.get(key)?.resourceVersion === version) this.#keep(key, observed);
     return observed;
   }

@@ -5,11 +5,11 @@ import { integerWithin, oneOf } from '../readers.js';
 export interface EngineOptions {
   /** 0: as cores and memory allow. */
   readonly workers: number;
-  readonly wire: 'auto' | 'epoll' | 'handle' | 'net';
+  readonly transport: 'auto' | 'epoll' | 'handle' | 'net';
 }
 
 export const MOST_WORKERS = 256;
-export const readWire = oneOf(['auto', 'epoll', 'handle', 'net']);
+export const readTransport = oneOf(['auto', 'epoll', 'handle', 'net']);
 
 export const engineSection = section(
   {
@@ -18,11 +18,18 @@ export const engineSection = section(
       meaning:
         'worker threads; 0 is one for each core that the container may use, and fewer when half of its memory is too small for them (96 MiB each)',
     }),
-    wire: value(readWire, {
+    transport: value(readTransport, {
       default: 'auto',
       meaning:
         'transport: `epoll` (system calls of Linux, by a native library), `handle` (libuv), `net` (documented Node API); `auto` takes the first that passes its self-test',
     }),
+    wire: value(readTransport, {
+      default: 'auto',
+      meaning: 'former name of `transport`; applies while `transport` is `auto`',
+    }),
   },
-  (given): EngineOptions => given,
+  ({ transport, wire, ...same }): EngineOptions => ({
+    ...same,
+    transport: transport === 'auto' ? wire : transport,
+  }),
 );

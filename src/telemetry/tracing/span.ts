@@ -1,4 +1,4 @@
-/** A piece of work with its times, as plain data: threads hand spans to each other. */
+/** A chunk of work with its times, as plain data: threads hand spans to each other. */
 export interface Span {
   /** 32 and 16 digits, hexadecimal. */
   readonly traceId: string;

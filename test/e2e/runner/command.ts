@@ -13,7 +13,7 @@ export interface CommandOptions {
   readonly input?: string;
   /** Milliseconds after which the command is killed. */
   readonly timeout?: number;
-  /** Called with each piece of output, from both streams. */
+  /** Called with each chunk of output, from both streams. */
   readonly onOutput?: (text: string) => void;
 }
 

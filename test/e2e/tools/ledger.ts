@@ -1,6 +1,6 @@
 /**
  * ledger ADDRESS --domain D [--rate N] [--routes N]: sends N requests a second, a third of them over TLS, until SIGTERM. Each names by
- * its host the route that it must hit; each response names the one that it did hit (`x-route`). Where an answer names a
+ * its host the route that it must hit; each response names the one that it did hit (`x-route`). Where a response names a
  * revision, its request filter (told by the origin), its backend and its response filter must be of the same one.
  * Prints the sums and exits 1 when anything was lost, misled or mixed.
  */
@@ -26,7 +26,7 @@ const agents = {
   tls: new SecureAgent({ keepAlive: false, rejectUnauthorized: false, maxCachedSessions: 0 }),
 };
 
-interface Answer {
+interface Response {
   readonly pod: string;
   readonly revision?: string;
 }
@@ -43,23 +43,23 @@ function problem(text: string): void {
   if (count === 1) console.log(`${new Date().toISOString()} first ${text}`);
 }
 
-function judge(route: string, response: IncomingMessage, body: string): string | undefined {
+function evaluate(route: string, response: IncomingMessage, body: string): string | undefined {
   const status = response.statusCode ?? 0;
   if (status < 200 || status > 299) return `${route}: status ${status}`;
   const hit = String(response.headers['x-route']);
   if (hit !== route) return `${route}: answered by ${hit}`;
-  const answered = String(response.headers['x-revision'] ?? '');
-  if (route !== changing) return answered === '' ? undefined : `${route}: has revision ${answered}`;
-  return judgeRevision(answered, body);
+  const hasResponse = String(response.headers['x-revision'] ?? '');
+  if (route !== changing) return hasResponse === '' ? undefined : `${route}: has revision ${hasResponse}`;
+  return judgeRevision(hasResponse, body);
 }
 
-function judgeRevision(answered: string, body: string): string | undefined {
-  const { pod, revision = '' } = JSON.parse(body) as Answer;
+function judgeRevision(hasResponse: string, body: string): string | undefined {
+  const { pod, revision = '' } = JSON.parse(body) as Response;
   const backend = pod.split('-')[0] ?? '';
-  revisions.set(answered, (revisions.get(answered) ?? 0) + 1);
-  return answered === revision && answered === backend
+  revisions.set(hasResponse, (revisions.get(hasResponse) ?? 0) + 1);
+  return hasResponse === revision && hasResponse === backend
     ? undefined
-    : `${changing}: request filter ${revision}, backend ${backend}, response filter ${answered}`;
+    : `${changing}: request filter ${revision}, backend ${backend}, response filter ${hasResponse}`;
 }
 
 function send(route: string, kind: keyof typeof agents, again = false): Promise<void> {
@@ -78,7 +78,7 @@ function send(route: string, kind: keyof typeof agents, again = false): Promise<
         fail(`body: ${error.message}`);
       });
       response.on('end', () => {
-        const wrong = judge(route, response, body);
+        const wrong = evaluate(route, response, body);
         if (wrong === undefined) good++;
         else problem(wrong);
         resolve();

@@ -1,7 +1,7 @@
 /**
  * request URL [--host H] [--header N=V]... [--status N] [--body REGEX] [--response-header N=REGEX]
- *         [--no-response-header N] [--subject CN] [--at leader|every]: sends one request and checks the answer.
- * Exits 1 when the answer is another one; prints the answer either way.
+ *         [--no-response-header N] [--subject CN] [--at leader|every]: sends one request and checks the response.
+ * Exits 1 when the response is another one; prints the response either way.
  *
  * Behind an address answer all replicas of the product, each as far as it has read. `--at every` asks them one by one
  * instead, so that nothing of an earlier state is left when it has succeeded; `--at leader` asks the one whose word the
@@ -98,15 +98,15 @@ function check({ response, body, subject }: Awaited<ReturnType<typeof send>>): s
 
 try {
   for (const url of targets()) {
-    const answer = await send(url);
+    const reply = await send(url);
     console.log(
       url.host,
-      answer.response.statusCode,
-      answer.subject,
-      JSON.stringify(answer.response.headers),
-      answer.body,
+      reply.response.statusCode,
+      reply.subject,
+      JSON.stringify(reply.response.headers),
+      reply.body,
     );
-    const problems = check(answer);
+    const problems = check(reply);
     for (const problem of problems) console.log(problem);
     if (problems.length > 0) process.exitCode = 1;
   }

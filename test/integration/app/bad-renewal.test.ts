@@ -66,11 +66,11 @@ ${secret(first, first)}`);
     expect(await handshake()).to.equal(serial);
 
     const late = await gateway.addReplica();
-    while (!(await late.answer()).includes('cannot serve here')) await late.moment();
-    expect(await late.answer()).to.match(
+    while (!(await late.sendResponse()).includes('cannot serve here')) await late.moment();
+    expect(await late.sendResponse()).to.match(
       /^503 .*\n {2}listener https of Gateway shop\/gw: .*key of another certificate/,
     );
     gateway.apply(secret(second, second));
-    while (!(await late.answer()).startsWith('200')) await late.moment();
+    while (!(await late.sendResponse()).startsWith('200')) await late.moment();
   });
 });

@@ -222,7 +222,7 @@ describe('GatewayProcess on files', function () {
     rmSync(join(directory, 'other.yaml'));
   });
 
-  it('routes that are added one by one answer 404 until they answer 200, and never 404 again', async () => {
+  it('routes that are added one by one response 404 until they answer 200, and never 404 again', async () => {
     const at = (path: string): string => `
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
@@ -237,7 +237,7 @@ spec:
     writeFileSync(join(directory, 'route.yaml'), [at('/canary'), service].join('---'));
     await until(async () => (await ask('/other')).status === 404);
 
-    const answers = async (path: string): Promise<number[]> => {
+    const responses = async (path: string): Promise<number[]> => {
       const seen: number[] = [];
       for (let after = 0; after < 20; after += Number(seen.at(-1) !== 404)) {
         seen.push((await ask(path)).status);
@@ -247,7 +247,7 @@ spec:
     };
     const all = [];
     for (const path of Array.from({ length: 40 }, (_, index) => `/n${String(index)}`)) {
-      all.push(answers(path));
+      all.push(responses(path));
       writeFileSync(join(directory, `${path.slice(1)}.yaml`), at(path));
       // Not all in one burst.
       await ask('/canary');

@@ -8,7 +8,7 @@ import { StreamOrigin } from '../../support/engine/stream-peer.js';
 import { freePorts } from '../../support/free-ports.js';
 import { until } from '../../support/until.js';
 
-const ANSWER = 'HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nhi';
+const RESPONSE = 'HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nhi';
 
 const service = (name: string, port: number, appProtocol?: string): string => `
 ---
@@ -27,7 +27,7 @@ endpoints: [{addresses: [127.0.0.1]}]
 
 const encoded = (text: string): string => Buffer.from(text).toString('base64');
 
-describe('what cannot be honoured is closed, for objects of an API server', function () {
+describe('what cannot be supported is closed, for objects of an API server', function () {
   this.timeout(30_000);
 
   const authority = new TestAuthority();
@@ -39,8 +39,8 @@ describe('what cannot be honoured is closed, for objects of an API server', func
   let [http, https]: number[] = [];
 
   before(async () => {
-    open = await StreamOrigin.start(({ socket }) => socket.on('data', () => socket.write(ANSWER)));
-    secure = await StreamOrigin.start(({ socket }) => socket.on('data', () => socket.write(ANSWER)));
+    open = await StreamOrigin.start(({ socket }) => socket.on('data', () => socket.write(RESPONSE)));
+    secure = await StreamOrigin.start(({ socket }) => socket.on('data', () => socket.write(RESPONSE)));
     [http, https] = await freePorts(2);
     gateway = await ClusterGateway.start(`
 ---

@@ -79,7 +79,7 @@ ${more}`,
     directory.remove();
   });
 
-  it('is taken up where that is possible, and the rest is named', async () => {
+  it('is picked up where that is possible, and the rest is named', async () => {
     expect(await post()).to.equal(200);
     mount('engine: {workers: 2}\nlisteners: {default: {max_request_body_size_bytes: 5}}');
     await until(async () => (await post()) === 413);

@@ -42,7 +42,7 @@ const VERBS: Readonly<Record<string, string>> = {
   DELETE: 'delete',
 };
 
-/** What RBAC calls a request; undefined for discovery and for questions about oneself, which everybody may ask. */
+/** What RBAC calls a request; undefined for discovery and for queries about oneself, which everybody may ask. */
 function permissionFor({ method, path, query }: SeenRequest): string | undefined {
   const [, group = '', rest = ''] = /^\/(?:api|apis\/([^/]+))\/[^/]+\/(.+)$/.exec(path) ?? [];
   if (rest === '' || rest === 'selfsubjectrulesreviews') return undefined;

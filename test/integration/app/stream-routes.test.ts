@@ -34,7 +34,7 @@ describe('GatewayProcess on files with TCPRoute, TLSRoute and UDPRoute, two work
       await StreamOrigin.echo('plain '),
       await StreamOrigin.startTls(behind, echo('secret ')),
     ];
-    const udp = await UdpPeer.answering((datagram) => Buffer.concat([Buffer.from('udp '), datagram]));
+    const udp = await UdpPeer.responding((datagram) => Buffer.concat([Buffer.from('udp '), datagram]));
     origins.push(plain, secret, udp);
     ports = { stream: await freePort(), tls: await freePort(), mgmt: await freePort() };
     const endpoints = { plain: plain.port, secret: secret.port, udp: udp.port };

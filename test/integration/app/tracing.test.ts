@@ -36,12 +36,12 @@ describe('tracing', function () {
   let asked: IncomingHttpHeaders[];
   let spans: ReceivedSpan[];
 
-  async function serve(answer: (headers: IncomingHttpHeaders, body: Buffer) => void): Promise<Server> {
+  async function serve(reply: (headers: IncomingHttpHeaders, body: Buffer) => void): Promise<Server> {
     const server = createServer((request, response) => {
       const parts: Buffer[] = [];
       request.on('data', (part: Buffer) => parts.push(part));
       request.on('end', () => {
-        answer(request.headers, Buffer.concat(parts));
+        reply(request.headers, Buffer.concat(parts));
         response.end('{}');
       });
     });

@@ -30,7 +30,7 @@ import { toCertificate } from '../../support/engine/stream-lab.js';
 import { freePort } from '../../support/free-port.js';
 
 const OPTIONS: DataPlaneOptions = {
-  wire: 'auto',
+  transport: 'auto',
   logLevel: 'silent',
   reusePort: false,
   caches: {},
@@ -186,8 +186,8 @@ describe('authentication, through the whole engine', () => {
   });
 
   it('sends users to sign in and back, and gives them their cookie', async () => {
-    service.on('request', (question, response) => {
-      const isKnown = question.headers.cookie === 'session=1';
+    service.on('request', (query, response) => {
+      const isKnown = query.headers.cookie === 'session=1';
       response.writeHead(isKnown ? 202 : 401, { 'x-user': 'alice', 'set-cookie': 'session=1; HttpOnly' });
       response.end('not for the client');
     });

@@ -14,7 +14,7 @@ import { simpleConfiguration } from '../../support/engine/simple-configuration.j
 import { freePort } from '../../support/free-port.js';
 import { until } from '../../support/until.js';
 
-interface Answer {
+interface Response {
   readonly status: number;
   readonly body: string;
   readonly cookie: string | undefined;
@@ -47,7 +47,7 @@ describe('Endpoints that are watched', function () {
     pool = new WorkerPool({
       workers: 2,
       dataPlane: {
-        wire: 'auto',
+        transport: 'auto',
         logLevel: 'silent',
         reusePort: true,
         caches: {},
@@ -87,7 +87,7 @@ describe('Endpoints that are watched', function () {
   };
 
   /** Each on a connection of its own, so that any worker may have it. */
-  const ask = (headers: Record<string, string> = {}): Promise<Answer> =>
+  const ask = (headers: Record<string, string> = {}): Promise<Response> =>
     new Promise((resolve, reject) => {
       get({ host: '127.0.0.1', port, agent: false, headers }, (response) => {
         let body = '';
@@ -99,20 +99,20 @@ describe('Endpoints that are watched', function () {
       }).on('error', reject);
     });
 
-  const askMany = async (count: number): Promise<readonly Answer[]> => {
-    const answers: Answer[] = [];
-    for (let index = 0; index < count; index++) answers.push(await ask());
-    return answers;
+  const askMany = async (count: number): Promise<readonly Response[]> => {
+    const responses: Response[] = [];
+    for (let index = 0; index < count; index++) responses.push(await ask());
+    return responses;
   };
 
-  const bodiesOf = (answers: readonly Answer[]): readonly string[] =>
-    [...new Set(answers.map(({ body }) => body))].sort();
+  const bodiesOf = (responses: readonly Response[]): readonly string[] =>
+    [...new Set(responses.map(({ body }) => body))].sort();
 
   it('takes out who answers 500 after a few requests, whichever worker has them', async () => {
     await pool.apply(configurationOf({ ejection: { ...EJECTION, baseMs: 60_000, maxMs: 60_000 } }));
     await origins[0]!.become('failing');
-    const answers = await askMany(60);
-    expect(answers.filter(({ status }) => status === 500)).to.have.length.within(3, 6);
+    const responses = await askMany(60);
+    expect(responses.filter(({ status }) => status === 500)).to.have.length.within(3, 6);
     expect(pool.endpoints.impaired[0]?.out[0]?.problem).to.match(/last with status 500/);
   });
 
@@ -139,8 +139,8 @@ describe('Endpoints that are watched', function () {
     const ejection = { ...EJECTION, baseMs: 10_000 };
     await pool.apply(configurationOf({ ejection }, { timeouts: { backendRequestMs: 50 } }));
     await origins[1]!.become('hanging');
-    const answers = await askMany(40);
-    expect(answers.filter(({ status }) => status !== 200).length).to.be.at.most(4);
+    const responses = await askMany(40);
+    expect(responses.filter(({ status }) => status !== 200).length).to.be.at.most(4);
     expect(pool.endpoints.impaired[0]?.out[0]?.problem).to.match(/no answer in time/);
   });
 
@@ -229,7 +229,7 @@ describe('Endpoints that are watched', function () {
   it('sends to who has the fewest requests in flight of all workers', async () => {
     await pool.apply(configurationOf({ balancing: { method: 'lc' } }));
     for (const origin of origins) await origin.become('hanging');
-    const held: Promise<Answer>[] = [];
+    const held: Promise<Response>[] = [];
     for (let count = 1; count <= 9; count++) {
       held.push(ask());
       await until(() => origins.reduce((sum, { asked }) => sum + asked, 0) === count);

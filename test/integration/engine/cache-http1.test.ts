@@ -6,7 +6,7 @@ import type { ResponseStep } from '../../../src/engine/exchange/contracts/route-
 import { TimerWheel } from '../../../src/engine/time/timer-wheel.js';
 import { WeightedBackends } from '../../../src/engine/upstream/weighted-backends.js';
 import { CACHING_POLICY } from '../../support/engine/cache-harness.js';
-import { Http1Lab, WIRES } from '../../support/engine/http1-lab.js';
+import { Http1Lab, TRANSPORTS } from '../../support/engine/http1-lab.js';
 import type { RawClient } from '../../support/engine/raw-client.js';
 import { ok, type OriginConnection, RawOrigin } from '../../support/engine/raw-origin.js';
 import { until } from '../../support/until.js';
@@ -14,9 +14,9 @@ import { until } from '../../support/until.js';
 const FRESH = 'Cache-Control: max-age=60\r\n';
 const CHUNKED = `HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n${FRESH}ETag: "a"\r\n\r\n`;
 
-for (const wire of WIRES) {
-  const { name } = wire;
-  describe(`object cache behind HTTP/1.1 over the ${name} wire`, () => {
+for (const transport of TRANSPORTS) {
+  const { name } = transport;
+  describe(`object cache behind HTTP/1.1 over the ${name} transport`, () => {
     let lab: Http1Lab;
     let store: MemoryStore;
     let nowMs: number;
@@ -51,7 +51,10 @@ for (const wire of WIRES) {
           return cache.admit(exchange);
         },
       };
-      lab = await Http1Lab.start({ wire: wire.make((fault) => faults.push(fault)), cache: counted });
+      lab = await Http1Lab.start({
+        transport: transport.make((fault) => faults.push(fault)),
+        cache: counted,
+      });
     });
 
     afterEach(async () => {
@@ -74,8 +77,8 @@ for (const wire of WIRES) {
       lab.rule('/', { backends, responseSteps });
     }
 
-    async function answering(...args: Parameters<typeof RawOrigin.answering>): Promise<RawOrigin> {
-      const origin = await RawOrigin.answering(...args);
+    async function responding(...args: Parameters<typeof RawOrigin.responding>): Promise<RawOrigin> {
+      const origin = await RawOrigin.responding(...args);
       origins.push(origin);
       cached(origin.port);
       return origin;
@@ -99,7 +102,7 @@ for (const wire of WIRES) {
     }
 
     it('answers the second request from the store', async () => {
-      const origin = await answering(() => ok('hello', `${FRESH}ETag: "a"\r\nX-O: 1\r\n`));
+      const origin = await responding(() => ok('hello', `${FRESH}ETag: "a"\r\nX-O: 1\r\n`));
       const one = await client();
       const miss = await one.get('/x?q=1');
       expect(miss.field('x-trickster-result')).to.equal('engine=ObjectProxyCache; status=kmiss');
@@ -124,7 +127,7 @@ for (const wire of WIRES) {
 
     for (const [size, body] of Object.entries({ small: 'hello', large: 'hello'.repeat(4000) }))
       it(`gives each client the form of a ${size} hit that its connection needs`, async () => {
-        await answering(() => ok(body, FRESH));
+        await responding(() => ok(body, FRESH));
         const one = await client();
         await one.get('/');
         const plain = await one.get('/');
@@ -151,17 +154,17 @@ for (const wire of WIRES) {
           fields.add('x-served', String(++served));
         },
       });
-      await answering(() => ok('hello', FRESH));
+      await responding(() => ok('hello', FRESH));
       const one = await client();
       for (const expected of ['1', '2', '3']) {
-        const answer = await one.get('/');
-        expect(answer.fields('x-served')).to.deep.equal([expected]);
-        expect(answer.fields('via')).to.deep.equal(['1.1 trickster-gateway']);
+        const reply = await one.get('/');
+        expect(reply.fields('x-served')).to.deep.equal([expected]);
+        expect(reply.fields('via')).to.deep.equal(['1.1 trickster-gateway']);
       }
     });
 
     it('stores what was chunked and gives it a length', async () => {
-      const origin = await answering(() => `${CHUNKED}3\r\nhel\r\n2\r\nlo\r\n0\r\n\r\n`);
+      const origin = await responding(() => `${CHUNKED}3\r\nhel\r\n2\r\nlo\r\n0\r\n\r\n`);
       const one = await client();
       expect((await one.get('/')).body).to.equal('hello');
       const hit = await one.get('/');
@@ -174,10 +177,10 @@ for (const wire of WIRES) {
     it('asks the origin once for a hundred clients', async () => {
       const { origin, requested } = await silent();
       const many = await Promise.all(Array.from({ length: 100 }, client));
-      const answers = many.map((each) => each.get('/'));
+      const responses = many.map((each) => each.get('/'));
       await until(() => requested.length === 1 && admitted >= 100);
       requested[0]!.send(ok('hello', FRESH));
-      const bodies = (await Promise.all(answers)).map(({ body }) => body);
+      const bodies = (await Promise.all(responses)).map(({ body }) => body);
       expect(bodies).to.deep.equal(Array<string>(100).fill('hello'));
       expect(origin.requests).to.equal(1);
     });
@@ -187,12 +190,12 @@ for (const wire of WIRES) {
       const [leader, follower] = [await client(), await client()];
       leader.send('GET / HTTP/1.1\r\nHost: app.test\r\n\r\n');
       await until(() => requested.length === 1);
-      const answer = follower.get('/');
+      const reply = follower.get('/');
       await until(() => admitted >= 2);
       leader.destroy();
       await until(() => lab.records.some(({ termination }) => termination === 'client'));
       requested[0]!.send(ok('hello', FRESH));
-      expect((await answer).body).to.equal('hello');
+      expect((await reply).body).to.equal('hello');
       expect(origin.requests).to.equal(1);
     });
 
@@ -230,7 +233,7 @@ for (const wire of WIRES) {
     });
 
     it('validates with 304 and keeps the connections', async () => {
-      const origin = await answering((head) =>
+      const origin = await responding((head) =>
         /if-none-match: "a"/i.test(head)
           ? `HTTP/1.1 304 Not Modified\r\n${FRESH}X-N: 2\r\n\r\n`
           : ok('hello', `${FRESH}ETag: "a"\r\n`),
@@ -252,7 +255,7 @@ for (const wire of WIRES) {
       ['chunked', `${CHUNKED}5\r\nhello\r\n0\r\n\r\n`],
     ] as const) {
       it(`answers a condition while a ${kind} body goes to the store`, async () => {
-        const origin = await answering(() => response);
+        const origin = await responding(() => response);
         const one = await client();
         const first = await one.get('/', 'app.test', 'If-None-Match: "a"\r\n');
         expect(first.status).to.equal(304);
@@ -267,7 +270,7 @@ for (const wire of WIRES) {
 
     it('serves stale instead of an error', async () => {
       let isBroken = false;
-      const origin = await answering((_head, _index, connection) => {
+      const origin = await responding((_head, _index, connection) => {
         if (!isBroken) return ok('hello', 'Cache-Control: max-age=1, stale-if-error=60\r\n');
         if (connection.requests % 2 === 0) connection.socket.destroy();
         return 'HTTP/1.1 503 Service Unavailable\r\nContent-Length: 5\r\n\r\nerror';
@@ -285,7 +288,7 @@ for (const wire of WIRES) {
 
     it('RFC 5861 serves stale and renews behind', async () => {
       let version = 1;
-      const origin = await answering(() =>
+      const origin = await responding(() =>
         ok(`v${String(version)}`, 'Cache-Control: max-age=1, stale-while-revalidate=60\r\n'),
       );
       const one = await client();
@@ -302,17 +305,17 @@ for (const wire of WIRES) {
 
     it('sends large bodies whole to slow readers', async () => {
       const body = Array.from({ length: 100_000 }, (_, i) => String(i).padStart(7, '0')).join('');
-      await answering(() => ok(body, FRESH));
+      await responding(() => ok(body, FRESH));
       const one = await client();
       expect((await one.get('/')).body === body).to.equal(true);
       const slow = await client();
       slow.socket.pause();
-      const slowAnswer = slow.get('/');
+      const slowResponse = slow.get('/');
       for (let i = 0; i < 3; i++) expect((await one.get('/')).body === body).to.equal(true);
       slow.socket.resume();
-      const answer = await slowAnswer;
-      expect(answer.body === body).to.equal(true);
-      expect(answer.field('x-trickster-result')).to.match(/status=hit/);
+      const reply = await slowResponse;
+      expect(reply.body === body).to.equal(true);
+      expect(reply.field('x-trickster-result')).to.match(/status=hit/);
     });
   });
 }

@@ -8,7 +8,7 @@ import { MemoryStore } from '../../../src/engine/cache/stores/memory-store.js';
 import { TimerWheel } from '../../../src/engine/time/timer-wheel.js';
 import { WeightedBackends } from '../../../src/engine/upstream/weighted-backends.js';
 import { CACHING_POLICY } from '../../support/engine/cache-harness.js';
-import { Http1Lab, WIRES } from '../../support/engine/http1-lab.js';
+import { Http1Lab, TRANSPORTS } from '../../support/engine/http1-lab.js';
 import type { RawClient, RawResponse } from '../../support/engine/raw-client.js';
 import { until } from '../../support/until.js';
 
@@ -20,7 +20,7 @@ class Film {
   etag = '"one"';
   headers: Readonly<Record<string, string>> = { 'cache-control': 'max-age=60' };
   acceptsRanges = true;
-  /** Sends so many bytes of an answer, and the rest when `release` is called. */
+  /** Sends so many bytes of a response, and the rest when `release` is called. */
   holdsAfter = Infinity;
   release = (): void => undefined;
   isDown = false;
@@ -90,8 +90,8 @@ class Film {
 
 const digest = (body: Buffer): string => createHash('sha256').update(body).digest('hex');
 
-for (const wire of WIRES) {
-  describe(`parts of a large response over the ${wire.name} wire`, () => {
+for (const transport of TRANSPORTS) {
+  describe(`parts of a large response over the ${transport.name} transport`, () => {
     const wheel = new TimerWheel(5);
     let film: Film;
     let lab: Http1Lab;
@@ -116,7 +116,7 @@ for (const wire of WIRES) {
           },
         },
       });
-      lab = await Http1Lab.start({ wire: wire.make((fault) => faults.push(fault)), cache });
+      lab = await Http1Lab.start({ transport: transport.make((fault) => faults.push(fault)), cache });
       const key = 'Service/test/film/80';
       const endpoints = [{ address: '127.0.0.1', port: await film.listen() }];
       lab.upstream({ key, protocol: 'http', endpoints, connectTimeoutMs: 2000 });
@@ -141,10 +141,10 @@ for (const wire of WIRES) {
       return client.get('/film', 'app.test', `${range === '' ? '' : `Range: bytes=${range}\r\n`}${more}`);
     }
 
-    function expectRange(answer: RawResponse, first: number, last: number): void {
-      expect(answer.status).to.equal(206);
-      expect(answer.field('content-range')).to.equal(`bytes ${first}-${last}/${LENGTH}`);
-      expect(digest(Buffer.from(answer.body, 'latin1'))).to.equal(digest(film.body(first, last)));
+    function expectRange(reply: RawResponse, first: number, last: number): void {
+      expect(reply.status).to.equal(206);
+      expect(reply.field('content-range')).to.equal(`bytes ${first}-${last}/${LENGTH}`);
+      expect(digest(Buffer.from(reply.body, 'latin1'))).to.equal(digest(film.body(first, last)));
     }
 
     it('fetches no byte twice for two viewers who seek', async () => {
@@ -152,8 +152,8 @@ for (const wire of WIRES) {
       const seeks = [0, 1_500_000, 70_001, 900_000, 1_999_999, 65_536, 1_234_567];
       for (const first of seeks) {
         const last = Math.min(first + 300_000, LENGTH - 1);
-        for (const answer of await Promise.all(viewers.map((each) => get(each, `${first}-${last}`))))
-          expectRange(answer, first, last);
+        for (const reply of await Promise.all(viewers.map((each) => get(each, `${first}-${last}`))))
+          expectRange(reply, first, last);
       }
       expectRange(await get(viewers[0]!, '5-'), 5, LENGTH - 1);
       expect(film.bytes).to.equal(LENGTH);
@@ -284,8 +284,8 @@ for (const wire of WIRES) {
 
     it('lets a backend without ranges answer as it does', async () => {
       film.acceptsRanges = false;
-      const answer = await get(await viewer(), '10-20');
-      expect([answer.status, answer.body.length]).to.deep.equal([200, LENGTH]);
+      const reply = await get(await viewer(), '10-20');
+      expect([reply.status, reply.body.length]).to.deep.equal([200, LENGTH]);
     });
 
     it('leaves private films to the backend', async () => {

@@ -34,12 +34,12 @@ describe('EndpointWatch', () => {
     watch.rows.assign({ upstreams: { upserts: [UPSTREAM], removals: [] } });
     watch.apply([UPSTREAM], []);
     watch.apply([], []);
-    let told = 0;
-    watch.onChange = () => told++;
+    let published = 0;
+    watch.onChange = () => published++;
     watch.rows.stateOf(UPSTREAM.key, '127.0.0.1:1')?.eject(EJECTION);
     await until(() => {
       watch.apply([UPSTREAM], []);
-      return told > 0;
+      return published > 0;
     });
     expect(watch.impaired.flatMap(({ out }) => out.map(({ endpoint }) => endpoint))).to.deep.equal([
       '127.0.0.1:1',

@@ -11,7 +11,7 @@ import { freePorts } from '../../support/free-ports.js';
 import { Dice } from '../../support/seeded-random.js';
 import { PatternOrigin } from '../../support/stress/pattern-origin.js';
 import { runStressClients } from '../../support/stress/stress-clients.js';
-import { WIRE_NAMES } from '../../support/wires.js';
+import { TRANSPORT_NAMES } from '../../support/transports.js';
 
 /** The short form; `STRESS_REQUESTS` and `STRESS_SEED` make it long and different. */
 const requests = Number(process.env['STRESS_REQUESTS'] ?? '400');
@@ -31,9 +31,9 @@ describe('engine under stress', function () {
     origin?.close();
   });
 
-  for (const wire of WIRE_NAMES) {
+  for (const transport of TRANSPORT_NAMES) {
     for (const violence of [0, 10]) {
-      it(`answers every client with its own bytes (${wire}, ${violence} % abandoned and cut)`, async () => {
+      it(`answers every client with its own bytes (${transport}, ${violence} % abandoned and cut)`, async () => {
         // Workers have the environment of the moment in which they start: released buffers are filled there.
         process.env['TRICKSTER_DEBUG_BUFFERS'] = '1';
         const faults: string[] = [];
@@ -42,7 +42,7 @@ describe('engine under stress', function () {
         pool = new WorkerPool({
           workers: 1,
           dataPlane: {
-            wire,
+            transport,
             logLevel: 'error',
             reusePort: false,
             caches: { default: { maxSizeBytes: 200_000, maxObjectSizeBytes: 100_000 } },

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import type { CachePolicy } from '../../../src/ir/cache-policy.js';
 import { FieldList } from '../../../src/engine/exchange/message/fields.js';
 import { PlainRequestHead, PlainResponseHead } from '../../../src/engine/exchange/message/heads.js';
-import { Piece } from '../../../src/engine/exchange/body/piece.js';
+import { BodyChunk } from '../../../src/engine/exchange/body/body-chunk.js';
 import {
   FETCH,
   PASS,
@@ -40,8 +40,8 @@ class ProbeTap implements ResponseTap {
   onFailure: ResponseTap['onFailure'] = () => false;
   wants = false;
 
-  onData(piece: Piece): void {
-    this.heard.push(piece.copy().toString());
+  onData(bodyChunk: BodyChunk): void {
+    this.heard.push(bodyChunk.copy().toString());
   }
 
   onEnd(): void {
@@ -57,9 +57,9 @@ class ProbeTap implements ResponseTap {
   }
 }
 
-labSuite('the seam between exchange and cache', ({ startLab, answering, start }) => {
-  async function cached(admit: ResponseCache['admit'], answer: string, extra: Partial<CachePolicy> = {}) {
-    const origin = await answering(() => answer);
+labSuite('the seam between exchange and cache', ({ startLab, responding, start }) => {
+  async function cached(admit: ResponseCache['admit'], reply: string, extra: Partial<CachePolicy> = {}) {
+    const origin = await responding(() => reply);
     const lab = await startLab({ cache: { admit } });
     lab.route('/o', [origin.port]);
     const backend = lab.backend('Service/test//o/80', { policy: { ...policy, ...extra } });
@@ -91,7 +91,7 @@ labSuite('the seam between exchange and cache', ({ startLab, answering, start })
       const hit = Buffer.from('stored');
       const respond = (): void => {
         const head = new PlainResponseHead(200, new FieldList(['x-hit', '1']), hit.length);
-        exchange.respondHead(head, new Piece().set(hit, 0, hit.length, true), source);
+        exchange.respondHead(head, new BodyChunk().set(hit, 0, hit.length, true), source);
       };
       if (exchange.originalPath === '/now') respond();
       else if (exchange.originalPath === '/later') setImmediate(respond);
@@ -112,15 +112,15 @@ labSuite('the seam between exchange and cache', ({ startLab, answering, start })
     const chunks = 16;
     const { client } = await cached((exchange) => {
       let left = chunks;
-      const piece = new Piece();
+      const bodyChunk = new BodyChunk();
       const push = (): void => {
         while (left > 0) {
-          const outcome = exchange.respondData(piece.set(chunk, 0, chunk.length, --left === 0));
+          const outcome = exchange.respondData(bodyChunk.set(chunk, 0, chunk.length, --left === 0));
           if (outcome !== 0) return;
         }
       };
       const head = new PlainResponseHead(200, new FieldList(), chunk.length * chunks);
-      if (exchange.respondHead(head, piece.clear(false), { resume: push, cancel: () => undefined }) === 0)
+      if (exchange.respondHead(head, bodyChunk.clear(false), { resume: push, cancel: () => undefined }) === 0)
         push();
       return TAKEN;
     }, ok('x'));
@@ -136,7 +136,7 @@ labSuite('the seam between exchange and cache', ({ startLab, answering, start })
       const stored = Buffer.from('stored');
       exchange.respondHead(
         new PlainResponseHead(200, new FieldList(), 6),
-        new Piece().set(stored, 0, 6, true),
+        new BodyChunk().set(stored, 0, 6, true),
         source,
       );
       return SWALLOW;
@@ -161,7 +161,10 @@ labSuite('the seam between exchange and cache', ({ startLab, answering, start })
     expect((await client.get('/')).status).to.equal(502);
     tap.onFailure = (exchange, status) => {
       tap.heard.push(`failure ${String(status)}`);
-      exchange.answer(new PlainResponseHead(200, new FieldList(['x-stale', '1'])), Buffer.from('stale'));
+      exchange.sendResponse(
+        new PlainResponseHead(200, new FieldList(['x-stale', '1'])),
+        Buffer.from('stale'),
+      );
       return true;
     };
     expect((await client.get('/')).body).to.equal('stale');

@@ -17,7 +17,7 @@ import { simpleConfiguration } from '../../support/engine/simple-configuration.j
 import { freePort } from '../../support/free-port.js';
 
 const OPTIONS: DataPlaneOptions = {
-  wire: 'auto',
+  transport: 'auto',
   logLevel: 'silent',
   reusePort: false,
   caches: {},

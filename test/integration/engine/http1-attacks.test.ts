@@ -3,7 +3,7 @@ import { labSuite } from '../../support/engine/lab-suite.js';
 import { ok } from '../../support/engine/raw-origin.js';
 import { until } from '../../support/until.js';
 
-labSuite('HTTP/1.1 against attackers', ({ answering, start, startLab }) => {
+labSuite('HTTP/1.1 against attackers', ({ responding, start, startLab }) => {
   describe('ambiguous requests', () => {
     const attacks: readonly (readonly [string, string, number])[] = [
       ['CL and TE', 'POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 4\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\nGET /evil HTTP/1.1\r\nHost: a\r\n\r\n', 400],
@@ -18,7 +18,7 @@ labSuite('HTTP/1.1 against attackers', ({ answering, start, startLab }) => {
     for (const [title, bytes, status] of attacks) {
       it(`${title}: ${String(status)}, close, and nothing reaches a backend`, async () => {
         const lab = await startLab();
-        const origin = await answering(() => ok('fine'));
+        const origin = await responding(() => ok('fine'));
         lab.route('/', [origin.port]);
         const client = await lab.client();
         client.send(bytes);

@@ -1,17 +1,17 @@
 import { expect } from 'chai';
 import { FieldList } from '../../../src/engine/exchange/message/fields.js';
 import { PlainResponseHead } from '../../../src/engine/exchange/message/heads.js';
-import { ANSWERED, CONTINUE, SUSPENDED } from '../../../src/engine/exchange/contracts/route-entry.js';
+import { RESPONDED, CONTINUE, SUSPENDED } from '../../../src/engine/exchange/contracts/route-entry.js';
 import type { RequestStep, ResponseStep } from '../../../src/engine/exchange/contracts/route-entry.js';
 import { labSuite } from '../../support/engine/lab-suite.js';
 import { ok } from '../../support/engine/raw-origin.js';
 import { until } from '../../support/until.js';
 
-labSuite('HTTP/1.1 fields and steps', ({ answering, start, startLab }) => {
+labSuite('HTTP/1.1 fields and steps', ({ responding, start, startLab }) => {
   describe('fields', () => {
     it('replaces forwarded fields of an untrusted client, and keeps its own when Connection names them (CVE-2024-45410)', async () => {
       const lab = await startLab({ forwarded: 'both' });
-      const origin = await answering(() => ok('x'));
+      const origin = await responding(() => ok('x'));
       lab.route('/', [origin.port]);
       const client = await lab.client();
       await client.get(
@@ -31,7 +31,7 @@ labSuite('HTTP/1.1 fields and steps', ({ answering, start, startLab }) => {
 
     it('names the host of each request, whatever was asked before on the connection', async () => {
       const lab = await startLab();
-      const origin = await answering(() => ok('x'));
+      const origin = await responding(() => ok('x'));
       lab.route('/', [origin.port]);
       const client = await lab.client();
       for (const host of ['a.test', 'a.test', 'a.test', 'b.test', 'a.test', 'b.test', 'b.test']) {
@@ -45,7 +45,7 @@ labSuite('HTTP/1.1 fields and steps', ({ answering, start, startLab }) => {
 
     it('continues what a trusted proxy says', async () => {
       const lab = await startLab({ settings: { trustedProxies: ['127.0.0.0/8'] } });
-      const origin = await answering(() => ok('x'));
+      const origin = await responding(() => ok('x'));
       lab.route('/', [origin.port]);
       const client = await lab.client();
       await client.get('/', 'app.test', 'X-Forwarded-For: 9.9.9.9\r\nX-Forwarded-Proto: https\r\n');
@@ -57,7 +57,7 @@ labSuite('HTTP/1.1 fields and steps', ({ answering, start, startLab }) => {
 
     it('hop-by-hop fields of responses are not forwarded', async () => {
       const lab = await startLab();
-      const origin = await answering(() =>
+      const origin = await responding(() =>
         ok(
           'x',
           'Connection: keep-alive, X-Hop\r\nKeep-Alive: timeout=9\r\nX-Hop: 1\r\nProxy-Authenticate: a\r\nTrailer: b\r\nX-Keep: 1\r\n',
@@ -73,7 +73,7 @@ labSuite('HTTP/1.1 fields and steps', ({ answering, start, startLab }) => {
 
     it('a rewritten authority is the only Host', async () => {
       const lab = await startLab();
-      const origin = await answering(() => ok('x'));
+      const origin = await responding(() => ok('x'));
       const rename: RequestStep = {
         run: ({ request }) => {
           request.authority = 'x.test';
@@ -94,7 +94,7 @@ labSuite('HTTP/1.1 fields and steps', ({ answering, start, startLab }) => {
 
     it('a target in absolute form replaces Host', async () => {
       const lab = await startLab();
-      const origin = await answering(() => ok('x'));
+      const origin = await responding(() => ok('x'));
       lab.route('/', [origin.port]);
       const client = await lab.client();
       client.send('GET http://other.test/a HTTP/1.1\r\nHost: app.test\r\n\r\n');
@@ -118,8 +118,8 @@ labSuite('HTTP/1.1 fields and steps', ({ answering, start, startLab }) => {
     ] as const) {
       it(`${path} is matched and forwarded as ${forwarded}`, async () => {
         const lab = await startLab();
-        const origin = await answering((head) => ok(head.split(' ')[1]!));
-        const admin = await answering(() => ok('admin'));
+        const origin = await responding((head) => ok(head.split(' ')[1]!));
+        const admin = await responding(() => ok('admin'));
         lab.route('/', [origin.port]);
         lab.route('/admin', [admin.port]);
         const client = await lab.client();
@@ -133,11 +133,11 @@ labSuite('HTTP/1.1 fields and steps', ({ answering, start, startLab }) => {
   describe('steps', () => {
     it('answer, suspend, and change responses', async () => {
       const lab = await startLab();
-      const origin = await answering(() => ok('secret', 'X-Old: 1\r\n'));
+      const origin = await responding(() => ok('secret', 'X-Old: 1\r\n'));
       const deny: RequestStep = {
         run: (exchange) => {
-          exchange.answer(new PlainResponseHead(302, new FieldList(['location', '/there'])));
-          return ANSWERED;
+          exchange.sendResponse(new PlainResponseHead(302, new FieldList(['location', '/there'])));
+          return RESPONDED;
         },
       };
       const wait: RequestStep = {
@@ -180,7 +180,7 @@ labSuite('HTTP/1.1 fields and steps', ({ answering, start, startLab }) => {
       const look = (limit: number): RequestStep => ({
         run: (exchange) => {
           exchange.tapBody({
-            onBody: (piece) => tapped.push(piece.copy().toString() + (piece.last ? '|' : '')),
+            onBody: (chunk) => tapped.push(chunk.copy().toString() + (chunk.last ? '|' : '')),
             onBodyAbort: () => tapped.push('abort'),
           });
           exchange.collectBody(limit, (body) => {

@@ -3,7 +3,7 @@ import { labSuite } from '../../support/engine/lab-suite.js';
 import { ok } from '../../support/engine/raw-origin.js';
 import { until } from '../../support/until.js';
 
-labSuite('HTTP/1.1 limits', ({ answering, start, startLab }) => {
+labSuite('HTTP/1.1 limits', ({ responding, start, startLab }) => {
   describe('limits', () => {
     it('a head that takes too long is 408', async () => {
       const lab = await startLab({ settings: { readHeaderTimeoutMs: 60 } });
@@ -64,7 +64,7 @@ labSuite('HTTP/1.1 limits', ({ answering, start, startLab }) => {
 
     it('a head byte by byte is served', async () => {
       const lab = await startLab();
-      const origin = await answering((head) => ok(head.split(' ')[1]!));
+      const origin = await responding((head) => ok(head.split(' ')[1]!));
       lab.route('/', [origin.port]);
       const client = await lab.client();
       for (const byte of `\r\nGET /${'slow'.repeat(20)} HTTP/1.1\r\nHost: a\r\n\r\n`) {
@@ -112,7 +112,7 @@ labSuite('HTTP/1.1 limits', ({ answering, start, startLab }) => {
 
     it('a client that does not read is given up', async () => {
       const lab = await startLab({ timeouts: { writeMs: 80 } });
-      const origin = await answering(() => ok('z'.repeat(32 * 1024 * 1024)));
+      const origin = await responding(() => ok('z'.repeat(32 * 1024 * 1024)));
       lab.route('/', [origin.port]);
       const client = await lab.client();
       client.socket.pause();
@@ -143,7 +143,7 @@ labSuite('HTTP/1.1 limits', ({ answering, start, startLab }) => {
       client.destroy();
     });
 
-    it('an answer without a backend comes instead, and the connection closes', async () => {
+    it('a response without a backend comes instead, and the connection closes', async () => {
       const lab = await startLab();
       const client = await lab.client();
       client.send(head);
@@ -155,7 +155,7 @@ labSuite('HTTP/1.1 limits', ({ answering, start, startLab }) => {
     });
   });
 
-  it('an early answer: the rest of a small body is dropped and the connection kept', async () => {
+  it('an early response: the rest of a small body is dropped and the connection kept', async () => {
     const lab = await startLab();
     const client = await lab.client();
     client.send('POST /nowhere HTTP/1.1\r\nHost: a\r\nContent-Length: 1000\r\n\r\n' + 'x'.repeat(400));
@@ -165,7 +165,7 @@ labSuite('HTTP/1.1 limits', ({ answering, start, startLab }) => {
     client.destroy();
   });
 
-  it('an early answer to a large body closes, and the client can read it', async () => {
+  it('an early response to a large body closes, and the client can read it', async () => {
     const lab = await startLab({ settings: { maxRequestBodyBytes: -1 } });
     const client = await lab.client();
     client.send(`POST /nowhere HTTP/1.1\r\nHost: a\r\nContent-Length: ${String(64 * 1024 * 1024)}\r\n\r\n`);

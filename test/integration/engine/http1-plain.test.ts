@@ -10,14 +10,14 @@ labSuite('HTTP/1.1 proxying', (suite) => {
     lab = await suite.startLab();
   });
 
-  async function answering(answer: Parameters<typeof suite.answering>[0]): Promise<RawOrigin> {
-    const origin = await suite.answering(answer);
+  async function responding(reply: Parameters<typeof suite.responding>[0]): Promise<RawOrigin> {
+    const origin = await suite.responding(reply);
     lab.route('/', [origin.port]);
     return origin;
   }
 
   it('forwards a request and its response, and keeps both connections', async () => {
-    const origin = await answering((head) => ok(`answer to ${head.split(' ')[1]!}`, 'X-Origin: yes\r\n'));
+    const origin = await responding((head) => ok(`answer to ${head.split(' ')[1]!}`, 'X-Origin: yes\r\n'));
     const client = await lab.client();
     const first = await client.get('/one?a=b', 'App.Test:8080', 'X-Client: yes\r\n');
     expect(first.status).to.equal(200);
@@ -76,7 +76,7 @@ labSuite('HTTP/1.1 proxying', (suite) => {
   });
 
   it('takes chunked, close-delimited and empty responses', async () => {
-    await answering((head, _index, connection) => {
+    await responding((head, _index, connection) => {
       if (head.includes('/chunked')) {
         return 'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n3\r\nabc\r\n4;x\r\ndefg\r\n0\r\nX-T: 1\r\n\r\n';
       }
@@ -99,7 +99,7 @@ labSuite('HTTP/1.1 proxying', (suite) => {
   });
 
   it('speaks HTTP/1.0 to clients that do', async () => {
-    await answering(() => 'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n3\r\nabc\r\n0\r\n\r\n');
+    await responding(() => 'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n3\r\nabc\r\n0\r\n\r\n');
     const old = await lab.client();
     const response = await old.send('GET / HTTP/1.0\r\n\r\n').response();
     expect(response.body).to.equal('abc');
@@ -113,7 +113,7 @@ labSuite('HTTP/1.1 proxying', (suite) => {
   });
 
   it('closes at once when the client sends nothing more, and otherwise lets it read first', async () => {
-    const origin = await answering(() => ok('x'.repeat(300_000)));
+    const origin = await responding(() => ok('x'.repeat(300_000)));
     for (const request of [
       'GET / HTTP/1.0\r\n\r\n',
       'GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n',
@@ -138,7 +138,7 @@ labSuite('HTTP/1.1 proxying', (suite) => {
   });
 
   it('answers HEAD without a body and goes on', async () => {
-    await answering((head) =>
+    await responding((head) =>
       head.startsWith('HEAD') ? 'HTTP/1.1 200 OK\r\nContent-Length: 1000\r\n\r\n' : ok('body'),
     );
     const client = await lab.client();
@@ -150,7 +150,7 @@ labSuite('HTTP/1.1 proxying', (suite) => {
   });
 
   it('answers pipelined requests in order, one at a time', async () => {
-    const origin = await answering((head) => ok(head.split(' ')[1]!));
+    const origin = await responding((head) => ok(head.split(' ')[1]!));
     const client = await lab.client();
     client.send(
       ['/1', '/2', '/missing-host'].map((path) => `GET ${path} HTTP/1.1\r\nHost: a\r\n\r\n`).join(''),
@@ -164,7 +164,7 @@ labSuite('HTTP/1.1 proxying', (suite) => {
 
   it('streams a large body down unchanged', async () => {
     const body = Buffer.alloc(3_000_000, 'abcdefghij').toString('latin1');
-    await answering(() => ok(body));
+    await responding(() => ok(body));
     const client = await lab.client();
     const response = await client.get('/large');
     expect(response.body === body).to.equal(true);

@@ -6,8 +6,8 @@ import { expect } from 'chai';
 
 import { FieldList } from '../../../src/engine/exchange/message/fields.js';
 import { PlainResponseHead } from '../../../src/engine/exchange/message/heads.js';
-import { Piece } from '../../../src/engine/exchange/body/piece.js';
-import { ANSWERED } from '../../../src/engine/exchange/contracts/route-entry.js';
+import { BodyChunk } from '../../../src/engine/exchange/body/body-chunk.js';
+import { RESPONDED } from '../../../src/engine/exchange/contracts/route-entry.js';
 import { labSuite } from '../../support/engine/lab-suite.js';
 import { ok } from '../../support/engine/raw-origin.js';
 import { until } from '../../support/until.js';
@@ -42,10 +42,10 @@ function unchunked(text: string): string {
   }
 }
 
-labSuite('HTTP/1.1 streams', ({ startLab, answering, start }) => {
+labSuite('HTTP/1.1 streams', ({ startLab, responding, start }) => {
   const text = pattern(2_000_000);
 
-  it('a stored answer, whole, also to a client that has ended its side', async () => {
+  it('a stored response, whole, also to a client that has ended its side', async () => {
     const lab = await startLab();
     const body = Buffer.alloc(20_000_000, 'a');
     const calls: string[] = [];
@@ -55,8 +55,8 @@ labSuite('HTTP/1.1 streams', ({ startLab, answering, start }) => {
         {
           run: (exchange) => {
             const head = new PlainResponseHead(200, new FieldList(), body.length);
-            exchange.respondHead(head, new Piece().set(body, 0, body.length, true), source);
-            return ANSWERED;
+            exchange.respondHead(head, new BodyChunk().set(body, 0, body.length, true), source);
+            return RESPONDED;
           },
         },
       ],
@@ -72,13 +72,13 @@ labSuite('HTTP/1.1 streams', ({ startLab, answering, start }) => {
 
   it('chunked down, in chunks of many sizes', async () => {
     const lab = await startLab();
-    const origin = await answering(
+    const origin = await responding(
       () => 'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n' + chunked(text),
     );
     lab.route('/', [origin.port]);
     const client = await lab.client();
     client.send('GET / HTTP/1.1\r\nHost: a\r\n\r\nGET / HTTP/1.1\r\nHost: a\r\n\r\n');
-    // Read slowly at first, so that writes are kept by the wire.
+    // Read slowly at first, so that writes are kept by the transport.
     client.socket.pause();
     await until(() => origin.requests >= 1);
     client.socket.resume();
@@ -125,7 +125,7 @@ labSuite('HTTP/1.1 streams', ({ startLab, answering, start }) => {
   it('large heads in both directions', async () => {
     const lab = await startLab();
     const large = pattern(40_000);
-    const origin = await answering(() => ok('body', `X-Large: ${large}\r\n`));
+    const origin = await responding(() => ok('body', `X-Large: ${large}\r\n`));
     lab.route('/', [origin.port]);
     const client = await lab.client();
     const response = await client.get('/', 'a', `X-Up: ${large}\r\n`);
@@ -137,7 +137,7 @@ labSuite('HTTP/1.1 streams', ({ startLab, answering, start }) => {
 
   it('many clients at once, each with its own bytes, some of which leave', async () => {
     const lab = await startLab();
-    const origin = await answering((head) => {
+    const origin = await responding((head) => {
       const id = head.split(' ')[1]!.slice(1);
       const body = `${id},`.repeat(20_000);
       return Number(id) % 2 === 0

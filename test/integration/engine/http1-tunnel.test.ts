@@ -31,7 +31,7 @@ async function untilStalled(socket: Socket): Promise<void> {
 
 labSuite('HTTP/1.1 tunnels', ({ start, startLab }) => {
   /** A tunnel that is open; `early` comes in one write with the 101. */
-  async function openTunnel(options: Omit<LabOptions, 'wire'> = {}, early = '') {
+  async function openTunnel(options: Omit<LabOptions, 'transport'> = {}, early = '') {
     const lab = await startLab(options);
     const origin = await start((connection) => {
       connection.onRequest(() => {

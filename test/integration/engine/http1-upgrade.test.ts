@@ -105,7 +105,7 @@ labSuite('HTTP/1.1 upgrades', ({ start, startLab }) => {
       expect(lab.counters[counter.TUNNELS_ACTIVE]).to.equal(0);
     });
 
-    it('goes through the filters of its rule, and the answer with its key', async () => {
+    it('goes through the filters of its rule, and the response with its key', async () => {
       const lab = await startLab();
       const origin = await start((connection) => {
         connection.onRequest(() => {
@@ -136,7 +136,7 @@ labSuite('HTTP/1.1 upgrades', ({ start, startLab }) => {
       client.destroy();
     });
 
-    it('an answer other than 101 is an ordinary response', async () => {
+    it('a response other than 101 is an ordinary response', async () => {
       const { client, origin } = await tunnel((connection) => {
         connection.onRequest((head) => {
           connection.send(
@@ -171,9 +171,9 @@ labSuite('HTTP/1.1 upgrades', ({ start, startLab }) => {
   it('hands HTTP/2 by prior knowledge over', async () => {
     const taken: string[] = [];
     const lab = await startLab({
-      http2: (wire, _context, received) => {
+      http2: (transport, _context, received) => {
         taken.push(received.toString('latin1'));
-        wire.destroy();
+        transport.destroy();
       },
     });
     const client = await lab.client();

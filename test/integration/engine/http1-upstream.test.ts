@@ -12,7 +12,7 @@ const GET = 'GET / HTTP/1.1\r\nHost: a\r\n\r\n';
 
 labSuite('HTTP/1.1 backends', (suite) => {
   let lab: Http1Lab;
-  const { answering, start } = suite;
+  const { responding, start } = suite;
 
   beforeEach(async () => {
     lab = await suite.startLab();
@@ -24,11 +24,11 @@ labSuite('HTTP/1.1 backends', (suite) => {
       ['chunked, then FIN', 'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n5\r\nhello\r\n'],
       ['chunked within a chunk', 'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n5\r\nhel'],
     ];
-    for (const [title, answer] of cases) {
+    for (const [title, reply] of cases) {
       it(`${title}: the client sees an aborted transfer`, async () => {
         const origin = await start((connection) => {
           connection.onRequest(() => {
-            connection.socket.end(answer);
+            connection.socket.end(reply);
           });
         });
         lab.route('/', [origin.port]);
@@ -57,7 +57,7 @@ labSuite('HTTP/1.1 backends', (suite) => {
     });
 
     it('more than the length: the rest is dropped and the connection not used again', async () => {
-      const origin = await answering(
+      const origin = await responding(
         () => 'HTTP/1.1 200 OK\r\nContent-Length: 3\r\n\r\nabcHTTP/1.1 200 OK\r\n',
       );
       lab.route('/', [origin.port]);
@@ -69,7 +69,7 @@ labSuite('HTTP/1.1 backends', (suite) => {
     });
   });
 
-  for (const [title, answer] of [
+  for (const [title, reply] of [
     ['CL and TE', 'HTTP/1.1 200 OK\r\nContent-Length: 5\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n'],
     ['two CL', 'HTTP/1.1 200 OK\r\nContent-Length: 5\r\nContent-Length: 5\r\n\r\nhello'],
     ['folded field', 'HTTP/1.1 200 OK\r\nA: b\r\n c\r\nContent-Length: 0\r\n\r\n'],
@@ -78,7 +78,7 @@ labSuite('HTTP/1.1 backends', (suite) => {
     ['not HTTP', 'hello world, this is no response\r\n\r\n'],
   ] as const) {
     it(`a response that breaks framing is 502: ${title}`, async () => {
-      const origin = await answering(() => answer);
+      const origin = await responding(() => reply);
       lab.route('/', [origin.port]);
       const client = await lab.client();
       expect((await client.get('/')).status).to.equal(502);
@@ -89,7 +89,7 @@ labSuite('HTTP/1.1 backends', (suite) => {
   }
 
   it('bytes on an idle connection poison it', async () => {
-    const origin = await answering(() => ok('fine'));
+    const origin = await responding(() => ok('fine'));
     lab.route('/', [origin.port]);
     const client = await lab.client();
     await client.get('/');
@@ -121,7 +121,7 @@ labSuite('HTTP/1.1 backends', (suite) => {
   });
 
   it('closes idle connections before the backend does', async () => {
-    const origin = await answering(() => ok('x', 'Keep-Alive: timeout=1\r\n'));
+    const origin = await responding(() => ok('x', 'Keep-Alive: timeout=1\r\n'));
     lab.route('/', [origin.port]);
     const client = await lab.client();
     await client.get('/');
@@ -135,7 +135,7 @@ labSuite('HTTP/1.1 backends', (suite) => {
   it('connection refused is 503, and another endpoint is tried first', async () => {
     const dead = DEAD_PORT;
     lab.route('/dead', [dead]);
-    const origin = await answering(() => ok('alive'));
+    const origin = await responding(() => ok('alive'));
     lab.route('/half', [dead, origin.port]);
     const client = await lab.client();
     expect((await client.get('/dead')).status).to.equal(503);
@@ -146,7 +146,7 @@ labSuite('HTTP/1.1 backends', (suite) => {
   });
 
   it('a bad backendRef answers 500 for its share of the requests only', async () => {
-    const origin = await answering(() => ok('alive'));
+    const origin = await responding(() => ok('alive'));
     lab.route('/a', [origin.port]);
     const good = lab.backend('Service/test//a/80', { weight: 3 });
     const ghost = lab.backend('', { upstream: undefined, refusal: { status: 500, reason: 'ghost' } });
@@ -161,8 +161,8 @@ labSuite('HTTP/1.1 backends', (suite) => {
   describe('retries', () => {
     const retry = { attempts: 2, codes: [500, 503], backoffMs: 5 };
 
-    it('asks attempts + 1 times at most and passes the last answer on', async () => {
-      const origin = await answering(() => 'HTTP/1.1 503 No\r\nContent-Length: 2\r\n\r\nno');
+    it('asks attempts + 1 times at most and passes the last response on', async () => {
+      const origin = await responding(() => 'HTTP/1.1 503 No\r\nContent-Length: 2\r\n\r\nno');
       lab.route('/', [origin.port], { retry });
       const client = await lab.client();
       const response = await client.get('/');
@@ -174,7 +174,7 @@ labSuite('HTTP/1.1 backends', (suite) => {
     });
 
     it('attempts 0 is none', async () => {
-      const origin = await answering(() => 'HTTP/1.1 503 No\r\nContent-Length: 2\r\n\r\nno');
+      const origin = await responding(() => 'HTTP/1.1 503 No\r\nContent-Length: 2\r\n\r\nno');
       lab.route('/', [origin.port], { retry: { ...retry, attempts: 0 } });
       const client = await lab.client();
       expect((await client.get('/')).status).to.equal(503);
@@ -260,7 +260,7 @@ labSuite('HTTP/1.1 backends', (suite) => {
   });
 
   it('a time that is over within the response aborts it', async () => {
-    const origin = await answering(() => 'HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\npart');
+    const origin = await responding(() => 'HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\npart');
     lab.route('/', [origin.port], { requestMs: 60 });
     const client = await lab.client();
     client.send(GET);
@@ -289,7 +289,7 @@ labSuite('HTTP/1.1 backends', (suite) => {
   });
 
   it('interim responses: 103 is passed on, 100 is not', async () => {
-    const origin = await answering(
+    const origin = await responding(
       () =>
         'HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 103 Early Hints\r\nLink: </a.css>; rel=preload\r\n\r\n' +
         ok('final'),
@@ -304,14 +304,14 @@ labSuite('HTTP/1.1 backends', (suite) => {
     client.destroy();
   });
 
-  it('a head that comes in pieces is the same head', async () => {
-    const answer =
+  it('a head that comes in chunks is the same head', async () => {
+    const reply =
       'HTTP/1.1 103 Early Hints\r\nA: b\r\n\r\n' + ok('body', 'X-Long: ' + 'y'.repeat(3000) + '\r\n');
     const origin = await start((connection) => {
       connection.onRequest(() => {
         void (async () => {
-          for (let i = 0; i < answer.length; i += 401) {
-            connection.send(answer.slice(i, i + 401));
+          for (let i = 0; i < reply.length; i += 401) {
+            connection.send(reply.slice(i, i + 401));
             await new Promise((resolve) => setImmediate(resolve));
           }
         })();
@@ -331,7 +331,7 @@ labSuite('HTTP/1.1 backends', (suite) => {
     const first = await start((connection) => {
       connection.onRequest(() => undefined);
     });
-    const second = await answering(() => ok('second'));
+    const second = await responding(() => ok('second'));
     lab.route('/', [first.port]);
     const client = await lab.client();
     client.send(GET);

@@ -21,7 +21,7 @@ const other = authority.server(['other.test']);
 const me = clients.client('me');
 const stranger = new TestAuthority('Nobody').client('me');
 
-interface Asked {
+interface RequestInfo {
   readonly port: number;
   readonly servername?: string;
   readonly host?: string;
@@ -29,7 +29,7 @@ interface Asked {
   readonly client?: IssuedCertificate;
 }
 
-interface Answer {
+interface Response {
   readonly status: number;
   readonly body: string;
   readonly fingerprint: string;
@@ -42,7 +42,7 @@ function ask({
   host = servername,
   agent,
   client,
-}: Asked): Promise<Answer | string> {
+}: RequestInfo): Promise<Response | string> {
   return new Promise((resolve) => {
     const outgoing = request(
       {
@@ -185,11 +185,11 @@ streamSuite('HTTPS listeners', ({ lab, cleanUp }) => {
     cleanUp(() => {
       agent.destroy();
     });
-    const before = (await ask({ port, agent })) as Answer;
+    const before = (await ask({ port, agent })) as Response;
     expect(before.status).to.equal(200);
     await lab().serve(configuration(listeners, { 'Secret/ns/wild': second }));
     expect(await ask({ port, agent }), 'the open connection').to.deep.equal(before);
-    const after = (await ask({ port })) as Answer;
+    const after = (await ask({ port })) as Response;
     expect(after.status).to.equal(200);
     expect(after.fingerprint).to.not.equal(before.fingerprint);
   });
@@ -205,10 +205,10 @@ streamSuite('HTTPS listeners', ({ lab, cleanUp }) => {
     const servers = { '': { certificates: Object.keys(issued) } };
     await lab().serve(configuration([{ port, servers }], issued));
     const shown = async (servername: string): Promise<string | undefined> => {
-      const answer = await ask({ port, servername });
-      if (typeof answer === 'string') return answer;
+      const reply = await ask({ port, servername });
+      if (typeof reply === 'string') return reply;
       return Object.entries(issued).find(
-        ([, { certificate }]) => new X509Certificate(certificate).fingerprint256 === answer.fingerprint,
+        ([, { certificate }]) => new X509Certificate(certificate).fingerprint256 === reply.fingerprint,
       )?.[0];
     };
     expect(await shown('x.example.test')).to.equal('first');
@@ -235,10 +235,10 @@ streamSuite('HTTPS listeners', ({ lab, cleanUp }) => {
     await lab().serve(
       configuration([{ port, servers }], { 'Secret/ns/wild': first, 'Secret/ns/other': other }),
     );
-    const answers = [];
+    const responses = [];
     for (const host of ['127.0.0.1', 'a.example.test', 'other.test'])
-      answers.push(((await ask({ port, servername: '', host })) as Answer).status);
-    expect(answers).to.deep.equal([421, 200, 421]);
+      responses.push(((await ask({ port, servername: '', host })) as Response).status);
+    expect(responses).to.deep.equal([421, 200, 421]);
   });
 
   it('the port in :authority does not matter, and reaches the backend', async () => {

@@ -20,14 +20,14 @@ const NAMES = ['a', 'b', 'c', 'd', 'e'] as const;
 /** All of the loopback network are this machine's. */
 const CLIENTS = Array.from({ length: 200 }, (_, index) => `127.1.0.${String(index + 1)}`);
 
-/** What a protocol needs for the same questions: who answers a client of this address? */
+/** What a protocol needs for the same queries: who answers a client of this address? */
 const PROTOCOLS = {
   tcp: {
     start: async (name: string) => {
       const origin = await StreamOrigin.start(({ socket }) => socket.end(name));
       return { port: origin.port, stop: () => origin.stop() };
     },
-    whoAnswers: async (localAddress: string, port: number): Promise<string> => {
+    whoResponses: async (localAddress: string, port: number): Promise<string> => {
       const socket = connect({ host: '127.0.0.1', port, localAddress });
       const [name] = (await once(socket, 'data')) as [Buffer];
       socket.destroy();
@@ -36,10 +36,10 @@ const PROTOCOLS = {
   },
   udp: {
     start: async (name: string) => {
-      const origin = await UdpPeer.answering(() => Buffer.from(name));
+      const origin = await UdpPeer.responding(() => Buffer.from(name));
       return { port: origin.port, stop: () => origin.close() };
     },
-    whoAnswers: async (localAddress: string, port: number): Promise<string> => {
+    whoResponses: async (localAddress: string, port: number): Promise<string> => {
       const socket = createSocket('udp4');
       socket.bind(0, localAddress);
       await once(socket, 'listening');
@@ -54,7 +54,7 @@ const PROTOCOLS = {
 streamSuite('Balancing by client', ({ lab, cleanUp }) => {
   const keyOf = (name: string): string => `Service/ns/${name}/80/relay`;
 
-  for (const [protocol, { start, whoAnswers }] of Object.entries(PROTOCOLS)) {
+  for (const [protocol, { start, whoResponses }] of Object.entries(PROTOCOLS)) {
     let listener: Listener;
     let ports: Readonly<Record<string, number>>;
 
@@ -67,7 +67,7 @@ streamSuite('Balancing by client', ({ lab, cleanUp }) => {
 
     const homes = async (): Promise<readonly string[]> => {
       const found: string[] = [];
-      for (const client of CLIENTS) found.push(await whoAnswers(client, listener.port));
+      for (const client of CLIENTS) found.push(await whoResponses(client, listener.port));
       return found;
     };
 

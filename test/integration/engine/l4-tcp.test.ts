@@ -111,14 +111,14 @@ streamSuite('TCP relay', ({ lab, cleanUp }) => {
   });
 
   it('the client ends first and still gets everything', async () => {
-    const answer = randomBytes(5 * MEBIBYTE);
+    const response = randomBytes(5 * MEBIBYTE);
     const [one, server] = await relayed((peer) => {
-      peer.socket.on('end', () => peer.socket.end(answer));
+      peer.socket.on('end', () => peer.socket.end(response));
     });
     one.socket.end('question');
     await until(() => one.closed);
     expect(server.text).to.equal('question');
-    expect(one.received.equals(answer)).to.equal(true);
+    expect(one.received.equals(response)).to.equal(true);
     expect(one.error).to.equal(undefined);
     await until(() => lab().counts(listener).connectionsActive === 0);
   });

@@ -93,7 +93,7 @@ streamSuite('TLS listeners without HTTP', ({ lab, cleanUp }) => {
     expect(started.peers[0]!.tls.servername).to.equal('a.example.test');
   });
 
-  it('passes the ClientHello on byte by byte, whatever pieces it comes in', async () => {
+  it('passes the ClientHello on byte by byte, whatever chunks it comes in', async () => {
     const origin = await StreamOrigin.start();
     cleanUp(() => origin.stop());
     await serve([streamServer([RELAY])], [streamUpstream(RELAY, [origin.port])]);

@@ -27,7 +27,7 @@ streamSuite('UDP sessions beside TCP', ({ lab, cleanUp }) => {
   });
 
   async function origin(name: string): Promise<UdpPeer> {
-    const peer = await UdpPeer.answering((datagram) => Buffer.concat([Buffer.from(`${name}:`), datagram]));
+    const peer = await UdpPeer.responding((datagram) => Buffer.concat([Buffer.from(`${name}:`), datagram]));
     cleanUp(() => peer.close());
     return peer;
   }
@@ -38,7 +38,7 @@ streamSuite('UDP sessions beside TCP', ({ lab, cleanUp }) => {
     return peer;
   }
 
-  /** The answer to one datagram. */
+  /** The response to one datagram. */
   async function ask(peer: UdpPeer, text: string, to = port): Promise<string> {
     const before = peer.datagrams.length;
     peer.send(text, to);

@@ -1,21 +1,21 @@
 import { expect } from 'chai';
 import { TimerWheel } from '../../../src/engine/time/timer-wheel.js';
 import { ProxyHeaderReader } from '../../../src/engine/proxy-protocol/proxy-header-reader.js';
-import type { Acceptor } from '../../../src/engine/wire/wire.js';
-import { WIRES } from '../../support/engine/http1-lab.js';
+import type { Acceptor } from '../../../src/engine/transport/transport.js';
+import { TRANSPORTS } from '../../support/engine/http1-lab.js';
 import { RawClient } from '../../support/engine/raw-client.js';
 
 /** Longer than any test takes: only the test of the time-out has one, so that a busy machine changes nothing. */
 const NEVER_MS = 60_000;
 
-for (const { name, make } of WIRES) {
-  describe(`PROXY headers over the ${name} wire`, () => {
+for (const { name, make } of TRANSPORTS) {
+  describe(`PROXY headers over the ${name} transport`, () => {
     const wheel = new TimerWheel(5);
     let acceptor: Acceptor;
     // Of the test that runs: its time for a header, and what its one connection comes to.
     let timeoutMs = NEVER_MS;
     let heard: Promise<string>;
-    let tell: (what: string) => void;
+    let notify: (what: string) => void;
 
     before(async () => {
       wheel.start();
@@ -29,10 +29,10 @@ for (const { name, make } of WIRES) {
             wheel,
             timeoutMs,
             done: ({ source }, rest) => {
-              tell(`${source?.address ?? '-'} ${rest.toString()}`);
+              notify(`${source?.address ?? '-'} ${rest.toString()}`);
               connection.destroy();
             },
-            refused: tell,
+            refused: notify,
           });
         },
       });
@@ -40,7 +40,7 @@ for (const { name, make } of WIRES) {
 
     beforeEach(() => {
       timeoutMs = NEVER_MS;
-      ({ promise: heard, resolve: tell } = Promise.withResolvers<string>());
+      ({ promise: heard, resolve: notify } = Promise.withResolvers<string>());
     });
 
     after(async () => {
@@ -48,14 +48,14 @@ for (const { name, make } of WIRES) {
       await acceptor.close();
     });
 
-    for (const [title, pieces, want] of [
+    for (const [title, chunks, want] of [
       ['in pieces', ['PROXY TCP4 1.2.3.4 ', '5.6.7.8 1 2\r\nGET'], '1.2.3.4 GET'],
       ['none', ['GET / HTTP/1.1\r\n'], 'the connection does not begin with a PROXY header'],
     ] as const) {
       it(title, async () => {
         const client = await RawClient.open(acceptor.port);
-        for (const piece of pieces) {
-          client.send(piece);
+        for (const chunk of chunks) {
+          client.send(chunk);
           await new Promise((resolve) => setImmediate(resolve));
         }
         expect(await heard).to.equal(want);

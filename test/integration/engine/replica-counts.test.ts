@@ -4,7 +4,7 @@ import { pino } from 'pino';
 import { createCountMemory } from '../../../src/engine/access/rate-limit/count-memory.js';
 import { CountTable } from '../../../src/engine/access/rate-limit/count-table.js';
 import { RateGuard } from '../../../src/engine/access/rate-limit/rate-limit.js';
-import { ToldCounts } from '../../../src/engine/access/rate-limit/told-counts.js';
+import { PublishedCounts } from '../../../src/engine/access/rate-limit/published-counts.js';
 import type { RedisOptions } from '../../../src/engine/cache/tiers/tier-options.js';
 import { createClient, type RedisClient } from '../../../src/engine/cache/tiers/redis/create-client.js';
 import { ReplicaCounts } from '../../../src/engine/workers/replica-counts.js';
@@ -32,7 +32,7 @@ class Replica {
 
   /** What keys are made with. */
   get seeds(): string {
-    return new ToldCounts(this.#memory).seeds.join(' ');
+    return new PublishedCounts(this.#memory).seeds.join(' ');
   }
 
   /** How many of so many requests are let in. */
@@ -66,7 +66,7 @@ describeWithRedis('a rate limit of several replicas', function () {
   let options: RedisOptions;
 
   /** Waits until so many requests are known to all who ask. */
-  const told = (requests: number): Promise<void> =>
+  const published = (requests: number): Promise<void> =>
     until(async () => {
       const [key] = await redis.keys('test:limits:{*').catch(() => []);
       const counts = key === undefined ? [] : await redis.hvals(key);
@@ -101,7 +101,7 @@ describeWithRedis('a rate limit of several replicas', function () {
 
   it('is one limit', async () => {
     expect(one.ask(6, '192.0.2.1')).to.equal(6);
-    await told(6);
+    await published(6);
     expect(other.ask(1, '192.0.2.1')).to.equal(1);
     await until(() => other.known('192.0.2.1') === 7);
     expect(other.ask(9, '192.0.2.1')).to.equal(3);
@@ -124,15 +124,15 @@ describeWithRedis('a rate limit of several replicas', function () {
       // Who has told something makes the same keys as the others from then on.
       for (const [index, pool] of pools.entries()) {
         await pool.ask('/', { headers: { 'x-client': `first of ${String(index)}` } });
-        await told(index + 1);
+        await published(index + 1);
       }
       const asking = { headers: { 'x-client': 'somebody' } };
-      const answers = await pools[0].askAll(6, '/', asking);
-      expect(answers.map(({ status }) => status)).to.deep.equal(Array(6).fill(200));
-      await told(8);
+      const responses = await pools[0].askAll(6, '/', asking);
+      expect(responses.map(({ status }) => status)).to.deep.equal(Array(6).fill(200));
+      await published(8);
       let admitted = 0;
-      while ((await pools[1].ask('/', asking)).status === 200) await told(8 + ++admitted);
-      // One more may come in before the answer of Redis.
+      while ((await pools[1].ask('/', asking)).status === 200) await published(8 + ++admitted);
+      // One more may come in before the response of Redis.
       expect(admitted).to.be.within(4, 5);
     } finally {
       await Promise.all(pools.map((pool) => pool.close()));
@@ -144,7 +144,7 @@ describeWithRedis('a rate limit of several replicas', function () {
     expect([one.ask(11, '192.0.2.1'), other.ask(11, '192.0.2.1')]).to.deep.equal([10, 10]);
     expect([one.ask(6, '192.0.2.2'), other.ask(2, '192.0.2.2')]).to.deep.equal([6, 2]);
     await server.run();
-    await told(28);
+    await published(28);
     expect(other.ask(1, '192.0.2.2')).to.equal(1);
     await until(() => other.known('192.0.2.2') === 9);
     expect(other.ask(9, '192.0.2.2')).to.equal(1);
@@ -157,7 +157,7 @@ describeWithRedis('a rate limit of several replicas', function () {
     expect(one.lines[0]).to.include('rate limits hold for each replica alone');
     expect(one.ask(2, '192.0.2.1')).to.equal(2);
     server.signal('SIGCONT');
-    await told(4);
+    await published(4);
     other.ask(1, '192.0.2.1');
     await until(() => other.known('192.0.2.1') === 5);
     expect(other.ask(9, '192.0.2.1')).to.equal(5);

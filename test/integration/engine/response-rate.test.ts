@@ -44,12 +44,12 @@ describe('a limited response rate', function () {
   ] as const)
     it(`holds for a response ${from}, which arrives whole`, async () => {
       const start = performance.now();
-      const answer = await pool.ask(path);
+      const reply = await pool.ask(path);
       const seconds = (performance.now() - start) / 1000;
-      expect(hashOf(answer.body)).to.equal(sent);
+      expect(hashOf(reply.body)).to.equal(sent);
       // 100 KiB go at once, and a tenth of a second's worth.
       expect(seconds).to.be.within(0.3, 3);
-      const isHit = String(answer.headers['x-trickster-result']).includes('status=hit');
+      const isHit = String(reply.headers['x-trickster-result']).includes('status=hit');
       expect(isHit).to.equal(from === 'from the cache');
     });
 

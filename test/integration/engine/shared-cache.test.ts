@@ -83,7 +83,7 @@ describe('the cache of two workers', function () {
     });
     await lab.start();
     for (const path of ['/a?token=s3cret', '/large/page', '/a?token=s3cret', '/cookie']) await lab.ask(path);
-    // A worker counts a request after its answer has left.
+    // A worker counts a request after its response has left.
     await until(() => routeHitsOf(lab.pool)[0]?.requests === 4);
     const { total, routes, hosts, largest, hottest } = await lab.pool.survey({ most: 1 });
     expect(total).to.include({ objects: 2, hits: 1 });
@@ -116,8 +116,8 @@ describe('the cache of two workers', function () {
       },
     });
     await lab.start();
-    const answers = await lab.askAll(300, '/slow');
-    expect(new Set(answers.map(({ body }) => body))).to.deep.equal(new Set(['slow']));
+    const responses = await lab.askAll(300, '/slow');
+    expect(new Set(responses.map(({ body }) => body))).to.deep.equal(new Set(['slow']));
     expect(fetches).to.equal(1);
   });
 
@@ -145,8 +145,8 @@ describe('the cache of two workers', function () {
     const onBeginning = (): void => {
       if (!hasEnded) early++;
     };
-    const answers = await lab.askAll(CLIENTS, '/film', { onBeginning });
-    expect(answers.every(({ body }) => body === PART + PART)).to.equal(true);
+    const responses = await lab.askAll(CLIENTS, '/film', { onBeginning });
+    expect(responses.every(({ body }) => body === PART + PART)).to.equal(true);
     expect(fetches).to.equal(1);
   });
 
@@ -170,11 +170,11 @@ describe('the cache of two workers', function () {
     });
     await lab.start();
     const watch = async (range: string): Promise<void> => {
-      const answers = await lab.askAll(SOME, '/film', { headers: { range: `bytes=${range}` } });
+      const responses = await lab.askAll(SOME, '/film', { headers: { range: `bytes=${range}` } });
       expect(
-        new Set(answers.map(({ status, body }) => `${String(status)} ${String(body.length)}`)).size,
+        new Set(responses.map(({ status, body }) => `${String(status)} ${String(body.length)}`)).size,
       ).to.equal(1);
-      expect(answers[0]?.body.length).to.equal(2_000_000);
+      expect(responses[0]?.body.length).to.equal(2_000_000);
     };
     await watch('0-1999999');
     await Promise.all([watch('1500000-3499999'), watch('2000000-3999999')]);
@@ -198,8 +198,8 @@ describe('the cache of two workers', function () {
     const askEach = async (more = {}): Promise<void> => {
       asked.length = 0;
       const all = languages.map(async (language) => {
-        const answers = await lab.askAll(SOME, '/v', { headers: { 'accept-language': language, ...more } });
-        expect(new Set(answers.map(({ body }) => body))).to.deep.equal(new Set([language]));
+        const responses = await lab.askAll(SOME, '/v', { headers: { 'accept-language': language, ...more } });
+        expect(new Set(responses.map(({ body }) => body))).to.deep.equal(new Set([language]));
       });
       await Promise.all(all);
       expect(asked.sort()).to.deep.equal(languages);
@@ -229,8 +229,8 @@ describe('the cache of two workers', function () {
     await until(() => connections().reduce((sum, active) => sum + active) === SOME + 1);
     const surviving = connections()[1 - leading];
     await lab.handles[leading]?.terminate();
-    const answers = (await Promise.all(others)).filter((answer) => answer !== undefined);
-    expect(answers.map(({ body }) => body)).to.deep.equal(Array<string>(surviving ?? 0).fill('late'));
+    const responses = (await Promise.all(others)).filter((reply) => reply !== undefined);
+    expect(responses.map(({ body }) => body)).to.deep.equal(Array<string>(surviving ?? 0).fill('late'));
     expect(await first).to.equal(undefined);
     expect(fetches).to.equal(2);
   });

@@ -4,14 +4,14 @@ import { createServer, type Server, type Socket } from 'node:net';
 import { expect } from 'chai';
 
 import type { RedisOptions, TierOptions } from '../../../src/engine/cache/tiers/tier-options.js';
-import { type Answer, CachingPool } from '../../support/engine/caching-pool.js';
+import { type Response, CachingPool } from '../../support/engine/caching-pool.js';
 import { describeWithRedis, RedisServer } from '../../support/redis-server.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
 import { until } from '../../support/until.js';
 
 const CACHE_STATUS = 'cache-status';
 
-/** Processes with an origin in common whose answers say how often it was asked. */
+/** Processes with an origin in common whose responses say how often it was asked. */
 class Replicas {
   version = 0;
   readonly #running: CachingPool[] = [];
@@ -53,13 +53,13 @@ function written(pool: CachingPool): number {
   return operations.find(({ operation, status }) => operation === 'set' && status === 'ok')?.objects ?? 0;
 }
 
-/** Whoever looks into the tier from now on finds the answer, with its signpost. Rejects when the tier does not take it. */
-async function askKept(pool: CachingPool, path: string): Promise<Answer> {
+/** Whoever looks into the tier from now on finds the response, with its variant index. Rejects when the tier does not take it. */
+async function askKept(pool: CachingPool, path: string): Promise<Response> {
   const before = written(pool);
-  const answer = await pool.ask(path);
-  const isFetched = String(answer.headers[CACHE_STATUS]).endsWith('stored');
+  const reply = await pool.ask(path);
+  const isFetched = String(reply.headers[CACHE_STATUS]).endsWith('stored');
   if (isFetched) await until(() => written(pool) >= before + 2, 5, 3_000);
-  return answer;
+  return reply;
 }
 
 /** Workers, and what is below them, take their time to start where many tests run at once. */
@@ -79,8 +79,8 @@ async function expectHeldChanges(replicas: Replicas): Promise<void> {
     const path = `/${String(index)}`;
     const { body: old } = await askKept(pool, path);
     await change(path);
-    const answers = await pool.askAll(8, path);
-    const bodies = new Set(answers.map(({ body }) => body));
+    const responses = await pool.askAll(8, path);
+    const bodies = new Set(responses.map(({ body }) => body));
     expect(bodies, what).to.have.length(1);
     expect(bodies, what).to.not.include(old);
   }
@@ -108,16 +108,16 @@ describe('a cache with files below memory', function () {
     it(`answers from before a restart, all variants (${String(workers)} workers)`, async () => {
       const first = await replicas.start(workers);
       const texts = ['a', 'b'].map((accept) => ({ headers: { accept } }));
-      const before: Answer[] = [];
+      const before: Response[] = [];
       for (const asking of texts) before.push(await first.ask('/a', asking));
-      // Each with its signpost.
+      // Each with its variant index.
       await until(() => written(first) >= 3);
       await first.close();
       const second = await replicas.start(workers);
       for (const [index, asking] of texts.entries()) {
-        const answers = await second.askAll(8, '/a', asking);
-        expect(new Set(answers.map(({ body }) => body))).to.deep.equal(new Set([before[index]?.body]));
-        const found = answers.map(({ headers }) => headers[CACHE_STATUS]);
+        const responses = await second.askAll(8, '/a', asking);
+        expect(new Set(responses.map(({ body }) => body))).to.deep.equal(new Set([before[index]?.body]));
+        const found = responses.map(({ headers }) => headers[CACHE_STATUS]);
         expect(found.some((status) => String(status).includes('; hit; detail=filesystem; ttl='))).to.equal(
           true,
         );
@@ -126,7 +126,7 @@ describe('a cache with files below memory', function () {
     });
   }
 
-  it('holds a purge, an unsafe method and a newer copy before their caller has an answer', () =>
+  it('holds a purge, an unsafe method and a newer copy before their caller has a response', () =>
     expectHeldChanges(replicas));
 
   it('never brings back what an unsafe request or a purge has dropped', async () => {
@@ -135,7 +135,7 @@ describe('a cache with files below memory', function () {
     await first.close();
     const second = await replicas.start();
     expect((await second.ask('/put', { method: 'PUT' })).status).to.equal(204);
-    for (const answer of await second.askAll(8, '/put')) expect(answer.body).to.equal('version 4');
+    for (const reply of await second.askAll(8, '/put')) expect(reply.body).to.equal('version 4');
     await second.pool.purge({ ...NOTHING, prefixes: ['http://a.test/pur'] });
     expect((await second.ask('/purged')).body).to.equal('version 5');
     await until(() => written(second) >= 4);
@@ -216,7 +216,7 @@ describeWithRedis('a cache with Redis below memory', function () {
     await until(async () => (await first.ask('/a')).body !== newer.body);
   });
 
-  it('holds a purge, an unsafe method and a newer copy before their caller has an answer', async () => {
+  it('holds a purge, an unsafe method and a newer copy before their caller has a response', async () => {
     server = await RedisServer.start();
     replicas = new Replicas(redisAt(server.port));
     await expectHeldChanges(replicas);
@@ -260,9 +260,9 @@ describeWithRedis('a cache with Redis below memory', function () {
       const pool = await replicas.start();
       const startedAt = performance.now();
       for (let i = 0; i < 20; i++) {
-        const answers = [await pool.ask(`/${String(i)}`), await pool.ask(`/${String(i)}`)];
-        expect(answers.map(({ status }) => status)).to.deep.equal([200, 200]);
-        expect(answers[1]?.body, 'from memory').to.equal(answers[0]?.body);
+        const responses = [await pool.ask(`/${String(i)}`), await pool.ask(`/${String(i)}`)];
+        expect(responses.map(({ status }) => status)).to.deep.equal([200, 200]);
+        expect(responses[1]?.body, 'from memory').to.equal(responses[0]?.body);
       }
       expect(performance.now() - startedAt, 'not everybody waits').to.be.lessThan(20 * 250);
     });
@@ -275,10 +275,10 @@ after(() => {
   for (const each of servers) each.close();
 });
 
-async function listen(answer: (socket: Socket) => unknown): Promise<number> {
+async function listen(reply: (socket: Socket) => unknown): Promise<number> {
   const server = createServer((socket) => {
     socket.on('error', () => undefined);
-    socket.on('data', () => answer(socket));
+    socket.on('data', () => reply(socket));
   }).listen(0, '127.0.0.1');
   servers.push(server);
   await once(server, 'listening');

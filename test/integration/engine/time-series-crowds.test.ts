@@ -2,7 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 
 import { expect } from 'chai';
 
-import { type Answer, CachingPool } from '../../support/engine/caching-pool.js';
+import { type Response, CachingPool } from '../../support/engine/caching-pool.js';
 import { serveModel } from '../../support/engine/model-databases.js';
 import { MODEL_GRAPHITE } from '../../support/engine/model-graphite.js';
 
@@ -13,7 +13,7 @@ describe('many who ask a database the same', function () {
   this.timeout(60_000);
   let pool: CachingPool;
   let asked: string[];
-  let answer: (request: IncomingMessage, response: ServerResponse) => void;
+  let reply: (request: IncomingMessage, response: ServerResponse) => void;
 
   beforeEach(async () => {
     asked = [];
@@ -22,7 +22,7 @@ describe('many who ask a database the same', function () {
       policy: { provider: 'prometheus' },
       origin: (request, response) => {
         asked.push(request.url ?? '');
-        answer(request, response);
+        reply(request, response);
       },
     });
     await pool.start();
@@ -44,13 +44,14 @@ describe('many who ask a database the same', function () {
         : { status: 'success', data: { resultType: 'matrix', result } },
     );
   };
-  const answerAfter = (ms: number) => (request: IncomingMessage, response: ServerResponse) => {
+  const responseAfter = (ms: number) => (request: IncomingMessage, response: ServerResponse) => {
     setTimeout(() => response.setHeader('content-type', 'application/json').end(matrix(request)), ms);
   };
-  const bodiesOf = (answers: readonly Answer[]): number => new Set(answers.map(({ body }) => body)).size;
+  const bodiesOf = (responses: readonly Response[]): number =>
+    new Set(responses.map(({ body }) => body)).size;
 
   it('cause one request, however long it takes', async () => {
-    answer = answerAfter(6_000);
+    reply = responseAfter(6_000);
     const [series, labels] = await Promise.all([
       pool.askAll(CROWD, rangeTo(THEN)),
       pool.askAll(CROWD, '/api/v1/labels'),
@@ -60,21 +61,21 @@ describe('many who ask a database the same', function () {
   });
 
   it('cause one request of each worker for points that are never stored', async () => {
-    answer = answerAfter(300);
-    const answers = await pool.askAll(CROWD, rangeTo(Math.floor(Date.now() / 1000)));
-    expect(answers.every(({ status }) => status === 200)).to.equal(true);
+    reply = responseAfter(300);
+    const responses = await pool.askAll(CROWD, rangeTo(Math.floor(Date.now() / 1000)));
+    expect(responses.every(({ status }) => status === 200)).to.equal(true);
     expect(asked.length).to.be.at.most(2);
   });
 
-  it('have all failed when the backend gives one of them no answer', async () => {
-    answer = (_request, response) => {
+  it('have all failed when the backend gives one of them no response', async () => {
+    reply = (_request, response) => {
       setTimeout(() => response.destroy(), 300);
     };
-    const answers = await Promise.all([
+    const responses = await Promise.all([
       pool.askAll(CROWD, rangeTo(THEN)),
       pool.askAll(CROWD, '/api/v1/labels'),
     ]);
-    expect(answers.flat().every(({ status }) => status >= 502)).to.equal(true);
+    expect(responses.flat().every(({ status }) => status >= 502)).to.equal(true);
     expect(asked.length).to.be.at.most(8);
   });
 });

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 
 import type { ProviderName } from '../../../src/ir/cache-policy.js';
-import { CachingPool, type Answer } from '../../support/engine/caching-pool.js';
+import { CachingPool, type Response } from '../../support/engine/caching-pool.js';
 import { MODEL_CLICKHOUSE } from '../../support/engine/model-clickhouse.js';
 import { type ModelDatabase, serveModel } from '../../support/engine/model-databases.js';
 import { MODEL_GRAPHITE } from '../../support/engine/model-graphite.js';
@@ -59,7 +59,7 @@ const SUBJECTS: readonly Subject[] = [
   },
 ];
 
-/** Where an answer begins and ends when a window cuts its first and last bucket. */
+/** Where a response begins and ends when a window cuts its first and last bucket. */
 const ALIGNMENTS = [
   ['truncate', 'before', 'before'],
   ['drop', 'after', 'before'],
@@ -92,11 +92,11 @@ for (const { provider, model, path, parametersOf } of SUBJECTS) {
       server.faults.length = 0;
     });
 
-    const ask = (window: Window): Promise<Answer> =>
+    const ask = (window: Window): Promise<Response> =>
       pool.ask(`${path}?${new URLSearchParams(parametersOf(window)).toString()}`);
-    const ownAnswer = (window: Window): string =>
-      model.answer({ parameters: new URLSearchParams(parametersOf(window)), body: '' }, Date.now());
-    const textOf = ({ body }: Answer): string => Buffer.from(body, 'latin1').toString();
+    const ownResponse = (window: Window): string =>
+      model.sendResponse({ parameters: new URLSearchParams(parametersOf(window)), body: '' }, Date.now());
+    const textOf = ({ body }: Response): string => Buffer.from(body, 'latin1').toString();
 
     it('answers any windows as the database alone would', async () => {
       let stored = 0;
@@ -105,10 +105,10 @@ for (const { provider, model, path, parametersOf } of SUBJECTS) {
           for (const { back, length, step, fill, isNow } of asked) {
             const to = Math.floor(Date.now() / 1000) - (isNow ? 0 : back);
             const window = { from: to - length, to, step, fill };
-            const before = ownAnswer(window);
-            const answer = await ask(window);
-            if (/status=p?hit/.test(String(answer.headers['x-trickster-result']))) stored += 1;
-            expect([before, ownAnswer(window)], JSON.stringify(window)).to.include(textOf(answer));
+            const before = ownResponse(window);
+            const response = await ask(window);
+            if (/status=p?hit/.test(String(response.headers['x-trickster-result']))) stored += 1;
+            expect([before, ownResponse(window)], JSON.stringify(window)).to.include(textOf(response));
           }
         }),
         { numRuns: 25 },
@@ -127,7 +127,7 @@ for (const { provider, model, path, parametersOf } of SUBJECTS) {
       expect(result, String(headers['cache-status'])).to.match(/status=phit/);
       const fetched = [...result.matchAll(/(\d+)-(\d+)/g)].map(([, from, end]) => Number(end) - Number(from));
       expect(Math.max(...fetched)).to.be.at.most(80_000);
-      expect(Buffer.from(body, 'latin1').toString()).to.equal(ownAnswer(moved));
+      expect(Buffer.from(body, 'latin1').toString()).to.equal(ownResponse(moved));
     });
 
     for (const [mode, starts, ends] of provider === 'graphite' ? [] : ALIGNMENTS) {
@@ -142,7 +142,7 @@ for (const { provider, model, path, parametersOf } of SUBJECTS) {
           after: bucketOf(window.from) + 300,
         };
         const until = { there: to, before: bucketOf(to) - 1 };
-        const expected = ownAnswer({ ...window, from: from[starts], to: until[ends] });
+        const expected = ownResponse({ ...window, from: from[starts], to: until[ends] });
         for (const time of ['first', 'second'])
           expect(textOf(await ask({ ...window, hint: `trickster-step-align:${mode}` })), time).to.equal(
             expected,
@@ -150,21 +150,21 @@ for (const { provider, model, path, parametersOf } of SUBJECTS) {
       });
     }
 
-    it('never keeps an answer that is not whole, and hands it on as it is', async () => {
+    it('never keeps a response that is not whole, and hands it on as it is', async () => {
       const to = Math.floor(Date.now() / 3_600_000) * 3600 - 12 * 3600;
       const faults = {
         // Cut behind a line, a table would be a whole one with fewer rows.
-        cut: (answer: string) => answer.slice(0, answer.length / 2 + 3).trimEnd(),
+        cut: (response: string) => response.slice(0, response.length / 2 + 3).trimEnd(),
         html: () => '<html>',
         error: () => '{"results":[{"statement_id":0,"error":"timeout"}]}',
-        partial: (answer: string) =>
-          answer.replace(']}]}]}', '],"partial":true}]}]}').replace(/\n$/, '\nCode: 241'),
+        partial: (response: string) =>
+          response.replace(']}]}]}', '],"partial":true}]}]}').replace(/\n$/, '\nCode: 241'),
       };
       for (const [index, [name, fault]] of Object.entries(faults).entries()) {
         const window = { from: to - 1200 * (index + 2), to: to - 1200 * (index + 1), step: 20, fill: '' };
-        const right = ownAnswer(window);
+        const right = ownResponse(window);
         if (fault(right) === right) continue;
-        // More than any of them asks for one answer.
+        // More than any of them asks for one response.
         server.faults.push(fault, fault, fault, fault);
         const wrong = textOf(await ask(window));
         server.faults.length = 0;

@@ -2,8 +2,8 @@ import { gzipSync, zstdCompressSync } from 'node:zlib';
 
 import { expect } from 'chai';
 
-import { type Answer, CachingPool } from '../../support/engine/caching-pool.js';
-import { modelAnswer, modelPrometheus } from '../../support/engine/model-prometheus.js';
+import { type Response, CachingPool } from '../../support/engine/caching-pool.js';
+import { modelResponse, modelPrometheus } from '../../support/engine/model-prometheus.js';
 
 /** Long settled. */
 const THEN = 1_700_000_000;
@@ -22,7 +22,7 @@ describe('time series when the backend fails', function () {
     const parameters = new URLSearchParams((request.url ?? '').split('?')[1]);
     prometheus.asked.push(-1);
     response.writeHead(200, { 'content-type': 'application/json', 'content-encoding': coding });
-    response.end(compressors[coding](modelAnswer(parameters, Date.now())));
+    response.end(compressors[coding](modelResponse(parameters, Date.now())));
   };
   const pool = new CachingPool({ workers: 1, origin: compressing, policy: { provider: 'prometheus' } });
   const partial = new CachingPool({
@@ -51,19 +51,19 @@ describe('time series when the backend fails', function () {
       end: String(THEN + 15 * (points - 1)),
       step: '15',
     });
-  const ask = (from: CachingPool, query: string, points: number, headers = {}): Promise<Answer> =>
+  const ask = (from: CachingPool, query: string, points: number, headers = {}): Promise<Response> =>
     from.ask(`/api/v1/query_range?${parametersOf(query, points).toString()}`, { headers });
-  const rightAnswer = (query: string, points: number): string =>
-    Buffer.from(modelAnswer(parametersOf(query, points), Date.now())).toString('latin1');
+  const rightResponse = (query: string, points: number): string =>
+    Buffer.from(modelResponse(parametersOf(query, points), Date.now())).toString('latin1');
   const DOWN = { status: 503, body: '{"status":"error","errorType":"unavailable","error":"no"}' };
 
   it('answers what is wholly stored, and repeats the error where half of it is missing', async () => {
     await ask(pool, 'down', 40);
     prometheus.faults.push(() => DOWN);
-    expect((await ask(pool, 'down', 20)).body).to.equal(rightAnswer('down', 20));
+    expect((await ask(pool, 'down', 20)).body).to.equal(rightResponse('down', 20));
     const half = await ask(pool, 'down', 60);
     expect([half.status, half.body]).to.deep.equal([DOWN.status, DOWN.body]);
-    expect((await ask(pool, 'down', 60)).body).to.equal(rightAnswer('down', 60));
+    expect((await ask(pool, 'down', 60)).body).to.equal(rightResponse('down', 60));
     expect(prometheus.asked).to.deep.equal([40, 20, 20]);
   });
 
@@ -75,9 +75,9 @@ describe('time series when the backend fails', function () {
     expect(half.headers['x-trickster-result']).to.match(
       /status=phit; failed=\[1700000600000-1700000885000\]$/,
     );
-    expect(half.body.startsWith(rightAnswer('partial', 40).slice(0, -1))).to.equal(true);
+    expect(half.body.startsWith(rightResponse('partial', 40).slice(0, -1))).to.equal(true);
     expect(half.body).to.match(/,"warnings":\["[^"]+"\]\}$/);
-    expect((await ask(partial, 'partial', 60)).body).to.equal(rightAnswer('partial', 60));
+    expect((await ask(partial, 'partial', 60)).body).to.equal(rightResponse('partial', 60));
 
     prometheus.faults.push(() => DOWN);
     expect((await ask(partial, 'nothing', 60)).status).to.equal(503);
@@ -85,16 +85,16 @@ describe('time series when the backend fails', function () {
 
   it('has the backend say all of it when the missing half comes with a warning', async () => {
     await ask(pool, 'warned', 40);
-    const warn = (answer: string): { status: number; body: string } => ({
+    const warn = (reply: string): { status: number; body: string } => ({
       status: 200,
-      body: answer.replace(/\}$/, ',"warnings":["a store is away"]}'),
+      body: reply.replace(/\}$/, ',"warnings":["a store is away"]}'),
     });
     prometheus.faults.push(warn, warn);
     const warned = await ask(pool, 'warned', 60);
     expect(warned.body).to.equal(
-      rightAnswer('warned', 60).replace(/\}$/, ',"warnings":["a store is away"]}'),
+      rightResponse('warned', 60).replace(/\}$/, ',"warnings":["a store is away"]}'),
     );
-    expect((await ask(pool, 'warned', 60)).body).to.equal(rightAnswer('warned', 60));
+    expect((await ask(pool, 'warned', 60)).body).to.equal(rightResponse('warned', 60));
   });
 
   for (const coding of ['gzip', 'zstd']) {
@@ -104,7 +104,7 @@ describe('time series when the backend fails', function () {
       const { headers, body } = await ask(pool, coding, 200);
       // Who comes before it is decoded waits for that.
       expect(headers['x-trickster-result']).to.match(/^engine=DeltaProxyCache; status=(proxy-)?hit$/);
-      expect(body).to.equal(rightAnswer(coding, 200));
+      expect(body).to.equal(rightResponse(coding, 200));
       expect(prometheus.asked).to.deep.equal([-1]);
     });
   }

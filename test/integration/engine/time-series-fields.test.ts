@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { type Answer, CachingPool } from '../../support/engine/caching-pool.js';
+import { type Response, CachingPool } from '../../support/engine/caching-pool.js';
 import { modelPrometheus } from '../../support/engine/model-prometheus.js';
 
 const WINDOW = 'start=1700000000&end=1700003600&step=15';
@@ -21,7 +21,7 @@ describe('fields of queries', function () {
   before(() => pool.start());
   after(() => pool.close());
 
-  const ask = (path: string, origin?: string): Promise<Answer> =>
+  const ask = (path: string, origin?: string): Promise<Response> =>
     pool.ask(path, { headers: origin === undefined ? {} : { origin } });
   const resultOf = async (path: string, headers: Record<string, string>): Promise<string | undefined> =>
     /status=[\w-]+/.exec(String((await pool.ask(path, { headers })).headers['x-trickster-result']))?.[0];
@@ -29,13 +29,13 @@ describe('fields of queries', function () {
   for (const path of [`/api/v1/query_range?query=up&${WINDOW}`, `/api/v1/labels?${WINDOW}`]) {
     it(`let pages of the origin that asks read ${path}`, async () => {
       for (const origin of ['http://grafana.test', 'http://other.test', undefined]) {
-        const answers = [await ask(path, origin), await ask(path, origin), await ask(path, origin)];
-        expect(answers.map(({ headers }) => headers['access-control-allow-origin'])).to.deep.equal([
+        const responses = [await ask(path, origin), await ask(path, origin), await ask(path, origin)];
+        expect(responses.map(({ headers }) => headers['access-control-allow-origin'])).to.deep.equal([
           origin,
           origin,
           origin,
         ]);
-        expect(answers.at(-1)?.headers['x-trickster-result']).to.match(
+        expect(responses.at(-1)?.headers['x-trickster-result']).to.match(
           /status=hit; reason=fresh; cache=default; key=[\w-]{8}$/,
         );
       }
@@ -56,7 +56,7 @@ describe('fields of queries', function () {
     ],
   ] as const) {
     it(`renew stored ${name} when a client wants no stored answer`, async () => {
-      faults.push((answer) => ({ status: 200, body: answer.replaceAll('"api"', '"old"') }));
+      faults.push((reply) => ({ status: 200, body: reply.replaceAll('"api"', '"old"') }));
       expect((await ask(path)).body).to.include('"old"');
       const small = path.replace(/start=\d+&end=\d+/, part);
       expect((await ask(small)).body).to.include('"old"');

@@ -3,7 +3,7 @@ import { gunzipSync, zstdDecompressSync } from 'node:zlib';
 
 import { expect } from 'chai';
 
-import { type Answer, CachingPool } from '../../support/engine/caching-pool.js';
+import { type Response, CachingPool } from '../../support/engine/caching-pool.js';
 
 const LONG = JSON.stringify({
   status: 'success',
@@ -13,14 +13,14 @@ const LONG = JSON.stringify({
 describe('queries that are stored as a whole', function () {
   this.timeout(20_000);
   let asked: string[] = [];
-  let answerWith = (): readonly [status: number, body: string] => [200, LONG];
+  let respondWith = (): readonly [status: number, body: string] => [200, LONG];
   const origin = (request: IncomingMessage, response: ServerResponse): void => {
     const chunks: Buffer[] = [];
     request.on('data', (chunk: Buffer) => chunks.push(chunk));
     request.on('end', () => {
       const path = `${request.url ?? ''} ${Buffer.concat(chunks).toString()}`.trim();
       asked.push(path);
-      const [status, body] = answerWith();
+      const [status, body] = respondWith();
       response.writeHead(status, { 'content-type': 'application/json' }).end(body);
     });
   };
@@ -30,12 +30,12 @@ describe('queries that are stored as a whole', function () {
   after(() => pool.close());
   beforeEach(() => {
     asked = [];
-    answerWith = () => [200, LONG];
+    respondWith = () => [200, LONG];
   });
 
-  const statusOf = ({ headers }: Answer): string | undefined =>
+  const statusOf = ({ headers }: Response): string | undefined =>
     /status=([\w-]+)/.exec(String(headers['x-trickster-result']))?.[1];
-  const post = (path: string, body: string, headers = {}): Promise<Answer> =>
+  const post = (path: string, body: string, headers = {}): Promise<Response> =>
     pool.ask(path, {
       method: 'POST',
       headers: {
@@ -74,7 +74,7 @@ describe('queries that are stored as a whole', function () {
     ]);
   });
 
-  it('never stores errors, warnings and what is no answer', async () => {
+  it('never stores errors, warnings and what is no response', async () => {
     const bad: readonly (readonly [number, string])[] = [
       [200, '{"status":"success","data":[],"warnings":["a store is away"]}'],
       [200, '{"status":"error","errorType":"internal","error":"no"}'],
@@ -82,19 +82,19 @@ describe('queries that are stored as a whole', function () {
       [200, ''],
       [422, '{"status":"error","errorType":"execution","error":"no"}'],
     ];
-    for (const [index, answer] of bad.entries()) {
+    for (const [index, reply] of bad.entries()) {
       const path = `/api/v1/query?query=bad${String(index)}`;
-      answerWith = () => answer;
+      respondWith = () => reply;
       const first = await pool.ask(path);
-      expect([first.status, first.body]).to.deep.equal(answer);
-      answerWith = () => [200, LONG];
+      expect([first.status, first.body]).to.deep.equal(reply);
+      respondWith = () => [200, LONG];
       expect((await pool.ask(path)).body).to.equal(LONG);
     }
   });
 
   it('asks once for what many want at the same time, whichever worker they are at', async () => {
-    const answers = await pool.askAll(40, '/api/v1/labels?match[]=together');
-    expect(new Set(answers.map(({ body }) => body))).to.deep.equal(new Set([LONG]));
+    const responses = await pool.askAll(40, '/api/v1/labels?match[]=together');
+    expect(new Set(responses.map(({ body }) => body))).to.deep.equal(new Set([LONG]));
     expect(asked).to.have.length(1);
   });
 

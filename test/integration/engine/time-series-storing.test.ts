@@ -29,10 +29,10 @@ describe('what is known of storing where a policy names a provider', function ()
   it('is no promise for points that may still change', async () => {
     const now = Math.floor(Date.now() / 1000);
     const said = async (start: number): Promise<string> => {
-      const answer = await pool.ask(
+      const response = await pool.ask(
         `/api/v1/query_range?query=edge&start=${String(start)}&end=${String(now)}&step=15`,
       );
-      return String(answer.headers['cache-status']);
+      return String(response.headers['cache-status']);
     };
     expect(await said(now - 60)).to.equal('trickster-gateway; fwd=uri-miss; detail=volatile');
     expect(await said(now - 600)).to.equal('trickster-gateway; fwd=uri-miss; stored');

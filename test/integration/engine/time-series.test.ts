@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import { CachingPool, type Answer } from '../../support/engine/caching-pool.js';
-import { modelAnswer, modelPrometheus } from '../../support/engine/model-prometheus.js';
+import { CachingPool, type Response } from '../../support/engine/caching-pool.js';
+import { modelResponse, modelPrometheus } from '../../support/engine/model-prometheus.js';
 
 const RANGE = '/api/v1/query_range';
 /** Long settled. */
@@ -34,7 +34,7 @@ describe('time series', function () {
     prometheus.faults.length = 0;
   });
 
-  const ask = (window: Window, isPost = false): Promise<Answer> => {
+  const ask = (window: Window, isPost = false): Promise<Response> => {
     const text = parametersOf(window).toString();
     const headers = {
       'content-type': 'application/x-www-form-urlencoded',
@@ -42,7 +42,7 @@ describe('time series', function () {
     };
     return isPost ? pool.ask(RANGE, { method: 'POST', headers, body: text }) : pool.ask(`${RANGE}?${text}`);
   };
-  const resultOf = ({ headers }: Answer): string => String(headers['x-trickster-result']);
+  const resultOf = ({ headers }: Response): string => String(headers['x-trickster-result']);
 
   it('answers any windows as the backend alone would', async () => {
     const window = fc.record({
@@ -60,11 +60,11 @@ describe('time series', function () {
           const now = Math.floor(Date.now() / 1000 / step) * step;
           const start = (isNow ? now - points * step : Math.floor((THEN + from * 15) / step) * step) + phase;
           const asked = { query, start, end: start + points * step, step };
-          const before = modelAnswer(parametersOf(asked), Date.now());
-          const answer = await ask(asked, isPost);
-          const possible = [before, modelAnswer(parametersOf(asked), Date.now())];
-          expect(answer.status).to.equal(200);
-          expect(possible, JSON.stringify(asked)).to.include(Buffer.from(answer.body, 'latin1').toString());
+          const before = modelResponse(parametersOf(asked), Date.now());
+          const response = await ask(asked, isPost);
+          const possible = [before, modelResponse(parametersOf(asked), Date.now())];
+          expect(response.status).to.equal(200);
+          expect(possible, JSON.stringify(asked)).to.include(Buffer.from(response.body, 'latin1').toString());
         }
       }),
       { numRuns: 25 },
@@ -86,27 +86,27 @@ describe('time series', function () {
 
   it('asks once for what many want at the same time', async () => {
     const window = { query: 'together', start: THEN, end: THEN + 600, step: 15 };
-    const answers = await Promise.all(Array.from({ length: 50 }, () => ask(window)));
-    expect(new Set(answers.map(({ body }) => body)).size).to.equal(1);
+    const responses = await Promise.all(Array.from({ length: 50 }, () => ask(window)));
+    expect(new Set(responses.map(({ body }) => body)).size).to.equal(1);
     expect(prometheus.asked).to.deep.equal([41]);
   });
 
-  it('never keeps an answer that is not whole, and hands it on as it is', async () => {
+  it('never keeps a response that is not whole, and hands it on as it is', async () => {
     const faults = {
-      warnings: (answer: string) => answer.replace(/\}$/, ',"warnings":["a store is away"]}'),
+      warnings: (response: string) => response.replace(/\}$/, ',"warnings":["a store is away"]}'),
       error: () => '{"status":"error","errorType":"execution","error":"no"}',
-      cut: (answer: string) => answer.slice(0, 200),
+      cut: (response: string) => response.slice(0, 200),
       html: () => '<html>',
       empty: () => '',
     };
     for (const [name, fault] of Object.entries(faults)) {
       const window = { query: `fault_${name}`, start: THEN, end: THEN + 600, step: 15 };
-      const give = (answer: string): { status: number; body: string } => ({
+      const give = (response: string): { status: number; body: string } => ({
         status: 200,
-        body: fault(answer),
+        body: fault(response),
       });
       prometheus.faults.push(give);
-      const right = modelAnswer(parametersOf(window), Date.now());
+      const right = modelResponse(parametersOf(window), Date.now());
       expect((await ask(window)).body, name).to.equal(Buffer.from(fault(right)).toString('latin1'));
       expect(Buffer.from((await ask(window)).body, 'latin1').toString(), name).to.equal(right);
     }

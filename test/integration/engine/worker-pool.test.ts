@@ -15,7 +15,7 @@ import { until } from '../../support/until.js';
 import { keyOfPort, simpleConfiguration } from '../../support/engine/simple-configuration.js';
 
 const OPTIONS: DataPlaneOptions = {
-  wire: 'auto',
+  transport: 'auto',
   logLevel: 'silent',
   reusePort: true,
   caches: { default: { maxSizeBytes: 1_000_000, maxObjectSizeBytes: 100_000 } },
@@ -24,13 +24,13 @@ const OPTIONS: DataPlaneOptions = {
   accessLog: { enabled: false, format: 'json', sampleRate: 1 },
 };
 
-interface Answer {
+interface Response {
   readonly status: number;
   readonly body: string;
   readonly headers: NodeJS.Dict<string | string[]>;
 }
 
-function ask(port: number, { agent = false }: { agent?: Agent | false } = {}): Promise<Answer | Error> {
+function ask(port: number, { agent = false }: { agent?: Agent | false } = {}): Promise<Response | Error> {
   return new Promise((resolve) => {
     const request = get({ host: '127.0.0.1', port, agent }, (response) => {
       let body = '';
@@ -48,9 +48,9 @@ function ask(port: number, { agent = false }: { agent?: Agent | false } = {}): P
 async function untilServed(port: number): Promise<void> {
   const deadline = Date.now() + 5_000;
   for (;;) {
-    const answer = await ask(port);
-    if (!(answer instanceof Error)) return;
-    if (Date.now() > deadline) throw answer;
+    const reply = await ask(port);
+    if (!(reply instanceof Error)) return;
+    if (Date.now() > deadline) throw reply;
   }
 }
 
@@ -110,9 +110,9 @@ describe('WorkerPool', function () {
     const result = await pool.apply(simpleConfiguration({ port, origins: ports.slice(0, 1) }));
     expect(result.revision).to.equal(1);
     expect(result.listeners.get(keyOfPort(port))).to.deep.equal({ state: 'serving' });
-    const answer = await ask(port);
-    expect(answer).to.include({ status: 200, body: 'a' });
-    // Another thread counts, maybe after the client has its answer.
+    const reply = await ask(port);
+    expect(reply).to.include({ status: 200, body: 'a' });
+    // Another thread counts, maybe after the client has its response.
     const sent = `GET / HTTP/1.1\r\nHost: 127.0.0.1:${String(port)}\r\nConnection: close\r\n\r\n`;
     await until(() => {
       const counts = pool.blocks().map((block) => block.readListener(0));
@@ -221,12 +221,12 @@ describe('WorkerPool', function () {
     const clients = Array.from({ length: 8 }, async () => {
       const seen = new Set<string>();
       while (running) {
-        const answer = await ask(port, { agent });
-        if (answer instanceof Error) throw answer;
-        expect(answer.status).to.equal(200);
+        const reply = await ask(port, { agent });
+        if (reply instanceof Error) throw reply;
+        expect(reply.status).to.equal(200);
         // The header is the route's, the body the backend's: both of the same revision.
-        expect(answer.headers['x-revision']).to.equal(answer.body);
-        seen.add(answer.body);
+        expect(reply.headers['x-revision']).to.equal(reply.body);
+        seen.add(reply.body);
       }
       return seen;
     });
@@ -250,8 +250,8 @@ describe('WorkerPool', function () {
     expect(result.listeners.get(keyOfPort(port))).to.deep.equal({ state: 'serving' });
     await handles[1]?.terminate();
     await untilServed(port);
-    const answer = await ask(port);
-    expect(answer).to.include({ status: 200, body: 'b' });
+    const reply = await ask(port);
+    expect(reply).to.include({ status: 200, body: 'b' });
     expect(await metrics.text()).to.match(/trickster_engine_worker_restarts_total [1-9]/);
   });
 
@@ -311,14 +311,14 @@ describe('WorkerPool', function () {
     if (typeof address !== 'object' || address === null) throw new Error('no address');
     await pool.apply(simpleConfiguration({ port, origins: [{ address: '127.0.0.1', port: address.port }] }));
     const begun = once(slow, 'request');
-    const answer = ask(port);
+    const reply = ask(port);
     await begun;
     const drained = pool.drain(5_000);
     // Accepting has stopped when a new connection is refused.
     const deadline = Date.now() + 5_000;
     while (!((await ask(port)) instanceof Error)) expect(Date.now()).to.be.below(deadline);
     slow.emit('finish-now');
-    expect(await answer).to.include({ status: 200, body: 'first last' });
+    expect(await reply).to.include({ status: 200, body: 'first last' });
     await drained;
   });
 

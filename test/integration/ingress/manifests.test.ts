@@ -6,8 +6,8 @@ import { stringify } from 'yaml';
 
 import { IngressLab } from '../../support/ingress/ingress-lab.js';
 import { type ManifestCase, readCases } from '../../support/ingress/manifest-cases.js';
-import { withoutPort } from '../../support/ingress/same-answer.js';
-import { surroundingsOf } from '../../support/ingress/manifest-surroundings.js';
+import { withoutPort } from '../../support/ingress/same-response.js';
+import { surroundingsOf } from '../../support/ingress/manifest-environment.js';
 
 const DIRECTORY = join(import.meta.dirname, 'manifests');
 
@@ -36,19 +36,19 @@ describe('manifests that were written for ingress-nginx', function () {
 
 async function check(lab: IngressLab, asked: ManifestCase): Promise<void> {
   const { line, host, path, asking, status, location, answeredBy, responseHeaders, requestHeaders } = asked;
-  const answer = await lab.ask({ host, path }, asking);
-  expect(answer.status, line).to.equal(status);
+  const response = await lab.ask({ host, path }, asking);
+  expect(response.status, line).to.equal(status);
   if (location !== undefined) {
     const { href } = new URL(
-      answer.headers.location ?? '',
+      response.headers.location ?? '',
       `${asking.isSecure === true ? 'https' : 'http'}://${host}`,
     );
     expect(withoutPort(href), line).to.equal(location);
   }
   for (const [name, value] of Object.entries(responseHeaders))
-    expect(String(answer.headers[name]), `${line}: ${name}`).to.match(patternOf(value));
+    expect(String(response.headers[name]), `${line}: ${name}`).to.match(patternOf(value));
   if (answeredBy === undefined) return;
-  const seen = JSON.parse(answer.body) as { answeredBy: string; headers: Record<string, string> };
+  const seen = JSON.parse(response.body) as { answeredBy: string; headers: Record<string, string> };
   expect(seen.answeredBy, line).to.equal(answeredBy);
   for (const [name, value] of Object.entries(requestHeaders))
     expect(seen.headers[name], `${line}: ${name}`).to.equal(value);

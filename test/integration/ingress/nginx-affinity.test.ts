@@ -1,10 +1,10 @@
 import { expect } from 'chai';
 
 import { IngressLab, type LabIngress } from '../../support/ingress/ingress-lab.js';
-import type { Answer } from '../../support/ingress/lab-service.js';
+import type { Response } from '../../support/ingress/lab-service.js';
 
 const three = ['a', 'b', 'c'].map(
-  (name): Answer =>
+  (name): Response =>
     (_request, response) =>
       void response.end(name),
 );
@@ -49,10 +49,10 @@ describe('sessions of ingress-nginx', function () {
 
   it('stay at one endpoint on all paths', async () => {
     const [cookie = ''] = (await cookieOf(all)).split(';', 1);
-    const answers = [];
+    const responses = [];
     for (const path of ['/', '/cart', '/', '/cart', '/', '/cart'])
-      answers.push(await all.ask(path, { headers: { cookie } }));
-    expect(new Set(answers.map(({ body }) => body)).size).to.equal(1);
-    expect(answers.flatMap(({ headers }) => headers['set-cookie'] ?? [])).to.deep.equal([]);
+      responses.push(await all.ask(path, { headers: { cookie } }));
+    expect(new Set(responses.map(({ body }) => body)).size).to.equal(1);
+    expect(responses.flatMap(({ headers }) => headers['set-cookie'] ?? [])).to.deep.equal([]);
   });
 });

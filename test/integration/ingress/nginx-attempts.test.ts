@@ -1,20 +1,20 @@
 import { expect } from 'chai';
 
 import { IngressLab, type LabIngress } from '../../support/ingress/ingress-lab.js';
-import type { Answer } from '../../support/ingress/lab-service.js';
+import type { Response } from '../../support/ingress/lab-service.js';
 
-const silent: Answer = () => undefined;
-const broken: Answer = (request) => request.socket.destroy();
+const silent: Response = () => undefined;
+const broken: Response = (request) => request.socket.destroy();
 /** Once it has heard everything: what is still being sent cannot be sent again. */
-const failing: Answer = (request, response) => {
+const failing: Response = (request, response) => {
   request.resume().on('end', () => response.writeHead(502).end('bad'));
 };
 
 describe('timeouts and further attempts of ingress-nginx', function () {
   this.timeout(60_000);
   const lab = new IngressLab();
-  const served = (name: string, annotations: string, answer: Answer) =>
-    lab.ingress(name, annotations, { service: lab.service(name, answer) });
+  const served = (name: string, annotations: string, reply: Response) =>
+    lab.ingress(name, annotations, { service: lab.service(name, reply) });
   const read = served('read', 'proxy-read-timeout: 1', silent);
   const plain = served('plain', '{proxy-next-upstream: error timeout, proxy-read-timeout: 1}', broken);
   const off = served('off', 'proxy-next-upstream: "off"', broken);
@@ -29,15 +29,15 @@ describe('timeouts and further attempts of ingress-nginx', function () {
   /** Requests that the backend has got, those for the migrated form left out. */
   const attemptsOf = async ({ ask, service }: LabIngress, method = 'GET') => {
     const before = service.asked.length;
-    const { status: answered } = await ask('/', { method });
-    return [answered, service.asked.length - before];
+    const { status: hasResponse } = await ask('/', { method });
+    return [hasResponse, service.asked.length - before];
   };
 
   it('answer 504 when a backend is silent for too long', async () => {
     expect((await read.ask()).status).to.equal(504);
   });
 
-  it('send a request again that got no answer, as often as they say', async () => {
+  it('send a request again that got no response, as often as they say', async () => {
     expect(await attemptsOf(plain)).to.deep.equal([503, 3]);
     expect(await attemptsOf(tries)).to.deep.equal([503, 2]);
     expect(await attemptsOf(off)).to.deep.equal([503, 1]);

@@ -5,10 +5,10 @@ import { stringify } from 'yaml';
 
 import { TestAuthority } from '../../support/certificates.js';
 import { IngressLab } from '../../support/ingress/ingress-lab.js';
-import { type Answer, CERTIFICATE } from '../../support/ingress/lab-service.js';
+import { type Response, CERTIFICATE } from '../../support/ingress/lab-service.js';
 
 /** What the backend was spoken to in, and by whom. */
-const describeRequest: Answer = (request, response) => {
+const describeRequest: Response = (request, response) => {
   const socket = request.socket as Partial<TLSSocket>;
   const { subject } = socket.getPeerCertificate?.() ?? {};
   response.end([request.httpVersion, socket.encrypted ? 'TLS' : 'plain', subject?.CN ?? 'nobody'].join(' '));

@@ -3,13 +3,13 @@ import { request } from 'node:http';
 import { expect } from 'chai';
 
 import { IngressLab } from '../../support/ingress/ingress-lab.js';
-import type { Answer } from '../../support/ingress/lab-service.js';
+import type { Response } from '../../support/ingress/lab-service.js';
 
 describe('requests to backends of ingress-nginx', function () {
   this.timeout(60_000);
   const lab = new IngressLab();
-  const served = (name: string, annotations: string, ...answers: readonly Answer[]) =>
-    lab.ingress(name, annotations, { service: lab.service(name, ...answers) });
+  const served = (name: string, annotations: string, ...responses: readonly Response[]) =>
+    lab.ingress(name, annotations, { service: lab.service(name, ...responses) });
   const closing = [
     served('close', 'connection-proxy-header: close'),
     served('old', 'proxy-http-version: "1.0"'),
@@ -28,7 +28,7 @@ describe('requests to backends of ingress-nginx', function () {
     'subset',
     '{upstream-hash-by: $arg_user, upstream-hash-by-subset: true, upstream-hash-by-subset-size: 2}',
     ...['a', 'b', 'c', 'd', 'e'].map(
-      (name): Answer =>
+      (name): Response =>
         (_request, response) =>
           response.end(name),
     ),
@@ -75,8 +75,8 @@ describe('requests to backends of ingress-nginx', function () {
   });
 
   it('go to a subset of the endpoints for one key', async () => {
-    const answers = await Promise.all(Array.from({ length: 50 }, () => subset.ask('/?user=alice')));
-    expect(new Set(answers.map(({ body }) => body)).size).to.equal(2);
+    const responses = await Promise.all(Array.from({ length: 50 }, () => subset.ask('/?user=alice')));
+    expect(new Set(responses.map(({ body }) => body)).size).to.equal(2);
   });
 
   it('bring SameSite=None only to browsers that know it', async () => {

@@ -1,10 +1,10 @@
 import { expect } from 'chai';
 
 import { IngressLab } from '../../support/ingress/ingress-lab.js';
-import type { Answer } from '../../support/ingress/lab-service.js';
+import type { Response } from '../../support/ingress/lab-service.js';
 
 const three = ['a', 'b', 'c'].map(
-  (name): Answer =>
+  (name): Response =>
     (_request, response) =>
       response.end(name),
 );
@@ -30,30 +30,30 @@ describe('balancing of ingress-nginx', function () {
   before(() => lab.start({ isMigrated: false }));
   after(() => lab.stop());
 
-  const answersOf = async (ask: (index: number) => Promise<{ readonly body: string }>) => {
-    const answers = [];
-    for (let index = 0; index < 24; index += 1) answers.push((await ask(index)).body);
-    return new Set(answers).size;
+  const responsesOf = async (ask: (index: number) => Promise<{ readonly body: string }>) => {
+    const responses = [];
+    for (let index = 0; index < 24; index += 1) responses.push((await ask(index)).body);
+    return new Set(responses).size;
   };
 
   it('send requests with the same value to the same endpoint, and others to all', async () => {
-    expect(await answersOf(() => byUri.ask('/one?a=1'))).to.equal(1);
-    expect(await answersOf((index) => byUri.ask(`/one?a=${String(index)}`))).to.equal(3);
-    expect(await answersOf(() => byHeader.ask('/', { headers: { 'x-user': 'alice' } }))).to.equal(1);
-    expect(await answersOf((index) => byHeader.ask('/', { headers: { 'x-user': String(index) } }))).to.equal(
-      3,
-    );
-    expect(await answersOf((index) => byAddress.ask(`/${String(index)}`))).to.equal(1);
+    expect(await responsesOf(() => byUri.ask('/one?a=1'))).to.equal(1);
+    expect(await responsesOf((index) => byUri.ask(`/one?a=${String(index)}`))).to.equal(3);
+    expect(await responsesOf(() => byHeader.ask('/', { headers: { 'x-user': 'alice' } }))).to.equal(1);
+    expect(
+      await responsesOf((index) => byHeader.ask('/', { headers: { 'x-user': String(index) } })),
+    ).to.equal(3);
+    expect(await responsesOf((index) => byAddress.ask(`/${String(index)}`))).to.equal(1);
   });
 
   it('say which variable tells nobody apart', async () => {
-    expect(await answersOf(() => byNothing.ask())).to.equal(3);
+    expect(await responsesOf(() => byNothing.ask())).to.equal(3);
     expect(byNothing.problems()).to.match(/"\$msec" is not one of/);
   });
 
   it('send most requests to endpoints that are fast', async () => {
-    const answers = [];
-    for (let index = 0; index < 30; index += 1) answers.push((await ewma.ask()).body);
-    expect(answers.filter((body) => body === 'slow').length).to.be.within(1, 4);
+    const responses = [];
+    for (let index = 0; index < 30; index += 1) responses.push((await ewma.ask()).body);
+    expect(responses.filter((body) => body === 'slow').length).to.be.within(1, 4);
   });
 });

@@ -1,20 +1,20 @@
 import { expect } from 'chai';
 
-import type { Answered } from '../../support/ingress/ask.js';
+import type { SliceCallback } from '../../support/ingress/ask.js';
 import { IngressLab } from '../../support/ingress/ingress-lab.js';
-import { type Answer, LabService } from '../../support/ingress/lab-service.js';
+import { type Response, LabService } from '../../support/ingress/lab-service.js';
 
 /** Says what it was asked for, with a status of its own. */
-const pages: Answer = (request, response) => {
+const pages: Response = (request, response) => {
   const { method, url, headers } = request;
-  const told = Object.fromEntries(
-    TOLD.flatMap((name) => (name in headers ? [[name, String(headers[name])]] : [])),
+  const published = Object.fromEntries(
+    PUBLISHED.flatMap((name) => (name in headers ? [[name, String(headers[name])]] : [])),
   );
   response.writeHead(418, { 'content-type': 'application/json', 'x-pages': 'yes' });
-  response.end(JSON.stringify({ method, url, told }));
+  response.end(JSON.stringify({ method, url, published }));
 };
 
-const TOLD = [
+const PUBLISHED = [
   'x-code',
   'x-format',
   'x-original-uri',
@@ -28,15 +28,15 @@ const TOLD = [
 interface Seen {
   readonly method: string;
   readonly url: string;
-  readonly told: Readonly<Record<string, string>>;
+  readonly published: Readonly<Record<string, string>>;
 }
 
-function seen({ body }: Answered): Seen {
+function seen({ body }: SliceCallback): Seen {
   return JSON.parse(body) as Seen;
 }
 
 /** Answers with the status that its path names. */
-const app: Answer = (request, response) => {
+const app: Response = (request, response) => {
   request.resume();
   request.on('end', () => {
     response.writeHead(Number(request.url?.slice(1, 4)) || 200, { 'x-app': 'yes' });
@@ -93,15 +93,15 @@ stringData: {auth: 'alice:{SHA}W6ph5Mm5Pz8GgiULbPgzG37mj9g='}
   after(() => lab.stop());
 
   it('come from the default backend, which is told what went wrong', async () => {
-    const answer = await shop.ask('/404/toys?a=1', {
+    const reply = await shop.ask('/404/toys?a=1', {
       headers: { accept: 'text/html', authorization: 'Basic eDp5' },
     });
-    expect(answer.status).to.equal(418);
-    expect([answer.headers['x-pages'], answer.headers['x-app']]).to.deep.equal(['yes', undefined]);
-    expect(seen(answer)).to.deep.equal({
+    expect(reply.status).to.equal(418);
+    expect([reply.headers['x-pages'], reply.headers['x-app']]).to.deep.equal(['yes', undefined]);
+    expect(seen(reply)).to.deep.equal({
       method: 'GET',
       url: '/?a=1',
-      told: {
+      published: {
         'x-code': '404',
         'x-format': 'text/html',
         'x-original-uri': '/404/toys?a=1',
@@ -131,22 +131,22 @@ stringData: {auth: 'alice:{SHA}W6ph5Mm5Pz8GgiULbPgzG37mj9g='}
   it('are for errors of the gateway as well', async () => {
     const large = { method: 'POST', body: Buffer.alloc(200_000, 'x') };
     for (const { ask } of [shop, ofGateway])
-      expect(seen(await ask('/', large)).told['x-code']).to.equal('413');
+      expect(seen(await ask('/', large)).published['x-code']).to.equal('413');
     expect((await ofGateway.ask('/404')).body).to.equal('app');
   });
 
   it('leave what browsers need to ask for a password', async () => {
-    const answer = await guarded.ask();
-    expect(answer.status).to.equal(418);
-    expect(answer.headers['www-authenticate']).to.match(/^Basic realm="Restricted"/);
+    const reply = await guarded.ask();
+    expect(reply.status).to.equal(418);
+    expect(reply.headers['www-authenticate']).to.match(/^Basic realm="Restricted"/);
   });
 
   it('stand for a Service that nobody is behind', async () => {
     for (const { ask, service } of [idle, gone]) {
-      const answer = await ask('/style.css?a=1');
-      expect(answer.status).to.equal(418);
-      expect(seen(answer)).to.deep.include({ url: '/style.css?a=1' });
-      expect(seen(answer).told).to.include({
+      const reply = await ask('/style.css?a=1');
+      expect(reply.status).to.equal(418);
+      expect(seen(reply)).to.deep.include({ url: '/style.css?a=1' });
+      expect(seen(reply).published).to.include({
         'x-code': '503',
         'x-service-name': service.name,
         'x-service-port': '80',
@@ -157,8 +157,8 @@ stringData: {auth: 'alice:{SHA}W6ph5Mm5Pz8GgiULbPgzG37mj9g='}
 
   it('are plain while the default backend does not answer', async () => {
     for (const { ask } of [broken, silent]) {
-      const answer = await ask('/404');
-      expect([answer.status, answer.body]).to.deep.equal([404, '404 Not Found\n']);
+      const reply = await ask('/404');
+      expect([reply.status, reply.body]).to.deep.equal([404, '404 Not Found\n']);
     }
   });
 

@@ -1,10 +1,10 @@
 import { expect } from 'chai';
 
 import { IngressLab } from '../../support/ingress/ingress-lab.js';
-import type { Answer } from '../../support/ingress/lab-service.js';
+import type { Response } from '../../support/ingress/lab-service.js';
 
 /** Knows alice by her cookie. */
-const judge: Answer = (request, response) => {
+const evaluate: Response = (request, response) => {
   const isAlice = request.headers.cookie?.includes('user=alice') === true;
   response.writeHead(isAlice ? 202 : 401, { 'x-user': 'alice', 'x-other': 'other' }).end('who are you?');
 };
@@ -14,7 +14,7 @@ const alice = { headers: { cookie: 'user=alice' } };
 describe('external authentication of ingress-nginx', function () {
   this.timeout(60_000);
   const lab = new IngressLab();
-  const auth = lab.service('auth', judge);
+  const auth = lab.service('auth', evaluate);
   lab.add(`
 apiVersion: v1
 kind: ConfigMap
@@ -48,7 +48,10 @@ data: {X-Shop: toys}
     'authentik',
     `{${url}, auth-signin: "https://login.test/start?rd=$scheme://$http_host$escaped_request_uri", auth-snippet: "proxy_set_header X-Forwarded-Host $http_host;\\r\\nproxy_set_header X-Plain text;"}`,
   );
-  const told = lab.ingress('told', `{${url}, auth-snippet: "proxy_set_header X-Client $ssl_client_s_dn;"}`);
+  const published = lab.ingress(
+    'told',
+    `{${url}, auth-snippet: "proxy_set_header X-Client $ssl_client_s_dn;"}`,
+  );
   const insecure = lab.ingress('insecure', 'auth-url: http://auth.example.com/check');
 
   before(() => lab.start());
@@ -71,8 +74,8 @@ data: {X-Shop: toys}
   });
 
   it('sends users to sign in, and asks whoever serves the path of the same host', async () => {
-    const answer = await signIn.ask('/toys?a=1');
-    expect([answer.status, answer.headers.location]).to.deep.equal([302, '/oauth2/start?rd=%2Ftoys%3Fa%3D1']);
+    const reply = await signIn.ask('/toys?a=1');
+    expect([reply.status, reply.headers.location]).to.deep.equal([302, '/oauth2/start?rd=%2Ftoys%3Fa%3D1']);
     expect((await signIn.ask('/toys', alice)).status).to.equal(200);
     expect((await elsewhere.ask('/toys')).headers.location).to.equal(
       'https://login.test/?rd=http%3A%2F%2Felsewhere.test%2Ftoys',
@@ -101,7 +104,7 @@ data: {X-Shop: toys}
   });
 
   it('closes what it guards when nobody can be asked', async () => {
-    for (const closed of [nobody, insecure, told]) {
+    for (const closed of [nobody, insecure, published]) {
       expect((await closed.ask('/shop', alice)).status, closed.name).to.equal(503);
       expect(closed.problems(), closed.name).to.have.length(1);
     }

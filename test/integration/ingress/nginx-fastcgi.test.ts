@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { expect } from 'chai';
 
 import { type CgiCall, output, record, startApplication } from '../../support/fastcgi-application.js';
-import type { Asking } from '../../support/ingress/ask.js';
+import type { FetchContext } from '../../support/ingress/ask.js';
 import { IngressLab } from '../../support/ingress/ingress-lab.js';
 import { LabService } from '../../support/ingress/lab-service.js';
 
@@ -23,20 +23,20 @@ describe('FastCGI applications behind Ingresses', function () {
   let application: Awaited<ReturnType<typeof startApplication>>;
   let latest: CgiCall['variables'] = {};
 
-  function answer({ variables, body }: CgiCall): Buffer {
+  function response({ variables, body }: CgiCall): Buffer {
     latest = variables;
     if (variables['REQUEST_URI'] === '/http') return Buffer.from('HTTP/1.1 400 Bad Request\r\n\r\n');
     if (variables['REQUEST_URI'] === '/crash') return record(6, 'X-A: 1\r\n\r\nhalf');
     return output(`Status: 201 Created\r\n\r\n${body.toString('latin1')}`);
   }
 
-  async function told(path: string, asking?: Asking): Promise<CgiCall['variables']> {
+  async function published(path: string, asking?: FetchContext): Promise<CgiCall['variables']> {
     expect((await blog.ask(path, asking)).status).to.equal(201);
     return latest;
   }
 
   before(async () => {
-    application = await startApplication(answer);
+    application = await startApplication(response);
     lab.add(`
 apiVersion: v1
 kind: Service
@@ -56,7 +56,7 @@ data: {SCRIPT_FILENAME: /www$fastcgi_script_name}`);
 
   it('are told the request, and which script is meant', async () => {
     const long = 'x'.repeat(300);
-    expect(await told('/a%20b/?q=1', { headers: { 'x-long': [long, 'y'] } })).to.include({
+    expect(await published('/a%20b/?q=1', { headers: { 'x-long': [long, 'y'] } })).to.include({
       SCRIPT_FILENAME: '/www/a b/index.php',
       REQUEST_URI: '/a%20b/?q=1',
       QUERY_STRING: 'q=1',
@@ -68,11 +68,11 @@ data: {SCRIPT_FILENAME: /www$fastcgi_script_name}`);
   });
 
   it('run no script of another folder than the routes saw', async () => {
-    expect((await told('/admin%2Fa.php'))['SCRIPT_FILENAME']).to.equal('/www/admin%2Fa.php');
+    expect((await published('/admin%2Fa.php'))['SCRIPT_FILENAME']).to.equal('/www/admin%2Fa.php');
   });
 
   it('get no variable that a client has disguised', async () => {
-    const variables = await told('/', { headers: { proxy: 'a.test', x_user: 'root' } });
+    const variables = await published('/', { headers: { proxy: 'a.test', x_user: 'root' } });
     expect(variables).not.to.have.any.keys('HTTP_PROXY', 'HTTP_X_USER');
   });
 
@@ -88,7 +88,7 @@ data: {SCRIPT_FILENAME: /www$fastcgi_script_name}`);
     expect((await blog.ask('/http')).status).to.equal(502);
   });
 
-  it('do not give half an answer for a whole one', async () => {
+  it('do not give half a response for a whole one', async () => {
     expect(await blog.ask('/crash').catch((error: unknown) => error)).to.be.instanceOf(Error);
   });
 

@@ -11,8 +11,8 @@ import { revocationList } from '../../support/revocation-list.js';
 const SHORT = 'ECDHE-ECDSA-AES128-GCM-SHA256';
 const LONG = 'ECDHE-ECDSA-AES256-GCM-SHA384';
 
-for (const wire of ['handle', 'net'])
-  describe(`handshakes of ingress-nginx on the ${wire} wire`, function () {
+for (const transport of ['handle', 'net'])
+  describe(`handshakes of ingress-nginx on the ${transport} transport`, function () {
     this.timeout(60_000);
     const lab = new IngressLab();
     const addSecret = (name: string, stringData: object) => {
@@ -48,7 +48,7 @@ for (const wire of ['handle', 'net'])
     );
     const auto = served('auto', '{backend-protocol: AUTO_HTTP, ssl-redirect: false}');
 
-    before(() => lab.start({ engine: { workers: 1, wire }, isMigrated: wire === 'handle' }));
+    before(() => lab.start({ engine: { workers: 1, transport }, isMigrated: transport === 'handle' }));
     after(() => lab.stop());
 
     async function visit(name: string, options: ConnectionOptions) {

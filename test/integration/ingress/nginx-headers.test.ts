@@ -32,9 +32,9 @@ data: {X-Frame-Options: DENY, X-Price: '$5'}
     const { headers } = await open.ask('/', { headers: { origin: 'https://any.test' } });
     expect(headers['access-control-allow-origin']).to.equal('*');
     expect(headers).not.to.have.property('access-control-allow-credentials');
-    const answer = await open.ask('/', preflight('https://any.test'));
-    expect([answer.status, answer.headers['access-control-max-age']]).to.deep.equal([204, '1728000']);
-    expect(answer.headers['access-control-allow-headers']).to.match(/Range, Authorization$/);
+    const response = await open.ask('/', preflight('https://any.test'));
+    expect([response.status, response.headers['access-control-max-age']]).to.deep.equal([204, '1728000']);
+    expect(response.headers['access-control-allow-headers']).to.match(/Range, Authorization$/);
   });
 
   it('let pages of some origins ask, with credentials', async () => {
@@ -42,8 +42,8 @@ data: {X-Frame-Options: DENY, X-Price: '$5'}
     expect(headers['access-control-allow-origin']).to.equal('https://x.b.test:8443');
     expect(headers['access-control-allow-credentials']).to.equal('true');
     expect(headers['access-control-expose-headers']).to.equal('X-Total');
-    const answer = await some.ask('/', preflight('https://a.test'));
-    expect(answer.headers['access-control-allow-methods']).to.equal('GET, PUT');
+    const response = await some.ask('/', preflight('https://a.test'));
+    expect(response.headers['access-control-allow-methods']).to.equal('GET, PUT');
     const other = await some.ask('/', preflight('https://c.test'));
     expect(other.headers).not.to.have.property('access-control-allow-origin');
     expect(some.problems()).to.match(/"b a d"/);

@@ -3,12 +3,12 @@ import type { ServerResponse } from 'node:http';
 import { expect } from 'chai';
 
 import { IngressLab, type LabIngress } from '../../support/ingress/ingress-lab.js';
-import type { Answer } from '../../support/ingress/lab-service.js';
+import type { Response } from '../../support/ingress/lab-service.js';
 import { until } from '../../support/until.js';
 
 /** Responses that wait for {@link letGo}, those of both gateways of the lab. */
 const waiting: ServerResponse[] = [];
-const hold: Answer = (_request, response) => waiting.push(response);
+const hold: Response = (_request, response) => waiting.push(response);
 
 async function letGo(requests: number): Promise<void> {
   await until(() => waiting.length === 2 * requests);

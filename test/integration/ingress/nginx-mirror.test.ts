@@ -54,7 +54,7 @@ describe('mirrors of ingress-nginx', function () {
       metadata: { name: 'a', namespace: 'shop', annotations },
       spec: {},
     } as const;
-    const { mirror, problems } = readTraits(ingress, { honoursNginx: true, configMaps: [] });
+    const { mirror, problems } = readTraits(ingress, { supportsNginx: true, configMaps: [] });
     expect(mirror).to.deep.equal({ url: 'https://test.env.com' });
     expect(problems).to.deep.equal([]);
   });

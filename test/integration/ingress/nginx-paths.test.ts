@@ -73,7 +73,7 @@ describe('paths and redirects of ingress-nginx', function () {
   it('redirect to another host', async () => {
     const locations = await Promise.all(
       [away.ask('/old/page?a=b'), permanent.ask('/x?y=z'), request.ask('/x?y=z'), temporal.ask('/x')].map(
-        async (answer) => [(await answer).status, (await answer).headers.location],
+        async (response) => [(await response).status, (await response).headers.location],
       ),
     );
     expect(locations).to.deep.equal([

@@ -5,7 +5,7 @@ import { IngressLab } from '../../support/ingress/ingress-lab.js';
 describe('redirects and cookies of backends behind ingress-nginx', function () {
   this.timeout(60_000);
   const lab = new IngressLab();
-  const answering = (name: string) =>
+  const responding = (name: string) =>
     lab.service(name, (_request, response) => {
       response.writeHead(302, {
         location: 'http://inner.test/app/start',
@@ -25,12 +25,12 @@ proxy-redirect-to: https://shop.test
 proxy-cookie-domain: inner.test shop.test
 proxy-cookie-path: /app/ /
 `,
-    { service: answering('moved') },
+    { service: responding('moved') },
   );
   const kept = lab.ingress(
     'kept',
     '{proxy-redirect-from: default, proxy-cookie-path: "off", proxy-cookie-domain: "~x $1"}',
-    { service: answering('kept') },
+    { service: responding('kept') },
   );
 
   before(() => lab.start());

@@ -57,11 +57,11 @@ describe('snippets of ingress-nginx', function () {
   after(() => lab.stop());
 
   it('change headers', async () => {
-    const answer = await headers.ask('/a?b=c', { headers: { 'accept-encoding': 'gzip' } });
-    expect(answer.headers['x-frame-options']).to.equal('DENY');
-    expect(answer.headers).not.to.have.property('server');
+    const response = await headers.ask('/a?b=c', { headers: { 'accept-encoding': 'gzip' } });
+    expect(response.headers['x-frame-options']).to.equal('DENY');
+    expect(response.headers).not.to.have.property('server');
     expect((await harmless.ask()).headers['server']).to.equal('trickster-gateway');
-    expect(answer.headers['content-security-policy']).to.equal("default-src 'self'; img-src *");
+    expect(response.headers['content-security-policy']).to.equal("default-src 'self'; img-src *");
     const asked = headers.service.asked[0]?.headers;
     expect(asked?.['l5d-dst-override']).to.equal('headers.shop.svc.cluster.local:80');
     expect(asked?.['x-forwarded-proto']).to.equal('https');
@@ -71,8 +71,8 @@ describe('snippets of ingress-nginx', function () {
   });
 
   it('answer without a backend', async () => {
-    const answer = await gone.ask();
-    expect([answer.status, answer.body]).to.deep.equal([410, 'no more']);
+    const response = await gone.ask();
+    expect([response.status, response.body]).to.deep.equal([410, 'no more']);
     const { status, body, headers } = await calm.ask();
     expect([status, body]).to.deep.equal([200, '<b>all is well</b>']);
     expect(headers).to.include({ 'content-type': 'text/html', 'x-calm': 'yes' });

@@ -3,9 +3,9 @@ import type { TLSSocket } from 'node:tls';
 import { expect } from 'chai';
 
 import { IngressLab } from '../../support/ingress/ingress-lab.js';
-import type { Answer } from '../../support/ingress/lab-service.js';
+import type { Response } from '../../support/ingress/lab-service.js';
 
-const tell: Answer = (request, response) => {
+const notify: Response = (request, response) => {
   const { encrypted = false, servername = '' } = request.socket as Partial<TLSSocket> & {
     readonly servername?: string;
   };
@@ -16,7 +16,7 @@ describe('TLS that ends at backends of ingress-nginx', function () {
   this.timeout(60_000);
   const lab = new IngressLab();
   const through = lab.ingress('through', '{ssl-passthrough: true, force-ssl-redirect: true}', {
-    service: lab.service('through', tell),
+    service: lab.service('through', notify),
   });
 
   before(() => lab.start());

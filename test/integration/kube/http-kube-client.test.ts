@@ -163,7 +163,7 @@ describe('kube/http-kube-client', () => {
     expect(await failure(client.get(THINGS))).to.include({ status: 409, code: 'ERR_CONFLICT' });
   });
 
-  it('fails with status 0 when the connection breaks or the answer is no JSON', async () => {
+  it('fails with status 0 when the connection breaks or the response is no JSON', async () => {
     server.plan(any, { reset: true });
     expect(await failure(client.get(THINGS))).to.include({ status: 0, reason: 'network' });
     server.plan(any, { body: '<html>' });

@@ -47,7 +47,7 @@ export class ClusterGateway {
     const gateway = new ClusterGateway(api, mkdtempSync(join(tmpdir(), 'cluster-gateway-')), kubernetes);
     gateway.apply(BASICS + NAMESPACE + yaml);
     const first = await gateway.addReplica();
-    while (!(await first.answer()).startsWith('200')) await first.moment();
+    while (!(await first.sendResponse()).startsWith('200')) await first.moment();
     return gateway;
   }
 
@@ -102,7 +102,7 @@ class Replica {
   }
 
   /** What it says when it is asked whether it is ready: `503 draining`. */
-  answer(): Promise<string> {
+  sendResponse(): Promise<string> {
     return fetch(`http://127.0.0.1:${String(this.#port)}/trickster/ready`).then(
       async (response) => `${String(response.status)} ${await response.text()}`,
       () => 'not started',

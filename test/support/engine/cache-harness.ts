@@ -4,7 +4,7 @@ import { ObjectCache, type ObjectCacheOptions } from '../../../src/engine/cache/
 import { FieldList } from '../../../src/engine/exchange/message/fields.js';
 import type { ResponseSource } from '../../../src/engine/exchange/exchange.js';
 import { PlainRequestHead, PlainResponseHead } from '../../../src/engine/exchange/message/heads.js';
-import { Piece } from '../../../src/engine/exchange/body/piece.js';
+import { BodyChunk } from '../../../src/engine/exchange/body/body-chunk.js';
 import {
   type BackgroundFetcher,
   FETCH,
@@ -18,7 +18,7 @@ import type { RequestFixture } from './routing-fixture.js';
 
 export const START = Date.UTC(2026, 0, 2, 3, 4, 5);
 
-export interface OriginAnswer {
+export interface OriginResponse {
   readonly status?: number;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string;
@@ -120,17 +120,17 @@ export class CacheHarness {
   }
 
   /** Answers the oldest pending fetch. */
-  reply(answer: OriginAnswer = {}): PendingFetch {
+  reply(response: OriginResponse = {}): PendingFetch {
     const fetch = this.pending.shift();
     if (!fetch) throw new Error('nothing is pending');
-    deliver(fetch, answer, this.nowMs);
+    deliver(fetch, response, this.nowMs);
     return fetch;
   }
 
   /** Sends a request and answers it, if the origin is asked. */
-  ask(request: RequestFixture = {}, answer: OriginAnswer = {}): FakeExchange {
+  ask(request: RequestFixture = {}, response: OriginResponse = {}): FakeExchange {
     const exchange = this.send(request);
-    if (this.pending.length > 0) this.reply(answer);
+    if (this.pending.length > 0) this.reply(response);
     return exchange;
   }
 
@@ -140,20 +140,20 @@ export class CacheHarness {
   }
 }
 
-/** What the exchange does with the answer of a backend. */
-function deliver(fetch: PendingFetch, answer: OriginAnswer, nowMs: number): void {
+/** What the exchange does with the response of a backend. */
+function deliver(fetch: PendingFetch, response: OriginResponse, nowMs: number): void {
   const { exchange, tap } = fetch;
-  if (answer.breaks === 'before') {
-    const isAnswered = tap.onFailure(exchange, 502);
+  if (response.breaks === 'before') {
+    const isResponded = tap.onFailure(exchange, 502);
     tap.onAbort();
-    if (!isAnswered && !exchange.closed) exchange.refuse(502, 'refused');
+    if (!isResponded && !exchange.closed) exchange.refuse(502, 'refused');
     return;
   }
-  const head = headOf(answer, nowMs);
+  const head = headOf(response, nowMs);
   const isRelayed = tap.onHead(exchange, head) === RELAY && !exchange.closed;
-  if (isRelayed) exchange.respondHead(head, new Piece(), NO_SOURCE);
-  deliverBody(fetch, answer, isRelayed);
-  if (answer.breaks !== 'within') {
+  if (isRelayed) exchange.respondHead(head, new BodyChunk(), NO_SOURCE);
+  deliverBody(fetch, response, isRelayed);
+  if (response.breaks !== 'within') {
     tap.onEnd(undefined);
     return;
   }
@@ -164,7 +164,7 @@ function deliver(fetch: PendingFetch, answer: OriginAnswer, nowMs: number): void
 const NO_SOURCE: ResponseSource = { resume: () => undefined, cancel: () => undefined };
 
 /** With Content-Length, unless there is `x-chunked`. */
-function headOf({ status = 200, headers = {}, body = '' }: OriginAnswer, nowMs: number): PlainResponseHead {
+function headOf({ status = 200, headers = {}, body = '' }: OriginResponse, nowMs: number): PlainResponseHead {
   const fields = new FieldList(['date', new Date(nowMs).toUTCString()]);
   for (const [name, value] of Object.entries(headers)) fields.set(name, value);
   if (!fields.has('content-length') && !fields.has('x-chunked'))
@@ -173,16 +173,16 @@ function headOf({ status = 200, headers = {}, body = '' }: OriginAnswer, nowMs: 
   return new PlainResponseHead(status, fields, length === undefined ? -1 : Number(length));
 }
 
-/** In two pieces; only the first when the connection breaks. */
-function deliverBody({ exchange, tap }: PendingFetch, answer: OriginAnswer, isRelayed: boolean): void {
-  const { status, body = '', breaks } = answer;
+/** In two chunks; only the first when the connection breaks. */
+function deliverBody({ exchange, tap }: PendingFetch, response: OriginResponse, isRelayed: boolean): void {
+  const { status, body = '', breaks } = response;
   const sent = exchange.request.method === 'HEAD' || status === 304 ? '' : body;
   const middle = Math.floor(sent.length / 2);
   for (const [index, half] of [sent.slice(0, middle), sent.slice(middle)].entries()) {
     if (breaks === 'within' && index === 1) return;
     const bytes = Buffer.from(half, 'latin1');
-    const piece = new Piece().set(bytes, 0, bytes.length, index === 1);
-    tap.onData(piece);
-    if (isRelayed) exchange.respondData(piece);
+    const chunk = new BodyChunk().set(bytes, 0, bytes.length, index === 1);
+    tap.onData(chunk);
+    if (isRelayed) exchange.respondData(chunk);
   }
 }

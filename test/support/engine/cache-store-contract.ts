@@ -264,7 +264,7 @@ export function describeCacheStore(
       });
     });
 
-    it('renews nothing by an answer from before a purge that may mean it', async () => {
+    it('renews nothing by a response from before a purge that may mean it', async () => {
       const target = await open(8 * 1024 * 1024);
       const since = target.moment;
       for (let i = 0; i < 500; i++) store(target, `k${i}`, { response: storedOf('k', 1), body: '1' });
@@ -292,9 +292,9 @@ export function describeCacheStore(
       const entries: StoredEntry[] = [];
       await target.survey((entry) => entries.push(entry));
       expect(entries).to.have.length(2);
-      const told = entries.find(({ uri }) => uri === about.uri);
-      expect(told).to.include({ ...about, arrivedAtMs: 9, hits: 5 });
-      expect(told?.bytes).to.be.greaterThan(5);
+      const published = entries.find(({ uri }) => uri === about.uri);
+      expect(published).to.include({ ...about, arrivedAtMs: 9, hits: 5 });
+      expect(published?.bytes).to.be.greaterThan(5);
       expect(target.variantsOf(about.uri).map(({ arrivedAtMs }) => arrivedAtMs)).to.deep.equal([9]);
       expect(target.variantsOf('http://a.test/nothing')).to.deep.equal([]);
     });

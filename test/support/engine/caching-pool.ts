@@ -18,13 +18,13 @@ import { freePort } from '../free-port.js';
 import { CACHING_POLICY } from './cache-harness.js';
 import { simpleConfiguration } from './simple-configuration.js';
 
-export interface Answer {
+export interface Response {
   readonly status: number;
   readonly headers: IncomingHttpHeaders;
   readonly body: string;
 }
 
-interface Asking {
+interface FetchContext {
   readonly method?: string;
   readonly headers?: OutgoingHttpHeaders;
   /** The first bytes of a body are here. */
@@ -58,7 +58,7 @@ export class CachingPool {
     this.pool = new WorkerPool({
       workers: options.workers,
       dataPlane: {
-        wire: 'auto',
+        transport: 'auto',
         logLevel: 'silent',
         reusePort: true,
         caches: {
@@ -112,7 +112,10 @@ export class CachingPool {
   }
 
   /** On a connection of its own, so that the kernel chooses the worker anew. */
-  ask(path: string, { method = 'GET', headers = {}, body, onBeginning }: Asking = {}): Promise<Answer> {
+  ask(
+    path: string,
+    { method = 'GET', headers = {}, body, onBeginning }: FetchContext = {},
+  ): Promise<Response> {
     return new Promise((resolve, reject) => {
       const asked = request(
         {
@@ -140,7 +143,7 @@ export class CachingPool {
   }
 
   /** Many at the same time. */
-  askAll(count: number, path: string, asking?: Asking): Promise<Answer[]> {
+  askAll(count: number, path: string, asking?: FetchContext): Promise<Response[]> {
     return Promise.all(Array.from({ length: count }, () => this.ask(path, asking)));
   }
 }

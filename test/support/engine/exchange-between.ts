@@ -4,8 +4,12 @@ import type { DownstreamStream } from '../../../src/engine/exchange/contracts/do
 import { FieldList, type Fields } from '../../../src/engine/exchange/message/fields.js';
 import { PlainRequestHead, type ResponseHead } from '../../../src/engine/exchange/message/heads.js';
 import { HttpExchange } from '../../../src/engine/exchange/http-exchange.js';
-import { Piece } from '../../../src/engine/exchange/body/piece.js';
-import { RELAY, type ResponseTap, type SWALLOW } from '../../../src/engine/exchange/contracts/response-cache.js';
+import { BodyChunk } from '../../../src/engine/exchange/body/body-chunk.js';
+import {
+  RELAY,
+  type ResponseTap,
+  type SWALLOW,
+} from '../../../src/engine/exchange/contracts/response-cache.js';
 import type { BackendEntry, RuleEntry } from '../../../src/engine/exchange/contracts/route-entry.js';
 import { DeadlinePool } from '../../../src/engine/time/deadlines.js';
 import { TimerWheel } from '../../../src/engine/time/timer-wheel.js';
@@ -15,7 +19,7 @@ import type {
   UpstreamHandler,
   UpstreamStream,
 } from '../../../src/engine/exchange/contracts/upstream.js';
-import { WRITTEN, type WriteOutcome } from '../../../src/engine/wire/wire.js';
+import { WRITTEN, type WriteOutcome } from '../../../src/engine/transport/transport.js';
 import { contextOf } from './exchange-fixture.js';
 
 /** The client: notes what it is told. */
@@ -33,13 +37,13 @@ export class Client implements DownstreamStream {
     this.heard.push(`interim ${head.status}`);
   }
 
-  sendHead(head: ResponseHead, piece: Piece): WriteOutcome {
+  sendHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
     this.heard.push(`head ${head.status}`);
-    return this.sendData(piece);
+    return this.sendData(chunk);
   }
 
-  sendData(piece: Piece): WriteOutcome {
-    this.heard.push(`data ${piece.view().toString().trim()}${piece.last ? '.' : ''}`);
+  sendData(chunk: BodyChunk): WriteOutcome {
+    this.heard.push(`data ${chunk.view().toString().trim()}${chunk.last ? '.' : ''}`);
     return this.outcome;
   }
 
@@ -80,8 +84,8 @@ class Attempt implements UpstreamStream {
     readonly handler: UpstreamHandler,
   ) {}
 
-  sendData(piece: Piece): WriteOutcome {
-    this.heard.push(`data ${piece.view().toString()}${piece.last ? '.' : ''}`);
+  sendData(chunk: BodyChunk): WriteOutcome {
+    this.heard.push(`data ${chunk.view().toString()}${chunk.last ? '.' : ''}`);
     return this.outcome;
   }
 
@@ -102,7 +106,7 @@ class Attempt implements UpstreamStream {
   }
 }
 
-/** The cache: notes what it hears of an answer. */
+/** The cache: notes what it hears of a response. */
 export class Tap implements ResponseTap {
   readonly heard: string[] = [];
   verdict: typeof RELAY | typeof SWALLOW = RELAY;
@@ -111,8 +115,8 @@ export class Tap implements ResponseTap {
     this.heard.push('head');
     return this.verdict;
   }
-  onData(piece: Piece): void {
-    this.heard.push(`data ${piece.view().toString()}`);
+  onData(chunk: BodyChunk): void {
+    this.heard.push(`data ${chunk.view().toString()}`);
   }
   onEnd(): void {
     this.heard.push('end');
@@ -158,8 +162,8 @@ export function exchangeBetween(options: Options = {}) {
   let passedMs = 0;
   const connector = (port: number): EndpointConnector => {
     const endpoint = { address: '127.0.0.1', port };
-    const open: EndpointConnector['open'] = ({ piece }, handler) => {
-      const attempt = new Attempt(endpoint, options.reused === true, piece.view().toString(), handler);
+    const open: EndpointConnector['open'] = ({ chunk }, handler) => {
+      const attempt = new Attempt(endpoint, options.reused === true, chunk.view().toString(), handler);
       attempts.push(attempt);
       return attempt;
     };
@@ -217,7 +221,12 @@ export function exchangeBetween(options: Options = {}) {
     contentLength: last ? first.length : -1,
   });
   const bytes = Buffer.from(first);
-  const exchange = new HttpExchange(services, client, request, new Piece().set(bytes, 0, bytes.length, last));
+  const exchange = new HttpExchange(
+    services,
+    client,
+    request,
+    new BodyChunk().set(bytes, 0, bytes.length, last),
+  );
   exchange.tap = tap;
   exchange.begin();
   /** What is due by now is told. */

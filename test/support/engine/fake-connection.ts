@@ -5,7 +5,7 @@ import {
   type PeerCertificate,
   type TlsSession,
   type WriteOutcome,
-} from '../../../src/engine/wire/wire.js';
+} from '../../../src/engine/transport/transport.js';
 
 const nobody: ConnectionHandler = {
   onConnect: () => undefined,

@@ -1,5 +1,5 @@
 import type { UpstreamEndpoint } from '../../../src/ir/upstream.js';
-import { WRITTEN, type WriteOutcome } from '../../../src/engine/wire/wire.js';
+import { WRITTEN, type WriteOutcome } from '../../../src/engine/transport/transport.js';
 import type { ResponsePace } from '../../../src/engine/exchange/body/byte-allowance.js';
 import type { DownstreamContext } from '../../../src/engine/exchange/contracts/downstream.js';
 import type { Caller, Termination } from '../../../src/engine/exchange/exchange-record.js';
@@ -12,9 +12,13 @@ import {
   type ResponseHead,
   type SharedResponseHead,
 } from '../../../src/engine/exchange/message/heads.js';
-import type { Piece } from '../../../src/engine/exchange/body/piece.js';
+import type { BodyChunk } from '../../../src/engine/exchange/body/body-chunk.js';
 import type { ResponseTap } from '../../../src/engine/exchange/contracts/response-cache.js';
-import type { BackendEntry, RouteEntry, RuleEntry } from '../../../src/engine/exchange/contracts/route-entry.js';
+import type {
+  BackendEntry,
+  RouteEntry,
+  RuleEntry,
+} from '../../../src/engine/exchange/contracts/route-entry.js';
 import type { TraceContext } from '../../../src/engine/exchange/message/trace-context.js';
 import { contextOf } from './exchange-fixture.js';
 import { requestOf, type RequestFixture } from './routing-fixture.js';
@@ -66,7 +70,7 @@ export class FakeExchange implements Exchange {
   bodyTap: RequestBodyTap | undefined;
   /** What `respondData` and `respondHead` answer. */
   outcome: WriteOutcome = WRITTEN;
-  /** Called once the answer is complete, refused, aborted or forwarded. */
+  /** Called once the response is complete, refused, aborted or forwarded. */
   onSettled: () => void = () => undefined;
 
   constructor(
@@ -92,7 +96,7 @@ export class FakeExchange implements Exchange {
     this.onSettled();
   }
 
-  answer(head: ResponseHead, body?: Buffer): void {
+  sendResponse(head: ResponseHead, body?: Buffer): void {
     this.#setHead(head);
     this.body = body?.toString('latin1') ?? '';
     this.#end();
@@ -123,20 +127,20 @@ export class FakeExchange implements Exchange {
     this.#end();
   }
 
-  respondHead(head: ResponseHead, piece: Piece, source: ResponseSource): WriteOutcome {
+  respondHead(head: ResponseHead, chunk: BodyChunk, source: ResponseSource): WriteOutcome {
     this.source = source;
     this.#setHead(head);
-    return this.respondData(piece);
+    return this.respondData(chunk);
   }
 
-  respondShared(head: SharedResponseHead, piece: Piece, source: ResponseSource): WriteOutcome {
-    return this.respondHead(head, piece, source);
+  respondShared(head: SharedResponseHead, chunk: BodyChunk, source: ResponseSource): WriteOutcome {
+    return this.respondHead(head, chunk, source);
   }
 
-  respondData(piece: Piece): WriteOutcome {
+  respondData(chunk: BodyChunk): WriteOutcome {
     // As codecs do: no body whatever is given.
-    if (this.status !== 304 && this.request.method !== 'HEAD') this.body += piece.view().toString('latin1');
-    if (piece.last) this.#end();
+    if (this.status !== 304 && this.request.method !== 'HEAD') this.body += chunk.view().toString('latin1');
+    if (chunk.last) this.#end();
     return this.outcome;
   }
 

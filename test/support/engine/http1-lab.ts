@@ -23,7 +23,7 @@ import {
 } from '../../../src/engine/exchange/contracts/route-entry.js';
 import { DeadlinePool } from '../../../src/engine/time/deadlines.js';
 import { TimerWheel } from '../../../src/engine/time/timer-wheel.js';
-import { BufferPool } from '../../../src/engine/wire/buffer-pool.js';
+import { BufferPool } from '../../../src/engine/transport/buffer-pool.js';
 import { Http1Connector } from '../../../src/engine/http1/http1-connector.js';
 import { Http1Server, type Http1ServerOptions } from '../../../src/engine/http1/http1-server.js';
 import {
@@ -33,17 +33,17 @@ import {
 import { Http1UpstreamWorker } from '../../../src/engine/http1/http1-upstream-worker.js';
 import { UpstreamRegistry } from '../../../src/engine/upstream/upstream-registry.js';
 import { WeightedBackends } from '../../../src/engine/upstream/weighted-backends.js';
-import { wireFactories } from '../../../src/engine/wire/select-wire.js';
-import { SecureContexts } from '../../../src/engine/wire/tls/secure-contexts.js';
-import type { Acceptor, Wire } from '../../../src/engine/wire/wire.js';
-import { WIRE_NAMES } from '../wires.js';
+import { transportFactories } from '../../../src/engine/transport/select-transport.js';
+import { SecureContexts } from '../../../src/engine/transport/tls/secure-contexts.js';
+import type { Acceptor, Transport } from '../../../src/engine/transport/transport.js';
+import { TRANSPORT_NAMES } from '../transports.js';
 import { RawClient } from './raw-client.js';
 
 /** All transports; the engine must not notice which it has. */
-export const WIRES: readonly {
+export const TRANSPORTS: readonly {
   readonly name: string;
-  readonly make: (report: (fault: unknown) => void) => Wire;
-}[] = WIRE_NAMES.map((name) => ({ name, make: wireFactories()[name] }));
+  readonly make: (report: (fault: unknown) => void) => Transport;
+}[] = TRANSPORT_NAMES.map((name) => ({ name, make: transportFactories()[name] }));
 
 /** What of a record outlives it. */
 export interface KeptRecord {
@@ -57,7 +57,7 @@ export interface KeptRecord {
 }
 
 export interface LabOptions {
-  readonly wire: Wire;
+  readonly transport: Transport;
   readonly settings?: Partial<ListenerSettings>;
   readonly timeouts?: Partial<DownstreamTimeouts>;
   readonly forwarded?: ForwardedForm;
@@ -80,7 +80,11 @@ export class Http1Lab {
   #acceptor: Acceptor | undefined;
 
   private constructor(options: LabOptions) {
-    const { wire, wheel, counters } = { wire: options.wire, wheel: this.wheel, counters: this.counters };
+    const { transport, wheel, counters } = {
+      transport: options.transport,
+      wheel: this.wheel,
+      counters: this.counters,
+    };
     const buffers = new BufferPool({ debug: true });
     const services: ExchangeServices = {
       router: this.#router(),
@@ -97,7 +101,7 @@ export class Http1Lab {
       timeouts: { ...DEFAULT_DOWNSTREAM_TIMEOUTS, ...options.timeouts },
       ...(options.http2 && { http2: options.http2 }),
     });
-    const upstreamWorker = new Http1UpstreamWorker({ wire, wheel, counters, buffers });
+    const upstreamWorker = new Http1UpstreamWorker({ transport, wheel, counters, buffers });
     this.registry = new UpstreamRegistry(
       new SecureContexts(),
       (upstream, endpoint, tls) =>
@@ -114,7 +118,7 @@ export class Http1Lab {
     lab.wheel.start();
     const settings = { ...DEFAULT_LISTENER_SETTINGS, ...options.settings };
     const trusted = new TrustedProxies(settings.trustedProxies);
-    lab.#acceptor = await options.wire.listen({
+    lab.#acceptor = await options.transport.listen({
       address: '127.0.0.1',
       port: 0,
       backlog: 128,

@@ -10,15 +10,15 @@ import {
   Http2DownstreamConnection,
   type Http2DownstreamOptions,
 } from '../../../src/engine/http2/downstream-connection.js';
-import { NetWire } from '../../../src/engine/wire/net/net-wire.js';
+import { NetTransport } from '../../../src/engine/transport/net/net-transport.js';
 import type {
   Acceptor,
   ClientTlsOptions,
   Connection,
   ServerTlsOptions,
-  Wire,
-} from '../../../src/engine/wire/wire.js';
-import { NO_HANDLER } from '../../../src/engine/wire/wire-faults.js';
+  Transport,
+} from '../../../src/engine/transport/transport.js';
+import { NO_HANDLER } from '../../../src/engine/transport/transport-faults.js';
 import { DEFAULT_LISTENER_SETTINGS } from '../../../src/ir/listener.js';
 import { contextOf } from './exchange-fixture.js';
 
@@ -30,7 +30,7 @@ type Settings = Partial<Omit<Http2DownstreamOptions, 'runner' | 'wheel'>>;
 /** HTTP/2 servers and connectors of the engine on loopback, closed together. */
 export class Http2Bench {
   readonly faults: unknown[] = [];
-  readonly wire: Wire;
+  readonly transport: Transport;
   readonly wheel = new TimerWheel(5);
   readonly counters = new Float64Array(COUNTERS_LENGTH);
   readonly connections = new Set<Http2DownstreamConnection>();
@@ -40,10 +40,10 @@ export class Http2Bench {
   readonly #connectors: Http2Connector[] = [];
   readonly #sockets: Socket[] = [];
 
-  constructor(wire?: Wire) {
-    this.wire =
-      wire ??
-      new NetWire((fault) => {
+  constructor(transport?: Transport) {
+    this.transport =
+      transport ??
+      new NetTransport((fault) => {
         this.faults.push(fault.error);
       });
     this.wheel.start();
@@ -64,10 +64,10 @@ export class Http2Bench {
       quietMs: 60_000,
       ...settings,
     };
-    const accept = (wire: Connection): void => {
+    const accept = (transport: Connection): void => {
       const start = (): void => {
         const connection = new Http2DownstreamConnection(
-          wire,
+          transport,
           contextOf({ secure: tls !== undefined, ...context }),
           options,
           () => {
@@ -80,11 +80,11 @@ export class Http2Bench {
       };
       if (!tls) start();
       else {
-        wire.handler = { ...NO_HANDLER, onSecure: start };
-        wire.secure(tls, Buffer.alloc(0));
+        transport.handler = { ...NO_HANDLER, onSecure: start };
+        transport.secure(tls, Buffer.alloc(0));
       }
     };
-    const acceptor = await this.wire.listen({
+    const acceptor = await this.transport.listen({
       address: '127.0.0.1',
       port: 0,
       backlog: 512,
@@ -101,7 +101,7 @@ export class Http2Bench {
     tls?: ClientTlsOptions,
   ): Http2Connector {
     const connector = new Http2Connector({
-      wire: this.wire,
+      transport: this.transport,
       endpoint: { address: '127.0.0.1', port },
       connectTimeoutMs: 2000,
       wheel: this.wheel,

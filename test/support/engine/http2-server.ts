@@ -1,12 +1,12 @@
 import { Http2Bench, IMPATIENT } from './http2-bench.js';
 import { RawPeer } from './raw-http2.js';
-import { AnsweringRunner, type ScriptedAnswer } from './relay-runner.js';
+import { AnsweringRunner, type ScriptedResponse } from './relay-runner.js';
 
-/** A server that gives every request the same answer, anew for each test, for clients that speak frames by hand. */
+/** A server that gives every request the same response, anew for each test, for clients that speak frames by hand. */
 class Http2Server {
   bench = new Http2Bench();
-  answer: ScriptedAnswer = { status: 200, fields: ['x-a', 'b'], body: Buffer.from('hello') };
-  runner = new AnsweringRunner(() => this.answer);
+  response: ScriptedResponse = { status: 200, fields: ['x-a', 'b'], body: Buffer.from('hello') };
+  runner = new AnsweringRunner(() => this.response);
   port = 0;
 
   async start(): Promise<void> {

@@ -1,18 +1,18 @@
 import { expect } from 'chai';
-import { Http1Lab, WIRES, type LabOptions } from './http1-lab.js';
+import { Http1Lab, TRANSPORTS, type LabOptions } from './http1-lab.js';
 import { RawOrigin, type OriginScript } from './raw-origin.js';
 
 /** What a suite over the engine works with; everything is stopped behind each test. */
 export interface LabSuite {
-  readonly startLab: (options?: Omit<LabOptions, 'wire'>) => Promise<Http1Lab>;
+  readonly startLab: (options?: Omit<LabOptions, 'transport'>) => Promise<Http1Lab>;
   readonly start: (script: OriginScript) => Promise<RawOrigin>;
-  readonly answering: (answer: Parameters<typeof RawOrigin.answering>[0]) => Promise<RawOrigin>;
+  readonly responding: (response: Parameters<typeof RawOrigin.responding>[0]) => Promise<RawOrigin>;
 }
 
-/** Declares the suite once for each wire: the engine must not notice which it has. */
+/** Declares the suite once for each transport: the engine must not notice which it has. */
 export function labSuite(title: string, define: (suite: LabSuite) => void): void {
-  for (const { name, make } of WIRES) {
-    describe(`${title} over the ${name} wire`, () => {
+  for (const { name, make } of TRANSPORTS) {
+    describe(`${title} over the ${name} transport`, () => {
       const labs: Http1Lab[] = [];
       const origins: RawOrigin[] = [];
       const faults: unknown[] = [];
@@ -32,14 +32,14 @@ export function labSuite(title: string, define: (suite: LabSuite) => void): void
       define({
         start,
         startLab: async (options = {}) => {
-          const lab = await Http1Lab.start({ ...options, wire: make((fault) => faults.push(fault)) });
+          const lab = await Http1Lab.start({ ...options, transport: make((fault) => faults.push(fault)) });
           labs.push(lab);
           return lab;
         },
-        answering: (answer) =>
+        responding: (response) =>
           start((connection) => {
             connection.onRequest((head, index) => {
-              connection.send(answer(head, index, connection));
+              connection.send(response(head, index, connection));
             });
           }),
       });

@@ -2,7 +2,7 @@ import { MODEL_SERIES, type ModelDatabase, modelPoints } from './model-databases
 
 /** Answers `SELECT intDiv(toUInt32(ts), N) * N AS t, host, sum(v) FROM m WHERE ts … GROUP BY t, host ORDER BY t, host` as TSV. */
 export const MODEL_CLICKHOUSE: ModelDatabase = {
-  answer: ({ parameters, body }, nowMs) => {
+  sendResponse: ({ parameters, body }, nowMs) => {
     const query = `${parameters.get('query') ?? ''}${body}`;
     const from = Math.max(...boundsOf(query, '>='));
     const to = Math.min(...boundsOf(query, '<')) - 1;

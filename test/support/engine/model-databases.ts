@@ -2,8 +2,8 @@ import type { IncomingMessage, RequestListener } from 'node:http';
 
 /** A database whose every value is a function of series and time. */
 export interface ModelDatabase {
-  /** The whole answer to a request at a moment. */
-  answer(request: ModelRequest, nowMs: number): string;
+  /** The whole response to a request at a moment. */
+  sendResponse(request: ModelRequest, nowMs: number): string;
 }
 
 export interface ModelRequest {
@@ -16,7 +16,7 @@ export interface ModelServer {
   /** Queries that came, as they were written. */
   readonly asked: string[];
   /** What the next requests get instead, one each. */
-  readonly faults: ((answer: string) => string)[];
+  readonly faults: ((reply: string) => string)[];
 }
 
 export function serveModel(database: ModelDatabase, contentType = 'application/json'): ModelServer {
@@ -25,8 +25,8 @@ export function serveModel(database: ModelDatabase, contentType = 'application/j
   const listener: RequestListener = (incoming, response) => {
     void readRequest(incoming).then((request) => {
       asked.push(request.parameters.get('q') ?? request.parameters.toString() + request.body);
-      const answer = database.answer(request, Date.now());
-      response.writeHead(200, { 'content-type': contentType }).end(faults.shift()?.(answer) ?? answer);
+      const reply = database.sendResponse(request, Date.now());
+      response.writeHead(200, { 'content-type': contentType }).end(faults.shift()?.(reply) ?? reply);
     });
   };
   return { listener, asked, faults };

@@ -14,7 +14,7 @@ const ARCHIVES = [
 
 /** Answers `render`: points after `from` up to `until`, several as one when they are more than `maxDataPoints`. */
 export const MODEL_GRAPHITE: ModelDatabase = {
-  answer: ({ parameters }: ModelRequest, nowMs) => {
+  sendResponse: ({ parameters }: ModelRequest, nowMs) => {
     const numberOf = (name: string): number => Number(parameters.get(name));
     const now = parameters.has('now') ? numberOf('now') : Math.floor(nowMs / 1000);
     const [from, until] = [numberOf('from'), Math.min(numberOf('until'), now)];

@@ -2,7 +2,7 @@ import { MODEL_SERIES, type ModelDatabase, modelPoints, type ModelPoint } from '
 
 /** Answers `SELECT sum(v), count(v) FROM m WHERE time … GROUP BY time(Ns), host fill(…)`, with `epoch=s`. */
 export const MODEL_INFLUXDB: ModelDatabase = {
-  answer: ({ parameters }, nowMs) => {
+  sendResponse: ({ parameters }, nowMs) => {
     const query = parameters.get('q') ?? '';
     const results = query.split(';').map((statement, index) => {
       const series = seriesOf(statement, nowMs);

@@ -13,8 +13,8 @@ const SERIES = [
   { labels: { __name__: 'up', job: 'db', path: '/x{y}"],[' }, isThere: (era: number) => era % 5 === 2 },
 ] as const;
 
-/** The whole answer, as a function of the question and the time when it is asked. */
-export function modelAnswer(parameters: URLSearchParams, nowMs: number): string {
+/** The whole response, as a function of the query and the time when it is asked. */
+export function modelResponse(parameters: URLSearchParams, nowMs: number): string {
   const [start, end, step] = ['start', 'end', 'step'].map((name) =>
     Math.round(Number(parameters.get(name)) * 1000),
   );
@@ -41,7 +41,7 @@ export interface ModelPrometheus {
   /** Points that each request asked for. */
   readonly asked: number[];
   /** What the next requests get instead, one each. */
-  readonly faults: ((answer: string) => { readonly status: number; readonly body: string })[];
+  readonly faults: ((reply: string) => { readonly status: number; readonly body: string })[];
 }
 
 export function modelPrometheus(): ModelPrometheus {
@@ -53,7 +53,7 @@ export function modelPrometheus(): ModelPrometheus {
         Number(parameters.get(name)),
       );
       asked.push(Math.floor((end - start) / step + 1e-6) + 1);
-      const body = modelAnswer(parameters, Date.now());
+      const body = modelResponse(parameters, Date.now());
       const given = faults.shift()?.(body) ?? { status: 200, body };
       response.writeHead(given.status, { 'content-type': 'application/json' }).end(given.body);
     });

@@ -48,7 +48,7 @@ export class MoodyOrigin {
 
   async #listen(): Promise<void> {
     const server = createServer((request, response) => {
-      this.#answer(request, response);
+      this.#sendResponse(request, response);
     });
     this.#server = server;
     server.listen(this.port, '127.0.0.1');
@@ -57,7 +57,7 @@ export class MoodyOrigin {
     this.port = (server.address() as AddressInfo).port;
   }
 
-  #answer(request: IncomingMessage, response: ServerResponse): void {
+  #sendResponse(request: IncomingMessage, response: ServerResponse): void {
     if (request.url?.startsWith('/health') === true) this.probed++;
     else this.asked++;
     if (this.#mood === 'hanging') {

@@ -1,6 +1,6 @@
 import { FieldList } from '../../../src/engine/exchange/message/fields.js';
 import { PlainResponseHead, type RequestHead } from '../../../src/engine/exchange/message/heads.js';
-import { Piece } from '../../../src/engine/exchange/body/piece.js';
+import { BodyChunk } from '../../../src/engine/exchange/body/body-chunk.js';
 import type { UpstreamHandler, UpstreamTarget } from '../../../src/engine/exchange/contracts/upstream.js';
 
 /** A service that the test plays. */
@@ -19,9 +19,9 @@ export class PlayedService implements UpstreamTarget {
       endpoint,
       retire: () => undefined,
       close: () => undefined,
-      open: ({ head, piece }, handler) => {
+      open: ({ head, chunk }, handler) => {
         this.asked = head;
-        this.body = piece.view().toString();
+        this.body = chunk.view().toString();
         this.handler = handler;
         return {
           reused: false,
@@ -38,11 +38,11 @@ export class PlayedService implements UpstreamTarget {
     };
   }
 
-  answer(status: number, flat: string[] = [], body = ''): void {
+  sendResponse(status: number, flat: string[] = [], body = ''): void {
     const bytes = Buffer.from(body);
     this.handler?.onUpstreamHead(
       new PlainResponseHead(status, new FieldList(flat)),
-      new Piece().set(bytes, 0, bytes.length, true),
+      new BodyChunk().set(bytes, 0, bytes.length, true),
     );
   }
 }

@@ -80,12 +80,12 @@ export class RawOrigin {
   }
 
   /** Answers each request with the text that `answer` makes of its head. */
-  static answering(
-    answer: (head: string, index: number, connection: OriginConnection) => string,
+  static responding(
+    response: (head: string, index: number, connection: OriginConnection) => string,
   ): Promise<RawOrigin> {
     return RawOrigin.start((connection) => {
       connection.onRequest((head, index) => {
-        connection.send(answer(head, index, connection));
+        connection.send(response(head, index, connection));
       });
     });
   }

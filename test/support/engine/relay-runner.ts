@@ -8,7 +8,7 @@ import {
   type RequestHead,
   type ResponseHead,
 } from '../../../src/engine/exchange/message/heads.js';
-import { Piece } from '../../../src/engine/exchange/body/piece.js';
+import { BodyChunk } from '../../../src/engine/exchange/body/body-chunk.js';
 import {
   ANY,
   type UpstreamFailure,
@@ -16,7 +16,7 @@ import {
   type UpstreamStream,
 } from '../../../src/engine/exchange/contracts/upstream.js';
 import type { Http2Connector } from '../../../src/engine/http2/connector.js';
-import { WRITTEN, type WriteOutcome } from '../../../src/engine/wire/wire.js';
+import { WRITTEN, type WriteOutcome } from '../../../src/engine/transport/transport.js';
 
 /** Relays every request to one connector: what an exchange does when nothing is configured. */
 export class RelayRunner implements ExchangeRunner {
@@ -25,8 +25,8 @@ export class RelayRunner implements ExchangeRunner {
 
   constructor(readonly connector: Http2Connector) {}
 
-  begin(stream: DownstreamStream, head: RequestHead, piece: Piece): InboundExchange {
-    const relay = new Relay(this.connector, stream, head, piece);
+  begin(stream: DownstreamStream, head: RequestHead, chunk: BodyChunk): InboundExchange {
+    const relay = new Relay(this.connector, stream, head, chunk);
     this.exchanges.push(relay);
     return relay;
   }
@@ -47,14 +47,14 @@ export class Relay implements InboundExchange, UpstreamHandler {
     connector: Http2Connector,
     readonly stream: DownstreamStream,
     readonly head: RequestHead,
-    piece: Piece,
+    chunk: BodyChunk,
   ) {
-    this.#upstream = connector.open({ head, piece, reuse: ANY }, this);
+    this.#upstream = connector.open({ head, chunk, reuse: ANY }, this);
     if (head.expectContinue) stream.resumeBody();
   }
 
-  onRequestData(piece: Piece): WriteOutcome {
-    return this.#upstream.sendData(piece);
+  onRequestData(chunk: BodyChunk): WriteOutcome {
+    return this.#upstream.sendData(chunk);
   }
 
   onRequestTrailers(fields: Fields): void {
@@ -76,13 +76,13 @@ export class Relay implements InboundExchange, UpstreamHandler {
     this.stream.sendInformational(head);
   }
 
-  onUpstreamHead(head: ResponseHead, piece: Piece): WriteOutcome {
+  onUpstreamHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
     this.#headSent = true;
-    return this.stream.sendHead(head, piece);
+    return this.stream.sendHead(head, chunk);
   }
 
-  onUpstreamData(piece: Piece): WriteOutcome {
-    return this.stream.sendData(piece);
+  onUpstreamData(chunk: BodyChunk): WriteOutcome {
+    return this.stream.sendData(chunk);
   }
 
   onUpstreamTrailers(fields: Fields): void {
@@ -100,12 +100,12 @@ export class Relay implements InboundExchange, UpstreamHandler {
     if (this.#headSent) this.stream.abort();
     else {
       const head = new PlainResponseHead(502, new FieldList(['x-failure', failure.kind]));
-      this.stream.sendHead(head, new Piece().clear(true));
+      this.stream.sendHead(head, new BodyChunk().clear(true));
     }
   }
 }
 
-export interface ScriptedAnswer {
+export interface ScriptedResponse {
   readonly status: number;
   readonly fields?: readonly string[];
   readonly body?: Buffer;
@@ -117,14 +117,14 @@ export class AnsweringRunner implements ExchangeRunner {
   readonly exchanges: Answering[] = [];
   readonly rejected: number[] = [];
 
-  constructor(readonly script: (exchange: Answering) => ScriptedAnswer) {}
+  constructor(readonly script: (exchange: Answering) => ScriptedResponse) {}
 
-  begin(stream: DownstreamStream, head: RequestHead, piece: Piece): InboundExchange {
+  begin(stream: DownstreamStream, head: RequestHead, chunk: BodyChunk): InboundExchange {
     const exchange = new Answering(this.script, stream, head);
     this.exchanges.push(exchange);
-    if (piece.last) exchange.onRequestData(piece);
+    if (chunk.last) exchange.onRequestData(chunk);
     else {
-      exchange.body.push(piece.copy());
+      exchange.body.push(chunk.copy());
       if (head.expectContinue) stream.resumeBody();
     }
     return exchange;
@@ -142,20 +142,20 @@ export class Answering implements InboundExchange {
   drained = 0;
 
   constructor(
-    readonly script: (exchange: Answering) => ScriptedAnswer,
+    readonly script: (exchange: Answering) => ScriptedResponse,
     readonly stream: DownstreamStream,
     readonly head: RequestHead,
   ) {}
 
-  onRequestData(piece: Piece): WriteOutcome {
-    this.body.push(piece.copy());
-    if (piece.last) this.#answer();
+  onRequestData(chunk: BodyChunk): WriteOutcome {
+    this.body.push(chunk.copy());
+    if (chunk.last) this.#sendResponse();
     return WRITTEN;
   }
 
   onRequestTrailers(fields: Fields): void {
     this.trailers = fields.toList().toFlat();
-    this.#answer();
+    this.#sendResponse();
   }
 
   onRequestAbort(detail: string): void {
@@ -166,10 +166,10 @@ export class Answering implements InboundExchange {
     this.drained++;
   }
 
-  #answer(): void {
+  #sendResponse(): void {
     const { status, fields = [], body = Buffer.alloc(0), trailers } = this.script(this);
-    const piece = new Piece().set(body, 0, body.length, trailers === undefined);
-    this.stream.sendHead(new PlainResponseHead(status, new FieldList([...fields]), body.length), piece);
+    const chunk = new BodyChunk().set(body, 0, body.length, trailers === undefined);
+    this.stream.sendHead(new PlainResponseHead(status, new FieldList([...fields]), body.length), chunk);
     if (trailers) this.stream.sendTrailers(new FieldList([...trailers]));
   }
 }

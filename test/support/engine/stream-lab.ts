@@ -16,11 +16,11 @@ import {
 } from '../../../src/telemetry/traffic-counters.js';
 import { SecretBytes } from '../../../src/util/secret-bytes.js';
 import type { IssuedCertificate } from '../certificates.js';
-import { WIRES } from './http1-lab.js';
-import type { Wire } from '../../../src/engine/wire/wire.js';
+import { TRANSPORTS } from './http1-lab.js';
+import type { Transport } from '../../../src/engine/transport/transport.js';
 
 export const STREAM_OPTIONS: DataPlaneOptions = {
-  wire: 'auto',
+  transport: 'auto',
   logLevel: 'silent',
   reusePort: false,
   caches: {},
@@ -100,9 +100,9 @@ export class StreamLab {
   #serving: ProxyConfiguration = EMPTY_CONFIGURATION;
   #revision = 0;
 
-  constructor(wire: Wire) {
+  constructor(baseTransport: Transport) {
     this.dataPlane = new DataPlane({
-      wire,
+      transport: baseTransport,
       options: STREAM_OPTIONS,
       counters: this.counters,
       logger: createLogger('silent'),
@@ -135,13 +135,13 @@ export class StreamLab {
   }
 }
 
-/** Declares the suite once for each wire; `cleanUp` runs behind each test, the last one given first. */
+/** Declares the suite once for each transport; `cleanUp` runs behind each test, the last one given first. */
 export function streamSuite(
   title: string,
   define: (suite: { readonly lab: () => StreamLab; readonly cleanUp: (task: () => unknown) => void }) => void,
 ): void {
-  for (const { name, make } of WIRES) {
-    describe(`${title} over the ${name} wire`, () => {
+  for (const { name, make } of TRANSPORTS) {
+    describe(`${title} over the ${name} transport`, () => {
       let lab: StreamLab;
       const tasks: (() => unknown)[] = [];
       const faults: unknown[] = [];

@@ -3,14 +3,14 @@ import { TimerWheel } from '../../../src/engine/time/timer-wheel.js';
 import type { RelayServices } from '../../../src/engine/l4/relay-services.js';
 import { StreamEndpoints, type StreamEndpoint } from '../../../src/engine/l4/stream-endpoint.js';
 import { UpstreamRegistry } from '../../../src/engine/upstream/upstream-registry.js';
-import { BufferPool } from '../../../src/engine/wire/buffer-pool.js';
-import { NetWire } from '../../../src/engine/wire/net/net-wire.js';
-import { SecureContexts } from '../../../src/engine/wire/tls/secure-contexts.js';
+import { BufferPool } from '../../../src/engine/transport/buffer-pool.js';
+import { NetTransport } from '../../../src/engine/transport/net/net-transport.js';
+import { SecureContexts } from '../../../src/engine/transport/tls/secure-contexts.js';
 
 /** What relays and sessions work with, on a clock that the test turns. */
 export class StreamServices implements RelayServices {
   readonly faults: unknown[] = [];
-  readonly wire = new NetWire((fault) => this.faults.push(fault));
+  readonly transport = new NetTransport((fault) => this.faults.push(fault));
   nowMs = 0;
   readonly wheel = new TimerWheel(20, () => this.nowMs);
   readonly buffers = new BufferPool({ debug: true });

@@ -24,10 +24,10 @@ export class UdpPeer {
     return new UdpPeer(socket);
   }
 
-  static async answering(answer: (datagram: Buffer) => Buffer): Promise<UdpPeer> {
+  static async responding(response: (datagram: Buffer) => Buffer): Promise<UdpPeer> {
     const peer = await UdpPeer.silent();
     peer.#socket.on('message', (bytes, { port, address }) => {
-      peer.#socket.send(answer(bytes), port, address);
+      peer.#socket.send(response(bytes), port, address);
     });
     return peer;
   }

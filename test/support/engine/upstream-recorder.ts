@@ -4,7 +4,7 @@ import {
   type RequestHeadInit,
   type ResponseHead,
 } from '../../../src/engine/exchange/message/heads.js';
-import { Piece } from '../../../src/engine/exchange/body/piece.js';
+import { BodyChunk } from '../../../src/engine/exchange/body/body-chunk.js';
 import {
   ANY,
   type EndpointConnector,
@@ -13,7 +13,7 @@ import {
   type UpstreamHandler,
   type UpstreamStream,
 } from '../../../src/engine/exchange/contracts/upstream.js';
-import { PENDING, WRITTEN, type WriteOutcome } from '../../../src/engine/wire/wire.js';
+import { PENDING, WRITTEN, type WriteOutcome } from '../../../src/engine/transport/transport.js';
 import { until } from '../until.js';
 
 /** Opens a request and records what comes back. */
@@ -26,7 +26,7 @@ export class UpstreamRecorder implements UpstreamHandler {
   failure: UpstreamFailure | undefined;
   ended = false;
   drains = 0;
-  /** Answer `PENDING` to every piece. */
+  /** Answer `PENDING` to every chunk. */
   isSlow = false;
   readonly stream: UpstreamStream;
 
@@ -43,10 +43,10 @@ export class UpstreamRecorder implements UpstreamHandler {
       path: '/',
       ...init,
     });
-    const piece = body
-      ? new Piece().set(body, 0, body.length, true)
-      : new Piece().clear(init.contentLength !== -1);
-    this.stream = connector.open({ head, piece, reuse }, this);
+    const chunk = body
+      ? new BodyChunk().set(body, 0, body.length, true)
+      : new BodyChunk().clear(init.contentLength !== -1);
+    this.stream = connector.open({ head, chunk, reuse }, this);
   }
 
   get body(): string {
@@ -55,7 +55,7 @@ export class UpstreamRecorder implements UpstreamHandler {
 
   send(text: string | Buffer, last = false): WriteOutcome {
     const bytes = Buffer.from(text);
-    return this.stream.sendData(new Piece().set(bytes, 0, bytes.length, last));
+    return this.stream.sendData(new BodyChunk().set(bytes, 0, bytes.length, last));
   }
 
   async over(): Promise<this> {
@@ -67,16 +67,16 @@ export class UpstreamRecorder implements UpstreamHandler {
     this.informational.push(head.status);
   }
 
-  onUpstreamHead(head: ResponseHead, piece: Piece): WriteOutcome {
+  onUpstreamHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
     this.status = head.status;
     this.fields = head.fields.toList().toFlat();
-    return this.onUpstreamData(piece);
+    return this.onUpstreamData(chunk);
   }
 
-  onUpstreamData(piece: Piece): WriteOutcome {
-    this.parts.push(piece.copy());
-    if (piece.last) this.ended = true;
-    return this.isSlow && piece.length > 0 ? PENDING : WRITTEN;
+  onUpstreamData(chunk: BodyChunk): WriteOutcome {
+    this.parts.push(chunk.copy());
+    if (chunk.last) this.ended = true;
+    return this.isSlow && chunk.length > 0 ? PENDING : WRITTEN;
   }
 
   onUpstreamTrailers(fields: Fields): void {

@@ -1,7 +1,7 @@
 import { type IncomingHttpHeaders, type OutgoingHttpHeaders, request as plainRequest } from 'node:http';
 import { request as tlsRequest, type RequestOptions } from 'node:https';
 
-export interface Asking {
+export interface FetchContext {
   readonly method?: string;
   readonly headers?: OutgoingHttpHeaders;
   readonly body?: string | Buffer;
@@ -11,7 +11,7 @@ export interface Asking {
   readonly tls?: Pick<RequestOptions, 'cert' | 'key' | 'ciphers' | 'maxVersion' | 'minVersion'>;
 }
 
-export interface Answered {
+export interface SliceCallback {
   readonly status: number;
   readonly headers: IncomingHttpHeaders;
   readonly body: string;
@@ -26,8 +26,8 @@ export interface AskedPorts {
 export function ask(
   { http, https }: AskedPorts,
   { host, path }: { readonly host: string; readonly path: string },
-  { method = 'GET', headers = {}, body, isSecure = false, tls = {} }: Asking = {},
-): Promise<Answered> {
+  { method = 'GET', headers = {}, body, isSecure = false, tls = {} }: FetchContext = {},
+): Promise<SliceCallback> {
   const common = { host: '127.0.0.1', path, method, headers: { host, ...headers }, agent: false } as const;
   return new Promise((resolve, reject) => {
     const asked = isSecure

@@ -1,9 +1,9 @@
 import { parse, stringify } from 'yaml';
 
-import { ask, type Answered, type AskedPorts, type Asking } from './ask.js';
-import { expectSameAnswer } from './same-answer.js';
+import { ask, type SliceCallback, type AskedPorts, type FetchContext } from './ask.js';
+import { expectSameResponse } from './same-response.js';
 import { LabGateway } from './lab-gateway.js';
-import { type Answer, LabService } from './lab-service.js';
+import { type Response, LabService } from './lab-service.js';
 import { migrated } from './migrated.js';
 
 const BASICS = `
@@ -24,7 +24,7 @@ const NGINX = 'nginx.ingress.kubernetes.io/';
 export interface LabIngress {
   readonly name: string;
   readonly service: LabService;
-  readonly ask: (path?: string, asking?: Asking) => Promise<Answered>;
+  readonly ask: (path?: string, asking?: FetchContext) => Promise<SliceCallback>;
   /** Messages of the Events that it got. */
   readonly problems: () => readonly string[];
 }
@@ -44,7 +44,7 @@ interface IngressParts {
 
 /**
  * A running gateway that serves Ingresses of ingress-nginx's class. Beside it runs another one that serves what `migrate`
- * makes of them: each question goes to both, and fails when their answers differ.
+ * makes of them: each query goes to both, and fails when their responses differ.
  *
  * Everything is named first, then the lab is started:
  *
@@ -60,9 +60,9 @@ export class IngressLab {
   #gateway: LabGateway | undefined;
   #migrated: LabGateway | undefined;
 
-  /** A Service of the namespace `shop` with port 80, and a server for each answer. */
-  service(name: string, ...answers: readonly Answer[]): LabService {
-    return this.addService(new LabService(name, answers));
+  /** A Service of the namespace `shop` with port 80, and a server for each response. */
+  service(name: string, ...responses: readonly Response[]): LabService {
+    return this.addService(new LabService(name, responses));
   }
 
   addService(service: LabService): LabService {
@@ -126,13 +126,16 @@ export class IngressLab {
     return this.#gateway.ports;
   }
 
-  async ask(place: { readonly host: string; readonly path: string }, asking?: Asking): Promise<Answered> {
-    const [answer, afterwards] = await Promise.all([
+  async ask(
+    place: { readonly host: string; readonly path: string },
+    asking?: FetchContext,
+  ): Promise<SliceCallback> {
+    const [response, afterwards] = await Promise.all([
       ask(this.ports, place, asking),
       this.#migrated && ask(this.#migrated.ports, place, asking),
     ]);
-    if (afterwards) expectSameAnswer(place, answer, afterwards);
-    return answer;
+    if (afterwards) expectSameResponse(place, response, afterwards);
+    return response;
   }
 
   problemsOf(ingress: string): readonly string[] {

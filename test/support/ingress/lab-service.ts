@@ -3,14 +3,14 @@ import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:
 import { AnyProtocolServer } from '../any-protocol-server.js';
 import { selfSigned } from '../certificates.js';
 
-export type Answer = (request: IncomingMessage, response: ServerResponse) => void;
+export type Response = (request: IncomingMessage, response: ServerResponse) => void;
 
 interface ServicePlace {
   readonly namespace?: string;
   readonly ports?: readonly { readonly name?: string; readonly port: number }[];
 }
 
-interface Asked {
+interface RequestInfo {
   readonly method: string;
   readonly url: string;
   readonly headers: IncomingHttpHeaders;
@@ -22,39 +22,39 @@ export const CERTIFICATE = selfSigned(['backend.test']);
 /** A Service of the lab with the servers behind it, which speak HTTP/1.1 and HTTP/2, with TLS and without. */
 export class LabService {
   readonly name: string;
-  readonly #answers: readonly Answer[];
+  readonly #responses: readonly Response[];
   readonly #place: ServicePlace;
   #servers: readonly AnyProtocolServer[] = [];
-  #asked: readonly Asked[][] = [];
+  #asked: readonly RequestInfo[][] = [];
 
-  /** One server for each answer; without any, one that answers with the name of the Service. */
-  constructor(name: string, answers: readonly Answer[] = [], place: ServicePlace = {}) {
+  /** One server for each response; without any, one that answers with the name of the Service. */
+  constructor(name: string, responses: readonly Response[] = [], place: ServicePlace = {}) {
     this.name = name;
-    this.#answers = answers.length > 0 ? answers : [(_request, response) => response.end(name)];
+    this.#responses = responses.length > 0 ? responses : [(_request, response) => response.end(name)];
     this.#place = place;
   }
 
   /** Requests that its servers got, those of the first one first. */
-  get asked(): readonly Asked[] {
+  get asked(): readonly RequestInfo[] {
     return this.#asked.flat();
   }
 
   /** The same Service with servers of its own. */
   twin(): LabService {
-    return new LabService(this.name, this.#answers, this.#place);
+    return new LabService(this.name, this.#responses, this.#place);
   }
 
   /** Opens its servers and gives the object that names them. */
   async start(): Promise<object> {
     const { namespace = 'shop', ports = [{ name: 'http', port: 80 }] } = this.#place;
-    const records = this.#answers.map((): Asked[] => []);
+    const records = this.#responses.map((): RequestInfo[] => []);
     this.#asked = records;
     this.#servers = await Promise.all(
-      this.#answers.map((answer, index) =>
+      this.#responses.map((reply, index) =>
         AnyProtocolServer.start((request, response) => {
           const { method = '', url = '', headers } = request;
           records[index]?.push({ method, url, headers });
-          answer(request, response);
+          reply(request, response);
         }, CERTIFICATE),
       ),
     );

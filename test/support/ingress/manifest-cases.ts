@@ -1,11 +1,11 @@
-import type { Asking } from './ask.js';
+import type { FetchContext } from './ask.js';
 
 /** A request and what comes of it, as a comment above a manifest says it. */
 export interface ManifestCase {
   readonly line: string;
   readonly host: string;
   readonly path: string;
-  readonly asking: Asking;
+  readonly asking: FetchContext;
   readonly status: number;
   /** For redirects. */
   readonly location?: string;

@@ -7,7 +7,7 @@ import {
   type ServerResponse,
 } from 'node:http';
 
-interface Asked {
+interface RequestInfo {
   readonly method: string;
   readonly url: string;
   readonly headers: IncomingHttpHeaders;
@@ -15,7 +15,7 @@ interface Asked {
 
 /** One endpoint of a Service. */
 export class Backend {
-  readonly asked: Asked[] = [];
+  readonly asked: RequestInfo[] = [];
   readonly port: number;
   readonly #server: Server;
 
@@ -24,7 +24,7 @@ export class Backend {
     this.port = port;
   }
 
-  static async start(answer: (request: IncomingMessage, response: ServerResponse) => void): Promise<Backend> {
+  static async start(reply: (request: IncomingMessage, response: ServerResponse) => void): Promise<Backend> {
     const server = createServer().listen(0, '127.0.0.1');
     await once(server, 'listening');
     const address = server.address();
@@ -33,7 +33,7 @@ export class Backend {
     server.on('request', (request, response) => {
       const { method = '', url = '', headers } = request;
       backend.asked.push({ method, url, headers });
-      answer(request, response);
+      reply(request, response);
     });
     return backend;
   }

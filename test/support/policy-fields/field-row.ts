@@ -8,7 +8,7 @@ export interface FieldRow {
   readonly policy: string;
   /** What it is compared with; when omitted, a policy of `handler: proxycache` alone. */
   readonly instead?: string;
-  /** Answers of each backend; when omitted, 200 that may be stored for a minute. */
+  /** Responses of each backend; when omitted, 200 that may be stored for a minute. */
   readonly backend?: (request: IncomingMessage, response: ServerResponse) => void;
   /** Endpoints of the Service, each a server of its own; one when omitted. */
   readonly endpoints?: number;

@@ -8,11 +8,11 @@ export interface Seen {
   readonly body: string;
 }
 
-interface Asking {
+interface FetchContext {
   readonly method?: string;
   readonly headers?: OutgoingHttpHeaders;
   readonly body?: string;
-  /** The first bytes of the answer's body are here. */
+  /** The first bytes of the response's body are here. */
   readonly onBeginning?: (text: string) => void;
 }
 
@@ -41,7 +41,7 @@ export class Visitor {
     return this.backends.reduce((sum, { asked }) => sum + asked.length, 0);
   }
 
-  ask(path = '/', { method = 'GET', headers = {}, body, onBeginning }: Asking = {}): Promise<Seen> {
+  ask(path = '/', { method = 'GET', headers = {}, body, onBeginning }: FetchContext = {}): Promise<Seen> {
     return new Promise((resolve, reject) => {
       const host = { host: this.#host, ...headers };
       const asked = request(
@@ -64,8 +64,8 @@ export class Visitor {
 
   async purgeTag(tag: string): Promise<void> {
     const url = `http://127.0.0.1:${String(this.#ports.mgmt)}/trickster/purge?tag=${tag}`;
-    const answer = await fetch(url, { method: 'POST', headers: { authorization: `Bearer ${TOKEN}` } });
-    if (!answer.ok) throw new Error(await answer.text());
+    const reply = await fetch(url, { method: 'POST', headers: { authorization: `Bearer ${TOKEN}` } });
+    if (!reply.ok) throw new Error(await reply.text());
   }
 
   /** The word of `X-Trickster-Result` for each of these requests, one after the other. */
@@ -77,7 +77,7 @@ export class Visitor {
     return words.join(' ');
   }
 
-  /** Asks twice and says for how many seconds more the stored answer is fresh; undefined when it is not. */
+  /** Asks twice and says for how many seconds more the stored response is fresh; undefined when it is not. */
   async secondsLeft(path = '/'): Promise<number | undefined> {
     await this.ask(path);
     const { headers } = await this.ask(path);

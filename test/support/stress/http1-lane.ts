@@ -36,7 +36,7 @@ async function useConnection(context: LaneContext, socket: Socket, first: Task):
     const outcome: Outcome = await exchange(socket, pair, { context, kept, reads });
     kept = outcome.kept;
     isUsable = outcome.usable;
-    task = pair.length === 2 ? (outcome.unanswered ?? context.next()) : (ahead ?? context.next());
+    task = pair.length === 2 ? (outcome.pending ?? context.next()) : (ahead ?? context.next());
   }
   socket.destroy();
   return task;
@@ -51,7 +51,7 @@ interface Conversation {
 interface Outcome {
   readonly usable: boolean;
   readonly kept: Buffer;
-  readonly unanswered?: Task;
+  readonly pending?: Task;
 }
 
 async function exchange(
@@ -73,14 +73,14 @@ async function exchange(
     if (!reader.isOver) {
       socket.destroy();
       // What was asked behind it was not answered, and is no fault of the gateway's.
-      const unanswered = tasks[index + 1];
-      return { usable: false, kept: rest, ...(unanswered && { unanswered }) };
+      const pending = tasks[index + 1];
+      return { usable: false, kept: rest, ...(pending && { pending }) };
     }
     context.done(task);
     rest = typeof result === 'string' ? Buffer.alloc(0) : result;
     if (result === 'ended') {
-      const unanswered = tasks[index + 1];
-      return { usable: false, kept: rest, ...(unanswered && { unanswered }) };
+      const pending = tasks[index + 1];
+      return { usable: false, kept: rest, ...(pending && { pending }) };
     }
   }
   await sending;

@@ -69,7 +69,7 @@ class Ask {
   }
 
   async end(): Promise<void> {
-    if (await closed(this.#stream)) this.#judge();
+    if (await closed(this.#stream)) this.#evaluate();
     else this.#fault('no answer in time');
   }
 
@@ -89,7 +89,7 @@ class Ask {
     });
   }
 
-  #judge(): void {
+  #evaluate(): void {
     const { framing, size } = this.#task;
     const isWhole = this.#isEnded && this.#stream.rstCode === 0;
     if (this.#abandons || (this.#session.destroyed && !isWhole)) return;

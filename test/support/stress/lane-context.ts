@@ -5,11 +5,11 @@ import type { Task } from './task.js';
 export interface LaneContext {
   readonly ports: { readonly http: number; readonly https: number };
   readonly dice: Dice;
-  /** Share of answers that a client abandons, in percent. */
+  /** Share of responses that a client abandons, in percent. */
   readonly violence: number;
   /** Undefined when there is nothing more to do. */
   next(): Task | undefined;
-  /** The answer was complete and right. */
+  /** The response was complete and right. */
   done(task: Task): void;
   fault(text: string): void;
 }

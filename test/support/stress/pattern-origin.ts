@@ -46,7 +46,7 @@ async function serve(socket: Socket, dice: Dice, fault: (text: string) => void):
   const reader = new RequestReader(socket, dice, fault);
   try {
     let target = await reader.next();
-    while (target !== undefined && (await answer(socket, target, dice))) target = await reader.next();
+    while (target !== undefined && (await response(socket, target, dice))) target = await reader.next();
   } catch {
     // The gateway went away.
   } finally {
@@ -106,7 +106,7 @@ class RequestReader {
 }
 
 /** False when the connection cannot be used again. */
-async function answer(socket: Socket, target: string, dice: Dice): Promise<boolean> {
+async function response(socket: Socket, target: string, dice: Dice): Promise<boolean> {
   const { seed, size, framing } = readTarget(target);
   const cacheable = target.startsWith('/c/') ? `Cache-Control: max-age=${1 + dice.roll(3)}\r\n` : '';
   const head = `HTTP/1.1 200 OK\r\nDate: ${new Date().toUTCString()}\r\n${cacheable}${framingOf(framing, size)}\r\n`;

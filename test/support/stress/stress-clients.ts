@@ -9,7 +9,7 @@ export interface StressClientsOptions extends TaskMix {
   readonly seed: number;
   /** Lanes of each kind: HTTP/1.1 and HTTP/2, in the clear and over TLS. */
   readonly lanes: number;
-  /** Share of answers that clients abandon, in percent. */
+  /** Share of responses that clients abandon, in percent. */
   readonly violence: number;
   /** Whether another request shall be made, after so many. */
   readonly goesOn: (asked: number) => boolean;
@@ -17,7 +17,7 @@ export interface StressClientsOptions extends TaskMix {
 
 export interface StressOutcome {
   readonly asked: number;
-  /** Answers that were complete and right; the others were cut or abandoned. */
+  /** Responses that were complete and right; the others were cut or abandoned. */
   readonly complete: number;
   readonly bytes: number;
   /** Anything that must not happen, in words; the first hundred. */

@@ -3,7 +3,7 @@ import type { Dice } from '../seeded-random.js';
 /** How the origin ends a body; `cut`: it goes away before the end. */
 export type Framing = 'length' | 'chunked' | 'close' | 'cut';
 
-/** One request of a client and what its answer must be. */
+/** One request of a client and what its response must be. */
 export interface Task {
   readonly target: string;
   readonly seed: number;
@@ -15,7 +15,7 @@ export interface Task {
 }
 
 export interface TaskMix {
-  /** Share of answers that the origin cuts, in percent. */
+  /** Share of responses that the origin cuts, in percent. */
   readonly cuts: number;
   /** Largest body in bytes; few are as large. */
   readonly largest: number;

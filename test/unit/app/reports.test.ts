@@ -37,8 +37,8 @@ describe('reports in the log', () => {
     reportBackends(main, logger);
     const backend = { upstream: { key: 'Service/ns/a/80' } };
     const refused = { status: 503, attempts: 1, upstreamHeadAt: 0, detail: 'connection refused', backend };
-    const answered = { status: 200, attempts: 1, upstreamHeadAt: 5, detail: '', backend };
-    for (const record of [refused, refused, answered, answered, refused])
+    const hasResponse = { status: 200, attempts: 1, upstreamHeadAt: 5, detail: '', backend };
+    for (const record of [refused, refused, hasResponse, hasResponse, refused])
       for (const watch of watches) watch.note(record);
     expect(lines).to.deep.equal([
       'backend cannot be reached',

@@ -73,7 +73,7 @@ hit ratio  requests  route
     );
   });
 
-  it('gives no advice for errors that holds for good answers only', () => {
+  it('gives no advice for errors that holds for good responses only', () => {
     const last = { said: 'fwd=uri-miss; fwd-status=404; detail=no-lifetime', atMs: NOW };
     expect(describeAddress({ stored: [], last }, cached, NOW))
       .to.contain('freshness.statusTTLs')

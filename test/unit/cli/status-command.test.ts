@@ -7,10 +7,10 @@ import { statusCommand } from '../../../src/cli/status-command.js';
 
 describe('trickster-gateway status', () => {
   let server: Server;
-  let answer: unknown;
+  let reply: unknown;
 
   before(async () => {
-    server = createServer((_request, response) => response.end(JSON.stringify(answer)));
+    server = createServer((_request, response) => response.end(JSON.stringify(reply)));
     await once(server.listen(0, '127.0.0.1'), 'listening');
   });
 
@@ -23,7 +23,7 @@ describe('trickster-gateway status', () => {
       object: { kind: 'Ingress', namespace: 'shop', name, uid: name },
       status,
     });
-    answer = [
+    reply = [
       ingress('a', { loadBalancer: { ingress: [{ ip: '192.0.2.1' }] } }),
       ingress('b', { loadBalancer: {} }),
     ];

@@ -91,7 +91,7 @@ describe('readDocument', () => {
     }
   });
 
-  it('shows no piece of a text that is no YAML', () => {
+  it('shows no chunk of a text that is no YAML', () => {
     for (const text of [
       'data: {a: "x" hunter2}',
       'a: b\n"hunter2"',

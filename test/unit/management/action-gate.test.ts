@@ -49,8 +49,8 @@ describe('TokenGate', () => {
     write('first');
     const asked: unknown[] = [];
     const reviewer: TokenReviewer = {
-      review: (...question) => {
-        asked.push(question);
+      review: (...query) => {
+        asked.push(query);
         return Promise.resolve({ caller: 'ann' });
       },
     };

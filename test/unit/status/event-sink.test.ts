@@ -5,7 +5,7 @@ import type { EventReason, PlannedEvent } from '../../../src/planning/events.js'
 import { NOT_LEADING, type Leadership } from '../../../src/kube/election/leadership.js';
 import type { ObjectEvent } from '../../../src/kube/events/object-event.js';
 import { EventLog } from '../../../src/status/event-log.js';
-import { PatientEventSink } from '../../../src/status/patient-event-sink.js';
+import { DelayedEventSink } from '../../../src/status/delayed-event-sink.js';
 import { KubeEventSink } from '../../../src/status/kube-event-sink.js';
 import { recordingLogger, silentLogger, type LogLine } from '../../support/kube/objects.js';
 import { ManualClock } from '../../support/manual-clock.js';
@@ -65,7 +65,7 @@ describe('status/kube-event-sink', () => {
     ]);
   });
 
-  it('takes a change of words for news, but not for healing; one of two problems heals alone', () => {
+  it('takes a change of words for updates, but not for healing; one of two problems heals alone', () => {
     leadership$.next(leading(1));
     sink.publish([], there);
     sink.publish([warning('one'), warning('x', 'Rejected')], there);
@@ -79,7 +79,7 @@ describe('status/kube-event-sink', () => {
     ]);
   });
 
-  it('says nothing about objects that are gone, nor that news of success are over', () => {
+  it('says nothing about objects that are gone, nor that updates of success are over', () => {
     leadership$.next(leading(1));
     sink.publish([], there);
     sink.publish([warning('x'), { ...warning('y', 'Accepted'), type: 'Normal' }], there);
@@ -134,49 +134,49 @@ describe('status/event-log', () => {
 describe('status/patient-event-sink', () => {
   const setup = () => {
     const clock = new ManualClock();
-    const told: string[] = [];
-    const sink = new PatientEventSink(
+    const published: string[] = [];
+    const sink = new DelayedEventSink(
       {
         publish: (events) => {
-          told.push(events.map(({ reason, message }) => `${reason} ${message}`).join());
+          published.push(events.map(({ reason, message }) => `${reason} ${message}`).join());
         },
       },
       clock,
     );
-    return { clock, told, sink };
+    return { clock, published, sink };
   };
   const starting = warning('web', 'NoEndpoints');
 
   it('says nothing of a Service whose first pod starts in time', async () => {
-    const { clock, told, sink } = setup();
+    const { clock, published, sink } = setup();
     sink.publish([], there);
     sink.publish([starting, warning('missing')], there);
     await clock.advance(29_000);
     sink.publish([], there);
     await clock.advance(60_000);
-    expect(told).to.deep.equal(['', 'InvalidCertificate missing', '']);
+    expect(published).to.deep.equal(['', 'InvalidCertificate missing', '']);
     expect(clock.sleeping).to.equal(0);
   });
 
   it('tells by itself what lasts, counted from when it began', async () => {
-    const { clock, told, sink } = setup();
+    const { clock, published, sink } = setup();
     sink.publish([], there);
     sink.publish([starting], there);
     await clock.advance(20_000);
     sink.publish([starting, warning('later', 'NoEndpoints')], there);
     await clock.advance(10_000);
-    expect(told).to.deep.equal(['', '', '', 'NoEndpoints web']);
+    expect(published).to.deep.equal(['', '', '', 'NoEndpoints web']);
     await clock.advance(20_000);
-    expect(told.at(-1)).to.equal('NoEndpoints web,NoEndpoints later');
+    expect(published.at(-1)).to.equal('NoEndpoints web,NoEndpoints later');
     expect(clock.sleeping).to.equal(0);
   });
 
   it('tells at once what is there at the start, and nothing after it was stopped', async () => {
-    const { clock, told, sink } = setup();
+    const { clock, published, sink } = setup();
     sink.publish([starting], there);
     sink.publish([starting, warning('new', 'NoEndpoints')], there);
     sink.stop();
     await clock.advance(60_000);
-    expect(told).to.deep.equal(['NoEndpoints web', 'NoEndpoints web']);
+    expect(published).to.deep.equal(['NoEndpoints web', 'NoEndpoints web']);
   });
 });

@@ -288,22 +288,22 @@ describe('status/status-writer', () => {
 
   it('does not write when the term ends between the look and the write', async () => {
     route('x');
-    const reign = term(1);
+    const activeTerm = term(1);
     writer.publish([plan('x')]);
-    leadership$.next(reign.leadership);
-    reign.current = false;
+    leadership$.next(activeTerm.leadership);
+    activeTerm.current = false;
     await settled();
     expect(writes()).to.deep.equal([]);
   });
 
   it('lets a write in flight end with its term, and does not repeat it', async () => {
     route('x');
-    const reign = term(1);
+    const activeTerm = term(1);
     api.intercept = () => new Promise<void>(() => undefined);
-    leadership$.next(reign.leadership);
+    leadership$.next(activeTerm.leadership);
     await publish(plan('x'));
-    reign.current = false;
-    reign.abort.abort();
+    activeTerm.current = false;
+    activeTerm.abort.abort();
     await writer.idle();
     expect(writes()).to.have.length(1);
     expect(counted).to.deep.equal([]);

@@ -61,8 +61,8 @@ function conditionsOf({ statuses }: Translation, kind: string, name: string): re
 function ask(translation: Translation, url: string, headers: readonly string[] = []) {
   const explained = explainRequest(translation.configuration, { method: 'GET', url: new URL(url), headers });
   if (!('answers' in explained)) return { problem: explained.problem };
-  const [answer] = explained.answers;
-  return { outcome: answer?.outcome, route: answer?.route, rule: answer?.ruleIndex };
+  const [response] = explained.answers;
+  return { outcome: response?.outcome, route: response?.route, rule: response?.ruleIndex };
 }
 
 const BASE = `

@@ -1,9 +1,9 @@
 import { messageOf } from '../../../util/errors.js';
 import type { Exchange } from '../../exchange/exchange.js';
 import type { FieldList } from '../../exchange/message/fields.js';
-import { isGrpc } from '../../exchange/responses/grpc-answer.js';
+import { isGrpc } from '../../exchange/responses/grpc-response.js';
 import { PlainResponseHead, type ResponseHead } from '../../exchange/message/heads.js';
-import { ANSWERED, CONTINUE, type StepOutcome, SUSPENDED } from '../../exchange/contracts/route-entry.js';
+import { RESPONDED, CONTINUE, type StepOutcome, SUSPENDED } from '../../exchange/contracts/route-entry.js';
 import type { CompiledControl } from '../compiled-control.js';
 import type { Admission, Authenticator, Denial, Verdict } from './authenticator.js';
 
@@ -21,7 +21,7 @@ export class AuthenticationGuard implements CompiledControl {
 
   admit(exchange: Exchange): StepOutcome {
     const verdict = this.#authenticator.authenticate(exchange);
-    if (!(verdict instanceof Promise)) return this.#settle(exchange, verdict) ? CONTINUE : ANSWERED;
+    if (!(verdict instanceof Promise)) return this.#settle(exchange, verdict) ? CONTINUE : RESPONDED;
     verdict
       .then((later) => {
         if (!exchange.closed && this.#settle(exchange, later)) exchange.proceed();
@@ -69,12 +69,12 @@ function addAll(fields: Pick<FieldList, 'add'>, flat: readonly string[]): void {
   for (let i = 0; i + 1 < flat.length; i += 2) fields.add(flat[i] ?? '', flat[i + 1] ?? '');
 }
 
-function refuse(exchange: Exchange, { status, detail, challenges, answer }: Denial): void {
+function refuse(exchange: Exchange, { status, detail, challenges, response: reply }: Denial): void {
   // A client of gRPC neither signs in nor reads what is no gRPC.
-  if (answer && !isGrpc(exchange.request)) {
-    const { fields, body } = answer;
+  if (reply && !isGrpc(exchange.request)) {
+    const { fields, body } = reply;
     fields.set('content-length', String(body.length));
-    exchange.answer(new PlainResponseHead(status, fields, body.length), body);
+    exchange.sendResponse(new PlainResponseHead(status, fields, body.length), body);
     return;
   }
   exchange.refuse(

@@ -32,8 +32,8 @@ export interface Denial {
   readonly detail: string;
   /** `WWW-Authenticate`, with 401. */
   readonly challenges: readonly string[];
-  /** The whole answer, where somebody else has made it. */
-  readonly answer?: { readonly fields: FieldList; readonly body: Buffer };
+  /** The whole response, where somebody else has made it. */
+  readonly response?: { readonly fields: FieldList; readonly body: Buffer };
 }
 
 /** Let in without a word about who it is. */

@@ -3,8 +3,8 @@ import type { DownstreamContext } from '../../exchange/contracts/downstream.js';
 import type { Exchange } from '../../exchange/exchange.js';
 import { FieldList } from '../../exchange/message/fields.js';
 import type { Pattern } from '../../routing/pattern.js';
-import { alternativeNamesOf } from '../../wire/tls/identity.js';
-import type { PeerCertificate } from '../../wire/wire.js';
+import { alternativeNamesOf } from '../../transport/tls/identity.js';
+import type { PeerCertificate } from '../../transport/transport.js';
 import { type Authenticator, type Denial, denial, type Verdict } from './authenticator.js';
 import { distinguishedName } from './certificate-text.js';
 import { fieldValueOf, IdentityFields } from './identity-fields.js';
@@ -53,13 +53,13 @@ export class ClientCertificateAuthenticator implements Authenticator {
   authenticate({ context }: Exchange): Verdict {
     let verdict = this.#verdicts.get(context);
     if (!verdict) {
-      verdict = this.#judge(context);
+      verdict = this.#evaluate(context);
       this.#verdicts.set(context, verdict);
     }
     return verdict;
   }
 
-  #judge(context: DownstreamContext): Verdict {
+  #evaluate(context: DownstreamContext): Verdict {
     const { isRequired, refusesInvalid, unverifiedStatus } = this.#options;
     const shown = context.clientCertificate;
     if (!shown) {
@@ -96,7 +96,7 @@ export class ClientCertificateAuthenticator implements Authenticator {
     const { refusalUrl } = this.#options;
     if (refusalUrl === undefined) return denial(status, detail);
     const fields = new FieldList(['location', refusalUrl, 'cache-control', 'no-store']);
-    return { ...denial(302, detail), answer: { fields, body: Buffer.alloc(0) } };
+    return { ...denial(302, detail), response: { fields, body: Buffer.alloc(0) } };
   }
 
   #identityOf(certificate: X509Certificate | undefined, verification: string): readonly string[] {

@@ -9,7 +9,7 @@ import type { CompiledControl } from '../compiled-control.js';
 import { memoryOfControl } from '../control-memory.js';
 import { AddressGuard } from '../ip-acl.js';
 import type { PlainAuthentication } from '../plain-control.js';
-import { askService } from './ask-service.js';
+import { callService } from './call-service.js';
 import { AuthRequest } from './auth-request/auth-request.js';
 import { AuthenticationGuard } from './authentication-guard.js';
 import { ANONYMOUS, type Authenticator, denial } from './authenticator.js';
@@ -35,10 +35,10 @@ export interface AuthenticationServices {
   readonly onTrouble: (control: string, problem: string) => void;
 }
 
-type Way = PlainAuthentication['ways'][number];
-type Jwt = Extract<Way, { type: 'jwt' }>;
+type AuthenticationMethod = PlainAuthentication['ways'][number];
+type Jwt = Extract<AuthenticationMethod, { type: 'jwt' }>;
 
-/** Makes the guard of an authentication. Throws when it cannot be honoured. */
+/** Makes the guard of an authentication. Throws when it cannot be supported. */
 export function compileAuthentication(
   control: PlainAuthentication,
   services: AuthenticationServices,
@@ -51,7 +51,7 @@ export function compileAuthentication(
 }
 
 function authenticatorOf(
-  way: Way,
+  way: AuthenticationMethod,
   control: PlainAuthentication,
   services: AuthenticationServices,
 ): Authenticator {
@@ -131,16 +131,16 @@ function keysOf({ keys }: Jwt, control: string, services: AuthenticationServices
   return new RemoteKeys({
     load: async () => {
       const head = new PlainRequestHead({ method: 'GET', scheme, authority, path });
-      const answer = await askService(services.upstream(upstream), head, {
+      const response = await callService(services.upstream(upstream), head, {
         wheel: services.wheel,
         timeoutMs: KEYS_TIMEOUT_MS,
         mostBytes: MOST_KEYS_BYTES,
         needsBody: (status) => status === 200,
       });
-      if ('detail' in answer) throw new Error(answer.detail);
-      if (answer.status !== 200) throw new Error(`it answered ${String(answer.status)}`);
-      if (answer.isCut) throw new Error('its answer is longer than 1 MiB');
-      return answer.body.toString('utf8');
+      if ('detail' in response) throw new Error(response.detail);
+      if (response.status !== 200) throw new Error(`it answered ${String(response.status)}`);
+      if (response.isCut) throw new Error('its answer is longer than 1 MiB');
+      return response.body.toString('utf8');
     },
     onFault: (problem) => {
       services.onTrouble(

@@ -17,7 +17,7 @@ export const PREVIOUS = 4;
 /** Counted by other replicas in this window. */
 export const ELSEWHERE = 5;
 /** What of `CURRENT` they know. */
-export const TOLD = 6;
+export const PUBLISHED = 6;
 export const ACTIVE = 7;
 export const ENTRY = 8;
 

@@ -10,7 +10,7 @@ import {
   PREVIOUS,
   SEED_A,
   SEED_B,
-  TOLD,
+  PUBLISHED,
   TOUCHED,
   WAYS,
   WINDOW,
@@ -110,7 +110,7 @@ export class CountTable {
     if (before === window || Atomics.compareExchange(cells, at + WINDOW, before, window) !== before) return;
     const counted = Atomics.exchange(cells, at + CURRENT, 0) + Atomics.exchange(cells, at + ELSEWHERE, 0);
     Atomics.store(cells, at + PREVIOUS, before === window - 1 ? counted : 0);
-    Atomics.store(cells, at + TOLD, 0);
+    Atomics.store(cells, at + PUBLISHED, 0);
   }
 
   #claim(first: number, window: number): number {
@@ -127,7 +127,7 @@ export class CountTable {
       }
     }
     if (chosen < 0) return -1;
-    for (const cell of [CURRENT, PREVIOUS, ELSEWHERE, TOLD]) Atomics.store(cells, chosen + cell, 0);
+    for (const cell of [CURRENT, PREVIOUS, ELSEWHERE, PUBLISHED]) Atomics.store(cells, chosen + cell, 0);
     Atomics.store(cells, chosen + WINDOW, window);
     Atomics.store(cells, chosen + KEY_B, this.#b);
     Atomics.store(cells, chosen + KEY_A, this.#a | 1);

@@ -5,7 +5,7 @@ import type { Exchange } from '../../exchange/exchange.js';
 import { FieldBlock } from '../../exchange/message/fields.js';
 import type { ResponseHead } from '../../exchange/message/heads.js';
 import { compileRequestKey, type RequestKey } from './request-key.js';
-import { ANSWERED, CONTINUE, type StepOutcome } from '../../exchange/contracts/route-entry.js';
+import { RESPONDED, CONTINUE, type StepOutcome } from '../../exchange/contracts/route-entry.js';
 import type { CompiledControl } from '../compiled-control.js';
 import { CountTable } from './count-table.js';
 
@@ -64,9 +64,9 @@ export class RateGuard implements CompiledControl {
   respond(exchange: Exchange, head: ResponseHead): void {
     if (exchange.rateLimit === '') return;
     head.fields.addBlock(this.#policyField);
-    if (exchange.rateLimit === TOLD) return;
+    if (exchange.rateLimit === PUBLISHED) return;
     head.fields.add('ratelimit', exchange.rateLimit);
-    exchange.rateLimit = TOLD;
+    exchange.rateLimit = PUBLISHED;
   }
 
   #find(exchange: Exchange, window: number): number {
@@ -114,12 +114,12 @@ export class RateGuard implements CompiledControl {
     if (this.#limit.headers && this.#limit.requests > 0)
       fields.push('ratelimit-policy', this.#policy, 'ratelimit', `${this.#name};r=0;t=${wait}`);
     exchange.refuse(this.#limit.status, `too many requests for ${this.#limit.key}`, fields);
-    return ANSWERED;
+    return RESPONDED;
   }
 }
 
 /** The first of several limits has said what is left of all of them. */
-const TOLD = ' ';
+const PUBLISHED = ' ';
 
 /** Rounded up, but not because a fraction of a window has no exact number. */
 function secondsOf(ms: number): number {

@@ -3,7 +3,12 @@ import type { RuleOutcome } from '../../../ir/request-rule.js';
 import type { Exchange } from '../../exchange/exchange.js';
 import { FieldList } from '../../exchange/message/fields.js';
 import { PlainResponseHead } from '../../exchange/message/heads.js';
-import { ANSWERED, type Captures, CONTINUE, type StepOutcome } from '../../exchange/contracts/route-entry.js';
+import {
+  RESPONDED,
+  type Captures,
+  CONTINUE,
+  type StepOutcome,
+} from '../../exchange/contracts/route-entry.js';
 import type { CompiledControl } from '../compiled-control.js';
 import { RequestRewriter } from '../rewriter/rewriter.js';
 import { Template } from '../rewriter/template.js';
@@ -20,7 +25,7 @@ interface CompiledCase extends CompiledOutcome {
 }
 
 /** Changes requests, or sends clients elsewhere, by something that the requests say. */
-export class RequestJudge implements CompiledControl {
+export class RuleEvaluator implements CompiledControl {
   readonly #before: RequestRewriter;
   readonly #read: InputReader;
   readonly #cases: readonly CompiledCase[];
@@ -68,6 +73,6 @@ function settle(
   // What was caught of a request may be anything.
   const literal = location.replace(/[^!-~]+/g, (part) => encodeURIComponent(part.toWellFormed()));
   const fields = new FieldList(['location', literal, 'content-length', '0']);
-  exchange.answer(new PlainResponseHead(302, fields, 0));
-  return ANSWERED;
+  exchange.sendResponse(new PlainResponseHead(302, fields, 0));
+  return RESPONDED;
 }

@@ -10,13 +10,13 @@ const VARIABLES: Readonly<Record<string, (exchange: Exchange) => string>> = {
   host: ({ request }) => request.authority,
   method: ({ request }) => request.method,
   path: ({ originalPath }) => originalPath,
-  port: (exchange) => told(exchange, 'x-forwarded-port') ?? String(exchange.context.publicPort),
+  port: (exchange) => published(exchange, 'x-forwarded-port') ?? String(exchange.context.publicPort),
   request_id: ({ request }) => request.fields.get('x-request-id') ?? randomUUID().replaceAll('-', ''),
-  scheme: (exchange) => told(exchange, 'x-forwarded-proto') ?? exchange.request.scheme,
+  scheme: (exchange) => published(exchange, 'x-forwarded-proto') ?? exchange.request.scheme,
 };
 
 /** What a trusted proxy says. */
-function told({ context, request }: Exchange, name: string): string | undefined {
+function published({ context, request }: Exchange, name: string): string | undefined {
   return context.trusted ? request.fields.get(name) : undefined;
 }
 

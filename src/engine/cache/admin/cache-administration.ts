@@ -6,7 +6,7 @@ import type { MissReasons } from './miss-reasons.js';
 import { currentAge, type StoredResponse } from '../stored-response.js';
 import type { CacheStore } from '../stores/cache-store.js';
 import { SurveyBuilder } from './survey-builder.js';
-import { SIGNPOST_STATUS } from '../keys/variants.js';
+import { VARIANT_INDEX_STATUS } from '../keys/variants.js';
 
 interface AdministeredCaches {
   readonly stores: Iterable<CacheStore>;
@@ -53,7 +53,7 @@ export class CacheAdministration {
     const nowMs = Date.now();
     const found = this.#stores
       .flatMap((store) => uris.flatMap((uri) => store.variantsOf(uri)))
-      .filter(({ status }) => status !== SIGNPOST_STATUS);
+      .filter(({ status }) => status !== VARIANT_INDEX_STATUS);
     const series = found.filter(isOfSeries);
     const bytes = series.reduce((sum, { length }) => sum + length, 0);
     // Of a query, and no other to the same address.

@@ -18,7 +18,7 @@ interface Arrival {
 }
 
 /**
- * Made again for each answer, meant for one connection or one client (RFC 9111 §3.1), or for the hop before us.
+ * Made again for each response, meant for one connection or one client (RFC 9111 §3.1), or for the hop before us.
  */
 const NEVER_STORED: ReadonlySet<string> = new Set([
   'age',
@@ -48,7 +48,7 @@ export function describeResponse(fields: Fields, arrival: Arrival): Omit<StoredR
   };
 }
 
-/** An encoding that a client cannot read is no answer for it, whatever the policy says. */
+/** An encoding that a client cannot read is no response for it, whatever the policy says. */
 function varyOf(fields: Fields, { vary }: CachePlan['policy']): readonly string[] {
   const lines = fields.getAll('vary');
   if (vary !== 'ignore') return lines;

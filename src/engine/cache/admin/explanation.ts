@@ -5,7 +5,7 @@ import type { CacheKey } from '../stores/cache-key.js';
 
 /**
  * More of `X-Trickster-Result` for those who look for the reason of a miss: the word for it, the cache and the key. Requests with
- * one key have one answer. Of the key only a digest is shown, for cookies may be part of it.
+ * one key have one response. Of the key only a digest is shown, for cookies may be part of it.
  */
 export function explanationOf(
   { policy: { explain = false, cacheName } }: CachePlan,

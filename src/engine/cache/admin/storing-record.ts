@@ -3,12 +3,12 @@ import type { BackendEntry, RuleEntry } from '../../exchange/contracts/route-ent
 import { Topic } from '../../threads/message-bus.js';
 
 /** What a worker has seen since it told last. */
-export interface StoringNews extends Omit<StoringState, 'refusal'> {
+export interface StoringUpdate extends Omit<StoringState, 'refusal'> {
   readonly isStored: boolean;
   readonly refusals: ReadonlyMap<string, number>;
 }
 
-export const STORING = new Topic<StoringNews>('storing');
+export const STORING = new Topic<StoringUpdate>('storing');
 
 /**
  * Notes whether anything of a backend was ever stored, and if not, why. It tells at the first, second, fourth, eighth … answer
@@ -16,14 +16,18 @@ export const STORING = new Topic<StoringNews>('storing');
  */
 export class StoringRecord {
   readonly #place: Omit<StoringState, 'refusal'>;
-  readonly #tell: (news: StoringNews) => void;
+  readonly #notify: (update: StoringUpdate) => void;
   #refusals = new Map<string, number>();
   #refused = 0;
   #isStored = false;
 
-  constructor({ route, index, name }: RuleEntry, backend: BackendEntry, tell: (news: StoringNews) => void) {
+  constructor(
+    { route, index, name }: RuleEntry,
+    backend: BackendEntry,
+    notify: (update: StoringUpdate) => void,
+  ) {
     this.#place = { route, ruleIndex: index, ruleName: name, upstream: backend.upstream?.key ?? '' };
-    this.#tell = tell;
+    this.#notify = notify;
   }
 
   noteStored(): void {
@@ -41,7 +45,7 @@ export class StoringRecord {
   }
 
   #publish(): void {
-    this.#tell({ ...this.#place, isStored: this.#isStored, refusals: this.#refusals });
+    this.#notify({ ...this.#place, isStored: this.#isStored, refusals: this.#refusals });
     this.#refusals = new Map();
   }
 }

@@ -1,9 +1,9 @@
 import type { StoringState } from '../../../ir/storing-state.js';
 import type { MessageBus } from '../../threads/message-bus.js';
-import { STORING, type StoringNews } from './storing-record.js';
+import { STORING, type StoringUpdate } from './storing-record.js';
 
 /** Fewer answers than that say nothing about a backend. */
-const ENOUGH_ANSWERS = 8;
+const ENOUGH_RESPONSES = 8;
 /** The backends heard of longest ago are forgotten first: routes come and go. */
 const MOST_BACKENDS = 10_000;
 
@@ -18,17 +18,17 @@ export class StoringReport {
   onChange: () => void = () => undefined;
 
   constructor(bus: MessageBus) {
-    bus.subscribe(STORING, (news) => {
-      this.#add(news);
+    bus.subscribe(STORING, (update) => {
+      this.#add(update);
     });
   }
 
   /** Of backends about which there is something to say. */
   get states(): readonly StoringState[] {
-    return [...this.#tallies.values()].filter(isTelling).map(({ state }) => state);
+    return [...this.#tallies.values()].filter(isPublishing).map(({ state }) => state);
   }
 
-  #add({ isStored, refusals: added, ...place }: StoringNews): void {
+  #add({ isStored, refusals: added, ...place }: StoringUpdate): void {
     const key = JSON.stringify([place.route, place.ruleIndex, place.upstream]);
     const before = this.#tallies.get(key);
     const refusals = new Map(before?.refusals);
@@ -39,8 +39,8 @@ export class StoringReport {
     this.#tallies.delete(key);
     this.#tallies.set(key, tally);
     if (this.#tallies.size > MOST_BACKENDS) this.#forgetOldest();
-    const said = before && isTelling(before) ? before.state.refusal : 'nothing';
-    if ((isTelling(tally) ? refusal : 'nothing') !== said) this.onChange();
+    const said = before && isPublishing(before) ? before.state.refusal : 'nothing';
+    if ((isPublishing(tally) ? refusal : 'nothing') !== said) this.onChange();
   }
 
   #forgetOldest(): void {
@@ -49,9 +49,9 @@ export class StoringReport {
   }
 }
 
-function isTelling({ state, refusals }: Tally): boolean {
-  const answers = [...refusals.values()].reduce((sum, count) => sum + count, 0);
-  return state.refusal === undefined || answers >= ENOUGH_ANSWERS;
+function isPublishing({ state, refusals }: Tally): boolean {
+  const responses = [...refusals.values()].reduce((sum, count) => sum + count, 0);
+  return state.refusal === undefined || responses >= ENOUGH_RESPONSES;
 }
 
 function mostSeen(refusals: ReadonlyMap<string, number>): string | undefined {

@@ -1,14 +1,14 @@
 import type { Exchange } from '../../exchange/exchange.js';
 import type { ResponseHead } from '../../exchange/message/heads.js';
-import type { Piece } from '../../exchange/body/piece.js';
+import type { BodyChunk } from '../../exchange/body/body-chunk.js';
 import type { CacheRequest } from '../cache-request.js';
 import { describeResponse } from '../admin/describe-response.js';
 import { assess } from '../semantics/storability.js';
 import type { StoredResponse } from '../stored-response.js';
 import type { BodyWriter, StoredObject } from '../stores/cache-store.js';
-import { putSignpost, variantKeyOf } from '../keys/variants.js';
+import { putVariantIndex, variantKeyOf } from '../keys/variants.js';
 
-/** When and how the answer came. */
+/** When and how the response came. */
 export interface ArrivalTerms {
   readonly tags: readonly string[];
   readonly requestedAtMs: number;
@@ -66,11 +66,11 @@ export class ArrivingResponse {
   }
 
   /** False: it is too large after all, and nothing of it is kept. */
-  write(piece: Piece): boolean {
-    const isFitting = this.#written + piece.length <= this.#mostBytes;
+  write(chunk: BodyChunk): boolean {
+    const isFitting = this.#written + chunk.length <= this.#mostBytes;
     if (!isFitting) this.#writer.discard();
-    if (!isFitting || !this.#writer.write(piece.view())) return false;
-    this.#written += piece.length;
+    if (!isFitting || !this.#writer.write(chunk.view())) return false;
+    this.#written += chunk.length;
     return true;
   }
 
@@ -80,7 +80,7 @@ export class ArrivingResponse {
     if (!stored) return undefined;
     const { plan, store, uriKey } = this.#request;
     plan.record.noteStored();
-    putSignpost(store, uriKey, stored.response);
+    putVariantIndex(store, uriKey, stored.response);
     return stored;
   }
 

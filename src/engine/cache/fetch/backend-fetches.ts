@@ -18,7 +18,7 @@ interface FetchServices {
   readonly background: BackgroundFetcher | undefined;
 }
 
-/** Has the backend asked for what the store cannot answer, in a form whose answer is of use to the store as well. */
+/** Has the backend asked for what the store cannot answer, in a form whose response is of use to the store as well. */
 export class BackendFetches {
   readonly #services: FetchServices;
 
@@ -31,7 +31,7 @@ export class BackendFetches {
     const { exchange } = request;
     const { fields } = exchange.request;
     flight?.beLedBy(exchange);
-    // Without a store for the answer the client's own conditions save more than ours.
+    // Without a store for the response the client's own conditions save more than ours.
     const conditions = flight || stale ? takeConditions(fields) : new FieldList();
     if (stale) addValidators(fields, stale.response);
     const fetch = { request, stale, conditions, flight, reason, isBackground: false };

@@ -4,7 +4,7 @@ import { RELAY, type ResponseTap, type TapVerdict } from '../../exchange/contrac
 import { type CachePlan } from '../cache-plan.js';
 import { applyPolicy, markMiss } from '../semantics/received-fields.js';
 
-/** Lets an answer pass that is not for the store; the policy's header operations and result header still apply. */
+/** Lets a response pass that is not for the store; the policy's header operations and result header still apply. */
 export class BypassTap implements ResponseTap {
   readonly #plan: CachePlan;
   /** Parameter `fwd` of Cache-Status. */

@@ -1,14 +1,19 @@
 import type { Exchange } from '../../exchange/exchange.js';
 import type { Fields } from '../../exchange/message/fields.js';
 import type { ResponseHead } from '../../exchange/message/heads.js';
-import type { Piece } from '../../exchange/body/piece.js';
-import { RELAY, type ResponseTap, SWALLOW, type TapVerdict } from '../../exchange/contracts/response-cache.js';
+import type { BodyChunk } from '../../exchange/body/body-chunk.js';
+import {
+  RELAY,
+  type ResponseTap,
+  SWALLOW,
+  type TapVerdict,
+} from '../../exchange/contracts/response-cache.js';
 import { ArrivingResponse } from './arriving-response.js';
 import { type CacheRequest, freshnessContext, hitOf } from '../cache-request.js';
 import type { CacheResult } from '../cache-result.js';
 import type { StoredObject } from '../stores/cache-store.js';
 import { isNotModified, toNotModified } from '../semantics/conditional.js';
-import { ALONE, STALE, STORED } from '../flights/flight-board.js';
+import { ALONE, STALE, STORED } from '../flights/flight-table.js';
 import type { Flight } from '../flights/flight.js';
 import { LiveBody, type StoredBody } from '../flights/live-body.js';
 import type { HitServer, Lease } from '../hits/hit-server.js';
@@ -27,7 +32,7 @@ export interface Fetch {
   readonly flight: Flight | undefined;
   /** Parameter `fwd` of Cache-Status: why the store could not answer. */
   readonly reason: string;
-  /** Nobody but the store wants the answer (stale-while-revalidate). */
+  /** Nobody but the store wants the response (stale-while-revalidate). */
   readonly isBackground: boolean;
 }
 
@@ -39,7 +44,7 @@ interface FetchServices {
 /** RFC 5861 §4. */
 const ERRORS: readonly number[] = [500, 502, 503, 504];
 
-/** Stores the answer to a GET while it passes, or renews what was stored. */
+/** Stores the response to a GET while it passes, or renews what was stored. */
 export class FetchTap implements ResponseTap {
   readonly #fetch: Fetch;
   readonly #services: FetchServices;
@@ -77,11 +82,11 @@ export class FetchTap implements ResponseTap {
     return this.#arrive(exchange, head, { tags, nowMs });
   }
 
-  onData(piece: Piece): void {
-    if (piece.length === 0) return;
-    this.#live?.push(piece);
+  onData(chunk: BodyChunk): void {
+    if (chunk.length === 0) return;
+    this.#live?.push(chunk);
     const arriving = this.#arriving;
-    if (!arriving || arriving.write(piece)) return;
+    if (!arriving || arriving.write(chunk)) return;
     this.#arriving = undefined;
     this.#noteLoss(arriving, 'size');
     this.#takeFlight()?.end(ALONE);
@@ -180,7 +185,7 @@ export class FetchTap implements ResponseTap {
     this.#takeFlight()?.handOver(isBackground ? undefined : request.exchange);
   }
 
-  /** The answer is not for the store. */
+  /** The response is not for the store. */
   #decline(status: number): void {
     const { request, stale } = this.#fetch;
     // What is stored is not what the origin says now.

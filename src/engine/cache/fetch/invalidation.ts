@@ -13,7 +13,7 @@ export function methodTap(exchange: Exchange, plan: CachePlan, now: () => number
   if (method === 'OPTIONS' || method === 'TRACE') return new BypassTap(plan, 'method');
   const uri = cacheUriOf(exchange);
   return new BypassTap(plan, 'method', ({ status, fields }) => {
-    // RFC 9111 §4.4: an answer that is no error.
+    // RFC 9111 §4.4: a response that is no error.
     if (status < 200 || status >= 400) return;
     const atMs = now();
     for (const each of invalidatedUris(uri, fields)) {

@@ -21,18 +21,18 @@ export interface RenewalTimes {
 export function renewedResponse(
   { authorized, plan }: CacheRequest,
   stored: StoredResponse,
-  answer: Fields,
+  reply: Fields,
   { requestedAtMs, receivedAtMs }: RenewalTimes,
 ): Renewal {
-  const fields = new FieldList(updatedFields(stored, answer));
+  const fields = new FieldList(updatedFields(stored, reply));
   const storability = assess({ status: stored.status, fields, receivedAtMs }, authorized, plan.rules);
   const isWithdrawn = 'refusal' in storability;
-  const tags = tagsOf(answer, plan.tagFields);
+  const tags = tagsOf(reply, plan.tagFields);
   const response: StoredResponse = {
     ...stored,
     terms: isWithdrawn ? stored.terms : storability,
     fields: fields.toFlat(),
-    ageAtArrivalMs: initialAge(answer, requestedAtMs, receivedAtMs),
+    ageAtArrivalMs: initialAge(reply, requestedAtMs, receivedAtMs),
     arrivedAtMs: receivedAtMs,
     dateMs: dateOf(fields, receivedAtMs),
     etag: fields.get('etag'),

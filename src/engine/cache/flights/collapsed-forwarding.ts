@@ -9,7 +9,7 @@ import type { StoredObject } from '../stores/cache-store.js';
 import { standsInForError, usabilityOf } from '../semantics/usability.js';
 import type { Variants } from '../keys/variants.js';
 import { isSelected } from '../keys/vary.js';
-import { STORED } from './flight-board.js';
+import { STORED } from './flight-table.js';
 import type { Arriving, Flight, WaitingRequest } from './flight.js';
 import type { Flights } from './flights.js';
 
@@ -40,7 +40,7 @@ export class CollapsedForwarding {
     this.#services = services;
   }
 
-  /** Asks the backend, or waits for the answer to somebody who does. */
+  /** Asks the backend, or waits for the response to somebody who does. */
   fetch(request: CacheRequest, cause: FetchCause): CacheVerdict {
     const { now, flights, fetches } = this.#services;
     const { exchange, key, plan } = request;
@@ -86,7 +86,7 @@ export class CollapsedForwarding {
     };
   }
 
-  /** The answer that this request waited for is not for it. */
+  /** The response that this request waited for is not for it. */
   #fetchAlone(request: CacheRequest, reason: string): void {
     const { variants, again } = this.#services;
     // It was another variant: all who want this one begin anew, and one of them fetches it.
@@ -164,7 +164,7 @@ function patienceOf(
   return { waitMs: headWaitMs, giveUp };
 }
 
-/** How long the backend may take to begin its answer, in ms; 0: as long as it wants. */
+/** How long the backend may take to begin its response, in ms; 0: as long as it wants. */
 function headWaitOf({ route, backend }: Exchange): number {
   const headMs = backend?.awaitHeadMs ?? route?.rule.awaitHeadMs ?? 0;
   const backendMs = route?.rule.backendRequestMs ?? 0;

@@ -3,11 +3,11 @@ import { Timer, type TimerWheel } from '../../time/timer-wheel.js';
 import {
   ALONE,
   FAILED,
-  type FlightBoard,
+  type FlightTable,
   type FlightClaim,
   type FlightOutcome,
   STALE,
-} from './flight-board.js';
+} from './flight-table.js';
 import type { StoredResponse } from '../stored-response.js';
 import type { CacheKey } from '../stores/cache-key.js';
 import type { LiveBody } from './live-body.js';
@@ -71,7 +71,7 @@ class LeaderWatch extends Timer {
 
 export interface FlightOptions {
   readonly key: CacheKey;
-  readonly board: FlightBoard;
+  readonly sharedTable: FlightTable;
   readonly timers: TimerWheel;
   /** It is over: who comes now begins another one. */
   readonly onEnd: (outcome: FlightOutcome) => void;
@@ -141,7 +141,7 @@ export class Flight {
     this.#waiters.delete(waiter);
   }
 
-  /** A leader is gone without an answer for all: the one that waits longest takes its place, or another thread does. */
+  /** A leader is gone without a response for all: the one that waits longest takes its place, or another thread does. */
   handOver(leader: Exchange | undefined): void {
     // Somebody else has taken its place already.
     if (leader !== this.#leader) return;
@@ -167,8 +167,8 @@ export class Flight {
   }
 
   #tryClaim(): FlightClaim | undefined {
-    const { board, key } = this.#options;
-    return board.claim(key, (outcome) => {
+    const { sharedTable, key } = this.#options;
+    return sharedTable.claim(key, (outcome) => {
       if (outcome === FAILED) this.#takeOver();
       else this.end(outcome);
     });

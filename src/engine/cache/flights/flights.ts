@@ -2,16 +2,16 @@ import type { TimerWheel } from '../../time/timer-wheel.js';
 import type { CacheRequest } from '../cache-request.js';
 import { RecentKeys } from '../keys/recent-keys.js';
 import type { CacheKey } from '../stores/cache-key.js';
-import { ALONE, type FlightBoard } from './flight-board.js';
+import { ALONE, type FlightTable } from './flight-table.js';
 import { Flight } from './flight.js';
 
-/** How long requests for a key whose answer could not be stored do not wait for each other. */
+/** How long requests for a key whose response could not be stored do not wait for each other. */
 const UNCACHEABLE_MS = 5_000;
 
 interface FlightServices {
   readonly now: () => number;
   readonly timers: TimerWheel;
-  readonly board: FlightBoard;
+  readonly sharedTable: FlightTable;
 }
 
 /** The flights that this thread knows of, and the keys that are not worth one. */
@@ -34,10 +34,10 @@ export class Flights {
   }
 
   begin({ key, plan }: CacheRequest): Flight {
-    const { now, timers, board } = this.#services;
+    const { now, timers, sharedTable } = this.#services;
     const flight = new Flight({
       key,
-      board,
+      sharedTable,
       timers,
       onEnd: (outcome) => {
         if (this.of(key) === flight) this.#open.delete(key.text);

@@ -1,7 +1,7 @@
-import { FAILED, PENDING } from '../../wire/wire.js';
+import { FAILED, PENDING } from '../../transport/transport.js';
 import type { Exchange, ResponseSource } from '../../exchange/exchange.js';
 import type { ResponseHead } from '../../exchange/message/heads.js';
-import { Piece } from '../../exchange/body/piece.js';
+import { BodyChunk } from '../../exchange/body/body-chunk.js';
 
 interface Part {
   /** Offset of its first byte. */
@@ -24,7 +24,7 @@ export class LiveBody {
   /** All of it has arrived and is stored, if there was place: clients may have the last byte. */
   isOver = false;
   parts: Part[] = [];
-  readonly #followers = new Set<LiveAnswer>();
+  readonly #followers = new Set<LiveBodySource>();
   #arrived = 0;
   #stored: StoredBody | undefined;
 
@@ -37,33 +37,33 @@ export class LiveBody {
   }
 
   follow(exchange: Exchange, head: ResponseHead): void {
-    const answer = new LiveAnswer(this, exchange, head);
-    this.#followers.add(answer);
-    answer.resume();
+    const response = new LiveBodySource(this, exchange, head);
+    this.#followers.add(response);
+    response.resume();
   }
 
-  leave(answer: LiveAnswer): void {
-    this.#followers.delete(answer);
+  leave(response: LiveBodySource): void {
+    this.#followers.delete(response);
     if (!this.isAwaited) this.#release();
   }
 
   /** Copies the bytes. */
-  push(piece: Piece): void {
-    this.parts.push({ at: this.#arrived, bytes: piece.copy() });
-    this.#arrived += piece.length;
-    for (const answer of [...this.#followers]) answer.advance();
+  push(chunk: BodyChunk): void {
+    this.parts.push({ at: this.#arrived, bytes: chunk.copy() });
+    this.#arrived += chunk.length;
+    for (const response of [...this.#followers]) response.advance();
   }
 
   end(stored: StoredBody | undefined): void {
     this.isOver = true;
     this.#stored = stored;
     if (stored) this.parts = [{ at: 0, bytes: stored.bytes }];
-    for (const answer of [...this.#followers]) answer.advance();
+    for (const response of [...this.#followers]) response.advance();
     if (!this.isAwaited) this.#release();
   }
 
   abort(): void {
-    for (const answer of [...this.#followers]) answer.abort();
+    for (const response of [...this.#followers]) response.abort();
   }
 
   #release(): void {
@@ -73,10 +73,10 @@ export class LiveBody {
 }
 
 /** What one client gets of it. */
-class LiveAnswer implements ResponseSource {
+class LiveBodySource implements ResponseSource {
   readonly #live: LiveBody;
   readonly #exchange: Exchange;
-  readonly #piece = new Piece();
+  readonly #chunk = new BodyChunk();
   #head: ResponseHead | undefined;
   #sent = 0;
   #isWaiting = false;
@@ -127,8 +127,8 @@ class LiveAnswer implements ResponseSource {
     this.#head = undefined;
     this.#sent += bytes.length;
     const isLast = this.#sent === this.#live.length;
-    const piece = this.#piece.set(bytes, 0, bytes.length, isLast);
-    const outcome = head ? exchange.respondHead(head, piece, this) : exchange.respondData(piece);
+    const chunk = this.#chunk.set(bytes, 0, bytes.length, isLast);
+    const outcome = head ? exchange.respondHead(head, chunk, this) : exchange.respondData(chunk);
     this.#isWaiting = outcome === PENDING || outcome === FAILED || isLast;
     if (outcome === FAILED || (isLast && outcome !== PENDING)) this.#live.leave(this);
   }

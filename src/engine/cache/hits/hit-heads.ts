@@ -30,14 +30,14 @@ interface PreparedHit {
 const MOST_PREPARED = 2048;
 
 /**
- * Heads of answers from the store. That of a plain hit changes once a second, with its Age: it is prepared then, for all
+ * Heads of responses from the store. That of a plain hit changes once a second, with its Age: it is prepared then, for all
  * who ask within the second, and codecs keep its encoded form.
  */
 export class HitHeads {
   #second = 0;
   readonly #prepared = new Map<StoredResponse, PreparedHit>();
 
-  /** A whole answer. */
+  /** A whole response. */
   full(stored: StoredResponse, terms: HitTerms): PlainResponseHead {
     return new PlainResponseHead(stored.status, new FieldList(wholeFields(stored, terms)), stored.length);
   }
@@ -49,7 +49,7 @@ export class HitHeads {
     return nowMs >= known.fromMs && nowMs < known.untilMs ? known.head : undefined;
   }
 
-  /** A whole answer for everybody; undefined when it is too special, or too many others are asked for. */
+  /** A whole response for everybody; undefined when it is too special, or too many others are asked for. */
   shared(stored: StoredResponse, terms: HitTerms): SharedResponseHead | undefined {
     if (
       terms.explanation !== '' ||

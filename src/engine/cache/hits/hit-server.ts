@@ -1,9 +1,9 @@
-import { PENDING } from '../../wire/wire.js';
+import { PENDING } from '../../transport/transport.js';
 import type { Exchange, ResponseSource } from '../../exchange/exchange.js';
 import type { ResponseHead, SharedResponseHead } from '../../exchange/message/heads.js';
-import { Piece } from '../../exchange/body/piece.js';
+import { BodyChunk } from '../../exchange/body/body-chunk.js';
 import type { CacheStore, StoredObject } from '../stores/cache-store.js';
-import { type AnswerPart, conditionalAnswer } from './conditional-answer.js';
+import { type BodyPart, conditionalResponse } from './conditional-response.js';
 import type { Hit } from './hit.js';
 import { HitHeads } from './hit-heads.js';
 
@@ -18,7 +18,7 @@ export type PlainTerms = Pick<Hit, 'store' | 'policy' | 'nowMs'>;
 /** Answers from the store: 200 and the like, 304, 206, 416. */
 export class HitServer {
   readonly #heads = new HitHeads();
-  readonly #piece = new Piece();
+  readonly #chunk = new BodyChunk();
 
   /**
    * To a GET without conditions, what another one was answered a moment ago. False: nothing was answered, and the request needs
@@ -29,7 +29,7 @@ export class HitServer {
     const body = head && store.lease(stored);
     if (!body) return false;
     exchange.cacheResult = 'hit';
-    this.#sendShared(exchange, head, new StoredAnswer(store, stored, body));
+    this.#sendShared(exchange, head, new StoredBodySource(store, stored, body));
     return true;
   }
 
@@ -43,19 +43,19 @@ export class HitServer {
     if (!body) return false;
     exchange.cacheResult = hit.status;
     const { response } = stored;
-    const answer = new StoredAnswer(store, held?.object ?? stored, body);
+    const reply = new StoredBodySource(store, held?.object ?? stored, body);
     const { method } = exchange.request;
     if (response.status === 200 && !hit.isUnconditional) {
-      const form = conditionalAnswer(this.#heads, response, hit, method);
+      const form = conditionalResponse(this.#heads, response, hit, method);
       if (form) {
-        this.#send(exchange, form.head, answer.with(bytesOf(form.parts, body)));
+        this.#send(exchange, form.head, reply.with(bytesOf(form.parts, body)));
         return true;
       }
     }
-    if (method === 'HEAD') answer.with(EMPTY);
+    if (method === 'HEAD') reply.with(EMPTY);
     const shared = this.#heads.shared(response, hit);
-    if (!shared) this.#send(exchange, this.#heads.full(response, hit), answer);
-    else this.#sendShared(exchange, shared, answer);
+    if (!shared) this.#send(exchange, this.#heads.full(response, hit), reply);
+    else this.#sendShared(exchange, shared, reply);
     return true;
   }
 
@@ -63,23 +63,23 @@ export class HitServer {
     return this.#heads.full(hit.stored.response, hit);
   }
 
-  #sendShared(exchange: Exchange, head: SharedResponseHead, answer: StoredAnswer): void {
-    if (exchange.respondShared(head, this.#pieceOf(answer), answer) !== PENDING) answer.cancel();
+  #sendShared(exchange: Exchange, head: SharedResponseHead, reply: StoredBodySource): void {
+    if (exchange.respondShared(head, this.#chunkOf(reply), reply) !== PENDING) reply.cancel();
   }
 
-  #send(exchange: Exchange, head: ResponseHead, answer: StoredAnswer): void {
-    if (exchange.respondHead(head, this.#pieceOf(answer), answer) !== PENDING) answer.cancel();
+  #send(exchange: Exchange, head: ResponseHead, reply: StoredBodySource): void {
+    if (exchange.respondHead(head, this.#chunkOf(reply), reply) !== PENDING) reply.cancel();
   }
 
-  #pieceOf({ bytes }: StoredAnswer): Piece {
-    return this.#piece.set(bytes, 0, bytes.length, true);
+  #chunkOf({ bytes }: StoredBodySource): BodyChunk {
+    return this.#chunk.set(bytes, 0, bytes.length, true);
   }
 }
 
 const EMPTY = Buffer.alloc(0);
 
 /** Holds the lease of a body until its bytes have left. */
-class StoredAnswer implements ResponseSource {
+class StoredBodySource implements ResponseSource {
   /** What is sent: the body or a part of it. */
   bytes: Buffer;
   readonly #store: CacheStore;
@@ -108,7 +108,7 @@ class StoredAnswer implements ResponseSource {
   }
 }
 
-function bytesOf(parts: readonly AnswerPart[], body: Buffer): Buffer {
+function bytesOf(parts: readonly BodyPart[], body: Buffer): Buffer {
   const bytes = parts.map((part) =>
     Buffer.isBuffer(part) ? part : body.subarray(part.first, part.last + 1),
   );

@@ -1,7 +1,7 @@
 import type { CacheRequest } from '../cache-request.js';
 import { isSliced } from '../slices/sliced-response.js';
 import type { StoredObject } from '../stores/cache-store.js';
-import { SIGNPOST_STATUS } from '../keys/variants.js';
+import { VARIANT_INDEX_STATUS } from '../keys/variants.js';
 import { isSelected } from '../keys/vary.js';
 
 /** Which of the stored responses a request selects (RFC 9111 §4.1); `found` is what lies under its key. */
@@ -13,8 +13,8 @@ export function selectedOf(
   if (key !== uriKey) return found[0];
   const { fields } = exchange.request;
   for (const stored of found) {
-    // Another thread may have put a signpost here since the key was chosen.
-    if (stored.response.status !== SIGNPOST_STATUS && isSelected(stored.response, fields)) return stored;
+    // Another thread may have put a variant index here since the key was chosen.
+    if (stored.response.status !== VARIANT_INDEX_STATUS && isSelected(stored.response, fields)) return stored;
   }
   return undefined;
 }

@@ -13,10 +13,10 @@ const KEPT_PATHS = 1024;
 const LONGEST_KEPT_PATH = 256;
 
 /** The name of where a request came in, the same in every process that serves the same objects. */
-export type EntranceOf = (exchange: Exchange) => string;
+export type EntryPointOf = (exchange: Exchange) => string;
 
 /** For who knows no names: sockets have other addresses elsewhere. */
-export const socketOf: EntranceOf = ({ context }) => context.listener;
+export const socketOf: EntryPointOf = ({ context }) => context.listener;
 
 type KeyPolicy = Pick<CachePolicy, 'keyQuery' | 'keyHeaders' | 'keyCookies' | 'corsMode'>;
 
@@ -39,7 +39,7 @@ export class CacheKeys {
   readonly #cookies: readonly string[];
   /** Of a request only the URL counts, and all of it. */
   readonly #isUrlAll: boolean;
-  readonly #entranceOf: EntranceOf;
+  readonly #entranceOf: EntryPointOf;
   readonly #beginnings = new Map<string, string>();
   readonly #known = new Map<string, KnownKey>();
   #listener = '';
@@ -50,7 +50,7 @@ export class CacheKeys {
   constructor(
     owner: string,
     { keyQuery, keyHeaders, keyCookies = [], corsMode }: KeyPolicy,
-    entranceOf: EntranceOf = socketOf,
+    entranceOf: EntryPointOf = socketOf,
   ) {
     this.#owner = owner;
     this.#entranceOf = entranceOf;
@@ -74,7 +74,7 @@ export class CacheKeys {
       : this.#keyOfParts(exchange);
   }
 
-  /** What purges and invalidation find an answer by: its URI, with those query parameters only that are in the key. */
+  /** What purges and invalidation find a response by: its URI, with those query parameters only that are in the key. */
   uriOf(exchange: Exchange): string {
     return this.normalUri(cacheUriOf(exchange));
   }

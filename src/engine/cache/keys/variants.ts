@@ -7,29 +7,29 @@ import type { CacheStore, StoredObject } from '../stores/cache-store.js';
 import { selectorsOf } from './vary.js';
 
 /** No response has it. */
-export const SIGNPOST_STATUS = 0;
-/** Combinations of request fields whose keys are kept for each signpost. */
+export const VARIANT_INDEX_STATUS = 0;
+/** Combinations of request fields whose keys are kept for each variant index. */
 const KEPT_KEYS = 64;
 const LOOKS_PER_USE = 16;
 
 /**
  * Where the variants of a URI are (RFC 9111 §4.1). Each has a key of its own, so there may be any number. Under the key of
- * the URI there is a signpost then, which names the request fields that tell them apart.
+ * the URI there is a variant index then, which names the request fields that tell them apart.
  */
 export class Variants {
-  readonly #signposts = new WeakMap<StoredObject, Signpost>();
+  readonly #variantIndexes = new WeakMap<StoredObject, VariantIndex>();
   #looks = 0;
 
   /** The key to look under for what answers this request; `found` is what lies under that of the URI. */
   keyOf(store: CacheStore, uriKey: CacheKey, request: Fields, [first]: readonly StoredObject[]): CacheKey {
-    if (first?.response.status !== SIGNPOST_STATUS) return uriKey;
+    if (first?.response.status !== VARIANT_INDEX_STATUS) return uriKey;
     this.#use(store, first);
-    let signpost = this.#signposts.get(first);
-    if (!signpost) {
-      signpost = new Signpost(uriKey, namesOn(first.response));
-      this.#signposts.set(first, signpost);
+    let variantIndex = this.#variantIndexes.get(first);
+    if (!variantIndex) {
+      variantIndex = new VariantIndex(uriKey, namesOn(first.response));
+      this.#variantIndexes.set(first, variantIndex);
     }
-    return signpost.keyOf(request);
+    return variantIndex.keyOf(request);
   }
 
   /** For a request that has waited: by now its URI may have variants. */
@@ -37,16 +37,16 @@ export class Variants {
     return this.keyOf(store, uriKey, exchange.request.fields, store.lookup(uriKey));
   }
 
-  /** For eviction: without the signpost its variants are not found. Now and then is often enough. */
-  #use(store: CacheStore, signpost: StoredObject): void {
+  /** For eviction: without the variant index its variants are not found. Now and then is often enough. */
+  #use(store: CacheStore, variantIndex: StoredObject): void {
     if (this.#looks++ % LOOKS_PER_USE !== 0) return;
-    const body = store.lease(signpost);
-    if (body) store.release(signpost, body);
+    const body = store.lease(variantIndex);
+    if (body) store.release(variantIndex, body);
   }
 }
 
 /** Keys of variants that were asked for, by what the request says where one field alone tells them apart. */
-class Signpost {
+class VariantIndex {
   readonly #uriKey: CacheKey;
   readonly #names: readonly string[];
   readonly #single: string | undefined;
@@ -99,13 +99,19 @@ export function variantKeyOf(uriKey: CacheKey, selectors: readonly Selector[]): 
 }
 
 /** Makes sure that a variant that was just stored is found. */
-export function putSignpost(store: CacheStore, uriKey: CacheKey, variant: StoredResponse): void {
+export function putVariantIndex(store: CacheStore, uriKey: CacheKey, variant: StoredResponse): void {
   const names = variant.selectors.map(({ name }) => name).join(',');
   if (names === '') return;
   const [first] = store.lookup(uriKey);
-  if (first?.response.status === SIGNPOST_STATUS && namesOn(first.response).join(',') === names) return;
-  const signpost = { ...variant, status: SIGNPOST_STATUS, fields: ['vary', names], selectors: [], length: 0 };
-  store.begin(uriKey, { length: 0, since: store.moment })?.commit(signpost);
+  if (first?.response.status === VARIANT_INDEX_STATUS && namesOn(first.response).join(',') === names) return;
+  const variantIndex = {
+    ...variant,
+    status: VARIANT_INDEX_STATUS,
+    fields: ['vary', names],
+    selectors: [],
+    length: 0,
+  };
+  store.begin(uriKey, { length: 0, since: store.moment })?.commit(variantIndex);
 }
 
 function namesOn({ fields: [, names = ''] }: StoredResponse): readonly string[] {

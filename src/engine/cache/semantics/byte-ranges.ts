@@ -39,7 +39,7 @@ function suffixRange(suffix: number, length: number): ByteRange | undefined {
   return suffix === 0 || length === 0 ? undefined : { first: Math.max(0, length - suffix), last: length - 1 };
 }
 
-/** Overlapping ranges make an answer larger than the body. */
+/** Overlapping ranges make a response larger than the body. */
 function overlaps(ranges: readonly ByteRange[]): boolean {
   const sorted = ranges.toSorted((a, b) => a.first - b.first);
   return sorted.some((range, index) => range.first <= (sorted[index - 1]?.last ?? -1));

@@ -4,13 +4,13 @@ import type { CacheRequest } from '../cache-request.js';
 import { renewedResponse, type RenewalTimes } from '../fetch/renewed-response.js';
 import type { StoredObject } from '../stores/cache-store.js';
 
-interface HeadAnswer extends RenewalTimes {
+interface HeadResponse extends RenewalTimes {
   readonly head: ResponseHead;
   /** The store's moment when it was asked for. */
   readonly since: number;
 }
 
-/** Lets the answer to a HEAD pass: it renews a stored GET, or shows that it is outdated (RFC 9111 §4.3.5). */
+/** Lets the response to a HEAD pass: it renews a stored GET, or shows that it is outdated (RFC 9111 §4.3.5). */
 export function headTap(
   request: CacheRequest,
   stored: StoredObject | undefined,
@@ -26,7 +26,7 @@ export function headTap(
 function updateByHead(
   request: CacheRequest,
   object: StoredObject,
-  { head, since, ...times }: HeadAnswer,
+  { head, since, ...times }: HeadResponse,
 ): void {
   const stored = object.response;
   if (head.status !== 200 || stored.status !== 200) return;

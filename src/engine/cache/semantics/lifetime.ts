@@ -23,7 +23,7 @@ const DEFAULT_LONGEST_GUESS_MS = 24 * 60 * 60 * 1000;
 
 /**
  * How long a response is fresh, in ms; undefined when nobody says. In this order: the policy's `overrideTTL`, the origin
- * (RFC 9111 §4.2.1), a guess, the policy's `defaultTTL`. The policy's own lifetimes are for good answers alone.
+ * (RFC 9111 §4.2.1), a guess, the policy's `defaultTTL`. The policy's own lifetimes are for good responses alone.
  */
 export function lifetimeOf(
   response: ArrivedResponse,

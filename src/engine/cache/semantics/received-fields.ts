@@ -6,13 +6,13 @@ import { explanationOf } from '../admin/explanation.js';
 import { tagsOf } from './response-tags.js';
 import type { CacheKey } from '../stores/cache-key.js';
 
-/** What the policy changes of a backend's answer, before anybody looks at it. */
+/** What the policy changes of a backend's response, before anybody looks at it. */
 export function applyPolicy({ responseOperations }: CachePlan, fields: Fields): void {
   responseOperations?.apply(fields);
   fields.remove('x-trickster-result');
 }
 
-/** The same for an answer that may be stored; answers its tags, which the policy may hide from clients. */
+/** The same for a response that may be stored; answers its tags, which the policy may hide from clients. */
 export function receiveFields(plan: CachePlan, fields: Fields, nowMs: number): readonly string[] {
   const tags = tagsOf(fields, plan.tagFields);
   applyPolicy(plan, fields);
@@ -21,7 +21,7 @@ export function receiveFields(plan: CachePlan, fields: Fields, nowMs: number): r
   return tags;
 }
 
-/** Tells the client, and whoever looks at the exchange, how its answer was made. */
+/** Tells the client, and whoever looks at the exchange, how its response was made. */
 export function addResult(
   exchange: Exchange,
   fields: Fields,
@@ -35,7 +35,7 @@ export function addResult(
 }
 
 /** Who asked for what. */
-interface Asked {
+interface RequestInfo {
   readonly plan: CachePlan;
   readonly uri: string;
   readonly key?: CacheKey;
@@ -43,7 +43,7 @@ interface Asked {
 }
 
 /** The same when the backend was asked; the reason is kept for those who look for it later. */
-export function markMiss(exchange: Exchange, fields: Fields, result: CacheResult, asked: Asked): void {
+export function markMiss(exchange: Exchange, fields: Fields, result: CacheResult, asked: RequestInfo): void {
   asked.plan.misses.note(asked.uri, result.cacheStatus, asked.nowMs);
   addResult(exchange, fields, result, asked);
 }

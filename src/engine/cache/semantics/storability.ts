@@ -21,7 +21,7 @@ export interface StoringTerms {
 }
 
 export interface StoringRules extends FreshnessRules {
-  /** Status → lifetime in ms, for answers that say nothing themselves or otherwise. */
+  /** Status → lifetime in ms, for responses that say nothing themselves or otherwise. */
   readonly negativeTtls: ReadonlyMap<number, number>;
   /** Likewise, from the policy itself: these come first. */
   readonly statusTtls?: Readonly<Record<string, number>>;

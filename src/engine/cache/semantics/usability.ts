@@ -48,7 +48,7 @@ function staleUsability(
   return request.maxStaleMs > 0 && staleMs <= request.maxStaleMs ? 'stale-allowed' : 'validate';
 }
 
-/** RFC 5861 §4: whether it may stand in for an answer that failed. */
+/** RFC 5861 §4: whether it may stand in for a response that failed. */
 export function standsInForError(stored: StoredResponse, context: FreshnessContext): boolean {
   const { terms } = stored;
   if (terms.mustRevalidate || terms.alwaysValidate || context.request.noCache) return false;

@@ -1,4 +1,4 @@
-/** A slice that an answer reads from, until `release`. */
+/** A slice that a response reads from, until `release`. */
 export interface HeldSlice {
   /** Offset of its first byte in the response. */
   readonly first: number;
@@ -42,12 +42,12 @@ export class ArrivingSlice implements HeldSlice {
     }
     bytes.copy(this.body, this.available);
     this.available += bytes.length;
-    this.#tell();
+    this.#notify();
   }
 
   break(): void {
     this.isBroken = true;
-    this.#tell();
+    this.#notify();
   }
 
   whenMore(callback: () => void): void {
@@ -58,7 +58,7 @@ export class ArrivingSlice implements HeldSlice {
     // The garbage collector keeps it as long as somebody has it.
   }
 
-  #tell(): void {
+  #notify(): void {
     const waiting = this.#waiting;
     this.#waiting = [];
     for (const callback of waiting) callback();

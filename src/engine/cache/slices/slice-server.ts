@@ -10,8 +10,8 @@ import {
   unconditionalGet,
 } from '../cache-request.js';
 import type { CacheResult } from '../cache-result.js';
-import { conditionalAnswer, rangesOf } from '../hits/conditional-answer.js';
-import { ALONE, type FlightBoard, type FlightOutcome } from '../flights/flight-board.js';
+import { conditionalResponse, rangesOf } from '../hits/conditional-response.js';
+import { ALONE, type FlightTable, type FlightOutcome } from '../flights/flight-table.js';
 import { HitHeads } from '../hits/hit-heads.js';
 import { RecentKeys } from '../keys/recent-keys.js';
 import type { StoredResponse } from '../stored-response.js';
@@ -21,7 +21,7 @@ import { standsInForError } from '../semantics/usability.js';
 import { variantKeyOf } from '../keys/variants.js';
 import { type FetchedSlice, SliceTap } from './slice-tap.js';
 import type { ArrivingSlice, HeldSlice } from './held-slice.js';
-import { SlicedAnswer, type SliceSource } from './sliced-answer.js';
+import { SlicedBodySource, type SliceSource } from './sliced-body-source.js';
 import { isSliced, sliceAt, sliceBytesOf, sliceKeyOf, versionOf, wholeOf } from './sliced-response.js';
 
 /** How long ranges of what has no slices are left to the backend. */
@@ -32,7 +32,7 @@ const MOST_FETCHES = 128;
 interface SliceServices {
   readonly now: () => number;
   readonly background: BackgroundFetcher;
-  readonly board: FlightBoard;
+  readonly sharedTable: FlightTable;
   /** Answers as if the request came now. */
   readonly again: (request: CacheRequest) => void;
   /** Leaves the request to the backend as it is. */
@@ -41,11 +41,11 @@ interface SliceServices {
 
 /** Another thread has fetched it: what it stored is in the store. */
 const ELSEWHERE = 'elsewhere';
-type Answered = (fetched: FetchedSlice | typeof ELSEWHERE | undefined) => void;
+type SliceCallback = (fetched: FetchedSlice | typeof ELSEWHERE | undefined) => void;
 
 /** A slice that the backend was asked for and that is not in the store yet. */
 interface OpenFetch {
-  readonly waiting: Answered[];
+  readonly waiting: SliceCallback[];
   fetched: FetchedSlice | undefined;
 }
 
@@ -86,7 +86,7 @@ export class SliceServer {
     const result = this.#resultOf(request, whole);
     if (result.status !== 'hit' && !this.#mayFetch(request)) return false;
     if (isStale) this.#fetch(request, this.#firstSlice(request, stored), stored, () => undefined);
-    this.#answer(request, { whole, slice: undefined }, result);
+    this.#sendResponse(request, { whole, slice: undefined }, result);
     return true;
   }
 
@@ -106,7 +106,7 @@ export class SliceServer {
       const result: CacheResult = fetched.slice
         ? { status: 'kmiss', cacheStatus: `fwd=${stale ? 'stale' : 'uri-miss'}; fwd-status=206; stored` }
         : { status: 'rhit', cacheStatus: 'fwd=stale; fwd-status=304' };
-      this.#answer(request, fetched, result);
+      this.#sendResponse(request, fetched, result);
     });
   }
 
@@ -123,21 +123,21 @@ export class SliceServer {
     if (this.#unsliced.has(request.key.text, nowMs)) return false;
     if (!standsInForError(stale.response, freshnessContext(request, nowMs))) return false;
     const result = { status: 'hit', cacheStatus: 'hit; detail=stale-if-error' } as const;
-    this.#answer(request, { whole: wholeOf(stale.response), slice: undefined }, result);
+    this.#sendResponse(request, { whole: wholeOf(stale.response), slice: undefined }, result);
     return true;
   }
 
-  #answer(request: CacheRequest, { whole, slice }: FetchedSlice, result: CacheResult): void {
+  #sendResponse(request: CacheRequest, { whole, slice }: FetchedSlice, result: CacheResult): void {
     const { exchange } = request;
     const { fields: conditions, method } = exchange.request;
     const hit = hitOf(request, { response: whole }, { ...result, conditions, nowMs: this.#services.now() });
     const all = method === 'HEAD' ? [] : [{ first: 0, last: whole.length - 1 }];
-    const form = conditionalAnswer(this.#heads, whole, hit, method) ?? {
+    const form = conditionalResponse(this.#heads, whole, hit, method) ?? {
       head: this.#heads.full(whole, hit),
       parts: all,
     };
     exchange.cacheResult = result.status;
-    new SlicedAnswer(exchange, this.#sourceOf(request, whole, slice), form).resume();
+    new SlicedBodySource(exchange, this.#sourceOf(request, whole, slice), form).resume();
   }
 
   /** `arriving` is a slice that is on its way, and may find no place in the store. */
@@ -175,36 +175,41 @@ export class SliceServer {
   }
 
   /** One request to the backend for all who want the slice at the same time. */
-  #fetch(request: CacheRequest, slice: ByteRange, stale: StoredObject | undefined, answered: Answered): void {
+  #fetch(
+    request: CacheRequest,
+    slice: ByteRange,
+    stale: StoredObject | undefined,
+    hasResponse: SliceCallback,
+  ): void {
     const { exchange, key, store } = request;
     // Who has to have bytes is not helped by hearing that others' are current.
     const name = `${key.text}/${stale ? 'validated' : 'fetched'}/${slice.first}`;
     const known = this.#fetches.get(name);
     if (known) {
-      if (known.fetched) answered(known.fetched);
-      else known.waiting.push(answered);
+      if (known.fetched) hasResponse(known.fetched);
+      else known.waiting.push(hasResponse);
       return;
     }
-    const fetch: OpenFetch = { waiting: [answered], fetched: undefined };
+    const fetch: OpenFetch = { waiting: [hasResponse], fetched: undefined };
     this.#fetches.set(name, fetch);
-    const { now, background, board } = this.#services;
-    const tell: Answered = (fetched) => {
+    const { now, background, sharedTable } = this.#services;
+    const notify: SliceCallback = (fetched) => {
       for (const each of fetch.waiting.splice(0)) each(fetched);
     };
     const end = (outcome: FlightOutcome): void => {
       this.#fetches.delete(name);
       if (outcome === ALONE) this.#unsliced.add(key.text, now());
     };
-    const claim = board.claim(cacheKeyOf(name), (outcome) => {
+    const claim = sharedTable.claim(cacheKeyOf(name), (outcome) => {
       end(outcome);
-      tell(outcome === ALONE ? undefined : ELSEWHERE);
+      notify(outcome === ALONE ? undefined : ELSEWHERE);
     });
     if (!claim) return;
     const what = { request, slice, stale, requestedAtMs: now(), since: store.moment };
     const tap = new SliceTap(what, now, {
-      onAnswer: (fetched) => {
+      onResponse: (fetched) => {
         fetch.fetched = fetched;
-        tell(fetched);
+        notify(fetched);
       },
       onEnd: (outcome) => {
         end(outcome);

@@ -1,19 +1,19 @@
 import type { Exchange } from '../../exchange/exchange.js';
 import type { Fields } from '../../exchange/message/fields.js';
 import type { ResponseHead } from '../../exchange/message/heads.js';
-import type { Piece } from '../../exchange/body/piece.js';
+import type { BodyChunk } from '../../exchange/body/body-chunk.js';
 import { type ResponseTap, SWALLOW, type TapVerdict } from '../../exchange/contracts/response-cache.js';
 import type { ByteRange } from '../semantics/byte-ranges.js';
 import type { CacheRequest } from '../cache-request.js';
 import { describeResponse } from '../admin/describe-response.js';
-import { ALONE, FAILED, type FlightOutcome, STORED } from '../flights/flight-board.js';
+import { ALONE, FAILED, type FlightOutcome, STORED } from '../flights/flight-table.js';
 import { receiveFields } from '../semantics/received-fields.js';
 import { renewedResponse } from '../fetch/renewed-response.js';
 import { assess } from '../semantics/storability.js';
 import type { StoredResponse } from '../stored-response.js';
 import type { CacheKey } from '../stores/cache-key.js';
 import type { StoredObject } from '../stores/cache-store.js';
-import { putSignpost, variantKeyOf } from '../keys/variants.js';
+import { putVariantIndex, variantKeyOf } from '../keys/variants.js';
 import { ArrivingSlice } from './held-slice.js';
 import {
   isSliced,
@@ -47,7 +47,7 @@ export interface FetchedSlice {
 
 export interface SliceHandler {
   /** As soon as the backend's head is there; undefined: there is no slice to be had. */
-  onAnswer(fetched: FetchedSlice | undefined): void;
+  onResponse(fetched: FetchedSlice | undefined): void;
   /** Once, when the slice is in the store or nothing more comes; `onAnswer(undefined)` may follow. */
   onEnd(outcome: FlightOutcome): void;
 }
@@ -59,13 +59,13 @@ interface Arrival {
   readonly slice: ArrivingSlice;
 }
 
-/** Hears the answer to a request for one slice and stores it. */
+/** Hears the response to a request for one slice and stores it. */
 export class SliceTap implements ResponseTap {
   readonly #fetch: SliceFetch;
   readonly #now: () => number;
   readonly #handler: SliceHandler;
   #tags: readonly string[] = [];
-  #isAnswered = false;
+  #isResponded = false;
   #isOver = false;
   #outcome: FlightOutcome = FAILED;
   #arrival: Arrival | undefined;
@@ -81,10 +81,10 @@ export class SliceTap implements ResponseTap {
     this.#tags = receiveFields(plan, head.fields, this.#now());
     if (head.status === 304) {
       this.#outcome = STORED;
-      this.#answer(this.#renew(head.fields));
+      this.#sendResponse(this.#renew(head.fields));
     } else {
       this.#arrival = head.status === 206 ? this.#arrive(exchange, head.fields) : undefined;
-      if (this.#arrival) this.#answer(this.#arrival);
+      if (this.#arrival) this.#sendResponse(this.#arrival);
       else {
         this.#refuse(head.status);
         // The whole of a large body may be on its way: nobody wants it here.
@@ -94,8 +94,8 @@ export class SliceTap implements ResponseTap {
     return SWALLOW;
   }
 
-  onData(piece: Piece): void {
-    if (piece.length > 0) this.#arrival?.slice.grow(piece.view());
+  onData(chunk: BodyChunk): void {
+    if (chunk.length > 0) this.#arrival?.slice.grow(chunk.view());
   }
 
   onEnd(): void {
@@ -118,17 +118,17 @@ export class SliceTap implements ResponseTap {
     return true;
   }
 
-  #answer(fetched: FetchedSlice | undefined): void {
-    if (this.#isAnswered) return;
-    this.#isAnswered = true;
-    this.#handler.onAnswer(fetched);
+  #sendResponse(fetched: FetchedSlice | undefined): void {
+    if (this.#isResponded) return;
+    this.#isResponded = true;
+    this.#handler.onResponse(fetched);
   }
 
   #end(): void {
     if (this.#isOver) return;
     this.#isOver = true;
     this.#handler.onEnd(this.#outcome);
-    this.#answer(undefined);
+    this.#sendResponse(undefined);
     if (this.#arrival?.slice.isComplete === false) this.#arrival.slice.break();
   }
 
@@ -185,7 +185,7 @@ export class SliceTap implements ResponseTap {
       this.#put(sliceKeyOf(key, whole, { first, last: first + body.length - 1 }), part, body, true);
       this.#put(key, slicedDescription(whole), EMPTY);
     }
-    putSignpost(store, uriKey, whole);
+    putVariantIndex(store, uriKey, whole);
     this.#fetch.request.plan.record.noteStored();
   }
 

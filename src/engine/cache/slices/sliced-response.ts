@@ -44,7 +44,7 @@ export function wholeOf(sliced: StoredResponse): StoredResponse {
   return whole;
 }
 
-/** Undefined: parts of two answers cannot be told to belong together (RFC 9110 §15.3.7.3, §8.8.2.2). */
+/** Undefined: parts of two responses cannot be told to belong together (RFC 9110 §15.3.7.3, §8.8.2.2). */
 export function strongValidatorOf({ etag, lastModified, dateMs }: StoredResponse): string | undefined {
   if (etag !== undefined) return etag.startsWith('W/') ? undefined : etag;
   if (lastModified === undefined) return undefined;

@@ -38,12 +38,12 @@ export interface CacheStore {
    */
   purge(purge: Purge): Promise<number>;
   /** Tells of everything that is stored, in no order, and lets others in meanwhile: what changes then may be missed or told twice. */
-  survey(tell: (entry: StoredEntry) => void): Promise<void>;
+  survey(notify: (entry: StoredEntry) => void): Promise<void>;
   /** Every variant of a URI, whatever its key. */
   variantsOf(uri: string): readonly StoredResponse[];
   /** Now, for what is fetched from now on: see {@link ExpectedBody.since}. */
   readonly moment: number;
-  /** Whether an answer to what was asked at a moment may be one that was purged since. */
+  /** Whether a response to what was asked at a moment may be one that was purged since. */
   hasPurged(uri: string, since: number): boolean;
   /** The body, to be read until it is released; undefined when it is gone. A use, for eviction. */
   lease(object: StoredObject): Buffer | undefined;

@@ -142,9 +142,9 @@ export class MemoryStore implements CacheStore {
     return expired !== undefined;
   }
 
-  async survey(tell: (entry: StoredEntry) => void): Promise<void> {
+  async survey(notify: (entry: StoredEntry) => void): Promise<void> {
     await inTurns(runsOf(allOf(this.#byKey)), (run) => {
-      for (const { response, size: bytes, hits } of run) tell({ ...response, bytes, hits });
+      for (const { response, size: bytes, hits } of run) notify({ ...response, bytes, hits });
     });
   }
 
@@ -165,13 +165,13 @@ export class MemoryStore implements CacheStore {
 
   /** Makes place for bytes of a body that is being written. */
   #reserve(bytes: number): boolean {
-    if (this.#pendingBytes + bytes > this.#maxSizeBytes * PENDING_SHARE || !this.#makePlace(bytes))
+    if (this.#pendingBytes + bytes > this.#maxSizeBytes * PENDING_SHARE || !this.#makeRoom(bytes))
       return false;
     this.#pendingBytes += bytes;
     return true;
   }
 
-  #makePlace(bytes: number): boolean {
+  #makeRoom(bytes: number): boolean {
     while (this.#bytes + this.#pendingBytes + bytes > this.#maxSizeBytes) {
       const victim = this.#queues.evict();
       if (!(victim instanceof MemoryObject)) return false;
@@ -188,7 +188,7 @@ export class MemoryStore implements CacheStore {
     const same = known.find((each) => isSameVariant(each.response.selectors, response.selectors));
     if (same) this.#drop(same);
     else for (const each of known.slice(MOST_VARIANTS - 1)) this.#drop(each);
-    if (!this.#makePlace(object.size)) return undefined;
+    if (!this.#makeRoom(object.size)) return undefined;
     this.#objects++;
     this.#bytes += object.size;
     this.#byKey.set(key.text, [object, ...(this.#byKey.get(key.text) ?? [])]);

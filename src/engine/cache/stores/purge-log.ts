@@ -15,8 +15,8 @@ const CELLS = 3;
 export const PURGE_LOG_CELLS = PLACES_AT + PLACES * CELLS;
 
 /**
- * When something was purged last. A fetch that began before may bring what was meant to go, so its answer is not stored. Where
- * several URIs of one place were purged meanwhile, all of the place count: that costs a fetch, never a wrong answer.
+ * When something was purged last. A fetch that began before may bring what was meant to go, so its response is not stored. Where
+ * several URIs of one place were purged meanwhile, all of the place count: that costs a fetch, never a wrong response.
  */
 export class PurgeLog {
   readonly #cells: Cells;

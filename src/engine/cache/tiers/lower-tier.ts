@@ -10,7 +10,7 @@ export interface TierAddress {
 
 /**
  * A store below memory: slower, but it outlives the process, or other replicas have it in common. Nothing is served from it:
- * what it has is brought to memory first. Whatever goes wrong in it costs hits, never an answer.
+ * what it has is brought to memory first. Whatever goes wrong in it costs hits, never a response.
  */
 export interface LowerTier {
   /** As users name it: `filesystem`, `redis`. */

@@ -11,8 +11,8 @@ interface Sender {
 }
 
 /**
- * Whether every purge has arrived that a worker has begun. The client of one worker may have its answer, and ask another one for the old
- * version, while the news is still on its way here.
+ * Whether every purge has arrived that a worker has begun. The client of one worker may have its response, and ask another one for the old
+ * version, while the updates is still on its way here.
  */
 export class PurgeArrivals {
   readonly #senders = new Set<Sender>();

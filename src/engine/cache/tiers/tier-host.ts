@@ -12,7 +12,7 @@ import type { Purge } from '../stores/purge.js';
 import type { SharedStore } from '../stores/shared/shared-store.js';
 import { currentAge, type StoredResponse } from '../stored-response.js';
 import type { TierAddress } from './lower-tier.js';
-import { KeepQueue } from './keep-queue.js';
+import { WriteQueue } from './write-queue.js';
 import { PurgeList } from './purge-list.js';
 import { decodeRecord, encodeRecord, type StoredRecord } from './record.js';
 import type { BackingEvents, TierBacking } from './tier-backing.js';
@@ -37,16 +37,16 @@ export class TierHost {
   readonly #now: () => number;
   readonly #purges = new PurgeList();
   readonly #arrivals = new PurgeArrivals();
-  readonly #queue: KeepQueue;
+  readonly #queue: WriteQueue;
 
   constructor({ memory, open, now = Date.now }: TierHostOptions) {
     this.#memory = memory;
     this.#now = now;
-    this.#queue = new KeepQueue((address) => this.#write(address));
+    this.#queue = new WriteQueue((address) => this.#write(address));
     this.backing = open({
       purged: (purge, isNew) => {
         this.#purges.add(purge);
-        // Clocks differ a little: whatever is here when the news comes may be what is meant.
+        // Clocks differ a little: whatever is here when the updates comes may be what is meant.
         if (isNew) void memory.purge({ ...purge, atMs: Math.max(purge.atMs, this.#now()) });
       },
       isInMemory: (key) => memory.lookup(cacheKeyOf(key)).length > 0,

@@ -3,7 +3,7 @@ import type { Topic } from '../../threads/message-bus.js';
 import type { Purge } from '../stores/purge.js';
 import type { LowerTier, TierAddress } from './lower-tier.js';
 import { MissedPurges } from './missed-purges.js';
-import { RecallPace } from './recall-pace.js';
+import { LookupThrottle } from './lookup-throttle.js';
 import type { TierOptions } from './tier-options.js';
 import { ConnectionCounts, KEEP, PURGE, RECALL, REMOVE, type TierConnection } from './tier-protocol.js';
 
@@ -23,7 +23,7 @@ export class TierLink implements LowerTier {
   readonly name: string;
   readonly isShared: boolean;
   readonly #readTimeoutMs: number;
-  readonly #pace = new RecallPace();
+  readonly #pace = new LookupThrottle();
   readonly #missed = new MissedPurges();
   readonly #recalls = new Map<string, ((isFound: boolean) => void)[]>();
   #link: OpenLink | undefined;
@@ -66,11 +66,11 @@ export class TierLink implements LowerTier {
       return;
     }
     link.kept = (link.kept + 1) | 0;
-    this.#tell(KEEP, address);
+    this.#notify(KEEP, address);
   }
 
   remove(address: TierAddress): void {
-    this.#tell(REMOVE, address);
+    this.#notify(REMOVE, address);
   }
 
   async purge(purge: Purge): Promise<void> {
@@ -114,7 +114,7 @@ export class TierLink implements LowerTier {
     );
   }
 
-  #tell(topic: Topic<TierAddress>, address: TierAddress): void {
+  #notify(topic: Topic<TierAddress>, address: TierAddress): void {
     this.#link?.channel.notify({ topic: topic.name, value: address, keepsLast: false });
   }
 }

@@ -2,14 +2,14 @@
 import type { MessagePort } from 'node:worker_threads';
 
 import { Topic } from '../../threads/message-bus.js';
-import { Question } from '../../threads/thread-channel.js';
+import { ThreadMethod } from '../../threads/thread-channel.js';
 import type { Purge } from '../stores/purge.js';
 import type { TierAddress } from './lower-tier.js';
 import type { TierState } from './tier-state.js';
 
 /** Answered with whether something was brought to memory. */
-export const RECALL = new Question<TierAddress, boolean>('recall');
-export const PURGE = new Question<Purge, undefined>('purge');
+export const RECALL = new ThreadMethod<TierAddress, boolean>('recall');
+export const PURGE = new ThreadMethod<Purge, undefined>('purge');
 export const KEEP = new Topic<TierAddress>('keep');
 export const REMOVE = new Topic<TierAddress>('remove');
 
@@ -20,9 +20,9 @@ export interface TierConnection {
   readonly counts: SharedArrayBuffer;
 }
 
-export const ATTACH = new Question<TierConnection, undefined>('attach');
+export const ATTACH = new ThreadMethod<TierConnection, undefined>('attach');
 /** Lets another process have the files, while this one still serves. */
-export const LEAVE = new Question<undefined, undefined>('leave');
+export const LEAVE = new ThreadMethod<undefined, undefined>('leave');
 /** Published once a second. */
 export const TIER_STATE = new Topic<TierState>('tier state');
 

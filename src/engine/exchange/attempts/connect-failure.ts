@@ -1,9 +1,9 @@
-import { isExhaustion } from '../../wire/wire-faults.js';
-import type { WireError } from '../../wire/wire.js';
+import { isExhaustion } from '../../transport/transport-faults.js';
+import type { TransportError } from '../../transport/transport.js';
 
 /** Why a connection could not be made, as a kind of `UpstreamFailure`. */
 export function connectFailureOf(
-  error: WireError | undefined,
+  error: TransportError | undefined,
   hasTls: boolean,
 ): 'connect' | 'exhausted' | 'tls' {
   if (error && isExhaustion(error)) return 'exhausted';

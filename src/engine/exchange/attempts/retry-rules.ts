@@ -73,7 +73,7 @@ function isRetriable({ failure: { kind }, method }: AttemptOutcome): boolean {
   return (kind === 'early' || kind === 'timeout') && isIdempotent(method);
 }
 
-/** Whether an answer with this status is to be asked for again: by any method, when the author of a route names it. */
+/** Whether a response with this status is to be asked for again: by any method, when the author of a route names it. */
 export function isRetriedStatus(
   policy: RetryPolicy | undefined,
   {

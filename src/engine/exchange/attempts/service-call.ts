@@ -1,8 +1,8 @@
 import { Timer, type TimerWheel } from '../../time/timer-wheel.js';
-import { FAILED, WRITTEN, type WriteOutcome } from '../../wire/wire.js';
+import { FAILED, WRITTEN, type WriteOutcome } from '../../transport/transport.js';
 import type { FieldList, Fields } from '../message/fields.js';
 import type { ResponseHead } from '../message/heads.js';
-import type { Piece } from '../body/piece.js';
+import type { BodyChunk } from '../body/body-chunk.js';
 import type {
   EndpointConnector,
   OutboundRequest,
@@ -16,7 +16,7 @@ export interface ServiceCallOptions {
   readonly timeoutMs: number;
 }
 
-/** A question of the gateway's own to a service. It ends once: with what the subclass makes of the answer, or `failed`. */
+/** A query of the gateway's own to a service. It ends once: with what the subclass makes of the response, or `failed`. */
 export abstract class ServiceCall extends Timer implements UpstreamHandler {
   #isOver = false;
   readonly #options: ServiceCallOptions;
@@ -41,10 +41,10 @@ export abstract class ServiceCall extends Timer implements UpstreamHandler {
     this.#fail(504, 'no answer in time');
   }
 
-  abstract onUpstreamHead(head: ResponseHead, piece: Piece): WriteOutcome;
-  abstract onUpstreamData(piece: Piece): WriteOutcome;
+  abstract onUpstreamHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome;
+  abstract onUpstreamData(chunk: BodyChunk): WriteOutcome;
   abstract onUpstreamTrailers(fields: Fields): void;
-  /** There is no answer; `status` is what a gateway says then. */
+  /** There is no response; `status` is what a gateway says then. */
   protected abstract failed(status: number, detail: string): void;
 
   onUpstreamInformational(head: ResponseHead): void {
@@ -61,7 +61,7 @@ export abstract class ServiceCall extends Timer implements UpstreamHandler {
     this.#fail(503, detail);
   }
 
-  /** Nobody reads the rest of the answer. */
+  /** Nobody reads the rest of the response. */
   protected abandon(): void {
     this.#stream?.abort();
   }
@@ -80,7 +80,7 @@ export abstract class ServiceCall extends Timer implements UpstreamHandler {
 }
 
 /** What a service said; without what is longer than its body may be. */
-export interface ServiceAnswer {
+export interface ServiceResponse {
   readonly status: number;
   readonly fields: FieldList;
   readonly body: Buffer;
@@ -88,51 +88,51 @@ export interface ServiceAnswer {
   readonly isCut: boolean;
 }
 
-/** No answer: `status` is what a gateway says then. */
+/** No response: `status` is what a gateway says then. */
 export interface ServiceFault {
   readonly status: number;
   readonly detail: string;
 }
 
-export interface AnswerCallOptions extends ServiceCallOptions {
+export interface BufferedCallOptions extends ServiceCallOptions {
   readonly mostBytes: number;
-  /** Whether anybody reads the body of an answer with this status. */
+  /** Whether anybody reads the body of a response with this status. */
   readonly needsBody: (status: number) => boolean;
   /** Called once, never within `begin`. */
-  readonly done: (outcome: ServiceAnswer | ServiceFault) => void;
+  readonly done: (outcome: ServiceResponse | ServiceFault) => void;
 }
 
-/** A question whose answer is small enough to be read as a whole. */
-export class AnswerCall extends ServiceCall {
-  readonly #call: AnswerCallOptions;
-  #head: Pick<ServiceAnswer, 'status' | 'fields'> | undefined;
+/** A query whose response is small enough to be read as a whole. */
+export class BufferedCall extends ServiceCall {
+  readonly #call: BufferedCallOptions;
+  #head: Pick<ServiceResponse, 'status' | 'fields'> | undefined;
   readonly #parts: Buffer[] = [];
   #length = 0;
 
-  constructor(options: AnswerCallOptions) {
+  constructor(options: BufferedCallOptions) {
     super(options);
     this.#call = options;
   }
 
-  onUpstreamHead(head: ResponseHead, piece: Piece): WriteOutcome {
+  onUpstreamHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
     if (this.isOver) return FAILED;
     const { status } = head;
     this.#head = { status, fields: head.fields.toList() };
-    if (this.#call.needsBody(status)) return this.onUpstreamData(piece);
+    if (this.#call.needsBody(status)) return this.onUpstreamData(chunk);
     this.#finish(false);
-    return piece.last ? WRITTEN : FAILED;
+    return chunk.last ? WRITTEN : FAILED;
   }
 
-  onUpstreamData(piece: Piece): WriteOutcome {
+  onUpstreamData(chunk: BodyChunk): WriteOutcome {
     if (this.isOver) return FAILED;
-    if (this.#length + piece.length > this.#call.mostBytes) {
+    if (this.#length + chunk.length > this.#call.mostBytes) {
       this.abandon();
       this.#finish(true);
       return FAILED;
     }
-    this.#parts.push(piece.copy());
-    this.#length += piece.length;
-    if (piece.last) this.#finish(false);
+    this.#parts.push(chunk.copy());
+    this.#length += chunk.length;
+    if (chunk.last) this.#finish(false);
     return WRITTEN;
   }
 

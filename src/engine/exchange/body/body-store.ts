@@ -1,14 +1,14 @@
-import type { Piece } from './piece.js';
+import type { BodyChunk } from './body-chunk.js';
 
 /** The beginning of a request body, copied: what waits for a backend, or may have to be sent again. */
 export class BodyStore {
   bytes = 0;
   #chunks: Buffer[] = [];
 
-  add(piece: Piece): void {
-    if (piece.length === 0) return;
-    this.#chunks.push(piece.copy());
-    this.bytes += piece.length;
+  add(chunk: BodyChunk): void {
+    if (chunk.length === 0) return;
+    this.#chunks.push(chunk.copy());
+    this.bytes += chunk.length;
   }
 
   /** All of it as one buffer; it stays in the store. */

@@ -2,12 +2,12 @@ import type { Transform } from 'node:stream';
 import { constants, createBrotliCompress, createGzip, createZstdCompress } from 'node:zlib';
 
 import type { ContentCoding } from '../../../ir/http.js';
-import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../../wire/wire.js';
+import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../../transport/transport.js';
 import type { DownstreamContext, DownstreamStream } from '../contracts/downstream.js';
 import type { InboundExchange } from '../exchange.js';
 import type { Fields } from '../message/fields.js';
 import { PlainResponseHead, type ResponseHead } from '../message/heads.js';
-import { Piece } from './piece.js';
+import { BodyChunk } from './body-chunk.js';
 
 /** Quick levels and windows of 512 KiB at most, as each response has its own. They hold nothing back of what they were given. */
 const ENCODERS: Readonly<Record<ContentCoding, () => Transform>> = {
@@ -24,7 +24,7 @@ const ENCODERS: Readonly<Record<ContentCoding, () => Transform>> = {
 type Owner = Pick<InboundExchange, 'onResponseDrain' | 'onRequestAbort'>;
 
 /**
- * Stands between an exchange and its client and compresses the body, beside the event loop. Until a piece has left, its producer
+ * Stands between an exchange and its client and compresses the body, beside the event loop. Until a chunk has left, its producer
  * waits as for a client that reads slowly.
  */
 export class CompressedStream implements DownstreamStream {
@@ -37,7 +37,7 @@ export class CompressedStream implements DownstreamStream {
   /** Leaves with the first bytes. */
   #head: PlainResponseHead | undefined;
   #trailers: Fields | undefined;
-  /** Pieces, and the end, that the encoder is at. */
+  /** Chunks, and the end, that the encoder is at. */
   #working = 0;
   /** The encoder is done with something that has not been sent. */
   #isDue = false;
@@ -60,7 +60,7 @@ export class CompressedStream implements DownstreamStream {
       });
   }
 
-  sendHead({ status, fields: given, protocol }: ResponseHead, piece: Piece): WriteOutcome {
+  sendHead({ status, fields: given, protocol }: ResponseHead, chunk: BodyChunk): WriteOutcome {
     const fields = given.toList();
     for (const name of ['content-length', 'accept-ranges', 'content-digest', 'repr-digest'])
       fields.remove(name);
@@ -69,23 +69,23 @@ export class CompressedStream implements DownstreamStream {
     const etag = fields.get('etag');
     if (etag?.startsWith('"')) fields.set('etag', `W/${etag}`);
     this.#head = new PlainResponseHead(status, fields, -1, protocol);
-    return this.sendData(piece);
+    return this.sendData(chunk);
   }
 
-  sendData(piece: Piece): WriteOutcome {
-    // A copy: when the client leaves, the piece is free while the encoder still reads.
-    const bytes = Buffer.allocUnsafe(piece.length);
-    piece.copyTo(bytes, 0);
+  sendData(chunk: BodyChunk): WriteOutcome {
+    // A copy: when the client leaves, the chunk is free while the encoder still reads.
+    const bytes = Buffer.allocUnsafe(chunk.length);
+    chunk.copyTo(bytes, 0);
     this.#working++;
-    if (piece.last) this.#encoder.end(bytes);
+    if (chunk.last) this.#encoder.end(bytes);
     else this.#encoder.write(bytes, this.#onEncoded);
     return PENDING;
   }
 
-  /** They leave later, like a piece. */
+  /** They leave later, like a chunk. */
   sendTrailers(fields: Fields): void {
     this.#trailers = fields.toList();
-    this.sendData(new Piece().clear(true));
+    this.sendData(new BodyChunk().clear(true));
   }
 
   /** The client has taken what was sent. True: the exchange may go on. */
@@ -109,8 +109,8 @@ export class CompressedStream implements DownstreamStream {
     const bytes = Buffer.concat(this.#output.splice(0));
     this.#head = undefined;
     this.#isDue = false;
-    const piece = new Piece().set(bytes, 0, bytes.length, this.#encoder.writableEnded && !trailers);
-    const outcome = head ? this.#stream.sendHead(head, piece) : this.#stream.sendData(piece);
+    const chunk = new BodyChunk().set(bytes, 0, bytes.length, this.#encoder.writableEnded && !trailers);
+    const outcome = head ? this.#stream.sendHead(head, chunk) : this.#stream.sendData(chunk);
     this.#isHeldUp = outcome === PENDING;
     if (outcome === FAILED) this.#exchange.onRequestAbort('the client is gone');
     else if (trailers) this.#stream.sendTrailers(trailers);

@@ -1,4 +1,4 @@
-import { WRITTEN, type WriteOutcome } from '../../wire/wire.js';
+import { WRITTEN, type WriteOutcome } from '../../transport/transport.js';
 import type { DownstreamContext, DownstreamStream } from '../contracts/downstream.js';
 
 /** Nobody: the client has left, or there never was one. It takes everything at once. */

@@ -1,7 +1,7 @@
 import { BodyStore } from './body-store.js';
 import type { RequestBodyTap } from '../exchange.js';
 import type { Fields } from '../message/fields.js';
-import { Piece } from './piece.js';
+import { BodyChunk } from './body-chunk.js';
 
 interface Collection {
   readonly limit: number;
@@ -19,13 +19,13 @@ export class InboundBody {
   done = false;
   trailers: Fields | undefined = undefined;
   /** First part, valid within `begin` only. */
-  #first: Piece | undefined;
+  #first: BodyChunk | undefined;
   /** Everything from the first byte on, or undefined when that is no longer so. */
   #store: BodyStore | undefined = undefined;
   #taps: RequestBodyTap[] | undefined = undefined;
   #collection: Collection | undefined = undefined;
 
-  constructor(first: Piece) {
+  constructor(first: BodyChunk) {
     this.#first = first;
     this.bytes = first.length;
     this.done = first.last;
@@ -56,37 +56,37 @@ export class InboundBody {
     this.#first = undefined;
   }
 
-  /** Makes `piece` everything that was received so far. */
-  fill(piece: Piece): void {
+  /** Makes `chunk` everything that was received so far. */
+  fill(chunk: BodyChunk): void {
     const last = this.done && !this.trailers;
     if (this.#first) {
       const { buffer, start, end } = this.#first;
-      piece.set(buffer, start, end, last);
+      chunk.set(buffer, start, end, last);
     } else if (this.#store && this.#store.bytes > 0) {
       const bytes = this.#store.join();
-      piece.set(bytes, 0, bytes.length, last);
-    } else piece.clear(last);
+      chunk.set(bytes, 0, bytes.length, last);
+    } else chunk.clear(last);
   }
 
   /** Notes a part that came after `begin`; keeps it when `limit` allows. */
-  receive(piece: Piece, limit: number): void {
+  receive(chunk: BodyChunk, limit: number): void {
     const wasComplete = this.isComplete;
-    this.bytes += piece.length;
-    if (piece.last) this.done = true;
-    if (wasComplete && this.bytes <= limit) (this.#store ??= new BodyStore()).add(piece);
+    this.bytes += chunk.length;
+    if (chunk.last) this.done = true;
+    if (wasComplete && this.bytes <= limit) (this.#store ??= new BodyStore()).add(chunk);
     else this.#store = undefined;
-    if (this.#taps) for (const tap of this.#taps) tap.onBody(piece);
+    if (this.#taps) for (const tap of this.#taps) tap.onBody(chunk);
     this.#checkCollection();
   }
 
-  receiveTrailers(trailers: Fields, last: Piece): void {
+  receiveTrailers(trailers: Fields, last: BodyChunk): void {
     this.trailers = trailers;
     this.done = true;
     if (this.#taps) for (const tap of this.#taps) tap.onBody(last);
     this.#checkCollection();
   }
 
-  tap(tap: RequestBodyTap, scratch: Piece): void {
+  tap(tap: RequestBodyTap, scratch: BodyChunk): void {
     if (!this.done) (this.#taps ??= []).push(tap);
     this.fill(scratch);
     if (scratch.length > 0 || this.done) {
@@ -127,5 +127,5 @@ export class InboundBody {
 const EMPTY = Buffer.alloc(0);
 
 /** The body of every request that has none: it never changes. */
-export const NO_BODY = new InboundBody(new Piece().clear(true));
+export const NO_BODY = new InboundBody(new BodyChunk().clear(true));
 NO_BODY.detach();

@@ -1,14 +1,14 @@
 import { Timer, type TimerWheel } from '../../time/timer-wheel.js';
-import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../../wire/wire.js';
+import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../../transport/transport.js';
 import { ByteAllowance, type ResponsePace } from './byte-allowance.js';
 import type { DownstreamContext, DownstreamStream } from '../contracts/downstream.js';
 import type { InboundExchange } from '../exchange.js';
 import type { Fields } from '../message/fields.js';
 import type { ResponseHead } from '../message/heads.js';
-import { Piece } from './piece.js';
+import { BodyChunk } from './body-chunk.js';
 
 /**
- * Stands between an exchange and its client when the response may not be as fast as it can. A piece that is too large for now is
+ * Stands between an exchange and its client when the response may not be as fast as it can. A chunk that is too large for now is
  * sent in parts; until the last of them has left, its producer waits as for a client that reads slowly.
  */
 export class PacedStream extends Timer implements DownstreamStream {
@@ -19,9 +19,9 @@ export class PacedStream extends Timer implements DownstreamStream {
   readonly #exchange: Pick<InboundExchange, 'onResponseDrain' | 'onRequestAbort'>;
   readonly #wheel: TimerWheel;
   readonly #allowances: readonly ByteAllowance[];
-  readonly #part = new Piece();
+  readonly #part = new BodyChunk();
   /** What is still to be sent. */
-  readonly #rest = new Piece();
+  readonly #rest = new BodyChunk();
   #isHolding = false;
   #trailers: Fields | undefined;
   /** The client has not taken what was sent last. */
@@ -42,13 +42,13 @@ export class PacedStream extends Timer implements DownstreamStream {
     this.#allowances = paces.map((pace) => new ByteAllowance(pace, now));
   }
 
-  sendHead(head: ResponseHead, piece: Piece): WriteOutcome {
-    this.#hold(piece);
+  sendHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
+    this.#hold(chunk);
     return this.#outcomeOf(this.#stream.sendHead(head, this.#cut()));
   }
 
-  sendData(piece: Piece): WriteOutcome {
-    this.#hold(piece);
+  sendData(chunk: BodyChunk): WriteOutcome {
+    this.#hold(chunk);
     return this.#sendRest();
   }
 
@@ -70,7 +70,7 @@ export class PacedStream extends Timer implements DownstreamStream {
     else if (outcome === WRITTEN) this.#exchange.onResponseDrain();
   }
 
-  #hold({ buffer, start, end, last, pooled }: Piece): void {
+  #hold({ buffer, start, end, last, pooled }: BodyChunk): void {
     this.#rest.set(buffer, start, end, last).pooled = pooled;
     this.#isHolding = true;
   }
@@ -85,7 +85,7 @@ export class PacedStream extends Timer implements DownstreamStream {
   }
 
   /** What of the rest may go now. */
-  #cut(): Piece {
+  #cut(): BodyChunk {
     const { buffer, start, last, pooled, length } = this.#rest;
     const now = this.#wheel.now();
     const allowed = Math.min(...this.#allowances.map((allowance) => allowance.available(now)));

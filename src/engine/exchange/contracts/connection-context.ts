@@ -3,7 +3,7 @@ import type { ListenerSettings } from '../../../ir/listener.js';
 import { NetworkTable } from '../../../formats/network/network-table.js';
 import type { DownstreamContext } from './downstream.js';
 import { FieldBlock, type Fields } from '../message/fields.js';
-import type { Connection, PeerCertificate } from '../../wire/wire.js';
+import type { Connection, PeerCertificate } from '../../transport/transport.js';
 
 /**
  * Which fields tell a backend where a request came from: `x`: `X-Forwarded-For`, `-Proto`, `-Host`. `standard`: `Forwarded`

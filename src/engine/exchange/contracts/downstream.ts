@@ -1,8 +1,8 @@
 import type { ListenerSettings } from '../../../ir/listener.js';
-import type { PeerCertificate, WriteOutcome } from '../../wire/wire.js';
+import type { PeerCertificate, WriteOutcome } from '../../transport/transport.js';
 import type { Fields } from '../message/fields.js';
 import type { ResponseHead } from '../message/heads.js';
-import type { Piece } from '../body/piece.js';
+import type { BodyChunk } from '../body/body-chunk.js';
 import type { TunnelEnd } from '../tunnel.js';
 
 /** What is the same for every request of one client connection. */
@@ -34,26 +34,26 @@ export interface DownstreamContext {
  * The codec's end of one request towards the client; the exchange calls it.
  *
  * After `sendHead`, `sendData` or `sendTrailers` that said it was the last, or after `abort`, the exchange calls
- * nothing more. With status 101 the stream becomes a tunnel: pieces are relayed bare in both directions, and
+ * nothing more. With status 101 the stream becomes a tunnel: chunks are relayed bare in both directions, and
  * `last` closes that direction only.
  */
 export interface DownstreamStream {
   readonly context: DownstreamContext;
-  /** 103 and other interim answers except 100 and 101. A codec or client that cannot take them ignores them. */
+  /** 103 and other interim responses except 100 and 101. A codec or client that cannot take them ignores them. */
   sendInformational(head: ResponseHead): void;
   /**
    * The final head with the first part of the body, in one write where possible. The codec adds its own framing
    * and connection fields; it sends no body for HEAD, 204 and 304 whatever is given.
    */
-  sendHead(head: ResponseHead, piece: Piece): WriteOutcome;
-  sendData(piece: Piece): WriteOutcome;
+  sendHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome;
+  sendData(chunk: BodyChunk): WriteOutcome;
   /** Ends the response. Trailers that the client cannot take are dropped and the response ends normally. */
   sendTrailers(fields: Fields): void;
   /** The response cannot be completed: the client must notice (connection closed, RST_STREAM). */
   abort(): void;
   /** Lets the request body flow (again); sends `100 Continue` when the client waits for it. */
   resumeBody(): void;
-  /** Holds the request body back; pieces that were read already may still come. */
+  /** Holds the request body back; chunks that were read already may still come. */
   pauseBody(): void;
   /**
    * After 101: the end of the tunnel that needs no codec any more. Undefined while bytes wait on their way through the

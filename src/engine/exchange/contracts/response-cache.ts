@@ -1,7 +1,7 @@
 import type { Exchange } from '../exchange.js';
 import type { Fields } from '../message/fields.js';
 import type { RequestHead, ResponseHead } from '../message/heads.js';
-import type { Piece } from '../body/piece.js';
+import type { BodyChunk } from '../body/body-chunk.js';
 
 /** The cache is not concerned. */
 export const PASS = 0;
@@ -30,8 +30,8 @@ export type TapVerdict = typeof RELAY | typeof SWALLOW;
 export interface ResponseTap {
   /** The backend's head, hop-by-hop fields removed, before response steps. It may be changed. */
   onHead(exchange: Exchange, head: ResponseHead): TapVerdict;
-  /** Must copy what it keeps. Never delays. `piece.last` is followed by `onEnd`. */
-  onData(piece: Piece): void;
+  /** Must copy what it keeps. Never delays. `chunk.last` is followed by `onEnd`. */
+  onData(chunk: BodyChunk): void;
   /** The response is complete. */
   onEnd(trailers: Fields | undefined): void;
   /** No (complete) response: connect failures, timeouts, truncation, refusals. */

@@ -8,7 +8,7 @@ import type { Refusal } from '../../../ir/upstream.js';
 import type { DownstreamContext } from './downstream.js';
 import type { Exchange } from '../exchange.js';
 import type { RequestHead, ResponseHead } from '../message/heads.js';
-import type { Asker, UpstreamTarget } from './upstream.js';
+import type { BalancingSubject, UpstreamTarget } from './upstream.js';
 
 /** No virtual host or rule matches. */
 export const NO_ROUTE = 404;
@@ -82,23 +82,23 @@ export interface BackendEntry {
 export interface BackendChoice {
   readonly entries: readonly BackendEntry[];
   /** Undefined when there is none or all weights are zero: 500. */
-  next(asker: Asker): BackendEntry | undefined;
+  next(subject: BalancingSubject): BackendEntry | undefined;
 }
 
 /** Go on with the next step. */
 export const CONTINUE = 0;
 /** The step has answered (`exchange.answer`, `exchange.refuse`): nothing more runs. */
-export const ANSWERED = 1;
+export const RESPONDED = 1;
 /** The step waits for something and calls `exchange.proceed()` (or answers) later. The body is held back. */
 export const SUSPENDED = 2;
-export type StepOutcome = typeof CONTINUE | typeof ANSWERED | typeof SUSPENDED;
+export type StepOutcome = typeof CONTINUE | typeof RESPONDED | typeof SUSPENDED;
 
 /** Changes `exchange.request`, answers, or suspends. Made once per rule; keeps no state of a request. */
 export interface RequestStep {
   run(exchange: Exchange): StepOutcome;
 }
 
-/** Changes the head of a response from a backend or the cache, 101 included. Answers of the gateway are not touched. */
+/** Changes the head of a response from a backend or the cache, 101 included. Responses of the gateway are not touched. */
 export interface ResponseStep {
   run(exchange: Exchange, head: ResponseHead): void;
 }

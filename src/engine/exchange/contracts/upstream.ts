@@ -1,9 +1,9 @@
 import type { UpstreamEndpoint } from '../../../ir/upstream.js';
-import type { WriteOutcome } from '../../wire/wire.js';
+import type { WriteOutcome } from '../../transport/transport.js';
 import type { DownstreamContext } from './downstream.js';
 import type { Fields } from '../message/fields.js';
 import type { RequestHead, ResponseHead } from '../message/heads.js';
-import type { Piece } from '../body/piece.js';
+import type { BodyChunk } from '../body/body-chunk.js';
 import type { TunnelEnd } from '../tunnel.js';
 
 /** Opens requests to one endpoint: a pool of HTTP/1.1 connections or a few multiplexed HTTP/2 ones. */
@@ -33,7 +33,7 @@ export type Reuse = typeof FRESH | typeof CERTAIN | typeof ANY;
 export interface OutboundRequest {
   readonly head: RequestHead;
   /** First part of the body; `last` when it is the whole. */
-  readonly piece: Piece;
+  readonly chunk: BodyChunk;
   readonly reuse: Reuse;
   /** Absent: the gateway itself asks. */
   readonly client?: DownstreamContext;
@@ -44,8 +44,8 @@ export interface UpstreamStream {
   /** The connection served another request before: its death before the first byte says nothing of the backend. */
   readonly reused: boolean;
   readonly endpoint: UpstreamEndpoint;
-  /** `onUpstreamDrain` follows an answer `PENDING`. In a tunnel `last` closes our direction only. */
-  sendData(piece: Piece): WriteOutcome;
+  /** `onUpstreamDrain` follows a response `PENDING`. In a tunnel `last` closes our direction only. */
+  sendData(chunk: BodyChunk): WriteOutcome;
   /** Ends the request. */
   sendTrailers(fields: Fields): void;
   /** What was `PENDING` at the handler has been taken: go on. */
@@ -60,18 +60,18 @@ export interface UpstreamStream {
 }
 
 /**
- * Hears the response. After a piece that was the last, `onUpstreamTrailers` or `onUpstreamFailure` nothing
+ * Hears the response. After a chunk that was the last, `onUpstreamTrailers` or `onUpstreamFailure` nothing
  * more is called.
  */
 export interface UpstreamHandler {
   /** 1xx other than 100 (which codecs swallow) and 101. */
   onUpstreamInformational(head: ResponseHead): void;
   /**
-   * The final head, or 101: then a tunnel follows. For HEAD, 204, 304 the piece is empty and last. The head may be
-   * a view of the piece's buffer directly before the piece: it is valid during the call.
+   * The final head, or 101: then a tunnel follows. For HEAD, 204, 304 the chunk is empty and last. The head may be
+   * a view of the chunk's buffer directly before the chunk: it is valid during the call.
    */
-  onUpstreamHead(head: ResponseHead, piece: Piece): WriteOutcome;
-  onUpstreamData(piece: Piece): WriteOutcome;
+  onUpstreamHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome;
+  onUpstreamData(chunk: BodyChunk): WriteOutcome;
   /** The response ended with these trailers. */
   onUpstreamTrailers(fields: Fields): void;
   /** The request body may flow again. */
@@ -95,7 +95,7 @@ export interface UpstreamFailure {
 }
 
 /** Whom an endpoint is chosen for: one may always get the same. Where nobody looks at the bytes only the address is known. */
-export type Asker =
+export type BalancingSubject =
   { readonly context: DownstreamContext; readonly request: RequestHead } | { readonly address: string };
 
 /** A backend as rules refer to it; the same object through every revision of its endpoints. */
@@ -110,7 +110,7 @@ export interface UpstreamTarget {
   choose(
     preferred: string | undefined,
     avoided: UpstreamEndpoint | undefined,
-    asker?: Asker,
+    subject?: BalancingSubject,
   ): EndpointConnector | Unavailable;
 }
 

@@ -84,7 +84,7 @@ export class FieldBlock {
     return offset + length;
   }
 
-  /** The last question's answer is kept: a block lives long and is asked the same each time. */
+  /** The last query's answer is kept: a block lives long and is asked the same each time. */
   hasAny(names: FieldNames): boolean {
     if (names !== this.#askedFor) {
       this.#askedFor = names;

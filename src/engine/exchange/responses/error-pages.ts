@@ -1,7 +1,7 @@
 import type { ErrorPage } from '../../../ir/access-control.js';
 import type { Exchange } from '../exchange.js';
 import { FieldBlock, FieldList } from '../message/fields.js';
-import { type GatewayAnswer, gatewayAnswer } from './gateway-answer.js';
+import { type GatewayResponse, gatewayResponse } from './gateway-response.js';
 import { PlainResponseHead, type ResponseHead } from '../message/heads.js';
 
 /** What went wrong. */
@@ -14,11 +14,11 @@ export interface PageCause {
 /** Has pages for errors. */
 export interface PageService {
   /** Undefined when it gives none. Never rejects, and never calls back at once. */
-  ask(exchange: Exchange, cause: PageCause): Promise<GatewayAnswer | undefined>;
+  ask(exchange: Exchange, cause: PageCause): Promise<GatewayResponse | undefined>;
 }
 
-/** A page, or whom to ask for it: then the answer is for when there is none. */
-export interface ErrorAnswer extends GatewayAnswer {
+/** A page, or whom to ask for it: then the response is for when there is none. */
+export interface ErrorResponse extends GatewayResponse {
   readonly service?: PageService | undefined;
 }
 
@@ -52,24 +52,24 @@ export class ErrorPages {
   }
 
   /** For an error of the gateway. */
-  answer(cause: PageCause): ErrorAnswer | undefined {
+  sendResponse(cause: PageCause): ErrorResponse | undefined {
     const page = this.#find(cause);
     if (!page) return undefined;
     const { status } = cause;
     const { text, service } = page;
-    if (!text) return { ...gatewayAnswer(status), service };
+    if (!text) return { ...gatewayResponse(status), service };
     const fields = new FieldList(['cache-control', 'no-store'], text.type);
     const head = new PlainResponseHead(status, fields, text.body.length);
     return { head, body: text.body, service };
   }
 
   /** For an error of a backend, whose other fields stay. */
-  replace({ status, fields, protocol }: ResponseHead): ErrorAnswer | undefined {
+  replace({ status, fields, protocol }: ResponseHead): ErrorResponse | undefined {
     if (status < 400) return undefined;
     const page = this.#find({ status, isUnavailable: false });
     if (!page?.replacesBackends) return undefined;
     const { text, service } = page;
-    if (!text) return { ...gatewayAnswer(status), service };
+    if (!text) return { ...gatewayResponse(status), service };
     const kept = fields.toList();
     for (const name of OF_THE_CONTENT) kept.remove(name);
     kept.addBlock(text.type);

@@ -70,7 +70,7 @@ function utf8Of(value: string): Buffer {
 }
 
 /**
- * Reads a `service.auth.v3.CheckResponse`; undefined when it is none, or wants what cannot be done. Only an answer
+ * Reads a `service.auth.v3.CheckResponse`; undefined when it is none, or wants what cannot be done. Only a response
  * that says OK allows: one that says nothing does not.
  */
 export function decodeCheckResponse(bytes: Buffer): AuthorizedChanges | Denial | undefined {
@@ -103,7 +103,7 @@ function denial(denied: readonly ProtoField[]): Denial | undefined {
   const code = numberIn(status ?? [], 1);
   return {
     allowed: false,
-    // What denies must not look like an answer that the client hoped for.
+    // What denies must not look like a response that the client hoped for.
     status: code >= 300 && code <= 599 && code !== 304 ? code : 403,
     headers,
     body: bytesIn(denied, 3) ?? EMPTY,

@@ -15,7 +15,7 @@ export function isForwardable(name: string): boolean {
   return !FRAMING.has(name);
 }
 
-/** They ask for a part of the content or for a change of it, and a question of the gateway's own is another one. */
+/** They ask for a part of the content or for a change of it, and a query of the gateway's own is another one. */
 export function isAboutContent(name: string): boolean {
   return /^(if-.*|range|expect|content-.*)$/.test(name);
 }

@@ -1,5 +1,5 @@
 import type { Exchange } from '../../exchange/exchange.js';
-import { ANSWERED, SUSPENDED, type StepOutcome } from '../../exchange/contracts/route-entry.js';
+import { RESPONDED, SUSPENDED, type StepOutcome } from '../../exchange/contracts/route-entry.js';
 
 const TOO_LARGE = 'external authorization: the body is larger than forwardBody.maxSize';
 
@@ -16,7 +16,7 @@ export function askWithBody(
   if (limit === 0 || contentLength === 0) return ask(undefined);
   if (contentLength > limit) {
     exchange.refuse(413, TOO_LARGE);
-    return ANSWERED;
+    return RESPONDED;
   }
   exchange.collectBody(limit, (body) => {
     if (exchange.closed) return;

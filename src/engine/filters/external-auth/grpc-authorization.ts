@@ -2,9 +2,9 @@ import type { ExternalAuth } from '../../../ir/http-filter.js';
 import type { Exchange } from '../../exchange/exchange.js';
 import { FieldList, type Fields } from '../../exchange/message/fields.js';
 import { PlainRequestHead, type ResponseHead } from '../../exchange/message/heads.js';
-import { Piece } from '../../exchange/body/piece.js';
+import { BodyChunk } from '../../exchange/body/body-chunk.js';
 import {
-  ANSWERED,
+  RESPONDED,
   type RequestStep,
   type ResponseStep,
   type StepOutcome,
@@ -12,7 +12,7 @@ import {
 } from '../../exchange/contracts/route-entry.js';
 import type { TimerWheel } from '../../time/timer-wheel.js';
 import { CERTAIN, isUnavailable, type UpstreamTarget } from '../../exchange/contracts/upstream.js';
-import { FAILED, WRITTEN, type WriteOutcome } from '../../wire/wire.js';
+import { FAILED, WRITTEN, type WriteOutcome } from '../../transport/transport.js';
 import { ServiceCall } from '../../exchange/attempts/service-call.js';
 import { AUTHORIZATION_TIMEOUT_MS, deny, refuse } from './authorization-outcome.js';
 import {
@@ -27,7 +27,7 @@ import { isForwardable, forwardableNames } from './forwardable-fields.js';
 const CHECK = '/envoy.service.auth.v3.Authorization/Check';
 /** Flag and length before each message of gRPC. */
 const PREFIX_BYTES = 5;
-const MOST_ANSWER_BYTES = 256 * 1024;
+const MOST_RESPONSE_BYTES = 256 * 1024;
 
 /**
  * Asks a service of Envoy's `ext_authz` protocol, version 3 (GEP-1494). Only its plain "OK" lets the request pass;
@@ -62,7 +62,7 @@ export class GrpcAuthorization implements RequestStep {
     const connector = this.#upstream.choose(undefined, undefined);
     if (isUnavailable(connector)) {
       exchange.refuse(connector.status, `external authorization: ${connector.reason}`);
-      return ANSWERED;
+      return RESPONDED;
     }
     const message = framed(encodeCheckRequest(exchange, this.#allowedHeaders(exchange.request.fields), body));
     const head = new PlainRequestHead({
@@ -84,8 +84,8 @@ export class GrpcAuthorization implements RequestStep {
       if (allowance.responseHeaders.length > 0)
         this.#responseHeaders.set(exchange, allowance.responseHeaders);
     });
-    const piece = new Piece().set(message, 0, message.length, true);
-    call.begin(connector, { head, piece, reuse: CERTAIN });
+    const chunk = new BodyChunk().set(message, 0, message.length, true);
+    call.begin(connector, { head, chunk, reuse: CERTAIN });
     return SUSPENDED;
   }
 
@@ -113,24 +113,24 @@ class GrpcCall extends ServiceCall {
     this.#allowed = allowed;
   }
 
-  onUpstreamHead(head: ResponseHead, piece: Piece): WriteOutcome {
+  onUpstreamHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
     if (this.isOver) return FAILED;
     const isGrpc = head.fields.get('content-type')?.startsWith('application/grpc') === true;
     if (head.status !== 200 || !isGrpc) {
       return this.#give('the answer is not gRPC');
     }
-    // An answer that is trailers only.
+    // A response that is trailers only.
     const status = head.fields.get('grpc-status');
     if (status !== undefined && status !== '0') return this.#give(`gRPC status ${status}`);
-    return this.onUpstreamData(piece);
+    return this.onUpstreamData(chunk);
   }
 
-  onUpstreamData(piece: Piece): WriteOutcome {
+  onUpstreamData(chunk: BodyChunk): WriteOutcome {
     if (this.isOver) return FAILED;
-    this.#length += piece.length;
-    if (this.#length > MOST_ANSWER_BYTES) return this.#give('the answer is too long');
-    this.#parts.push(piece.copy());
-    return piece.last ? this.#give('the answer has no status') : WRITTEN;
+    this.#length += chunk.length;
+    if (this.#length > MOST_RESPONSE_BYTES) return this.#give('the answer is too long');
+    this.#parts.push(chunk.copy());
+    return chunk.last ? this.#give('the answer has no status') : WRITTEN;
   }
 
   onUpstreamTrailers(fields: Fields): void {
@@ -154,17 +154,17 @@ class GrpcCall extends ServiceCall {
     // Compression was not offered, and there is exactly one message.
     const isWhole =
       bytes.length >= PREFIX_BYTES && bytes[0] === 0 && bytes.readUInt32BE(1) === bytes.length - PREFIX_BYTES;
-    const answer = isWhole ? decodeCheckResponse(bytes.subarray(PREFIX_BYTES)) : undefined;
+    const response = isWhole ? decodeCheckResponse(bytes.subarray(PREFIX_BYTES)) : undefined;
     if (this.#exchange.closed) return;
-    if (!answer) {
+    if (!response) {
       this.failed(503, 'the answer is no CheckResponse, or asks for what is not supported');
-    } else if (answer.allowed) {
-      this.#allowed(answer);
+    } else if (response.allowed) {
+      this.#allowed(response);
       this.#exchange.proceed();
     } else {
       const fields = new FieldList();
-      change(fields, answer.headers);
-      deny(this.#exchange, answer.status, fields, answer.body);
+      change(fields, response.headers);
+      deny(this.#exchange, response.status, fields, response.body);
     }
   }
 }

@@ -2,11 +2,20 @@ import type { ExternalAuth } from '../../../ir/http-filter.js';
 import type { Exchange } from '../../exchange/exchange.js';
 import { FieldList, type Fields } from '../../exchange/message/fields.js';
 import { PlainRequestHead } from '../../exchange/message/heads.js';
-import { Piece } from '../../exchange/body/piece.js';
-import { ANSWERED, type RequestStep, type StepOutcome, SUSPENDED } from '../../exchange/contracts/route-entry.js';
+import { BodyChunk } from '../../exchange/body/body-chunk.js';
+import {
+  RESPONDED,
+  type RequestStep,
+  type StepOutcome,
+  SUSPENDED,
+} from '../../exchange/contracts/route-entry.js';
 import type { TimerWheel } from '../../time/timer-wheel.js';
 import { CERTAIN, isUnavailable, type UpstreamTarget } from '../../exchange/contracts/upstream.js';
-import { AnswerCall, type ServiceAnswer, type ServiceFault } from '../../exchange/attempts/service-call.js';
+import {
+  BufferedCall,
+  type ServiceResponse,
+  type ServiceFault,
+} from '../../exchange/attempts/service-call.js';
 import { AUTHORIZATION_TIMEOUT_MS, deny, refuse } from './authorization-outcome.js';
 import { askWithBody } from './forwarded-body.js';
 import { isForwardable, forwardableNames } from './forwardable-fields.js';
@@ -14,7 +23,7 @@ import { isForwardable, forwardableNames } from './forwardable-fields.js';
 /** What of a denial's body the client is sent. */
 const MOST_DENIAL_BYTES = 64 * 1024;
 
-/** Asks an HTTP service: 200 lets the request pass, any other answer goes to the client. */
+/** Asks an HTTP service: 200 lets the request pass, any other response goes to the client. */
 export class HttpAuthorization implements RequestStep {
   readonly #filter: ExternalAuth;
   readonly #upstream: UpstreamTarget;
@@ -38,7 +47,7 @@ export class HttpAuthorization implements RequestStep {
     const connector = this.#upstream.choose(undefined, undefined);
     if (isUnavailable(connector)) {
       exchange.refuse(connector.status, `external authorization: ${connector.reason}`);
-      return ANSWERED;
+      return RESPONDED;
     }
     const { request } = exchange;
     const head = new PlainRequestHead({
@@ -53,7 +62,7 @@ export class HttpAuthorization implements RequestStep {
     for (const name of this.#responseHeaders) request.fields.remove(name);
     // HTTPAuthConfig.AllowedResponseHeaders: an empty list is all of them.
     const isAll = this.#filter.allowedResponseHeaders.length === 0;
-    const call = new AnswerCall({
+    const call = new BufferedCall({
       wheel: this.#wheel,
       timeoutMs: AUTHORIZATION_TIMEOUT_MS,
       mostBytes: MOST_DENIAL_BYTES,
@@ -62,9 +71,9 @@ export class HttpAuthorization implements RequestStep {
         if (!exchange.closed) settle(exchange, outcome, isAll ? undefined : this.#responseHeaders);
       },
     });
-    const piece = new Piece().clear(true);
-    if (body) piece.set(body, 0, body.length, true);
-    call.begin(connector, { head, piece, reuse: CERTAIN });
+    const chunk = new BodyChunk().clear(true);
+    if (body) chunk.set(body, 0, body.length, true);
+    call.begin(connector, { head, chunk, reuse: CERTAIN });
     return SUSPENDED;
   }
 
@@ -77,10 +86,10 @@ export class HttpAuthorization implements RequestStep {
   }
 }
 
-/** Undefined names: every header of the answer is copied. */
+/** Undefined names: every header of the response is copied. */
 function settle(
   exchange: Exchange,
-  outcome: ServiceAnswer | ServiceFault,
+  outcome: ServiceResponse | ServiceFault,
   responseHeaders: readonly string[] | undefined,
 ): void {
   if ('detail' in outcome) {
@@ -100,7 +109,7 @@ function settle(
   exchange.proceed();
 }
 
-/** The names in an answer, without those that speak of its own body: the request has another one. */
+/** The names in a response, without those that speak of its own body: the request has another one. */
 function describing(fields: Fields): readonly string[] {
   const names = new Set<string>();
   fields.forEach((name) => {
@@ -109,7 +118,7 @@ function describing(fields: Fields): readonly string[] {
   return [...names];
 }
 
-/** A status that is no answer by itself is a plain denial. */
+/** A status that is no response by itself is a plain denial. */
 function denialStatus(status: number): number {
   return status >= 300 && status !== 304 ? status : 403;
 }

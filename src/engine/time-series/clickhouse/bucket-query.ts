@@ -1,4 +1,4 @@
-import { NotCuttable, TokenReader } from '../query/statement-tokens.js';
+import { NotSplittable, TokenReader } from '../query/statement-tokens.js';
 import { conjunctionOf } from './sql-conditions.js';
 import { plainName, readColumn, readExpression, type Expression } from './sql-expression.js';
 import { CLICKHOUSE_SQL } from './sql-tokens.js';
@@ -27,19 +27,19 @@ export interface BucketQuery {
 }
 
 /**
- * Reads a query as deep as the question needs whether every bucket stands for itself; what is not known is taken for
+ * Reads a query as deep as the query needs whether every bucket stands for itself; what is not known is taken for
  * dependent on the window.
  * @throws NotCuttable
  */
 export function readBucketQuery(query: string): BucketQuery {
   const reader = new TokenReader(query, CLICKHOUSE_SQL);
   const start = reader.position;
-  if (!reader.accept('select')) throw new NotCuttable('statement');
-  if (reader.is('distinct')) throw new NotCuttable('distinct');
+  if (!reader.accept('select')) throw new NotSplittable('statement');
+  if (reader.is('distinct')) throw new NotSplittable('distinct');
   const expressions = readList(reader, ['from']);
   const selection = query.slice(start, reader.lastEnd);
   const source = readSource(reader);
-  if (!reader.accept('where')) throw new NotCuttable('no-window');
+  if (!reader.accept('where')) throw new NotSplittable('no-window');
   const where = readExpression(reader, ['group']).text;
   const [expression, bucket] = findBucket(expressions);
   requireColumn(query, bucket.column);
@@ -66,8 +66,8 @@ function readList(reader: TokenReader, ends: readonly string[]): readonly Expres
 }
 
 function readSource(reader: TokenReader): string {
-  if (!reader.accept('from')) throw new NotCuttable('no-table');
-  if (reader.is('(')) throw new NotCuttable('subquery');
+  if (!reader.accept('from')) throw new NotSplittable('no-table');
+  if (reader.is('(')) throw new NotSplittable('subquery');
   const start = reader.position;
   readColumn(reader);
   reader.accept('final');
@@ -79,7 +79,7 @@ function findBucket(expressions: readonly Expression[]): readonly [Expression, T
     const bucket = timeBucketOf(expression.text);
     if (bucket) return [expression, bucket];
   }
-  throw new NotCuttable('no-buckets');
+  throw new NotSplittable('no-buckets');
 }
 
 /** Words after which a name is no alias. */
@@ -94,7 +94,7 @@ function requireColumn(query: string, column: string): void {
   while (reader.peek()) {
     const token = reader.next();
     const isAlias = before.type === 'sign' ? /[)\]]/.test(before.text) : !BEFORE_COLUMN.test(before.text);
-    if (isAlias && plainName(token.text) === name) throw new NotCuttable('alias');
+    if (isAlias && plainName(token.text) === name) throw new NotSplittable('alias');
     before = token;
   }
 }
@@ -102,13 +102,13 @@ function requireColumn(query: string, column: string): void {
 /** Groups that have the bucket, in the order of buckets. */
 function readGrouping(reader: TokenReader, bucket: Expression): string {
   const start = reader.position;
-  if (!reader.accept('group', 'by')) throw new NotCuttable('no-buckets');
+  if (!reader.accept('group', 'by')) throw new NotSplittable('no-buckets');
   const groups = readList(reader, ['having', 'order', 'limit', 'format', 'settings', 'union']);
-  if (!groups.some((group) => isSame(group.text, bucket))) throw new NotCuttable('no-buckets');
+  if (!groups.some((group) => isSame(group.text, bucket))) throw new NotSplittable('no-buckets');
   if (reader.accept('having')) readExpression(reader, ['order']);
-  if (!reader.accept('order', 'by')) throw new NotCuttable('no-order');
+  if (!reader.accept('order', 'by')) throw new NotSplittable('no-order');
   const [first] = readList(reader, ['limit', 'format', 'settings', 'union']);
-  if (!first || !isSame(first.text.replace(/\s+asc$/i, ''), bucket)) throw new NotCuttable('order');
+  if (!first || !isSame(first.text.replace(/\s+asc$/i, ''), bucket)) throw new NotSplittable('order');
   return reader.statement.slice(start, reader.lastEnd);
 }
 
@@ -119,7 +119,7 @@ function isSame(text: string, { alias, text: expression }: Expression): boolean 
 function readLimit(reader: TokenReader): number | undefined {
   if (!reader.accept('limit')) return undefined;
   const { text } = reader.expectType('number');
-  if (!/^\d{1,9}$/.test(text) || Number(text) === 0) throw new NotCuttable('limit');
+  if (!/^\d{1,9}$/.test(text) || Number(text) === 0) throw new NotSplittable('limit');
   return Number(text);
 }
 
@@ -127,6 +127,6 @@ function readFormat(reader: TokenReader): string | undefined {
   const format = reader.accept('format') ? reader.expectType('name').text : undefined;
   reader.accept(';');
   const rest = reader.peek();
-  if (rest) throw new NotCuttable(`clause-${rest.text.toLowerCase()}`);
+  if (rest) throw new NotSplittable(`clause-${rest.text.toLowerCase()}`);
   return format;
 }

@@ -1,9 +1,9 @@
-import type { Provider, QueryRequest, RangeQuestion, SubQuery } from '../provider.js';
+import type { Provider, QueryRequest, RangeQuery, SubQuery } from '../provider.js';
 import { alignmentOf, statementHints } from '../query/query-hints.js';
-import { UnfitAnswer, type SeriesAnswer } from '../series.js';
-import { NotCuttable } from '../query/statement-tokens.js';
+import { UncacheableResponse, type SeriesResponse } from '../series.js';
+import { NotSplittable } from '../query/statement-tokens.js';
 import { timeOf, type StepRange } from '../step-grid.js';
-import type { AnswerFormat } from './answer-format.js';
+import type { ResponseFormat } from './response-format.js';
 import { readBucketQuery, type BucketQuery } from './bucket-query.js';
 import { FORMATS } from './formats.js';
 import { queryWindow, type QueryWindow } from './query-window.js';
@@ -16,15 +16,15 @@ export const CLICKHOUSE: Provider = {
   isTimeless: true,
   read: (request) => {
     try {
-      return { type: 'range', question: questionOf(request) };
+      return { type: 'range', seriesQuery: queryOf(request) };
     } catch (error) {
-      if (error instanceof NotCuttable) return { type: 'backend', reason: error.reason };
+      if (error instanceof NotSplittable) return { type: 'backend', reason: error.reason };
       throw error;
     }
   },
 };
 
-/** Parameters that are understood; others are settings that may change what an answer has. */
+/** Parameters that are understood; others are settings that may change what a response has. */
 const KNOWN = new Set(
   `add_http_cors_header database default_format enable_http_compression max_execution_time
   output_format_json_quote_64bit_integers output_format_json_quote_denormals password query readonly user
@@ -32,20 +32,20 @@ const KNOWN = new Set(
 );
 
 /** @throws NotCuttable */
-function questionOf(request: QueryRequest): RangeQuestion {
+function queryOf(request: QueryRequest): RangeQuery {
   const parameters = new URLSearchParams(request.search);
   const others = [...parameters].filter(([name]) => name !== 'query');
   const unknown = others.find(([name]) => !KNOWN.has(name));
-  if (unknown) throw new NotCuttable(`parameter-${unknown[0]}`);
+  if (unknown) throw new NotSplittable(`parameter-${unknown[0]}`);
   const inAddress = parameters.get('query') ?? '';
   const inBody = request.body?.toString() ?? '';
-  if (inAddress !== '' && inBody !== '') throw new NotCuttable('query-in-two-parts');
+  if (inAddress !== '' && inBody !== '') throw new NotSplittable('query-in-two-parts');
   const statement = inAddress === '' ? inBody : inAddress;
   const query = readBucketQuery(statement);
   const hints = statementHints(statement, CLICKHOUSE_SQL);
   const formatName = (query.format ?? parameters.get('default_format') ?? 'tsv').toLowerCase();
   const format = FORMATS.get(formatName);
-  if (!format) throw new NotCuttable(`format-${formatName}`);
+  if (!format) throw new NotSplittable(`format-${formatName}`);
   const window = queryWindow(query, alignmentOf(hints, request));
   return {
     key: JSON.stringify([window.grid, formatName, others.sort(), textOf(query)]),
@@ -58,7 +58,7 @@ function questionOf(request: QueryRequest): RangeQuestion {
     hints,
     contentType: format.contentType,
     ask: (steps) => askFor(request, parameters, queryFor(query, window, steps)),
-    parse: (body) => readAnswer(body, format, window),
+    parse: (body) => readResponse(body, format, window),
     compare: () => 0,
     write: (frame, series) => {
       const rows = rowsOf(series);
@@ -117,13 +117,13 @@ function askFor({ path, search, body }: QueryRequest, parameters: URLSearchParam
   return { path: `${path}?${asked.toString()}`, body };
 }
 
-function readAnswer(body: Buffer, format: AnswerFormat, { grid }: QueryWindow): SeriesAnswer {
+function readResponse(body: Buffer, format: ResponseFormat, { grid }: QueryWindow): SeriesResponse {
   const text = body.toString();
   // Texts of a column may be any bytes.
-  if (!Buffer.from(text).equals(body)) throw new UnfitAnswer('no-text');
+  if (!Buffer.from(text).equals(body)) throw new UncacheableResponse('no-text');
   const { frame, rows } = format.read(text);
   // Buckets of hours begin at other times where the server's time zone is no whole number of hours away.
   if (rows.some(({ seconds }) => (Number(seconds) * 1000) % grid.stepMs !== 0))
-    throw new UnfitAnswer('buckets-of-another-time-zone');
+    throw new UncacheableResponse('buckets-of-another-time-zone');
   return { frame, series: seriesOf(rows) };
 }

@@ -1,5 +1,5 @@
-import { UnfitAnswer } from '../series.js';
-import type { AnswerFormat } from './answer-format.js';
+import { UncacheableResponse } from '../series.js';
+import type { ResponseFormat } from './response-format.js';
 import { STAMP, type StampedRow } from './stamped-rows.js';
 
 /** What stands between the rows and the end: nothing that speaks of all rows, such as totals. */
@@ -8,8 +8,8 @@ const DATA = '\n\t"data":\n\t[\n';
 const BETWEEN = ',\n';
 const META = `,\n\t\t{\n\t\t\t"name": "${STAMP}",\n\t\t\t"type": "UInt32"\n\t\t}\n\t],\n`;
 
-/** A text in JSON has no line break of its own, so lines tell the parts of an answer from each other. */
-function jsonFormat(rowEnd: string, lastCell: RegExp): AnswerFormat {
+/** A text in JSON has no line break of its own, so lines tell the parts of a response from each other. */
+function jsonFormat(rowEnd: string, lastCell: RegExp): ResponseFormat {
   return {
     contentType: 'application/json; charset=UTF-8',
     read: (body) => {
@@ -18,9 +18,9 @@ function jsonFormat(rowEnd: string, lastCell: RegExp): AnswerFormat {
       const head = body.slice(0, dataAt);
       const count = TAIL.exec(body.slice(endAt))?.[1];
       if (dataAt < DATA.length || endAt < dataAt - 1 || count === undefined || !head.includes(META))
-        throw new UnfitAnswer('no-plain-answer');
+        throw new UncacheableResponse('no-plain-answer');
       const rows = readRows(body.slice(dataAt, endAt), rowEnd, lastCell);
-      if (rows.length !== Number(count)) throw new UnfitAnswer('another-number-of-rows');
+      if (rows.length !== Number(count)) throw new UncacheableResponse('another-number-of-rows');
       return { frame: { head: head.replace(META, '\n\t],\n'), tail: body.slice(endAt) }, rows };
     },
     write: ({ head, tail }, rows, found) => {
@@ -37,7 +37,7 @@ function readRows(data: string, rowEnd: string, lastCell: RegExp): readonly Stam
   return data.split(`${rowEnd}${BETWEEN}`).map((text, index, all) => {
     const row = index < all.length - 1 ? `${text}${rowEnd}` : text;
     const [matched, seconds] = lastCell.exec(row) ?? [];
-    if (matched === undefined || seconds === undefined) throw new UnfitAnswer('row-without-its-time');
+    if (matched === undefined || seconds === undefined) throw new UncacheableResponse('row-without-its-time');
     return { seconds, text: `${row.slice(0, -matched.length)}${rowEnd}` };
   });
 }

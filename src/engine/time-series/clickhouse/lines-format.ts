@@ -1,5 +1,5 @@
-import { UnfitAnswer } from '../series.js';
-import type { AnswerFormat } from './answer-format.js';
+import { UncacheableResponse } from '../series.js';
+import type { ResponseFormat } from './response-format.js';
 import { STAMP } from './stamped-rows.js';
 
 interface LinesOptions {
@@ -11,16 +11,16 @@ interface LinesOptions {
 }
 
 /** One row on each line. */
-function linesFormat({ contentType, comma, headings, lastCell }: LinesOptions): AnswerFormat {
+function linesFormat({ contentType, comma, headings, lastCell }: LinesOptions): ResponseFormat {
   return {
     contentType,
     read: (body) => {
       const lines = body.split('\n');
-      // An answer that was cut ends within a line, or with the words of an error.
-      if (lines.pop() !== '') throw new UnfitAnswer('line-without-an-end');
+      // A response that was cut ends within a line, or with the words of an error.
+      if (lines.pop() !== '') throw new UncacheableResponse('line-without-an-end');
       const head = headings.map((heading) => {
         const line = lines.shift() ?? '';
-        if (!line.endsWith(`${comma}${heading}`)) throw new UnfitAnswer('no-plain-answer');
+        if (!line.endsWith(`${comma}${heading}`)) throw new UncacheableResponse('no-plain-answer');
         return `${line.slice(0, -comma.length - heading.length)}\n`;
       });
       const rows = lines.map((line) => {
@@ -28,7 +28,7 @@ function linesFormat({ contentType, comma, headings, lastCell }: LinesOptions): 
         // A text in quotes may go on in the next line; where a tab parts columns there are no such texts.
         const isOpen = comma === ',' && line.split('"').length % 2 === 0;
         if (matched === undefined || seconds === undefined || isOpen)
-          throw new UnfitAnswer('row-without-its-time');
+          throw new UncacheableResponse('row-without-its-time');
         return { seconds, text: line.slice(0, -matched.length) };
       });
       return { frame: { head: head.join(''), tail: '' }, rows };
@@ -39,12 +39,12 @@ function linesFormat({ contentType, comma, headings, lastCell }: LinesOptions): 
 
 const LINE_END = Buffer.from('\n');
 
-function tabs(headings: readonly string[]): AnswerFormat {
+function tabs(headings: readonly string[]): ResponseFormat {
   const contentType = 'text/tab-separated-values; charset=UTF-8';
   return linesFormat({ contentType, comma: '\t', headings, lastCell: /\t(\d+)$/ });
 }
 
-function commas(presence: string, headings: readonly string[]): AnswerFormat {
+function commas(presence: string, headings: readonly string[]): ResponseFormat {
   const contentType = `text/csv; charset=UTF-8; header=${presence}`;
   return linesFormat({ contentType, comma: ',', headings, lastCell: /,(\d+)$/ });
 }

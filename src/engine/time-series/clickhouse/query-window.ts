@@ -1,6 +1,6 @@
 import type { StepAlignment } from '../../../ir/cache-policy.js';
 import { alignBuckets, type AlignedWindow } from '../store/bucket-ends.js';
-import { NotCuttable } from '../query/statement-tokens.js';
+import { NotSplittable } from '../query/statement-tokens.js';
 import { stepAt, timeOf, type StepGrid } from '../step-grid.js';
 import type { BucketQuery } from './bucket-query.js';
 import type { TimeEnd } from './time-range.js';
@@ -20,17 +20,17 @@ export function queryWindow(
 ): QueryWindow {
   const from = latest(ends.filter(({ side }) => side === 'from'));
   const to = earliest(ends.filter(({ side }) => side === 'to'));
-  if (!from || !to) throw new NotCuttable('no-window');
+  if (!from || !to) throw new NotSplittable('no-window');
   const grid = { stepMs: seconds * 1000, phaseMs: 0 };
   const steps = { from: stepAt(grid, from.ms), to: stepAt(grid, to.isIncluded ? to.ms : to.ms - 1) };
-  if (steps.to < steps.from || steps.to - steps.from >= MOST_STEPS) throw new NotCuttable('window');
+  if (steps.to < steps.from || steps.to - steps.from >= MOST_STEPS) throw new NotSplittable('window');
   // A column may be finer than a second: only an end that is left out says that all of a bucket is in.
   const whole = {
     from: from.isIncluded && from.ms <= timeOf(grid, steps.from) ? steps.from : steps.from + 1,
     to: !to.isIncluded && to.ms >= timeOf(grid, steps.to + 1) ? steps.to : steps.to - 1,
   };
   const aligned = alignBuckets({ steps, whole }, alignment);
-  if (aligned.steps.to < aligned.steps.from) throw new NotCuttable('window');
+  if (aligned.steps.to < aligned.steps.from) throw new NotSplittable('window');
   return { grid, ...aligned };
 }
 

@@ -1,4 +1,4 @@
-import { NotCuttable, type Token, type TokenReader } from '../query/statement-tokens.js';
+import { NotSplittable, type Token, type TokenReader } from '../query/statement-tokens.js';
 import { isForbiddenWord, isKnownFunction } from './sql-functions.js';
 
 export interface Expression {
@@ -16,10 +16,10 @@ export function readExpression(reader: TokenReader, ends: readonly string[]): Ex
     requireKnown(reader, token);
     if (token.text === '(' || token.text === '[') depth += 1;
     if (token.text === ')' || token.text === ']') depth -= 1;
-    if (depth < 0) throw new NotCuttable('query-not-understood');
+    if (depth < 0) throw new NotSplittable('query-not-understood');
   }
   const text = reader.statement.slice(start, reader.lastEnd);
-  if (reader.lastEnd <= start) throw new NotCuttable('query-not-understood');
+  if (reader.lastEnd <= start) throw new NotSplittable('query-not-understood');
   return { text, alias: reader.accept('as') ? reader.expectType('name', 'quoted').text : undefined };
 }
 
@@ -28,13 +28,13 @@ function isEnd(reader: TokenReader, ends: readonly string[]): boolean {
 }
 
 function requireKnown(reader: TokenReader, token: Token): void {
-  if (token.type === 'quoted' && reader.is('(')) throw new NotCuttable('function');
+  if (token.type === 'quoted' && reader.is('(')) throw new NotSplittable('function');
   if (token.type !== 'name') return;
-  if (isForbiddenWord(token.text)) throw new NotCuttable(`word-${token.text.toLowerCase()}`);
+  if (isForbiddenWord(token.text)) throw new NotSplittable(`word-${token.text.toLowerCase()}`);
   if (reader.is('(') && !isKnownFunction(token.text))
-    throw new NotCuttable(`function-${token.text.toLowerCase()}`);
+    throw new NotSplittable(`function-${token.text.toLowerCase()}`);
   // What is looked up in a table changes with the table.
-  if (token.text.toLowerCase() === 'in' && !isList(reader)) throw new NotCuttable('in-table');
+  if (token.text.toLowerCase() === 'in' && !isList(reader)) throw new NotSplittable('in-table');
 }
 
 function isList(reader: TokenReader): boolean {

@@ -15,7 +15,7 @@ export interface StampedRow {
 const SEPARATOR = Buffer.from('\n\0');
 const COLON = 0x3a;
 
-/** Rows as they are stored, `1700000000:["a", 1]`: a date in an answer does not say which moment it means. */
+/** Rows as they are stored, `1700000000:["a", 1]`: a date in a response does not say which moment it means. */
 export const STAMPED_ROWS: PointFormat = delimitedPoints({
   separator: SEPARATOR,
   timeAt: (points, start, end) => {
@@ -35,7 +35,7 @@ export function seriesOf(rows: readonly StampedRow[]): readonly Series[] {
 /** The rows without their times. */
 export function rowsOf(series: readonly JoinedSeries[]): readonly Buffer[] {
   return series
-    .flatMap(({ pieces }) => pieces)
-    .flatMap((piece) => splitPoints(piece, SEPARATOR))
+    .flatMap(({ chunks }) => chunks)
+    .flatMap((chunk) => splitPoints(chunk, SEPARATOR))
     .map((row) => row.subarray(row.indexOf(COLON) + 1));
 }

@@ -1,4 +1,4 @@
-import { NotCuttable, TokenReader } from '../query/statement-tokens.js';
+import { NotSplittable, TokenReader } from '../query/statement-tokens.js';
 import { readColumn } from './sql-expression.js';
 import { CLICKHOUSE_SQL } from './sql-tokens.js';
 
@@ -37,7 +37,7 @@ export function timeBucketOf(expression: string): TimeBucket | undefined {
     if (reader.peek() || unit === 'quotient' || seconds <= 0 || DAY % seconds !== 0) return undefined;
     return { column, seconds, unit };
   } catch (error) {
-    if (error instanceof NotCuttable) return undefined;
+    if (error instanceof NotSplittable) return undefined;
     throw error;
   }
 }
@@ -49,7 +49,7 @@ function readProduct(reader: TokenReader): Value {
     const factor = readNumber(reader);
     if (value.unit === 'quotient' && factor === value.seconds) value = { ...value, unit: 's' };
     else if (value.unit === 's' && factor === 1000) value = { ...value, unit: 'ms' };
-    else throw new NotCuttable('bucket');
+    else throw new NotSplittable('bucket');
   }
   return value;
 }
@@ -72,7 +72,7 @@ function readFactor(reader: TokenReader): Value {
     case 'touint32':
       return closed(reader, converted(readProduct(reader), 'date', 's'));
     default:
-      throw new NotCuttable('bucket');
+      throw new NotSplittable('bucket');
   }
 }
 
@@ -82,7 +82,7 @@ function closed(reader: TokenReader, value: Value): Value {
 }
 
 function converted(value: Value, from: Value['unit'], to: Value['unit']): Value {
-  if (value.unit !== from) throw new NotCuttable('bucket');
+  if (value.unit !== from) throw new NotSplittable('bucket');
   return { ...value, unit: to };
 }
 
@@ -105,7 +105,7 @@ function readInterval(reader: TokenReader): Value {
 /** `toUInt32(ts), 60`. */
 function readQuotient(reader: TokenReader): Value {
   if (!reader.accept('touint32', '(') && !reader.accept('tounixtimestamp', '('))
-    throw new NotCuttable('bucket');
+    throw new NotSplittable('bucket');
   const column = readColumn(reader);
   reader.expect(')');
   reader.expect(',');
@@ -119,6 +119,6 @@ function readNumber(reader: TokenReader): number {
     return number;
   }
   const { text } = reader.expectType('number');
-  if (!/^\d{1,9}$/.test(text)) throw new NotCuttable('bucket');
+  if (!/^\d{1,9}$/.test(text)) throw new NotSplittable('bucket');
   return Number(text);
 }

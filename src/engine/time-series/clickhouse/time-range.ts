@@ -1,4 +1,4 @@
-import { NotCuttable, TokenReader } from '../query/statement-tokens.js';
+import { NotSplittable, TokenReader } from '../query/statement-tokens.js';
 import { plainName, readColumn } from './sql-expression.js';
 import { CLICKHOUSE_SQL } from './sql-tokens.js';
 
@@ -24,7 +24,7 @@ export function timeEndsOf(condition: string, column: string): readonly TimeEnd[
     const ends = readEnds(reader);
     return reader.peek() ? undefined : ends;
   } catch (error) {
-    if (error instanceof NotCuttable) return undefined;
+    if (error instanceof NotSplittable) return undefined;
     throw error;
   }
 }
@@ -36,7 +36,7 @@ function readEnds(reader: TokenReader): readonly TimeEnd[] {
     return [from, { side: 'to', isIncluded: true, ms: readMoment(reader) }];
   }
   const operator = OPERATORS.get(reader.next().text);
-  if (!operator) throw new NotCuttable('time-condition');
+  if (!operator) throw new NotSplittable('time-condition');
   return [{ ...operator, ms: readMoment(reader) }];
 }
 
@@ -54,12 +54,12 @@ function readClosing(reader: TokenReader, ms: number): number {
 
 function readSeconds(reader: TokenReader): number {
   const seconds = readNumber(reader);
-  if (seconds >= 2 ** 32) throw new NotCuttable('time-condition');
+  if (seconds >= 2 ** 32) throw new NotSplittable('time-condition');
   return seconds * 1000;
 }
 
 function readNumber(reader: TokenReader): number {
   const { text } = reader.expectType('number');
-  if (!/^\d{1,15}$/.test(text)) throw new NotCuttable('time-condition');
+  if (!/^\d{1,15}$/.test(text)) throw new NotSplittable('time-condition');
   return Number(text);
 }

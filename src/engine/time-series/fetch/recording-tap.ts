@@ -1,13 +1,13 @@
 import type { Exchange } from '../../exchange/exchange.js';
 import type { FieldList } from '../../exchange/message/fields.js';
 import type { ResponseHead } from '../../exchange/message/heads.js';
-import type { Piece } from '../../exchange/body/piece.js';
+import type { BodyChunk } from '../../exchange/body/body-chunk.js';
 import { RELAY, type ResponseTap, type TapVerdict } from '../../exchange/contracts/response-cache.js';
-import type { BackendAnswer } from './backend-answer.js';
+import type { BackendResponse } from './backend-response.js';
 
 /** How a request to the backend has ended. */
 export type Recorded =
-  | { readonly type: 'answer'; readonly answer: BackendAnswer }
+  | { readonly type: 'response'; readonly response: BackendResponse }
   /** It went on to its client, if there is one, but is too large to be kept. */
   | { readonly type: 'too-large' }
   /** No answer came, or not all of it: what a client is told instead. */
@@ -23,7 +23,7 @@ interface RecordingOptions {
   readonly onHead?: (exchange: Exchange, head: ResponseHead) => void;
 }
 
-/** Keeps an answer while it passes. */
+/** Keeps a response while it passes. */
 export class RecordingTap implements ResponseTap {
   readonly #options: RecordingOptions;
   readonly #chunks: Buffer[] = [];
@@ -45,9 +45,9 @@ export class RecordingTap implements ResponseTap {
     return RELAY;
   }
 
-  onData(piece: Piece): void {
-    this.#bytes += piece.length;
-    if (this.#bytes <= this.#options.mostBytes) this.#chunks.push(piece.copy());
+  onData(chunk: BodyChunk): void {
+    this.#bytes += chunk.length;
+    if (this.#bytes <= this.#options.mostBytes) this.#chunks.push(chunk.copy());
     else this.#chunks.length = 0;
   }
 
@@ -59,7 +59,7 @@ export class RecordingTap implements ResponseTap {
     }
     const [only, ...others] = this.#chunks;
     const body = only && others.length === 0 ? only : Buffer.concat(this.#chunks);
-    this.#finish({ type: 'answer', answer: { status: this.#status, fields, body } });
+    this.#finish({ type: 'response', response: { status: this.#status, fields, body } });
   }
 
   onFailure(_exchange: Exchange, status: number): boolean {

@@ -2,22 +2,22 @@ import type { CachePlan } from '../../cache/cache-plan.js';
 import { cacheKeyOf } from '../../cache/stores/cache-key.js';
 import {
   FAILED,
-  type FlightBoard,
+  type FlightTable,
   type FlightClaim,
   type FlightOutcome as FlightEnd,
   OWN_CLAIM,
   STORED,
-  UNANSWERED,
-} from '../../cache/flights/flight-board.js';
+  NO_RESPONSE,
+} from '../../cache/flights/flight-table.js';
 import type { Exchange } from '../../exchange/exchange.js';
 import type { BackgroundFetcher, ResponseTap } from '../../exchange/contracts/response-cache.js';
-import { type BackendAnswer, decodeAnswer } from './backend-answer.js';
+import { type BackendResponse, decodeResponse } from './backend-response.js';
 import type { SeriesIdentity } from '../query/client-query.js';
 import { crossOriginFields } from '../respond/cross-origin-fields.js';
-import type { RangeQuestion } from '../provider.js';
+import type { RangeQuery } from '../provider.js';
 import { subRequestHead } from '../query/query-request.js';
 import { type Recorded, RecordingTap } from './recording-tap.js';
-import { UnfitAnswer, type SeriesAnswer } from '../series.js';
+import { UncacheableResponse, type SeriesResponse } from '../series.js';
 import {
   type FlightOutcome,
   type SeriesFlight,
@@ -28,17 +28,17 @@ import { cropPart, type SeriesPart } from '../store/series-part.js';
 import { lengthOf, commonSteps, timeOf, type StepRange } from '../step-grid.js';
 import type { StoredSeries } from '../store/stored-series.js';
 
-/** Most bytes of an answer that is kept here; a larger one only passes. */
-export const MOST_ANSWER_BYTES = 64 * 1024 * 1024;
+/** Most bytes of a response that is kept here; a larger one only passes. */
+export const MOST_RESPONSE_BYTES = 64 * 1024 * 1024;
 
 /** So many steps are asked for without compression. */
 const FEW_STEPS = 100;
 
-/** A question that somebody has now. */
-export interface AskedQuestion {
+/** A query that somebody has now. */
+export interface RequestedRangeQuery {
   readonly exchange: Exchange;
   readonly plan: CachePlan;
-  readonly question: RangeQuestion;
+  readonly seriesQuery: RangeQuery;
   readonly identity: SeriesIdentity;
   /** In ms since 1970. */
   readonly askedAtMs: number;
@@ -47,13 +47,13 @@ export interface AskedQuestion {
 }
 
 /** What other threads are told. */
-const CLAIM_ENDS = { part: STORED, unfit: FAILED, failed: UNANSWERED, lost: FAILED } as const;
+const CLAIM_ENDS = { part: STORED, unfit: FAILED, failed: NO_RESPONSE, lost: FAILED } as const;
 
 interface FetcherOptions {
   readonly stored: StoredSeries;
   readonly background: BackgroundFetcher;
   /** Who fetches, over all threads. */
-  readonly board: FlightBoard;
+  readonly sharedTable: FlightTable;
 }
 
 /** Asks backends for steps, tells everybody who waits for them, and stores what is final. */
@@ -67,7 +67,7 @@ export class SeriesFetcher {
 
   /** @param isAlone what another thread has fetched was not enough, or takes too long. */
   fetch(
-    asked: AskedQuestion,
+    asked: RequestedRangeQuery,
     range: StepRange,
     { isAlone, done }: { readonly isAlone: boolean; readonly done: (outcome: FlightOutcome) => void },
   ): void {
@@ -77,50 +77,51 @@ export class SeriesFetcher {
     if (claim) this.#ask(asked, flight, claim);
   }
 
-  #ask(asked: AskedQuestion, flight: SeriesFlight, claim: FlightClaim): void {
-    const { exchange, question } = asked;
-    const query = question.ask(flight);
+  #ask(asked: RequestedRangeQuery, flight: SeriesFlight, claim: FlightClaim): void {
+    const { exchange, seriesQuery } = asked;
+    const query = seriesQuery.ask(flight);
     const tap = this.#tap(asked, flight, claim);
     const head = subRequestHead(exchange, query, lengthOf(flight) > FEW_STEPS);
     this.#options.background.fetch(exchange, head, tap, query.body);
   }
 
   /**
-   * Has the exchange of the client itself ask for the whole window, so that the answer passes while it is kept. Answers the
+   * Has the exchange of the client itself ask for the whole window, so that the response passes while it is kept. Answers the
    * flight instead when another thread asks for the same.
    */
-  relay(asked: AskedQuestion, onHead: NonNullable<RelayedHead>): SeriesFlight | undefined {
-    const flight = this.#begin(asked, asked.question.steps);
+  relay(asked: RequestedRangeQuery, onHead: NonNullable<RelayedHead>): SeriesFlight | undefined {
+    const flight = this.#begin(asked, asked.seriesQuery.steps);
     const claim = this.#claim(asked, flight);
     if (!claim) return flight;
     asked.exchange.tap = this.#tap(asked, flight, claim, onHead);
     return undefined;
   }
 
-  #begin({ identity, question, askedAtMs }: AskedQuestion, range: StepRange): SeriesFlight {
-    return this.flights.begin(identity.key, range, question, askedAtMs);
+  #begin({ identity, seriesQuery, askedAtMs }: RequestedRangeQuery, range: StepRange): SeriesFlight {
+    return this.flights.begin(identity.key, range, seriesQuery, askedAtMs);
   }
 
-  #claim({ identity }: AskedQuestion, flight: SeriesFlight): FlightClaim | undefined {
+  #claim({ identity }: RequestedRangeQuery, flight: SeriesFlight): FlightClaim | undefined {
     const key = cacheKeyOf(`${identity.key}:${String(flight.from)}-${String(flight.to)}${flight.window}`);
     const endWaiting = (outcome: FlightEnd): void => {
       clearTimeout(patience);
-      const isUnanswered = outcome === UNANSWERED;
-      this.flights.end(
-        identity.key,
-        flight,
-        isUnanswered ? { type: 'failed', status: 504 } : { type: 'lost' },
-      );
+      const isPending = outcome === NO_RESPONSE;
+      this.flights.end(identity.key, flight, isPending ? { type: 'failed', status: 504 } : { type: 'lost' });
     };
-    const claim = this.#options.board.claim(key, endWaiting);
+    const claim = this.#options.sharedTable.claim(key, endWaiting);
     const patience = claim ? undefined : setTimeout(endWaiting, THREAD_PATIENCE_MS, FAILED);
     return claim;
   }
 
-  #tap(asked: AskedQuestion, flight: SeriesFlight, claim: FlightClaim, onHead?: RelayedHead): ResponseTap {
+  #tap(
+    asked: RequestedRangeQuery,
+    flight: SeriesFlight,
+    claim: FlightClaim,
+    onHead?: RelayedHead,
+  ): ResponseTap {
     const since = asked.identity.store.moment;
     return new RecordingTap({
-      mostBytes: MOST_ANSWER_BYTES,
+      mostBytes: MOST_RESPONSE_BYTES,
       ...(onHead && { onHead }),
       done: (recorded) => {
         this.#settle(recorded, { asked, flight, since }, (outcome) => {
@@ -132,28 +133,28 @@ export class SeriesFetcher {
   }
 
   #settle(recorded: Recorded, fetched: Fetched, done: (outcome: FlightOutcome) => void): void {
-    if (recorded.type === 'too-large') done({ type: 'unfit', reason: 'size', answer: undefined });
-    else if (recorded.type !== 'answer') done(recorded);
+    if (recorded.type === 'too-large') done({ type: 'unfit', reason: 'size', response: undefined });
+    else if (recorded.type !== 'response') done(recorded);
     else {
-      decodeAnswer(recorded.answer, MOST_ANSWER_BYTES, (answer) => {
-        done(answer ? this.#read(answer, fetched) : { type: 'unfit', reason: 'encoding', answer });
+      decodeResponse(recorded.response, MOST_RESPONSE_BYTES, (response) => {
+        done(response ? this.#read(response, fetched) : { type: 'unfit', reason: 'encoding', response });
       });
     }
   }
 
-  #read(answer: BackendAnswer, { asked, flight, since }: Fetched): FlightOutcome {
-    const { question, identity, askedAtMs, storable, plan } = asked;
+  #read(response: BackendResponse, { asked, flight, since }: Fetched): FlightOutcome {
+    const { seriesQuery, identity, askedAtMs, storable, plan } = asked;
     try {
-      const part = partOf(answer, flight, question, askedAtMs);
+      const part = partOf(response, flight, seriesQuery, askedAtMs);
       const final = commonSteps(part, storable);
       if (final) {
-        this.#options.stored.keep(identity, question, { part: cropPart(part, final, question), since });
+        this.#options.stored.keep(identity, seriesQuery, { part: cropPart(part, final, seriesQuery), since });
         plan.record.noteStored();
       }
       return { type: 'part', part };
     } catch (error) {
-      if (!(error instanceof UnfitAnswer)) throw error;
-      return { type: 'unfit', reason: error.message, answer };
+      if (!(error instanceof UncacheableResponse)) throw error;
+      return { type: 'unfit', reason: error.message, response };
     }
   }
 }
@@ -161,7 +162,7 @@ export class SeriesFetcher {
 type RelayedHead = ConstructorParameters<typeof RecordingTap>[0]['onHead'];
 
 interface Fetched {
-  readonly asked: AskedQuestion;
+  readonly asked: RequestedRangeQuery;
   readonly flight: SeriesFlight;
   /** The store's moment when it was asked. */
   readonly since: number;
@@ -169,25 +170,25 @@ interface Fetched {
 
 /** @throws UnfitAnswer */
 function partOf(
-  { status, fields, body }: BackendAnswer,
+  { status, fields, body }: BackendResponse,
   { from, to }: StepRange,
-  question: RangeQuestion,
+  seriesQuery: RangeQuery,
   fetchedAtMs: number,
 ): SeriesPart {
-  if (status !== 200) throw new UnfitAnswer(`status-${String(status)}`);
-  if (/\bno-store\b/i.test(fields.get('cache-control') ?? '')) throw new UnfitAnswer('no-store');
-  const answer = question.parse(body, { from, to });
-  if (!isOnGrid(answer, { from, to }, question)) throw new UnfitAnswer('other-times');
+  if (status !== 200) throw new UncacheableResponse(`status-${String(status)}`);
+  if (/\bno-store\b/i.test(fields.get('cache-control') ?? '')) throw new UncacheableResponse('no-store');
+  const response = seriesQuery.parse(body, { from, to });
+  if (!isOnGrid(response, { from, to }, seriesQuery)) throw new UncacheableResponse('other-times');
   const said = crossOriginFields(fields);
-  const frame = said.length > 0 ? { ...answer.frame, fields: said } : answer.frame;
-  return { from, to, fetchedAtMs, series: answer.series, frame };
+  const frame = said.length > 0 ? { ...response.frame, fields: said } : response.frame;
+  return { from, to, fetchedAtMs, series: response.series, frame };
 }
 
 /** Some backends round a window to a grid of their own. */
 function isOnGrid(
-  { series }: SeriesAnswer,
+  { series }: SeriesResponse,
   range: StepRange,
-  { grid, points: format }: RangeQuestion,
+  { grid, points: format }: RangeQuery,
 ): boolean {
   const [fromMs, toMs] = [timeOf(grid, range.from), timeOf(grid, range.to)];
   return series.every(({ points }) => {

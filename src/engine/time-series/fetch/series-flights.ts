@@ -1,5 +1,5 @@
-import type { BackendAnswer } from './backend-answer.js';
-import type { RangeQuestion } from '../provider.js';
+import type { BackendResponse } from './backend-response.js';
+import type { RangeQuery } from '../provider.js';
 import type { SeriesPart } from '../store/series-part.js';
 import { commonSteps, overlapOf, type StepRange } from '../step-grid.js';
 
@@ -7,7 +7,7 @@ import { commonSteps, overlapOf, type StepRange } from '../step-grid.js';
 export type FlightOutcome =
   | { readonly type: 'part'; readonly part: SeriesPart }
   /** An answer that is not for the store; undefined when it was too large to be kept. */
-  | { readonly type: 'unfit'; readonly reason: string; readonly answer: BackendAnswer | undefined }
+  | { readonly type: 'unfit'; readonly reason: string; readonly response: BackendResponse | undefined }
   /** The backend gave none. */
   | { readonly type: 'failed'; readonly status: number }
   /** Nobody knows: whoever waited has to look again. */
@@ -38,12 +38,12 @@ export class SeriesFlights {
     return this.#flights.get(key)?.filter(({ startedAtMs }) => nowMs - startedAtMs < PATIENCE_MS) ?? NONE;
   }
 
-  begin(key: string, { from, to }: StepRange, question: RangeQuestion, startedAtMs: number): SeriesFlight {
+  begin(key: string, { from, to }: StepRange, query: RangeQuery, startedAtMs: number): SeriesFlight {
     const flight = {
       from,
       to,
-      common: overlapOf({ from, to }, question.whole ?? { from, to }),
-      window: windowOf(question),
+      common: overlapOf({ from, to }, query.whole ?? { from, to }),
+      window: windowOf(query),
       startedAtMs,
       waiting: [],
     };
@@ -57,25 +57,25 @@ export class SeriesFlights {
     const others = all.filter((each) => each !== flight);
     if (others.length > 0) this.#flights.set(key, others);
     else this.#flights.delete(key);
-    for (const tell of flight.waiting) tell(outcome);
+    for (const notify of flight.waiting) notify(outcome);
   }
 }
 
-/** What a flight brings to a question, of some steps that it lacks. */
+/** What a flight brings to a query, of some steps that it lacks. */
 export function broughtBy(
   { from, to, common, window }: SeriesFlight,
-  question: RangeQuestion,
+  query: RangeQuery,
   wanted: StepRange,
 ): StepRange | undefined {
-  if (window === windowOf(question)) return commonSteps({ from, to }, wanted);
-  const shared = commonSteps(common, question.whole ?? common);
+  if (window === windowOf(query)) return commonSteps({ from, to }, wanted);
+  const shared = commonSteps(common, query.whole ?? common);
   return shared && commonSteps(shared, wanted);
 }
 
 /** Two who want the same steps want other parts of the buckets that their windows cut. */
-function windowOf(question: RangeQuestion): string {
-  if (!question.whole) return '';
-  const { path, body } = question.ask(question.steps);
+function windowOf(query: RangeQuery): string {
+  if (!query.whole) return '';
+  const { path, body } = query.ask(query.steps);
   return `${path}\n${body?.toString('latin1') ?? ''}`;
 }
 

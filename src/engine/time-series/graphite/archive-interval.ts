@@ -1,5 +1,5 @@
-import type { AheadQuestion, SubQuery } from '../provider.js';
-import { NotCuttable } from '../query/statement-tokens.js';
+import type { PreliminaryQuery, SubQuery } from '../provider.js';
+import { NotSplittable } from '../query/statement-tokens.js';
 import type { RenderRequest } from './render-request.js';
 
 /** Ages of a window's start are asked for at these, so that a window that stands still is not asked about each second. */
@@ -13,7 +13,7 @@ const HOUR = 3600;
 export function askForInterval(
   { targets, from, until, now }: RenderRequest,
   ask: (parameters: URLSearchParams) => SubQuery,
-): readonly AheadQuestion[] {
+): readonly PreliminaryQuery[] {
   const age = now - from;
   const ages = new Set([
     Math.floor(age / AGE_SECONDS) * AGE_SECONDS,
@@ -41,13 +41,13 @@ const LINE = /,(\d+),\d+,(\d+)\|[^|]*$/;
  * The seconds between stored points, the same for all series.
  * @throws NotCuttable
  */
-export function intervalOf(answers: readonly Buffer[]): number {
-  const lines = answers.flatMap((answer) => answer.toString().trim().split('\n'));
+export function intervalOf(responses: readonly Buffer[]): number {
+  const lines = responses.flatMap((response) => response.toString().trim().split('\n'));
   const intervals = lines.map((line) => {
     const [, start, interval] = LINE.exec(line) ?? [];
     return Number(start) % HOUR === Number(interval) % HOUR ? Number(interval) : NaN;
   });
   const [first = NaN] = intervals;
-  if (!(first > 0) || intervals.some((interval) => interval !== first)) throw new NotCuttable('archives');
+  if (!(first > 0) || intervals.some((interval) => interval !== first)) throw new NotSplittable('archives');
   return first;
 }

@@ -1,16 +1,16 @@
-import type { Provider, QueryRequest, RangeQuestion, Reading, SubQuery } from '../provider.js';
-import { NotCuttable } from '../query/statement-tokens.js';
+import type { Provider, QueryRequest, RangeQuery, Reading, SubQuery } from '../provider.js';
+import { NotSplittable } from '../query/statement-tokens.js';
 import { askForInterval, intervalOf } from './archive-interval.js';
 import {
   compareRenderSeries,
   GRAPHITE_POINTS,
-  readRenderAnswer,
-  writeRenderAnswer,
-} from './render-answer.js';
+  readRenderResponse,
+  writeRenderResponse,
+} from './render-response.js';
 import { readRenderRequest, type RenderRequest } from './render-request.js';
 import { parametersFor, renderWindow, type RenderWindow } from './render-window.js';
 
-/** Graphite may give an answer that it has made so long ago. */
+/** Graphite may give a response that it has made so long ago. */
 const OWN_CACHE_MS = 60_000;
 
 /** Graphite's `render`; `find` and everything else is the object cache's. */
@@ -22,10 +22,10 @@ export const GRAPHITE: Provider = {
       return {
         type: 'ahead',
         questions: askForInterval(render, (parameters) => subQuery(request, parameters)),
-        then: (answers) =>
+        then: (responses) =>
           reasoned(() => ({
             type: 'range',
-            question: questionOf(request, render, renderWindow(render, intervalOf(answers))),
+            seriesQuery: queryOf(request, render, renderWindow(render, intervalOf(responses))),
           })),
       };
     }),
@@ -35,12 +35,12 @@ function reasoned(read: () => Reading): Reading {
   try {
     return read();
   } catch (error) {
-    if (error instanceof NotCuttable) return { type: 'backend', reason: error.reason };
+    if (error instanceof NotSplittable) return { type: 'backend', reason: error.reason };
     throw error;
   }
 }
 
-function questionOf(request: QueryRequest, render: RenderRequest, window: RenderWindow): RangeQuestion {
+function queryOf(request: QueryRequest, render: RenderRequest, window: RenderWindow): RangeQuery {
   const { grid, steps, interval, perPoint } = window;
   return {
     key: JSON.stringify([render.targets, interval, perPoint]),
@@ -59,9 +59,12 @@ function questionOf(request: QueryRequest, render: RenderRequest, window: Render
         parameters.set(name, String(value));
       return subQuery(request, parameters);
     },
-    parse: (body, asked) => ({ frame: { head: '', tail: '' }, series: readRenderAnswer(body, asked, grid) }),
+    parse: (body, asked) => ({
+      frame: { head: '', tail: '' },
+      series: readRenderResponse(body, asked, grid),
+    }),
     compare: compareRenderSeries,
-    write: (_frame, series) => writeRenderAnswer(series, steps),
+    write: (_frame, series) => writeRenderResponse(series, steps),
   };
 }
 

@@ -1,5 +1,5 @@
 import type { QueryRequest } from '../provider.js';
-import { NotCuttable } from '../query/statement-tokens.js';
+import { NotSplittable } from '../query/statement-tokens.js';
 import { readTarget } from './graphite-target.js';
 import { graphiteTime } from './graphite-time.js';
 
@@ -24,33 +24,34 @@ export function readRenderRequest(request: QueryRequest): RenderRequest {
   const now = Math.floor(request.askedAtMs / 1000);
   const from = graphiteTime(parameters.get('from') ?? '-1d', now);
   const until = graphiteTime(parameters.get('until') ?? 'now', now);
-  if (targets.length === 0 || from === undefined || until === undefined) throw new NotCuttable('parameters');
-  if (from >= until || from >= now) throw new NotCuttable('window');
+  if (targets.length === 0 || from === undefined || until === undefined)
+    throw new NotSplittable('parameters');
+  if (from >= until || from >= now) throw new NotSplittable('window');
   const maxDataPoints = readMost(parameters.get('maxDataPoints'));
   return { targets, from, until: Math.min(until, now), now, maxDataPoints, looksBack: readTargets(targets) };
 }
 
 function readParameters({ search, body, contentType }: QueryRequest): URLSearchParams {
   const form = body?.toString() ?? '';
-  if (form !== '' && !contentType.startsWith(FORM)) throw new NotCuttable('content-type');
+  if (form !== '' && !contentType.startsWith(FORM)) throw new NotSplittable('content-type');
   const parameters = new URLSearchParams([...new URLSearchParams(search), ...new URLSearchParams(form)]);
   for (const name of parameters.keys()) {
     const isClear = name === 'target' || parameters.getAll(name).length === 1;
-    if (!KNOWN.has(name) || !isClear) throw new NotCuttable(`parameter-${name}`);
+    if (!KNOWN.has(name) || !isClear) throw new NotSplittable(`parameter-${name}`);
   }
-  if (parameters.get('format') !== 'json') throw new NotCuttable('format');
+  if (parameters.get('format') !== 'json') throw new NotSplittable('format');
   return parameters;
 }
 
 function readTargets(targets: readonly string[]): boolean {
   const readings = targets.map(readTarget);
-  for (const reading of readings) if (!reading.isLocal) throw new NotCuttable(reading.reason);
+  for (const reading of readings) if (!reading.isLocal) throw new NotSplittable(reading.reason);
   return readings.some((reading) => reading.isLocal && reading.looksBack);
 }
 
 function readMost(text: string | null): number | undefined {
   if (text === null) return undefined;
   // One point is made of all there are.
-  if (!/^[1-9]\d{0,8}$/.test(text) || text === '1') throw new NotCuttable('parameter-maxDataPoints');
+  if (!/^[1-9]\d{0,8}$/.test(text) || text === '1') throw new NotSplittable('parameter-maxDataPoints');
   return Number(text);
 }

@@ -1,8 +1,8 @@
-import { NotCuttable } from '../query/statement-tokens.js';
+import { NotSplittable } from '../query/statement-tokens.js';
 import type { StepGrid, StepRange } from '../step-grid.js';
 import type { RenderRequest } from './render-request.js';
 
-/** The points of an answer, of which each may be made of several stored ones. Times in seconds since 1970. */
+/** The points of a response, of which each may be made of several stored ones. Times in seconds since 1970. */
 export interface RenderWindow {
   readonly grid: StepGrid;
   readonly steps: StepRange;
@@ -27,14 +27,14 @@ export function renderWindow(request: RenderRequest, interval: number): RenderWi
   const first = after(from, interval);
   const end = after(until, interval);
   const count = (end - first) / interval;
-  if (count < 1 || count > MOST_STEPS) throw new NotCuttable('window');
+  if (count < 1 || count > MOST_STEPS) throw new NotSplittable('window');
   const perPoint = count > maxDataPoints ? Math.ceil(count / maxDataPoints) : 1;
   const length = perPoint * interval;
   const steps =
     perPoint === 1
       ? { from: first / interval, to: end / interval - 1 }
       : { from: after(first, length) / length, to: Math.floor(end / length) };
-  if (steps.to < steps.from) throw new NotCuttable('window');
+  if (steps.to < steps.from) throw new NotSplittable('window');
   return {
     grid: { stepMs: length * 1000, phaseMs: 0 },
     steps,
@@ -58,7 +58,7 @@ export function parametersFor(
   steps: StepRange,
 ): Readonly<Record<string, number>> | undefined {
   const length = interval * perPoint;
-  // A number of stored points that has no rest, so that as many are taken for one as in the client's own answer.
+  // A number of stored points that has no rest, so that as many are taken for one as in the client's own response.
   const points = steps.to - steps.from + 3;
   const most = perPoint > 1 ? { maxDataPoints: points } : {};
   if (looksBack && steps.from === all.from) {

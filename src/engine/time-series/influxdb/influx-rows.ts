@@ -1,8 +1,8 @@
 import { delimitedPoints, splitPoints } from '../store/delimited-points.js';
 import type { PointFormat } from '../provider.js';
-import { UnfitAnswer } from '../series.js';
+import { UncacheableResponse } from '../series.js';
 import { timeOf, type StepGrid, type StepRange } from '../step-grid.js';
-import { ROW_SEPARATOR } from './influx-answer.js';
+import { ROW_SEPARATOR } from './influx-response.js';
 import type { TimeText } from './influx-time.js';
 import type { BucketStatement } from './influxql-statement.js';
 
@@ -34,7 +34,7 @@ export function emptyCells({ fill, columns }: BucketStatement): readonly string[
  */
 export function requireFillable(points: Buffer, empty: readonly string[] | undefined): void {
   if (empty?.some((cell) => cell !== 'null') && points.includes(TEXT_CELL))
-    throw new UnfitAnswer('texts-among-numbers');
+    throw new UncacheableResponse('texts-among-numbers');
 }
 
 export interface FilledWindow {
@@ -46,11 +46,11 @@ export interface FilledWindow {
 }
 
 /** Rows that were asked for without filling, with one for each bucket of the window. */
-export function fillRows(pieces: readonly Buffer[], window: FilledWindow): readonly Buffer[] {
+export function fillRows(chunks: readonly Buffer[], window: FilledWindow): readonly Buffer[] {
   const { grid, steps, times, empty } = window;
-  const hasGaps = empty.length > 1 && empty.some((cell) => cell !== 'null') && pieces.some(hasNull);
-  const found = pieces.flatMap((piece) => splitPoints(piece, ROW_SEPARATOR));
-  if (!hasGaps && found.length === steps.to - steps.from + 1) return pieces;
+  const hasGaps = empty.length > 1 && empty.some((cell) => cell !== 'null') && chunks.some(hasNull);
+  const found = chunks.flatMap((chunk) => splitPoints(chunk, ROW_SEPARATOR));
+  if (!hasGaps && found.length === steps.to - steps.from + 1) return chunks;
   const { rows, cells } = hasGaps ? fillGaps(found, window) : { rows: found, cells: empty.join(',') };
   const filled: Buffer[] = [];
   let next = 0;

@@ -1,4 +1,4 @@
-/** How times are written in an answer: as `epoch` of the request says, else as dates. */
+/** How times are written in a response: as `epoch` of the request says, else as dates. */
 export interface TimeText {
   /** Times that are no multiple of it, in ms, would be rounded. */
   readonly unitMs: number;

@@ -1,7 +1,7 @@
 import type { StepAlignment } from '../../../ir/cache-policy.js';
 import { alignBuckets, type AlignedWindow } from '../store/bucket-ends.js';
 import { gridOf, stepAt, timeOf, type StepGrid, type StepRange } from '../step-grid.js';
-import { NotCuttable } from '../query/statement-tokens.js';
+import { NotSplittable } from '../query/statement-tokens.js';
 import type { BucketStatement } from './influxql-statement.js';
 import type { TimeBounds } from './influxql-time.js';
 
@@ -27,16 +27,16 @@ interface WindowOptions {
 /** @throws NotCuttable */
 export function windowOf(statements: readonly Buckets[], { nowMs, alignment }: WindowOptions): InfluxWindow {
   const [first, ...others] = statements.map((statement) => ownWindow(statement, nowMs));
-  if (!first) throw new NotCuttable('query-not-understood');
+  if (!first) throw new NotSplittable('query-not-understood');
   // A dashboard asks for the same window in all of them.
-  if (others.some((other) => !isSame(first, other))) throw new NotCuttable('several-windows');
+  if (others.some((other) => !isSame(first, other))) throw new NotSplittable('several-windows');
   return align(first, alignment);
 }
 
 function align(window: OwnWindow, alignment: StepAlignment): InfluxWindow {
   const aligned = alignBuckets(window, alignment);
   const { steps, whole } = aligned;
-  if (steps.to < steps.from) throw new NotCuttable('window');
+  if (steps.to < steps.from) throw new NotSplittable('window');
   const lower = whole.from > steps.from ? window.lower : startOf(window.grid, steps.from);
   const upper = whole.to < steps.to ? window.upper : endOf(window.grid, steps.to);
   return { grid: window.grid, lower, upper, ...aligned };
@@ -46,11 +46,11 @@ type OwnWindow = Omit<InfluxWindow, 'isRealigned' | 'isWidened'>;
 
 function ownWindow({ bounds, intervalMs, offsetMs }: Buckets, nowMs: number): OwnWindow {
   const { lower, upper = BigInt(nowMs) * NS_PER_MS } = bounds;
-  if (lower === undefined || lower < 0n) throw new NotCuttable('no-window');
-  if (upper < lower) throw new NotCuttable('window');
+  if (lower === undefined || lower < 0n) throw new NotSplittable('no-window');
+  if (upper < lower) throw new NotSplittable('window');
   const grid = gridOf(offsetMs, intervalMs);
   const steps = { from: stepAt(grid, msOf(lower)), to: stepAt(grid, msOf(upper)) };
-  if (steps.to - steps.from >= MOST_STEPS) throw new NotCuttable('window');
+  if (steps.to - steps.from >= MOST_STEPS) throw new NotSplittable('window');
   const whole = {
     from: lower <= startOf(grid, steps.from) ? steps.from : steps.from + 1,
     to: upper >= endOf(grid, steps.to) ? steps.to : steps.to - 1,

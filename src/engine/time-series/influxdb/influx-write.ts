@@ -1,7 +1,7 @@
 import { compareLabels } from '../prometheus/compare-labels.js';
 import type { JoinedSeries } from '../provider.js';
 import type { SeriesFrame } from '../series.js';
-import { ROW_SEPARATOR } from './influx-answer.js';
+import { ROW_SEPARATOR } from './influx-response.js';
 
 /** `0{"name":"cpu",…`: the number of the statement, then what stands before the rows. */
 export function statementOf(metric: string): number {
@@ -13,8 +13,8 @@ export function compareInfluxSeries(metric: string, other: string): number {
   return statementOf(metric) - statementOf(other) || compareLabels(metric, other);
 }
 
-/** @param rowsOf the rows of a series as the answer has them. */
-export function writeInfluxAnswer(
+/** @param rowsOf the rows of a series as the response has them. */
+export function writeInfluxResponse(
   { tail }: SeriesFrame,
   series: readonly JoinedSeries[],
   { statements, rowsOf }: { statements: number; rowsOf: (series: JoinedSeries) => readonly Buffer[] },
@@ -26,8 +26,8 @@ export function writeInfluxAnswer(
     for (const [index, one] of own.entries()) {
       const head = one.metric.slice(one.metric.indexOf('{'));
       parts.push(Buffer.from(`${index > 0 ? ',' : ',"series":['}${head},"values":[[`));
-      for (const [at, piece] of rowsOf(one).entries())
-        parts.push(...(at > 0 ? [ROW_SEPARATOR, piece] : [piece]));
+      for (const [at, chunk] of rowsOf(one).entries())
+        parts.push(...(at > 0 ? [ROW_SEPARATOR, chunk] : [chunk]));
       parts.push(Buffer.from(']]}'));
     }
     parts.push(Buffer.from(own.length > 0 ? ']}' : '}'));

@@ -1,14 +1,14 @@
-import type { Provider, QueryRequest, RangeQuestion } from '../provider.js';
+import type { Provider, QueryRequest, RangeQuery } from '../provider.js';
 import { alignmentOf, statementHints } from '../query/query-hints.js';
-import { NotCuttable } from '../query/statement-tokens.js';
+import { NotSplittable } from '../query/statement-tokens.js';
 import type { StepRange } from '../step-grid.js';
-import { fluxQuestionOf } from './flux/flux-question.js';
-import { readInfluxAnswer } from './influx-answer.js';
+import { fluxQueryOf } from './flux/flux-query.js';
+import { readInfluxResponse } from './influx-response.js';
 import { InfluxForm } from './influx-form.js';
 import { emptyCells, fillRows, influxPoints, requireFillable } from './influx-rows.js';
 import { timeTextOf, type TimeText } from './influx-time.js';
 import { boundsFor, windowOf, type InfluxWindow } from './influx-window.js';
-import { compareInfluxSeries, statementOf, writeInfluxAnswer } from './influx-write.js';
+import { compareInfluxSeries, statementOf, writeInfluxResponse } from './influx-write.js';
 import { INFLUXQL } from './influxql-tokens.js';
 import { readStatements, type BucketStatement } from './influxql-statement.js';
 
@@ -22,24 +22,24 @@ export const INFLUXDB: Provider = {
     try {
       return {
         type: 'range',
-        question: isFlux(request.path) ? fluxQuestionOf(request) : questionOf(request),
+        seriesQuery: isFlux(request.path) ? fluxQueryOf(request) : queryOf(request),
       };
     } catch (error) {
-      if (error instanceof NotCuttable) return { type: 'backend', reason: error.reason };
+      if (error instanceof NotSplittable) return { type: 'backend', reason: error.reason };
       throw error;
     }
   },
 };
 
-/** Parameters that are understood; others may ask for another kind of answer. */
+/** Parameters that are understood; others may ask for another kind of response. */
 const KNOWN = new Set(['db', 'rp', 'epoch', 'u', 'p']);
 
 /** @throws NotCuttable */
-function questionOf(request: QueryRequest): RangeQuestion {
+function queryOf(request: QueryRequest): RangeQuery {
   const form = new InfluxForm(request);
-  if (!form.isReadable) throw new NotCuttable('content-type');
+  if (!form.isReadable) throw new NotSplittable('content-type');
   const unknown = form.others.find(([name, value]) => !KNOWN.has(name) && value !== '' && value !== 'false');
-  if (unknown) throw new NotCuttable(`parameter-${unknown[0]}`);
+  if (unknown) throw new NotSplittable(`parameter-${unknown[0]}`);
   const statements = readStatements(form.get('q'), request.askedAtMs);
   const hints = statementHints(form.get('q'), INFLUXQL);
   const window = windowOf(statements, {
@@ -60,19 +60,20 @@ function questionOf(request: QueryRequest): RangeQuestion {
     hints,
     ask: (steps) => form.ask(statements.map((statement) => askFor(statement, window, steps)).join(';')),
     parse: (body) => {
-      const answer = readInfluxAnswer(body, statements.length);
-      for (const { metric, points: rows } of answer.series) requireFillable(rows, empty[statementOf(metric)]);
-      return answer;
+      const response = readInfluxResponse(body, statements.length);
+      for (const { metric, points: rows } of response.series)
+        requireFillable(rows, empty[statementOf(metric)]);
+      return response;
     },
     compare: compareInfluxSeries,
     write: (frame, series) =>
-      writeInfluxAnswer(frame, series, {
+      writeInfluxResponse(frame, series, {
         statements: statements.length,
-        rowsOf: ({ metric, pieces }) => {
+        rowsOf: ({ metric, chunks }) => {
           const [statement, cells] = [statements[statementOf(metric)], empty[statementOf(metric)]];
           return statement && cells
-            ? fillRows(pieces, { ...window, times, statement, empty: cells })
-            : pieces;
+            ? fillRows(chunks, { ...window, times, statement, empty: cells })
+            : chunks;
         },
       }),
   };
@@ -81,8 +82,8 @@ function questionOf(request: QueryRequest): RangeQuestion {
 function timesOf(epoch: string, { grid }: InfluxWindow, statements: readonly BucketStatement[]): TimeText {
   const times = timeTextOf(epoch);
   if (!times || grid.stepMs % times.unitMs !== 0 || grid.phaseMs % times.unitMs !== 0)
-    throw new NotCuttable('epoch');
-  if (epoch === '' && statements.some(({ zone }) => zone !== '')) throw new NotCuttable('time-zone');
+    throw new NotSplittable('epoch');
+  if (epoch === '' && statements.some(({ zone }) => zone !== '')) throw new NotSplittable('time-zone');
   return times;
 }
 

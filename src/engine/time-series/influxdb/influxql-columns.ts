@@ -1,4 +1,4 @@
-import { NotCuttable, type TokenReader } from '../query/statement-tokens.js';
+import { NotSplittable, type TokenReader } from '../query/statement-tokens.js';
 
 /** What a column of a SELECT says of a bucket without data. */
 export type InfluxColumn =
@@ -31,7 +31,7 @@ function readExpression(reader: TokenReader): InfluxColumn {
   const [first, ...others] = parts;
   if (others.length === 0) return first ?? 'computed';
   // What is computed of a count has a value where there is no data, and each version has another one.
-  if (parts.includes('count')) throw new NotCuttable('count-in-expression');
+  if (parts.includes('count')) throw new NotSplittable('count-in-expression');
   return 'computed';
 }
 
@@ -48,14 +48,14 @@ function readOperand(reader: TokenReader): InfluxColumn {
 
 function readCall(reader: TokenReader): InfluxColumn {
   const name = reader.next();
-  if (name.type !== 'name' || !reader.accept('(')) throw new NotCuttable('field-without-function');
+  if (name.type !== 'name' || !reader.accept('(')) throw new NotSplittable('field-without-function');
   const called = name.text.toLowerCase();
   if (OF_VALUE.has(called)) {
     const inner = readExpression(reader);
     reader.expect(')');
     return ofComputed(inner);
   }
-  if (!LOCAL.has(called)) throw new NotCuttable(`function-${called}`);
+  if (!LOCAL.has(called)) throw new NotSplittable(`function-${called}`);
   readField(reader, called === 'count');
   while (reader.accept(',')) reader.expectType('number');
   reader.expect(')');
@@ -64,7 +64,7 @@ function readCall(reader: TokenReader): InfluxColumn {
 }
 
 function ofComputed(inner: InfluxColumn): InfluxColumn {
-  if (inner === 'count') throw new NotCuttable('count-in-expression');
+  if (inner === 'count') throw new NotSplittable('count-in-expression');
   return 'computed';
 }
 
@@ -75,6 +75,6 @@ function readField(reader: TokenReader, mayBeDistinct: boolean): void {
     reader.expect(')');
     return;
   }
-  if (!reader.acceptType('name', 'quoted')) throw new NotCuttable('fields-by-pattern');
+  if (!reader.acceptType('name', 'quoted')) throw new NotSplittable('fields-by-pattern');
   if (reader.accept('::')) reader.expectType('name');
 }

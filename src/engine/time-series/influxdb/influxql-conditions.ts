@@ -1,4 +1,4 @@
-import { NotCuttable, type TokenReader } from '../query/statement-tokens.js';
+import { NotSplittable, type TokenReader } from '../query/statement-tokens.js';
 import { intersect, readTimeBound, type TimeBounds } from './influxql-time.js';
 
 /** A WHERE: the window, and everything else that must hold, as it was written. */
@@ -17,7 +17,7 @@ export function readConditions(reader: TokenReader, nowMs: number): Conditions {
   let alternatives = [first];
   while (reader.accept('or')) alternatives = [...alternatives, readConjunction(reader, nowMs)];
   if (alternatives.some(({ bounds }) => bounds.lower !== undefined || bounds.upper !== undefined))
-    throw new NotCuttable('time-condition');
+    throw new NotSplittable('time-condition');
   return { bounds: {}, others: [reader.statement.slice(start, reader.lastEnd)] };
 }
 
@@ -39,7 +39,7 @@ function readCondition(reader: TokenReader, nowMs: number): Conditions {
   const start = reader.position;
   if (acceptTime(reader)) return { bounds: readTimeBound(reader, nowMs), others: [] };
   readValue(reader);
-  if (!COMPARISONS.some((sign) => reader.accept(sign))) throw new NotCuttable('condition');
+  if (!COMPARISONS.some((sign) => reader.accept(sign))) throw new NotSplittable('condition');
   readValue(reader);
   return { bounds: {}, others: [reader.statement.slice(start, reader.lastEnd)] };
 }
@@ -52,7 +52,7 @@ function acceptTime(reader: TokenReader): boolean {
 
 /** A tag, a field or a constant. */
 function readValue(reader: TokenReader): void {
-  if (acceptTime(reader)) throw new NotCuttable('time-condition');
+  if (acceptTime(reader)) throw new NotSplittable('time-condition');
   reader.accept('-');
   const { type } = reader.expectType('name', 'quoted', 'text', 'number', 'regex');
   if ((type === 'name' || type === 'quoted') && reader.accept('::')) reader.expectType('name');

@@ -1,4 +1,4 @@
-import { NotCuttable, type TokenReader } from '../query/statement-tokens.js';
+import { NotSplittable, type TokenReader } from '../query/statement-tokens.js';
 import { nanosecondsOf } from './influxql-tokens.js';
 
 /** What becomes of buckets without data: no row, null, or a whole number. */
@@ -21,15 +21,15 @@ const ZONE_MS = 900_000;
 /** What follows WHERE. */
 export function readGrouping(reader: TokenReader): Grouping {
   const start = reader.position;
-  if (!reader.accept('group', 'by')) throw new NotCuttable('no-buckets');
+  if (!reader.accept('group', 'by')) throw new NotSplittable('no-buckets');
   const buckets = readDimensions(reader);
-  if (!buckets) throw new NotCuttable('no-buckets');
+  if (!buckets) throw new NotSplittable('no-buckets');
   const groupBy = reader.statement.slice(start, reader.lastEnd);
   const fill = readFill(reader);
   if (reader.accept('order', 'by', 'time')) reader.accept('asc');
   const zone = readZone(reader);
-  if (reader.peek() && !reader.is(';')) throw new NotCuttable(`clause-${reader.next().text.toLowerCase()}`);
-  if (zone !== '' && ZONE_MS % buckets.intervalMs !== 0) throw new NotCuttable('time-zone');
+  if (reader.peek() && !reader.is(';')) throw new NotSplittable(`clause-${reader.next().text.toLowerCase()}`);
+  if (zone !== '' && ZONE_MS % buckets.intervalMs !== 0) throw new NotSplittable('time-zone');
   return { ...buckets, groupBy, fill, zone };
 }
 
@@ -39,11 +39,11 @@ function readDimensions(reader: TokenReader): Buckets | undefined {
   let buckets: Buckets | undefined;
   do {
     if (reader.accept('time', '(')) {
-      if (buckets) throw new NotCuttable('query-not-understood');
+      if (buckets) throw new NotSplittable('query-not-understood');
       buckets = readBuckets(reader);
     } else {
       // Patterns and `*` stand for the tags that there are in the window.
-      if (!reader.acceptType('name', 'quoted')) throw new NotCuttable('tags-by-pattern');
+      if (!reader.acceptType('name', 'quoted')) throw new NotSplittable('tags-by-pattern');
       if (reader.accept('::')) reader.expectType('name');
     }
   } while (reader.accept(','));
@@ -53,7 +53,7 @@ function readDimensions(reader: TokenReader): Buckets | undefined {
 /** `1m)` or `1m, -15s)` */
 function readBuckets(reader: TokenReader): Buckets {
   const intervalMs = readMs(reader);
-  if (intervalMs === 0) throw new NotCuttable('interval');
+  if (intervalMs === 0) throw new NotSplittable('interval');
   let offsetMs = 0;
   if (reader.accept(',')) offsetMs = reader.accept('-') ? -readMs(reader) : readMs(reader);
   reader.expect(')');
@@ -62,7 +62,7 @@ function readBuckets(reader: TokenReader): Buckets {
 
 function readMs(reader: TokenReader): number {
   const ns = nanosecondsOf(reader.expectType('duration').text);
-  if (ns % NS_PER_MS !== 0n) throw new NotCuttable('interval');
+  if (ns % NS_PER_MS !== 0n) throw new NotSplittable('interval');
   return Number(ns / NS_PER_MS);
 }
 
@@ -74,7 +74,7 @@ function readFill(reader: TokenReader): Fill {
   const word = `${sign}${text.toLowerCase()}`;
   if (word === 'none' || word === 'null') return word;
   // `linear` and `previous` look at neighbours; a fraction is written in another way in each kind of column.
-  if (!/^(?:0|-?[1-9]\d{0,8})$/.test(word)) throw new NotCuttable(`fill-${word.replace('.', '-')}`);
+  if (!/^(?:0|-?[1-9]\d{0,8})$/.test(word)) throw new NotSplittable(`fill-${word.replace('.', '-')}`);
   return Number(word);
 }
 

@@ -1,5 +1,5 @@
 import { INFLUXQL } from './influxql-tokens.js';
-import { NotCuttable, TokenReader } from '../query/statement-tokens.js';
+import { NotSplittable, TokenReader } from '../query/statement-tokens.js';
 import { readColumns, type InfluxColumn } from './influxql-columns.js';
 import { readConditions } from './influxql-conditions.js';
 import type { TimeBounds } from './influxql-time.js';
@@ -16,7 +16,7 @@ export interface BucketStatement extends Grouping {
 }
 
 /**
- * Reads a query as deep as that question needs; what is not known is taken for dependent on the window.
+ * Reads a query as deep as that query needs; what is not known is taken for dependent on the window.
  * @param nowMs what `now()` means.
  * @throws NotCuttable
  */
@@ -24,31 +24,31 @@ export function readStatements(query: string, nowMs: number): readonly BucketSta
   const reader = new TokenReader(query, INFLUXQL);
   const statements = [readStatement(reader, nowMs)];
   while (reader.accept(';')) if (reader.peek()) statements.push(readStatement(reader, nowMs));
-  if (reader.peek()) throw new NotCuttable('query-not-understood');
+  if (reader.peek()) throw new NotSplittable('query-not-understood');
   return statements;
 }
 
 function readStatement(reader: TokenReader, nowMs: number): BucketStatement {
   const start = reader.position;
-  if (!reader.accept('select')) throw new NotCuttable('statement');
+  if (!reader.accept('select')) throw new NotSplittable('statement');
   const columns = readColumns(reader);
   reader.expect('from');
   readMeasurements(reader);
   const selection = reader.statement.slice(start, reader.lastEnd);
-  if (!reader.accept('where')) throw new NotCuttable('no-window');
+  if (!reader.accept('where')) throw new NotSplittable('no-window');
   const whereStart = reader.position;
   const { bounds, others } = readConditions(reader, nowMs);
   const where = reader.statement.slice(whereStart, reader.lastEnd);
   const grouping = readGrouping(reader);
   // Dates without a zone are read in the one that is named.
-  if (grouping.zone !== '' && /'\d{4}-/.test(where)) throw new NotCuttable('time-zone');
+  if (grouping.zone !== '' && /'\d{4}-/.test(where)) throw new NotSplittable('time-zone');
   return { columns, selection, bounds, conditions: others, ...grouping };
 }
 
 /** `"db"."policy"."measurement"`, `db..measurement`, or several. */
 function readMeasurements(reader: TokenReader): void {
   do {
-    if (reader.is('(')) throw new NotCuttable('subquery');
+    if (reader.is('(')) throw new NotSplittable('subquery');
     reader.expectType('name', 'quoted');
     while (reader.accept('.')) if (!reader.is('.')) reader.expectType('name', 'quoted');
   } while (reader.accept(','));

@@ -1,4 +1,4 @@
-import { NotCuttable, type TokenReader } from '../query/statement-tokens.js';
+import { NotSplittable, type TokenReader } from '../query/statement-tokens.js';
 import { nanosecondsOf } from './influxql-tokens.js';
 
 /** Bounds of a window in ns since 1970, both included. */
@@ -37,7 +37,7 @@ export function readTimeBound(reader: TokenReader, nowMs: number): TimeBounds {
     case '<':
       return { upper: time - 1n };
     default:
-      throw new NotCuttable('time-condition');
+      throw new NotSplittable('time-condition');
   }
 }
 
@@ -56,7 +56,7 @@ function readMoment(reader: TokenReader, nowMs: number): bigint {
   if (type === 'duration') return nanosecondsOf(text);
   if (type === 'number' && !text.includes('.')) return BigInt(text);
   const time = type === 'text' ? readDate(text.slice(1, -1)) : undefined;
-  if (time === undefined) throw new NotCuttable('time-condition');
+  if (time === undefined) throw new NotSplittable('time-condition');
   return time;
 }
 

@@ -1,4 +1,4 @@
-import { type Series, type SeriesAnswer, UnfitAnswer } from '../series.js';
+import { type Series, type SeriesResponse, UncacheableResponse } from '../series.js';
 import { NOTES } from './query-notes.js';
 
 const HEAD = /^\s*\{"status":"success",(?:"isPartial":false,)?"data":\{"resultType":"matrix","result":\[/;
@@ -19,20 +19,20 @@ const CLOSING_BRACE = 0x7d;
  * Reads `{"status":"success","data":{"resultType":"matrix","result":[…]}}`.
  * @throws UnfitAnswer
  */
-export function readMatrix(body: Buffer): SeriesAnswer {
+export function readMatrix(body: Buffer): SeriesResponse {
   const head = HEAD.exec(body.toString('latin1', 0, LONGEST_HEAD))?.[0];
-  if (head === undefined) throw new UnfitAnswer('no-plain-matrix');
+  if (head === undefined) throw new UncacheableResponse('no-plain-matrix');
   const series: Series[] = [];
   let at = head.length;
   while (startsWith(body, METRIC, at)) {
     const metricAt = at + METRIC.length - 1;
     const metricEnd = endOfLabels(body, metricAt);
     // A series of histograms has other points.
-    if (!startsWith(body, VALUES, metricEnd)) throw new UnfitAnswer('series-without-values');
+    if (!startsWith(body, VALUES, metricEnd)) throw new UncacheableResponse('series-without-values');
     const pointsAt = metricEnd + VALUES.length - 1;
     const pointsEnd = body.indexOf(']]', pointsAt);
     if (pointsEnd < 0 || body[pointsEnd + 2] !== CLOSING_BRACE)
-      throw new UnfitAnswer('points-without-an-end');
+      throw new UncacheableResponse('points-without-an-end');
     series.push({
       metric: body.toString('utf8', metricAt, metricEnd),
       points: body.subarray(pointsAt, pointsEnd + 1),
@@ -42,7 +42,7 @@ export function readMatrix(body: Buffer): SeriesAnswer {
     at += 1;
   }
   const tail = body.toString('utf8', at, Math.min(body.length, at + LONGEST_TAIL));
-  if (!TAIL.test(tail)) throw new UnfitAnswer('more-than-a-matrix');
+  if (!TAIL.test(tail)) throw new UncacheableResponse('more-than-a-matrix');
   return { frame: { head, tail }, series };
 }
 
@@ -59,5 +59,5 @@ function endOfLabels(body: Buffer, start: number): number {
     else if (byte === QUOTE) inText = !inText;
     else if (!inText && byte === CLOSING_BRACE) return at + 1;
   }
-  throw new UnfitAnswer('labels-without-an-end');
+  throw new UncacheableResponse('labels-without-an-end');
 }

@@ -1,4 +1,4 @@
-import type { ObjectQuestion } from '../provider.js';
+import type { ObjectQuery } from '../provider.js';
 import { readTime } from './times.js';
 import { windowDependence } from './window-dependence.js';
 
@@ -9,7 +9,7 @@ const NOW_MS = 5000;
 const IRRELEVANT = new Set(['timeout', '_']);
 
 /** Whatever is answered as a whole: instant queries, series, labels and their values, metadata, exemplars. */
-export function objectQuestion(endpoint: string, parameters: URLSearchParams): ObjectQuestion {
+export function objectQuery(endpoint: string, parameters: URLSearchParams): ObjectQuery {
   const relevant = [...parameters].filter(([name]) => !IRRELEVANT.has(name));
   relevant.sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0));
   return {
@@ -24,7 +24,7 @@ export function objectQuestion(endpoint: string, parameters: URLSearchParams): O
 function lastRead(parameters: URLSearchParams): number | undefined {
   const timeMs = readTime(parameters.get('time') ?? '');
   const dependence = windowDependence(parameters.get('query') ?? '');
-  if (timeMs === undefined || !dependence.cuttable) return undefined;
+  if (timeMs === undefined || !dependence.splittable) return undefined;
   return Math.max(timeMs + dependence.lookaheadMs, dependence.pinnedMs ?? timeMs);
 }
 

@@ -2,7 +2,7 @@ import type { PointFormat } from '../provider.js';
 
 /**
  * Points of a series as Prometheus writes them, `[1700000000,"1"],[1700000015.5,"2"]`, in the order of their times. They
- * are searched and cut as text, so an answer is made by copying. No value has a bracket in it.
+ * are searched and cut as text, so a response is made by copying. No value has a bracket in it.
  */
 const OPENING = 0x5b;
 const COMMA = 0x2c;

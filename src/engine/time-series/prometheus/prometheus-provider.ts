@@ -1,9 +1,9 @@
-import type { Provider, QueryRequest, RangeQuestion, Reading, SubQuery } from '../provider.js';
+import type { Provider, QueryRequest, RangeQuery, Reading, SubQuery } from '../provider.js';
 import { alignmentOf, readHints } from '../query/query-hints.js';
 import { timeOf, type StepGrid, type StepRange } from '../step-grid.js';
 import { compareLabels } from './compare-labels.js';
 import { readMatrix } from './matrix.js';
-import { objectQuestion } from './object-request.js';
+import { objectQuery } from './object-request.js';
 import { PROMETHEUS_POINTS } from './points.js';
 import { commentsOf } from './promql-words.js';
 import { addWarning, joinFrames } from './query-notes.js';
@@ -26,7 +26,7 @@ export const PROMETHEUS: Provider = {
     const [, endpoint = ''] = ENDPOINT.exec(request.path) ?? [];
     return endpoint === 'query_range'
       ? readRange(request, parameters)
-      : { type: 'object', question: objectQuestion(endpoint, parameters) };
+      : { type: 'object', seriesQuery: objectQuery(endpoint, parameters) };
   },
   describeProblem: (message) => ({ status: 'error', errorType: 'bad_data', error: message }),
 };
@@ -38,8 +38,8 @@ function readRange(request: QueryRequest, parameters: URLSearchParams): Reading 
   const size = sizeOfRange(parameters);
   if (typeof range === 'string') return { type: 'backend', reason: range, size };
   const dependence = dependenceOf(query);
-  return dependence.cuttable
-    ? { type: 'range', question: { ...questionOf(request, range, dependence), hints } }
+  return dependence.splittable
+    ? { type: 'range', seriesQuery: { ...queryOf(request, range, dependence), hints } }
     : { type: 'backend', reason: dependence.reason, size };
 }
 
@@ -56,11 +56,11 @@ function dependenceOf(query: string): WindowDependence {
   return dependence;
 }
 
-function questionOf(
+function queryOf(
   request: QueryRequest,
   { grid, steps, query, others, isRealigned }: RangeRequest,
-  { lookaheadMs, pinnedMs }: Extract<WindowDependence, { cuttable: true }>,
-): RangeQuestion {
+  { lookaheadMs, pinnedMs }: Extract<WindowDependence, { splittable: true }>,
+): RangeQuery {
   return {
     key: JSON.stringify([query, grid, others]),
     grid,

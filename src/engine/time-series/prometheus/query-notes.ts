@@ -1,7 +1,7 @@
 import type { SeriesFrame } from '../series.js';
 
 /**
- * Remarks about the query, not about the answer: `"infos":["PromQL info: metric might not be a counter …"]`, or among the
+ * Remarks about the query, not about the response: `"infos":["PromQL info: metric might not be a counter …"]`, or among the
  * warnings of Thanos and older versions.
  */
 const NOTE = String.raw`"PromQL info: (?:[^"\\]|\\.)*"`;
@@ -21,7 +21,7 @@ export function joinFrames(frames: readonly SeriesFrame[]): SeriesFrame {
   return { ...last, tail: last.tail.replace(NOTES_AT_END, '').replace(/(?=\}\s*$)/, () => all) };
 }
 
-/** The frame of an answer that is not whole. */
+/** The frame of a response that is not whole. */
 export function addWarning(frame: SeriesFrame, warning: string): SeriesFrame {
   const { tail } = frame;
   const text = JSON.stringify(warning);

@@ -8,7 +8,7 @@ export interface RangeRequest {
   readonly query: string;
   readonly grid: StepGrid;
   readonly steps: StepRange;
-  /** Everything else that was sent, sorted: it may change the answer. */
+  /** Everything else that was sent, sorted: it may change the response. */
   readonly others: readonly (readonly [name: string, value: string])[];
   /** The steps are others than the client names. */
   readonly isRealigned: boolean;
@@ -22,7 +22,7 @@ interface Window {
 
 /** Prometheus refuses more, with words of its own. */
 const MOST_POINTS = 11_000;
-/** What an answer does not depend on: how long it may take, and what browsers add so that nothing is cached. */
+/** What a response does not depend on: how long it may take, and what browsers add so that nothing is cached. */
 const IRRELEVANT = new Set(['timeout', '_']);
 /** Answers with these say something of the whole window. */
 const WHOLE_WINDOW = ['stats', 'limit', 'explain', 'trace', 'analyze'];

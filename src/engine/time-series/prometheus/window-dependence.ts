@@ -4,13 +4,13 @@ import { promqlWords, type Word } from './promql-words.js';
 /** Whether the value of each step is the same whatever window is asked for. */
 export type WindowDependence =
   | {
-      readonly cuttable: true;
+      readonly splittable: true;
       /** How far after its own time the data lies that a step may read, in ms (`offset -5m`). */
       readonly lookaheadMs: number;
       /** Times that every step reads (`@ 1700000000`), in ms since 1970; the latest of them. */
       readonly pinnedMs: number | undefined;
     }
-  | { readonly cuttable: false; readonly reason: string };
+  | { readonly splittable: false; readonly reason: string };
 
 /** Functions, aggregations and words that may stand before a bracket, and that read nothing of the window. */
 const KNOWN = new Set(
@@ -27,29 +27,29 @@ const KNOWN = new Set(
 );
 
 /**
- * Reads a query as deep as that question needs. What is not known to be independent is taken for dependent, so a function
- * of a newer Prometheus costs speed, never a wrong answer.
+ * Reads a query as deep as that query needs. What is not known to be independent is taken for dependent, so a function
+ * of a newer Prometheus costs speed, never a wrong response.
  */
 export function windowDependence(query: string): WindowDependence {
   const words = promqlWords(query);
-  if (!words) return { cuttable: false, reason: 'query-not-understood' };
+  if (!words) return { splittable: false, reason: 'query-not-understood' };
   let lookaheadMs = 0;
   let pinnedMs: number | undefined;
   for (const [index, word] of words.entries()) {
     if (isCalled(words, index) && !KNOWN.has(word.text))
-      return { cuttable: false, reason: `function-${word.text}` };
+      return { splittable: false, reason: `function-${word.text}` };
     if (word.text === '@') {
       const time = signedNumber(words, index + 1);
-      if (time === undefined) return { cuttable: false, reason: 'at-modifier' };
+      if (time === undefined) return { splittable: false, reason: 'at-modifier' };
       pinnedMs = Math.max(pinnedMs ?? 0, time * 1000);
     }
     if (isNegativeOffset(words, index)) {
       const ahead = prometheusDuration(words[index + 2]?.text ?? '');
-      if (ahead === undefined) return { cuttable: false, reason: 'offset' };
+      if (ahead === undefined) return { splittable: false, reason: 'offset' };
       lookaheadMs += ahead;
     }
   }
-  return { cuttable: true, lookaheadMs, pinnedMs };
+  return { splittable: true, lookaheadMs, pinnedMs };
 }
 
 function isCalled(words: readonly Word[], index: number): boolean {

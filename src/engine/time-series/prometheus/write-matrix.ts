@@ -6,15 +6,15 @@ const METRIC = Buffer.from('{"metric":');
 const VALUES = Buffer.from(',"values":[');
 const END = Buffer.from(']}');
 
-/** An answer to a range query, as its backend would have written it. */
+/** A response to a range query, as its backend would have written it. */
 export function writeMatrix({ head, tail }: SeriesFrame, series: readonly JoinedSeries[]): readonly Buffer[] {
   const parts: Buffer[] = [Buffer.from(head)];
-  for (const [index, { metric, pieces }] of series.entries()) {
+  for (const [index, { metric, chunks }] of series.entries()) {
     if (index > 0) parts.push(COMMA);
     parts.push(METRIC, Buffer.from(metric), VALUES);
-    for (const [at, piece] of pieces.entries()) {
+    for (const [at, chunk] of chunks.entries()) {
       if (at > 0) parts.push(COMMA);
-      parts.push(piece);
+      parts.push(chunk);
     }
     parts.push(END);
   }

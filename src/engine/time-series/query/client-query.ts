@@ -7,7 +7,7 @@ import type { CacheStore } from '../../cache/stores/cache-store.js';
 import type { Exchange } from '../../exchange/exchange.js';
 import { type CacheVerdict, FETCH } from '../../exchange/contracts/response-cache.js';
 
-/** A query of a client, and who may see its answer. */
+/** A query of a client, and who may see its response. */
 export interface ClientQuery {
   readonly exchange: Exchange;
   readonly plan: CachePlan;
@@ -18,7 +18,7 @@ export interface ClientQuery {
   readonly isReload: boolean;
 }
 
-/** What is stored of an answer is found by it. */
+/** What is stored of a response is found by it. */
 export interface SeriesIdentity {
   readonly store: CacheStore;
   /** Unique; the key of everything that is stored begins with it. */
@@ -35,12 +35,12 @@ const DEFAULT_TTL_MS = 6 * 3_600_000;
 const KEPT_DIGESTS = 4096;
 const digests = new Map<string, string>();
 
-/** @param question everything that the answer depends on but the window and who asks. */
-export function identityOf({ exchange, plan, store, tenant }: ClientQuery, question: string): SeriesIdentity {
+/** @param query everything that the response depends on but the window and who asks. */
+export function identityOf({ exchange, plan, store, tenant }: ClientQuery, query: string): SeriesIdentity {
   const { path, queryStart } = exchange.request;
   const authority = exchange.originalAuthority.toLowerCase();
   const owner = [plan.owner, plan.entranceOf(exchange), authority, path.slice(0, queryStart)];
-  const key = digestOf([...owner, question, tenant].map(keyPart).join(''));
+  const key = digestOf([...owner, query, tenant].map(keyPart).join(''));
   const [uri = ''] = cacheUriOf(exchange).split('?', 1);
   const ttlMs = plan.policy.seriesTtlMs ?? DEFAULT_TTL_MS;
   return { store, key, uri, namespace: plan.namespace, ttlMs };
@@ -56,7 +56,7 @@ function digestOf(text: string): string {
   return digest;
 }
 
-/** The answer is the backend's alone, because of what is asked; its Cache-Status says why. */
+/** The response is the backend's alone, because of what is asked; its Cache-Status says why. */
 export function pass(client: ClientQuery, reason: string): CacheVerdict {
   client.plan.record.noteRefusal(reason);
   return passAsAsked(client, reason);

@@ -7,7 +7,7 @@ import { queryRequestOf } from './query-request.js';
 /** A request that came before, with what was found out about it. */
 export interface KnownQuery {
   readonly reading: Reading;
-  /** Where its answer is stored, once that was asked. */
+  /** Where its response is stored, once that was asked. */
   identity?: SeriesIdentity;
   /** How often it was asked. */
   times: number;
@@ -37,7 +37,7 @@ export class KnownQueries {
   }
 
   find(
-    { exchange, plan, tenant, provider }: AskedQuery,
+    { exchange, plan, tenant, provider }: RequestedQuery,
     body: Buffer | undefined,
     askedAtMs: number,
   ): KnownQuery {
@@ -78,7 +78,7 @@ export class KnownQueries {
   }
 }
 
-interface AskedQuery {
+interface RequestedQuery {
   readonly exchange: Exchange;
   readonly plan: CachePlan;
   readonly tenant: string;

@@ -25,7 +25,7 @@ export function exceededLimit(reading: Reading, policy: CachePolicy): string | u
 function sizeOf(reading: Reading): QuerySize | undefined {
   if (reading.type === 'backend') return reading.size;
   if (reading.type !== 'range') return undefined;
-  const { steps, grid } = reading.question;
+  const { steps, grid } = reading.seriesQuery;
   const points = lengthOf(steps);
   return { points, rangeMs: (points - 1) * grid.stepMs };
 }

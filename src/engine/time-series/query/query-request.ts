@@ -20,10 +20,10 @@ export function queryRequestOf(
   };
 }
 
-/** Fields of a client that speak of its own answer. */
+/** Fields of a client that speak of its own response. */
 const NOT_ASKED = ['if-none-match', 'if-modified-since', 'range', 'if-range'];
 
-/** Has the backend give the whole answer, in a coding that is read here as well. */
+/** Has the backend give the whole response, in a coding that is read here as well. */
 export function askPlainly({ fields }: RequestHead): void {
   for (const name of NOT_ASKED) fields.remove(name);
   const codings = acceptedCodings(fields.get('accept-encoding'));

@@ -44,7 +44,7 @@ function tokenAt(
 }
 
 /** A statement that is not understood, or whose buckets depend on the window. */
-export class NotCuttable extends Error {
+export class NotSplittable extends Error {
   /** Some words with hyphens. */
   readonly reason: string;
 
@@ -57,7 +57,7 @@ export class NotCuttable extends Error {
 
 const LONGEST_REASON = 60;
 
-/** Walks over tokens. Whatever is missing is a `NotCuttable`. */
+/** Walks over tokens. Whatever is missing is a `NotSplittable`. */
 export class TokenReader {
   readonly statement: string;
   readonly #tokens: readonly Token[];
@@ -65,7 +65,7 @@ export class TokenReader {
 
   constructor(statement: string, rules: TokenRules) {
     const tokens = tokensOf(statement, rules);
-    if (!tokens) throw new NotCuttable('query-not-understood');
+    if (!tokens) throw new NotSplittable('query-not-understood');
     this.statement = statement;
     this.#tokens = tokens;
   }
@@ -87,7 +87,7 @@ export class TokenReader {
 
   next(): Token {
     const token = this.peek();
-    if (!token) throw new NotCuttable('query-not-understood');
+    if (!token) throw new NotSplittable('query-not-understood');
     this.#at += 1;
     return token;
   }
@@ -108,7 +108,7 @@ export class TokenReader {
   }
 
   expect(...texts: readonly string[]): void {
-    if (!this.accept(...texts)) throw new NotCuttable('query-not-understood');
+    if (!this.accept(...texts)) throw new NotSplittable('query-not-understood');
   }
 
   /** The next token if it is of a type. */
@@ -119,7 +119,7 @@ export class TokenReader {
 
   expectType(...types: readonly Token['type'][]): Token {
     const token = this.acceptType(...types);
-    if (!token) throw new NotCuttable('query-not-understood');
+    if (!token) throw new NotSplittable('query-not-understood');
     return token;
   }
 }

@@ -1,7 +1,7 @@
 import type { Fields } from '../../exchange/message/fields.js';
 
 /**
- * What a backend lets pages of another origin do with its answer, as a flat list of names and values. It depends on Origin,
+ * What a backend lets pages of another origin do with its response, as a flat list of names and values. It depends on Origin,
  * so that is part of who asks.
  */
 export function crossOriginFields(fields: Fields): readonly string[] {

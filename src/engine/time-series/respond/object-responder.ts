@@ -5,35 +5,35 @@ import type { StoredObject } from '../../cache/stores/cache-store.js';
 import {
   ALONE,
   FAILED,
-  type FlightBoard,
+  type FlightTable,
   type FlightClaim,
   type FlightOutcome,
   STORED,
-  UNANSWERED,
-} from '../../cache/flights/flight-board.js';
+  NO_RESPONSE,
+} from '../../cache/flights/flight-table.js';
 import { FieldList, type Fields } from '../../exchange/message/fields.js';
 import { type CacheVerdict, FETCH, TAKEN } from '../../exchange/contracts/response-cache.js';
 import { acceptedCodings } from '../query/accepted-codings.js';
-import { type BackendAnswer, decodeAnswer } from '../fetch/backend-answer.js';
+import { type BackendResponse, decodeResponse } from '../fetch/backend-response.js';
 import { type ClientQuery, identityOf, type SeriesIdentity } from '../query/client-query.js';
 import { crossOriginFields } from './cross-origin-fields.js';
 import { describeStored } from '../describe-stored.js';
-import { handOn } from '../fetch/hand-on.js';
-import type { ObjectQuestion } from '../provider.js';
+import { relayResponse } from '../fetch/relay-response.js';
+import type { ObjectQuery } from '../provider.js';
 import { askPlainly } from '../query/query-request.js';
 import { type Recorded, RecordingTap } from '../fetch/recording-tap.js';
-import { sendPieces } from './send-answer.js';
+import { sendChunks } from './send-response.js';
 import { PATIENCE_MS, THREAD_PATIENCE_MS } from '../fetch/series-flights.js';
 import { DEFAULT_VOLATILE_MS } from '../store/volatile-window.js';
 
-/** A question that somebody has now. */
-interface AskedObject extends ClientQuery {
-  readonly question: ObjectQuestion;
+/** A query that somebody has now. */
+interface TrackedReference extends ClientQuery {
+  readonly seriesQuery: ObjectQuery;
   readonly identity: SeriesIdentity;
 }
 
 type ObjectOutcome =
-  | { readonly type: 'answer'; readonly answer: BackendAnswer }
+  | { readonly type: 'response'; readonly response: BackendResponse }
   /** The backend gave none. */
   | { readonly type: 'failed'; readonly status: number }
   /** Too large to be given to all: each asks for itself. */
@@ -47,31 +47,31 @@ interface ObjectFlight {
 }
 
 interface ObjectResponderOptions {
-  readonly board: FlightBoard;
+  readonly sharedTable: FlightTable;
   readonly now: () => number;
 }
 
-/** Answers that are stored as a whole for a short time, for each who may see them. */
+/** Responses that are stored as a whole for a short time, for each who may see them. */
 export class ObjectResponder {
-  readonly #board: FlightBoard;
+  readonly #sharedTable: FlightTable;
   readonly #now: () => number;
   readonly #flights = new Map<string, ObjectFlight>();
 
-  constructor({ board, now }: ObjectResponderOptions) {
-    this.#board = board;
+  constructor({ sharedTable, now }: ObjectResponderOptions) {
+    this.#sharedTable = sharedTable;
     this.#now = now;
   }
 
-  answer(client: ClientQuery, question: ObjectQuestion): CacheVerdict {
-    const asked = { ...client, question, identity: identityOf(client, question.key) };
-    if (!client.isReload && this.#answerStored(asked)) return TAKEN;
+  sendResponse(client: ClientQuery, query: ObjectQuery): CacheVerdict {
+    const asked = { ...client, seriesQuery: query, identity: identityOf(client, query.key) };
+    if (!client.isReload && this.#respondStored(asked)) return TAKEN;
     const flight = this.#flights.get(asked.identity.key);
     if (!flight || this.#now() - flight.startedAtMs > PATIENCE_MS) return this.#ask(asked);
     this.#await(asked, flight);
     return TAKEN;
   }
 
-  #answerStored(asked: AskedObject): boolean {
+  #respondStored(asked: TrackedReference): boolean {
     const { store, key } = asked.identity;
     const [stored] = store.lookup(cacheKeyOf(key));
     const leftMs = stored ? this.#leftMs(asked, stored) : 0;
@@ -85,30 +85,33 @@ export class ObjectResponder {
     head.set('age', String(ageSeconds));
     describe(asked, head, 'hit', `hit; ttl=${String(Math.floor(leftMs / 1000))}`);
     const [accepted] = acceptedCodings(asked.exchange.request.fields.get('accept-encoding'));
-    sendPieces(asked.exchange, head, [body], { accepted });
+    sendChunks(asked.exchange, head, [body], { accepted });
     return true;
   }
 
   /** How long it still holds: for good when it was asked after its data had become final. */
-  #leftMs({ question, identity, plan }: AskedObject, { response: { arrivedAtMs } }: StoredObject): number {
+  #leftMs(
+    { seriesQuery: query, identity, plan }: TrackedReference,
+    { response: { arrivedAtMs } }: StoredObject,
+  ): number {
     const { volatileMs = DEFAULT_VOLATILE_MS, maxTtlMs = Infinity, defaultTtlMs } = plan.policy;
-    const finalAtMs = (question.settledAtMs ?? Infinity) + volatileMs;
-    const ttlMs = arrivedAtMs >= finalAtMs ? identity.ttlMs : (defaultTtlMs ?? question.ttlMs);
+    const finalAtMs = (query.settledAtMs ?? Infinity) + volatileMs;
+    const ttlMs = arrivedAtMs >= finalAtMs ? identity.ttlMs : (defaultTtlMs ?? query.ttlMs);
     return arrivedAtMs + Math.min(ttlMs, maxTtlMs) - this.#now();
   }
 
-  #await(asked: AskedObject, { waiting }: ObjectFlight): void {
+  #await(asked: TrackedReference, { waiting }: ObjectFlight): void {
     const { exchange } = asked;
     waiting.push((outcome) => {
       if (exchange.closed) return;
-      if (outcome.type === 'answer') handOn(asked, outcome.answer, 'proxy-hit');
+      if (outcome.type === 'response') relayResponse(asked, outcome.response, 'proxy-hit');
       else if (outcome.type === 'failed')
         exchange.refuse(outcome.status, 'the backend gave others no answer');
-      else if (!this.#answerStored(asked)) this.#askAgain(asked, outcome.type === 'too-large');
+      else if (!this.#respondStored(asked)) this.#askAgain(asked, outcome.type === 'too-large');
     });
   }
 
-  #askAgain(asked: AskedObject, isAlone: boolean): void {
+  #askAgain(asked: TrackedReference, isAlone: boolean): void {
     const { key } = asked.identity;
     const known = isAlone ? undefined : this.#flights.get(key);
     if (known) {
@@ -126,14 +129,14 @@ export class ObjectResponder {
     return flight;
   }
 
-  #ask(asked: AskedObject): CacheVerdict {
+  #ask(asked: TrackedReference): CacheVerdict {
     const { key } = asked.identity;
     const flight = this.#begin(key);
     const endWaiting = (outcome: FlightOutcome): void => {
       clearTimeout(patience);
-      this.#end(key, flight, toldBy(outcome));
+      this.#end(key, flight, reportedBy(outcome));
     };
-    const claim = this.#board.claim(cacheKeyOf(key), endWaiting);
+    const claim = this.#sharedTable.claim(cacheKeyOf(key), endWaiting);
     const patience = claim ? undefined : setTimeout(endWaiting, THREAD_PATIENCE_MS, FAILED);
     if (!claim) {
       this.#await(asked, flight);
@@ -144,7 +147,7 @@ export class ObjectResponder {
   }
 
   /** The client's own exchange asks; what comes is stored, and for all who wait. */
-  #record(asked: AskedObject, flight: ObjectFlight | undefined, claim: FlightClaim | undefined): void {
+  #record(asked: TrackedReference, flight: ObjectFlight | undefined, claim: FlightClaim | undefined): void {
     const { exchange, identity, plan } = asked;
     const since = identity.store.moment;
     askPlainly(exchange.request);
@@ -165,22 +168,23 @@ export class ObjectResponder {
   }
 
   #settle(
-    asked: AskedObject,
+    asked: TrackedReference,
     recorded: Recorded,
     since: number,
     done: (outcome: ObjectOutcome) => void,
   ): void {
-    if (recorded.type !== 'answer') {
+    if (recorded.type !== 'response') {
       done(recorded);
       return;
     }
-    decodeAnswer(recorded.answer, MOST_DECODED_BYTES, (answer) => {
-      if (answer?.status === 200 && asked.question.isWhole(answer.body)) this.#keep(asked, answer, since);
-      done(answer ? { type: 'answer', answer } : { type: 'too-large' });
+    decodeResponse(recorded.response, MOST_DECODED_BYTES, (response) => {
+      if (response?.status === 200 && asked.seriesQuery.isWhole(response.body))
+        this.#keep(asked, response, since);
+      done(response ? { type: 'response', response } : { type: 'too-large' });
     });
   }
 
-  #keep({ identity, plan }: AskedObject, { fields, body }: BackendAnswer, since: number): void {
+  #keep({ identity, plan }: TrackedReference, { fields, body }: BackendResponse, since: number): void {
     const writer = identity.store.begin(cacheKeyOf(identity.key), { length: body.length, since });
     if (!writer?.write(body)) return;
     const said = [
@@ -194,23 +198,23 @@ export class ObjectResponder {
 
   #end(key: string, flight: ObjectFlight, outcome: ObjectOutcome): void {
     if (this.#flights.get(key) === flight) this.#flights.delete(key);
-    for (const tell of flight.waiting.splice(0)) tell(outcome);
+    for (const notify of flight.waiting.splice(0)) notify(outcome);
   }
 }
 
 /** What another thread says. */
-function toldBy(outcome: FlightOutcome): ObjectOutcome {
-  if (outcome === UNANSWERED) return { type: 'failed', status: 504 };
+function reportedBy(outcome: FlightOutcome): ObjectOutcome {
+  if (outcome === NO_RESPONSE) return { type: 'failed', status: 504 };
   return { type: outcome === ALONE ? 'too-large' : 'lost' };
 }
 
 /** What other threads are told. */
-const CLAIM_ENDS = { answer: STORED, failed: UNANSWERED, 'too-large': ALONE, lost: FAILED } as const;
+const CLAIM_ENDS = { response: STORED, failed: NO_RESPONSE, 'too-large': ALONE, lost: FAILED } as const;
 
 const MOST_DECODED_BYTES = 64 * 1024 * 1024;
 
 function describe(
-  { exchange, plan, identity }: AskedObject,
+  { exchange, plan, identity }: TrackedReference,
   fields: Fields,
   status: ResultStatus,
   cacheStatus: string,

@@ -3,8 +3,8 @@ import type { ResultStatus } from '../../cache/cache-result.js';
 import type { Fields } from '../../exchange/message/fields.js';
 import { explanationOf } from '../../cache/admin/explanation.js';
 import { cacheKeyOf } from '../../cache/stores/cache-key.js';
-import type { RangeReport } from './range-answer.js';
-import type { AskedQuestion } from '../fetch/series-fetcher.js';
+import type { RangeReport } from './range-response.js';
+import type { RequestedRangeQuery } from '../fetch/series-fetcher.js';
 import { commonSteps, timeOf, type StepGrid, type StepRange } from '../step-grid.js';
 
 /** In Trickster's words. */
@@ -21,13 +21,13 @@ const CACHE_STATUS: Readonly<Partial<Record<ResultStatus, string>>> = {
   'proxy-hit': 'fwd=miss; collapsed',
 };
 
-interface AnsweredQuestion extends Pick<AskedQuestion, 'question' | 'identity'> {
+interface CompletedQuery extends Pick<RequestedRangeQuery, 'seriesQuery' | 'identity'> {
   /** Absent: nothing was fetched for it. */
   readonly storable?: StepRange;
 }
 
 /** Whether something of what was fetched is stored, and if not, why. */
-function storingText({ fetched }: RangeReport, { question: { whole }, storable }: AnsweredQuestion): string {
+function storingText({ fetched }: RangeReport, { seriesQuery: { whole }, storable }: CompletedQuery): string {
   if (fetched.length === 0 || !storable) return '';
   if (fetched.some((range) => commonSteps(range, storable))) return '; stored';
   const [first] = fetched.flatMap((range) => commonSteps(range, whole ?? range) ?? []);
@@ -35,20 +35,20 @@ function storingText({ fetched }: RangeReport, { question: { whole }, storable }
   return first.from > storable.to ? '; detail=volatile' : '; detail=retention';
 }
 
-/** Says in the head of an answer how it was made. */
+/** Says in the head of a response how it was made. */
 export function addRangeResult(
   plan: CachePlan,
   fields: Fields,
   report: RangeReport,
-  answered: AnsweredQuestion,
+  hasResponse: CompletedQuery,
 ): void {
   const {
-    question: { grid },
+    seriesQuery: { grid },
     identity,
-  } = answered;
+  } = hasResponse;
   const { policy } = plan;
   const status = statusOf(report);
-  const cacheStatus = (CACHE_STATUS[status] ?? 'fwd=uri-miss') + storingText(report, answered);
+  const cacheStatus = (CACHE_STATUS[status] ?? 'fwd=uri-miss') + storingText(report, hasResponse);
   fields.add('cache-status', `trickster-gateway; ${cacheStatus}`);
   if (policy.resultHeader !== 'expose') return;
   const { fetched, failed } = report;

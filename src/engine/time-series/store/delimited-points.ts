@@ -8,7 +8,7 @@ export interface Delimited {
   readonly timeAt: (points: Buffer, start: number, end: number) => number | undefined;
 }
 
-/** Points that are searched and cut as text, so an answer is made by copying. Several may have the same time. */
+/** Points that are searched and cut as text, so a response is made by copying. Several may have the same time. */
 export function delimitedPoints({ separator, timeAt }: Delimited): PointFormat {
   const endOf = (points: Buffer, start: number): number => {
     const end = points.indexOf(separator, start);

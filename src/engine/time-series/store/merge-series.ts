@@ -1,26 +1,26 @@
-import type { JoinedSeries, RangeQuestion } from '../provider.js';
+import type { JoinedSeries, RangeQuery } from '../provider.js';
 import type { Series } from '../series.js';
 
-/** Series of neighbouring windows, the earliest first, as one answer has them: each once, in the backend's order. */
+/** Series of neighbouring windows, the earliest first, as one response has them: each once, in the backend's order. */
 export function mergeSeries(
   windows: readonly (readonly Series[])[],
-  { compare }: Pick<RangeQuestion, 'compare'>,
+  { compare }: Pick<RangeQuery, 'compare'>,
 ): readonly JoinedSeries[] {
   const [first = [], ...others] = windows;
   if (others.every((series) => hasSameMetrics(series, first))) {
     return first.map(({ metric }, index) => ({
       metric,
-      pieces: windows.flatMap((series) => series[index]?.points ?? []),
+      chunks: windows.flatMap((series) => series[index]?.points ?? []),
     }));
   }
-  const pieces = new Map<string, Buffer[]>();
+  const chunks = new Map<string, Buffer[]>();
   for (const { metric, points } of windows.flat()) {
-    const known = pieces.get(metric);
+    const known = chunks.get(metric);
     if (known) known.push(points);
-    else pieces.set(metric, [points]);
+    else chunks.set(metric, [points]);
   }
-  return [...pieces]
-    .map(([metric, points]) => ({ metric, pieces: points }))
+  return [...chunks]
+    .map(([metric, points]) => ({ metric, chunks: points }))
     .sort((a, b) => compare(a.metric, b.metric));
 }
 

@@ -30,9 +30,9 @@ export function encodeBlock(parts: readonly JoinedPart[], separator: Buffer): Bu
   let length = 0;
   const description: Description = parts.map((part) => ({
     ...part,
-    series: part.series.map(({ metric, pieces }) => {
-      let bytes = separator.length * (pieces.length - 1);
-      for (const piece of pieces) bytes += piece.length;
+    series: part.series.map(({ metric, chunks }) => {
+      let bytes = separator.length * (chunks.length - 1);
+      for (const chunk of chunks) bytes += chunk.length;
       length += bytes;
       return [metric, bytes];
     }),
@@ -42,19 +42,19 @@ export function encodeBlock(parts: readonly JoinedPart[], separator: Buffer): Bu
   target.writeUInt32LE(text.length);
   let at = LENGTH_BYTES + text.copy(target, LENGTH_BYTES);
   for (const { series } of parts)
-    for (const { pieces } of series) at = joinInto(target, at, { pieces, separator });
+    for (const { chunks } of series) at = joinInto(target, at, { chunks, separator });
   return target;
 }
 
 function joinInto(
   target: Buffer,
   start: number,
-  { pieces, separator }: { readonly pieces: readonly Buffer[]; readonly separator: Buffer },
+  { chunks, separator }: { readonly chunks: readonly Buffer[]; readonly separator: Buffer },
 ): number {
   let at = start;
-  for (const piece of pieces) {
+  for (const chunk of chunks) {
     if (at > start) at += separator.copy(target, at);
-    at += piece.copy(target, at);
+    at += chunk.copy(target, at);
   }
   return at;
 }

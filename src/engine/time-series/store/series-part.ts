@@ -1,5 +1,5 @@
 import { mergeSeries } from './merge-series.js';
-import type { JoinedSeries, RangeQuestion } from '../provider.js';
+import type { JoinedSeries, RangeQuery } from '../provider.js';
 import type { Series, SeriesFrame } from '../series.js';
 import { missingRanges, timeOf, type StepRange } from '../step-grid.js';
 
@@ -15,7 +15,7 @@ export interface SeriesPart extends StepRange {
 export function cropPart(
   part: SeriesPart,
   { from, to }: StepRange,
-  { grid, points: format }: Pick<RangeQuestion, 'grid' | 'points'>,
+  { grid, points: format }: Pick<RangeQuery, 'grid' | 'points'>,
 ): SeriesPart {
   if (from <= part.from && to >= part.to) return part;
   const range = { from: Math.max(from, part.from), to: Math.min(to, part.to) };
@@ -28,7 +28,7 @@ export function cropPart(
   return { ...range, fetchedAtMs: part.fetchedAtMs, frame: part.frame, series };
 }
 
-/** A part whose points are still in pieces. */
+/** A part whose points are still in chunks. */
 export interface JoinedPart extends Omit<SeriesPart, 'series'> {
   readonly series: readonly JoinedSeries[];
 }
@@ -37,24 +37,24 @@ export interface JoinedPart extends Omit<SeriesPart, 'series'> {
 export function withoutSteps(
   parts: readonly SeriesPart[],
   steps: readonly StepRange[],
-  question: Pick<RangeQuestion, 'grid' | 'points'>,
+  query: Pick<RangeQuery, 'grid' | 'points'>,
 ): SeriesPart[] {
-  return parts.flatMap((part) => missingRanges(part, steps).map((range) => cropPart(part, range, question)));
+  return parts.flatMap((part) => missingRanges(part, steps).map((range) => cropPart(part, range, query)));
 }
 
-/** What stands around the series of neighbours when they are one answer. */
+/** What stands around the series of neighbours when they are one response. */
 export function frameOf(
   parts: readonly Pick<SeriesPart, 'frame'>[],
-  question: Pick<RangeQuestion, 'joinFrames'>,
+  query: Pick<RangeQuery, 'joinFrames'>,
 ): SeriesFrame {
   const frames = parts.map(({ frame }) => frame);
-  return question.joinFrames?.(frames) ?? frames.at(-1) ?? { head: '', tail: '' };
+  return query.joinFrames?.(frames) ?? frames.at(-1) ?? { head: '', tail: '' };
 }
 
 /** Makes one part of those that touch each other; they are sorted and do not overlap. */
 export function joinNeighbours(
   parts: readonly SeriesPart[],
-  question: Pick<RangeQuestion, 'compare' | 'joinFrames'>,
+  query: Pick<RangeQuery, 'compare' | 'joinFrames'>,
 ): readonly JoinedPart[] {
   const groups: SeriesPart[][] = [];
   for (const part of parts) {
@@ -62,12 +62,12 @@ export function joinNeighbours(
     if (group?.at(-1)?.to === part.from - 1) group.push(part);
     else groups.push([part]);
   }
-  return groups.flatMap((group) => joinParts(group, question));
+  return groups.flatMap((group) => joinParts(group, query));
 }
 
 function joinParts(
   parts: readonly SeriesPart[],
-  question: Pick<RangeQuestion, 'compare' | 'joinFrames'>,
+  query: Pick<RangeQuery, 'compare' | 'joinFrames'>,
 ): JoinedPart[] {
   const [first, last] = [parts[0], parts.at(-1)];
   if (!first || !last) return [];
@@ -76,10 +76,10 @@ function joinParts(
       from: first.from,
       to: last.to,
       fetchedAtMs: Math.min(...parts.map(({ fetchedAtMs }) => fetchedAtMs)),
-      frame: frameOf(parts, question),
+      frame: frameOf(parts, query),
       series: mergeSeries(
         parts.map(({ series }) => series),
-        question,
+        query,
       ),
     },
   ];

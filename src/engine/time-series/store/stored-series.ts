@@ -2,7 +2,7 @@ import type { CacheKey } from '../../cache/stores/cache-key.js';
 import type { CacheStore, StoredObject } from '../../cache/stores/cache-store.js';
 import { blockKey, type BlockStore } from './block-store.js';
 import type { SeriesIdentity } from '../query/client-query.js';
-import type { RangeQuestion } from '../provider.js';
+import type { RangeQuery } from '../provider.js';
 import { BLOCK_STEPS, blocksOf, type SeriesBlock, stepsOf } from './series-block.js';
 import { cropPart, joinNeighbours, type SeriesPart, withoutSteps } from './series-part.js';
 import { commonSteps, lengthOf, type StepRange } from '../step-grid.js';
@@ -30,12 +30,12 @@ export class StoredSeries {
   }
 
   /** The known parts of a window, the earliest first. */
-  find(identity: SeriesIdentity, question: RangeQuestion, steps: StepRange): SeriesPart[] {
+  find(identity: SeriesIdentity, query: RangeQuery, steps: StepRange): SeriesPart[] {
     const found: SeriesPart[] = [];
     for (const number of blocksOf(steps)) {
-      for (const part of this.#blockOf(identity, question, number)) {
+      for (const part of this.#blockOf(identity, query, number)) {
         const range = commonSteps(part, steps);
-        if (range) found.push(cropPart(part, range, question));
+        if (range) found.push(cropPart(part, range, query));
       }
     }
     return found;
@@ -44,32 +44,32 @@ export class StoredSeries {
   /** @param since the store's moment when the part was asked for. */
   keep(
     identity: SeriesIdentity,
-    question: RangeQuestion,
+    query: RangeQuery,
     { part, since }: { readonly part: SeriesPart; readonly since: number },
   ): void {
     for (const number of blocksOf(part)) {
       const range = commonSteps(part, stepsOf(number));
-      if (range) this.#keep(identity, question, { number, part: cropPart(part, range, question), since });
+      if (range) this.#keep(identity, query, { number, part: cropPart(part, range, query), since });
     }
   }
 
   #keep(
     identity: SeriesIdentity,
-    question: RangeQuestion,
+    query: RangeQuery,
     { number, part, since }: { readonly number: number; readonly part: SeriesPart; readonly since: number },
   ): void {
     const written = this.#blocks.find(identity, String(number));
     const added = isWhole(written) ? [] : this.#blocks.find(identity, addedTo(number));
     const steps = added.reduce((sum, each) => sum + lengthOf(each), lengthOf(part));
     const isFew = written.length > 0 && !isWhole(written) && steps <= MOST_ADDED_STEPS;
-    const others = isFew ? added : [...withoutSteps(written, added, question), ...added];
-    const parts = [...withoutSteps(others, [part], question), part].sort((a, b) => a.from - b.from);
-    const block = { parts: joinNeighbours(parts, question), separator: question.points.separator, since };
+    const others = isFew ? added : [...withoutSteps(written, added, query), ...added];
+    const parts = [...withoutSteps(others, [part], query), part].sort((a, b) => a.from - b.from);
+    const block = { parts: joinNeighbours(parts, query), separator: query.points.separator, since };
     this.#blocks.keep(identity, isFew ? addedTo(number) : String(number), block);
     if (!isFew && added.length > 0) this.#blocks.remove(identity, addedTo(number));
   }
 
-  /** What lies under the keys of a window; to be asked before an answer is put together of it. */
+  /** What lies under the keys of a window; to be asked before a response is put together of it. */
   stampOf({ store, key }: SeriesIdentity, steps: StepRange): Stamp {
     const keys = blocksOf(steps).flatMap((number) => [
       blockKey(key, String(number)),
@@ -78,11 +78,11 @@ export class StoredSeries {
     return { keys, objects: keys.map((each) => store.lookup(each)[0]) };
   }
 
-  #blockOf(identity: SeriesIdentity, question: RangeQuestion, number: number): SeriesBlock {
+  #blockOf(identity: SeriesIdentity, query: RangeQuery, number: number): SeriesBlock {
     const written = this.#blocks.find(identity, String(number));
     const added = isWhole(written) ? [] : this.#blocks.find(identity, addedTo(number));
     if (added.length === 0) return written;
-    return [...withoutSteps(written, added, question), ...added].sort((a, b) => a.from - b.from);
+    return [...withoutSteps(written, added, query), ...added].sort((a, b) => a.from - b.from);
   }
 }
 

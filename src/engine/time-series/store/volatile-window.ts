@@ -1,5 +1,5 @@
 import type { CachePolicy } from '../../../ir/cache-policy.js';
-import type { RangeQuestion } from '../provider.js';
+import type { RangeQuery } from '../provider.js';
 import { overlapOf, stepAt, type StepRange } from '../step-grid.js';
 
 /** How long data may still change when no policy says so, for scrapes that arrive late. */
@@ -7,21 +7,21 @@ export const DEFAULT_VOLATILE_MS = 90_000;
 
 /** Before which time data is final, in ms since 1970. */
 export function settledBefore(
-  { hints }: Pick<RangeQuestion, 'hints'>,
+  { hints }: Pick<RangeQuery, 'hints'>,
   { volatileMs = DEFAULT_VOLATILE_MS }: Pick<CachePolicy, 'volatileMs'>,
   askedAtMs: number,
 ): number {
   return askedAtMs - (hints?.volatileMs ?? volatileMs);
 }
 
-/** Every step reads data that may still change, so nothing of the answer is final. */
-export function isUnsettled({ pinnedMs }: Pick<RangeQuestion, 'pinnedMs'>, settledMs: number): boolean {
+/** Every step reads data that may still change, so nothing of the response is final. */
+export function isUnsettled({ pinnedMs }: Pick<RangeQuery, 'pinnedMs'>, settledMs: number): boolean {
   return pinnedMs !== undefined && pinnedMs > settledMs;
 }
 
 /** Neither what may still change nor what is too old. */
 export function storableSteps(
-  { grid, steps, whole = steps, lookaheadMs }: RangeQuestion,
+  { grid, steps, whole = steps, lookaheadMs }: RangeQuery,
   { retentionMs = Infinity, retentionPoints = Infinity }: CachePolicy,
   { askedAtMs, settledMs }: { readonly askedAtMs: number; readonly settledMs: number },
 ): StepRange {

@@ -45,7 +45,7 @@ export interface BackendGovernanceInput extends TargetPolicies {
 export class BackendSettingsResolver {
   readonly #governed = new GovernedRoutes<RuleBackendSettings, 'reached'>('reached');
   #policies: TargetPolicies = { cache: new Map(), traffic: new Map() };
-  #speaking: Speaking = new Map();
+  #speaking: SettingsByTarget = new Map();
 
   resolve({ parameters, routes, cache, traffic }: BackendGovernanceInput): BackendGovernance {
     const speaking = this.#follow({ cache, traffic });
@@ -62,7 +62,7 @@ export class BackendSettingsResolver {
     return { rules, reached: reach.reached };
   }
 
-  #follow(now: TargetPolicies): Speaking {
+  #follow(now: TargetPolicies): SettingsByTarget {
     const { cache, traffic } = this.#policies;
     this.#policies = now;
     const changes = [...changedKeys(cache, now.cache), ...changedKeys(traffic, now.traffic)].map(
@@ -73,13 +73,13 @@ export class BackendSettingsResolver {
 }
 
 /** What the policies of a target say about backends, by the key of the target. */
-type Speaking = ReadonlyMap<string, BackendSettings>;
+type SettingsByTarget = ReadonlyMap<string, BackendSettings>;
 
 function settingsAt(target: string, { cache, traffic }: TargetPolicies): BackendSettings | undefined {
-  const honoured = (traffic.get(target) ?? []).filter(({ refused }) => !refused);
+  const supported = (traffic.get(target) ?? []).filter(({ refused }) => !refused);
   const said = [
     winnerOf(cache.get(target))?.backends ?? {},
-    ...honoured.map(({ settings }) => settings.backends ?? {}),
+    ...supported.map(({ settings }) => settings.backends ?? {}),
   ].filter((settings) => !isEmpty(settings));
   return said.length > 0 ? said.reduce((under, over) => mergeBackendSettings(under, over), {}) : undefined;
 }
@@ -87,7 +87,7 @@ function settingsAt(target: string, { cache, traffic }: TargetPolicies): Backend
 interface Governing {
   readonly gateway: string;
   readonly base: BackendSettings;
-  readonly speaking: Speaking;
+  readonly speaking: SettingsByTarget;
 }
 
 function governRoute(

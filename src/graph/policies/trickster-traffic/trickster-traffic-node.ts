@@ -19,10 +19,10 @@ export interface TricksterTrafficNode extends Aged {
   readonly generation: number;
   readonly targets: readonly PolicyTarget[];
   readonly settings: TrafficSettings;
-  /** Why it cannot be honoured, whatever its targets are. */
+  /** Why it cannot be supported, whatever its targets are. */
   readonly refused?: Condition;
   readonly resolvedRefs: Condition;
-  /** It restricts access and cannot be honoured: what it governs answers 500 (invariant 6). */
+  /** It restricts access and cannot be supported: what it governs answers 500 (invariant 6). */
   readonly closes: boolean;
 }
 

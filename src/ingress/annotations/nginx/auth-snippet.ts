@@ -5,7 +5,7 @@ const HOST = String.raw`\$(best_http_|http_)?host`;
 const SCHEME = String.raw`\$(pass_access_)?scheme`;
 
 /** What the service is told in any case, by its header and how nginx writes it. */
-const TOLD: ReadonlyMap<string, RegExp> = new Map(
+const PUBLISHED: ReadonlyMap<string, RegExp> = new Map(
   Object.entries({
     'x-forwarded-host': HOST,
     'x-forwarded-proto': SCHEME,
@@ -42,7 +42,7 @@ function readHeader({ name, words, block }: Directive): Readonly<Record<string, 
   const [header = '', value = '', ...more] = words;
   if (name !== 'proxy_set_header' || block !== undefined || more.length > 0) return undefined;
   const key = header.toLowerCase();
-  if (TOLD.get(key)?.test(value) === true || value === `$http_${key.replaceAll('-', '_')}`) return {};
+  if (PUBLISHED.get(key)?.test(value) === true || value === `$http_${key.replaceAll('-', '_')}`) return {};
   // Which host the service is asked for is said by its address.
   return value === '' || value.includes('$') || key === 'host' ? undefined : { [header]: value };
 }

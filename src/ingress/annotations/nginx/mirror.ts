@@ -10,7 +10,7 @@ const SERVICE = /^([a-z0-9-]+)\.([a-z0-9-]+)\.svc(?:\.cluster\.local)?\.?$/;
 
 type Change = Pick<NonNullable<IngressTraits['mirror']>, 'host' | 'withoutBody'>;
 
-/** `mirror-target`, `mirror-host` and `mirror-request-body`: a copy of each request, whose answer nobody sees. */
+/** `mirror-target`, `mirror-host` and `mirror-request-body`: a copy of each request, whose response nobody sees. */
 export function readMirror(annotations: AnnotationReader, ingress: Ingress): IngressTraits {
   const withoutBody = annotations.oneOf('mirror-request-body', ['on', 'off']) === 'off';
   const host = annotations.matching('mirror-host', {

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import * as frame from '../../../../src/engine/http2/frame.js';
 import { PlainResponseHead } from '../../../../src/engine/exchange/message/heads.js';
-import { Piece } from '../../../../src/engine/exchange/body/piece.js';
+import { BodyChunk } from '../../../../src/engine/exchange/body/body-chunk.js';
 import { frameOf, RawPeer, uint32 } from '../../../support/engine/raw-http2.js';
 import { describeHttp2 } from '../../../support/engine/http2-server.js';
 import { AnsweringRunner } from '../../../support/engine/relay-runner.js';
@@ -70,7 +70,7 @@ describeHttp2('HTTP/2 client connection', (server) => {
   });
 
   it('sends trailers after the body, and no DATA for trailers alone', async () => {
-    server().answer = { ...server().answer, trailers: ['x-sum', '5'] };
+    server().response = { ...server().response, trailers: ['x-sum', '5'] };
     const peer = server().greeted();
     peer.send(peer.request(1));
     await peer.body(1);
@@ -138,7 +138,7 @@ describeHttp2('HTTP/2 client connection', (server) => {
 
   it('respects both windows and goes on when they open', async () => {
     const body = Buffer.alloc(100_000, 'w');
-    server().answer = { status: 200, body };
+    server().response = { status: 200, body };
     const peer = server().greeted([frame.SETTINGS_INITIAL_WINDOW_SIZE, 10]);
     peer.send(peer.request(1));
     await peer.until(() => peer.of(frame.DATA, 1).length > 0);
@@ -156,7 +156,7 @@ describeHttp2('HTTP/2 client connection', (server) => {
   });
 
   it('gives streams turns when the connection window is small', async () => {
-    server().answer = { status: 200, body: Buffer.alloc(60_000, 'w') };
+    server().response = { status: 200, body: Buffer.alloc(60_000, 'w') };
     const peer = server().greeted([frame.SETTINGS_INITIAL_WINDOW_SIZE, 100_000]);
     for (const id of [1, 3, 5, 7]) peer.send(peer.request(id));
     await peer.until(() => peer.of(frame.HEADERS).length === 4);
@@ -165,7 +165,7 @@ describeHttp2('HTTP/2 client connection', (server) => {
   });
 
   it('lets a window become negative and waits until it is positive again', async () => {
-    server().answer = { status: 200, body: Buffer.alloc(200, 'w') };
+    server().response = { status: 200, body: Buffer.alloc(200, 'w') };
     const peer = server().greeted([frame.SETTINGS_INITIAL_WINDOW_SIZE, 100]);
     peer.send(peer.request(1));
     await peer.until(() => sizeOf(peer, 1) === 100);
@@ -221,7 +221,7 @@ describeHttp2('HTTP/2 client connection', (server) => {
   });
 
   it('gives up a client that takes nothing of what it asked for', async () => {
-    server().answer = { status: 200, body: Buffer.alloc(1000) };
+    server().response = { status: 200, body: Buffer.alloc(1000) };
     const peer = server().greeted([frame.SETTINGS_INITIAL_WINDOW_SIZE, 0]);
     peer.send(peer.request(1));
     await peer.until(() => peer.closed);
@@ -238,11 +238,11 @@ describeHttp2('HTTP/2 client connection', (server) => {
   });
 
   it('ends a response before the request is complete by RST_STREAM(NO_ERROR)', async () => {
-    const early = new AnsweringRunner(() => server().answer);
+    const early = new AnsweringRunner(() => server().response);
     const other = await server().bench.serve({
       begin: (stream, head) => {
-        stream.sendHead(new PlainResponseHead(413), new Piece().clear(true));
-        return early.begin(stream, head, new Piece());
+        stream.sendHead(new PlainResponseHead(413), new BodyChunk().clear(true));
+        return early.begin(stream, head, new BodyChunk());
       },
       reject: () => undefined,
     });

@@ -2,7 +2,7 @@ import * as grpc from '@grpc/grpc-js';
 import { expect } from 'chai';
 import { FieldList } from '../../../../src/engine/exchange/message/fields.js';
 import { PlainResponseHead } from '../../../../src/engine/exchange/message/heads.js';
-import { ANSWERED, SUSPENDED } from '../../../../src/engine/exchange/contracts/route-entry.js';
+import { RESPONDED, SUSPENDED } from '../../../../src/engine/exchange/contracts/route-entry.js';
 import { TimerWheel } from '../../../../src/engine/time/timer-wheel.js';
 import type { UpstreamTarget } from '../../../../src/engine/exchange/contracts/upstream.js';
 import {
@@ -37,7 +37,7 @@ const SERVICE = {
   },
 } as const;
 
-type Answer = (
+type Response = (
   seen: SeenCheck,
   call: grpc.ServerUnaryCall<Buffer, Buffer>,
 ) => Buffer | grpc.status | undefined;
@@ -46,18 +46,18 @@ describe('external authorization over gRPC', () => {
   let bench: Http2Bench;
   let server: grpc.Server;
   let target: UpstreamTarget;
-  let answer: Answer;
+  let reply: Response;
   let seen: SeenCheck | undefined;
 
   beforeEach(async () => {
     bench = new Http2Bench();
     seen = undefined;
-    answer = () => encodeVerdict({ status: { code: 0 } });
+    reply = () => encodeVerdict({ status: { code: 0 } });
     server = new grpc.Server();
     server.addService(SERVICE, {
       check(call: grpc.ServerUnaryCall<Buffer, Buffer>, done: grpc.sendUnaryData<Buffer>): void {
         seen = decodeCheck(call.request);
-        const said = answer(seen, call);
+        const said = reply(seen, call);
         if (typeof said === 'number') done({ code: said, details: 'as asked' });
         else if (said) done(null, said);
       },
@@ -91,7 +91,7 @@ describe('external authorization over gRPC', () => {
 
   it('tells who asks for what, and an OK lets it pass', async () => {
     let timeout: unknown;
-    answer = (_seen, call) => {
+    reply = (_seen, call) => {
       timeout = Number(call.getDeadline()) - Date.now();
       return encodeVerdict({ status: { code: 0 }, later: 7 });
     };
@@ -126,7 +126,7 @@ describe('external authorization over gRPC', () => {
   });
 
   it('changes the request and the response as the service says', async () => {
-    answer = () =>
+    reply = () =>
       encodeVerdict({
         status: { code: 0 },
         okResponse: {
@@ -159,7 +159,7 @@ describe('external authorization over gRPC', () => {
   });
 
   it('gives a denial to the client, with its status, headers and body', async () => {
-    answer = () =>
+    reply = () =>
       encodeVerdict({
         status: { code: 16 },
         deniedResponse: {
@@ -183,14 +183,14 @@ describe('external authorization over gRPC', () => {
   ];
   for (const [title, response, status] of denials) {
     it(`denies at an answer ${title}`, async () => {
-      answer = () => encodeVerdict(response);
+      reply = () => encodeVerdict(response);
       const exchange = new FakeExchange();
       await run(exchange);
       expect([exchange.proceeded, exchange.status]).to.deep.equal([0, status]);
     });
   }
 
-  const failures: readonly (readonly [string, Answer])[] = [
+  const failures: readonly (readonly [string, Response])[] = [
     ['an error of the service', () => grpc.status.INTERNAL],
     ['bytes that are no message', () => Buffer.from([0x0a, 0x7f, 0x01])],
     ['a header that splits the message', () => encodeVerdict(okWith(headerOf('x', 'a\r\nb: c')))],
@@ -203,7 +203,7 @@ describe('external authorization over gRPC', () => {
   ];
   for (const [title, said] of failures) {
     it(`denies at ${title}`, async () => {
-      answer = said;
+      reply = said;
       const exchange = new FakeExchange();
       await run(exchange);
       expect([exchange.proceeded, exchange.refusedWith?.status]).to.deep.equal([0, 503]);
@@ -211,7 +211,7 @@ describe('external authorization over gRPC', () => {
   }
 
   it('denies when nobody answers in time, is there, or speaks gRPC', async () => {
-    answer = () => undefined;
+    reply = () => undefined;
     const late = new FakeExchange();
     let nowMs = 0;
     const wheel = new TimerWheel(20, () => nowMs);
@@ -221,7 +221,7 @@ describe('external authorization over gRPC', () => {
     expect(late.refusedWith?.status).to.equal(504);
     const none: UpstreamTarget = { key: 'u', choose: () => ({ status: 503, reason: 'no endpoint' }) };
     const alone = new FakeExchange();
-    expect(compileExternalAuth(FILTER, none, bench.wheel).requestStep.run(alone)).to.equal(ANSWERED);
+    expect(compileExternalAuth(FILTER, none, bench.wheel).requestStep.run(alone)).to.equal(RESPONDED);
     expect(alone.refusedWith?.status).to.equal(503);
     const dead = bench.connector(1);
     target = { key: 'u', choose: () => dead };

@@ -70,7 +70,7 @@ describeHttp2('floods of an HTTP/2 client', (server) => {
     expect(await peer.goneAway()).to.equal(frame.ENHANCE_YOUR_CALM);
   });
 
-  it('ends a connection that does not read the answers to what it floods with', async () => {
+  it('ends a connection that does not read the responses to what it floods with', async () => {
     const peer = server().greeted();
     peer.socket.pause();
     for (let i = 0; i < 40; i++)
@@ -93,7 +93,7 @@ describeHttp2('floods of an HTTP/2 client', (server) => {
     await silent.until(() => silent.closed && partial.closed);
   });
 
-  it('does not end a connection for one PING on each answer', async () => {
+  it('does not end a connection for one PING on each response', async () => {
     const peer = server().greeted();
     for (let i = 0; i < 1500; i++) {
       peer.send(peer.request(2 * i + 1), frameOf(frame.PING, 0, 0, Buffer.alloc(8)));

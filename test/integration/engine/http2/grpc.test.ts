@@ -94,9 +94,9 @@ describe('gRPC through the gateway, h2c', () => {
         message,
         metadata,
         options,
-        (failure, answer) => {
+        (failure, response) => {
           error = failure;
-          value = answer;
+          value = response;
         },
       );
       call.on('metadata', (head: grpc.Metadata) => (seen.head = head));
@@ -132,7 +132,7 @@ describe('gRPC through the gateway, h2c', () => {
   });
 
   it('says that a method is not known', async () => {
-    const answer = await new Promise<grpc.ServiceError | null>((resolve) => {
+    const response = await new Promise<grpc.ServiceError | null>((resolve) => {
       client.makeUnaryRequest(
         '/test.Echo/None',
         same.requestSerialize,
@@ -141,7 +141,7 @@ describe('gRPC through the gateway, h2c', () => {
         resolve,
       );
     });
-    expect(answer?.code).to.equal(grpc.status.UNIMPLEMENTED);
+    expect(response?.code).to.equal(grpc.status.UNIMPLEMENTED);
   });
 
   it('carries a large message both ways', async () => {
@@ -151,8 +151,10 @@ describe('gRPC through the gateway, h2c', () => {
   });
 
   it('carries many calls at once on one connection', async () => {
-    const answers = await Promise.all(Array.from({ length: 300 }, (_, i) => unary(Buffer.from(`call ${i}`))));
-    for (const [i, { value }] of answers.entries()) expect(value?.toString()).to.equal(`call ${i}`);
+    const responses = await Promise.all(
+      Array.from({ length: 300 }, (_, i) => unary(Buffer.from(`call ${i}`))),
+    );
+    for (const [i, { value }] of responses.entries()) expect(value?.toString()).to.equal(`call ${i}`);
     expect(relay.connector.active).to.equal(0);
   });
 
@@ -164,9 +166,9 @@ describe('gRPC through the gateway, h2c', () => {
         path,
         requestSerialize,
         responseDeserialize,
-        (error, answer) => {
+        (error, response) => {
           if (error) reject(error);
-          else resolve(answer);
+          else resolve(response);
         },
       );
       for (const part of parts) call.write(part);

@@ -2,14 +2,14 @@ import { once } from 'node:events';
 import * as http2 from 'node:http2';
 import { createSecureContext } from 'node:tls';
 import { expect } from 'chai';
-import { HandleWire } from '../../../../src/engine/wire/handle/handle-wire.js';
-import { NodeServerContext } from '../../../../src/engine/wire/tls/secure-contexts.js';
-import type { ClientTlsOptions, ServerTlsOptions } from '../../../../src/engine/wire/wire.js';
+import { HandleTransport } from '../../../../src/engine/transport/handle/handle-transport.js';
+import { NodeServerContext } from '../../../../src/engine/transport/tls/secure-contexts.js';
+import type { ClientTlsOptions, ServerTlsOptions } from '../../../../src/engine/transport/transport.js';
 import { TestAuthority } from '../../../support/certificates.js';
 import { Http2Bench, portOf } from '../../../support/engine/http2-bench.js';
 import { RelayRunner } from '../../../support/engine/relay-runner.js';
 import { until } from '../../../support/until.js';
-import { pairOf, siteA } from '../../../support/wire-tls-bench.js';
+import { pairOf, siteA } from '../../../support/transport-tls-bench.js';
 
 const authority = new TestAuthority();
 const certificate = authority.server(['localhost']);
@@ -40,8 +40,8 @@ async function bodyOf(stream: http2.ClientHttp2Stream): Promise<Buffer> {
 }
 
 for (const { name, secure, handle } of [
-  { name: 'h2c over the net wire', secure: false, handle: false },
-  { name: 'h2 over TLS, handle wire', secure: true, handle: true },
+  { name: 'h2c over the net transport', secure: false, handle: false },
+  { name: 'h2 over TLS, handle transport', secure: true, handle: true },
 ]) {
   describe(`HTTP/2 relay, ${name}`, () => {
     let bench: Http2Bench;
@@ -52,7 +52,7 @@ for (const { name, secure, handle } of [
 
     beforeEach(async () => {
       const faults: unknown[] = [];
-      bench = new Http2Bench(handle ? new HandleWire((fault) => faults.push(fault.error)) : undefined);
+      bench = new Http2Bench(handle ? new HandleTransport((fault) => faults.push(fault.error)) : undefined);
       server = secure ? http2.createSecureServer(identity) : http2.createServer();
       server.on('stream', (stream, headers) => {
         stream.on('error', () => undefined);

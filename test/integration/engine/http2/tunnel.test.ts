@@ -36,7 +36,7 @@ describe('WebSocket over HTTP/2 (RFC 8441)', () => {
     expect(client.remoteSettings.enableConnectProtocol).to.equal(true);
   });
 
-  it('relays both directions, also what the client sends before the answer, and half-closes', async () => {
+  it('relays both directions, also what the client sends before the response, and half-closes', async () => {
     server.on('stream', (stream, headers) => {
       expect(headers).to.include({ ':method': 'CONNECT', ':protocol': 'websocket', ':path': '/chat' });
       expect(headers['sec-websocket-key']).to.equal(undefined);
@@ -57,7 +57,7 @@ describe('WebSocket over HTTP/2 (RFC 8441)', () => {
     expect(heard).to.equal('<early><late>bye');
   });
 
-  it('relays an answer that refuses the tunnel as an ordinary response', async () => {
+  it('relays a response that refuses the tunnel as an ordinary response', async () => {
     server.on('stream', (stream) => {
       stream.respond({ ':status': 403 });
       stream.end('no');

@@ -8,7 +8,7 @@ import { FieldList } from '../../../../src/engine/exchange/message/fields.js';
 import type { Http2Connector } from '../../../../src/engine/http2/connector.js';
 import { FRESH } from '../../../../src/engine/exchange/contracts/upstream.js';
 import * as frame from '../../../../src/engine/http2/frame.js';
-import { PENDING } from '../../../../src/engine/wire/wire.js';
+import { PENDING } from '../../../../src/engine/transport/transport.js';
 import { TestAuthority } from '../../../support/certificates.js';
 import { Http2Bench, portOf } from '../../../support/engine/http2-bench.js';
 import { frameOf, RawPeer, settingsOf, uint32 } from '../../../support/engine/raw-http2.js';

@@ -2,11 +2,11 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 
 import type { FieldRows } from '../../../support/policy-fields/field-row.js';
 import type { Visitor } from '../../../support/policy-fields/visitor.js';
-import { answerWith, askTwice, FRESH } from './answers.js';
+import { respondWith, askTwice, FRESH } from './responses.js';
 
 const LATE_MS = 300;
 
-/** Half of the answer at once, the rest late. */
+/** Half of the response at once, the rest late. */
 function beginEarly(_request: IncomingMessage, response: ServerResponse): void {
   response.writeHead(200, { ...FRESH, 'content-length': '10' });
   response.write('begin');
@@ -27,7 +27,7 @@ function late(_request: IncomingMessage, response: ServerResponse): void {
   setTimeout(() => response.writeHead(200, FRESH).end(), LATE_MS);
 }
 
-/** The first answer may not be stored, later ones may. */
+/** The first response may not be stored, later ones may. */
 function firstForNobody(request: IncomingMessage, response: ServerResponse): void {
   if (request.headers['x-first'] === undefined) late(request, response);
   else response.writeHead(200, { 'cache-control': 'no-store' }).end();
@@ -48,16 +48,16 @@ const byTenant = (visitor: Visitor): Promise<string> =>
 /** Which cache, which key, and what for one thing at the same time. */
 export const CACHING_FIELDS: FieldRows = {
   cacheName: {
-    // Its objects are smaller than the answer.
+    // Its objects are smaller than the response.
     policy: 'cacheName: small',
-    backend: answerWith(FRESH),
+    backend: respondWith(FRESH),
     look: askTwice,
     sees: 'kmiss kmiss',
     otherwise: 'kmiss hit',
   },
   negativeCacheName: {
     policy: 'negativeCacheName: short',
-    backend: answerWith({}, 404),
+    backend: respondWith({}, 404),
     look: askTwice,
     sees: 'kmiss nchit',
     otherwise: 'kmiss kmiss',
@@ -129,7 +129,7 @@ export const CACHING_FIELDS: FieldRows = {
   },
   'key.vary': {
     policy: 'key: {vary: Ignore}',
-    backend: answerWith({ ...FRESH, vary: 'User-Agent, Accept-Encoding' }),
+    backend: respondWith({ ...FRESH, vary: 'User-Agent, Accept-Encoding' }),
     look: (visitor) =>
       visitor.results(
         ['/', { 'user-agent': 'a' }],
@@ -168,10 +168,14 @@ export const CACHING_FIELDS: FieldRows = {
   },
   'bypass.setCookie': {
     policy: 'bypass: {setCookie: Ignore}',
-    backend: answerWith({ ...FRESH, 'set-cookie': 'visitor=1' }),
+    backend: respondWith({ ...FRESH, 'set-cookie': 'visitor=1' }),
     look: async (visitor) => {
-      const answers = [await visitor.ask(), await visitor.ask(), await visitor.ask('/', { method: 'POST' })];
-      return answers.map(({ headers }) => headers['set-cookie']?.join() ?? 'none').join(' ');
+      const responses = [
+        await visitor.ask(),
+        await visitor.ask(),
+        await visitor.ask('/', { method: 'POST' }),
+      ];
+      return responses.map(({ headers }) => headers['set-cookie']?.join() ?? 'none').join(' ');
     },
     sees: 'visitor=1 none visitor=1',
     otherwise: 'visitor=1 visitor=1 visitor=1',
@@ -214,14 +218,14 @@ export const CACHING_FIELDS: FieldRows = {
 
   'limits.maxObjectSize': {
     policy: 'limits: {maxObjectSize: "16"}',
-    backend: answerWith(FRESH),
+    backend: respondWith(FRESH),
     look: askTwice,
     sees: 'kmiss kmiss',
     otherwise: 'kmiss hit',
   },
   'invalidation.tagHeaders': {
     policy: 'invalidation: {tagHeaders: [X-Tags]}',
-    backend: answerWith({ ...FRESH, 'x-tags': 'spring' }),
+    backend: respondWith({ ...FRESH, 'x-tags': 'spring' }),
     look: async (visitor) => {
       await visitor.ask();
       await visitor.purgeTag('spring');

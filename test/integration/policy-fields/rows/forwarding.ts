@@ -1,8 +1,8 @@
 import type { FieldRows } from '../../../support/policy-fields/field-row.js';
 import { resultOf, type Visitor } from '../../../support/policy-fields/visitor.js';
-import { answerWith, FRESH } from './answers.js';
+import { respondWith, FRESH } from './responses.js';
 
-const crossOrigin = answerWith({
+const crossOrigin = respondWith({
   ...FRESH,
   'access-control-allow-origin': 'https://a.test',
   'access-control-max-age': '60',
@@ -72,7 +72,7 @@ export const FORWARDING_FIELDS: FieldRows = {
       otherwise: ['*', '60'],
     },
     {
-      // An answer for one origin is not for another.
+      // A response for one origin is not for another.
       policy: 'cors: {mode: preserve}',
       backend: crossOrigin,
       look: (visitor) =>

@@ -2,16 +2,16 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 
 import type { FieldRows } from '../../../support/policy-fields/field-row.js';
 import type { Visitor } from '../../../support/policy-fields/visitor.js';
-import { answerWith, askTwice, DAY_MS } from './answers.js';
+import { respondWith, askTwice, DAY_MS } from './responses.js';
 
 /** Whether what is stored is fresh for this many seconds at least. */
 const isFreshFor = (seconds: number) => async (visitor: Visitor) =>
   ((await visitor.secondsLeft()) ?? 0) >= seconds - 2;
 
 const unchangedSince = (ms: number) =>
-  answerWith({ 'last-modified': new Date(Date.now() - ms).toUTCString() });
+  respondWith({ 'last-modified': new Date(Date.now() - ms).toUTCString() });
 
-/** An answer that has expired already; to `/` it is followed by errors. */
+/** A response that has expired already; to `/` it is followed by errors. */
 function expiredThen(status: number): (request: IncomingMessage, response: ServerResponse) => void {
   return ({ headers }, response) => {
     const isValidation = headers['if-none-match'] !== undefined;
@@ -21,7 +21,7 @@ function expiredThen(status: number): (request: IncomingMessage, response: Serve
   };
 }
 
-/** The first answer has expired already, then the connection breaks. */
+/** The first response has expired already, then the connection breaks. */
 function expiredThenGone({ headers, socket }: IncomingMessage, response: ServerResponse): void {
   if (headers['if-none-match'] === undefined)
     response.writeHead(200, { 'cache-control': 'max-age=10', age: '15', etag: '"a"' }).end();
@@ -33,7 +33,7 @@ const statusesOfTwo = async (visitor: Visitor): Promise<readonly number[]> => [
   (await visitor.ask()).status,
 ];
 
-/** For how long answers are used. */
+/** For how long responses are used. */
 export const FRESHNESS_FIELDS: FieldRows = {
   maxTTL: { policy: 'maxTTL: 10s', look: isFreshFor(60), sees: false, otherwise: true },
   'freshness.maxTTL': {
@@ -51,7 +51,7 @@ export const FRESHNESS_FIELDS: FieldRows = {
   'freshness.defaultTTL': [
     {
       policy: 'freshness: {defaultTTL: 1m}',
-      backend: answerWith({}),
+      backend: respondWith({}),
       look: askTwice,
       sees: 'kmiss hit',
       otherwise: 'kmiss kmiss',
@@ -73,7 +73,7 @@ export const FRESHNESS_FIELDS: FieldRows = {
   },
   'freshness.statusTTLs': {
     policy: 'freshness: {statusTTLs: {"404": 1m}}',
-    backend: answerWith({}, 404),
+    backend: respondWith({}, 404),
     look: askTwice,
     sees: 'kmiss nchit',
     otherwise: 'kmiss kmiss',

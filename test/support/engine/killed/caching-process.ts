@@ -6,7 +6,7 @@ const [folder = '', first = ''] = process.argv.slice(2);
 let version = Number(first);
 const pool = new CachingPool({
   workers: 2,
-  // Less than all answers take together, so that files are read as well as written.
+  // Less than all responses take together, so that files are read as well as written.
   maxSizeBytes: 4 * 1024 * 1024,
   tier: { provider: 'filesystem', folder, maxSizeBytes: 64 * 1024 * 1024, readTimeoutMs: 5_000 },
   origin: ({ url = '' }, response) => {

@@ -13,7 +13,7 @@ const tier = new FilesTier(
   { purged: () => undefined, isInMemory: () => false },
 );
 
-function tell(change: Change): void {
+function notify(change: Change): void {
   writeSync(process.stdout.fd, `${JSON.stringify(change)}\n`);
 }
 
@@ -30,7 +30,7 @@ async function change(key: string, version: number): Promise<void> {
 
 for (let version = Number(first); ; version++) {
   const key = `k${String(Math.floor(Math.random() * FILE_KEYS))}`;
-  tell({ key, version, isDone: false });
+  notify({ key, version, isDone: false });
   await change(key, version);
-  tell({ key, version, isDone: true });
+  notify({ key, version, isDone: true });
 }

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { AddressGuard } from '../../../../src/engine/access/ip-acl.js';
-import { ANSWERED, CONTINUE } from '../../../../src/engine/exchange/contracts/route-entry.js';
+import { RESPONDED, CONTINUE } from '../../../../src/engine/exchange/contracts/route-entry.js';
 import { DEFAULT_LISTENER_SETTINGS } from '../../../../src/ir/listener.js';
 import type { IpAcl } from '../../../../src/ir/access-control.js';
 import { ipAclOf } from '../../../support/engine/access-fixture.js';
@@ -36,7 +36,7 @@ describe('AddressGuard', () => {
   for (const { acl, address, allowed } of cases) {
     it(`${JSON.stringify(acl)} ${allowed ? 'lets in' : 'keeps out'} "${address}"`, () => {
       const exchange = exchangeFrom(address);
-      expect(new AddressGuard(ipAclOf(acl)).admit(exchange)).to.equal(allowed ? CONTINUE : ANSWERED);
+      expect(new AddressGuard(ipAclOf(acl)).admit(exchange)).to.equal(allowed ? CONTINUE : RESPONDED);
       expect(exchange.refusedWith?.status).to.equal(allowed ? undefined : 403);
     });
   }
@@ -89,7 +89,7 @@ describe('AddressGuard', () => {
 
   it('action drop answers nothing', () => {
     const exchange = exchangeFrom('192.0.2.1');
-    expect(new AddressGuard(ipAclOf({ action: 'drop' })).admit(exchange)).to.equal(ANSWERED);
+    expect(new AddressGuard(ipAclOf({ action: 'drop' })).admit(exchange)).to.equal(RESPONDED);
     expect(exchange.refusedWith?.status).to.equal(0);
   });
 });

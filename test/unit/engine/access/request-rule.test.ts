@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { RequestJudge } from '../../../../src/engine/access/request-rule/request-rule.js';
+import { RuleEvaluator } from '../../../../src/engine/access/request-rule/request-rule.js';
 import type { RequestRule } from '../../../../src/ir/access-control.js';
 import type { RuleInput, RuleOperation } from '../../../../src/ir/request-rule.js';
 import { FakeExchange } from '../../../support/engine/fake-exchange.js';
@@ -23,7 +23,7 @@ function ruleOf(rest: Partial<Omit<RequestRule, 'input'>> & { input?: Partial<Ru
 
 const mark = (value: string) => ({ instructions: [['header', 'set', 'x-mark', value]] });
 
-describe('RequestJudge', () => {
+describe('RuleEvaluator', () => {
   /** What a rule with one case has marked. */
   function marked(
     input: Partial<RuleInput>,
@@ -34,7 +34,7 @@ describe('RequestJudge', () => {
     exchange.request.path = '/shop/7?page=12&b=1';
     exchange.caller = { user: 'alice', identity: [] };
     const cases = [{ matches: ['nothing of the kind', match], ...mark('yes') }];
-    new RequestJudge(ruleOf({ input, operation, operand, cases })).admit(exchange);
+    new RuleEvaluator(ruleOf({ input, operation, operand, cases })).admit(exchange);
     return exchange.request.fields.get('x-mark') === 'yes';
   }
 
@@ -86,7 +86,7 @@ describe('RequestJudge', () => {
     });
     const markOf = (tenant: string): string | undefined => {
       const exchange = new FakeExchange({ headers: { 'x-tenant': tenant } });
-      new RequestJudge(rule).admit(exchange);
+      new RuleEvaluator(rule).admit(exchange);
       return exchange.request.fields.get('x-mark');
     };
     expect(['old', 'b', 'c'].map(markOf)).to.deep.equal(['first', 'second', 'none']);
@@ -106,7 +106,7 @@ describe('RequestJudge', () => {
         },
       ],
     });
-    new RequestJudge(rule).admit(exchange);
+    new RuleEvaluator(rule).admit(exchange);
     expect(exchange.status).to.equal(302);
     expect(exchange.sent['location']).to.equal('https://blog.test/2026?t=a%0d%0ab');
   });

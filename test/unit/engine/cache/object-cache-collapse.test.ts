@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { type FlightClaim, OWN_CLAIM } from '../../../../src/engine/cache/flights/flight-board.js';
+import { type FlightClaim, OWN_CLAIM } from '../../../../src/engine/cache/flights/flight-table.js';
 import { backendOf, CacheHarness } from '../../../support/engine/cache-harness.js';
 import { type FakeExchange, trickResultOf } from '../../../support/engine/fake-exchange.js';
 
@@ -36,7 +36,7 @@ describe('ObjectCache: collapsed forwarding', () => {
         other.ask({}, { headers: { ...FRESH, vary: 'accept' }, body: 'hello' });
         return OWN_CLAIM;
       };
-      harness = new CacheHarness({ stores: new Map([['default', other.store]]), board: { claim } });
+      harness = new CacheHarness({ stores: new Map([['default', other.store]]), sharedTable: { claim } });
       expect(harness.send().body).to.equal('hello');
       expect(harness.fetches).to.equal(0);
     });
@@ -44,15 +44,15 @@ describe('ObjectCache: collapsed forwarding', () => {
     for (const before of [1, 2, 3]) {
       it(`answers with a response when another thread stores the first variant before look ${before}`, () => {
         const other = new CacheHarness();
-        const answer = { headers: { ...ETAG, vary: 'accept' }, body: 'hello' };
+        const response = { headers: { ...ETAG, vary: 'accept' }, body: 'hello' };
         const lookup = other.store.lookup.bind(other.store);
         let looks = 0;
         other.store.lookup = (key) => {
-          if (++looks === before) other.ask({}, answer);
+          if (++looks === before) other.ask({}, response);
           return lookup(key);
         };
         harness = new CacheHarness({ stores: new Map([['default', other.store]]) });
-        expect(harness.ask({}, answer)).to.include({ status: 200, body: 'hello' });
+        expect(harness.ask({}, response)).to.include({ status: 200, body: 'hello' });
         expect(other.fetches).to.equal(1);
       });
     }

@@ -48,7 +48,7 @@ interface Version {
   replacedAtMs: number;
 }
 
-/** An origin whose resources change; every answer names path, language and version. */
+/** An origin whose resources change; every response names path, language and version. */
 class Origin {
   readonly #versions = new Map<string, Version[]>();
   readonly cacheControl: string;
@@ -69,7 +69,7 @@ class Origin {
     versions.push({ number: versions.length, replacedAtMs: Infinity });
   }
 
-  answer(harness: CacheHarness): void {
+  sendResponse(harness: CacheHarness): void {
     while (harness.pending.length > 0) {
       const { asked } = harness.pending[0]!;
       const body = `${asked.path} ${asked.fields.get('accept-language') ?? ''} ${String(this.of(asked.path).at(-1)!.number)}`;
@@ -111,7 +111,7 @@ describe('ObjectCache against a model', () => {
             const known = `"${path} ${language} ${String(origin.of(path).at(-1)!.number)}"`;
             const headers = { 'accept-language': language, ...(condition && { 'if-none-match': known }) };
             const exchange = harness.send({ target: path, headers });
-            origin.answer(harness);
+            origin.sendResponse(harness);
             expect(exchange.ended, 'an answer').to.equal(true);
             check(exchange, path, language);
           }

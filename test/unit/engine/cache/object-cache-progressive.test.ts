@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { FieldList } from '../../../../src/engine/exchange/message/fields.js';
 import { PlainResponseHead } from '../../../../src/engine/exchange/message/heads.js';
-import { Piece } from '../../../../src/engine/exchange/body/piece.js';
+import { BodyChunk } from '../../../../src/engine/exchange/body/body-chunk.js';
 import { SWALLOW } from '../../../../src/engine/exchange/contracts/response-cache.js';
 import { CacheHarness, type PendingFetch } from '../../../support/engine/cache-harness.js';
 
@@ -17,7 +17,7 @@ describe('ObjectCache: progressive collapsed forwarding', () => {
     expect(tap.onHead(exchange, head)).to.equal(SWALLOW);
   };
   const send = ({ tap }: PendingFetch, text: string): void => {
-    tap.onData(new Piece().set(Buffer.from(text), 0, text.length, false));
+    tap.onData(new BodyChunk().set(Buffer.from(text), 0, text.length, false));
   };
 
   it('gives all who wait, and who come later, what has arrived, and the last byte once it is stored', () => {

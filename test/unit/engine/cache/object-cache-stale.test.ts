@@ -57,14 +57,14 @@ describe('ObjectCache: stale answers and other methods', () => {
       const headers = { 'cache-control': 'max-age=1, stale-if-error=60', etag: '"a"' };
       harness.ask({}, { headers, body: 'old' });
       harness.pass(2_000);
-      for (const answer of [
+      for (const response of [
         { breaks: 'before' as const },
         { status: 500 },
         { status: 502 },
         { status: 503 },
         { status: 504 },
       ]) {
-        const exchange = harness.ask({}, { ...answer, body: 'error' });
+        const exchange = harness.ask({}, { ...response, body: 'error' });
         expect(exchange.status).to.equal(200);
         expect(exchange.body).to.equal('old');
         expect(trickResultOf(exchange)).to.equal('hit');

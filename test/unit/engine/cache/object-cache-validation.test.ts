@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 import {
-  createFlightBoard,
-  SharedFlightBoard,
-} from '../../../../src/engine/cache/flights/shared-flight-board.js';
+  createFlightTable,
+  SharedFlightTable,
+} from '../../../../src/engine/cache/flights/shared-flight-table.js';
 import { CacheHarness, START } from '../../../support/engine/cache-harness.js';
 import { fieldsOf, trickResultOf } from '../../../support/engine/fake-exchange.js';
 import { until } from '../../../support/until.js';
@@ -171,7 +171,7 @@ describe('ObjectCache: validation, HEAD and ranges', () => {
       expect(exchange.sent['content-length']).to.equal('5');
     });
 
-    it('never becomes the answer to a GET', () => {
+    it('never becomes the response to a GET', () => {
       harness.ask({ method: 'HEAD' }, { headers: { ...FRESH, 'content-length': '5' } });
       const exchange = harness.ask({}, { headers: FRESH, body: 'hello' });
       expect(exchange.body).to.equal('hello');
@@ -242,18 +242,18 @@ describe('ObjectCache: validation, HEAD and ranges', () => {
     });
 
     it('fetches a part once for all threads', async () => {
-      const memory = createFlightBoard();
+      const memory = createFlightTable();
       const stores = new Map([['default', harness.store]]);
       const threads = [0, 1].map(
-        (thread) => new CacheHarness({ stores, board: new SharedFlightBoard(memory, thread) }),
+        (thread) => new CacheHarness({ stores, sharedTable: new SharedFlightTable(memory, thread) }),
       );
       const target = '/film';
-      const answers = threads.map((each) => each.send({ target, ...range('bytes=1-2') }));
+      const responses = threads.map((each) => each.send({ target, ...range('bytes=1-2') }));
       const [one, two] = threads;
       expect([one!.pending.length, two!.pending.length]).to.deep.equal([1, 0]);
       one!.reply({ status: 206, headers: { ...FRESH, 'content-range': 'bytes 0-3/4' }, body: 'abcd' });
-      await until(() => answers.every(({ ended }) => ended));
-      expect(answers.map(({ body }) => body)).to.deep.equal(['bc', 'bc']);
+      await until(() => responses.every(({ ended }) => ended));
+      expect(responses.map(({ body }) => body)).to.deep.equal(['bc', 'bc']);
       expect(two!.fetches).to.equal(0);
     });
 
@@ -276,7 +276,7 @@ describe('ObjectCache: validation, HEAD and ranges', () => {
       expect(harness.pending.length).to.equal(1);
     });
 
-    for (const [name, answer] of [
+    for (const [name, response] of [
       ['is not for the store', { headers: { 'content-range': 'bytes 0-3/4' }, body: 'abcd' }],
       ['is another part', { headers: { ...FRESH, 'content-range': 'bytes 1-2/4' }, body: 'bc' }],
       ['has no length', { headers: { ...FRESH, 'content-range': 'bytes 0-3/*' }, body: 'abcd' }],
@@ -285,7 +285,7 @@ describe('ObjectCache: validation, HEAD and ranges', () => {
       it(`lets the backend answer a range when what it has ${name}`, () => {
         const target = '/other';
         const part = harness.send({ target, ...range('bytes=0-1') });
-        harness.reply({ status: 206, ...answer });
+        harness.reply({ status: 206, ...response });
         expect(fieldsOf(harness.pending[0]!.asked.fields)).to.deep.equal({ range: 'bytes=0-1' });
         harness.reply({ status: 206, headers: { ...FRESH, 'content-range': 'bytes 0-1/4' }, body: 'ab' });
         expect([part.status, part.body]).to.deep.equal([206, 'ab']);

@@ -156,15 +156,15 @@ describe('ObjectCache', () => {
 
   it('keeps as many variants as there are, each for itself', () => {
     const browsers = Array.from({ length: 100 }, (_, index) => ({ 'accept-language': `x-${index}` }));
-    const answer = { ...FRESH, vary: 'Accept-Language, X-A' };
+    const response = { ...FRESH, vary: 'Accept-Language, X-A' };
     for (const headers of browsers)
-      harness.ask({ headers }, { headers: answer, body: headers['accept-language'] });
+      harness.ask({ headers }, { headers: response, body: headers['accept-language'] });
     expect(harness.fetches).to.equal(100);
     const bodies = browsers.map((headers) => harness.send({ headers }).body);
     expect(bodies).to.deep.equal(browsers.map((headers) => headers['accept-language']));
     expect(harness.fetches, 'all of them are hits').to.equal(100);
     harness.ask({ method: 'PUT' });
-    harness.ask({ headers: { 'accept-language': 'x-0' } }, { headers: answer });
+    harness.ask({ headers: { 'accept-language': 'x-0' } }, { headers: response });
     expect(harness.fetches, 'an unsafe method drops every variant').to.equal(102);
   });
 

@@ -67,7 +67,7 @@ describe('slices', () => {
             if (each === 'expire') cinema.harness.pass(61_000);
             else if (each === 'change') cinema.version++;
             else if (each === 'replace') cinema.harness.ask({ method: 'PUT' });
-            else checkAnswer(cinema.watch(each === 'all' ? undefined : each), each);
+            else checkResponse(cinema.watch(each === 'all' ? undefined : each), each);
           }
         },
       ),
@@ -75,11 +75,11 @@ describe('slices', () => {
     );
   });
 
-  function checkAnswer({ status, sent, body, aborted }: FakeExchange, wanted: string): void {
+  function checkResponse({ status, sent, body, aborted }: FakeExchange, wanted: string): void {
     const [first, last] = wanted === 'all' ? [0, LENGTH - 1] : wanted.split('-').map(Number);
     const right = bytesOf(Number(sent['etag']?.replaceAll('"', '')), first, last);
     expect(status).to.equal(wanted === 'all' ? 200 : 206);
-    // Another version appeared within the answer: the client has to notice.
+    // Another version appeared within the response: the client has to notice.
     if (aborted !== '') expect(right.startsWith(body)).to.equal(true);
     else expect(body).to.equal(right);
   }

@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 
 import { ListenerRuntimes } from '../../../../src/engine/data-plane/listener-runtimes.js';
-import { SecureContexts } from '../../../../src/engine/wire/tls/secure-contexts.js';
-import type { ServerContextOptions } from '../../../../src/engine/wire/tls/server-context.js';
+import { SecureContexts } from '../../../../src/engine/transport/tls/secure-contexts.js';
+import type { ServerContextOptions } from '../../../../src/engine/transport/tls/server-context.js';
 import { DEFAULT_LISTENER_SETTINGS, type Listener } from '../../../../src/ir/listener.js';
 import type { ClientValidation } from '../../../../src/ir/tls.js';
 import { SecretBytes } from '../../../../src/util/secret-bytes.js';

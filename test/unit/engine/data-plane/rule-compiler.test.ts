@@ -26,7 +26,7 @@ const services: RuleServices = {
   controls: () => NO_FILTERS,
 };
 
-const asker = { address: '192.0.2.1' };
+const subject = { address: '192.0.2.1' };
 const backend = (rest: Partial<WeightedBackend> = {}): WeightedBackend => ({
   weight: 1,
   upstream: 'one',
@@ -45,7 +45,7 @@ describe('RuleCompiler', () => {
   it('shares the choice of rules that send everything to one upstream', () => {
     const { first, second } = compileTwo({ backends: [backend()] });
     expect(first.backends).to.equal(second.backends);
-    expect(first.backends.next(asker)?.upstream?.key).to.equal('one');
+    expect(first.backends.next(subject)?.upstream?.key).to.equal('one');
     expect([first.route, second.route]).to.deep.equal([routeOf('a', []).key, routeOf('b', []).key]);
   });
 
@@ -65,7 +65,7 @@ describe('RuleCompiler', () => {
     }
   });
 
-  describe('how long a backend may take to begin its answer', () => {
+  describe('how long a backend may take to begin its response', () => {
     const waits = (rest: Partial<HttpRule>): readonly number[] => {
       const { first } = compileTwo(rest);
       return first.backends.entries.map(({ awaitHeadMs }) => awaitHeadMs ?? first.awaitHeadMs);
@@ -94,8 +94,10 @@ describe('RuleCompiler', () => {
   });
 
   it('chooses nothing for a weight of zero and refuses for an upstream that is not there', () => {
-    expect(compileTwo({ backends: [backend({ weight: 0 })] }).first.backends.next(asker)).to.equal(undefined);
+    expect(compileTwo({ backends: [backend({ weight: 0 })] }).first.backends.next(subject)).to.equal(
+      undefined,
+    );
     const { first } = compileTwo({ backends: [backend({ upstream: 'gone' })] });
-    expect(first.backends.next(asker)?.refusal?.status).to.equal(500);
+    expect(first.backends.next(subject)?.refusal?.status).to.equal(500);
   });
 });

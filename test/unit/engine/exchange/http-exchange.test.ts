@@ -4,18 +4,18 @@ import { FieldList } from '../../../../src/engine/exchange/message/fields.js';
 import { PlainRequestHead, PlainResponseHead } from '../../../../src/engine/exchange/message/heads.js';
 import type { HttpExchange } from '../../../../src/engine/exchange/http-exchange.js';
 import { HttpExchangeRunner } from '../../../../src/engine/exchange/http-exchange-runner.js';
-import { Piece } from '../../../../src/engine/exchange/body/piece.js';
+import { BodyChunk } from '../../../../src/engine/exchange/body/body-chunk.js';
 import { SWALLOW } from '../../../../src/engine/exchange/contracts/response-cache.js';
 import type { Unavailable, UpstreamFailure } from '../../../../src/engine/exchange/contracts/upstream.js';
-import { FAILED, PENDING, WRITTEN } from '../../../../src/engine/wire/wire.js';
+import { FAILED, PENDING, WRITTEN } from '../../../../src/engine/transport/transport.js';
 import { exchangeBetween as setUp, Tap } from '../../../support/engine/exchange-between.js';
 
-function part(text = '', last = false): Piece {
+function part(text = '', last = false): BodyChunk {
   const bytes = Buffer.from(text);
-  return new Piece().set(bytes, 0, bytes.length, last);
+  return new BodyChunk().set(bytes, 0, bytes.length, last);
 }
 
-const answer = (status: number): PlainResponseHead => new PlainResponseHead(status);
+const response = (status: number): PlainResponseHead => new PlainResponseHead(status);
 const failure = (kind: UpstreamFailure['kind']): UpstreamFailure => ({ kind, detail: kind });
 const unavailable = (status: number): Unavailable => ({ status, reason: 'none' });
 const policy = (extra: Partial<RetryPolicy> = {}): RetryPolicy => ({
@@ -26,11 +26,11 @@ const policy = (extra: Partial<RetryPolicy> = {}): RetryPolicy => ({
 });
 
 describe('HttpExchange', () => {
-  it('relays an answer and ends once', () => {
+  it('relays a response and ends once', () => {
     const { client, ended, exchange } = setUp();
-    exchange.onUpstreamInformational(answer(103));
-    expect(exchange.onUpstreamHead(answer(200), part('a'))).to.equal(WRITTEN);
-    exchange.onUpstreamInformational(answer(103));
+    exchange.onUpstreamInformational(response(103));
+    expect(exchange.onUpstreamHead(response(200), part('a'))).to.equal(WRITTEN);
+    exchange.onUpstreamInformational(response(103));
     exchange.onResponseDrain();
     exchange.onUpstreamData(part('b', true));
     expect(client.heard).to.deep.equal(['interim 103', 'head 200', 'data a', 'data b.', 'release']);
@@ -39,23 +39,23 @@ describe('HttpExchange', () => {
 
   it('hears nothing after its end', () => {
     const { client, ended, exchange, tick } = setUp();
-    exchange.onUpstreamHead(answer(200), part('a', true));
+    exchange.onUpstreamHead(response(200), part('a', true));
     const { length } = client.heard;
     expect(exchange.onRequestData(part('x'))).to.equal(WRITTEN);
-    expect(exchange.onUpstreamHead(answer(200), part('', true))).to.equal(FAILED);
+    expect(exchange.onUpstreamHead(response(200), part('', true))).to.equal(FAILED);
     expect(exchange.onUpstreamData(part('x'))).to.equal(FAILED);
     expect(exchange.respondData(part('x'))).to.equal(FAILED);
     const source = { resume: () => undefined, cancel: () => undefined };
-    expect(exchange.respondHead(answer(200), part(), source)).to.equal(FAILED);
+    expect(exchange.respondHead(response(200), part(), source)).to.equal(FAILED);
     exchange.onRequestTrailers(new FieldList());
     exchange.onUpstreamTrailers(new FieldList());
     exchange.onUpstreamDrain();
-    exchange.onUpstreamInformational(answer(103));
+    exchange.onUpstreamInformational(response(103));
     exchange.onUpstreamFailure(failure('truncated'));
     exchange.respondTrailers(new FieldList());
     exchange.respondAbort('late');
     exchange.onRequestAbort('late');
-    exchange.answer(answer(200));
+    exchange.sendResponse(response(200));
     exchange.forward();
     exchange.proceed();
     tick();
@@ -63,10 +63,10 @@ describe('HttpExchange', () => {
     expect(ended).to.deep.equal(['complete 200']);
   });
 
-  it('ends an answer that carries nothing for too long, except of gRPC', () => {
+  it('ends a response that carries nothing for too long, except of gRPC', () => {
     const events = setUp({ streamIdleMs: 200 });
     const call = setUp({ streamIdleMs: 200, method: 'POST', isGrpc: true });
-    for (const { exchange } of [events, call]) exchange.onUpstreamHead(answer(200), part('a'));
+    for (const { exchange } of [events, call]) exchange.onUpstreamHead(response(200), part('a'));
     for (let i = 0; i < 4; i++) {
       events.tick();
       events.exchange.onUpstreamData(part('b'));
@@ -129,7 +129,7 @@ describe('HttpExchange', () => {
 
     it('breaks off what was answered already', () => {
       const { client, ended, exchange } = setUp({ method: 'POST', last: false, limit: 2 });
-      exchange.onUpstreamHead(answer(200), part('x'));
+      exchange.onUpstreamHead(response(200), part('x'));
       exchange.onRequestData(part('abc'));
       expect(client.heard).to.include('abort');
       expect(ended).to.deep.equal(['gateway 200']);
@@ -142,7 +142,7 @@ describe('HttpExchange', () => {
         last: false,
         retry: policy(),
       });
-      exchange.onUpstreamHead(answer(503), part('no', true));
+      exchange.onUpstreamHead(response(503), part('no', true));
       expect(client.heard).to.deep.equal(['pause body']);
       expect(exchange.onRequestData(part('b'))).to.equal(WRITTEN);
       exchange.onRequestTrailers(new FieldList(['x-sum', '1']));
@@ -153,21 +153,21 @@ describe('HttpExchange', () => {
   });
 
   describe('another attempt', () => {
-    it('follows an answer that the policy does not take', () => {
+    it('follows a response that the policy does not take', () => {
       const { attempts, client, exchange, tick } = setUp({ retry: policy() });
-      expect(exchange.onUpstreamHead(answer(503), part('no'))).to.equal(FAILED);
+      expect(exchange.onUpstreamHead(response(503), part('no'))).to.equal(FAILED);
       expect(attempts[0]?.heard).to.deep.equal(['abort']);
       tick();
-      exchange.onUpstreamHead(answer(503), part('still', true));
+      exchange.onUpstreamHead(response(503), part('still', true));
       expect(client.heard).to.deep.equal(['head 503', 'data still.', 'release']);
       expect(attempts).to.have.length(2);
     });
 
     it('must be within the budget', () => {
       const budget = { percent: 0, intervalMs: 10_000, minRetriesPerSecond: 0 };
-      const answered = setUp({ retry: policy({ budget }) });
-      answered.exchange.onUpstreamHead(answer(503), part('', true));
-      expect(answered.ended).to.deep.equal(['complete 503']);
+      const hasResponse = setUp({ retry: policy({ budget }) });
+      hasResponse.exchange.onUpstreamHead(response(503), part('', true));
+      expect(hasResponse.ended).to.deep.equal(['complete 503']);
       const failed = setUp({ retry: policy({ budget }) });
       failed.exchange.onUpstreamFailure(failure('timeout'));
       expect(failed.ended).to.deep.equal(['gateway 504']);
@@ -231,15 +231,15 @@ describe('HttpExchange', () => {
 
     it('follows a 408 on a connection that was idle, for what may be sent twice', () => {
       const { attempts, ended, exchange } = setUp({ reused: true });
-      expect(exchange.onUpstreamHead(answer(408), part('bye'))).to.equal(FAILED);
+      expect(exchange.onUpstreamHead(response(408), part('bye'))).to.equal(FAILED);
       expect(attempts).to.have.length(2);
       expect(attempts[0]?.heard).to.deep.equal(['abort']);
-      // The same answer to the request itself is one.
-      exchange.onUpstreamHead(answer(408), part('', true));
+      // The same response to the request itself is one.
+      exchange.onUpstreamHead(response(408), part('', true));
       expect(ended).to.deep.equal(['complete 408']);
       for (const options of [{ reused: false }, { reused: true, method: 'POST' }]) {
         const other = setUp(options);
-        other.exchange.onUpstreamHead(answer(408), part('', true));
+        other.exchange.onUpstreamHead(response(408), part('', true));
         expect(other.ended).to.deep.equal(['complete 408']);
       }
     });
@@ -255,9 +255,9 @@ describe('HttpExchange', () => {
     expect(grpc.ended).to.deep.equal(['gateway 200']);
   });
 
-  it('breaks off an answer that ends early', () => {
+  it('breaks off a response that ends early', () => {
     const { client, ended, exchange } = setUp();
-    exchange.onUpstreamHead(answer(200), part('a'));
+    exchange.onUpstreamHead(response(200), part('a'));
     exchange.onUpstreamFailure(failure('truncated'));
     expect(client.heard.slice(2)).to.deep.equal(['abort', 'release']);
     expect(ended).to.deep.equal(['upstream 200']);
@@ -266,9 +266,9 @@ describe('HttpExchange', () => {
   describe('a client that is gone', () => {
     it('ends the attempt', () => {
       for (const send of [
-        (exchange: HttpExchange) => exchange.onUpstreamHead(answer(200), part('a')),
+        (exchange: HttpExchange) => exchange.onUpstreamHead(response(200), part('a')),
         (exchange: HttpExchange) => {
-          exchange.answer(answer(200), Buffer.from('a'));
+          exchange.sendResponse(response(200), Buffer.from('a'));
           return FAILED;
         },
       ]) {
@@ -282,7 +282,7 @@ describe('HttpExchange', () => {
 
     it('is noticed within the body', () => {
       const { attempts, client, ended, exchange } = setUp();
-      exchange.onUpstreamHead(answer(200), part('a'));
+      exchange.onUpstreamHead(response(200), part('a'));
       client.outcome = FAILED;
       expect(exchange.onUpstreamData(part('b'))).to.equal(FAILED);
       expect(attempts[0]?.heard).to.deep.equal(['abort']);
@@ -293,7 +293,7 @@ describe('HttpExchange', () => {
       const tap = new Tap();
       tap.isWanted = true;
       const { attempts, client, ended, exchange } = setUp({ tap });
-      exchange.onUpstreamHead(answer(200), part('a'));
+      exchange.onUpstreamHead(response(200), part('a'));
       exchange.onRequestAbort('gone');
       expect(client.heard.at(-1)).to.equal('release');
       expect(attempts[0]?.heard).to.deep.equal(['resume']);
@@ -304,11 +304,11 @@ describe('HttpExchange', () => {
       expect(client.heard.filter((line) => line === 'release')).to.have.length(1);
     });
 
-    it('ends a stored answer on its way', () => {
+    it('ends a stored response on its way', () => {
       const { ended, exchange } = setUp({ choices: [1] });
       const calls: string[] = [];
       const source = { resume: () => calls.push('resume'), cancel: () => calls.push('cancel') };
-      expect(exchange.respondHead(answer(200), part('a'), source)).to.equal(WRITTEN);
+      expect(exchange.respondHead(response(200), part('a'), source)).to.equal(WRITTEN);
       exchange.onResponseDrain();
       exchange.onRequestAbort('gone');
       expect(calls).to.deep.equal(['resume', 'cancel']);
@@ -316,7 +316,7 @@ describe('HttpExchange', () => {
     });
   });
 
-  it('ends when the client has taken the last byte of a stored answer', () => {
+  it('ends when the client has taken the last byte of a stored response', () => {
     for (const [end, call, termination] of [
       [
         (exchange: HttpExchange) => {
@@ -337,7 +337,7 @@ describe('HttpExchange', () => {
       const calls: string[] = [];
       const source = { resume: () => calls.push('resume'), cancel: () => calls.push('cancel') };
       client.outcome = PENDING;
-      expect(exchange.respondHead(answer(200), part('a', true), source)).to.equal(PENDING);
+      expect(exchange.respondHead(response(200), part('a', true), source)).to.equal(PENDING);
       expect(ended).to.deep.equal([]);
       end(exchange);
       expect(calls).to.deep.equal([call]);
@@ -346,12 +346,12 @@ describe('HttpExchange', () => {
     }
   });
 
-  describe('an answer for the tap alone', () => {
+  describe('a response for the tap alone', () => {
     it('does not reach the client', () => {
       const tap = new Tap();
       tap.verdict = SWALLOW;
       const { client, exchange } = setUp({ tap });
-      expect(exchange.onUpstreamHead(answer(304), part('a'))).to.equal(WRITTEN);
+      expect(exchange.onUpstreamHead(response(304), part('a'))).to.equal(WRITTEN);
       expect(exchange.onUpstreamData(part('b', true))).to.equal(WRITTEN);
       expect(tap.heard).to.deep.equal(['head', 'data a', 'data b', 'end']);
       expect(client.heard).to.deep.equal([]);
@@ -361,7 +361,7 @@ describe('HttpExchange', () => {
       const tap = new Tap();
       tap.verdict = SWALLOW;
       const { client, ended, exchange } = setUp({ tap });
-      exchange.onUpstreamHead(answer(200), part('a'));
+      exchange.onUpstreamHead(response(200), part('a'));
       exchange.onUpstreamFailure(failure('truncated'));
       expect(tap.heard.at(-1)).to.equal('abort');
       expect(client.heard).to.include('head 502');
@@ -372,7 +372,7 @@ describe('HttpExchange', () => {
   describe('a tunnel', () => {
     const opened = () => {
       const set = setUp({ upgrade: 'echo', last: false });
-      set.exchange.onUpstreamHead(answer(101), part('hi'));
+      set.exchange.onUpstreamHead(response(101), part('hi'));
       return set;
     };
 
@@ -404,13 +404,13 @@ describe('HttpExchange', () => {
     runner.fetch(exchange, PlainRequestHead.of(exchange.request), tap);
     expect(attempts).to.have.length(2);
     const handler = attempts[1]?.handler;
-    handler?.onUpstreamInformational(answer(103));
-    handler?.onUpstreamHead(answer(200), part('a'));
+    handler?.onUpstreamInformational(response(103));
+    handler?.onUpstreamHead(response(200), part('a'));
     handler?.onUpstreamData(part('b', true));
     expect(tap.heard).to.deep.equal(['head', 'data a', 'data b', 'end']);
     runner.fetch(exchange, PlainRequestHead.of(exchange.request), tap);
     const broken = attempts[2]?.handler;
-    broken?.onUpstreamHead(answer(200), part('a'));
+    broken?.onUpstreamHead(response(200), part('a'));
     broken?.onUpstreamFailure(failure('truncated'));
     expect(tap.heard.slice(4)).to.deep.equal(['head', 'data a', 'abort']);
     expect(client.heard).to.deep.equal([]);

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { joinEnds, type TunnelEnd } from '../../../../src/engine/exchange/tunnel.js';
-import { FAILED, PENDING } from '../../../../src/engine/wire/wire.js';
+import { FAILED, PENDING } from '../../../../src/engine/transport/transport.js';
 import { FakeConnection } from '../../../support/engine/fake-connection.js';
 
 /** An end whose codec notes what it hears. */

@@ -3,7 +3,11 @@ import type { CachePolicy } from '../../../../src/ir/cache-policy.js';
 import type { Cors, HttpFilter, PathModifier } from '../../../../src/ir/http-filter.js';
 import { FieldList } from '../../../../src/engine/exchange/message/fields.js';
 import { PlainResponseHead } from '../../../../src/engine/exchange/message/heads.js';
-import { ANSWERED, CONTINUE, type StepOutcome } from '../../../../src/engine/exchange/contracts/route-entry.js';
+import {
+  RESPONDED,
+  CONTINUE,
+  type StepOutcome,
+} from '../../../../src/engine/exchange/contracts/route-entry.js';
 import type { UpstreamTarget } from '../../../../src/engine/exchange/contracts/upstream.js';
 import {
   type CompiledFilters,
@@ -194,7 +198,7 @@ describe('compileFilters', () => {
 
     it('denies when the service cannot be resolved', () => {
       const exchange = new FakeExchange();
-      expect(runRequest([{ ...filter, upstream: 'gone' }], exchange)).to.equal(ANSWERED);
+      expect(runRequest([{ ...filter, upstream: 'gone' }], exchange)).to.equal(RESPONDED);
       expect(exchange.status).to.equal(500);
     });
 
@@ -237,7 +241,7 @@ describe('CORS', () => {
         'access-control-request-headers': 'x-header-1, x-header-2',
       },
     });
-    expect(runRequest([...extra, filter], exchange)).to.equal(ANSWERED);
+    expect(runRequest([...extra, filter], exchange)).to.equal(RESPONDED);
     return exchange;
   }
 

@@ -1,10 +1,10 @@
 import { expect } from 'chai';
 import { FieldList } from '../../../../src/engine/exchange/message/fields.js';
 import { PlainResponseHead, type RequestHead } from '../../../../src/engine/exchange/message/heads.js';
-import { Piece } from '../../../../src/engine/exchange/body/piece.js';
+import { BodyChunk } from '../../../../src/engine/exchange/body/body-chunk.js';
 import type { UpstreamHandler, UpstreamTarget } from '../../../../src/engine/exchange/contracts/upstream.js';
 import { MirrorClient } from '../../../../src/engine/filters/mirror-client.js';
-import { PENDING, WRITTEN, type WriteOutcome } from '../../../../src/engine/wire/wire.js';
+import { PENDING, WRITTEN, type WriteOutcome } from '../../../../src/engine/transport/transport.js';
 import { FakeExchange } from '../../../support/engine/fake-exchange.js';
 
 interface Copy {
@@ -32,12 +32,12 @@ describe('MirrorClient', () => {
             endpoint,
             retire: () => undefined,
             close: () => undefined,
-            open: ({ head, piece }, handler) => {
+            open: ({ head, chunk }, handler) => {
               const copy: Copy = {
                 head,
                 handler,
                 body: '',
-                ended: piece.last,
+                ended: chunk.last,
                 aborted: false,
                 outcome: WRITTEN,
               };
@@ -72,9 +72,9 @@ describe('MirrorClient', () => {
     });
   });
 
-  const piece = (text: string, last: boolean): Piece => {
+  const chunk = (text: string, last: boolean): BodyChunk => {
     const bytes = Buffer.from(text);
-    return new Piece().set(bytes, 0, bytes.length, last);
+    return new BodyChunk().set(bytes, 0, bytes.length, last);
   };
 
   function posted(): { exchange: FakeExchange; copy: Copy } {
@@ -88,7 +88,7 @@ describe('MirrorClient', () => {
     return { exchange, copy: copies[0]! };
   }
 
-  it('copies head, path and query, and throws the answer away', () => {
+  it('copies head, path and query, and throws the response away', () => {
     const exchange = new FakeExchange({ target: '/a?b=1', headers: { via: '1.1 trickster-gateway' } });
     client.send(exchange, upstream);
     const [copy] = copies;
@@ -96,7 +96,7 @@ describe('MirrorClient', () => {
     expect(copy?.head.fields.getAll('via'), 'added once').to.deep.equal(['1.1 trickster-gateway']);
     expect(copy?.ended).to.equal(true);
     expect(
-      copy?.handler.onUpstreamHead(new PlainResponseHead(500, new FieldList()), piece('x', true)),
+      copy?.handler.onUpstreamHead(new PlainResponseHead(500, new FieldList()), chunk('x', true)),
     ).to.equal(WRITTEN);
     expect(counted).to.deep.equal({ mirrorsSent: 1 });
     expect(exchange.head).to.equal(undefined);
@@ -104,11 +104,11 @@ describe('MirrorClient', () => {
 
   it('copies the body as it comes and waits for a slow mirror', () => {
     const { exchange, copy } = posted();
-    exchange.bodyTap?.onBody(piece('one ', false));
+    exchange.bodyTap?.onBody(chunk('one ', false));
     copy.outcome = PENDING;
-    exchange.bodyTap?.onBody(piece('two ', false));
-    exchange.bodyTap?.onBody(piece('three ', false));
-    exchange.bodyTap?.onBody(piece('four', true));
+    exchange.bodyTap?.onBody(chunk('two ', false));
+    exchange.bodyTap?.onBody(chunk('three ', false));
+    exchange.bodyTap?.onBody(chunk('four', true));
     expect(copy.body).to.equal('one two ');
     copy.handler.onUpstreamDrain();
     expect(copy.body).to.equal('one two three four');
@@ -120,10 +120,10 @@ describe('MirrorClient', () => {
   it('gives up a copy that is too slow, broken or cut off, and counts it', () => {
     const slow = posted();
     slow.copy.outcome = PENDING;
-    slow.exchange.bodyTap?.onBody(piece('x', false));
-    slow.exchange.bodyTap?.onBody(piece('x'.repeat(300 * 1024), false));
+    slow.exchange.bodyTap?.onBody(chunk('x', false));
+    slow.exchange.bodyTap?.onBody(chunk('x'.repeat(300 * 1024), false));
     expect(slow.copy.aborted).to.equal(true);
-    slow.exchange.bodyTap?.onBody(piece('x', true));
+    slow.exchange.bodyTap?.onBody(chunk('x', true));
     copies = [];
     posted().exchange.bodyTap?.onBodyAbort();
     expect(copies[0]?.aborted).to.equal(true);

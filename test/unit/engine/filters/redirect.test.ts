@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import {
-  ANSWERED,
+  RESPONDED,
   type ResponseStep,
   type StepOutcome,
 } from '../../../../src/engine/exchange/contracts/route-entry.js';
@@ -50,7 +50,7 @@ describe('redirect', () => {
         { authority: 'A.test:1234', target: '/x?q=1' },
         { context, matchedPrefix: '/x' },
       );
-      expect(redirect(exchange, { status: 302, ...filter })).to.equal(ANSWERED);
+      expect(redirect(exchange, { status: 302, ...filter })).to.equal(RESPONDED);
       expect(exchange.status).to.equal(302);
       expect(exchange.sent).to.deep.equal({ location, 'content-length': '0' });
     });

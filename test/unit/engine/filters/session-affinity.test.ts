@@ -24,7 +24,7 @@ describe('SessionAffinity', () => {
     });
   }
 
-  /** The field that the answer of an endpoint of the second backend carries. */
+  /** The field that the response of an endpoint of the second backend carries. */
   function remembered(affinity: SessionAffinity, headers = {}, secure = false): Record<string, string> {
     const exchange = new FakeExchange({ headers }, { context: { secure }, matchedPrefix: '/shop' });
     exchange.backend = entries[1];
@@ -105,7 +105,7 @@ describe('SessionAffinity', () => {
     expect(remembered(affinity, headers)['cookie'], 'a new session begins').to.match(/^sid=/);
   });
 
-  it('does nothing for answers without an endpoint', () => {
+  it('does nothing for responses without an endpoint', () => {
     const head = new PlainResponseHead(200);
     affinityOf().remember(new FakeExchange(), head);
     expect(head.fields.has('set-cookie')).to.equal(false);

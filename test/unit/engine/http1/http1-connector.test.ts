@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { PlainRequestHead } from '../../../../src/engine/exchange/message/heads.js';
-import { Piece } from '../../../../src/engine/exchange/body/piece.js';
+import { BodyChunk } from '../../../../src/engine/exchange/body/body-chunk.js';
 import {
   ANY,
   CERTAIN,
@@ -11,10 +11,10 @@ import {
 import { Http1Connector } from '../../../../src/engine/http1/http1-connector.js';
 import { Http1UpstreamWorker } from '../../../../src/engine/http1/http1-upstream-worker.js';
 import { TimerWheel } from '../../../../src/engine/time/timer-wheel.js';
-import { BufferPool } from '../../../../src/engine/wire/buffer-pool.js';
-import { WRITTEN } from '../../../../src/engine/wire/wire.js';
+import { BufferPool } from '../../../../src/engine/transport/buffer-pool.js';
+import { WRITTEN } from '../../../../src/engine/transport/transport.js';
 import { FakeConnection } from '../../../support/engine/fake-connection.js';
-import { ONLY_CONNECTING } from '../../../support/engine/connecting-wire.js';
+import { ONLY_CONNECTING } from '../../../support/engine/connecting-transport.js';
 
 const deaf: UpstreamHandler = {
   onUpstreamInformational: () => undefined,
@@ -28,16 +28,16 @@ const deaf: UpstreamHandler = {
 /** A backend of which every connection is answered at once, and a clock that stands still. */
 function setUp(fields = '') {
   let now = 0;
-  const wires: FakeConnection[] = [];
+  const transports: FakeConnection[] = [];
   const wheel = new TimerWheel(20, () => now);
   const worker = new Http1UpstreamWorker({
-    wire: {
+    transport: {
       ...ONLY_CONNECTING,
       connect: (_options, handler) => {
-        const wire = new FakeConnection();
-        wire.handler = handler;
-        wires.push(wire);
-        return wire;
+        const transport = new FakeConnection();
+        transport.handler = handler;
+        transports.push(transport);
+        return transport;
       },
     },
     wheel,
@@ -57,23 +57,23 @@ function setUp(fields = '') {
   /** Which connection serves a request, from 0. */
   const ask = (reuse: Reuse): number => {
     const head = new PlainRequestHead({ method: 'GET', scheme: 'http', authority: 'a.test', path: '/' });
-    const known = wires.length;
-    const before = wires.map(({ writes }) => writes.length);
-    connector.open({ head, piece: new Piece().clear(true), reuse }, deaf);
-    const isNew = wires.length > known;
-    if (isNew) wires.at(-1)?.handler.onConnect();
-    const index = isNew ? known : wires.findIndex(({ writes }, at) => writes.length > (before[at] ?? 0));
-    wires[index]?.receive(`HTTP/1.1 200 OK\r\ncontent-length: 0\r\n${fields}\r\n`);
+    const known = transports.length;
+    const before = transports.map(({ writes }) => writes.length);
+    connector.open({ head, chunk: new BodyChunk().clear(true), reuse }, deaf);
+    const isNew = transports.length > known;
+    if (isNew) transports.at(-1)?.handler.onConnect();
+    const index = isNew ? known : transports.findIndex(({ writes }, at) => writes.length > (before[at] ?? 0));
+    transports[index]?.receive(`HTTP/1.1 200 OK\r\ncontent-length: 0\r\n${fields}\r\n`);
     return index;
   };
-  return { wires, wait, ask };
+  return { transports, wait, ask };
 }
 
 describe('Http1Connector', () => {
   it('asks once for how long a connection is kept', () => {
-    const { wires, ask } = setUp();
+    const { transports, ask } = setUp();
     expect([ask(ANY), ask(ANY)]).to.deep.equal([0, 0]);
-    expect(wires[0]?.writes.map((text) => text.includes('connection: keep-alive\r\n'))).to.deep.equal([
+    expect(transports[0]?.writes.map((text) => text.includes('connection: keep-alive\r\n'))).to.deep.equal([
       true,
       false,
     ]);
@@ -92,7 +92,7 @@ describe('Http1Connector', () => {
   });
 
   it('learns how long the backend keeps its connections', () => {
-    const { wires, wait, ask } = setUp();
+    const { transports, wait, ask } = setUp();
     ask(ANY);
     wait(3_000);
     // It has outlived two seconds, so others do.
@@ -100,7 +100,7 @@ describe('Http1Connector', () => {
     wait(1_400);
     expect(ask(CERTAIN)).to.equal(1);
     wait(1_000);
-    wires[1]?.handler.onEnd();
+    transports[1]?.handler.onEnd();
     expect(ask(CERTAIN)).to.equal(2);
     wait(600);
     // One that was closed after a second says that others may be.
@@ -108,12 +108,12 @@ describe('Http1Connector', () => {
   });
 
   it('believes what the backend says', () => {
-    const { wires, wait, ask } = setUp('keep-alive: timeout=5\r\n');
+    const { transports, wait, ask } = setUp('keep-alive: timeout=5\r\n');
     ask(ANY);
     wait(3_500);
     expect(ask(CERTAIN)).to.equal(0);
     wait(4_500);
-    expect(wires[0]?.calls).to.include('destroy');
+    expect(transports[0]?.calls).to.include('destroy');
     expect(ask(CERTAIN)).to.equal(1);
   });
 

@@ -19,11 +19,11 @@ import {
   SERVING,
   type ReadEvent,
 } from '../../../../src/engine/http1/request-reader.js';
-import { BufferPool } from '../../../../src/engine/wire/buffer-pool.js';
+import { BufferPool } from '../../../../src/engine/transport/buffer-pool.js';
 import { FakeConnection } from '../../../support/engine/fake-connection.js';
 
 function setUp() {
-  const wire = new FakeConnection();
+  const transport = new FakeConnection();
   const worker = new Http1Worker({
     runner: {} as never, // nothing is run here
     wheel: new TimerWheel(),
@@ -32,7 +32,7 @@ function setUp() {
     http2: () => undefined,
     closed: () => undefined,
   });
-  const reader = new RequestReader(worker, wire, { secure: false, trusted: false } as DownstreamContext);
+  const reader = new RequestReader(worker, transport, { secure: false, trusted: false } as DownstreamContext);
   reader.buffer.share();
   /** Events until there is none, each with the payload that came. */
   const drain = (mayBegin = true): (ReadEvent | string)[] => {
@@ -41,15 +41,15 @@ function setUp() {
     do {
       event = reader.next(mayBegin);
       seen.push(event);
-      if (event === REQUEST || event === BODY) seen.push(worker.piece.view().toString('latin1'));
+      if (event === REQUEST || event === BODY) seen.push(worker.chunk.view().toString('latin1'));
     } while (event > NOTHING);
     reader.pause();
     return seen;
   };
   let mayBegin = true;
   let seen: (ReadEvent | string)[] = [];
-  wire.handler = {
-    ...wire.handler,
+  transport.handler = {
+    ...transport.handler,
     onRead: (buffer, length) => {
       reader.buffer.locate(buffer, length);
       seen = drain(mayBegin);
@@ -57,7 +57,7 @@ function setUp() {
   };
   const read = (text: string, may = true): (ReadEvent | string)[] => {
     mayBegin = may;
-    wire.receive(text);
+    transport.receive(text);
     return seen;
   };
   /** Goes on with what was kept. */
@@ -65,7 +65,7 @@ function setUp() {
     reader.buffer.locateAhead();
     return drain();
   };
-  return { reader, wire, worker, read, goOn };
+  return { reader, transport, worker, read, goOn };
 }
 
 const GET = 'GET / HTTP/1.1\r\nhost: a.test\r\n\r\n';
@@ -165,8 +165,8 @@ describe('RequestReader', () => {
   it('knows HTTP/2 before the first request only', () => {
     const preface = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n';
     const first = setUp();
-    first.wire.handler = {
-      ...first.wire.handler,
+    first.transport.handler = {
+      ...first.transport.handler,
       onRead: (buffer, length) => {
         first.reader.buffer.locate(buffer, length);
         expect(first.reader.next(true)).to.equal(PREFACE);
@@ -174,7 +174,7 @@ describe('RequestReader', () => {
         expect(first.reader.next(true)).to.equal(NOTHING);
       },
     };
-    first.wire.receive(preface);
+    first.transport.receive(preface);
     const second = setUp();
     second.read(GET);
     second.reader.phase = AWAITING_HEAD;
@@ -182,17 +182,17 @@ describe('RequestReader', () => {
   });
 
   it('reads while somebody wants it', () => {
-    const { reader, wire, read } = setUp();
+    const { reader, transport, read } = setUp();
     reader.setReading();
     read(GET);
     for (const length of [60_000, 10_000]) read('x'.repeat(length));
     reader.setReading();
-    expect(wire.calls, 'so much ahead').to.deep.equal(['resume', 'pause']);
+    expect(transport.calls, 'so much ahead').to.deep.equal(['resume', 'pause']);
     reader.linger();
     reader.setReading();
-    expect(wire.calls).to.deep.equal(['resume', 'pause', 'resume']);
+    expect(transport.calls).to.deep.equal(['resume', 'pause', 'resume']);
     reader.leave();
     reader.setReading();
-    expect(wire.calls).to.have.length(3);
+    expect(transport.calls).to.have.length(3);
   });
 });

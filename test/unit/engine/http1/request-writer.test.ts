@@ -1,29 +1,29 @@
 import { expect } from 'chai';
 import { FieldList } from '../../../../src/engine/exchange/message/fields.js';
 import { PlainRequestHead } from '../../../../src/engine/exchange/message/heads.js';
-import { Piece } from '../../../../src/engine/exchange/body/piece.js';
+import { BodyChunk } from '../../../../src/engine/exchange/body/body-chunk.js';
 import { TimerWheel } from '../../../../src/engine/time/timer-wheel.js';
 import { Http1UpstreamWorker } from '../../../../src/engine/http1/http1-upstream-worker.js';
 import { RequestWriter } from '../../../../src/engine/http1/request-writer.js';
-import { BufferPool } from '../../../../src/engine/wire/buffer-pool.js';
-import { FAILED, PENDING, WRITTEN } from '../../../../src/engine/wire/wire.js';
+import { BufferPool } from '../../../../src/engine/transport/buffer-pool.js';
+import { FAILED, PENDING, WRITTEN } from '../../../../src/engine/transport/transport.js';
 import { FakeConnection, roomy } from '../../../support/engine/fake-connection.js';
-import { ONLY_CONNECTING } from '../../../support/engine/connecting-wire.js';
+import { ONLY_CONNECTING } from '../../../support/engine/connecting-transport.js';
 
 function setUp() {
   const worker = new Http1UpstreamWorker({
-    wire: {
+    transport: {
       ...ONLY_CONNECTING,
-      connect: () => wire,
+      connect: () => transport,
     },
     wheel: new TimerWheel(),
     counters: [] as never, // counts of these connections are not asked for
     buffers: new BufferPool({ debug: true }),
   });
-  const wire = new FakeConnection();
+  const transport = new FakeConnection();
   const writer = new RequestWriter(worker, false);
-  writer.attach(wire);
-  return { worker, wire, writer };
+  writer.attach(transport);
+  return { worker, transport, writer };
 }
 
 function connected() {
@@ -45,12 +45,12 @@ function head(contentLength: number, flat: string[] = [], upgrade = ''): PlainRe
   });
 }
 
-function part(text: string, last = false, room = 0): Piece {
+function part(text: string, last = false, room = 0): BodyChunk {
   const { buffer, start, end } = roomy(text, room);
-  const piece = new Piece().set(buffer, start, end, last);
-  piece.roomBefore = room;
-  piece.roomAfter = room;
-  return piece;
+  const chunk = new BodyChunk().set(buffer, start, end, last);
+  chunk.roomBefore = room;
+  chunk.roomAfter = room;
+  return chunk;
 }
 
 const LARGE = 'x'.repeat(140_000);
@@ -58,49 +58,49 @@ const bodyOf = (text: string): string => text.slice(text.indexOf('\r\n\r\n') + 4
 
 describe('RequestWriter', () => {
   it('queues until the connection is there', () => {
-    const { wire, writer } = setUp();
+    const { transport, writer } = setUp();
     expect(writer.begin(head(4), part('ab'))).to.equal(PENDING);
     expect(writer.data(part('cd', true))).to.equal(PENDING);
-    expect(wire.writes).to.deep.equal([]);
+    expect(transport.writes).to.deep.equal([]);
     writer.flush();
-    expect(wire.writes).to.have.length(1);
-    expect(wire.text)
+    expect(transport.writes).to.have.length(1);
+    expect(transport.text)
       .to.match(/^POST \/x HTTP\/1\.1\r\n/)
       .and.contain('host: a.test\r\n');
-    expect(bodyOf(wire.text)).to.equal('abcd');
+    expect(bodyOf(transport.text)).to.equal('abcd');
     expect([writer.done, writer.pending]).to.deep.equal([true, false]);
   });
 
   it('queues nothing when it is not even begun', () => {
-    const { wire, writer } = setUp();
+    const { transport, writer } = setUp();
     writer.flush();
-    expect(wire.writes).to.deep.equal([]);
+    expect(transport.writes).to.deep.equal([]);
   });
 
   it('writes chunks, with and without room around them', () => {
     for (const room of [0, 64]) {
-      const { wire, writer } = connected();
+      const { transport, writer } = connected();
       writer.begin(head(-1), part('', false));
       writer.data(part('abc', false, room));
       expect(writer.data(part(''))).to.equal(WRITTEN);
       writer.data(part('d', true, room));
-      expect(wire.text).to.contain('transfer-encoding: chunked\r\n');
-      expect(bodyOf(wire.text)).to.equal('3\r\nabc\r\n1\r\nd\r\n0\r\n\r\n');
+      expect(transport.text).to.contain('transfer-encoding: chunked\r\n');
+      expect(bodyOf(transport.text)).to.equal('3\r\nabc\r\n1\r\nd\r\n0\r\n\r\n');
     }
   });
 
   it('ends chunks with an empty part', () => {
-    const { wire, writer } = connected();
+    const { transport, writer } = connected();
     writer.begin(head(-1), part('a'));
     expect(writer.data(part('', true))).to.equal(WRITTEN);
-    expect(bodyOf(wire.text)).to.equal('1\r\na\r\n0\r\n\r\n');
+    expect(bodyOf(transport.text)).to.equal('1\r\na\r\n0\r\n\r\n');
   });
 
   it('writes a large first part behind the head', () => {
-    const { wire, writer } = connected();
+    const { transport, writer } = connected();
     writer.begin(head(LARGE.length), part(LARGE, true));
-    expect(wire.writes).to.have.length(2);
-    expect(bodyOf(wire.text)).to.equal(LARGE);
+    expect(transport.writes).to.have.length(2);
+    expect(bodyOf(transport.text)).to.equal(LARGE);
     expect(writer.done).to.equal(true);
   });
 
@@ -110,27 +110,27 @@ describe('RequestWriter', () => {
       [-1, LARGE, '1\r\na\r\n0\r\n\r\n'],
       [1, '1', 'a'],
     ] as const) {
-      const { wire, writer } = connected();
+      const { transport, writer } = connected();
       writer.begin(head(length), part('a'));
       writer.trailers(new FieldList(['x-sum', value]));
-      expect(bodyOf(wire.text)).to.equal(ending);
+      expect(bodyOf(transport.text)).to.equal(ending);
       expect(writer.done).to.equal(true);
     }
   });
 
   it('refuses a head that is beyond all measure', () => {
-    const { wire, writer } = connected();
+    const { transport, writer } = connected();
     expect(writer.begin(head(0, ['x-a', LARGE]), part('', true))).to.equal(FAILED);
-    expect(wire.writes).to.deep.equal([]);
+    expect(transport.writes).to.deep.equal([]);
   });
 
-  it('gives up the place of heads when the wire keeps it', () => {
-    const { worker, wire, writer } = connected();
+  it('gives up the place of heads when the transport keeps it', () => {
+    const { worker, transport, writer } = connected();
     const { scratch } = worker;
-    wire.outcome = PENDING;
+    transport.outcome = PENDING;
     expect(writer.begin(head(0), part('', true))).to.equal(PENDING);
     expect(writer.pending).to.equal(true);
-    expect(worker.scratch.byteOffset, 'the memory behind it stays in use').to.equal(wire.text.length);
+    expect(worker.scratch.byteOffset, 'the memory behind it stays in use').to.equal(transport.text.length);
     expect(worker.scratch.buffer).to.equal(scratch.buffer);
     const waiting = setUp();
     const before = waiting.worker.scratch;
@@ -139,17 +139,17 @@ describe('RequestWriter', () => {
   });
 
   it('writes a tunnel bare', () => {
-    const { wire, writer } = connected();
+    const { transport, writer } = connected();
     writer.begin(head(-1, [], 'websocket'), part(''));
-    expect(wire.text)
+    expect(transport.text)
       .to.contain('upgrade: websocket\r\n')
       .and.match(/sec-websocket-key: [\w+/]{22}==\r\n/);
     writer.beginTunnel();
     expect(writer.done).to.equal(false);
-    const { length } = wire.writes;
+    const { length } = transport.writes;
     writer.data(part('abc'));
     expect(writer.data(part('', true))).to.equal(WRITTEN);
-    expect(wire.writes.slice(length)).to.deep.equal(['abc']);
+    expect(transport.writes.slice(length)).to.deep.equal(['abc']);
     expect(writer.done).to.equal(true);
   });
 });

@@ -15,24 +15,24 @@ import {
   TUNNEL,
   type Progress,
 } from '../../../../src/engine/http1/response-reader.js';
-import { BufferPool, HEADROOM, type PooledBuffer } from '../../../../src/engine/wire/buffer-pool.js';
+import { BufferPool, HEADROOM, type PooledBuffer } from '../../../../src/engine/transport/buffer-pool.js';
 import { FakeConnection } from '../../../support/engine/fake-connection.js';
-import { ONLY_CONNECTING } from '../../../support/engine/connecting-wire.js';
+import { ONLY_CONNECTING } from '../../../support/engine/connecting-transport.js';
 
 function setUp({ method = 'GET', upgrade = '' } = {}) {
-  const wire = new FakeConnection();
+  const transport = new FakeConnection();
   const buffers = new BufferPool({ debug: true });
   const worker = new Http1UpstreamWorker({
-    wire: {
+    transport: {
       ...ONLY_CONNECTING,
-      connect: () => wire,
+      connect: () => transport,
     },
     wheel: new TimerWheel(),
     counters: new Float64Array(16),
     buffers,
   });
   const reader = new ResponseReader(worker);
-  reader.attach(wire);
+  reader.attach(transport);
   reader.takeBuffer();
   reader.expect(new PlainRequestHead({ method, upgrade, scheme: 'http', authority: 'a.test', path: '/' }));
   const interim: number[] = [];
@@ -40,12 +40,15 @@ function setUp({ method = 'GET', upgrade = '' } = {}) {
     onUpstreamInformational: ({ status }) => interim.push(status),
   };
   let progress: Progress = NOTHING;
-  wire.handler = { ...wire.handler, onRead: (_buffer, length) => (progress = reader.read(length, handler)) };
+  transport.handler = {
+    ...transport.handler,
+    onRead: (_buffer, length) => (progress = reader.read(length, handler)),
+  };
   /** What the reader makes of a read, and the payload that came with it. */
   const read = (text: string): [Progress, string] => {
-    wire.receive(text);
-    const { piece } = worker;
-    return [progress, progress === HEAD || progress === BODY ? piece.view().toString('latin1') : ''];
+    transport.receive(text);
+    const { chunk } = worker;
+    return [progress, progress === HEAD || progress === BODY ? chunk.view().toString('latin1') : ''];
   };
   return { reader, worker, buffers, handler, interim, read };
 }
@@ -62,9 +65,9 @@ describe('ResponseReader', () => {
   it('reads one response after the other', () => {
     const { reader, worker, read } = setUp();
     expect(read(`${OK}content-length: 4\r\nkeep-alive: timeout=7\r\n\r\nab`)).to.deep.equal([HEAD, 'ab']);
-    expect(worker.piece.last).to.equal(false);
+    expect(worker.chunk.last).to.equal(false);
     expect(read('cd')).to.deep.equal([BODY, 'cd']);
-    expect(worker.piece.last).to.equal(true);
+    expect(worker.chunk.last).to.equal(true);
     expect([reader.phase, reader.keeps, reader.keepAliveSeconds]).to.deep.equal([COMPLETE, true, 7]);
     reader.expect(new PlainRequestHead({ method: 'HEAD', scheme: 'http', authority: 'a.test', path: '/' }));
     expect(read(`${OK}content-length: 4\r\nconnection: close\r\n\r\n`)).to.deep.equal([HEAD, '']);
@@ -116,7 +119,7 @@ describe('ResponseReader', () => {
     const { reader, worker, read } = setUp();
     expect(read(`${OK}transfer-encoding: chunked\r\n\r\n1\r\na\r\n`)).to.deep.equal([HEAD, 'a']);
     expect(read('1\r\nb\r\n0\r\nx-sum: 1\r\n\r\n')).to.deep.equal([BODY, 'b']);
-    expect([reader.phase, worker.piece.last]).to.deep.equal([COMPLETE, false]);
+    expect([reader.phase, worker.chunk.last]).to.deep.equal([COMPLETE, false]);
     expect(reader.trailers?.get('x-sum')).to.equal('1');
     reader.expect(new PlainRequestHead({ method: 'GET', scheme: 'http', authority: 'a.test', path: '/' }));
     read(`${OK}transfer-encoding: chunked\r\n\r\n0\r\n\r\n`);
@@ -153,18 +156,18 @@ describe('ResponseReader', () => {
     }
   });
 
-  it('leaves the room before a piece to who writes a head there', () => {
+  it('leaves the room before a chunk to who writes a head there', () => {
     const { worker, read } = setUp();
     read(`${OK}content-length: 4\r\n\r\nab`);
-    expect(worker.piece.roomBefore).to.equal(HEADROOM + `${OK}content-length: 4\r\n\r\n`.length);
+    expect(worker.chunk.roomBefore).to.equal(HEADROOM + `${OK}content-length: 4\r\n\r\n`.length);
     read('cd');
-    expect(worker.piece.roomBefore).to.equal(HEADROOM);
+    expect(worker.chunk.roomBefore).to.equal(HEADROOM);
   });
 
   it('gives its buffer back, or leaves it', () => {
     const { reader, worker, buffers, read } = setUp();
     read(`${OK}content-length: 1\r\n\r\na`);
-    const pinned: PooledBuffer | undefined = worker.piece.pooled;
+    const pinned: PooledBuffer | undefined = worker.chunk.pooled;
     reader.leaveBuffer();
     reader.takeBuffer();
     expect(pinned?.isFree).to.equal(false);

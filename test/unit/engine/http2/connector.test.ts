@@ -1,13 +1,13 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect } from 'chai';
 import { PlainRequestHead } from '../../../../src/engine/exchange/message/heads.js';
-import { Piece } from '../../../../src/engine/exchange/body/piece.js';
+import { BodyChunk } from '../../../../src/engine/exchange/body/body-chunk.js';
 import { ANY, type UpstreamFailure } from '../../../../src/engine/exchange/contracts/upstream.js';
 import { Http2Connector } from '../../../../src/engine/http2/connector.js';
 import { TimerWheel } from '../../../../src/engine/time/timer-wheel.js';
-import { WRITTEN } from '../../../../src/engine/wire/wire.js';
+import { WRITTEN } from '../../../../src/engine/transport/transport.js';
 import { FakeConnection } from '../../../support/engine/fake-connection.js';
-import { ONLY_CONNECTING } from '../../../support/engine/connecting-wire.js';
+import { ONLY_CONNECTING } from '../../../support/engine/connecting-transport.js';
 
 const SETTINGS = '\0\0\0\x04\0\0\0\0\0';
 const PING = '\0\0\x08\x06\0\0\0\0\0';
@@ -25,11 +25,11 @@ describe('Http2Connector', () => {
         await nextTurn();
       }
     };
-    const wire = new FakeConnection();
+    const transport = new FakeConnection();
     const connector = new Http2Connector({
-      wire: {
+      transport: {
         ...ONLY_CONNECTING,
-        connect: () => wire,
+        connect: () => transport,
       },
       endpoint: { address: '127.0.0.1', port: 1 },
       connectTimeoutMs: 1000,
@@ -39,7 +39,7 @@ describe('Http2Connector', () => {
     const failures: UpstreamFailure[] = [];
     const head = new PlainRequestHead({ method: 'GET', scheme: 'http', authority: 'a.test', path: '/' });
     connector.open(
-      { head, piece: new Piece().clear(true), reuse: ANY },
+      { head, chunk: new BodyChunk().clear(true), reuse: ANY },
       {
         onUpstreamInformational: () => undefined,
         onUpstreamHead: () => WRITTEN,
@@ -49,21 +49,21 @@ describe('Http2Connector', () => {
         onUpstreamFailure: (failure) => failures.push(failure),
       },
     );
-    wire.handler.onConnect();
-    wire.receive(SETTINGS);
-    const pings = (): number => wire.text.split(PING).length - 1;
+    transport.handler.onConnect();
+    transport.receive(SETTINGS);
+    const pings = (): number => transport.text.split(PING).length - 1;
     await pass(300);
     expect(pings(), 'within five minutes').to.equal(0);
     await pass(40);
     expect(pings()).to.equal(1);
-    wire.receive(PONG);
+    transport.receive(PONG);
     await pass(300);
     expect(pings(), 'within five minutes of the first').to.equal(1);
     await pass(40);
     expect(pings()).to.equal(2);
-    expect(wire.calls).to.not.include('destroy');
+    expect(transport.calls).to.not.include('destroy');
     // Nobody answers any more.
     await pass(60);
-    expect(wire.calls).to.include('destroy');
+    expect(transport.calls).to.include('destroy');
   });
 });

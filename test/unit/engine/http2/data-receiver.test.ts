@@ -53,7 +53,7 @@ describe('DataReceiver', () => {
     receiver.receive(bytes, 0, bytes.length, last);
   }
 
-  it('hands frames that follow each other on as one piece', () => {
+  it('hands frames that follow each other on as one chunk', () => {
     const stream = new Stream(1);
     for (const text of ['a', 'b']) {
       receiver.begin(stream, 0);

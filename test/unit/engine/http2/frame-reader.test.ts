@@ -42,9 +42,9 @@ function frame(type: number, flags: number, id: number, payload: string | number
   return Buffer.concat([head, Buffer.from(text, 'latin1')]);
 }
 
-function read(notes: Notes, ...pieces: Buffer[]): string[] {
+function read(notes: Notes, ...chunks: Buffer[]): string[] {
   const reader = new FrameReader(notes);
-  for (const piece of pieces) reader.read(piece, 0, piece.length);
+  for (const chunk of chunks) reader.read(chunk, 0, chunk.length);
   return notes.heard;
 }
 

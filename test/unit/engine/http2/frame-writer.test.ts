@@ -6,7 +6,7 @@ import {
   WRITTEN,
   type Connection,
   type WriteOutcome,
-} from '../../../../src/engine/wire/wire.js';
+} from '../../../../src/engine/transport/transport.js';
 
 const MEGABYTE = 1_048_576;
 
@@ -14,8 +14,8 @@ class Sent {
   outcome: WriteOutcome = WRITTEN;
   readonly writes: Buffer[] = [];
 
-  // A writer does nothing with its wire but write.
-  readonly wire = {
+  // A writer does nothing with its transport but write.
+  readonly transport = {
     write: (bytes: Buffer): WriteOutcome => {
       this.writes.push(Buffer.from(bytes));
       return this.outcome;
@@ -35,7 +35,7 @@ describe('output of an HTTP/2 connection', () => {
 
   beforeEach(() => {
     sent = new Sent();
-    writer = new FrameWriter(sent.wire, false);
+    writer = new FrameWriter(sent.transport, false);
   });
 
   it('leaves in one write at the end of a turn', async () => {
@@ -60,7 +60,7 @@ describe('output of an HTTP/2 connection', () => {
     expect(all).to.have.length(20_018);
   });
 
-  it('has no room for DATA while the wire holds some', async () => {
+  it('has no room for DATA while the transport holds some', async () => {
     sent.outcome = PENDING;
     writer.windowUpdate(0, 1);
     await turn();
@@ -91,7 +91,7 @@ describe('output of an HTTP/2 connection', () => {
   });
 
   it('is kept until the connection is made', async () => {
-    const corked = new FrameWriter(sent.wire, true);
+    const corked = new FrameWriter(sent.transport, true);
     corked.bytes(Buffer.alloc(65_500));
     expect(corked.dataRoom()).to.equal(27);
     corked.bytes(Buffer.alloc(200_000, 1));
@@ -116,7 +116,7 @@ describe('output of an HTTP/2 connection', () => {
     expect(writer.idle).to.equal(true);
   });
 
-  it('is nothing once the wire has failed', async () => {
+  it('is nothing once the transport has failed', async () => {
     sent.outcome = FAILED;
     writer.acknowledgeSettings();
     await turn();

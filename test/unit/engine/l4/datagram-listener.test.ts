@@ -22,14 +22,14 @@ describe('DatagramListener', () => {
     services = new StreamServices();
     settings = { udpSessionsLimit: 3, udpIdleTimeoutMs: 60_000 };
     port = await freePort();
-    origin = await UdpPeer.answering((datagram) => datagram);
+    origin = await UdpPeer.responding((datagram) => datagram);
     services.upstreams.apply([streamUpstream(KEY, [origin.port])], new Map());
     const stream = new StreamDestination({
       type: 'stream',
       backends: [{ weight: 1, upstream: KEY, filters: [] }],
     });
     listener = await DatagramListener.open(streamListener({ protocol: 'udp', port, servers: [] }), {
-      wire: services.wire,
+      transport: services.transport,
       wheel: services.wheel,
       counts: services.counts,
       upstreams: services.upstreams,
@@ -119,7 +119,7 @@ describe('DatagramListener', () => {
   it('rejects with the code of the system when the port is taken', async () => {
     const taken = streamListener({ protocol: 'udp', port, servers: [] });
     const error: unknown = await DatagramListener.open(taken, {
-      wire: services.wire,
+      transport: services.transport,
       wheel: services.wheel,
       counts: services.counts,
       upstreams: services.upstreams,
@@ -133,7 +133,7 @@ describe('DatagramListener', () => {
   it('cuts neither end off when an endpoint goes: the next datagram finds another', async () => {
     const one = await client();
     await ask(one);
-    const other = await UdpPeer.answering(() => Buffer.from('other'));
+    const other = await UdpPeer.responding(() => Buffer.from('other'));
     peers.push(other);
     services.upstreams.apply([streamUpstream(KEY, [other.port])], new Map());
     expect(services.closed).to.equal(1);

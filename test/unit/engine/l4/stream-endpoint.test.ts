@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 
 import { StreamEndpoints, type EndpointUser } from '../../../../src/engine/l4/stream-endpoint.js';
-import { SecureContexts } from '../../../../src/engine/wire/tls/secure-contexts.js';
-import type { ClientTlsOptions } from '../../../../src/engine/wire/wire.js';
+import { SecureContexts } from '../../../../src/engine/transport/tls/secure-contexts.js';
+import type { ClientTlsOptions } from '../../../../src/engine/transport/transport.js';
 import { streamUpstream } from '../../../support/engine/stream-lab.js';
 
 const UPSTREAM = streamUpstream('Service/ns/a/80/relay', []);

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { StreamDestination } from '../../../../src/engine/l4/stream-destination.js';
 import { StreamRelays } from '../../../../src/engine/l4/stream-relays.js';
 import { DEFAULT_LISTENER_SETTINGS, type ListenerSettings } from '../../../../src/ir/listener.js';
-import type { Acceptor } from '../../../../src/engine/wire/wire.js';
+import type { Acceptor } from '../../../../src/engine/transport/transport.js';
 import { streamUpstream } from '../../../support/engine/stream-lab.js';
 import { echo, StreamOrigin, StreamPeer } from '../../../support/engine/stream-peer.js';
 import { StreamServices } from '../../../support/engine/stream-services.js';
@@ -29,7 +29,7 @@ describe('StreamRelays', () => {
       type: 'stream',
       backends: [{ weight: 1, upstream: KEY, filters: [] }],
     });
-    acceptor = await services.wire.listen({
+    acceptor = await services.transport.listen({
       address: '127.0.0.1',
       port: 0,
       backlog: 16,
@@ -56,7 +56,7 @@ describe('StreamRelays', () => {
     expect(services.faults).to.deep.equal([]);
   });
 
-  async function answers(peer = client): Promise<void> {
+  async function responses(peer = client): Promise<void> {
     const { text } = peer;
     peer.socket.write('?');
     await peer.hears(`${text}?`);
@@ -68,7 +68,7 @@ describe('StreamRelays', () => {
     await limited.hears('hi');
     for (let i = 0; i < 4; i++) {
       services.pass(190_000);
-      await answers(limited);
+      await responses(limited);
     }
     services.pass(260_000);
     await until(() => limited.closed);
@@ -78,7 +78,7 @@ describe('StreamRelays', () => {
   it('ends a relay a minute after its endpoint was removed', async () => {
     services.upstreams.apply([streamUpstream(KEY, [])], new Map());
     services.pass(59_000);
-    await answers();
+    await responses();
     services.pass(2_000);
     await until(() => client.closed);
     expect(client.error?.code).to.equal('ECONNRESET');
@@ -91,17 +91,17 @@ describe('StreamRelays', () => {
     services.pass(30_000);
     services.upstreams.apply([streamUpstream(KEY, [origin.port])], new Map());
     services.pass(120_000);
-    await answers();
+    await responses();
   });
 
   it('has no idle timeout', async () => {
     services.pass(24 * 3_600_000);
-    await answers();
+    await responses();
   });
 
   it('an upstream that is gone lets its relays go on for a minute', async () => {
     services.upstreams.apply([], new Map());
-    await answers();
+    await responses();
     services.pass(61_000);
     await until(() => client.closed);
   });

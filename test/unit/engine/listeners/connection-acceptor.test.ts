@@ -9,14 +9,14 @@ import {
   type TlsServer,
 } from '../../../../src/engine/listeners/connection-acceptor.js';
 import { HostTable } from '../../../../src/engine/routing/host-table.js';
-import { CLIENT_HELLO_LIMIT } from '../../../../src/engine/wire/tls/client-hello.js';
-import { HandshakeGate } from '../../../../src/engine/wire/tls/handshake-gate.js';
+import { CLIENT_HELLO_LIMIT } from '../../../../src/engine/transport/tls/client-hello.js';
+import { HandshakeGate } from '../../../../src/engine/transport/tls/handshake-gate.js';
 import type {
   Connection,
   ConnectionHandler,
   ServerTlsOptions,
   WriteOutcome,
-} from '../../../../src/engine/wire/wire.js';
+} from '../../../../src/engine/transport/transport.js';
 import {
   DEFAULT_LISTENER_SETTINGS,
   type ListenerSettings,

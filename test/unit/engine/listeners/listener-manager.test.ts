@@ -1,7 +1,12 @@
 import { expect } from 'chai';
 import { ListenerManager } from '../../../../src/engine/listeners/listener-manager.js';
-import { ListenError } from '../../../../src/engine/wire/wire-faults.js';
-import type { Acceptor, Connection, ListenOptions, Wire } from '../../../../src/engine/wire/wire.js';
+import { ListenError } from '../../../../src/engine/transport/transport-faults.js';
+import type {
+  Acceptor,
+  Connection,
+  ListenOptions,
+  Transport,
+} from '../../../../src/engine/transport/transport.js';
 import { DEFAULT_LISTENER_SETTINGS, type Listener } from '../../../../src/ir/listener.js';
 
 function listener(transport: 'tcp' | 'udp', port: number): Listener {
@@ -43,15 +48,15 @@ class Lab {
         },
       });
     };
-    const wire: Partial<Wire> = {
+    const baseTransport: Partial<Transport> = {
       listen: ({ address, port, accept }: ListenOptions) => {
         this.accept = accept;
         return open(`tcp ${port}`, address);
       },
     };
     this.manager = new ListenerManager({
-      // A manager does nothing with its wire but listen.
-      wire: wire as Wire,
+      // A manager does nothing with its transport but listen.
+      transport: baseTransport as Transport,
       reusePort: false,
       accept: (key) => this.heard.push(`accept ${key}`),
       openDatagrams: ({ address, port }) => open(`udp ${port}`, address),

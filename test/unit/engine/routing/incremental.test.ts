@@ -78,7 +78,7 @@ function edited(configuration: RoutingConfiguration, edit: Edit): RoutingConfigu
 }
 
 /** What every request is answered on every listener. */
-function answers(tables: RoutingTables<string>, { listeners }: RoutingConfiguration): readonly unknown[] {
+function responses(tables: RoutingTables<string>, { listeners }: RoutingConfiguration): readonly unknown[] {
   return listeners.flatMap(({ key }) =>
     NAMES.flatMap((authority) =>
       ['/', '/x', '/x/z/1', '/y'].map((target) => {
@@ -105,12 +105,12 @@ describe('incremental RoutingCompiler', () => {
         let configuration: RoutingConfiguration = { listeners: [], virtualHosts: [], routes: [] };
         let last = { tables: compiler.compile(sectionsOf(configuration)), configuration };
         for (const pass of sequence) {
-          const before = answers(last.tables, last.configuration);
+          const before = responses(last.tables, last.configuration);
           configuration = pass.reduce(edited, configuration);
           const tables = compiler.compile(sectionsOf(configuration));
           const cold = new RoutingCompiler(compileRule).compile(sectionsOf(configuration));
-          expect(answers(tables, configuration)).to.deep.equal(answers(cold, configuration));
-          expect(answers(last.tables, last.configuration)).to.deep.equal(before);
+          expect(responses(tables, configuration)).to.deep.equal(responses(cold, configuration));
+          expect(responses(last.tables, last.configuration)).to.deep.equal(before);
           last = { tables, configuration };
         }
       }),

@@ -38,7 +38,7 @@ function listen(bus: BusNode): unknown[] {
 }
 
 describe('BusNode', () => {
-  it('brings news of one worker to the main thread and to the other workers, not back to itself', async () => {
+  it('brings updates of one worker to the main thread and to the other workers, not back to itself', async () => {
     const threads = new Threads();
     const main = listen(threads.main);
     const [one, two, three] = [threads.start(), threads.start(), threads.start()];
@@ -52,7 +52,7 @@ describe('BusNode', () => {
     ]);
   });
 
-  it('brings news of the main thread to every worker, in order', async () => {
+  it('brings updates of the main thread to every worker, in order', async () => {
     const threads = new Threads();
     const workers = [threads.start(), threads.start()];
     threads.main.publish(NEWS, 'a');

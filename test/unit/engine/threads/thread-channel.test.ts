@@ -1,29 +1,29 @@
 import { expect } from 'chai';
 
-import { Question, ThreadChannel } from '../../../../src/engine/threads/thread-channel.js';
+import { ThreadMethod, ThreadChannel } from '../../../../src/engine/threads/thread-channel.js';
 import { deliver, FakePort } from '../../../support/engine/fake-ports.js';
 
-const DOUBLE = new Question<number, number>('double');
-const WAIT = new Question<string, string>('wait');
+const DOUBLE = new ThreadMethod<number, number>('double');
+const WAIT = new ThreadMethod<string, string>('wait');
 
-const outcomeOf = (answer: Promise<unknown>): Promise<unknown> =>
-  answer.catch((error: unknown) => (error instanceof Error ? error.message : error));
+const outcomeOf = (response: Promise<unknown>): Promise<unknown> =>
+  response.catch((error: unknown) => (error instanceof Error ? error.message : error));
 
 describe('ThreadChannel', () => {
   let mine: FakePort;
   let theirs: FakePort;
   let asking: ThreadChannel;
-  let answering: ThreadChannel;
+  let responding: ThreadChannel;
 
   beforeEach(() => {
     [mine, theirs] = [new FakePort(), new FakePort()];
-    [asking, answering] = [new ThreadChannel(mine), new ThreadChannel(theirs)];
+    [asking, responding] = [new ThreadChannel(mine), new ThreadChannel(theirs)];
   });
 
-  it('gives each of several open questions its own answer, in whatever order they come', async () => {
+  it('gives each of several open queries its own response, in whatever order they come', async () => {
     const waiting = new Map<string, (value: string) => void>();
-    answering.respond(WAIT, (name) => new Promise((resolve) => waiting.set(name, resolve)));
-    answering.respond(DOUBLE, (value) => value * 2);
+    responding.respond(WAIT, (name) => new Promise((resolve) => waiting.set(name, resolve)));
+    responding.respond(DOUBLE, (value) => value * 2);
     const [first, second] = [asking.ask(WAIT, 'first'), asking.ask(WAIT, 'second')];
     const doubled = asking.ask(DOUBLE, 21);
     await deliver(mine, theirs);
@@ -35,37 +35,37 @@ describe('ThreadChannel', () => {
     expect(await Promise.all([first, second])).to.deep.equal(['answer to first', 'answer to second']);
   });
 
-  it('fails a question with what the responder threw', async () => {
-    answering.respond(DOUBLE, () => {
+  it('fails a query with what the responder threw', async () => {
+    responding.respond(DOUBLE, () => {
       throw new Error('too large');
     });
-    const answer = outcomeOf(asking.ask(DOUBLE, 1));
+    const response = outcomeOf(asking.ask(DOUBLE, 1));
     await deliver(mine, theirs);
-    expect(await answer).to.equal('too large');
+    expect(await response).to.equal('too large');
   });
 
-  it('fails a question that the other thread does not know', async () => {
-    const answer = outcomeOf(asking.ask(DOUBLE, 1));
+  it('fails a query that the other thread does not know', async () => {
+    const response = outcomeOf(asking.ask(DOUBLE, 1));
     await deliver(mine, theirs);
-    expect(await answer).to.equal('no responder for double');
+    expect(await response).to.equal('no responder for double');
   });
 
-  it('fails a question whose answer cannot be sent', async () => {
-    answering.respond(new Question<undefined, unknown>('odd'), () => () => 'functions are not cloned');
-    const answer = outcomeOf(asking.ask(new Question<undefined, unknown>('odd'), undefined));
+  it('fails a query whose response cannot be sent', async () => {
+    responding.respond(new ThreadMethod<undefined, unknown>('odd'), () => () => 'functions are not cloned');
+    const response = outcomeOf(asking.ask(new ThreadMethod<undefined, unknown>('odd'), undefined));
     await deliver(mine, theirs);
-    expect(await answer).to.contain('could not be cloned');
+    expect(await response).to.contain('could not be cloned');
   });
 
   it('leaves nobody waiting for a thread that is gone, nor whoever asks it later', async () => {
-    const answers = [outcomeOf(asking.ask(WAIT, 'a')), outcomeOf(asking.ask(DOUBLE, 1))];
+    const responses = [outcomeOf(asking.ask(WAIT, 'a')), outcomeOf(asking.ask(DOUBLE, 1))];
     asking.close(new Error('gone'));
-    answers.push(outcomeOf(asking.ask(DOUBLE, 2)));
-    expect(await Promise.all(answers)).to.deep.equal(['gone', 'gone', 'gone']);
+    responses.push(outcomeOf(asking.ask(DOUBLE, 2)));
+    expect(await Promise.all(responses)).to.deep.equal(['gone', 'gone', 'gone']);
   });
 
-  it('drops what is late: an answer that came already, and all that a closed end receives', async () => {
-    answering.respond(DOUBLE, (value) => value * 2);
+  it('drops what is late: a response that came already, and all that a closed end receives', async () => {
+    responding.respond(DOUBLE, (value) => value * 2);
     const heard: unknown[] = [];
     asking.onNotice(({ value }) => heard.push(value));
     const first = asking.ask(DOUBLE, 1);
@@ -74,17 +74,17 @@ describe('ThreadChannel', () => {
       theirs.receive(message);
     });
     await new Promise((resolve) => setImmediate(resolve));
-    const [answer, late] = theirs.posted.splice(0);
-    mine.receive(answer);
+    const [response, late] = theirs.posted.splice(0);
+    mine.receive(response);
     const second = asking.ask(DOUBLE, 5);
     mine.receive(late);
     await deliver(mine, theirs);
     expect(await Promise.all([first, second])).to.deep.equal([2, 10]);
 
-    answering.notify({ topic: 'news', value: 'before', keepsLast: false });
+    responding.notify({ topic: 'news', value: 'before', keepsLast: false });
     await deliver(mine, theirs);
     asking.close(new Error('gone'));
-    answering.notify({ topic: 'news', value: 'after', keepsLast: false });
+    responding.notify({ topic: 'news', value: 'after', keepsLast: false });
     await deliver(mine, theirs);
     expect(heard).to.deep.equal(['before']);
   });

@@ -5,18 +5,18 @@ import { compareLabels } from '../../../../src/engine/time-series/prometheus/com
 import { readMatrix } from '../../../../src/engine/time-series/prometheus/matrix.js';
 import { addWarning, joinFrames } from '../../../../src/engine/time-series/prometheus/query-notes.js';
 import { writeMatrix } from '../../../../src/engine/time-series/prometheus/write-matrix.js';
-import { UnfitAnswer } from '../../../../src/engine/time-series/series.js';
+import { UncacheableResponse } from '../../../../src/engine/time-series/series.js';
 
-const answer = (...series: readonly string[]): string =>
+const response = (...series: readonly string[]): string =>
   `{"status":"success","data":{"resultType":"matrix","result":[${series.join(',')}]}}`;
 const series = (labels: object, ...points: readonly string[]): string =>
   `{"metric":${JSON.stringify(labels)},"values":[${points.join(',')}]}`;
 
 const withNotes = (name: string, ...notes: readonly string[]): string =>
-  answer().replace(/\}$/, () => `,"${name}":[${notes.map((note) => `"PromQL info: ${note}"`).join(',')}]}`);
+  response().replace(/\}$/, () => `,"${name}":[${notes.map((note) => `"PromQL info: ${note}"`).join(',')}]}`);
 
-function merged(...answers: readonly string[]): string {
-  const read = answers.map((text) => readMatrix(Buffer.from(text)));
+function merged(...responses: readonly string[]): string {
+  const read = responses.map((text) => readMatrix(Buffer.from(text)));
   const frame = joinFrames(read.map((matrix) => matrix.frame));
   const series = mergeSeries(
     read.map((matrix) => matrix.series),
@@ -28,9 +28,9 @@ function merged(...answers: readonly string[]): string {
 describe('matrix', () => {
   it('comes out as it went in', () => {
     for (const text of [
-      answer(),
-      answer(series({}, '[1,"2"]')),
-      answer(
+      response(),
+      response(series({}, '[1,"2"]')),
+      response(
         series({ __name__: 'x', path: '/a{b}"],[\\"', ü: '\u2603' }, '[1,"NaN"]', '[2.5,"-Inf"]'),
         series({ __name__: 'y' }, '[1,"1e-300"]'),
       ),
@@ -45,14 +45,14 @@ describe('matrix', () => {
   });
 
   it('joins windows: each series once, in the order of Prometheus', () => {
-    const one = answer(series({ a: 'x' }, '[1,"1"]'), series({ a: 'z' }, '[1,"1"]'));
-    const two = answer(
+    const one = response(series({ a: 'x' }, '[1,"1"]'), series({ a: 'z' }, '[1,"1"]'));
+    const two = response(
       series({ a: 'x' }, '[2,"2"]'),
       series({ a: 'y' }, '[2,"2"]'),
       series({ a: 'x', b: '1' }, '[2,"3"]'),
     );
     expect(merged(one, two)).to.equal(
-      answer(
+      response(
         series({ a: 'x' }, '[1,"1"]', '[2,"2"]'),
         series({ a: 'x', b: '1' }, '[2,"3"]'),
         series({ a: 'y' }, '[2,"2"]'),
@@ -60,19 +60,19 @@ describe('matrix', () => {
       ),
     );
     expect(merged(one, one.replaceAll('[1,', '[9,'))).to.equal(
-      answer(series({ a: 'x' }, '[1,"1"]', '[9,"1"]'), series({ a: 'z' }, '[1,"1"]', '[9,"1"]')),
+      response(series({ a: 'x' }, '[1,"1"]', '[9,"1"]'), series({ a: 'z' }, '[1,"1"]', '[9,"1"]')),
     );
   });
 
   it('says each remark about the query once, whichever part has it', () => {
     const both = withNotes('infos', 'a', 'b');
-    expect(merged(withNotes('infos', 'a'), answer(), withNotes('infos', 'a', 'b'))).to.equal(both);
-    expect(merged(withNotes('infos', 'a', 'b'), answer())).to.equal(both);
+    expect(merged(withNotes('infos', 'a'), response(), withNotes('infos', 'a', 'b'))).to.equal(both);
+    expect(merged(withNotes('infos', 'a', 'b'), response())).to.equal(both);
   });
 
   it('warns beside remarks', () => {
     const warned = (text: string): string => addWarning(readMatrix(Buffer.from(text)).frame, 'down').tail;
-    expect(warned(answer())).to.equal(']},"warnings":["down"]}');
+    expect(warned(response())).to.equal(']},"warnings":["down"]}');
     expect(warned(withNotes('infos', 'a'))).to.match(
       /,"infos":\["PromQL info: a"\],"warnings":\["down"\]\}$/,
     );
@@ -81,20 +81,20 @@ describe('matrix', () => {
 
   for (const [name, text] of Object.entries({
     'an error': '{"status":"error","errorType":"bad_data","error":"x"}',
-    warnings: answer(series({}, '[1,"2"]')).replace(/\}$/, ',"warnings":["half of it"]}'),
+    warnings: response(series({}, '[1,"2"]')).replace(/\}$/, ',"warnings":["half of it"]}'),
     'a warning beside a remark': withNotes('warnings', 'a').replace('["', '["half of it","'),
-    'warnings first': answer().replace('"data"', '"warnings":["half of it"],"data"'),
-    'a partial answer': answer().replace('"data"', '"isPartial":true,"data"'),
+    'warnings first': response().replace('"data"', '"warnings":["half of it"],"data"'),
+    'a partial answer': response().replace('"data"', '"isPartial":true,"data"'),
     'a vector': '{"status":"success","data":{"resultType":"vector","result":[]}}',
-    histograms: answer('{"metric":{},"histograms":[[1,{"count":"1","buckets":[[0,"1","2","3"]]}]]}'),
-    'values and histograms': answer('{"metric":{},"values":[[1,"2"]],"histograms":[[1,{"count":"1"}]]}'),
-    'a cut body': answer(series({ a: 'x' }, '[1,"1"]', '[2,"1"]')).slice(0, -20),
-    'a body cut in its labels': answer(series({ a: 'x' }, '[1,"1"]')).slice(0, 75),
+    histograms: response('{"metric":{},"histograms":[[1,{"count":"1","buckets":[[0,"1","2","3"]]}]]}'),
+    'values and histograms': response('{"metric":{},"values":[[1,"2"]],"histograms":[[1,{"count":"1"}]]}'),
+    'a cut body': response(series({ a: 'x' }, '[1,"1"]', '[2,"1"]')).slice(0, -20),
+    'a body cut in its labels': response(series({ a: 'x' }, '[1,"1"]')).slice(0, 75),
     HTML: '<html><body>Bad gateway</body></html>',
     nothing: '',
   })) {
     it(`refuses ${name}`, () => {
-      expect(() => readMatrix(Buffer.from(text))).to.throw(UnfitAnswer);
+      expect(() => readMatrix(Buffer.from(text))).to.throw(UncacheableResponse);
     });
   }
 });

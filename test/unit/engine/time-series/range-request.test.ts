@@ -24,7 +24,7 @@ describe('readRangeRequest', () => {
     }
   });
 
-  it('keeps what may change an answer', () => {
+  it('keeps what may change a response', () => {
     const request = read('query=up&start=0&end=60&step=1m&dedup=true&b=2&b=1');
     expect(request).to.deep.include({
       others: [

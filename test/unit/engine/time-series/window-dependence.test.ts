@@ -2,7 +2,7 @@ import { expect } from 'chai';
 
 import { windowDependence } from '../../../../src/engine/time-series/prometheus/window-dependence.js';
 
-const INDEPENDENT = { cuttable: true, lookaheadMs: 0, pinnedMs: undefined };
+const INDEPENDENT = { splittable: true, lookaheadMs: 0, pinnedMs: undefined };
 
 describe('windowDependence', () => {
   for (const query of [
@@ -35,7 +35,7 @@ describe('windowDependence', () => {
     ['x{a="b\n"}', 'query-not-understood'],
   ] as const) {
     it(`does not cut ${JSON.stringify(query)}`, () => {
-      expect(windowDependence(query)).to.deep.equal({ cuttable: false, reason });
+      expect(windowDependence(query)).to.deep.equal({ splittable: false, reason });
     });
   }
 

@@ -9,11 +9,11 @@ import { DatagramSession } from '../../../../src/engine/l4/datagram-session.js';
 import { Relay } from '../../../../src/engine/l4/relay.js';
 import { StreamDestination } from '../../../../src/engine/l4/stream-destination.js';
 import type { StreamEndpoint } from '../../../../src/engine/l4/stream-endpoint.js';
-import { EndpointBoard } from '../../../../src/engine/upstream/endpoint-board.js';
+import { EndpointTable } from '../../../../src/engine/upstream/endpoint-table.js';
 import { EndpointReport } from '../../../../src/engine/upstream/endpoint-report.js';
 import { EndpointState } from '../../../../src/engine/upstream/endpoint-state.js';
 import { WatchedConnector } from '../../../../src/engine/upstream/watched-connector.js';
-import type { Wire, WireError } from '../../../../src/engine/wire/wire.js';
+import type { Transport, TransportError } from '../../../../src/engine/transport/transport.js';
 import { FakeConnection } from '../../../support/engine/fake-connection.js';
 import { streamUpstream } from '../../../support/engine/stream-lab.js';
 import { StreamServices } from '../../../support/engine/stream-services.js';
@@ -21,15 +21,15 @@ import { UpstreamRecorder } from '../../../support/engine/upstream-recorder.js';
 
 const ENDPOINT = { address: '127.0.0.1', port: 1 };
 const KEY = 'Service/ns/a/80/relay';
-const REFUSED: WireError = { code: 'ECONNREFUSED', message: 'connection refused' };
-const EXHAUSTED: WireError = { code: 'EMFILE', message: 'too many open files' };
+const REFUSED: TransportError = { code: 'ECONNREFUSED', message: 'connection refused' };
+const EXHAUSTED: TransportError = { code: 'EMFILE', message: 'too many open files' };
 
 describe('an endpoint that could not be reached', () => {
   let state: EndpointState;
   let report: EndpointReport;
 
   beforeEach(() => {
-    state = new EndpointState(new EndpointBoard(EndpointBoard.allocate(1, 1), 0), 0);
+    state = new EndpointState(new EndpointTable(EndpointTable.allocate(1, 1), 0), 0);
     report = new EndpointReport(state, undefined, () => undefined);
   });
 
@@ -57,10 +57,10 @@ describe('an endpoint that could not be reached', () => {
     return endpoint;
   }
 
-  function failRelay(error: WireError): void {
+  function failRelay(error: TransportError): void {
     const services = new StreamServices();
     endpointOf(services);
-    const connect: Wire['connect'] = (_options, handler) => {
+    const connect: Transport['connect'] = (_options, handler) => {
       const connection = new FakeConnection();
       connection.handler = handler;
       queueMicrotask(() => {
@@ -68,25 +68,29 @@ describe('an endpoint that could not be reached', () => {
       });
       return connection;
     };
-    const wire = { name: 'net', listen: services.wire.listen.bind(services.wire), connect } as const;
+    const transport = {
+      name: 'net',
+      listen: services.transport.listen.bind(services.transport),
+      connect,
+    } as const;
     const upstream = services.upstreams.get(KEY);
     const ends = { source: ENDPOINT, destination: ENDPOINT };
     const init = { listener: 'tcp/x:1', idleMs: 0, upstream, onOver: () => undefined };
-    const relay = new Relay(Object.assign(services, { wire }), init, new FakeConnection(), {
+    const relay = new Relay(Object.assign(services, { transport }), init, new FakeConnection(), {
       ends,
       received: Buffer.alloc(0),
     });
     relay.start();
   }
 
-  function failSession(error: WireError): void {
+  function failSession(error: TransportError): void {
     const services = new StreamServices();
     const session = new DatagramSession({
       upstream: KEY,
       endpoint: endpointOf(services),
       destination: new StreamDestination({ type: 'stream', backends: [] }),
       idleMs: 1_000,
-      wire: services.wire,
+      transport: services.transport,
       wheel: services.wheel,
       onReply: () => undefined,
       onOver: () => undefined,

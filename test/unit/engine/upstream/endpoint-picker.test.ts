@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { EndpointBoard } from '../../../../src/engine/upstream/endpoint-board.js';
+import { EndpointTable } from '../../../../src/engine/upstream/endpoint-table.js';
 import { createPicker, type Member } from '../../../../src/engine/upstream/endpoint-picker.js';
 import { EndpointState } from '../../../../src/engine/upstream/endpoint-state.js';
 import { hashText } from '../../../../src/engine/upstream/hash.js';
@@ -13,9 +13,9 @@ describe('createPicker', () => {
 
   beforeEach(() => {
     now = 5_000_000;
-    const board = new EndpointBoard(EndpointBoard.allocate(1, 8), 0, () => now);
+    const sharedTable = new EndpointTable(EndpointTable.allocate(1, 8), 0, () => now);
     members = ['a', 'b', 'c', 'd'].map((name, row) => {
-      const state = new EndpointState(board, row);
+      const state = new EndpointState(sharedTable, row);
       state.reset(true);
       return { name, hash: hashText(name), weight: 1, state };
     });
@@ -27,8 +27,8 @@ describe('createPicker', () => {
       usesTable: false,
       random: seededRandom(7),
     });
-    const asker = { address: '192.0.2.7' };
-    return Array.from({ length: count }, () => picker.pick(members[avoided], asker)?.name ?? '-').join('');
+    const subject = { address: '192.0.2.7' };
+    return Array.from({ length: count }, () => picker.pick(members[avoided], subject)?.name ?? '-').join('');
   };
   const count = (text: string, name: string): number => text.split(name).length - 1;
 

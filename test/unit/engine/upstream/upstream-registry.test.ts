@@ -5,8 +5,8 @@ import { TestAuthority } from '../../../support/certificates.js';
 import { SecretBytes } from '../../../../src/util/secret-bytes.js';
 import { isUnavailable, type EndpointConnector } from '../../../../src/engine/exchange/contracts/upstream.js';
 import { UpstreamRegistry } from '../../../../src/engine/upstream/upstream-registry.js';
-import { SecureContexts } from '../../../../src/engine/wire/tls/secure-contexts.js';
-import type { ClientTlsOptions } from '../../../../src/engine/wire/wire.js';
+import { SecureContexts } from '../../../../src/engine/transport/tls/secure-contexts.js';
+import type { ClientTlsOptions } from '../../../../src/engine/transport/transport.js';
 
 class FakeConnector implements EndpointConnector {
   state = 'open';

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { EndpointBoard } from '../../../../src/engine/upstream/endpoint-board.js';
+import { EndpointTable } from '../../../../src/engine/upstream/endpoint-table.js';
 import { EndpointReport } from '../../../../src/engine/upstream/endpoint-report.js';
 import { EndpointState } from '../../../../src/engine/upstream/endpoint-state.js';
 import { EndpointStates } from '../../../../src/engine/upstream/endpoint-states.js';
@@ -15,19 +15,19 @@ interface Fake {
 
 describe('WatchedEndpoints', () => {
   let now: number;
-  let board: EndpointBoard;
+  let sharedTable: EndpointTable;
   let states: EndpointState[];
 
   beforeEach(() => {
     now = 7_000_000;
-    board = new EndpointBoard(EndpointBoard.allocate(2, 8), 0, () => now);
-    states = [0, 1, 2, 3].map((row) => new EndpointState(board, row));
+    sharedTable = new EndpointTable(EndpointTable.allocate(2, 8), 0, () => now);
+    states = [0, 1, 2, 3].map((row) => new EndpointState(sharedTable, row));
   });
 
   function watch(settings: BackendSettings, count = 4, leaving = -1) {
     const endpoints = new WatchedEndpoints<Fake>({
       settings,
-      states: new EndpointStates(board),
+      states: new EndpointStates(sharedTable),
       usesTable: false,
       now: () => now,
     });
@@ -108,7 +108,7 @@ describe('WatchedEndpoints', () => {
     expect(states[0]!.ejectedForMs).to.equal(0);
   });
 
-  it('counts an answer that is too slow as an error', () => {
+  it('counts a response that is too slow as an error', () => {
     const { chosen, reports } = watch({ ejection: { ...EJECTION, slowMs: 100 } });
     for (let time = 0; time < 3; time++) reports[0]!.succeeded(150);
     expect(chosen()).to.deep.equal([1, 2, 3]);
@@ -132,11 +132,11 @@ describe('WatchedEndpoints', () => {
   });
 
   it('forgets what a thread that has died had in flight', () => {
-    const other = new EndpointBoard(board.memory, 1, () => now);
+    const other = new EndpointTable(sharedTable.memory, 1, () => now);
     new EndpointState(other, 0).begin();
     states[0]!.begin();
     expect(states[0]!.inFlight).to.equal(2);
-    board.forget(1);
+    sharedTable.forget(1);
     expect(states[0]!.inFlight).to.equal(1);
   });
 });

@@ -14,8 +14,8 @@ describe('connectTiers', () => {
     };
     const { port1: port, port2 } = new MessageChannel();
     const connection = { port, counts: ConnectionCounts.create() };
-    let answer: (connection: TierConnection) => void = () => undefined;
-    const hanging = new Promise<TierConnection>((resolve) => (answer = resolve));
+    let response: (connection: TierConnection) => void = () => undefined;
+    const hanging = new Promise<TierConnection>((resolve) => (response = resolve));
     const attached: string[] = [];
     await connectTiers({
       caches: ['fast', 'hanging'],
@@ -29,7 +29,7 @@ describe('connectTiers', () => {
     });
     expect(attached).to.deep.equal(['fast']);
     expect(warnings).to.deep.equal([['hanging']]);
-    answer(connection);
+    response(connection);
     await new Promise(setImmediate);
     expect(attached).to.deep.equal(['fast', 'hanging']);
     for (const each of [port, port2]) each.close();

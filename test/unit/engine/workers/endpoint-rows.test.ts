@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { EndpointBoard } from '../../../../src/engine/upstream/endpoint-board.js';
+import { EndpointTable } from '../../../../src/engine/upstream/endpoint-table.js';
 import { EndpointRows } from '../../../../src/engine/workers/endpoint-rows.js';
 import type { Upstream } from '../../../../src/ir/upstream.js';
 
@@ -8,7 +8,7 @@ describe('EndpointRows', () => {
   let rows: EndpointRows;
 
   beforeEach(() => {
-    rows = new EndpointRows(new EndpointBoard(EndpointBoard.allocate(1, 64), 0));
+    rows = new EndpointRows(new EndpointTable(EndpointTable.allocate(1, 64), 0));
   });
 
   const upstream = (ports: readonly number[], extra: Partial<Upstream> = {}): Upstream => ({

@@ -18,7 +18,7 @@ const parse = (yaml: string): CacheSettings => {
 };
 
 describe('parseCacheSettings', () => {
-  it('reads every field that is honoured', () => {
+  it('reads every field that is supported', () => {
     expect(
       parse(
         'handler: proxycache, cacheName: c, negativeCacheName: n, maxTTL: 1h30m, freshness: {defaultTTL: 1m, overrideTTL: 1d, heuristicPercent: 10}, timeout: 500ms, collapsedForwarding: progressive, cacheKeyParams: [b, a], cacheKeyHeaders: [X-B, accept, ACCEPT], requestHeaders: {+B: c, A: b, -C: ""}, responseHeaders: {}, resultHeader: Hide',

@@ -121,7 +121,7 @@ describe('kube/discovery', () => {
     expect(seen.at(-1)).to.equal('Gateway.v1 Service.v1');
   });
 
-  it('keeps the last answer of a group version that does not answer', async () => {
+  it('keeps the last response of a group version that does not answer', async () => {
     await settled();
     server.plurals.set('/apis/g/v1', 'broken');
     await pass(180_000);

@@ -1,7 +1,7 @@
 import type { Exchange } from '../../../exchange/exchange.js';
 import { FieldList, type Fields } from '../../../exchange/message/fields.js';
 import { PlainRequestHead } from '../../../exchange/message/heads.js';
-import type { ServiceAnswer, ServiceFault } from '../../../exchange/attempts/service-call.js';
+import type { ServiceResponse, ServiceFault } from '../../../exchange/attempts/service-call.js';
 import type { UpstreamTarget } from '../../../exchange/contracts/upstream.js';
 import {
   forwardableNames,
@@ -10,7 +10,7 @@ import {
 } from '../../../filters/external-auth/forwardable-fields.js';
 import type { TimerWheel } from '../../../time/timer-wheel.js';
 import { ANONYMOUS, type Authenticator, denial, type Verdict } from '../authenticator.js';
-import { askService } from '../ask-service.js';
+import { callService } from '../call-service.js';
 import { ExpiringMap } from '../expiring-map.js';
 import { IdentityFields } from '../identity-fields.js';
 import { requestKey, type RequestPart } from './request-key.js';
@@ -20,9 +20,9 @@ export interface AuthRequestOptions {
   readonly upstream: () => UpstreamTarget | undefined;
   readonly wheel: TimerWheel;
   readonly scheme: 'http' | 'https';
-  /** `Host` of the question; absent: that of the request. */
+  /** `Host` of the query; absent: that of the request. */
   readonly authority?: string | undefined;
-  /** Path and query of the question. */
+  /** Path and query of the query. */
   readonly path: string;
   /** Absent: that of the request. */
   readonly method?: string | undefined;
@@ -31,33 +31,33 @@ export interface AuthRequestOptions {
   readonly requestHeaders?: readonly string[] | undefined;
   /** What it is told besides. */
   readonly setHeaders: readonly { readonly name: string; readonly value: string }[];
-  /** Fields of its answer that the backend gets. */
+  /** Fields of its response that the backend gets. */
   readonly responseHeaders: readonly string[];
-  /** Fields of its answer that the client gets with the backend's response. */
+  /** Fields of its response that the client gets with the backend's response. */
   readonly clientHeaders: readonly string[];
-  /** Field of its answer that names the user. */
+  /** Field of its response that names the user. */
   readonly userHeader?: string | undefined;
   readonly signIn?: SignIn | undefined;
-  readonly memory?: AnswerMemory | undefined;
+  readonly memory?: ResponseMemory | undefined;
   /** Whether requests pass while the service does not answer. */
   readonly failOpen: boolean;
   readonly now: () => number;
 }
 
-export interface AnswerMemory {
+export interface ResponseMemory {
   readonly key: readonly RequestPart[];
-  /** How long an answer counts, by its status. */
+  /** How long a response counts, by its status. */
   readonly durations: ReadonlyMap<number, number>;
 }
 
-type Outcome = ServiceAnswer | ServiceFault;
+type Outcome = ServiceResponse | ServiceFault;
 
 /** What of a denial's body the client is sent. */
 const MOST_DENIAL_BYTES = 64 * 1024;
 const MOST_REMEMBERED = 20_000;
 
 /**
- * Asks a service about each request as nginx's `auth_request` does: any 2xx lets it pass, 5xx is no answer, and with
+ * Asks a service about each request as nginx's `auth_request` does: any 2xx lets it pass, 5xx is no response, and with
  * everything else the client gets what the service says, or is sent to where users sign in.
  */
 export class AuthRequest implements Authenticator {
@@ -80,10 +80,10 @@ export class AuthRequest implements Authenticator {
   }
 
   async authenticate(exchange: Exchange): Promise<Verdict> {
-    return this.#judge(await this.#answerFor(exchange), exchange);
+    return this.#evaluate(await this.#responseFor(exchange), exchange);
   }
 
-  #answerFor(exchange: Exchange): Outcome | Promise<Outcome> {
+  #responseFor(exchange: Exchange): Outcome | Promise<Outcome> {
     const { memory, now } = this.#options;
     if (!memory) return this.#ask(exchange);
     const key = requestKey(memory.key, exchange);
@@ -92,12 +92,12 @@ export class AuthRequest implements Authenticator {
     );
   }
 
-  /** Whoever has the same key waits for the same answer. */
+  /** Whoever has the same key waits for the same response. */
   #learn(key: string, exchange: Exchange, durations: ReadonlyMap<number, number>): Promise<Outcome> {
     const learnt = this.#ask(exchange).then((outcome) => {
       this.#pending.delete(key);
       const durationMs = durations.get(outcome.status) ?? 0;
-      // A cookie is for the one answer that it came with.
+      // A cookie is for the one response that it came with.
       if (durationMs > 0 && 'fields' in outcome && !outcome.fields.has('set-cookie'))
         this.#known.set(key, outcome, this.#options.now() + durationMs);
       return outcome;
@@ -109,7 +109,7 @@ export class AuthRequest implements Authenticator {
   #ask(exchange: Exchange): Promise<Outcome> {
     const { upstream, wheel, timeoutMs } = this.#options;
     const needsBody = (status: number): boolean => status >= 300 && status < 500;
-    return askService(upstream(), this.#questionAbout(exchange), {
+    return callService(upstream(), this.#queryAbout(exchange), {
       wheel,
       timeoutMs,
       mostBytes: MOST_DENIAL_BYTES,
@@ -117,7 +117,7 @@ export class AuthRequest implements Authenticator {
     });
   }
 
-  #questionAbout(exchange: Exchange): PlainRequestHead {
+  #queryAbout(exchange: Exchange): PlainRequestHead {
     const { request } = exchange;
     const { authority, method, path, scheme } = this.#options;
     return new PlainRequestHead({
@@ -135,8 +135,8 @@ export class AuthRequest implements Authenticator {
     const { request, context } = exchange;
     const fields = new FieldList();
     request.fields.forEach((name, value) => {
-      const isTold = isForwardable(name) && !isAboutContent(name) && !this.#isClaim(name);
-      if (isTold && (allowed?.has(name) ?? true)) fields.add(name, value);
+      const isReported = isForwardable(name) && !isAboutContent(name) && !this.#isClaim(name);
+      if (isReported && (allowed?.has(name) ?? true)) fields.add(name, value);
     });
     // The names that services for nginx and for Traefik read.
     fields.set('x-original-url', originalUrl(exchange));
@@ -154,7 +154,7 @@ export class AuthRequest implements Authenticator {
     return name !== 'authorization' && name !== 'cookie' && this.#responseHeaders.includes(name);
   }
 
-  #judge(outcome: Outcome, exchange: Exchange): Verdict {
+  #evaluate(outcome: Outcome, exchange: Exchange): Verdict {
     const { failOpen, signIn } = this.#options;
     const { status } = outcome;
     if (!('fields' in outcome) || status >= 500 || status < 200) {
@@ -179,21 +179,21 @@ export class AuthRequest implements Authenticator {
   }
 }
 
-/** The service's own answer; 304 would have the client look into its cache. */
-function refusal({ status, fields, body }: ServiceAnswer): Verdict {
+/** The service's own response; 304 would have the client look into its cache. */
+function refusal({ status, fields, body }: ServiceResponse): Verdict {
   return {
     ...denial(status === 304 ? 403 : status, DENIED, ...fields.getAll('www-authenticate')),
-    // It may be the answer to several requests, and whoever sends its fields adds to them.
-    answer: { fields: fields.toList(), body },
+    // It may be the response to several requests, and whoever sends its fields adds to them.
+    response: { fields: fields.toList(), body },
   };
 }
 
 const DENIED = 'the authentication service does not let the request pass';
 
-function redirection(location: string, answer: Fields): Verdict {
+function redirection(location: string, response: Fields): Verdict {
   const fields = new FieldList(['location', location, 'cache-control', 'no-store']);
-  for (const cookie of answer.getAll('set-cookie')) fields.add('set-cookie', cookie);
-  return { ...denial(302, 'the user has to sign in'), answer: { fields, body: Buffer.alloc(0) } };
+  for (const cookie of response.getAll('set-cookie')) fields.add('set-cookie', cookie);
+  return { ...denial(302, 'the user has to sign in'), response: { fields, body: Buffer.alloc(0) } };
 }
 
 function chosen(fields: Fields, names: readonly string[]): readonly string[] {

@@ -3,7 +3,7 @@ import { cookieOf } from '../../../exchange/message/cookies.js';
 import type { Exchange } from '../../../exchange/exchange.js';
 import { queryParam } from '../../../routing/query-string.js';
 
-/** A part of a request that an answer depends on. */
+/** A part of a request that a response depends on. */
 export interface RequestPart {
   readonly type: 'address' | 'host' | 'method' | 'path' | 'header' | 'cookie' | 'query';
   /** Of header, cookie or parameter. */

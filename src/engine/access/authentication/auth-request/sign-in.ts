@@ -11,7 +11,7 @@ export interface SignIn {
 }
 
 /**
- * Whether somebody looks at the answer. Pictures and calls of scripts cannot sign in; that browsers say so
+ * Whether somebody looks at the response. Pictures and calls of scripts cannot sign in; that browsers say so
  * (https://www.w3.org/TR/fetch-metadata/) keeps them from beginning it again and again.
  */
 export function isNavigation({ request }: Exchange): boolean {

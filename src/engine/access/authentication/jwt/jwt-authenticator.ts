@@ -91,7 +91,7 @@ export class JwtAuthenticator implements Authenticator {
     const { keys, leewaySeconds, now } = this.#options;
     try {
       const { payload } = await verified(token, keys, this.#verification);
-      const verdict = this.#judge(payload);
+      const verdict = this.#evaluate(payload);
       const expiresAt = ((payload.exp ?? Infinity) + leewaySeconds) * 1000;
       // Keys that came meanwhile have vouched for it, or the next request clears what is known.
       this.#known.set(key, verdict, Math.min(expiresAt, now() + LONGEST_MS));
@@ -102,7 +102,7 @@ export class JwtAuthenticator implements Authenticator {
     }
   }
 
-  #judge(claims: JWTPayload): Verdict {
+  #evaluate(claims: JWTPayload): Verdict {
     const { claimHeaders, requiredClaims, scopes, userClaim } = this.#options;
     if (missingScopes(claims, scopes).length > 0) {
       const wanted = `scope=${quoted(scopes.join(' '))}`;

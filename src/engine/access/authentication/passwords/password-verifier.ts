@@ -1,8 +1,8 @@
 import { Worker } from 'node:worker_threads';
 import { messageOf } from '../../../../util/errors.js';
-import { Question, ThreadChannel } from '../../../threads/thread-channel.js';
+import { ThreadMethod, ThreadChannel } from '../../../threads/thread-channel.js';
 
-export const VERIFY = new Question<{ readonly password: string; readonly stored: string }, boolean>(
+export const VERIFY = new ThreadMethod<{ readonly password: string; readonly stored: string }, boolean>(
   'verify a password',
 );
 

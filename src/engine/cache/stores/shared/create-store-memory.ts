@@ -5,7 +5,7 @@ import { HEADER_CELLS, LEASE_CELLS, StoreMemory, UNUSED_SLOT } from './store-mem
 const LEAST_BYTES = 64 * 1024;
 
 /**
- * Memory for a store that so many threads use; less than asked for when the machine does not give so much in one piece, and
+ * Memory for a store that so many threads use; less than asked for when the machine does not give so much in one chunk, and
  * undefined when there would hardly be place for anything.
  */
 export function createStoreMemory(bytes: number, threads: number): SharedArrayBuffer | undefined {

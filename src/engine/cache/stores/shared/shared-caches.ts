@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { createFlightBoard, SharedFlightBoard } from '../../flights/shared-flight-board.js';
+import { createFlightTable, SharedFlightTable } from '../../flights/shared-flight-table.js';
 import type { CacheShare, NamedCaches } from '../open-stores.js';
 import { createStoreMemory } from './create-store-memory.js';
 import { GuardedIndex } from './guarded-index.js';
@@ -13,7 +13,7 @@ export class SharedCaches {
   readonly #memories: Readonly<Record<string, SharedArrayBuffer>>;
   /** Caches whose tier below memory has a thread of its own. They count after this thread. */
   readonly #tiered: readonly string[];
-  readonly #flights = createFlightBoard();
+  readonly #flights = createFlightTable();
   /** What has to forget a thread that has ended. */
   readonly #holders: readonly { forget(thread: number): boolean }[];
 
@@ -37,7 +37,7 @@ export class SharedCaches {
     // This thread counts after those that serve.
     this.#holders = [
       ...Object.values(this.#memories).map((memory) => new GuardedIndex(new StoreMemory(memory), threads)),
-      new SharedFlightBoard(this.#flights, threads),
+      new SharedFlightTable(this.#flights, threads),
     ];
   }
 

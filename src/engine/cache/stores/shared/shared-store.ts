@@ -161,12 +161,12 @@ export class SharedStore implements CacheStore {
     return purged;
   }
 
-  async survey(tell: (entry: StoredEntry) => void): Promise<void> {
+  async survey(notify: (entry: StoredEntry) => void): Promise<void> {
     await inTurns(runsOf(this.#usedSlots()), (run) => {
       const entries = this.#index.change((index) =>
         run.filter((slot) => index.stateOf(slot) === LIVE).map((slot) => this.#entryAt(slot)),
       );
-      for (const entry of entries) tell(entry);
+      for (const entry of entries) notify(entry);
     });
   }
 

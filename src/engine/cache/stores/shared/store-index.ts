@@ -1,7 +1,7 @@
 import { enqueue, type EvictionLists } from '../eviction-order.js';
 import { MOST_VARIANTS, PENDING_SHARE } from '../limits.js';
 import { HashChains } from './hash-chains.js';
-import { NONE, PlaceMaker } from './place-maker.js';
+import { NONE, Evictor } from './evictor.js';
 import { SlabSpace } from './slab-space.js';
 import type { SlotLeases } from './slot-leases.js';
 import { GONE_QUEUE, MAIN_QUEUE, SlotQueue, SMALL_QUEUE } from './slot-queue.js';
@@ -43,7 +43,7 @@ export class StoreIndex {
   readonly gone: SlotQueue;
   readonly #memory: StoreMemory;
   readonly #leases: SlotLeases;
-  readonly #places: PlaceMaker;
+  readonly #places: Evictor;
 
   constructor(memory: StoreMemory, leases: SlotLeases) {
     this.#memory = memory;
@@ -67,7 +67,7 @@ export class StoreIndex {
         ghosts.set(ghostOf(slot), keyHash.get(slot));
       },
     };
-    this.#places = new PlaceMaker(memory, leases, { space: this.space, lists: this.lists, objects: this });
+    this.#places = new Evictor(memory, leases, { space: this.space, lists: this.lists, objects: this });
   }
 
   /** A slot whose body can be written, with place for `bytes`; 0 when there is none. */

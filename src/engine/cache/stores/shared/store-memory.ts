@@ -43,7 +43,7 @@ export const QUEUES = 8;
 export const LEASE_CELLS = 20;
 
 /**
- * A store in one piece of shared memory, as large as its budget: tables first, then the slab that bodies and
+ * A store in one chunk of shared memory, as large as its budget: tables first, then the slab that bodies and
  * descriptions lie in. Slots are the truth; everything else can be made from them again when a thread died while it
  * changed something. So a slot's columns are written only while it is not live, and its stamp last.
  *

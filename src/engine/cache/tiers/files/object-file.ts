@@ -96,7 +96,7 @@ export class ObjectFile {
       // The group as well: a volume may be handed from one user to another.
       chmodSync(path, 0o660);
       this.objects = Number(this.#get('count')?.['objects']);
-      this.#makePlace(0);
+      this.#makeRoom(0);
       this.#forgetPurges();
     } catch (error) {
       this.#database.close();
@@ -122,7 +122,7 @@ export class ObjectFile {
   }
 
   write({ key, uri }: TierAddress, record: Buffer, nowMs: number): void {
-    this.#makePlace(Math.ceil(record.length / PAGE_BYTES));
+    this.#makeRoom(Math.ceil(record.length / PAGE_BYTES));
     const isNew = !this.#get('has', key);
     this.#atOnce(() => {
       const id = Number(this.#get('put', key, hashOf(uri), nowMs)?.['id']);
@@ -148,7 +148,7 @@ export class ObjectFile {
       this.objects -= this.#run('deleteUri', hashOf(purge.value));
       return;
     }
-    this.#makePlace(1);
+    this.#makeRoom(1);
     this.#note(purge);
     if (++this.#purgesNoted % MOST_PURGES === 0) this.#forgetPurges();
   }
@@ -173,7 +173,7 @@ export class ObjectFile {
   }
 
   /** The budget is kept before it is needed. What memory has as well is in use: it goes last, though nobody reads it here. */
-  #makePlace(pages: number): void {
+  #makeRoom(pages: number): void {
     let spared = 0;
     while (this.bytes / PAGE_BYTES + pages + SPARE_PAGES > this.#maxPages) {
       const victims = this.#statement('oldest').all(VICTIMS_AT_ONCE);

@@ -9,7 +9,7 @@ import { ProblemLog } from '../problem-log.js';
 import type { BackingEvents, TierBacking, TierRecord, TierUsage } from '../tier-backing.js';
 import type { RedisOptions } from '../tier-options.js';
 import { createClient, type RedisClient } from './create-client.js';
-import { PurgeNews } from './purge-news.js';
+import { PurgeFeed } from './purge-feed.js';
 import { redisFault } from './redis-fault.js';
 
 /** Of what lies in Redis besides records: keys, and what is under them. It is part of every key. */
@@ -25,7 +25,7 @@ const RETRY_MS = 1_000;
 export class RedisTier implements TierBacking {
   readonly usage: TierUsage = { objects: undefined, bytes: undefined, maxBytes: undefined, evictions: 0 };
   readonly #client: RedisClient;
-  readonly #news: PurgeNews;
+  readonly #update: PurgeFeed;
   readonly #log: ProblemLog;
   readonly #prefix: string;
   readonly #missed = new MissedPurges();
@@ -42,7 +42,7 @@ export class RedisTier implements TierBacking {
     this.#client.on('error', (error: unknown) => {
       this.#log.report('redis cannot be used, going on without it', messageOf(error));
     });
-    this.#news = new PurgeNews({
+    this.#update = new PurgeFeed({
       client: this.#client,
       listener: createClient(options),
       prefix: this.#prefix,
@@ -58,7 +58,7 @@ export class RedisTier implements TierBacking {
 
   async read(address: TierAddress): Promise<Buffer | undefined> {
     // Purges may have been missed: what is there may be what they meant.
-    if (!this.#news.isComplete) return undefined;
+    if (!this.#update.isComplete) return undefined;
     const record: unknown = await this.#try(() =>
       this.#client.hgetBuffer(this.#keyOf(address.uri), fieldOf(address)),
     );
@@ -87,7 +87,7 @@ export class RedisTier implements TierBacking {
     try {
       await this.#try(async () => {
         if (purge.by === 'uri') await this.#client.unlink(this.#keyOf(purge.value));
-        await this.#news.tell(purge);
+        await this.#update.notify(purge);
       });
     } catch (error) {
       this.#missed.add(purge);
@@ -97,7 +97,7 @@ export class RedisTier implements TierBacking {
 
   close(): Promise<void> {
     clearInterval(this.#retry);
-    this.#news.close();
+    this.#update.close();
     this.#client.disconnect();
     return Promise.resolve();
   }

@@ -1,6 +1,6 @@
 import { isRecord } from '../../../../util/is-record.js';
 import type { QueryRequest, SubQuery } from '../../provider.js';
-import { NotCuttable } from '../../query/statement-tokens.js';
+import { NotSplittable } from '../../query/statement-tokens.js';
 
 /** The lines that can stand above a table. All are asked for: without them nobody sees where the type of a column changes. */
 export const ANNOTATIONS = ['datatype', 'group', 'default'] as const;
@@ -25,15 +25,15 @@ export interface FluxRequest {
 export function readFluxRequest({ contentType, body }: QueryRequest): FluxRequest {
   const text = body?.toString() ?? '';
   if (contentType.startsWith('application/vnd.flux')) return { script: text, annotations: [] };
-  if (!contentType.startsWith('application/json')) throw new NotCuttable('content-type');
+  if (!contentType.startsWith('application/json')) throw new NotSplittable('content-type');
   const { query, dialect = {}, ...others } = parseObject(text);
-  if (typeof query !== 'string' || !isRecord(dialect)) throw new NotCuttable('query-not-understood');
+  if (typeof query !== 'string' || !isRecord(dialect)) throw new NotSplittable('query-not-understood');
   const { annotations = [], ...form } = dialect;
   const unusual = [others, form]
     .flatMap((part) => Object.entries(part))
     .find(([name, value]) => !USUAL.get(name)?.includes(value));
-  if (unusual) throw new NotCuttable(`parameter-${unusual[0]}`);
-  if (!areAnnotations(annotations)) throw new NotCuttable('parameter-annotations');
+  if (unusual) throw new NotSplittable(`parameter-${unusual[0]}`);
+  if (!areAnnotations(annotations)) throw new NotSplittable('parameter-annotations');
   return { script: query, annotations };
 }
 

@@ -1,5 +1,5 @@
 /** Reads the one form of Flux whose buckets provably do not depend on the window: from, range, filters, aggregateWindow, yield. */
-import { NotCuttable, type Token, TokenReader, type TokenRules } from '../../query/statement-tokens.js';
+import { NotSplittable, type Token, TokenReader, type TokenRules } from '../../query/statement-tokens.js';
 import type { TimeBounds } from '../influxql-time.js';
 import { durationOf, momentOf } from './flux-time.js';
 
@@ -45,31 +45,31 @@ export function readScript(text: string, nowMs: number): FluxScript {
     requireOfRow(readCall(reader, 'filter', ['fn']).fn ?? []);
   const buckets = readBuckets(reader);
   if (reader.accept('|>')) readNamed(reader, 'yield', 'name');
-  if (reader.peek()) throw new NotCuttable('several-pipelines');
+  if (reader.peek()) throw new NotSplittable('several-pipelines');
   return { before, after, bounds, ...buckets };
 }
 
 function readBuckets(reader: TokenReader): Pick<FluxScript, 'intervalMs' | 'offsetMs' | 'empty'> {
-  if (!reader.accept('|>')) throw new NotCuttable('no-buckets');
+  if (!reader.accept('|>')) throw new NotSplittable('no-buckets');
   const {
     every = [],
     fn = [],
     createEmpty,
   } = readCall(reader, 'aggregateWindow', ['every', 'fn', 'createEmpty']);
   const aggregate = textOf(fn);
-  if (!AGGREGATES.has(aggregate)) throw new NotCuttable(`function-${aggregate}`);
+  if (!AGGREGATES.has(aggregate)) throw new NotSplittable(`function-${aggregate}`);
   const intervalMs = Number(durationOf(textOf(every))) / 1e6;
-  if (!Number.isSafeInteger(intervalMs) || intervalMs <= 0) throw new NotCuttable('interval');
+  if (!Number.isSafeInteger(intervalMs) || intervalMs <= 0) throw new NotSplittable('interval');
   const creates = createEmpty ? textOf(createEmpty) : 'true';
   if (creates === 'false') return { intervalMs, offsetMs: 0, empty: undefined };
-  if (creates !== 'true') throw new NotCuttable('parameter-createEmpty');
+  if (creates !== 'true') throw new NotSplittable('parameter-createEmpty');
   return { intervalMs, offsetMs: 0, empty: aggregate === 'count' ? '0' : '' };
 }
 
 /** A call with one text at most. */
 function readNamed(reader: TokenReader, name: string, parameter: string): void {
   const tokens = readCall(reader, name, [parameter])[parameter] ?? [];
-  if (tokens.some(({ type }) => type !== 'text')) throw new NotCuttable(`parameter-${parameter}`);
+  if (tokens.some(({ type }) => type !== 'text')) throw new NotSplittable(`parameter-${parameter}`);
 }
 
 /** A predicate reads literals and columns of its row, but not those that hold the window, and calls nothing. */
@@ -77,7 +77,7 @@ function requireOfRow(tokens: readonly Token[]): void {
   for (const [index, { type, text }] of tokens.entries()) {
     const isForeign =
       type === 'name' && text !== 'r' && !OPERATORS.has(text) && tokens[index - 1]?.text !== '.';
-    if (isForeign || OF_THE_WINDOW.test(text)) throw new NotCuttable(`filter-${text}`);
+    if (isForeign || OF_THE_WINDOW.test(text)) throw new NotSplittable(`filter-${text}`);
   }
 }
 
@@ -87,13 +87,13 @@ function readCall<Name extends string>(
   parameters: readonly Name[],
 ): Partial<Record<Name, readonly Token[]>> {
   const called = reader.next().text;
-  if (called !== name) throw new NotCuttable(`function-${called}`);
+  if (called !== name) throw new NotSplittable(`function-${called}`);
   reader.expect('(');
   const given: Partial<Record<Name, readonly Token[]>> = {};
   while (!reader.accept(')')) {
     const { text } = reader.next();
     const parameter = parameters.find((one) => one === text);
-    if (parameter === undefined || given[parameter]) throw new NotCuttable(`parameter-${text}`);
+    if (parameter === undefined || given[parameter]) throw new NotSplittable(`parameter-${text}`);
     reader.expect(':');
     given[parameter] = readArgument(reader);
     reader.accept(',');

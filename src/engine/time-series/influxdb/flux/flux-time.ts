@@ -1,4 +1,4 @@
-import { NotCuttable } from '../../query/statement-tokens.js';
+import { NotSplittable } from '../../query/statement-tokens.js';
 import { readDate } from '../influxql-time.js';
 import { nanosecondsOf } from '../influxql-tokens.js';
 
@@ -10,7 +10,7 @@ const LATEST = 2n ** 63n - 1n;
  * @throws NotCuttable
  */
 export function durationOf(text: string): bigint {
-  if (!/^-?(\d+(ns|us|ms|[smhdw]))+$/.test(text)) throw new NotCuttable('duration');
+  if (!/^-?(\d+(ns|us|ms|[smhdw]))+$/.test(text)) throw new NotSplittable('duration');
   return (text.startsWith('-') ? -1n : 1n) * nanosecondsOf(text.replaceAll('us', 'u'));
 }
 
@@ -24,7 +24,7 @@ export function momentOf(text: string, nowMs: number): bigint {
   const moment = /^\d+$/.test(text)
     ? BigInt(text) * NS_PER_SECOND
     : (readDate(text) ?? now + durationOf(text));
-  if (moment < 0n || moment > LATEST) throw new NotCuttable('window');
+  if (moment < 0n || moment > LATEST) throw new NotSplittable('window');
   return moment;
 }
 

@@ -3,7 +3,9 @@ import type { SecretBytes } from '../../../../util/secret-bytes.js';
 import type { ServiceSettings } from '../service-address.js';
 
 export type AuthenticationSpec = NonNullable<TricksterTrafficPolicy['spec']['authentication']>;
-type Given<Way extends keyof AuthenticationSpec> = NonNullable<AuthenticationSpec[Way]>;
+type Given<AuthenticationMethod extends keyof AuthenticationSpec> = NonNullable<
+  AuthenticationSpec[AuthenticationMethod]
+>;
 
 /** What is asked of clients, with everything that it refers to. What is left out has its default. */
 export interface AuthenticationSettings extends Pick<AuthenticationSpec, 'satisfy' | 'exceptPaths'> {

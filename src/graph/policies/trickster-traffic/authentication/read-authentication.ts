@@ -20,7 +20,9 @@ import type {
   JwtSettings,
 } from './authentication-settings.js';
 
-type Given<Way extends keyof AuthenticationSpec> = NonNullable<AuthenticationSpec[Way]>;
+type Given<AuthenticationMethod extends keyof AuthenticationSpec> = NonNullable<
+  AuthenticationSpec[AuthenticationMethod]
+>;
 
 /** A reference leads to nothing, or to what cannot be used. Caught where the group is read. */
 class Unresolved extends Error {}

@@ -36,8 +36,8 @@ export const DIRECTIVES: Readonly<Record<string, Read>> = {
   more_clear_headers: (names) =>
     names.some((name) => /^-|\*/.test(name)) ? undefined : onResponse({ remove: names }),
   proxy_hide_header: ([name = '']) => onResponse({ remove: [name] }),
-  proxy_set_header: tellBackend,
-  return: answer,
+  proxy_set_header: notifyBackend,
+  return: response,
 };
 
 function onResponse(
@@ -61,7 +61,7 @@ function setHeaders(texts: readonly string[]): IngressTraits | undefined {
 /** Connections are the gateway's own matter, and it says by itself whom it has been asked by. */
 const OURS = /^(connection|upgrade|x-forwarded-for|content-length|transfer-encoding)$/i;
 
-function tellBackend([name = '', value = '']: readonly string[]): IngressTraits | undefined {
+function notifyBackend([name = '', value = '']: readonly string[]): IngressTraits | undefined {
   if (OURS.test(name)) return NOTHING;
   if (value === '')
     return { filters: [{ type: 'RequestHeaderModifier', requestHeaderModifier: { remove: [name] } }] };
@@ -83,10 +83,10 @@ function tellBackend([name = '', value = '']: readonly string[]): IngressTraits 
   return { requestRewriter: [['header', 'expand', name, template]] };
 }
 
-/** A redirect, or the same answer for everybody. */
-function answer([first = '', second]: readonly string[]): IngressTraits | undefined {
+/** A redirect, or the same response for everybody. */
+function response([first = '', second]: readonly string[]): IngressTraits | undefined {
   const status = /^[2-5][0-9]{2}$/.test(first) ? Number(first) : 302;
-  if (status < 300 || status >= 400) return answerWith(status, second);
+  if (status < 300 || status >= 400) return respondWith(status, second);
   const location = readLocation(second ?? first);
   if (!isRedirectStatus(status) || !location || location.path?.includes('$')) return undefined;
   const { path, ...others } = location;
@@ -106,7 +106,7 @@ function answer([first = '', second]: readonly string[]): IngressTraits | undefi
   };
 }
 
-function answerWith(status: number, body: string | undefined): IngressTraits | undefined {
+function respondWith(status: number, body: string | undefined): IngressTraits | undefined {
   if (status < 300) {
     // Variables would have to be filled in.
     if (body?.includes('$')) return undefined;

@@ -9,7 +9,7 @@ export interface Directive {
 const TOKEN =
   /\s*(?:(#[^\n]*)|"((?:\\[^]|[^"\\])*)"|'((?:\\[^]|[^'\\])*)'|([;{}])|((?:\\[^]|\$\{\w+\}|[^\s;{}"'#\\])(?:\\[^]|\$\{\w+\}|[^\s;{}\\])*))/y;
 
-/** Reads a piece of a configuration of nginx; undefined when it is none. */
+/** Reads a chunk of a configuration of nginx; undefined when it is none. */
 export function parseDirectives(text: string): readonly Directive[] | undefined {
   const directives: Directive[] = [];
   let words: string[] = [];

@@ -1,13 +1,13 @@
 import { expect } from 'chai';
-import { type StoringNews, STORING } from '../../../../../src/engine/cache/admin/storing-record.js';
+import { type StoringUpdate, STORING } from '../../../../../src/engine/cache/admin/storing-record.js';
 import { StoringReport } from '../../../../../src/engine/cache/admin/storing-report.js';
 import { BusNode } from '../../../../../src/engine/threads/message-bus.js';
 import { CacheHarness } from '../../../../support/engine/cache-harness.js';
 
 describe('the report of storing', () => {
-  /** Two workers, each with a cache of its own, and what the main thread makes of their news. */
+  /** Two workers, each with a cache of its own, and what the main thread makes of their updates. */
   const setup = () => {
-    const listeners: ((news: StoringNews) => void)[] = [];
+    const listeners: ((update: StoringUpdate) => void)[] = [];
     const bus = new BusNode();
     bus.join({
       notify: () => undefined,
@@ -17,17 +17,17 @@ describe('the report of storing', () => {
         }),
     });
     const report = new StoringReport(bus);
-    let news = 0;
+    let update = 0;
     let changes = 0;
     report.onChange = () => changes++;
     const worker = () =>
       new CacheHarness({
         onStoring: (each) => {
-          news++;
+          update++;
           for (const listener of listeners) listener(each);
         },
       });
-    return { report, workers: [worker(), worker()] as const, counts: () => ({ news, changes }) };
+    return { report, workers: [worker(), worker()] as const, counts: () => ({ update, changes }) };
   };
   const refusals = (report: StoringReport) => report.states.map(({ refusal }) => refusal);
 
@@ -38,20 +38,20 @@ describe('the report of storing', () => {
     expect(refusals(report), 'too few answers to say anything').to.deep.equal([]);
     for (let i = 0; i < 16; i++) two.ask({ target: `/${i}` });
     expect(refusals(report)).to.deep.equal(['no-lifetime']);
-    expect(counts(), 'told ever more rarely').to.deep.equal({ news: 8, changes: 2 });
+    expect(counts(), 'told ever more rarely').to.deep.equal({ update: 8, changes: 2 });
   });
 
-  it('is content for good as soon as one answer was stored', () => {
+  it('is content for good as soon as one response was stored', () => {
     const { report, workers, counts } = setup();
     const [one, two] = workers;
     for (let i = 0; i < 8; i++) one.ask({ target: `/${i}` });
     expect(refusals(report)).to.deep.equal(['no-lifetime']);
     two.ask({ target: '/a' }, { headers: { 'cache-control': 'max-age=60' } });
     expect(refusals(report)).to.deep.equal([undefined]);
-    const { news } = counts();
+    const { update } = counts();
     for (let i = 0; i < 99; i++) two.ask({ target: `/${i}` });
     expect(refusals(report)).to.deep.equal([undefined]);
-    expect(counts().news, 'nothing more to tell').to.equal(news);
+    expect(counts().update, 'nothing more to tell').to.equal(update);
   });
 
   it('does not count errors', () => {

@@ -1,6 +1,9 @@
 import { expect } from 'chai';
 
-import { type NegativeCaches, updateNegativeCaches } from '../../../../../src/engine/cache/semantics/negative-caches.js';
+import {
+  type NegativeCaches,
+  updateNegativeCaches,
+} from '../../../../../src/engine/cache/semantics/negative-caches.js';
 
 describe('updateNegativeCaches', () => {
   it('reaches who holds the lifetimes of a name', () => {

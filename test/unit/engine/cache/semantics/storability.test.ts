@@ -1,7 +1,11 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 import SemanticsPolicy from 'http-cache-semantics';
-import { assess, type Storability, type StoringRules } from '../../../../../src/engine/cache/semantics/storability.js';
+import {
+  assess,
+  type Storability,
+  type StoringRules,
+} from '../../../../../src/engine/cache/semantics/storability.js';
 import { initialAge } from '../../../../../src/engine/cache/semantics/lifetime.js';
 import type { StoredResponse } from '../../../../../src/engine/cache/stored-response.js';
 import {

@@ -4,9 +4,9 @@ import type { ResponsePace } from '../../../../../src/engine/exchange/body/byte-
 import { FieldList } from '../../../../../src/engine/exchange/message/fields.js';
 import { PlainResponseHead } from '../../../../../src/engine/exchange/message/heads.js';
 import { PacedStream } from '../../../../../src/engine/exchange/body/paced-stream.js';
-import { Piece } from '../../../../../src/engine/exchange/body/piece.js';
+import { BodyChunk } from '../../../../../src/engine/exchange/body/body-chunk.js';
 import { TimerWheel } from '../../../../../src/engine/time/timer-wheel.js';
-import { FAILED, PENDING, WRITTEN } from '../../../../../src/engine/wire/wire.js';
+import { FAILED, PENDING, WRITTEN } from '../../../../../src/engine/transport/transport.js';
 import { Client } from '../../../../support/engine/exchange-between.js';
 
 describe('PacedStream', () => {
@@ -39,13 +39,13 @@ describe('PacedStream', () => {
     return { client, stream, pass };
   }
 
-  const piece = (text: string, last = false): Piece =>
-    new Piece().set(Buffer.from(text), 0, text.length, last);
+  const chunk = (text: string, last = false): BodyChunk =>
+    new BodyChunk().set(Buffer.from(text), 0, text.length, last);
   const text = (length: number): string => 'x'.repeat(length);
 
   it('sends what is too fast in parts, and holds its producer up until all of it has left', () => {
     const { client, stream, pass } = paced({ bytesPerSecond: 100, afterBytes: 0 });
-    expect(stream.sendHead(new PlainResponseHead(200), piece(text(100), true))).to.equal(PENDING);
+    expect(stream.sendHead(new PlainResponseHead(200), chunk(text(100), true))).to.equal(PENDING);
     expect(client.heard).to.deep.equal(['head 200', `data ${text(10)}`]);
     expect(pass(500).length).to.be.within(35, 50);
     expect(calls).to.deep.equal([]);
@@ -56,8 +56,8 @@ describe('PacedStream', () => {
 
   it('lets the first bytes go', () => {
     const { client, stream } = paced({ bytesPerSecond: 100, afterBytes: 90 });
-    expect(stream.sendHead(new PlainResponseHead(200), piece(text(50)))).to.equal(WRITTEN);
-    expect(stream.sendData(piece(text(51)))).to.equal(PENDING);
+    expect(stream.sendHead(new PlainResponseHead(200), chunk(text(50)))).to.equal(WRITTEN);
+    expect(stream.sendData(chunk(text(51)))).to.equal(PENDING);
     expect(client.heard.at(-1)).to.equal(`data ${text(50)}`);
   });
 
@@ -66,14 +66,14 @@ describe('PacedStream', () => {
       { bytesPerSecond: 1000, afterBytes: 0 },
       { bytesPerSecond: 10, afterBytes: 0 },
     );
-    stream.sendHead(new PlainResponseHead(200), piece(text(100)));
+    stream.sendHead(new PlainResponseHead(200), chunk(text(100)));
     expect(pass(1000).length).to.be.within(8, 10);
   });
 
   it('waits for a client that does not read, and for the time after that', () => {
     const { client, stream, pass } = paced({ bytesPerSecond: 100, afterBytes: 0 });
     client.outcome = PENDING;
-    stream.sendHead(new PlainResponseHead(200), piece(text(30), true));
+    stream.sendHead(new PlainResponseHead(200), chunk(text(30), true));
     expect(pass(1000)).to.equal('');
     client.outcome = WRITTEN;
     expect(stream.drained()).to.equal(false);
@@ -83,19 +83,19 @@ describe('PacedStream', () => {
 
   it('sends trailers behind the body', () => {
     const { stream, pass } = paced({ bytesPerSecond: 100, afterBytes: 0 });
-    stream.sendHead(new PlainResponseHead(200), piece(text(12)));
+    stream.sendHead(new PlainResponseHead(200), chunk(text(12)));
     stream.sendTrailers(new FieldList(['x-sum', '1']));
     expect(pass(200)).to.equal('xxtrailers x-sum 1');
   });
 
   it('notices that the client is gone, and is silent after its end', () => {
     const lost = paced({ bytesPerSecond: 100, afterBytes: 0 });
-    lost.stream.sendHead(new PlainResponseHead(200), piece(text(30)));
+    lost.stream.sendHead(new PlainResponseHead(200), chunk(text(30)));
     lost.client.outcome = FAILED;
     lost.pass(200);
     expect(calls).to.deep.equal(['gone']);
     const released = paced({ bytesPerSecond: 100, afterBytes: 0 });
-    released.stream.sendHead(new PlainResponseHead(200), piece(text(30)));
+    released.stream.sendHead(new PlainResponseHead(200), chunk(text(30)));
     released.stream.release();
     expect(released.pass(200)).to.equal('');
   });

@@ -6,8 +6,15 @@ import {
   type ForwardedForm,
 } from '../../../../../src/engine/exchange/contracts/connection-context.js';
 import { FieldList } from '../../../../../src/engine/exchange/message/fields.js';
-import { hostnameOf, PlainRequestHead, PlainResponseHead } from '../../../../../src/engine/exchange/message/heads.js';
-import { addRequestFields, addResponseFields } from '../../../../../src/engine/exchange/message/own-fields.js';
+import {
+  hostnameOf,
+  PlainRequestHead,
+  PlainResponseHead,
+} from '../../../../../src/engine/exchange/message/heads.js';
+import {
+  addRequestFields,
+  addResponseFields,
+} from '../../../../../src/engine/exchange/message/own-fields.js';
 
 const context = (forwarded: ForwardedForm, extra: Partial<ConnectionContext> = {}): ConnectionContext =>
   new ConnectionContext({

@@ -1,6 +1,11 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
-import { FieldBlock, FieldList, FieldNames, type Fields } from '../../../../../src/engine/exchange/message/fields.js';
+import {
+  FieldBlock,
+  FieldList,
+  FieldNames,
+  type Fields,
+} from '../../../../../src/engine/exchange/message/fields.js';
 import { parseRequestHead } from '../../../../../src/engine/http1/parse-head.js';
 import { RawRequestHead } from '../../../../../src/engine/http1/raw-heads.js';
 
@@ -102,7 +107,7 @@ describe('received fields', () => {
     expect(fields.isExactly('x-a', 'one')).to.equal(false);
   });
 
-  it('refuse names without a number in a question about many', () => {
+  it('refuse names without a number in a query about many', () => {
     expect(() => raw([]).hasAny(new FieldNames(['x-unknown']))).to.throw('x-unknown');
   });
 });
@@ -153,7 +158,7 @@ describe('FieldList', () => {
 });
 
 describe('FieldBlock', () => {
-  it('answers a new question anew', () => {
+  it('answers a new query anew', () => {
     const block = new FieldBlock(['range', 'bytes=0-1']);
     expect(block.hasAny(VALIDATORS)).to.equal(true);
     expect(block.hasAny(new FieldNames(['cookie']))).to.equal(false);

@@ -66,8 +66,8 @@ describe('messages of ext_authz', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 64 }), (bytes) => {
         // Whatever comes, it is read or refused, and never throws.
-        const answer = decodeCheckResponse(Buffer.from(bytes));
-        return answer === undefined || !answer.allowed || readMessage(Buffer.from(bytes)) !== undefined;
+        const response = decodeCheckResponse(Buffer.from(bytes));
+        return response === undefined || !response.allowed || readMessage(Buffer.from(bytes)) !== undefined;
       }),
     );
     for (const tag of [3, 4, 6, 7])
@@ -96,7 +96,7 @@ describe('requests that ext_authz is asked about', () => {
     return decodeCheck(encodeCheckRequest(exchange, [['x', value]], body)).attributes.request.http;
   }
 
-  for (const [protocol, told] of [
+  for (const [protocol, published] of [
     ['1.1', 'HTTP/1.1'],
     ['2.0', 'HTTP/2'],
   ] as const) {
@@ -104,7 +104,7 @@ describe('requests that ext_authz is asked about', () => {
       const exchange = new FakeExchange();
       const { method, scheme, authority, path } = exchange.request;
       exchange.request = new PlainRequestHead({ method, scheme, authority, path, protocol });
-      expect(http(exchange).protocol).to.equal(told);
+      expect(http(exchange).protocol).to.equal(published);
     });
   }
 

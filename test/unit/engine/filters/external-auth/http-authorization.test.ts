@@ -1,6 +1,10 @@
 import { expect } from 'chai';
 import type { ExternalAuth } from '../../../../../src/ir/http-filter.js';
-import { ANSWERED, type StepOutcome, SUSPENDED } from '../../../../../src/engine/exchange/contracts/route-entry.js';
+import {
+  RESPONDED,
+  type StepOutcome,
+  SUSPENDED,
+} from '../../../../../src/engine/exchange/contracts/route-entry.js';
 import { TimerWheel } from '../../../../../src/engine/time/timer-wheel.js';
 import { compileExternalAuth } from '../../../../../src/engine/filters/external-auth/external-auth.js';
 import { PlayedService } from '../../../../support/engine/played-service.js';
@@ -48,19 +52,19 @@ describe('external authorization over HTTP', () => {
     const exchange = new FakeExchange({ headers: { 'x-user': 'admin', 'x-other': '1' } });
     run(exchange);
     expect(exchange.proceeded).to.equal(0);
-    service.answer(200, ['x-user', 'alice', 'x-internal', '1']);
+    service.sendResponse(200, ['x-user', 'alice', 'x-internal', '1']);
     expect(exchange.proceeded).to.equal(1);
     expect(fieldsOf(exchange.request.fields)).to.deep.equal({ 'x-other': '1', 'x-user': 'alice' });
     const spoofed = new FakeExchange({ headers: { 'x-user': 'admin' } });
     run(spoofed);
-    service.answer(200);
+    service.sendResponse(200);
     expect(fieldsOf(spoofed.request.fields)).to.deep.equal({});
   });
 
-  it('takes every header of the answer when the list is empty, but for what speaks of the answer itself', () => {
+  it('takes every header of the response when the list is empty, but for what speaks of the response itself', () => {
     const exchange = new FakeExchange({ headers: { 'x-user': 'admin', 'content-type': 'text/plain' } });
     run(exchange, { allowedResponseHeaders: [] });
-    service.answer(200, [
+    service.sendResponse(200, [
       'x-user',
       'alice',
       'x-role',
@@ -79,17 +83,17 @@ describe('external authorization over HTTP', () => {
     });
   });
 
-  it('gives any other answer to the client', () => {
+  it('gives any other response to the client', () => {
     const exchange = new FakeExchange();
     run(exchange);
-    service.answer(401, ['www-authenticate', 'Basic'], 'who?');
+    service.sendResponse(401, ['www-authenticate', 'Basic'], 'who?');
     expect(exchange.proceeded).to.equal(0);
     expect([exchange.status, exchange.body]).to.deep.equal([401, 'who?']);
     expect(exchange.sent).to.deep.equal({ 'www-authenticate': 'Basic', 'content-length': '4' });
     for (const status of [201, 204, 304]) {
       const odd = new FakeExchange();
       run(odd);
-      service.answer(status);
+      service.sendResponse(status);
       expect(odd.status).to.equal(403);
     }
   });
@@ -105,23 +109,23 @@ describe('external authorization over HTTP', () => {
     wheel.advance();
     expect(late.refusedWith?.status).to.equal(504);
     expect(service.aborted).to.equal(true);
-    service.answer(200);
+    service.sendResponse(200);
     expect(late.proceeded, 'too late').to.equal(0);
     service.unavailable = true;
     const alone = new FakeExchange();
-    expect(run(alone)).to.equal(ANSWERED);
+    expect(run(alone)).to.equal(RESPONDED);
     expect(alone.refusedWith?.status).to.equal(503);
   });
 
   it('cuts a denial that is too long and does nothing for a client that left', () => {
     const exchange = new FakeExchange();
     run(exchange);
-    service.answer(403, [], 'x'.repeat(70_000));
+    service.sendResponse(403, [], 'x'.repeat(70_000));
     expect([exchange.status, exchange.body]).to.deep.equal([403, '']);
     const gone = new FakeExchange();
     run(gone);
     gone.closed = true;
-    service.answer(200);
+    service.sendResponse(200);
     expect(gone.proceeded).to.equal(0);
   });
 

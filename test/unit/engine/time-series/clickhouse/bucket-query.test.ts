@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { readBucketQuery } from '../../../../../src/engine/time-series/clickhouse/bucket-query.js';
-import { NotCuttable } from '../../../../../src/engine/time-series/query/statement-tokens.js';
+import { NotSplittable } from '../../../../../src/engine/time-series/query/statement-tokens.js';
 
 const W = 'ts >= toDateTime(1700000000) AND ts < toDateTime(1700003600)';
 const SELECT = 'SELECT toStartOfMinute(ts) AS t';
@@ -12,7 +12,7 @@ function reasonOf(query: string): string {
     readBucketQuery(query);
     return 'cuttable';
   } catch (error) {
-    return error instanceof NotCuttable ? error.reason : String(error);
+    return error instanceof NotSplittable ? error.reason : String(error);
   }
 }
 

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { FORMATS } from '../../../../../src/engine/time-series/clickhouse/formats.js';
-import { UnfitAnswer } from '../../../../../src/engine/time-series/series.js';
+import { UncacheableResponse } from '../../../../../src/engine/time-series/series.js';
 
 const json = (rows: readonly string[], columns: readonly string[], end = ''): string => {
   const meta = columns
@@ -13,7 +13,7 @@ const json = (rows: readonly string[], columns: readonly string[], end = ''): st
 const object = (cells: string): string => `\t\t{\n\t\t\t${cells}\n\t\t}`;
 
 /** What ClickHouse says with the time of the bucket, and without it. */
-const ANSWERS: readonly (readonly [format: string, stamped: string, plain: string])[] = [
+const RESPONSES: readonly (readonly [format: string, stamped: string, plain: string])[] = [
   [
     'json',
     json(
@@ -38,7 +38,7 @@ const ANSWERS: readonly (readonly [format: string, stamped: string, plain: strin
 ];
 
 describe('formats of ClickHouse', () => {
-  for (const [name, stamped, plain] of ANSWERS) {
+  for (const [name, stamped, plain] of RESPONSES) {
     it(`takes the time of the bucket out of ${JSON.stringify(stamped.slice(0, 60))} as ${name}`, () => {
       const format = FORMATS.get(name);
       const { frame, rows } = format?.read(stamped) ?? { frame: { head: '', tail: '' }, rows: [] };
@@ -47,7 +47,7 @@ describe('formats of ClickHouse', () => {
     });
   }
 
-  for (const [name, answer] of [
+  for (const [name, response] of [
     ['json', json([object('"t": 60')], ['t'])],
     ['json', json([object('"trickster_bucket": 60')], ['t', 'trickster_bucket'], ',\n\n\t"exception": "x"')],
     [
@@ -60,8 +60,8 @@ describe('formats of ClickHouse', () => {
     ['csv', '"a,60\nb",60\n'],
     ['tsvwithnames', ''],
   ] as const) {
-    it(`does not read ${JSON.stringify(answer.slice(-60))} as ${name}`, () => {
-      expect(() => FORMATS.get(name)?.read(answer)).to.throw(UnfitAnswer);
+    it(`does not read ${JSON.stringify(response.slice(-60))} as ${name}`, () => {
+      expect(() => FORMATS.get(name)?.read(response)).to.throw(UncacheableResponse);
     });
   }
 });

@@ -15,7 +15,7 @@ describe('SeriesFlights', () => {
     });
     if (reading.type !== 'range') throw new Error(reading.type);
     const flights = new SeriesFlights();
-    const flight = flights.begin('a', reading.question.steps, reading.question, 1000);
+    const flight = flights.begin('a', reading.seriesQuery.steps, reading.seriesQuery, 1000);
     expect(flights.find('a', 1000 + PATIENCE_MS - 1)).to.deep.equal([flight]);
     expect(flights.find('a', 1000 + PATIENCE_MS)).to.deep.equal([]);
     expect(flights.find('b', 1000)).to.deep.equal([]);

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { readTarget } from '../../../../../src/engine/time-series/graphite/graphite-target.js';
 import { readRenderRequest } from '../../../../../src/engine/time-series/graphite/render-request.js';
 import { parametersFor, renderWindow } from '../../../../../src/engine/time-series/graphite/render-window.js';
-import { NotCuttable } from '../../../../../src/engine/time-series/query/statement-tokens.js';
+import { NotSplittable } from '../../../../../src/engine/time-series/query/statement-tokens.js';
 
 const NOW = 1_700_000_000;
 
@@ -22,7 +22,7 @@ function reasonOf(search: string): string {
     read(search);
     return 'cuttable';
   } catch (error) {
-    return error instanceof NotCuttable ? error.reason : String(error);
+    return error instanceof NotSplittable ? error.reason : String(error);
   }
 }
 

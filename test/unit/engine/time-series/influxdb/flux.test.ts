@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 
 import { INFLUXDB } from '../../../../../src/engine/time-series/influxdb/influxdb-provider.js';
-import type { RangeQuestion, Reading } from '../../../../../src/engine/time-series/provider.js';
-import { UnfitAnswer } from '../../../../../src/engine/time-series/series.js';
+import type { RangeQuery, Reading } from '../../../../../src/engine/time-series/provider.js';
+import { UncacheableResponse } from '../../../../../src/engine/time-series/series.js';
 
 const FROM = 'from(bucket: "lab") |> range(start: -1m)';
 const MEAN = '|> aggregateWindow(every: 1m, fn: mean)';
@@ -19,23 +19,23 @@ function read(query: string, more: object = {}): Reading {
   });
 }
 
-function questionOf(query: string): RangeQuestion {
+function queryOf(query: string): RangeQuery {
   const reading = read(query);
   if (reading.type !== 'range') throw new Error(JSON.stringify(reading));
-  return reading.question;
+  return reading.seriesQuery;
 }
 
 describe('a script of Flux', () => {
   it('has the same buckets however its window is written', () => {
     for (const range of ['start: -1m', 'stop: now(), start: 60', 'start: 1970-01-01T00:01:00Z, stop: 0us'])
-      expect(questionOf(`from(bucket: "lab") |> range(${range}) ${MEAN}`).whole, range).to.deep.equal({
+      expect(queryOf(`from(bucket: "lab") |> range(${range}) ${MEAN}`).whole, range).to.deep.equal({
         from: 1,
         to: 1,
       });
   });
 
   it('says in comments what it wants of the cache', () => {
-    expect(questionOf(`// trickster-volatile-window:5\n${FROM} ${MEAN}`).hints).to.deep.equal({
+    expect(queryOf(`// trickster-volatile-window:5\n${FROM} ${MEAN}`).hints).to.deep.equal({
       volatileMs: 5000,
     });
   });
@@ -70,9 +70,10 @@ describe('a script of Flux', () => {
   });
 });
 
-describe('an answer of Flux', () => {
-  const question = questionOf(`${FROM} ${MEAN}`);
-  const parse = (text: string) => question.parse(Buffer.from(text.replaceAll('\n', '\r\n')), question.steps);
+describe('a response of Flux', () => {
+  const seriesQuery = queryOf(`${FROM} ${MEAN}`);
+  const parse = (text: string) =>
+    seriesQuery.parse(Buffer.from(text.replaceAll('\n', '\r\n')), seriesQuery.steps);
   const head = '#datatype,\n#group,\n#default,\n,result,table,_start,_stop,_time,_value,host\n';
   const good = `${head},,0,,,1970-01-01T00:02:00Z,1,a\n,,1,,,1970-01-01T00:02:00Z,2,b\n\n`;
 
@@ -90,6 +91,6 @@ describe('an answer of Flux', () => {
     'has a text of several lines': good.replace(',1,a', ',"x\ny",a'),
   }))
     it(`is not stored when it ${what}`, () => {
-      expect(() => parse(text)).to.throw(UnfitAnswer);
+      expect(() => parse(text)).to.throw(UncacheableResponse);
     });
 });

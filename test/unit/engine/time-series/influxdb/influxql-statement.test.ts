@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { readStatements } from '../../../../../src/engine/time-series/influxdb/influxql-statement.js';
-import { NotCuttable } from '../../../../../src/engine/time-series/query/statement-tokens.js';
+import { NotSplittable } from '../../../../../src/engine/time-series/query/statement-tokens.js';
 
 const NOW_MS = 1_700_000_000_000;
 const W = 'time >= 60s AND time < 120s';
@@ -11,7 +11,7 @@ function reasonOf(query: string): string {
     readStatements(query, NOW_MS);
     return 'cuttable';
   } catch (error) {
-    return error instanceof NotCuttable ? error.reason : String(error);
+    return error instanceof NotSplittable ? error.reason : String(error);
   }
 }
 

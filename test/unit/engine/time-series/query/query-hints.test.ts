@@ -17,7 +17,7 @@ function hintsOf(
     body: undefined,
     askedAtMs: 1_800_000_000_000,
   });
-  return reading?.type === 'range' ? reading.question.hints : undefined;
+  return reading?.type === 'range' ? reading.seriesQuery.hints : undefined;
 }
 
 const promql = (query: string): QueryHints | undefined =>

@@ -45,13 +45,13 @@ describe('an authentication service asked about each request', () => {
   async function run(
     exchange: FakeExchange,
     guard: AuthenticationGuard,
-    answer: () => void = () => undefined,
+    reply: () => void = () => undefined,
   ): Promise<FakeExchange> {
     const settled = new Promise<void>((resolve) => {
       exchange.onSettled = resolve;
     });
     expect(guard.admit(exchange)).to.equal(SUSPENDED);
-    answer();
+    reply();
     await settled;
     return exchange;
   }
@@ -66,7 +66,7 @@ describe('an authentication service asked about each request', () => {
     };
     const exchange = new FakeExchange({ method: 'POST', target: '/a?b=1', authority: 'a.test:80', headers });
     await run(exchange, guardOf({ setHeaders: [{ name: 'X-Tenant', value: 't' }] }), () => {
-      service.answer(200);
+      service.sendResponse(200);
     });
     expect(service.asked).to.include({ method: 'GET', authority: 'auth.test', path: '/oauth2/auth' });
     expect(fieldsOf(service.asked!.fields)).to.deep.equal({
@@ -84,7 +84,16 @@ describe('an authentication service asked about each request', () => {
   it('tells the backend who it is and gives the client its cookie', async () => {
     const guard = guardOf({ userHeader: 'X-User' });
     const exchange = await run(new FakeExchange({ headers: { 'x-user': 'admin' } }), guard, () => {
-      service.answer(202, ['x-user', 'alice', 'x-internal', '1', 'set-cookie', 'a=1', 'set-cookie', 'b=2']);
+      service.sendResponse(202, [
+        'x-user',
+        'alice',
+        'x-internal',
+        '1',
+        'set-cookie',
+        'a=1',
+        'set-cookie',
+        'b=2',
+      ]);
     });
     expect(exchange.proceeded).to.equal(1);
     expect(exchange.caller?.user).to.equal('alice');
@@ -97,7 +106,7 @@ describe('an authentication service asked about each request', () => {
   it('may replace the credentials that it was asked about', async () => {
     const exchange = new FakeExchange({ headers: { authorization: 'Bearer short' } });
     await run(exchange, guardOf({ responseHeaders: ['Authorization'] }), () => {
-      service.answer(200, ['authorization', 'Bearer long']);
+      service.sendResponse(200, ['authorization', 'Bearer long']);
     });
     expect(service.asked?.fields.get('authorization')).to.equal('Bearer short');
     expect(exchange.request.fields.getAll('authorization')).to.deep.equal(['Bearer long']);
@@ -110,7 +119,7 @@ describe('an authentication service asked about each request', () => {
       headers: { 'x-forwarded-proto': 'https' },
     });
     await run(exchange, guardOf({ signIn }), () => {
-      service.answer(401, ['set-cookie', 'csrf=1']);
+      service.sendResponse(401, ['set-cookie', 'csrf=1']);
     });
     expect(exchange.status).to.equal(302);
     expect(exchange.sent).to.include({
@@ -127,7 +136,7 @@ describe('an authentication service asked about each request', () => {
     it(`writes the way back as ${url} wants it`, async () => {
       const exchange = new FakeExchange({ target: '/a?b' });
       await run(exchange, guardOf({ signIn: { url, parameter: 'rd' } }), () => {
-        service.answer(401);
+        service.sendResponse(401);
       });
       expect(exchange.sent['location']).to.equal(location);
     });
@@ -136,7 +145,7 @@ describe('an authentication service asked about each request', () => {
   it('does not send pictures and scripts there', async () => {
     const exchange = new FakeExchange({ headers: { 'sec-fetch-mode': 'no-cors' } });
     await run(exchange, guardOf({ signIn: { url: '/start', parameter: 'rd' } }), () => {
-      service.answer(401);
+      service.sendResponse(401);
     });
     expect(exchange.status).to.equal(401);
   });
@@ -144,14 +153,14 @@ describe('an authentication service asked about each request', () => {
   it('answers clients of gRPC in their own words instead', async () => {
     const exchange = new FakeExchange({ method: 'POST', headers: { 'content-type': 'application/grpc' } });
     await run(exchange, guardOf({ signIn: { url: '/start', parameter: 'rd' } }), () => {
-      service.answer(401);
+      service.sendResponse(401);
     });
     expect(exchange.refusedWith?.status).to.equal(401);
   });
 
   it('has its denials passed on', async () => {
     const exchange = await run(new FakeExchange(), guardOf(), () => {
-      service.answer(403, ['content-type', 'text/html'], '<p>no</p>');
+      service.sendResponse(403, ['content-type', 'text/html'], '<p>no</p>');
     });
     expect(exchange).to.include({ status: 403, body: '<p>no</p>' });
   });
@@ -163,7 +172,7 @@ describe('an authentication service asked about each request', () => {
     expect(
       (
         await run(new FakeExchange(), guardOf(), () => {
-          service.answer(500);
+          service.sendResponse(500);
         })
       ).refusedWith?.status,
     ).to.equal(503);
@@ -185,7 +194,7 @@ describe('an authentication service asked about each request', () => {
     expect(exchange.request.fields.has('x-user')).to.equal(false);
   });
 
-  it('is not asked again for the same key while its answer counts', async () => {
+  it('is not asked again for the same key while its response counts', async () => {
     const guard = guardOf({
       signIn: { url: '/start', parameter: 'rd' },
       memory: {
@@ -199,10 +208,10 @@ describe('an authentication service asked about each request', () => {
     const request = (session: string, target = '/'): FakeExchange =>
       new FakeExchange({ target, headers: { cookie: `session=${session}; other=${String(nowMs)}` } });
     await run(request('a'), guard, () => {
-      service.answer(200, ['x-user', 'alice']);
+      service.sendResponse(200, ['x-user', 'alice']);
     });
     await run(request('b', '/first'), guard, () => {
-      service.answer(401);
+      service.sendResponse(401);
     });
     service.handler = undefined;
     nowMs = 900;
@@ -210,7 +219,7 @@ describe('an authentication service asked about each request', () => {
     expect((await run(request('b', '/second'), guard)).sent['location']).to.contain('%2Fsecond');
     nowMs = 1_100;
     const asked = await run(request('a'), guard, () => {
-      service.answer(403);
+      service.sendResponse(403);
     });
     expect(asked.status).to.equal(403);
   });

@@ -1,0 +1,49 @@
+import type { Observable } from 'rxjs';
+
+import type { PassOutcome } from '../../aggregation/control-pass.js';
+import type { Kind } from '../../apis/kinds.js';
+import type { SharedKeys } from '../../kube/keys/key-secret.js';
+import type { Leadership } from '../../kube/election/leadership.js';
+import type { ResourceSource } from '../../kube/watch/resource-source.js';
+import type { TokenReviewer } from '../../management/action-gate.js';
+import type { PurgeReports } from '../../purges/purge-report.js';
+import type { StatusPlan } from '../../planning/status-plan.js';
+
+/** What differs between a cluster and a directory of files; everything between the two halves is the same. */
+export interface Environment {
+  readonly sources: ObjectSources;
+  readonly writers: OutcomeWriters;
+  /** Keys that all replicas know, for sessions. State; nothing where there are no others, or none is known yet. */
+  readonly sharedKeys$: Observable<SharedKeys>;
+  /** Asks whose token it is, and whether that user may purge; absent where there is no cluster to ask. */
+  readonly tokens?: TokenReviewer;
+  /** What should be served and is not, by these statuses, for people: another replica may serve it. */
+  findMissing(statuses: StatusPlan, isLeading: boolean): readonly string[];
+  /** After the writers have stopped. */
+  close(): Promise<void>;
+}
+
+/** Reads. */
+export interface ObjectSources {
+  sourceOf(kind: Kind): ResourceSource;
+  /** Changes that arrive within this many ms become one pass; 0 when the sources see to that themselves. */
+  readonly debounceMs: number;
+  /** Kinds whose objects can exist. State. */
+  readonly installedKinds$: Observable<ReadonlySet<Kind>>;
+  /** Faults of the input that no status tells, one sentence each. State. */
+  readonly problems$: Observable<readonly string[]>;
+  /** Secrets (`namespace/name`) that something refers to. */
+  requestSecrets(keys: ReadonlySet<string>): void;
+}
+
+/** Writes what passes came to: statuses, Events, and the objects that Gateways are to have beside them. */
+export interface OutcomeWriters {
+  /** Whether this replica writes. */
+  readonly leadership$: Observable<Leadership>;
+  /** Hears what this replica has done about CachePurges. */
+  readonly purges: PurgeReports;
+  /** State: what is published later replaces it. */
+  publish(outcome: PassOutcome): void;
+  start(): void;
+  stop(): Promise<void>;
+}

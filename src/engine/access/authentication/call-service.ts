@@ -1,0 +1,29 @@
+import type { RequestHead } from '../../exchange/message/heads.js';
+import { BodyChunk } from '../../exchange/body/body-chunk.js';
+import {
+  BufferedCall,
+  type BufferedCallOptions,
+  type ServiceResponse,
+  type ServiceFault,
+} from '../../exchange/attempts/service-call.js';
+import { CERTAIN, isUnavailable, type UpstreamTarget } from '../../exchange/contracts/upstream.js';
+
+/** Asks one endpoint of a service for something, without a body. Never rejects. */
+export function callService(
+  upstream: UpstreamTarget | undefined,
+  head: RequestHead,
+  options: Omit<BufferedCallOptions, 'done'>,
+): Promise<ServiceResponse | ServiceFault> {
+  const connector = upstream?.choose(undefined, undefined) ?? NOBODY;
+  if (isUnavailable(connector))
+    return Promise.resolve({ status: connector.status, detail: connector.reason });
+  return new Promise((done) => {
+    new BufferedCall({ ...options, done }).begin(connector, {
+      head,
+      chunk: new BodyChunk().clear(true),
+      reuse: CERTAIN,
+    });
+  });
+}
+
+const NOBODY = { status: 503, reason: 'the service is not configured' };

@@ -1,0 +1,32 @@
+import type { DirectResponse } from '../../ir/access-control.js';
+import type { Exchange } from '../exchange/exchange.js';
+import { FieldList } from '../exchange/message/fields.js';
+import { PlainResponseHead } from '../exchange/message/heads.js';
+import { applyResponseSteps } from '../exchange/responses/response-steps.js';
+import { RESPONDED, type StepOutcome } from '../exchange/contracts/route-entry.js';
+import type { CompiledControl } from './compiled-control.js';
+
+/** Answers instead of a backend. */
+export class DirectResponseStep implements CompiledControl {
+  readonly #control: DirectResponse;
+  readonly #body: Buffer;
+
+  constructor(control: DirectResponse) {
+    this.#control = control;
+    this.#body = Buffer.from(control.body);
+  }
+
+  admit(exchange: Exchange): StepOutcome {
+    const { status, contentType } = this.#control;
+    const { length } = this.#body;
+    const fields = new FieldList([
+      ...(length > 0 ? ['content-type', contentType] : []),
+      // RFC 9110 section 8.6: it has none.
+      ...(status === 204 ? [] : ['content-length', String(length)]),
+    ]);
+    const head = new PlainResponseHead(status, fields, length);
+    applyResponseSteps(exchange, head);
+    exchange.sendResponse(head, this.#body);
+    return RESPONDED;
+  }
+}

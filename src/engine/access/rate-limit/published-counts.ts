@@ -1,0 +1,83 @@
+import {
+  CURRENT,
+  ELSEWHERE,
+  ENTRY,
+  HEADER,
+  KEY_A,
+  KEY_B,
+  PREVIOUS,
+  SEED_A,
+  SEED_B,
+  PUBLISHED,
+  TOUCHED,
+  WINDOW,
+} from './count-memory.js';
+
+/** Requests of one key in one window that other replicas have not been told of. */
+export interface UnpublishedCount {
+  readonly at: number;
+  readonly key: string;
+  readonly window: number;
+  readonly requests: number;
+}
+
+/** What of a table's counts other replicas know, and what it knows of theirs. */
+export class PublishedCounts {
+  readonly #cells: Int32Array;
+  /** Where it goes on: everybody's turn comes. */
+  #next = 0;
+
+  constructor(memory: SharedArrayBuffer) {
+    this.#cells = new Int32Array(memory);
+  }
+
+  /** What makes entries out of keys: tables that exchange counts need the same. A change forgets what was counted. */
+  get seeds(): readonly [number, number] {
+    return [this.#cells[SEED_A] ?? 0, this.#cells[SEED_B] ?? 0];
+  }
+
+  set seeds([a, b]: readonly [number, number]) {
+    this.#cells[SEED_A] = a;
+    this.#cells[SEED_B] = b;
+  }
+
+  /**
+   * Takes what was counted in this window or the one before and was not told, `most` entries at a time. From now on it counts as told,
+   * whatever becomes of it: what was told twice would keep people out.
+   */
+  take(window: number, most: number): readonly UnpublishedCount[] {
+    const cells = this.#cells;
+    if (Atomics.exchange(cells, TOUCHED, 0) === 0) return [];
+    const unpublished: UnpublishedCount[] = [];
+    const size = cells.length - HEADER;
+    for (let seen = 0; seen < size; seen += ENTRY) {
+      const at = HEADER + this.#next;
+      const requests = (cells[at + CURRENT] ?? 0) - (cells[at + PUBLISHED] ?? 0);
+      const own = cells[at + WINDOW] ?? 0;
+      if (requests > 0 && window - own <= 1) {
+        if (unpublished.length === most) {
+          cells[TOUCHED] = 1;
+          break;
+        }
+        Atomics.add(cells, at + PUBLISHED, requests);
+        unpublished.push({ at, key: this.#keyAt(at), window: own, requests });
+      }
+      this.#next = (this.#next + ENTRY) % size;
+    }
+    return unpublished;
+  }
+
+  /** `total` and `previous`: requests of all replicas in the window of `told`, and in the one before. */
+  learn({ at, key, window }: UnpublishedCount, total: number, previous: number): void {
+    const cells = this.#cells;
+    // Meanwhile another key, or another window, has the entry.
+    if (this.#keyAt(at) !== key || cells[at + WINDOW] !== window) return;
+    Atomics.store(cells, at + ELSEWHERE, Math.max(0, total - (cells[at + PUBLISHED] ?? 0)));
+    // What was counted at the very end of a window may be known here alone.
+    if (previous > (cells[at + PREVIOUS] ?? 0)) Atomics.store(cells, at + PREVIOUS, previous);
+  }
+
+  #keyAt(at: number): string {
+    return `${String(this.#cells[at + KEY_A])}:${String(this.#cells[at + KEY_B])}`;
+  }
+}

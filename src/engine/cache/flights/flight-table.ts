@@ -1,0 +1,41 @@
+import type { CacheKey } from '../stores/cache-key.js';
+
+/** What came of a fetch, for those who waited for it. */
+export type FlightOutcome =
+  /** The response is in the store. */
+  | typeof STORED
+  /** What is in the store may stand in for the error that the backend gave. */
+  | typeof STALE
+  /** There is nothing to share: each asks for itself. */
+  | typeof ALONE
+  /** Nobody knows; another one has to ask. */
+  | typeof FAILED
+  /** The backend gave no answer: those who waited need not ask again. */
+  | typeof NO_RESPONSE;
+export const STORED = 0;
+export const STALE = 1;
+export const ALONE = 2;
+export const FAILED = 3;
+export const NO_RESPONSE = 4;
+
+/** Who fetches a key for everybody. */
+export interface FlightTable {
+  /** Undefined when another thread fetches it: `ended` is called when it has ended. */
+  claim(key: CacheKey, ended: (outcome: FlightOutcome) => void): FlightClaim | undefined;
+}
+
+export interface FlightClaim {
+  /** Another thread waits for it. */
+  readonly isAwaited: boolean;
+  end(outcome: FlightOutcome): void;
+}
+
+/** For a thread that has no others to agree with. */
+export const OWN_TABLE: FlightTable = {
+  claim: () => OWN_CLAIM,
+};
+
+export const OWN_CLAIM: FlightClaim = {
+  isAwaited: false,
+  end: () => undefined,
+};

@@ -1,0 +1,128 @@
+import type { CacheKey } from '../stores/cache-key.js';
+import { StoreLock } from '../stores/shared/store-lock.js';
+import {
+  ALONE,
+  FAILED,
+  type FlightTable,
+  type FlightClaim,
+  type FlightOutcome,
+  OWN_CLAIM,
+  STALE,
+  STORED,
+  NO_RESPONSE,
+} from './flight-table.js';
+
+/** The lock comes first. */
+const HEADER_CELLS = 4;
+/** Fetches at one time that threads can agree about; each key has some places where it may be. */
+const PLACES = 4096;
+const PLACES_OF_KEY = 16;
+
+/** Cells of a place. */
+const OWNER = 0;
+const HASH = 1;
+/** Changes when a fetch ends: how many have, and what came of the last one in the lower bits. */
+const TURN = 2;
+const AWAITED = 3;
+const CELLS = 4;
+const OUTCOMES = 8;
+
+const NONE = -1;
+
+export function createFlightTable(): SharedArrayBuffer {
+  return new SharedArrayBuffer((HEADER_CELLS + PLACES * CELLS) * Int32Array.BYTES_PER_ELEMENT);
+}
+
+/** In shared memory: one thread fetches, and the others are woken when it has. */
+export class SharedFlightTable implements FlightTable {
+  readonly #cells: Int32Array;
+  readonly #lock: StoreLock;
+  readonly #owner: number;
+
+  /** `thread` from 0. */
+  constructor(memory: SharedArrayBuffer, thread: number) {
+    this.#cells = new Int32Array(memory);
+    this.#lock = new StoreLock(memory, thread);
+    this.#owner = thread + 1;
+  }
+
+  claim({ hash }: CacheKey, ended: (outcome: FlightOutcome) => void): FlightClaim | undefined {
+    this.#lock.take();
+    const taken = this.#find(hash, (at) => this.#get(at + OWNER) > 0 && this.#get(at + HASH) === (hash | 0));
+    const at = taken === NONE ? this.#find(hash, (place) => this.#get(place + OWNER) === 0) : taken;
+    const turn = this.#get(at + TURN);
+    if (taken !== NONE) Atomics.store(this.#cells, at + AWAITED, 1);
+    else if (at !== NONE) this.#occupy(at, hash);
+    this.#lock.give();
+    if (taken !== NONE) {
+      void this.#wait(at, turn).then(ended);
+      return undefined;
+    }
+    // Too many at one time: who asks for this key elsewhere is not told.
+    return at === NONE ? OWN_CLAIM : this.#claimOf(at);
+  }
+
+  /** Ends what a thread was fetching that has died. False: to be tried again later, see `GuardedIndex.forget`. */
+  forget(thread: number): boolean {
+    if (!this.#lock.inherit(thread) && !this.#lock.tryTake()) return false;
+    for (let place = 0; place < PLACES; place++) {
+      const at = HEADER_CELLS + place * CELLS;
+      if (this.#get(at + OWNER) === thread + 1) this.#end(at, FAILED);
+    }
+    this.#lock.give();
+    return true;
+  }
+
+  #claimOf(at: number): FlightClaim {
+    const cells = this.#cells;
+    return {
+      get isAwaited() {
+        return Atomics.load(cells, at + AWAITED) === 1;
+      },
+      end: (outcome) => {
+        this.#lock.take();
+        this.#end(at, outcome);
+        this.#lock.give();
+      },
+    };
+  }
+
+  #occupy(at: number, hash: number): void {
+    this.#cells[at + HASH] = hash;
+    this.#cells[at + AWAITED] = 0;
+    this.#cells[at + OWNER] = this.#owner;
+  }
+
+  #end(at: number, outcome: FlightOutcome): void {
+    const turns = Math.floor(this.#get(at + TURN) / OUTCOMES) + 1;
+    this.#cells[at + OWNER] = 0;
+    Atomics.store(this.#cells, at + TURN, turns * OUTCOMES + outcome);
+    Atomics.notify(this.#cells, at + TURN);
+  }
+
+  async #wait(at: number, turn: number): Promise<FlightOutcome> {
+    await Atomics.waitAsync(this.#cells, at + TURN, turn).value;
+    const now = Atomics.load(this.#cells, at + TURN);
+    const isNext = Math.floor(now / OUTCOMES) === Math.floor(turn / OUTCOMES) + 1;
+    // After others have ended in the same place only the store knows.
+    return isNext ? outcomeOf(now) : STORED;
+  }
+
+  #find(hash: number, test: (at: number) => boolean): number {
+    for (let i = 0; i < PLACES_OF_KEY; i++) {
+      const at = HEADER_CELLS + ((hash + i) % PLACES) * CELLS;
+      if (test(at)) return at;
+    }
+    return NONE;
+  }
+
+  #get(at: number): number {
+    return this.#cells[at] ?? 0;
+  }
+}
+
+function outcomeOf(turn: number): FlightOutcome {
+  return OUTCOME_BY_NUMBER[turn % OUTCOMES] ?? STORED;
+}
+
+const OUTCOME_BY_NUMBER: readonly FlightOutcome[] = [STORED, STALE, ALONE, FAILED, NO_RESPONSE];

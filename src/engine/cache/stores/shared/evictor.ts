@@ -1,0 +1,107 @@
+import { evict, type EvictionLists } from '../eviction-order.js';
+import type { Region, SlabSpace } from './slab-space.js';
+import type { SlotLeases } from './slot-leases.js';
+import { EVICTIONS, LIVE, STATE_BITS, type StoreMemory } from './store-memory.js';
+
+/** Share of the slab from which on a body that grows is rather not moved. */
+const LARGE_SHARE = 1 / 128;
+/** What is thrown out lies scattered: after so many the place for a large body is cleared in one chunk. */
+const MOST_EVICTIONS = 64;
+const MOST_LOOKS_BY_UNIT = 4;
+/** No place. */
+export const NONE = -1;
+
+/** The objects that may have to go. */
+export interface Removable {
+  remove(slot: number): void;
+  /** Frees what was still read when it was removed. Answers whether there was any. */
+  reap(): boolean;
+}
+
+/** Finds place in the slab, and throws out what has to go for it. For whoever holds the lock. */
+export class Evictor {
+  readonly #memory: StoreMemory;
+  readonly #leases: SlotLeases;
+  readonly #space: SlabSpace;
+  readonly #lists: EvictionLists<number>;
+  readonly #objects: Removable;
+
+  constructor(
+    memory: StoreMemory,
+    leases: SlotLeases,
+    { space, lists, objects }: { space: SlabSpace; lists: EvictionLists<number>; objects: Removable },
+  ) {
+    this.#memory = memory;
+    this.#leases = leases;
+    this.#space = space;
+    this.#lists = lists;
+    this.#objects = objects;
+  }
+
+  /** The first unit of a run that the slot has now; throws out what has to go next until there is one. */
+  take(units: number, slot: number): number {
+    for (let evictions = 0; evictions <= MOST_EVICTIONS; evictions++) {
+      const at = this.#space.take(units, slot);
+      if (at !== NONE) return at;
+      if (!this.#objects.reap() && this.evict() === 0) return NONE;
+    }
+    // What went lay here and there.
+    return this.#clear(units) ? this.#space.take(units, slot) : NONE;
+  }
+
+  /**
+   * Makes a run longer where it is. For a large one others have to go for that: it would need its size once more to move, and throw
+   * out as much.
+   */
+  extend(region: Region, more: number): boolean {
+    if (this.#space.extend(region, more)) return true;
+    if (region.units < this.#memory.units * LARGE_SHARE) return false;
+    const end = region.at + region.units;
+    for (let at = end; at - end < more;) {
+      if (at >= this.#memory.units) return false;
+      const found = this.#space.lookAt(at);
+      at += 'free' in found ? found.free : this.#sizeAt(at, found.slot);
+      if (!('free' in found) && !this.#throwOut(found.slot)) return false;
+    }
+    return this.#space.extend(region, more);
+  }
+
+  /** The slot that was thrown out; 0 when there is none left. */
+  evict(): number {
+    const victim = evict(this.#lists) ?? 0;
+    if (victim > 0) {
+      this.#objects.remove(victim);
+      this.#memory.header.add(EVICTIONS, 1);
+    }
+    return victim;
+  }
+
+  /** Throws out what lies behind the largest free run, until that has the size. */
+  #clear(units: number): boolean {
+    let start = this.#space.largest();
+    let at = start;
+    for (let looks = 0; at - start < units && looks < MOST_LOOKS_BY_UNIT * units; looks++) {
+      const found = this.#space.lookAt(at);
+      const isFree = 'free' in found;
+      const size = isFree ? found.free : this.#sizeAt(at, found.slot);
+      at += size;
+      if (!isFree && !this.#throwOut(found.slot)) start = at;
+      if (at >= this.#memory.units && at - start < units) start = at = 0;
+    }
+    return at - start >= units;
+  }
+
+  #sizeAt(at: number, slot: number): number {
+    const { bodyAt, bodyUnits, textUnits } = this.#memory;
+    const isBody = bodyUnits.get(slot) > 0 && bodyAt.get(slot) === at;
+    return isBody ? bodyUnits.get(slot) : textUnits.get(slot);
+  }
+
+  /** False: somebody writes or reads it. */
+  #throwOut(slot: number): boolean {
+    if ((this.#memory.stamp.get(slot) & STATE_BITS) !== LIVE || this.#leases.isLeased(slot)) return false;
+    this.#objects.remove(slot);
+    this.#memory.header.add(EVICTIONS, 1);
+    return true;
+  }
+}

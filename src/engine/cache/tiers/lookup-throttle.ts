@@ -1,0 +1,28 @@
+/** So many late responses in a row mean that the next one will be late as well. */
+const MOST_LATE = 3;
+const FIRST_PAUSE_MS = 1_000;
+const LONGEST_PAUSE_MS = 30_000;
+
+/** Has requests ask a slow tier now and then only, so that not every one of them waits in vain. */
+export class LookupThrottle {
+  #late = 0;
+  #pausedUntilMs = 0;
+
+  mayAsk(nowMs: number): boolean {
+    if (this.#late < MOST_LATE) return true;
+    if (nowMs < this.#pausedUntilMs) return false;
+    // This one finds out for all.
+    this.#pause(nowMs);
+    return true;
+  }
+
+  note(isLate: boolean, nowMs: number): void {
+    this.#late = isLate ? this.#late + 1 : 0;
+    if (this.#late === MOST_LATE) this.#pause(nowMs);
+  }
+
+  #pause(nowMs: number): void {
+    this.#pausedUntilMs =
+      nowMs + Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS * 2 ** Math.max(0, this.#late - MOST_LATE));
+  }
+}

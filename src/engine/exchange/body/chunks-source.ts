@@ -1,0 +1,71 @@
+import { PENDING, WRITTEN } from '../../transport/transport.js';
+import type { Exchange, ResponseSource } from '../exchange.js';
+import type { ResponseHead } from '../message/heads.js';
+import { BodyChunk } from './body-chunk.js';
+
+/** What is copied and sent at a time: it stays in the processor's cache. */
+const RUN_BYTES = 256 * 1024;
+
+/** Buffers of responses that have been sent; one is enough for responses after each other. */
+let spare: Buffer | undefined;
+
+/** Sends chunks that lie anywhere as one body, without ever having all of it in one place. */
+export class ChunksSource implements ResponseSource {
+  readonly #exchange: Exchange;
+  readonly #chunks: readonly Buffer[];
+  readonly #chunk = new BodyChunk();
+  #run: Buffer | undefined;
+  #left: number;
+  /** The next byte: which chunk it is in, and where. */
+  #index = 0;
+  #offset = 0;
+
+  constructor(exchange: Exchange, chunks: readonly Buffer[], length: number) {
+    this.#exchange = exchange;
+    this.#chunks = chunks;
+    this.#left = length;
+    this.#run = spare ?? Buffer.allocUnsafeSlow(RUN_BYTES);
+    spare = undefined;
+  }
+
+  begin(head: ResponseHead): void {
+    if (this.#exchange.respondHead(head, this.#next(), this) === WRITTEN) this.resume();
+  }
+
+  resume(): void {
+    while (this.#left > 0) {
+      const outcome = this.#exchange.respondData(this.#next());
+      if (outcome === PENDING) return;
+      if (outcome !== WRITTEN) break;
+    }
+    this.#end();
+  }
+
+  cancel(): void {
+    // What was sent last may still be on its way.
+    this.#run = undefined;
+    this.#left = 0;
+  }
+
+  #end(): void {
+    spare ??= this.#run;
+    this.#run = undefined;
+  }
+
+  #next(): BodyChunk {
+    const run = this.#run ?? Buffer.allocUnsafeSlow(RUN_BYTES);
+    let at = 0;
+    while (at < run.length) {
+      const chunk = this.#chunks[this.#index];
+      if (!chunk) break;
+      const copied = chunk.copy(run, at, this.#offset);
+      at += copied;
+      this.#offset += copied;
+      if (this.#offset < chunk.length) break;
+      this.#index += 1;
+      this.#offset = 0;
+    }
+    this.#left -= at;
+    return this.#chunk.set(run, 0, at, this.#left <= 0);
+  }
+}

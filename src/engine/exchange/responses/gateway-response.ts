@@ -1,0 +1,34 @@
+import { STATUS_CODES } from '../../../util/process/node-http.js';
+import { FieldBlock, FieldList } from '../message/fields.js';
+import { PlainResponseHead } from '../message/heads.js';
+
+export interface GatewayResponse {
+  readonly head: PlainResponseHead;
+  readonly body: Buffer;
+}
+
+interface Prepared {
+  readonly block: FieldBlock;
+  readonly body: Buffer;
+}
+
+const prepared: (Prepared | undefined)[] = [];
+
+/** The gateway's own error: the status in words as plain text, the same whatever went wrong, and never stored. */
+export function gatewayResponse(status: number): GatewayResponse {
+  const { block, body } = (prepared[status] ??= prepare(status));
+  return { head: new PlainResponseHead(status, new FieldList([], block), body.length), body };
+}
+
+function prepare(status: number): Prepared {
+  const body = Buffer.from(`${status} ${STATUS_CODES[status] ?? 'Error'}\n`, 'latin1');
+  const block = new FieldBlock([
+    'content-type',
+    'text/plain; charset=utf-8',
+    'content-length',
+    String(body.length),
+    'cache-control',
+    'no-store',
+  ]);
+  return { block, body };
+}

@@ -1,0 +1,75 @@
+import { delimitedPoints, splitPoints } from '../store/delimited-points.js';
+import type { JoinedSeries } from '../provider.js';
+import { UncacheableResponse, type Series } from '../series.js';
+import { lengthOf, timeOf, type StepGrid, type StepRange } from '../step-grid.js';
+
+const SEPARATOR = Buffer.from('], [');
+const COMMA = 0x2c;
+
+/** Points `1.5, 1700000000`. */
+export const GRAPHITE_POINTS = delimitedPoints({
+  separator: SEPARATOR,
+  timeAt: (points, start, end) => {
+    const comma = points.subarray(start, end).lastIndexOf(COMMA);
+    const seconds = comma < 0 ? NaN : Number(points.toString('latin1', start + comma + 1, end));
+    return Number.isInteger(seconds) ? seconds * 1000 : undefined;
+  },
+});
+
+const DATA = Buffer.from(', "datapoints": [[');
+const DATA_END = Buffer.from(']]}');
+const TEXT = String.raw`"(?:[^"\\]|\\.)*"`;
+const SERIES_HEAD = new RegExp(`^\\{"target": ${TEXT}, "tags": \\{(?:${TEXT}: ${TEXT}(?:, )?)*\\}$`);
+
+/**
+ * Reads `[{"target": …, "datapoints": [[1.5, 1700000000], …]}, …]`. A series is known by its place and what stands before its
+ * points: nothing else says in which order they come.
+ * @throws UnfitAnswer when a series has not exactly one point for each step.
+ */
+export function readRenderResponse(body: Buffer, steps: StepRange, grid: StepGrid): readonly Series[] {
+  const series: Series[] = [];
+  if (body.toString('latin1') === '[]') return series;
+  let at = 1;
+  for (let place = 0; ; place++) {
+    const headEnd = body.indexOf(DATA, at);
+    const end = body.indexOf(DATA_END, headEnd);
+    const head = body.toString('utf8', at, Math.max(at, headEnd));
+    if (headEnd < 0 || end < 0 || !SERIES_HEAD.test(head)) throw new UncacheableResponse('no-plain-answer');
+    const points = body.subarray(headEnd + DATA.length, end);
+    series.push({ metric: `${String(place)}${head}`, points: pointsOf(points, steps, grid) });
+    at = end + DATA_END.length;
+    const next = body.toString('latin1', at, at + 2);
+    if (next === ']' && body[0] === 0x5b) return series;
+    if (next !== ', ') throw new UncacheableResponse('no-plain-answer');
+    at += 2;
+  }
+}
+
+function pointsOf(points: Buffer, steps: StepRange, grid: StepGrid): Buffer {
+  const [fromMs, toMs] = [timeOf(grid, steps.from), timeOf(grid, steps.to)];
+  const cropped = GRAPHITE_POINTS.crop(points, fromMs, toMs);
+  const [first, last] = GRAPHITE_POINTS.span(cropped) ?? [];
+  if (first !== fromMs || last !== toMs || splitPoints(cropped, SEPARATOR).length !== lengthOf(steps))
+    throw new UncacheableResponse('other-times');
+  return cropped;
+}
+
+export function compareRenderSeries(metric: string, other: string): number {
+  return Number.parseInt(metric, 10) - Number.parseInt(other, 10);
+}
+
+/** Undefined when a series has not been there all the time: what Graphite says of it then depends on the window. */
+export function writeRenderResponse(
+  series: readonly JoinedSeries[],
+  steps: StepRange,
+): readonly Buffer[] | undefined {
+  const parts: Buffer[] = [Buffer.from('[')];
+  for (const [index, { metric, chunks }] of series.entries()) {
+    const count = chunks.reduce((sum, chunk) => sum + splitPoints(chunk, SEPARATOR).length, 0);
+    if (count !== lengthOf(steps)) return undefined;
+    parts.push(Buffer.from(index > 0 ? ', ' : ''), Buffer.from(metric.slice(metric.indexOf('{'))), DATA);
+    for (const [at, chunk] of chunks.entries()) parts.push(...(at > 0 ? [SEPARATOR, chunk] : [chunk]));
+    parts.push(DATA_END);
+  }
+  return [...parts, Buffer.from(']')];
+}

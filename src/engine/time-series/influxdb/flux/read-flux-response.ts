@@ -1,0 +1,63 @@
+import { groupBy } from '../../../../util/collections/collections.js';
+import { type Series, type SeriesResponse, UncacheableResponse } from '../../series.js';
+import { cellsOf, type FluxTable, isFromStorage, metricOf, ROW_COLUMNS } from './flux-table.js';
+
+/** What was asked for. */
+export interface FluxBuckets {
+  /** `_time` of each bucket, which is its end, → its start in ms; the earliest first. */
+  readonly starts: ReadonlyMap<string, number>;
+  /** The value of those without data; undefined: they have no row. */
+  readonly empty: string | undefined;
+}
+
+type Row = readonly string[];
+
+/**
+ * The tables of annotated CSV, without their rows for empty buckets: whether there are any depends on the whole window.
+ * @throws UnfitAnswer
+ */
+export function readFluxResponse(body: Buffer, buckets: FluxBuckets): SeriesResponse {
+  const text = body.toString('latin1');
+  const blocks = text === '\r\n' ? [''] : text.split('\r\n\r\n');
+  if (text === '' || blocks.pop() !== '') throw new UncacheableResponse('not-whole');
+  const series = blocks.flatMap((block) => readBlock(block, buckets));
+  if (series.some(({ metric }, index) => metric <= (series[index - 1]?.metric ?? '')))
+    throw new UncacheableResponse('order');
+  return { frame: { head: '', tail: '' }, series };
+}
+
+/** Tables with the same columns. An error that comes late is a table with other ones. */
+function readBlock(block: string, buckets: FluxBuckets): readonly Series[] {
+  const [datatype = '', group = '', defaults = '', header = '', ...lines] = block.split('\r\n');
+  const columns = cellsOf(header) ?? [];
+  const isKnown = datatype.startsWith('#datatype,') && ROW_COLUMNS.every((name) => columns.includes(name));
+  const rows = lines.map((line) => cellsOf(line) ?? []);
+  if (!isKnown || rows.length === 0 || rows.some((row) => row.length !== columns.length))
+    throw new UncacheableResponse('not-understood');
+  const annotations = { datatype, group, default: defaults };
+  return [...groupBy(rows, (row) => row[2] ?? '').values()].map((own) => {
+    const cells = columns.map((name, index) => (ROW_COLUMNS.includes(name) ? '' : (own[0]?.[index] ?? '')));
+    const table = { annotations, columns, cells };
+    return { metric: metricOf(table), points: pointsOf(own, table, buckets) };
+  });
+}
+
+function pointsOf(rows: readonly Row[], table: FluxTable, { starts, empty }: FluxBuckets): Buffer {
+  const [time, value] = [table.columns.indexOf('_time'), table.columns.indexOf('_value')];
+  // Versions of Flux differ in what they make of empty buckets, and an empty text looks like no value.
+  const isFillable =
+    isFromStorage(table) &&
+    rows.length === starts.size &&
+    table.annotations.datatype.split(',')[value] !== 'string';
+  const points: string[] = [];
+  let latest = -Infinity;
+  for (const row of rows) {
+    const start = starts.get(row[time] ?? '');
+    if (start === undefined || start <= latest) throw new UncacheableResponse('other-times');
+    latest = start;
+    if (row[value] !== empty) points.push([start, row[value]].join(' '));
+  }
+  if (points.length === 0 || (empty !== undefined && !isFillable))
+    throw new UncacheableResponse('empty-buckets');
+  return Buffer.from(points.join('\n'), 'latin1');
+}

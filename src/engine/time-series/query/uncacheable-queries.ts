@@ -1,0 +1,35 @@
+/** How long a query is not asked in parts again. */
+const HOLDS_MS = 60_000;
+const MOST_QUERIES = 1000;
+
+interface Uncacheable {
+  readonly reason: string;
+  readonly endMs: number;
+  /** Once may be a fault that passes. */
+  readonly isRepeated: boolean;
+}
+
+/**
+ * Queries that were asked in words of our own and had answers that are of no use, such as buckets of another time zone. Each
+ * costs the database twice, so for a while only the client's own request is made.
+ */
+export class UncacheableQueries {
+  readonly #queries = new Map<string, Uncacheable>();
+
+  /** Why a query is left to the backend; undefined when it is not. */
+  find(key: string, nowMs: number): string | undefined {
+    const unfit = this.#queries.get(key);
+    return unfit?.isRepeated === true && unfit.endMs > nowMs ? unfit.reason : undefined;
+  }
+
+  add(key: string, reason: string, nowMs: number): void {
+    const isRepeated = this.#queries.has(key);
+    if (this.#queries.size >= MOST_QUERIES) this.#queries.clear();
+    this.#queries.set(key, { reason, endMs: nowMs + HOLDS_MS, isRepeated });
+  }
+
+  /** It had a response that is of use. */
+  remove(key: string): void {
+    if (this.#queries.size > 0) this.#queries.delete(key);
+  }
+}

@@ -1,0 +1,210 @@
+import type { BackendResponse } from '../fetch/backend-response.js';
+import type { SeriesFetcher, RequestedRangeQuery } from '../fetch/series-fetcher.js';
+import { broughtBy, type FlightOutcome, type SeriesFlight } from '../fetch/series-flights.js';
+import { cropPart, type SeriesPart } from '../store/series-part.js';
+import { fewerRanges, lengthOf, missingRanges, commonSteps, type StepRange } from '../step-grid.js';
+import type { RangeQuery } from '../provider.js';
+import type { StoredSeries } from '../store/stored-series.js';
+
+/** More requests than these are not made for one response: what lies between the missing steps is fetched again. */
+const MOST_FETCHES = 8;
+
+/** Whose requests are waited for: those of all threads, of this one, or nobody's. */
+type CollapseScope = 'threads' | 'thread' | 'none';
+
+export interface RangeServices {
+  readonly stored: StoredSeries;
+  readonly fetcher: SeriesFetcher;
+}
+
+/** How a response was made. */
+export interface RangeReport {
+  /** What was asked of the backend for it. */
+  readonly fetched: readonly StepRange[];
+  /** What the backend gave no response for; only with `servePartial`. */
+  readonly failed: readonly StepRange[];
+  /** Steps that were stored. */
+  readonly held: number;
+  /** Some of it came with somebody else's request. */
+  readonly wasShared: boolean;
+}
+
+/** What became of a query. */
+export type RangeOutcome =
+  | {
+      readonly type: 'response';
+      /** Neighbours, the earliest first. */
+      readonly parts: readonly SeriesPart[];
+      readonly report: RangeReport;
+    }
+  /** The backend's own words, which say more than its series. */
+  | { readonly type: 'words'; readonly response: BackendResponse }
+  /** The backend has to be asked for the whole; with `isLasting` it is no use to ask in other words before. */
+  | { readonly type: 'whole'; readonly reason: string; readonly isLasting: boolean }
+  | { readonly type: 'failed'; readonly status: number };
+
+/** Finds what is stored of a window, and waits for the rest. */
+export class RangeResponse {
+  readonly #services: RangeServices;
+  readonly #asked: RequestedRangeQuery & { readonly servePartial: boolean };
+  readonly #done: (outcome: RangeOutcome) => void;
+  readonly #parts: SeriesPart[] = [];
+  readonly #fetched: StepRange[] = [];
+  readonly #failed: StepRange[] = [];
+  /** What the client is told when there is nothing else. */
+  #refusal: RangeOutcome | undefined;
+  #held = 0;
+  #open = 0;
+  #wasShared = false;
+  #isOver = false;
+
+  constructor(
+    services: RangeServices,
+    asked: RequestedRangeQuery & { readonly servePartial: boolean },
+    done: (outcome: RangeOutcome) => void,
+  ) {
+    this.#services = services;
+    this.#asked = asked;
+    this.#done = done;
+  }
+
+  /** False: nothing is known and nobody asks, so nothing was done. */
+  begin(): boolean {
+    const { seriesQuery: query, identity, askedAtMs } = this.#asked;
+    const { steps } = query;
+    const stored = this.#findStored(steps);
+    const flights = this.#services.fetcher.flights.find(identity.key, askedAtMs);
+    if (stored.length === 0 && !flights.some((flight) => broughtBy(flight, query, steps))) return false;
+    this.#cover(steps, stored, 'threads');
+    return true;
+  }
+
+  #findStored(range: StepRange): readonly SeriesPart[] {
+    const { seriesQuery: query, identity } = this.#asked;
+    const steps = commonSteps(range, query.whole ?? range);
+    return steps ? this.#services.stored.find(identity, query, steps) : [];
+  }
+
+  /** The whole window comes with somebody else's request. */
+  await(flight: SeriesFlight): void {
+    this.#await(flight, this.#asked.seriesQuery.steps);
+  }
+
+  /** Nothing is known: asks for all of it. */
+  fetch(): void {
+    this.#cover(this.#asked.seriesQuery.steps, [], 'threads');
+  }
+
+  #cover(steps: StepRange, stored: readonly SeriesPart[], collapseScope: CollapseScope): void {
+    const { seriesQuery: query } = this.#asked;
+    const missing = fewerRanges(missingRanges(steps, stored), MOST_FETCHES);
+    // Where holes were joined, something between them is fetched again.
+    for (const part of stored) {
+      for (const range of missingRanges(part, missing)) {
+        this.#held += lengthOf(range);
+        this.#parts.push(cropPart(part, range, query));
+      }
+    }
+    // What is there at once must not end it before all was asked for.
+    this.#open += 1;
+    for (const range of missing) this.#request(range, collapseScope);
+    this.#close();
+  }
+
+  /** Waits for those who ask for some of it already, and asks for the rest. */
+  #request(range: StepRange, collapseScope: CollapseScope): void {
+    const { fetcher } = this.#services;
+    const { identity, seriesQuery: query, askedAtMs } = this.#asked;
+    let rest: readonly StepRange[] = [range];
+    for (const flight of collapseScope === 'none' ? [] : fetcher.flights.find(identity.key, askedAtMs)) {
+      rest = rest.flatMap((open) => {
+        const brought = broughtBy(flight, query, open);
+        if (!brought) return [open];
+        this.#await(flight, brought);
+        return missingRanges(open, [brought]);
+      });
+    }
+    for (const open of rest) {
+      this.#fetched.push(open);
+      this.#open += 1;
+      const done = (outcome: FlightOutcome): void => {
+        this.#receive(open, outcome, true);
+      };
+      fetcher.fetch(this.#asked, open, { isAlone: collapseScope !== 'threads', done });
+    }
+  }
+
+  #await(flight: SeriesFlight, range: StepRange): void {
+    const { steps } = this.#asked.seriesQuery;
+    this.#wasShared = true;
+    this.#open += 1;
+    flight.waiting.push((outcome) => {
+      this.#receive(range, outcome, flight.from === steps.from && flight.to === steps.to);
+    });
+  }
+
+  /** @param isMeant a response that is no part is also one to this query. */
+  #receive(range: StepRange, outcome: FlightOutcome, isMeant: boolean): void {
+    if (this.#isOver) return;
+    if (outcome.type === 'part') this.#parts.push(cropPart(outcome.part, range, this.#asked.seriesQuery));
+    // All who waited look again now: one of them asks for the others.
+    else if (outcome.type === 'lost') this.#lookAgain(range, 'thread');
+    else if (outcome.type === 'unfit' && !isMeant) this.#lookAgain(range, 'none');
+    else {
+      this.#refusal ??= endOf(outcome, range, this.#asked.seriesQuery);
+      if (this.#asked.servePartial && isOutage(outcome)) this.#failed.push(range);
+      else this.#end(this.#refusal);
+    }
+    this.#close();
+  }
+
+  #lookAgain(range: StepRange, collapseScope: CollapseScope): void {
+    const at = this.#fetched.indexOf(range);
+    if (at >= 0) this.#fetched.splice(at, 1);
+    this.#cover(range, this.#findStored(range), collapseScope);
+  }
+
+  #close(): void {
+    this.#open -= 1;
+    if (this.#open > 0 || this.#isOver) return;
+    if (this.#parts.length === 0) {
+      this.#end(this.#refusal ?? { type: 'failed', status: 502 });
+      return;
+    }
+    this.#end({
+      type: 'response',
+      parts: this.#parts.sort((a, b) => a.from - b.from),
+      report: {
+        fetched: this.#fetched.filter((range) => !this.#failed.includes(range)),
+        failed: this.#failed,
+        held: this.#held,
+        wasShared: this.#wasShared,
+      },
+    });
+  }
+
+  #end(outcome: RangeOutcome): void {
+    if (this.#isOver) return;
+    this.#isOver = true;
+    this.#done(outcome);
+  }
+}
+
+function isOutage(outcome: FlightOutcome): boolean {
+  return outcome.type === 'failed' || (outcome.type === 'unfit' && (outcome.response?.status ?? 0) >= 500);
+}
+
+function endOf(
+  outcome: Exclude<FlightOutcome, { type: 'part' | 'lost' }>,
+  range: StepRange,
+  { steps, isRewritten }: RangeQuery,
+): Exclude<RangeOutcome, { type: 'response' }> {
+  if (outcome.type === 'failed') return outcome;
+  const { response, reason } = outcome;
+  if (isRewritten === true) return { type: 'whole', reason, isLasting: !isOutage(outcome) };
+  const isWhole = lengthOf(range) === lengthOf(steps);
+  // An error for some of it is one for all; what was said of some of it besides series may be more for all of it.
+  return response && (isWhole || response.status >= 400)
+    ? { type: 'words', response }
+    : { type: 'whole', reason, isLasting: false };
+}

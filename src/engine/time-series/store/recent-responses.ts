@@ -1,0 +1,79 @@
+import type { Coding } from '../query/accepted-codings.js';
+import type { SeriesIdentity } from '../query/client-query.js';
+import type { KnownQuery } from '../query/known-queries.js';
+import type { SentBody } from '../respond/send-response.js';
+import { holds, type Stamp } from './stored-series.js';
+
+/** Most bytes of responses that a thread keeps ready. */
+const MOST_BYTES = 16 * 1024 * 1024;
+
+interface RecentResponse extends Stamp {
+  readonly bestBeforeMs: number;
+  /** Of the response, besides those that each response has. */
+  readonly fields: readonly string[];
+  /** By what the client takes. */
+  readonly bodies: Map<Coding | undefined, SentBody>;
+}
+
+/**
+ * Answers from the store that were asked for more than once, put together and compressed already. They are right as long as the
+ * store has what they were made of.
+ */
+export class RecentResponses {
+  /** The one used last comes last. */
+  readonly #responses = new Map<KnownQuery, RecentResponse>();
+  #bytes = 0;
+
+  find(
+    query: KnownQuery,
+    { store }: SeriesIdentity,
+    coding: Coding | undefined,
+    nowMs: number,
+  ): RecentBody | undefined {
+    const response = this.#responses.get(query);
+    if (!response) return undefined;
+    this.#responses.delete(query);
+    if (nowMs > response.bestBeforeMs || !holds(response, store)) {
+      this.#bytes -= bytesOf(response);
+      return undefined;
+    }
+    this.#responses.set(query, response);
+    const body = response.bodies.get(coding);
+    return body && { body, fields: response.fields };
+  }
+
+  keep(query: KnownQuery, stamp: Stamp, { accepted, body, bestBeforeMs, fields }: MadeBody): void {
+    const { length } = body.bytes;
+    if (length > MOST_BYTES) return;
+    const known = this.#responses.get(query);
+    const response = known ?? {
+      ...stamp,
+      bestBeforeMs,
+      fields,
+      bodies: new Map<Coding | undefined, SentBody>(),
+    };
+    if (response.bodies.has(accepted)) return;
+    response.bodies.set(accepted, body);
+    this.#responses.set(query, response);
+    this.#bytes += length;
+    for (const [oldest, others] of this.#responses) {
+      if (this.#bytes <= MOST_BYTES) break;
+      this.#responses.delete(oldest);
+      this.#bytes -= bytesOf(others);
+    }
+  }
+}
+
+type RecentBody = Pick<MadeBody, 'body' | 'fields'>;
+
+interface MadeBody {
+  /** What the client takes. */
+  readonly accepted: Coding | undefined;
+  readonly body: SentBody;
+  readonly fields: readonly string[];
+  readonly bestBeforeMs: number;
+}
+
+function bytesOf({ bodies }: RecentResponse): number {
+  return [...bodies.values()].reduce((sum, { bytes }) => sum + bytes.length, 0);
+}

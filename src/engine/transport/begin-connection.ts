@@ -1,0 +1,31 @@
+import { lookup } from 'node:dns';
+import { isIP } from 'node:net';
+import { toTransportError } from './transport-faults.js';
+import type { Connection, ConnectOptions, FaultReport, ListenOptions, TransportError } from './transport.js';
+
+interface Unopened {
+  open(address: string, port: number): void;
+  fail(error: TransportError): void;
+}
+
+/** Opens it at once to an IP address, to a name when that is resolved. */
+export function openResolved(connection: Unopened, { address, port }: ConnectOptions): void {
+  if (isIP(address) !== 0) {
+    connection.open(address, port);
+    return;
+  }
+  lookup(address, (error, resolved) => {
+    if (error === null) connection.open(resolved, port);
+    else connection.fail(toTransportError(error));
+  });
+}
+
+/** Gives it to who listens; what that throws costs this connection only. */
+export function acceptWith(options: ListenOptions, connection: Connection, report: FaultReport): void {
+  try {
+    options.accept(connection);
+  } catch (error) {
+    report({ code: 'ERR_HANDLER_FAULT', error });
+    connection.destroy();
+  }
+}

@@ -1,0 +1,34 @@
+import type { TransportError } from '../transport-error.js';
+
+/** One end of datagrams. */
+export interface DatagramPeer {
+  readonly address: string;
+  readonly port: number;
+}
+
+export interface DatagramHandler {
+  /** The bytes are valid during the call, and may be given to any socket of the same transport to be sent. */
+  onDatagram(datagram: Buffer, from: DatagramPeer): void;
+  /** The system reports a fault, such as that nobody listens at the other end. */
+  onFault(fault: TransportError): void;
+}
+
+/**
+ * A UDP socket, which is either bound or connected. What the system has no room for is dropped, as a full queue anywhere on
+ * the way would drop it.
+ */
+export interface DatagramSocket {
+  /** Rejects with the code of the system. `reusePort`: several threads bind the same port. */
+  bind(local: DatagramPeer, reusePort: boolean): Promise<void>;
+  /** From now on it takes datagrams of this peer only, and hears when nobody listens there. Answers why there is no way. */
+  connect(peer: DatagramPeer): TransportError | undefined;
+  /** To the peer that it is connected to. False: the system says that it cannot be reached. */
+  send(datagram: Buffer): boolean;
+  /** Whether the peer can be reached does not matter. */
+  sendTo(datagram: Buffer, peer: DatagramPeer): void;
+  /** Resolves when the port is free. No call of the handler follows. */
+  close(): Promise<void>;
+}
+
+/** Most bytes that wait to be sent. */
+export const SEND_QUEUE_BYTES = 1024 * 1024;

@@ -1,0 +1,93 @@
+import { constants } from 'node:os';
+import {
+  SEND_QUEUE_BYTES,
+  type DatagramHandler,
+  type DatagramPeer,
+  type DatagramSocket,
+} from '../datagrams/datagram-socket.js';
+import { ListenError, toSystemError } from '../transport-faults.js';
+import type { TransportError } from '../transport.js';
+import { EPOLLIN, type Reactor, type Watcher } from './reactor.js';
+import { ReadAllowance } from './read-allowance.js';
+import { ADDRESS_BYTES, decodeAddress, encodeAddress } from './socket-addresses.js';
+import { boundSocket, connectedSocket } from './sockets.js';
+import { SOCK_DGRAM, WOULD_BLOCK } from './system-calls.js';
+
+const landing = Buffer.allocUnsafeSlow(64 * 1024);
+const sender = Buffer.alloc(ADDRESS_BYTES);
+const encoded = new WeakMap<DatagramPeer, Buffer | undefined>();
+
+/** A UDP socket of the epoll transport. The only queue is the kernel's. */
+export class EpollDatagramSocket implements DatagramSocket, Watcher {
+  serial = 0;
+  readonly #reactor: Reactor;
+  readonly #handler: DatagramHandler;
+  readonly #allowance = new ReadAllowance();
+  #fd = -1;
+  #peer: DatagramPeer | undefined = undefined;
+
+  constructor(reactor: Reactor, handler: DatagramHandler) {
+    this.#reactor = reactor;
+    this.#handler = handler;
+  }
+
+  bind(local: DatagramPeer, reusePort: boolean): Promise<void> {
+    const fault = this.#attach(boundSocket(this.#reactor, SOCK_DGRAM, local, reusePort));
+    if (fault === undefined) return Promise.resolve();
+    return Promise.reject(
+      new ListenError(fault.code, `bind ${local.address} port ${local.port}: ${fault.message}`),
+    );
+  }
+
+  connect({ address, port }: DatagramPeer): TransportError | undefined {
+    this.#peer = { address, port };
+    return this.#attach(connectedSocket(this.#reactor, SOCK_DGRAM, this.#peer));
+  }
+
+  send(datagram: Buffer): boolean {
+    const status = this.#reactor.system.send(this.#fd, datagram);
+    return status >= 0 || status === WOULD_BLOCK || status === -constants.errno.ENOBUFS;
+  }
+
+  sendTo(datagram: Buffer, peer: DatagramPeer): void {
+    const { system } = this.#reactor;
+    let address = encoded.get(peer);
+    if (address === undefined) encoded.set(peer, (address = encodeAddress(system, peer)));
+    if (address !== undefined) system.sendTo(this.#fd, datagram, address);
+  }
+
+  close(): Promise<void> {
+    this.#reactor.close(this.#fd);
+    this.#fd = -1;
+    return Promise.resolve();
+  }
+
+  onEvents(): void {
+    const { system } = this.#reactor;
+    const peer = this.#peer;
+    const allowed = this.#allowance.take(this.#reactor.round);
+    for (let reads = 0; reads < allowed && this.#fd >= 0; reads++) {
+      const length = peer ? system.receive(this.#fd, landing) : system.receiveFrom(this.#fd, landing, sender);
+      if (length < 0) {
+        if (length === WOULD_BLOCK) this.#allowance.emptied(reads);
+        else this.#handler.onFault(toSystemError(length));
+        return;
+      }
+      this.#handler.onDatagram(landing.subarray(0, length), peer ?? decodeAddress(system, sender));
+    }
+  }
+
+  #attach(fd: number): TransportError | undefined {
+    const reactor = this.#reactor;
+    const status =
+      fd < 0
+        ? fd
+        : reactor.system.setOption(fd, 'SO_SNDBUF', SEND_QUEUE_BYTES) || reactor.watch(fd, this, EPOLLIN);
+    if (status !== 0) {
+      reactor.close(fd);
+      return toSystemError(status);
+    }
+    this.#fd = fd;
+    return undefined;
+  }
+}

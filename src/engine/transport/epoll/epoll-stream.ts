@@ -1,0 +1,389 @@
+import { HandledConnection } from '../handled-connection.js';
+import { toSystemError } from '../transport-faults.js';
+import {
+  FAILED,
+  PENDING,
+  WRITTEN,
+  type ConnectionHandler,
+  type TransportError,
+  type WriteOutcome,
+} from '../transport.js';
+import type { BatchedWriter } from '../write-batch.js';
+import { EPOLLERR, EPOLLHUP, EPOLLIN, EPOLLOUT, EPOLLPRI, EPOLLRDHUP, STREAM_EVENTS } from './reactor.js';
+import type { Reactor, Watcher } from './reactor.js';
+import { sendQueue } from './send-queue.js';
+import { WOULD_BLOCK } from './system-calls.js';
+import { JOINT_BYTES, type JointSender } from './joint-sends.js';
+import { AHEAD_BYTES, type PreliminaryReader, type ReadAhead } from './read-ahead.js';
+import { NOT_DONE } from './transfers.js';
+
+const BROKEN = EPOLLERR | EPOLLHUP;
+/** After these a read that does not fill its buffer has not seen everything: an end follows, or it stopped at urgent data. */
+const INTERRUPTED = BROKEN | EPOLLRDHUP | EPOLLPRI;
+/** Reads before others have their turn. */
+const MOST_READS = 8;
+/** Beside the events of epoll: a read was made ahead, and the handler has not heard all of it. */
+const AHEAD = 0x100000;
+/** Short reads after a long one before the socket is read ahead again. */
+const DIRECT_READS = 16;
+const NOTHING = Buffer.alloc(0);
+
+const CONNECTING = 0;
+const OPEN = 1;
+/** `onClose` is due. */
+const CLOSED = 2;
+const GONE = 3;
+
+/** The bytes of a TCP socket in both directions, and its end. One object, because every request touches all of it. */
+export abstract class EpollStream
+  extends HandledConnection
+  implements Watcher, BatchedWriter, JointSender, PreliminaryReader
+{
+  serial = 0;
+  protected readonly reactor: Reactor;
+  /** Negative before there is a socket and after it. */
+  fd = -1;
+  protected buffer: Buffer | undefined = undefined;
+  /** The handler wants bytes. */
+  protected isWanted = false;
+  #state = CONNECTING;
+  /** Events that reads have not used up. */
+  #readable = 0;
+  /** What was read ahead: bytes of a buffer, or the status of a read that brought none. */
+  #ahead: Buffer = NOTHING;
+  #aheadStart = 0;
+  #aheadResult = 0;
+  /** The buffer is the reactor's, until the events at hand are over. */
+  #isAheadLent = false;
+  #directReads = 0;
+  /** Bytes that wait in the batch of this turn. */
+  #batched = 0;
+  /** What the kernel has not taken. */
+  #queue: Buffer[] | undefined = undefined;
+  #isEnding = false;
+  #hasPeerEnded = false;
+  #isDeferred = false;
+  #owesDrain = false;
+  /** From the first time that it is needed: it makes an event at once. */
+  #watchesRoom = false;
+  #isShut = false;
+  /** The peer's FIN is not waited for. */
+  #isClosing = false;
+  #error: TransportError | undefined = undefined;
+
+  constructor(reactor: Reactor, handler: ConnectionHandler) {
+    super(handler, reactor.report);
+    this.reactor = reactor;
+  }
+
+  /** It is not connecting any more, for better or worse. */
+  protected abstract settled(): void;
+
+  protected get isClosed(): boolean {
+    return this.#state >= CLOSED;
+  }
+
+  /** Takes a descriptor, or the negative errno of the try to get one. */
+  protected attach(fd: number, isConnected: boolean): void {
+    this.fd = fd;
+    if (isConnected) this.#state = OPEN;
+    else this.#watchesRoom = true;
+    const status = fd < 0 ? fd : this.#watch(isConnected);
+    if (status !== 0) this.fail(status);
+  }
+
+  #watch(isAccepted: boolean): number {
+    const { reactor, fd } = this;
+    return isAccepted ? reactor.adopt(fd, this) : reactor.watch(fd, this, STREAM_EVENTS | EPOLLOUT);
+  }
+
+  /** Gives the open socket, to which nothing was written, to one that has none; without a word to the handler. */
+  protected handOver(heir: EpollStream): void {
+    this.reactor.handOver(this.fd, heir);
+    heir.fd = this.fd;
+    heir.#state = OPEN;
+    heir.#readable = this.#readable & ~AHEAD;
+    this.fd = -1;
+    this.#state = GONE;
+  }
+
+  onEvents(events: number): void {
+    if (this.#isAheadLent && events !== 0) {
+      this.#passAhead();
+      return;
+    }
+    if (events === 0) this.#isDeferred = false;
+    this.#readable |= events & (EPOLLIN | INTERRUPTED);
+    if (this.#state !== OPEN) this.#changeState(events);
+    else if (this.#queue !== undefined && (events & (EPOLLOUT | BROKEN)) !== 0) this.#drain();
+    if (!this.#isDeferred) this.#read();
+  }
+
+  onUnwatchable(status: number): void {
+    this.fail(status);
+  }
+
+  #changeState(events: number): void {
+    if (this.#state === CLOSED && events === 0) {
+      this.#state = GONE;
+      this.notifyClose(this.#error);
+    } else if (this.#state === CONNECTING && events !== 0) {
+      const status = (events & BROKEN) === 0 ? 0 : this.reactor.system.takeError(this.fd);
+      if (status === 0) this.#connected();
+      else this.fail(status);
+    }
+  }
+
+  #connected(): void {
+    this.#state = OPEN;
+    this.settled();
+    this.notify('onConnect');
+    if (!this.isClosed) this.#drain();
+  }
+
+  // — reading —
+
+  readInto(buffer: Buffer): void {
+    if (buffer.length === 0) return;
+    const isFirst = this.buffer === undefined;
+    this.buffer = buffer;
+    if (isFirst && this.#mayRead()) this.#defer();
+  }
+
+  resume(): void {
+    if (this.isWanted) return;
+    this.isWanted = true;
+    if (this.#mayRead()) this.#defer();
+  }
+
+  pause(): void {
+    this.isWanted = false;
+  }
+
+  expectNothing(): void {
+    if (this.fd >= 0) this.reactor.postpone(this.fd);
+  }
+
+  beforeEvents(events: number, ahead: ReadAhead): void {
+    const isPlain = (events & ~EPOLLOUT) === EPOLLIN && this.#readable === 0 && this.#directReads === 0;
+    if (isPlain && this.isWanted && this.#isFree() && !this.#isDeferred) ahead.add(this);
+  }
+
+  takeAhead(buffer: Buffer, start: number, result: number): void {
+    this.#ahead = buffer;
+    this.#aheadStart = start;
+    this.#aheadResult = result;
+    this.#isAheadLent = true;
+    this.#readable = result === AHEAD_BYTES ? AHEAD | EPOLLIN : AHEAD;
+  }
+
+  /** Bytes that have left the socket and not reached the handler. */
+  protected get unread(): Buffer {
+    return this.#ahead.subarray(this.#aheadStart, this.#aheadStart + Math.max(this.#aheadResult, 0));
+  }
+
+  #passAhead(): void {
+    this.#isAheadLent = false;
+    const start = this.#aheadStart;
+    const isWhole = this.#readable === AHEAD && this.#aheadResult > 0 && this.#mayRead();
+    if (isWhole && this.handler.onLent?.(this.#ahead, start, start + this.#aheadResult) === true) {
+      this.#readable = this.#aheadResult = 0;
+      return;
+    }
+    try {
+      if (!this.#isDeferred) this.#read();
+    } finally {
+      if (this.#aheadResult > 0) {
+        this.#ahead = Buffer.from(this.unread);
+        this.#aheadStart = 0;
+      }
+    }
+  }
+
+  #mayRead(): boolean {
+    return this.#readable !== 0 && this.isWanted && this.#state === OPEN && !this.#hasPeerEnded;
+  }
+
+  #read(): void {
+    for (let reads = 0; this.#mayRead() && this.buffer !== undefined; reads++) {
+      if (reads === MOST_READS) {
+        this.#defer();
+        return;
+      }
+      this.handler.beforeRead?.();
+      const { buffer } = this;
+      const length = (this.#readable & AHEAD) === 0 ? this.#receive(buffer) : this.#receiveAhead(buffer);
+      this.#directReads = length >= AHEAD_BYTES ? DIRECT_READS : Math.max(this.#directReads - 1, 0);
+      if (length > 0) this.received(buffer, length);
+      else this.#receivedNothing(length);
+    }
+  }
+
+  #receive(buffer: Buffer): number {
+    const length = this.reactor.system.receive(this.fd, buffer);
+    if (length < buffer.length) this.#readable &= INTERRUPTED;
+    return length;
+  }
+
+  #receiveAhead(buffer: Buffer): number {
+    const length = Math.min(this.#aheadResult, buffer.length);
+    if (length > 0) this.#ahead.copy(buffer, 0, this.#aheadStart, (this.#aheadStart += length));
+    this.#aheadResult -= length;
+    if (this.#aheadResult === 0) this.#readable &= ~AHEAD;
+    return length;
+  }
+
+  #receivedNothing(status: number): void {
+    this.#readable = 0;
+    if (status === 0) {
+      this.#hasPeerEnded = true;
+      this.notify('onEnd');
+      if (this.#isShut) this.#close(undefined);
+    } else if (status !== WOULD_BLOCK) this.fail(status);
+  }
+
+  // — writing —
+
+  write(bytes: Buffer, more?: Buffer): WriteOutcome {
+    return more === undefined && this.writeCopy(bytes, 0, bytes.length)
+      ? WRITTEN
+      : this.#writeNow(bytes, more);
+  }
+
+  writeCopy(buffer: Buffer, start: number, end: number): boolean {
+    if (!this.#isFree() || !this.reactor.batch.add(this, buffer, start, end)) return false;
+    this.#batched += end - start;
+    return true;
+  }
+
+  writeConstant(bytes: Buffer): WriteOutcome {
+    if (!this.#isFree() || !this.reactor.batch.addConstant(this, bytes)) return this.#writeNow(bytes);
+    this.#batched += bytes.length;
+    return WRITTEN;
+  }
+
+  writeBatched(buffer: Buffer, start: number, end: number): boolean {
+    this.#batched -= end - start;
+    if (this.isClosed) return true;
+    if (this.#batched === 0 && this.#isFree() && end - start <= JOINT_BYTES)
+      this.reactor.sends.add(this, buffer, start, end);
+    else this.#send(buffer, start, end, end - start <= JOINT_BYTES);
+    if (this.#isEnding) this.#shutWhenIdle();
+    // What is longer is constant.
+    return true;
+  }
+
+  sentShort(result: number, buffer: Buffer, start: number, end: number): void {
+    const sent =
+      result === NOT_DONE
+        ? this.reactor.system.sendRange(this.fd, buffer, { start, end, isFollowed: false })
+        : result;
+    if (sent !== end - start) this.#keepRest(sent, buffer.subarray(start, end), true);
+  }
+
+  #isFree(): boolean {
+    return this.#state === OPEN && this.#queue === undefined && !this.#isEnding;
+  }
+
+  #writeNow(bytes: Buffer, more?: Buffer): WriteOutcome {
+    if (this.#batched > 0) this.reactor.batch.flush();
+    if (this.#state >= CLOSED || this.#isEnding) return FAILED;
+    if (!this.#isFree()) (this.#queue ??= []).push(...(more === undefined ? [bytes] : [bytes, more]));
+    else if (more === undefined) this.#send(bytes, 0, bytes.length, false);
+    else this.#sendAll([bytes, more]);
+    if (this.#queue === undefined) return this.isClosed ? FAILED : WRITTEN;
+    this.#owesDrain = true;
+    return PENDING;
+  }
+
+  /** `isLent`: what has to wait is copied. */
+  #send(buffer: Buffer, start: number, end: number, isLent: boolean): void {
+    // A short answer and FIN leave in one segment.
+    const isFollowed = this.#isEnding || this.#batched > 0;
+    const sent = this.#queue ? 0 : this.reactor.system.sendRange(this.fd, buffer, { start, end, isFollowed });
+    if (sent !== end - start) this.#keepRest(sent, buffer.subarray(start, end), isLent);
+  }
+
+  /** After a write that has not sent all of the bytes, or has failed. */
+  #keepRest(sent: number, bytes: Buffer, isLent: boolean): void {
+    const rest = bytes.subarray(Math.max(sent, 0));
+    if (sent < 0 && sent !== WOULD_BLOCK) this.fail(sent);
+    else this.#awaitRoom(this.#queue ?? []).push(isLent ? Buffer.from(rest) : rest);
+  }
+
+  #sendAll(queue: Buffer[]): void {
+    const status = sendQueue(this.reactor.system, this.fd, queue);
+    this.#queue = undefined;
+    if (status !== 0) this.fail(status);
+    else if (queue.length > 0) this.#awaitRoom(queue);
+  }
+
+  #awaitRoom(queue: Buffer[]): Buffer[] {
+    if (!this.#watchesRoom) this.reactor.rewatch(this.fd, this, STREAM_EVENTS | EPOLLOUT);
+    this.#watchesRoom = true;
+    return (this.#queue = queue);
+  }
+
+  #drain(): void {
+    if (this.#queue !== undefined) this.#sendAll(this.#queue);
+    if (this.#queue !== undefined || this.isClosed) return;
+    if (this.#owesDrain) {
+      this.#owesDrain = false;
+      this.notify('onDrain');
+    }
+    if (this.#isEnding) this.#shutWhenIdle();
+  }
+
+  // — ends —
+
+  end(): void {
+    this.#isEnding = true;
+    this.#shutWhenIdle();
+  }
+
+  close(): void {
+    this.#isClosing = true;
+    this.end();
+  }
+
+  destroy(): void {
+    if (this.#batched > 0 && !this.isClosed) this.reactor.batch.flush();
+    this.#close(undefined);
+  }
+
+  reset(): void {
+    if (this.fd >= 0) this.reactor.system.setOption(this.fd, 'SO_LINGER', 1);
+    this.#close(undefined);
+  }
+
+  /** With an error, or with a negative errno. */
+  fail(error: TransportError | number): void {
+    this.#close(typeof error === 'number' ? toSystemError(error) : error);
+  }
+
+  #shutWhenIdle(): void {
+    if (this.#state !== OPEN || this.#batched > 0 || this.#queue !== undefined) return;
+    // A close with unread bytes drops what the kernel holds back for FIN, so FIN is sent by itself first.
+    const status = this.#isShut ? 0 : this.reactor.system.shutdown(this.fd);
+    this.#isShut = true;
+    if (this.#isClosing || this.#hasPeerEnded) this.#close(undefined);
+    else if (status !== 0) this.fail(status);
+  }
+
+  #close(error: TransportError | undefined): void {
+    if (this.isClosed) return;
+    if (this.#state === CONNECTING) this.settled();
+    this.#state = CLOSED;
+    this.#error = error;
+    this.#queue = undefined;
+    this.reactor.close(this.fd);
+    this.fd = -1;
+    this.#defer();
+  }
+
+  #defer(): void {
+    if (this.#isDeferred) return;
+    this.#isDeferred = true;
+    this.reactor.defer(this);
+  }
+}

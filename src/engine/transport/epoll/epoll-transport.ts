@@ -1,0 +1,90 @@
+import { acceptWith, openResolved } from '../begin-connection.js';
+import type { DatagramHandler, DatagramSocket } from '../datagrams/datagram-socket.js';
+import { loadBindings } from '../handle/handle-bindings.js';
+import { HandleTransport } from '../handle/handle-transport.js';
+import { loadOpenSsl } from '../openssl/library.js';
+import { OpenSslContext } from '../openssl/openssl-context.js';
+import { CHUNK_BYTES, RecordQueues } from '../openssl/record-queues.js';
+import type { ServerContext, ServerContextOptions } from '../tls/server-context.js';
+import { NO_HANDLER } from '../transport-faults.js';
+import type {
+  Acceptor,
+  Connection,
+  ConnectionHandler,
+  ConnectOptions,
+  FaultReport,
+  ListenOptions,
+  Transport,
+} from '../transport.js';
+import { DescriptorSet } from './descriptor-set.js';
+import { growDescriptorTable } from './descriptor-table.js';
+import { EpollConnection } from './epoll-connection.js';
+import { EpollDatagramSocket } from './epoll-datagram-socket.js';
+import { EpollListener } from './epoll-listener.js';
+import { loadLibuvLoop } from './libuv-loop.js';
+import { Reactor } from './reactor.js';
+import type { SecuredServices } from './secured-stream.js';
+import { loadSystemCalls } from './system-calls.js';
+
+/** The transport that calls Linux itself: no native object for a socket. TLS towards backends is left to the `handle` transport. */
+export class EpollTransport implements Transport {
+  readonly name = 'epoll';
+  readonly #handles: HandleTransport;
+  readonly #reactor: Reactor;
+  readonly #services: SecuredServices;
+
+  /** Throws where it cannot be had. */
+  constructor(report: FaultReport, descriptors = new DescriptorSet()) {
+    this.#handles = new HandleTransport(report);
+    const { batch } = this.#handles;
+    const system = loadSystemCalls();
+    growDescriptorTable(system);
+    this.#reactor = new Reactor({
+      system,
+      loop: loadLibuvLoop(),
+      bindings: loadBindings(),
+      batch,
+      descriptors,
+      report,
+    });
+    const openssl = loadOpenSsl();
+    this.#services = {
+      reactor: this.#reactor,
+      openssl,
+      queues: new RecordQueues(openssl),
+      landing: Buffer.allocUnsafeSlow(CHUNK_BYTES),
+    };
+  }
+
+  async findProblem(): Promise<string | undefined> {
+    return (await loadLibuvLoop().letsWait()) ? undefined : 'the event loop never has time to wait';
+  }
+
+  createServerContext(options: ServerContextOptions): ServerContext {
+    return new OpenSslContext(this.#services.openssl, options);
+  }
+
+  listen(options: ListenOptions): Promise<Acceptor> {
+    const reactor = this.#reactor;
+    return new Promise((resolve) => {
+      const listener = new EpollListener(reactor, options, (fd, remote, local) => {
+        const connection = new EpollConnection(this.#services, remote, NO_HANDLER);
+        connection.accepted(fd, local);
+        acceptWith(options, connection, reactor.report);
+      });
+      resolve(listener);
+    });
+  }
+
+  connect(options: ConnectOptions, handler: ConnectionHandler): Connection {
+    if (options.tls !== undefined) return this.#handles.connect(options, handler);
+    const connection = new EpollConnection(this.#services, options, handler);
+    connection.limit(options.timeoutMs);
+    openResolved(connection, options);
+    return connection;
+  }
+
+  createDatagramSocket(handler: DatagramHandler): DatagramSocket {
+    return new EpollDatagramSocket(this.#reactor, handler);
+  }
+}

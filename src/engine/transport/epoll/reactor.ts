@@ -1,0 +1,284 @@
+import type { HandleBindings } from '../handle/handle-bindings.js';
+import type { FaultReport } from '../transport.js';
+import type { WriteBatch } from '../write-batch.js';
+import type { DescriptorSet } from './descriptor-set.js';
+import { EVENT_WORDS, type Pinned, type SystemCalls } from './system-calls.js';
+import { JointSends } from './joint-sends.js';
+import { LateWatches } from './late-watches.js';
+import type { LibuvLoop } from './libuv-loop.js';
+import { GuestDriver, HostDriver, type LoopDriver } from './loop-driver.js';
+import { FEWEST_READERS, ReadAhead } from './read-ahead.js';
+import { MOST_TRANSFERS, Transfers } from './transfers.js';
+
+export const EPOLLIN = 0x1;
+export const EPOLLPRI = 0x2;
+export const EPOLLOUT = 0x4;
+export const EPOLLERR = 0x8;
+export const EPOLLHUP = 0x10;
+export const EPOLLRDHUP = 0x2000;
+/** An event says that something has changed, and is not repeated. */
+export const EPOLLET = 1 << 31;
+
+/** What is asked of a TCP socket, once: a pause costs no call of the system. */
+export const STREAM_EVENTS = EPOLLIN | EPOLLPRI | EPOLLRDHUP | EPOLLET;
+
+const MOST_EVENTS = 512;
+/** Behind the events of epoll there is room for those that sockets get when they are accepted. */
+const EVENT_PLACES = 2 * MOST_EVENTS;
+const SERIALS = 0x3fffffff;
+
+/** A socket, as the reactor calls it. */
+export interface Watcher {
+  /** The reactor's: tells its events from those of an earlier socket with the same descriptor. */
+  serial: number;
+  /** With the events of epoll, or with 0 after {@link Reactor.defer}. */
+  onEvents(events: number): void;
+  /** Before `onEvents`, while many are ready: it may have itself read with them. */
+  beforeEvents?(events: number, ahead: ReadAhead): void;
+  /** After {@link Reactor.adopt}: it cannot be watched, for this negative errno. */
+  onUnwatchable?(status: number): void;
+}
+
+export interface ReactorParts {
+  readonly system: SystemCalls;
+  readonly loop: LibuvLoop;
+  readonly bindings: HandleBindings;
+  readonly batch: WriteBatch;
+  readonly descriptors: DescriptorSet;
+  readonly report: FaultReport;
+}
+
+/**
+ * An epoll instance beside Node's event loop: all sockets that are ready are handled in one go, not in a callback each.
+ * It exists, and keeps the thread alive, as long as it has sockets.
+ */
+export class Reactor {
+  /** Counts the times that every socket that was ready has had its turn. */
+  round = 0;
+  readonly system: SystemCalls;
+  readonly batch: WriteBatch;
+  readonly report: FaultReport;
+  readonly sends: JointSends;
+  readonly #ahead: ReadAhead;
+  readonly #loop: LibuvLoop;
+  readonly #bindings: HandleBindings;
+  readonly #descriptors: DescriptorSet;
+  readonly #events = new Int32Array(EVENT_PLACES * EVENT_WORDS);
+  readonly #pinnedEvents: Pinned<Int32Array>;
+  /** By descriptor. */
+  readonly #watchers: (Watcher | undefined)[] = [];
+  readonly #late = new LateWatches((fd) => {
+    this.#enter(fd, STREAM_EVENTS);
+  });
+  /** Of the events at hand; while there are none no other can be added. */
+  #count = EVENT_PLACES;
+  #watched = 0;
+  #serial = 0;
+  #epoll = -1;
+  #driver: LoopDriver | undefined;
+  #deferred: Watcher[] = [];
+  #isRunning = false;
+  #isScheduled = false;
+
+  constructor({ system, loop, bindings, batch, descriptors, report }: ReactorParts) {
+    this.system = system;
+    this.batch = batch;
+    this.#pinnedEvents = system.pin(this.#events.subarray(0, MOST_EVENTS * EVENT_WORDS));
+    this.report = report;
+    this.#loop = loop;
+    this.#bindings = bindings;
+    this.#descriptors = descriptors;
+    const transfers = new Transfers(system, descriptors);
+    this.sends = batch.joint = new JointSends(transfers);
+    this.#ahead = new ReadAhead(transfers);
+    batch.steady = this.#ahead.landing;
+  }
+
+  /** A new socket, to be ended by `close`; or a negative errno. */
+  open(family: number, type: number): number {
+    return this.#own(this.system.socket(family, type));
+  }
+
+  /** As `open`, for the next connection that waits at a socket. */
+  accept(fd: number, peer: Pinned<Buffer>): number {
+    return this.#own(this.system.accept(fd, peer));
+  }
+
+  /** 0 or a negative errno. */
+  watch(fd: number, watcher: Watcher, events: number): number {
+    const status = this.#start() || this.#add(fd, watcher, events);
+    if (status === 0) this.#watched++;
+    else if (this.#watched === 0) this.#stop();
+    return status;
+  }
+
+  /**
+   * As `watch` with {@link STREAM_EVENTS}, for a socket that was just accepted. Mostly its first bytes have come with it, so it is
+   * taken for readable, behind the events at hand, and is watched after that.
+   */
+  adopt(fd: number, watcher: Watcher): number {
+    if (this.#count === EVENT_PLACES) return this.watch(fd, watcher, STREAM_EVENTS);
+    this.#place(fd, watcher);
+    this.#watched++;
+    this.#late.add(fd);
+    const at = this.#count++ * EVENT_WORDS;
+    this.#events[at] = EPOLLIN;
+    this.#events[at + EVENT_WORDS - 2] = fd;
+    this.#events[at + EVENT_WORDS - 1] = watcher.serial;
+    return 0;
+  }
+
+  /** A socket that was adopted and has all that it waits for is watched later, if it is still open then. */
+  postpone(fd: number): void {
+    this.#late.postpone(fd);
+  }
+
+  /** Other events for a socket that is watched. */
+  rewatch(fd: number, watcher: Watcher, events: number): void {
+    if (this.#late.delete(fd)) this.#enter(fd, events);
+    else this.system.rewatch(this.#epoll, fd, events, watcher.serial);
+  }
+
+  close(fd: number): void {
+    if (fd < 0) return;
+    this.#forget(fd);
+    this.system.close(fd);
+  }
+
+  /** From now on the events of a socket that is watched are another one's. */
+  handOver(fd: number, heir: Watcher): void {
+    heir.serial = this.#watchers[fd]?.serial ?? 0;
+    this.#watchers[fd] = heir;
+  }
+
+  /** Calls it from a fresh stack, after the events at hand. Who asks again from there waits for the next ones. */
+  defer(watcher: Watcher): void {
+    this.#deferred.push(watcher);
+    if (!this.#isRunning) this.#schedule();
+  }
+
+  #own(fd: number): number {
+    if (fd >= 0) this.#descriptors.add(fd);
+    return fd;
+  }
+
+  #forget(fd: number): void {
+    this.#descriptors.delete(fd);
+    if (this.#watchers[fd] === undefined) return;
+    this.#watchers[fd] = undefined;
+    this.#late.delete(fd);
+    if (--this.#watched === 0) this.#stop();
+  }
+
+  #add(fd: number, watcher: Watcher, events: number): number {
+    this.#place(fd, watcher);
+    const status = this.system.watch(this.#epoll, fd, events, watcher.serial);
+    if (status !== 0) this.#watchers[fd] = undefined;
+    return status;
+  }
+
+  #place(fd: number, watcher: Watcher): void {
+    watcher.serial = this.#serial = (this.#serial + 1) & SERIALS;
+    // An array with a wide gap would become a dictionary.
+    while (this.#watchers.length <= fd) this.#watchers.push(undefined);
+    this.#watchers[fd] = watcher;
+  }
+
+  #enter(fd: number, events: number): void {
+    const watcher = this.#watchers[fd];
+    const status = watcher ? this.system.watch(this.#epoll, fd, events, watcher.serial) : 0;
+    if (status !== 0) watcher?.onUnwatchable?.(status);
+  }
+
+  #start(): number {
+    if (this.#driver !== undefined) return 0;
+    const epoll = this.system.createEpoll();
+    if (epoll < 0) return epoll;
+    this.#epoll = epoll;
+    if (HostDriver.isTaken) {
+      const guest = (this.#driver = new GuestDriver(this.#bindings, this.#poll));
+      return guest.open(epoll);
+    }
+    this.#own(epoll);
+    const host = (this.#driver = new HostDriver(this.#loop, this.#poll, () => {
+      this.close(epoll);
+    }));
+    return this.#add(this.#loop.fd, host, EPOLLIN);
+  }
+
+  #stop(): void {
+    this.#driver?.stop();
+    this.#driver = undefined;
+    this.#descriptors.closeIoContext();
+  }
+
+  #schedule(): void {
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    setImmediate(() => {
+      this.#isScheduled = false;
+      this.#run(0);
+    });
+  }
+
+  readonly #poll = (timeoutMs: number): number => {
+    const count = this.system.poll(this.#epoll, this.#pinnedEvents, timeoutMs);
+    if (count < MOST_EVENTS) this.round = (this.round + 1) & SERIALS;
+    if (count > 0) this.#run(count);
+    return count;
+  };
+
+  #run(count: number): void {
+    this.#isRunning = true;
+    this.batch.cork();
+    this.#count = count;
+    for (let start = 0, end; start < this.#count; start = end) {
+      end = Math.min(start + MOST_TRANSFERS, this.#count);
+      this.#dispatch(start, end);
+    }
+    for (let place = count; place < this.#count; place++)
+      this.#late.enterIfDue(this.#events[(place + 1) * EVENT_WORDS - 2] ?? 0);
+    this.#count = EVENT_PLACES;
+    if (this.#deferred.length > 0) this.#callDeferred();
+    this.batch.uncork();
+    this.#isRunning = false;
+    if (this.#deferred.length > 0) this.#schedule();
+  }
+
+  /** The events at these places. */
+  #dispatch(start: number, end: number): void {
+    const events = this.#events;
+    if (end - start >= FEWEST_READERS) {
+      for (let at = start * EVENT_WORDS; at < end * EVENT_WORDS; at += EVENT_WORDS)
+        this.#watcherAt(at)?.beforeEvents?.(events[at] ?? 0, this.#ahead);
+      this.#ahead.read();
+    }
+    for (let at = start * EVENT_WORDS; at < end * EVENT_WORDS; at += EVENT_WORDS) {
+      const watcher = this.#watcherAt(at);
+      if (watcher !== undefined) this.#call(watcher, events[at] ?? 0);
+      if (end - start < FEWEST_READERS) this.batch.flush();
+    }
+    // Before others are read to the same place. Connections that close with their last write hear of it in this turn.
+    this.batch.flush();
+  }
+
+  #watcherAt(at: number): Watcher | undefined {
+    const watcher = this.#watchers[this.#events[at + EVENT_WORDS - 2] ?? 0];
+    return watcher?.serial === this.#events[at + EVENT_WORDS - 1] ? watcher : undefined;
+  }
+
+  #callDeferred(): void {
+    const deferred = this.#deferred;
+    this.#deferred = [];
+    for (const watcher of deferred) this.#call(watcher, 0);
+  }
+
+  /** The events of the others would not come again. */
+  #call(watcher: Watcher, events: number): void {
+    try {
+      watcher.onEvents(events);
+    } catch (error) {
+      this.report({ code: 'ERR_HANDLER_FAULT', error });
+    }
+  }
+}

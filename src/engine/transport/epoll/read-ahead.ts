@@ -1,0 +1,53 @@
+import { WOULD_BLOCK } from './system-calls.js';
+import { MOST_TRANSFERS, NOT_DONE, READ, type Transfers } from './transfers.js';
+
+/** Of a socket. What is longer is not worth the copy. */
+export const AHEAD_BYTES = 4096;
+/** Fewer are cheaper one by one. */
+export const FEWEST_READERS = 6;
+
+export interface PreliminaryReader {
+  readonly fd: number;
+  /** What a read into `buffer` at `start` has answered. The bytes are there until the reader has been told of its events. */
+  takeAhead(buffer: Buffer, start: number, result: number): void;
+}
+
+/** Reads sockets that are ready all at once, before their handlers say where they want the bytes. */
+export class ReadAhead {
+  readonly landing = Buffer.allocUnsafeSlow(MOST_TRANSFERS * AHEAD_BYTES);
+  readonly #transfers: Transfers;
+  readonly #readers: (PreliminaryReader | undefined)[] = [];
+  #count = 0;
+
+  constructor(transfers: Transfers) {
+    this.#transfers = transfers;
+  }
+
+  add(reader: PreliminaryReader): void {
+    this.#readers[this.#count++] = reader;
+  }
+
+  read(): void {
+    const results = this.#submit();
+    for (let place = 0; place < this.#count; place++) {
+      const result = results?.[place] ?? NOT_DONE;
+      if (result !== NOT_DONE && result !== WOULD_BLOCK)
+        this.#readers[place]?.takeAhead(this.landing, place * AHEAD_BYTES, result);
+      this.#readers[place] = undefined;
+    }
+    this.#count = 0;
+  }
+
+  #submit(): Int32Array | undefined {
+    const transfers = this.#transfers;
+    if (this.#count < FEWEST_READERS || !transfers.isAvailable) return undefined;
+    for (let place = 0; place < this.#count; place++)
+      transfers.add(
+        this.#readers[place]?.fd ?? -1,
+        this.landing,
+        place * AHEAD_BYTES,
+        (place + 1) * AHEAD_BYTES,
+      );
+    return transfers.submit(READ);
+  }
+}

@@ -1,0 +1,314 @@
+import type { HandledConnection } from '../handled-connection.js';
+import type { OpenSsl } from '../openssl/library.js';
+import { CHUNK_BYTES, type RecordQueues } from '../openssl/record-queues.js';
+import type { ServerSession } from '../openssl/server-session.js';
+import { HANDSHAKE_CUT } from '../transport-faults.js';
+import {
+  FAILED,
+  PENDING,
+  WRITTEN,
+  type ConnectionHandler,
+  type PeerCertificate,
+  type TlsSession,
+  type TransportError,
+  type WriteOutcome,
+} from '../transport.js';
+import { EpollStream } from './epoll-stream.js';
+import type { Reactor, Watcher } from './reactor.js';
+
+/** Records up to this length are copied when they have to wait; longer ones keep the buffer they are in. */
+const COPIED_BYTES = 4096;
+/** Responses of OpenSSL's own that may wait for a peer who asks for them and does not read. */
+const MOST_UNREAD_ALERTS = 32;
+const UNREAD_ALERTS: TransportError = {
+  code: 'ERR_SSL_TOO_MANY_ALERTS',
+  message: 'the peer does not read its alerts',
+};
+const NOTHING = Buffer.alloc(0);
+
+/** What the secured streams of a transport share. */
+export interface SecuredServices {
+  readonly reactor: Reactor;
+  readonly openssl: OpenSsl;
+  readonly queues: RecordQueues;
+  /** Where records arrive. */
+  readonly landing: Buffer;
+}
+
+/** The socket below TLS. */
+class RecordStream extends EpollStream {
+  protected settled(): void {
+    // It was accepted.
+  }
+}
+
+/** TLS between a socket, whose handler it is, and the handler of a connection, for which it reads and writes. */
+export class SecuredStream implements ConnectionHandler, Watcher {
+  serial = 0;
+  readonly socket: EpollStream;
+  readonly #owner: HandledConnection;
+  readonly #session: ServerSession;
+  readonly #reactor: Reactor;
+  readonly #queues: RecordQueues;
+  #buffer: Buffer | undefined = undefined;
+  #isWanted = false;
+  /** Records that have left the socket while the handler wanted nothing. */
+  #held: Buffer = NOTHING;
+  #hasPeerEnded = false;
+  /** Clear text that waits for the handshake or the socket. */
+  #queue: Buffer[] | undefined = undefined;
+  #isBlocked = false;
+  #unreadAlerts = 0;
+  #owesDrain = false;
+  #isEnding = false;
+  #isShut = false;
+  /** The peer's end is not waited for. */
+  #isClosing = false;
+  #isClosed = false;
+  #error: TransportError | undefined = undefined;
+
+  constructor(
+    owner: HandledConnection,
+    session: ServerSession,
+    { reactor, queues, landing }: SecuredServices,
+  ) {
+    this.#owner = owner;
+    this.#session = session;
+    this.#reactor = reactor;
+    this.#queues = queues;
+    this.socket = new RecordStream(reactor, this);
+    this.socket.readInto(landing);
+  }
+
+  /** Once the socket is there. */
+  start(received: Buffer): void {
+    this.#take(received, 0, received.length);
+  }
+
+  get alpn(): string {
+    return this.#session.alpn;
+  }
+
+  peerCertificate(): PeerCertificate | undefined {
+    return this.#isClosed ? undefined : this.#session.peerCertificate();
+  }
+
+  tlsSession(): TlsSession | undefined {
+    return this.#isClosed ? undefined : this.#session.describe();
+  }
+
+  // — reading —
+
+  readInto(buffer: Buffer): void {
+    if (buffer.length === 0) return;
+    const isFirst = this.#buffer === undefined;
+    this.#buffer = buffer;
+    if (isFirst) this.#followHandler();
+  }
+
+  resume(): void {
+    if (this.#isWanted) return;
+    this.#isWanted = true;
+    this.#followHandler();
+  }
+
+  pause(): void {
+    this.#isWanted = false;
+    this.#followHandler();
+  }
+
+  onRead(buffer: Buffer, length: number): void {
+    this.#take(buffer, 0, length);
+  }
+
+  onLent(buffer: Buffer, start: number, end: number): boolean {
+    this.#take(buffer, start, end);
+    return true;
+  }
+
+  /** What was held is wanted now. */
+  onEvents(): void {
+    if (this.#holdsSomething()) this.#take(this.#held, 0, this.#held.length);
+  }
+
+  onEnd(): void {
+    if (this.#session.isSecure) this.#peerEnded();
+    else this.fail(HANDSHAKE_CUT);
+  }
+
+  #take(bytes: Buffer, start: number, end: number): void {
+    const session = this.#session;
+    let at = session.isSecure || start === end ? start : this.#accept(bytes, start, end);
+    while (this.#mayRead() && this.#buffer !== undefined) {
+      if (session.hasEnded) this.#peerEnded();
+      else if (at < end || session.hasClearText) at = this.#decrypt(bytes, at, end, this.#buffer);
+      else break;
+    }
+    if (at === end) this.#held = NOTHING;
+    else this.#held = bytes === this.#held ? bytes.subarray(at) : Buffer.from(bytes.subarray(at, end));
+    this.#followHandler();
+  }
+
+  #accept(bytes: Buffer, start: number, end: number): number {
+    const session = this.#session;
+    session.accept(bytes, start, end);
+    this.#sendOutput();
+    if (session.hasEnded) this.fail(HANDSHAKE_CUT);
+    if (this.#isClosed || !session.isSecure) return end;
+    this.#owner.notify('onSecure');
+    this.#drain();
+    return session.unusedFrom;
+  }
+
+  #decrypt(bytes: Buffer, start: number, end: number, buffer: Buffer): number {
+    const session = this.#session;
+    const length = session.decrypt(bytes, start, end, buffer);
+    if (session.outputBytes > 0 && this.#isBlocked && ++this.#unreadAlerts > MOST_UNREAD_ALERTS)
+      this.fail(UNREAD_ALERTS);
+    this.#sendOutput();
+    if (length > 0 && !this.#isClosed) this.#owner.received(buffer, length);
+    return session.unusedFrom;
+  }
+
+  #mayRead(): boolean {
+    return this.#isWanted && this.#session.isSecure && !this.#hasPeerEnded && !this.#isClosed;
+  }
+
+  #holdsSomething(): boolean {
+    return this.#held.length > 0 || this.#session.hasClearText || this.#session.hasEnded;
+  }
+
+  /** The handshake reads whatever the handler wants. After it, what is held comes before what is in the socket. */
+  #followHandler(): void {
+    const isWanted = this.#mayRead() && this.#buffer !== undefined;
+    if (!this.#session.isSecure || (isWanted && !this.#holdsSomething())) {
+      this.socket.resume();
+      return;
+    }
+    this.socket.pause();
+    if (isWanted) this.#reactor.defer(this);
+  }
+
+  #peerEnded(): void {
+    this.#hasPeerEnded = true;
+    this.#owner.notify('onEnd');
+    if (this.#isShut) this.socket.close();
+  }
+
+  // — writing —
+
+  write(bytes: Buffer, more?: Buffer): WriteOutcome {
+    if (this.#isClosed || this.#isEnding) return FAILED;
+    if (more === undefined && bytes.length <= CHUNK_BYTES && this.#queue === undefined && this.#mayWrite()) {
+      this.#session.encrypt(bytes);
+      this.#sendOutput();
+    } else {
+      (this.#queue ??= []).push(bytes);
+      if (more !== undefined) this.#queue.push(more);
+      this.#sendQueue();
+    }
+    return this.#outcome();
+  }
+
+  onDrain(): void {
+    this.#isBlocked = false;
+    this.#unreadAlerts = 0;
+    this.#drain();
+  }
+
+  #mayWrite(): boolean {
+    return this.#session.isSecure && !this.#isBlocked && !this.#isClosed;
+  }
+
+  #outcome(): WriteOutcome {
+    if (this.#isClosed) return FAILED;
+    if (this.#mayWrite()) return WRITTEN;
+    this.#owesDrain = true;
+    return PENDING;
+  }
+
+  /** No more is encrypted than the socket takes, and one chunk. */
+  #sendQueue(): void {
+    while (this.#queue !== undefined && this.#mayWrite()) {
+      this.#session.encryptSome(this.#queue);
+      if (this.#queue.length === 0) this.#queue = undefined;
+      this.#sendOutput();
+    }
+  }
+
+  /** After each call of the session. An alert leaves before the connection fails. */
+  #sendOutput(): void {
+    const { outputBytes: length, error } = this.#session;
+    const { output } = this.#queues;
+    if (length > 0 && !this.socket.writeCopy(output, 0, length)) {
+      const records = output.subarray(0, length);
+      const outcome = this.socket.write(length <= COPIED_BYTES ? Buffer.from(records) : records);
+      if (outcome === FAILED) this.#isClosed = true;
+      if (outcome === PENDING) this.#isBlocked = true;
+      if (outcome === PENDING && length > COPIED_BYTES) this.#queues.giveAway();
+    }
+    if (error !== undefined) this.fail(error);
+  }
+
+  #drain(): void {
+    this.#sendQueue();
+    if (this.#owesDrain && this.#mayWrite()) {
+      this.#owesDrain = false;
+      this.#owner.notify('onDrain');
+    }
+    this.#shutWhenIdle();
+  }
+
+  // — ends —
+
+  end(): void {
+    this.#isEnding = true;
+    this.#shutWhenIdle();
+  }
+
+  close(): void {
+    this.#isClosing = true;
+    this.end();
+  }
+
+  destroy(): void {
+    this.#isClosed = true;
+    this.socket.destroy();
+  }
+
+  reset(): void {
+    this.#isClosed = true;
+    this.socket.reset();
+  }
+
+  fail(error: TransportError): void {
+    if (!this.#isClosed) this.#error = error;
+    this.destroy();
+  }
+
+  onClose(error: TransportError | undefined): void {
+    this.#isClosed = true;
+    this.#queue = undefined;
+    this.#session.free();
+    this.#owner.notifyClose(this.#error ?? error);
+  }
+
+  onConnect(): void {
+    // It was accepted.
+  }
+
+  onSecure(): void {
+    // The socket has no TLS of its own.
+  }
+
+  #shutWhenIdle(): void {
+    if (!this.#isEnding || this.#isClosed || !this.#session.isSecure || this.#queue !== undefined) return;
+    if (!this.#isShut) {
+      this.#isShut = true;
+      this.#session.sendCloseAlert();
+      this.#sendOutput();
+    }
+    if (this.#isClosing || this.#hasPeerEnded) this.socket.close();
+    else this.socket.end();
+  }
+}

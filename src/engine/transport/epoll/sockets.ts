@@ -1,0 +1,56 @@
+/** Sockets with the options that libuv gives those of the other transports. Results are a descriptor or a negative errno. */
+import { constants } from 'node:os';
+import { PROBE_AFTER_MS } from '../transport.js';
+import type { Reactor } from './reactor.js';
+import { encodeAddress, familyOf, type SocketAddress } from './socket-addresses.js';
+import { AF_INET6, SOCK_STREAM, type SystemCalls } from './system-calls.js';
+
+const PROBES = 10;
+
+export function boundSocket(
+  reactor: Reactor,
+  type: number,
+  local: SocketAddress,
+  reusePort: boolean,
+): number {
+  const { system } = reactor;
+  return openSocket(reactor, type, local, (fd, address) => {
+    if (type === SOCK_STREAM) system.setOption(fd, 'SO_REUSEADDR', 1);
+    if (familyOf(address) === AF_INET6) system.setOption(fd, 'IPV6_V6ONLY', 0);
+    return system.setOption(fd, 'SO_REUSEPORT', Number(reusePort)) || system.bind(fd, address);
+  });
+}
+
+/** One of TCP is still connecting. */
+export function connectedSocket(reactor: Reactor, type: number, peer: SocketAddress): number {
+  return openSocket(reactor, type, peer, (fd, address) => {
+    const status = reactor.system.connect(fd, address);
+    return status === -constants.errno.EINPROGRESS ? 0 : status;
+  });
+}
+
+function openSocket(
+  reactor: Reactor,
+  type: number,
+  where: SocketAddress,
+  attach: (fd: number, address: Buffer) => number,
+): number {
+  const address = encodeAddress(reactor.system, where);
+  if (address === undefined) return -constants.errno.EINVAL;
+  const fd = reactor.open(familyOf(address), type);
+  if (fd < 0) return fd;
+  const status = (type === SOCK_STREAM ? tune(reactor.system, fd) : 0) || attach(fd, address);
+  if (status !== 0) reactor.close(fd);
+  return status || fd;
+}
+
+/** Accepted sockets inherit these from the one that listens. */
+function tune(system: SystemCalls, fd: number): number {
+  return (
+    system.setOption(fd, 'TCP_NODELAY', 1) ||
+    system.setOption(fd, 'SO_KEEPALIVE', 1) ||
+    system.setOption(fd, 'TCP_KEEPIDLE', PROBE_AFTER_MS / 1000) ||
+    system.setOption(fd, 'TCP_KEEPINTVL', 1) ||
+    system.setOption(fd, 'TCP_KEEPCNT', PROBES)
+  );
+}

@@ -1,0 +1,90 @@
+import { createServer, connect, type Server } from 'node:net';
+import type { DatagramHandler, DatagramSocket } from '../datagrams/datagram-socket.js';
+import { NetDatagramSocket } from '../datagrams/net-datagram-socket.js';
+import { acceptWith } from '../begin-connection.js';
+import { ClientSessions } from '../tls/client-sessions.js';
+import { NodeServerContext } from '../tls/secure-contexts.js';
+import type { ServerContext, ServerContextOptions } from '../tls/server-context.js';
+import { NetConnection } from './net-connection.js';
+import { codeOf, ListenError } from '../transport-faults.js';
+import {
+  PROBE_AFTER_MS,
+  type Acceptor,
+  type Connection,
+  type ConnectionHandler,
+  type ConnectOptions,
+  type FaultReport,
+  type ListenOptions,
+  type Transport,
+} from '../transport.js';
+
+const SOCKET = { noDelay: true, keepAlive: true, keepAliveInitialDelay: PROBE_AFTER_MS };
+
+/** The transport on documented Node API only: slower than `handle`, but nothing that Node may take away. */
+export class NetTransport implements Transport {
+  readonly name = 'net';
+  readonly defersHandshakes = true;
+  readonly #report: FaultReport;
+  readonly #sessions = new ClientSessions();
+
+  constructor(report: FaultReport) {
+    this.#report = report;
+  }
+
+  createServerContext(options: ServerContextOptions): ServerContext {
+    return new NodeServerContext(options);
+  }
+
+  listen(options: ListenOptions): Promise<Acceptor> {
+    const { address, port, backlog, reusePort } = options;
+    const server = createServer({ allowHalfOpen: true, pauseOnConnect: true, ...SOCKET });
+    server.on('connection', (socket) => {
+      acceptWith(options, NetConnection.accepted(socket, this.#report), this.#report);
+    });
+    return new Promise((resolve, reject) => {
+      const refuse = (error: Error): void => {
+        reject(new ListenError(codeOf(error), error.message, { cause: error }));
+      };
+      server.once('error', refuse);
+      server.listen({ host: address, port, backlog, reusePort, exclusive: true }, () => {
+        server.off('error', refuse);
+        server.on('error', (error) => {
+          this.#report({ code: codeOf(error), error });
+        });
+        resolve(new NetAcceptor(server));
+      });
+    });
+  }
+
+  connect(options: ConnectOptions, handler: ConnectionHandler): Connection {
+    return NetConnection.connecting(
+      (onread) =>
+        connect({ host: options.address, port: options.port, allowHalfOpen: true, ...SOCKET, onread }),
+      options,
+      { handler, report: this.#report, sessions: this.#sessions },
+    );
+  }
+
+  createDatagramSocket(handler: DatagramHandler): DatagramSocket {
+    return new NetDatagramSocket(handler);
+  }
+}
+
+class NetAcceptor implements Acceptor {
+  readonly address: string;
+  readonly port: number;
+  readonly #server: Server;
+
+  constructor(server: Server) {
+    const bound = server.address();
+    this.#server = server;
+    this.address = typeof bound === 'object' ? (bound?.address ?? '') : '';
+    this.port = typeof bound === 'object' ? (bound?.port ?? 0) : 0;
+  }
+
+  close(): Promise<void> {
+    // The callback of Server.close waits for accepted connections, which live on; the socket itself closes now.
+    this.#server.close();
+    return Promise.resolve();
+  }
+}

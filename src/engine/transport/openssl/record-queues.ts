@@ -1,0 +1,72 @@
+import type { OpenSsl } from './library.js';
+
+/** Of one record (RFC 8446 section 5.1). */
+export const RECORD_BYTES = 16 * 1024;
+/** Clear text that is encrypted at a time. */
+export const CHUNK_BYTES = 4 * RECORD_BYTES;
+const OUTPUT_BYTES = CHUNK_BYTES + 1024;
+
+/**
+ * Where the sessions of a thread read and write their records. All share these two queues, so an idle connection has none;
+ * that holds because a session leaves both empty whenever one of its methods returns.
+ */
+export class RecordQueues {
+  /** What `collect` has found; who keeps it beyond the next one calls `giveAway`. */
+  output = Buffer.allocUnsafeSlow(OUTPUT_BYTES);
+  /** Where short writes are joined to one record. */
+  readonly joined = Buffer.allocUnsafeSlow(RECORD_BYTES);
+  readonly #openssl: OpenSsl;
+  readonly #incoming: number;
+  readonly #outgoing: number;
+  /** Mostly the transport's own landing. */
+  #source: Buffer | undefined = undefined;
+  #sourceAddress = 0;
+
+  constructor(openssl: OpenSsl) {
+    this.#openssl = openssl;
+    this.#incoming = openssl.createBio();
+    this.#outgoing = openssl.createBio();
+  }
+
+  attach(session: number): void {
+    const { c } = this.#openssl;
+    c.BIO_up_ref(this.#incoming);
+    c.BIO_up_ref(this.#outgoing);
+    c.SSL_set_bio(session, this.#incoming, this.#outgoing);
+  }
+
+  offer(bytes: Buffer, start: number, end: number): void {
+    if (!(start >= 0 && start <= end && end <= bytes.length))
+      throw new RangeError('the bytes are not within the buffer');
+    if (start === end) return;
+    if (bytes !== this.#source) {
+      this.#source = bytes;
+      this.#sourceAddress = this.#openssl.addressOf(bytes);
+    }
+    if (this.#openssl.c.BIO_write_at(this.#incoming, this.#sourceAddress + start, end - start) <= 0)
+      throw this.#openssl.failure('memory');
+  }
+
+  /** Bytes of the offer that OpenSSL has not read. */
+  get unread(): number {
+    return this.#openssl.pending(this.#incoming);
+  }
+
+  withdrawOffer(): void {
+    this.#openssl.clear(this.#incoming);
+  }
+
+  /** Moves all that OpenSSL has written to the start of `output`, and answers how much it is. */
+  collect(): number {
+    const { output } = this;
+    const length = this.#openssl.c.BIO_read(this.#outgoing, output, output.length);
+    if (length < output.length) return Math.max(length, 0);
+    // A long list of authorities, or a client that wants small records.
+    this.output = Buffer.concat([output, this.#openssl.takeAll(this.#outgoing)]);
+    return this.output.length;
+  }
+
+  giveAway(): void {
+    this.output = Buffer.allocUnsafeSlow(OUTPUT_BYTES);
+  }
+}

@@ -1,0 +1,154 @@
+import { constants, createHash, randomBytes } from 'node:crypto';
+import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls';
+import type { TlsParameters } from '../../../formats/tls/tls-parameters.js';
+import {
+  TICKET_KEY_BYTES,
+  type KeyPair,
+  type ServerContext,
+  type ServerContextOptions,
+} from './server-context.js';
+import { systemAuthorities } from './system-authorities.js';
+
+export interface ClientContextOptions {
+  /** PEM bundle; absent means the authorities of the system. */
+  readonly ca?: string;
+  /** The certificate to present when the server asks. */
+  readonly keyPair?: KeyPair;
+  readonly parameters?: TlsParameters | undefined;
+}
+
+/** TLS 1.2 and later: RFC 8996 has retired the rest. */
+const COMMON: SecureContextOptions = { minVersion: 'TLSv1.2' };
+
+/**
+ * Makes contexts and remembers those in use: parsing certificates and keys takes a millisecond or more, and a
+ * configuration names the same ones again and again.
+ */
+export class SecureContexts {
+  readonly #createServer: (options: ServerContextOptions) => ServerContext;
+  readonly #servers = new WeakValues<ServerContext>();
+  readonly #clients = new WeakValues<SecureContext>();
+  #ticketKeys: Buffer = randomBytes(TICKET_KEY_BYTES);
+
+  constructor(
+    createServer = (options: ServerContextOptions): ServerContext => new NodeServerContext(options),
+  ) {
+    this.#createServer = createServer;
+  }
+
+  /** Throws what OpenSSL says when a PEM is bad or a key does not belong to its certificate. */
+  server(options: Omit<ServerContextOptions, 'ticketKeys'>): ServerContext {
+    return this.#servers.remember(serverDigest(options), () =>
+      this.#createServer({ ...options, ticketKeys: this.#ticketKeys }),
+    );
+  }
+
+  /**
+   * For the contexts that there are and for later ones. All workers share the keys, so that a ticket of one is good at
+   * another; who has a ticket of earlier keys makes a full handshake (RFC 9325 §3.4 wants them to change).
+   */
+  setTicketKeys(keys: Buffer): void {
+    this.#ticketKeys = keys;
+    for (const context of this.#servers.values()) context.setTicketKeys(keys);
+  }
+
+  /** Throws what OpenSSL says. */
+  client(options: ClientContextOptions): SecureContext {
+    const { ca, keyPair, parameters } = options;
+    const digest = digestOf('client', JSON.stringify(parameters), ca, keyPair?.chain, keyPair?.privateKey);
+    return this.#clients.remember(digest, () => createClientContext(options));
+  }
+}
+
+/** By digest, for as long as somebody else holds them. */
+class WeakValues<T extends object> {
+  readonly #byDigest = new Map<string, WeakRef<T>>();
+  readonly #cleanup = new FinalizationRegistry<string>((digest) => {
+    if (this.#byDigest.get(digest)?.deref() === undefined) this.#byDigest.delete(digest);
+  });
+
+  remember(digest: string, create: () => T): T {
+    const known = this.#byDigest.get(digest)?.deref();
+    if (known !== undefined) return known;
+
+    const value = create();
+    this.#byDigest.set(digest, new WeakRef(value));
+    this.#cleanup.register(value, digest);
+    return value;
+  }
+
+  values(): readonly T[] {
+    return [...this.#byDigest.values()].flatMap((value) => value.deref() ?? []);
+  }
+}
+
+/** For the transports whose TLS is Node's. */
+export class NodeServerContext implements ServerContext {
+  readonly secureContext: SecureContext;
+
+  constructor(options: ServerContextOptions) {
+    this.secureContext = createServerContext(options);
+  }
+
+  setTicketKeys(keys: Buffer): void {
+    // What `tls.Server.setTicketKeys` calls; Node's type declaration leaves it open.
+    (this.secureContext.context as ServerContext).setTicketKeys(keys);
+  }
+}
+
+export function secureContextOf(context: ServerContext): SecureContext {
+  if (context instanceof NodeServerContext) return context.secureContext;
+  throw new TypeError('the context is of another transport');
+}
+
+function createServerContext(options: ServerContextOptions): SecureContext {
+  const { keyPairs, clientCa, ticketKeys } = options;
+  const { resumesSessions = true, ...handshake } = options.parameters ?? {};
+  return createSecureContext({
+    ...COMMON,
+    cert: keyPairs.map(({ chain }) => chain),
+    key: keyPairs.map(({ privateKey }) => privateKey),
+    ...(clientCa === undefined ? {} : { ca: clientCa }),
+    ticketKeys,
+    sessionIdContext: sessionIdContext(options),
+    honorCipherOrder: true,
+    ...handshake,
+    // A client must not make a server work for nothing by renegotiating (CVE-2011-1473).
+    secureOptions: constants.SSL_OP_NO_RENEGOTIATION | (resumesSessions ? 0 : constants.SSL_OP_NO_TICKET),
+  });
+}
+
+/** Throws what OpenSSL says. */
+export function createClientContext({ ca, keyPair, parameters }: ClientContextOptions): SecureContext {
+  return createSecureContext({
+    ...COMMON,
+    ...parameters,
+    ca: ca ?? [...systemAuthorities()],
+    ...(keyPair === undefined ? {} : { cert: keyPair.chain, key: keyPair.privateKey }),
+  });
+}
+
+/**
+ * All contexts share their ticket keys. A session must not be resumed where other certificates are shown or other
+ * client CAs are trusted (RFC 8446 section 4.6.1), so that goes into its context; 32 bytes are OpenSSL's limit.
+ */
+export function sessionIdContext({ keyPairs, clientCa, parameters }: ServerContextOptions): string {
+  return digestOf(
+    'session',
+    JSON.stringify(parameters),
+    clientCa,
+    ...keyPairs.map(({ chain }) => chain),
+  ).slice(0, 32);
+}
+
+function serverDigest({ keyPairs, clientCa, parameters }: Omit<ServerContextOptions, 'ticketKeys'>): string {
+  const pairs = keyPairs.flatMap(({ chain, privateKey }) => [chain, privateKey]);
+  return digestOf('server', JSON.stringify(parameters), clientCa, ...pairs);
+}
+
+/** Each part goes in with its length, so that no two lists of parts are one text. */
+function digestOf(...parts: readonly (string | undefined)[]): string {
+  const hash = createHash('sha256');
+  for (const part of parts) hash.update(part === undefined ? '-;' : `${part.length};`).update(part ?? '');
+  return hash.digest('hex');
+}

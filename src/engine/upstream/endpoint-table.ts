@@ -1,0 +1,131 @@
+/**
+ * What all threads know of endpoints, in memory that they share: requests in flight, how fast and how well they answer, who is
+ * out. Each endpoint of a watched upstream has a row; the main thread gives rows out (`EndpointRows`) and sends their numbers
+ * along with the upstream.
+ */
+import type { Upstream } from '../../ir/upstream.js';
+import { monotonicMs } from './monotonic.js';
+
+/** Cells of a row, 32 bits each: a line of the processor's cache. */
+export const CELLS = 16;
+export const IN_FLIGHT = 0;
+/** Average time to the head of a response, in µs, and when it was last changed. */
+export const LATENCY = 1;
+export const LATENCY_AT = 2;
+/** Says the prober: 1 while it is out. */
+export const PROBED_OUT = 3;
+/** Errors in a row. */
+export const ERRORS = 4;
+/** 1 while it is ejected, until when, and for how many times in a row. */
+export const EJECTED = 5;
+export const EJECTED_UNTIL = 6;
+export const STREAK = 7;
+/** Ever. */
+export const EJECTIONS = 8;
+/** When it came; 0: long ago. */
+export const WARM_SINCE = 9;
+/** Status or {@link ERROR_KINDS} of the last error. */
+export const LAST_ERROR = 10;
+
+export const MOST_ENDPOINTS = 32_768;
+
+/** The shared table's own cells, before the rows. */
+const HEAD = 16;
+/** Grows when somebody is out or back: lists of usable endpoints are made anew. */
+const VERSION = 0;
+const LOCK = 1;
+
+/** Points in time on the shared table: 10 ms each, so that differences hold for 248 days. */
+const TICK_MS = 10;
+
+export class EndpointTable {
+  readonly memory: SharedArrayBuffer;
+  readonly cells: Int32Array;
+  /** What of the requests in flight is this thread's, by row: it is taken back when the thread dies. */
+  readonly own: Int32Array;
+  readonly #thread: number;
+  readonly #now: () => number;
+
+  /** @param thread from 0; every thread that counts has its own. */
+  constructor(memory: SharedArrayBuffer, thread: number, now: () => number = monotonicMs) {
+    this.memory = memory;
+    this.#thread = thread;
+    this.#now = now;
+    this.cells = new Int32Array(memory, 0, HEAD + rowsOf(memory) * CELLS);
+    const ownAt = this.cells.byteLength + thread * rowsOf(memory) * Int32Array.BYTES_PER_ELEMENT;
+    this.own = new Int32Array(memory, ownAt, rowsOf(memory));
+  }
+
+  /** Pages that nobody writes to take no memory. */
+  static allocate(threads: number, rows = MOST_ENDPOINTS): SharedArrayBuffer {
+    const cells = HEAD + rows * (CELLS + threads);
+    const memory = new SharedArrayBuffer(cells * Int32Array.BYTES_PER_ELEMENT);
+    new Int32Array(memory)[ROWS] = rows;
+    return memory;
+  }
+
+  /** Index of the row's first cell. */
+  at(row: number): number {
+    return HEAD + row * CELLS;
+  }
+
+  /** Never 0, which stands for never. */
+  get ticks(): number {
+    return Math.floor(this.#now() / TICK_MS) | 0 || 1;
+  }
+
+  get version(): number {
+    return Atomics.load(this.cells, VERSION);
+  }
+
+  changed(): void {
+    Atomics.add(this.cells, VERSION, 1);
+  }
+
+  /** Runs a short decision that only one thread may make at a time; not at all while another one does. */
+  decide(decision: () => void): void {
+    if (Atomics.compareExchange(this.cells, LOCK, 0, this.#thread + 1) !== 0) return;
+    try {
+      decision();
+    } finally {
+      Atomics.store(this.cells, LOCK, 0);
+    }
+  }
+
+  /** A thread has died: its requests are over, and whatever it was deciding. */
+  forget(thread: number): void {
+    const { own } = new EndpointTable(this.memory, thread);
+    for (const [row, count] of own.entries()) {
+      if (count !== 0) Atomics.sub(this.cells, this.at(row) + IN_FLIGHT, count);
+    }
+    own.fill(0);
+    Atomics.compareExchange(this.cells, LOCK, thread + 1, 0);
+  }
+}
+
+/** Where the shared table says how many rows it has. */
+const ROWS = 2;
+
+function rowsOf(memory: SharedArrayBuffer): number {
+  return new Int32Array(memory)[ROWS] ?? 0;
+}
+
+export function ticksOf(ms: number): number {
+  return Math.ceil(ms / TICK_MS);
+}
+
+export function msOf(ticks: number): number {
+  return ticks * TICK_MS;
+}
+
+const joined = new WeakMap<Upstream, readonly number[]>();
+
+/** From now on this thread finds the endpoints of `upstream` in these rows, in their order. */
+export function joinRows(upstream: Upstream, rows: readonly number[] | undefined): void {
+  if (rows) joined.set(upstream, rows);
+}
+
+/** Undefined: no other thread knows the upstream. */
+export function joinedRows(upstream: Upstream): readonly number[] | undefined {
+  return joined.get(upstream);
+}

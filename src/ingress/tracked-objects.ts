@@ -1,0 +1,29 @@
+import type { ConfigMap, Service } from '../apis/core/index.js';
+import { changedKeys } from '../util/collections/differences.js';
+
+/** Finds Services by `namespace/name`. */
+export type Services = Pick<TrackedObjects<Service>, 'get'>;
+/** Likewise. */
+export type ConfigMaps = Pick<ReadonlyMap<string, ConfigMap>, 'get'>;
+
+/** Objects by their keys, with a memory of those that somebody has asked for: changes of all others concern nobody. */
+export class TrackedObjects<T> {
+  #all: ReadonlyMap<string, T>;
+  readonly #asked = new Set<string>();
+
+  constructor(all: ReadonlyMap<string, T>) {
+    this.#all = all;
+  }
+
+  get(key: string): T | undefined {
+    this.#asked.add(key);
+    return this.#all.get(key);
+  }
+
+  /** Whether whoever has asked would be told the same now. */
+  areSameIn(all: ReadonlyMap<string, T>): boolean {
+    for (const key of changedKeys(this.#all, all)) if (this.#asked.has(key)) return false;
+    this.#all = all;
+    return true;
+  }
+}

@@ -1,0 +1,70 @@
+import type { ObjectRef } from '../apis/object-ref.js';
+import type { EventReason, PlannedEvent } from '../planning/events.js';
+import type { Clock } from '../util/async/clock.js';
+import { eventKey } from './event-changes.js';
+import type { EventSink } from './event-sink.js';
+import { sameItems } from '../graph/memory/memo.js';
+
+/** How long in ms a problem must last that mostly passes by itself: the first pod of a new Deployment takes a while. */
+const PATIENCE: Partial<Readonly<Record<EventReason, number>>> = {
+  EndpointsFailing: 10_000,
+  NoEndpoints: 30_000,
+};
+
+/** Keeps back what may be over in a moment. */
+export class DelayedEventSink implements EventSink {
+  readonly #sink: EventSink;
+  readonly #clock: Clock;
+  /** When each problem that is waited for was seen first. */
+  #since: ReadonlyMap<string, number> | undefined;
+  #waiting = new AbortController();
+  #events: readonly PlannedEvent[] = [];
+  #due: readonly PlannedEvent[] = [];
+  #exists: (object: ObjectRef) => boolean = () => false;
+
+  constructor(sink: EventSink, clock: Clock) {
+    this.#sink = sink;
+    this.#clock = clock;
+  }
+
+  publish(events: readonly PlannedEvent[], exists: (object: ObjectRef) => boolean): void {
+    const isSame = this.#since !== undefined && sameItems(this.#events, events);
+    this.#events = events;
+    this.#exists = exists;
+    if (isSame) this.#sink.publish(this.#due, exists);
+    else this.#publishDue();
+  }
+
+  #publishDue(): void {
+    this.stop();
+    const now = this.#clock.now();
+    const since = new Map<string, number>();
+    let next = Infinity;
+    this.#due = this.#events.filter((event) => {
+      const patience = PATIENCE[event.reason];
+      if (patience === undefined) return true;
+      const key = eventKey(event);
+      // What is there at the start may have been there for long.
+      const first = this.#since ? (this.#since.get(key) ?? now) : now - patience;
+      since.set(key, first);
+      const left = first + patience - now;
+      if (left > 0) next = Math.min(next, left);
+      return left <= 0;
+    });
+    this.#since = since;
+    this.#sink.publish(this.#due, this.#exists);
+    if (next < Infinity) void this.#again(next);
+  }
+
+  /** Nothing is published any more by itself. */
+  stop(): void {
+    this.#waiting.abort();
+  }
+
+  async #again(ms: number): Promise<void> {
+    const waiting = new AbortController();
+    this.#waiting = waiting;
+    await this.#clock.sleep(ms, waiting.signal);
+    if (!waiting.signal.aborted) this.#publishDue();
+  }
+}

@@ -1,0 +1,54 @@
+import { expect } from 'chai';
+
+import type { SliceCallback } from './ask.js';
+
+/** Headers that differ from response to answer; how a body is framed depends on when its parts arrive. */
+const PASSING = new Set([
+  'date',
+  'age',
+  'expires',
+  'last-modified',
+  'retry-after',
+  'content-length',
+  'transfer-encoding',
+]);
+
+/** Fails when a client would see a difference. */
+export function expectSameResponse(
+  { host, path }: { readonly host: string; readonly path: string },
+  before: SliceCallback,
+  after: SliceCallback,
+): void {
+  expect(lasting(after), `${host}${path} once migrated`).to.deep.equal(lasting(before));
+}
+
+function lasting({ status, headers, body }: SliceCallback): object {
+  return {
+    status,
+    headers: Object.fromEntries(
+      Object.entries(headers)
+        .filter(([name]) => !PASSING.has(name))
+        .map(([name, value]) => [name, lastingValue(name, value)]),
+    ),
+    body,
+  };
+}
+
+function lastingValue(name: string, value: string | readonly string[] | undefined) {
+  if (name === 'set-cookie') return withoutValues(value);
+  // How many seconds are left of a window.
+  if (name === 'ratelimit') return String(value).replace(/;t=[0-9]+/g, '');
+  // And of freshness: each gateway has fetched its own response, with its own Date.
+  if (name === 'cache-status') return String(value).replace(/; ttl=-?[0-9]+/g, '; ttl');
+  return name === 'location' ? withoutPort(String(value)) : value;
+}
+
+/** Each gateway sends clients to its own port. */
+export function withoutPort(url: string): string {
+  return url.replace(/:[0-9]{5}(?=\/|$)/, '');
+}
+
+/** Cookies of sessions are signed with a key of their gateway. */
+function withoutValues(cookies: string | readonly string[] | undefined): readonly string[] {
+  return [cookies ?? []].flat().map((cookie) => cookie.replace(/=[^;]*/, '='));
+}

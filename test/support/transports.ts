@@ -1,0 +1,7 @@
+import { hasEpoll } from '../../src/engine/transport/epoll/system-calls.js';
+import type { Transport } from '../../src/engine/transport/transport.js';
+
+/** Those that this system has, the fastest first. */
+export const TRANSPORT_NAMES: readonly Transport['name'][] = hasEpoll()
+  ? ['epoll', 'handle', 'net']
+  : ['handle', 'net'];

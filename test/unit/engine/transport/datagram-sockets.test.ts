@@ -1,0 +1,89 @@
+import { expect } from 'chai';
+
+import { transportFactories } from '../../../../src/engine/transport/select-transport.js';
+import type {
+  DatagramHandler,
+  DatagramPeer,
+  DatagramSocket,
+} from '../../../../src/engine/transport/datagrams/datagram-socket.js';
+import type { TransportError } from '../../../../src/engine/transport/transport.js';
+import { freePort } from '../../../support/free-port.js';
+import { until } from '../../../support/until.js';
+import { TRANSPORT_NAMES } from '../../../support/transports.js';
+
+class Hearer implements DatagramHandler {
+  readonly datagrams: { readonly bytes: Buffer; readonly from: DatagramPeer }[] = [];
+  readonly faults: TransportError[] = [];
+
+  onDatagram(bytes: Buffer, { address, port }: DatagramPeer): void {
+    this.datagrams.push({ bytes: Buffer.from(bytes), from: { address, port } });
+  }
+
+  onFault(error: TransportError): void {
+    this.faults.push(error);
+  }
+}
+
+for (const name of TRANSPORT_NAMES) {
+  describe(`UDP sockets of the ${name} transport`, () => {
+    const open: DatagramSocket[] = [];
+    let server: Hearer;
+    let client: Hearer;
+
+    beforeEach(() => {
+      server = new Hearer();
+      client = new Hearer();
+    });
+
+    afterEach(async () => {
+      for (const socket of open.splice(0)) await socket.close();
+    });
+
+    function socketOf(hearer: Hearer): DatagramSocket {
+      const socket = transportFactories()
+        [name](({ code }) => hearer.faults.push({ code, message: 'reported' }))
+        .createDatagramSocket(hearer);
+      open.push(socket);
+      return socket;
+    }
+
+    for (const address of ['127.0.0.1', '::1']) {
+      it(`sends to ${address} and answers whoever has asked`, async () => {
+        const peer = { address, port: await freePort() };
+        const bound = socketOf(server);
+        await bound.bind(peer, false);
+        const connected = socketOf(client);
+        expect(connected.connect(peer)).to.equal(undefined);
+        const sent = [Buffer.from('a'), Buffer.alloc(0), Buffer.alloc(9_000, 7)];
+        for (const datagram of sent) expect(connected.send(datagram)).to.equal(true);
+        await until(() => server.datagrams.length === sent.length);
+        expect(server.datagrams.map(({ bytes }) => bytes)).to.deep.equal(sent);
+        for (const { bytes, from } of server.datagrams) bound.sendTo(bytes, from);
+        await until(() => client.datagrams.length === sent.length);
+        expect(client.datagrams).to.deep.equal(sent.map((bytes) => ({ bytes, from: peer })));
+        expect([...server.faults, ...client.faults]).to.deep.equal([]);
+      });
+    }
+
+    it('says that nobody listens, and nothing once it is closed', async () => {
+      const port = await freePort();
+      const connected = socketOf(client);
+      connected.connect({ address: '127.0.0.1', port });
+      await until(() => !connected.send(Buffer.from('?')) || client.faults.length > 0);
+      const heard = client.faults.length;
+      await connected.close();
+      connected.send(Buffer.from('?'));
+      expect(client.faults.length).to.equal(heard);
+    });
+
+    it('says that a port is taken, and shares it when that is asked for', async () => {
+      const local = { address: '127.0.0.1', port: await freePort() };
+      await socketOf(server).bind(local, true);
+      await socketOf(server).bind(local, true);
+      const refused: unknown = await socketOf(server)
+        .bind(local, false)
+        .catch((error: unknown) => error);
+      expect(refused).to.have.property('code', 'EADDRINUSE');
+    });
+  });
+}
