@@ -8,9 +8,10 @@ import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { HAS_REDIS } from '../test/support/redis-server.js';
 
 const CHECKS: readonly (readonly [name: string, command: readonly string[]])[] = [
-  ['lint', ['eslint', '.']],
+  ['lint', ['oxlint']],
+  ['lint of streams and patterns', ['eslint', '.']],
   ['format', ['prettier', '--check', '--log-level', 'warn', '.']],
-  ['types', ['tsc', '--noEmit', '-p', 'tsconfig.json']],
+  ['types', ['node', 'node_modules/typescript-native/bin/tsc', '--noEmit', '-p', 'tsconfig.json']],
   [
     'boundaries',
     ['depcruise', 'src', 'controllers', '--config', '.dependency-cruiser.cjs', '--output-type', 'err'],

@@ -159,7 +159,16 @@ describe('invariant 9: no secret appears', function () {
     // Nobody listens there: what is asked over the network fails, and is written about.
     const written = objects(port ?? 0, tlsPort ?? 0, closed ?? 0).map((object) => stringify(object));
     writeFileSync(join(source, 'all.yaml'), written.join('---\n'));
-    const flags = ['--import', 'tsx', 'src/main.ts', 'run', '--config', file, '--source', source];
+    const flags = [
+      '--import',
+      './hack/register-typescript.mjs',
+      'src/main.ts',
+      'run',
+      '--config',
+      file,
+      '--source',
+      source,
+    ];
     gateway = spawn(process.execPath, flags, {
       stdio: ['ignore', 'pipe', 'pipe'],
       env: { PATH: process.env['PATH'], NODE_V8_COVERAGE: '' },

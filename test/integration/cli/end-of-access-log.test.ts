@@ -26,7 +26,10 @@ describe('The access log at the end of the process', function () {
     );
     const gateway = spawn(
       process.execPath,
-      [...['--import', 'tsx', 'src/main.ts', 'run'], ...['--config', config, '--source', source]],
+      [
+        ...['--import', './hack/register-typescript.mjs', 'src/main.ts', 'run'],
+        ...['--config', config, '--source', source],
+      ],
       { stdio: ['ignore', 'pipe', 'inherit'], env: { PATH: process.env['PATH'], NODE_V8_COVERAGE: '' } },
     );
     const ended = once(gateway, 'close');

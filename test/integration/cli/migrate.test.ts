@@ -44,7 +44,7 @@ spec: {controller: traefik.io/ingress-controller}
 async function migrateFrom(kubeconfig: string): Promise<{ readonly text: string; readonly report: string }> {
   const { stdout, stderr } = await promisify(execFile)(
     process.execPath,
-    ['--import', 'tsx', 'src/main.ts', 'migrate', '--kubeconfig', kubeconfig],
+    ['--import', './hack/register-typescript.mjs', 'src/main.ts', 'migrate', '--kubeconfig', kubeconfig],
     { env: { PATH: process.env['PATH'], NODE_V8_COVERAGE: '' } },
   );
   return { text: stdout, report: stderr };

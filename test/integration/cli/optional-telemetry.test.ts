@@ -62,10 +62,14 @@ describe('An Ingress that wants no access log and no traces', function () {
         '--source',
         source,
       ];
-      const gateway = spawn(process.execPath, ['--import', 'tsx', 'src/main.ts', 'run', ...flags], {
-        stdio: ['ignore', 'pipe', 'inherit'],
-        env: { PATH: process.env['PATH'], NODE_V8_COVERAGE: '' },
-      });
+      const gateway = spawn(
+        process.execPath,
+        ['--import', './hack/register-typescript.mjs', 'src/main.ts', 'run', ...flags],
+        {
+          stdio: ['ignore', 'pipe', 'inherit'],
+          env: { PATH: process.env['PATH'], NODE_V8_COVERAGE: '' },
+        },
+      );
       const ended = once(gateway, 'close');
       let log = '';
       gateway.stdout.setEncoding('utf8').on('data', (text: string) => (log += text));

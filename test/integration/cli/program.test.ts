@@ -16,7 +16,7 @@ function runWith(
 ): { status: number | null; out: string; error: string } {
   const { status, stdout, stderr } = spawnSync(
     process.execPath,
-    ['--import', 'tsx', 'src/main.ts', ...argv],
+    ['--import', './hack/register-typescript.mjs', 'src/main.ts', ...argv],
     {
       encoding: 'utf8',
       // What another loader makes of the same files cannot be merged into the coverage of this process.
@@ -51,7 +51,7 @@ describe('trickster-gateway', function () {
       '\uFEFFapiVersion: v1\r\nkind: Service\r\nmetadata: {name: a}\r\nspec: {ports: [{port: 80}]}\r\n';
     const { status, stdout } = spawnSync(
       process.execPath,
-      ['--import', 'tsx', 'src/main.ts', 'validate', '-'],
+      ['--import', './hack/register-typescript.mjs', 'src/main.ts', 'validate', '-'],
       {
         input: Buffer.from(manifest, 'utf16le'),
         encoding: 'utf8',
@@ -67,7 +67,12 @@ describe('trickster-gateway', function () {
     const { status, signal } = spawnSync(
       process.execPath,
       [
-        ...['--import', 'tsx', '--import', `data:text/javascript,${encodeURIComponent(atLoading)}`],
+        ...[
+          '--import',
+          './hack/register-typescript.mjs',
+          '--import',
+          `data:text/javascript,${encodeURIComponent(atLoading)}`,
+        ],
         ...['src/main.ts', 'run', '--source', directory],
       ],
       { env: { PATH: process.env['PATH'], NODE_V8_COVERAGE: '' }, timeout: 110_000, killSignal: 'SIGKILL' },

@@ -23,7 +23,7 @@ const FILE_WRITER = new URL('../../support/engine/killed/file-writer.ts', import
 const CACHING_PROCESS = new URL('../../support/engine/killed/caching-process.ts', import.meta.url);
 
 function start(entry: URL, ...args: readonly string[]): ChildProcess {
-  return spawn(process.execPath, ['--import=tsx', fileURLToPath(entry), ...args], {
+  return spawn(process.execPath, ['--import=./hack/register-typescript.mjs', fileURLToPath(entry), ...args], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
 }

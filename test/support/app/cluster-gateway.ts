@@ -94,11 +94,15 @@ class Replica {
 
   constructor({ port, name }: { readonly port: number; readonly name: string }, flags: readonly string[]) {
     this.#port = port;
-    this.#process = spawn(process.execPath, ['--import', 'tsx', 'src/main.ts', 'run', ...flags], {
-      stdio: ['ignore', 'inherit', 'inherit'],
-      // What another loader makes of the same files cannot be merged into the coverage of this process.
-      env: { PATH: process.env['PATH'], NODE_V8_COVERAGE: '', POD_NAME: name },
-    });
+    this.#process = spawn(
+      process.execPath,
+      ['--import', './hack/register-typescript.mjs', 'src/main.ts', 'run', ...flags],
+      {
+        stdio: ['ignore', 'inherit', 'inherit'],
+        // What another loader makes of the same files cannot be merged into the coverage of this process.
+        env: { PATH: process.env['PATH'], NODE_V8_COVERAGE: '', POD_NAME: name },
+      },
+    );
   }
 
   /** What it says when it is asked whether it is ready: `503 draining`. */

@@ -31,7 +31,14 @@ describe('the Kubernetes client', () => {
   it('is loaded for a cluster only, and without the models of its API', () => {
     const kubeconfig = path.join(directory, 'kubeconfig');
     writeFileSync(kubeconfig, configFor('https://api.test').exportConfig());
-    const words = ['--import', 'tsx', '--input-type=module', '--eval', STEPS, kubeconfig];
+    const words = [
+      '--import',
+      './hack/register-typescript.mjs',
+      '--input-type=module',
+      '--eval',
+      STEPS,
+      kubeconfig,
+    ];
     // What another loader makes of the same files cannot be merged into the coverage of this process.
     const env = { PATH: process.env['PATH'], NODE_V8_COVERAGE: '' };
     const report = execFileSync(process.execPath, words, { encoding: 'utf8', env });

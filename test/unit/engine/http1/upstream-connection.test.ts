@@ -8,7 +8,7 @@ import { Http1UpstreamWorker } from '../../../../src/engine/http1/http1-upstream
 import { BufferPool, type PooledBuffer } from '../../../../src/engine/transport/buffer-pool.js';
 import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../../../../src/engine/transport/transport.js';
 import { FakeConnection } from '../../../support/engine/fake-connection.js';
-import { ONLY_CONNECTING } from '../../../support/engine/connecting-socket.js';
+import { ONLY_CONNECTING } from '../../../support/engine/connecting-transport.js';
 
 /** Notes what it hears and answers as told. */
 class Recorder implements UpstreamHandler {

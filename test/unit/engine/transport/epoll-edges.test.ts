@@ -47,7 +47,8 @@ const MSG_OOB = 1;
       new EpollTransport(console.error);
       const [, room] = /FDSize:\\s*(\\d+)/.exec(readFileSync('/proc/self/status', 'latin1'));
       console.log(room, 'open:', readdirSync('/proc/self/fd').filter((fd) => fd >= 512));`;
-    const limited = 'ulimit -n 1000 && exec "$0" --import tsx --input-type=module -e "$1"';
+    const limited =
+      'ulimit -n 1000 && exec "$0" --import ./hack/register-typescript.mjs --input-type=module -e "$1"';
     const printed = execFileSync('sh', ['-c', limited, process.execPath, program], { encoding: 'utf8' });
     expect(printed).to.equal('1024 open: []\n');
   }).timeout(30_000);

@@ -21,7 +21,7 @@ describe('systemAuthorities', () => {
     const script = `const { systemAuthorities } = await import('${MODULE}'); console.log(JSON.stringify(systemAuthorities()));`;
     const { stdout } = await promisify(execFile)(
       process.execPath,
-      ['--import', 'tsx', '--input-type=module', '-e', script],
+      ['--import', './hack/register-typescript.mjs', '--input-type=module', '-e', script],
       { env: { ...process.env, SSL_CERT_FILE: file, SSL_CERT_DIR: directory.path }, maxBuffer: 8_000_000 },
     );
     const pems = (JSON.parse(stdout) as string[]).map((pem) => pem.trim());
