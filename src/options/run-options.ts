@@ -20,7 +20,11 @@ export interface RunOptions {
   readonly version: string;
 }
 
-export function workersOf({ engine }: Options): number {
+/** Where `SO_REUSEPORT` spreads connections over sockets. Node refuses `reusePort` elsewhere, as on macOS and Windows. */
+const REUSE_PORT_PLATFORMS: readonly NodeJS.Platform[] = ['linux', 'freebsd', 'sunos', 'aix'];
+
+export function workersOf({ engine }: Options, platform = process.platform): number {
+  if (!REUSE_PORT_PLATFORMS.includes(platform)) return 1;
   return engine.workers === 0 ? defaultWorkers(processLimits()) : engine.workers;
 }
 

@@ -240,6 +240,24 @@ export const METRICS = {
     'When a served certificate expires, in seconds since 1970',
   ),
 
+  memoryBudgetLimit: metric(
+    'gauge',
+    'engine_memory_budget_bytes',
+    [],
+    'Size of the memory budget for copies of bodies',
+  ),
+  memoryBudgetUsed: metric(
+    'gauge',
+    'engine_memory_budget_used_bytes',
+    ['use'],
+    'Bytes of the memory budget in use',
+  ),
+  memoryBudgetRefusals: metric(
+    'counter',
+    'engine_memory_budget_refusals_total',
+    ['use'],
+    'Allocations that the memory budget refused',
+  ),
   workerRestarts: metric(
     'counter',
     'engine_worker_restarts_total',

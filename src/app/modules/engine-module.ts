@@ -14,6 +14,8 @@ import type { Options } from '../../options/options.js';
 import { registerEndpoints } from '../../diagnostics/report-endpoints.js';
 import { reportBackends } from '../../diagnostics/report-backends.js';
 import { dataPlaneOptions, liveOptions, workersOf } from '../../options/run-options.js';
+import { memoryBudget } from '../../util/memory-budget.js';
+import { registerMemoryBudget } from '../../telemetry/memory-metrics.js';
 
 /** The data plane on its worker threads, with its counters among the metrics. */
 export function engineModule(options$: BehaviorSubject<Options>): ContainerModule {
@@ -22,8 +24,16 @@ export function engineModule(options$: BehaviorSubject<Options>): ContainerModul
       .toResolvedValue(
         (logger: Logger, metrics: PrometheusMetrics, tracing: Tracing) => {
           const options = options$.value;
+          const workers = workersOf(options);
+          if (workers < options.engine.workers)
+            logger.warn(
+              { platform: process.platform },
+              'engine.workers is ignored: this platform supports one worker',
+            );
+          memoryBudget.setLimit(options.engine.memoryBudgetBytes);
+          registerMemoryBudget(metrics.registry, memoryBudget);
           const pool = new WorkerPool({
-            workers: workersOf(options),
+            workers,
             dataPlane: dataPlaneOptions(options),
             logger: logger.child({ component: 'engine' }),
             metrics,

@@ -12,6 +12,7 @@ import type { DataPlaneOptions, LiveOptions } from '../data-plane/data-plane-opt
 import { ThreadMethod } from '../threads/thread-channel.js';
 import type { RowsOfUpstreams } from './endpoint-rows.js';
 import type { CountMemories } from './shared-memories.js';
+import type { BudgetShare } from '../../util/memory-budget.js';
 
 export interface PreparedRevision {
   readonly revision: number;
@@ -66,4 +67,5 @@ export interface WorkerData extends WorkerStart {
   readonly descriptors: SharedArrayBuffer;
   /** That of its `TerminationLock`. */
   readonly lock: SharedArrayBuffer;
+  readonly budget: BudgetShare;
 }

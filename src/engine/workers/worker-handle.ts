@@ -22,6 +22,7 @@ import {
 } from './protocol.js';
 import { splitDelta } from '../data-plane/delta-parts.js';
 import { TerminationLock } from '../threads/termination-lock.js';
+import { memoryBudget } from '../../util/memory-budget.js';
 
 // The entry is TypeScript when the sources run as they are, all its modules in one when they were built.
 const ENTRY = new URL(
@@ -45,8 +46,14 @@ export class WorkerHandle {
   constructor(start: WorkerStart, onLost: (error: OperatorError) => void) {
     inlineMore();
     const descriptors = new DescriptorSet();
+    const budget = memoryBudget.share();
     this.#worker = new Worker(ENTRY, {
-      workerData: { ...start, descriptors: descriptors.memory, lock: this.#lock.memory } satisfies WorkerData,
+      workerData: {
+        ...start,
+        descriptors: descriptors.memory,
+        lock: this.#lock.memory,
+        budget,
+      } satisfies WorkerData,
     });
     locks.add(this.#lock);
     this.channel = new ThreadChannel(this.#worker);
@@ -58,6 +65,7 @@ export class WorkerHandle {
     });
     this.#worker.on('exit', (code) => {
       descriptors.closeAll();
+      memoryBudget.reclaim(budget);
       locks.delete(this.#lock);
       const lost = new OperatorError('ERR_WORKER_LOST', `worker thread ended with code ${String(code)}`, {
         cause: fault,

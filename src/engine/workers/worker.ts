@@ -29,12 +29,14 @@ import {
 } from './protocol.js';
 import type { ConfigurationDelta } from '../data-plane/configuration-delta.js';
 import { TerminationLock } from '../threads/termination-lock.js';
+import { memoryBudget } from '../../util/memory-budget.js';
 
 if (!parentPort) throw new Error('this file is the entry of a worker thread');
 
 // What the pool hands over; nobody else starts this file.
-const { counters, peers, options, share, transportChoice, endpoints, sessions, descriptors, lock } =
+const { counters, peers, options, share, transportChoice, endpoints, sessions, descriptors, lock, budget } =
   workerData as WorkerData;
+memoryBudget.join(budget);
 const log = createLog(options.logLevel);
 const logger = log.logger.child({ component: 'engine' });
 

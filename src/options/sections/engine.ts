@@ -1,11 +1,16 @@
+import { Type } from '@sinclair/typebox';
+
+import { processLimits } from '../../util/process/process-limits.js';
+import { defaultBudgetBytes } from '../default-sizes.js';
 import { section, value } from '../fields.js';
-import { integerWithin, oneOf } from '../readers.js';
+import { integerWithin, oneOf, sizeFrom } from '../readers.js';
 
 /** The threads that serve traffic. */
 export interface EngineOptions {
   /** 0: as cores and memory allow. */
   readonly workers: number;
   readonly transport: 'auto' | 'epoll' | 'handle' | 'net';
+  readonly memoryBudgetBytes: number;
 }
 
 export const MOST_WORKERS = 256;
@@ -18,6 +23,13 @@ export const engineSection = section(
       meaning:
         'worker threads; 0 is one for each core that the container may use, and fewer when half of its memory is too small for them (96 MiB each)',
     }),
+    memory_budget_bytes: Type.Optional(
+      value(sizeFrom(0), {
+        otherwise: 'an eighth of the memory of the container, at most 1Gi',
+        meaning:
+          'memory for copies of bodies in transit, for all threads together; the cache has its own limit',
+      }),
+    ),
     transport: value(readTransport, {
       default: 'auto',
       meaning:
@@ -28,8 +40,9 @@ export const engineSection = section(
       meaning: 'former name of `transport`; applies while `transport` is `auto`',
     }),
   },
-  ({ transport, wire, ...same }): EngineOptions => ({
+  ({ transport, wire, memory_budget_bytes, ...same }): EngineOptions => ({
     ...same,
+    memoryBudgetBytes: memory_budget_bytes ?? defaultBudgetBytes(processLimits()),
     transport: transport === 'auto' ? wire : transport,
   }),
 );

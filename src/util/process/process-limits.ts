@@ -8,11 +8,11 @@ export interface ProcessLimits {
   readonly memoryBytes: number;
 }
 
-export function processLimits(): ProcessLimits {
+export function processLimits(constrainedBytes = process.constrainedMemory()): ProcessLimits {
   return {
     cores: Math.max(1, Math.min(availableParallelism(), quotaOf('/sys/fs/cgroup/cpu'))),
-    // Without a limit Node gives a number that no machine has.
-    memoryBytes: Math.min(process.constrainedMemory(), totalmem()),
+    // Without a limit Node returns a huge number, or 0 on macOS, on Windows and where the cgroup cannot be read.
+    memoryBytes: Math.min(constrainedBytes || Infinity, totalmem()),
   };
 }
 

@@ -12,6 +12,11 @@ describe('processLimits', () => {
     expect(memoryBytes).to.be.within(1, totalmem());
   });
 
+  it('uses the memory of the machine where the limit is unknown', () => {
+    expect(processLimits(0).memoryBytes).to.equal(totalmem());
+    expect(processLimits(1024).memoryBytes).to.equal(1024);
+  });
+
   for (const [title, quota, cores] of [
     ['whole cores', '250000', 2],
     ['less than one', '50000', 0],

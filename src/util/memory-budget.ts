@@ -1,0 +1,195 @@
+/**
+ * The memory that copies of bodies may take, for all threads together.
+ *
+ * Each thread writes only its own row of a shared table, and the usage is the sum of the rows. A thread can therefore
+ * die at any instruction: clearing its row returns exactly what it held.
+ */
+import { isWithinFairShare } from './fair-share.js';
+
+/** What a copy is for; the label `use` of the metrics. */
+export const MEMORY_USES = [
+  'compression',
+  'ranges',
+  'cache-fill',
+  'time-series',
+  'cache-tier',
+  'mirror',
+  'request-body',
+  'subrequest',
+] as const;
+export type MemoryUse = (typeof MEMORY_USES)[number];
+
+/** Applies until the process has read its options. */
+export const DEFAULT_BUDGET_BYTES = 256 * 1024 * 1024;
+
+/** The table counts in KiB, so that 32 bits are enough. */
+const UNIT = 1024;
+const MAX_UNITS = 2 ** 30;
+/** Namespaces are hashed to this many counters. Two that collide have one share between them. */
+const NAMESPACE_CELLS = 1024;
+const NO_NAMESPACE = -1;
+const MAX_THREADS = 512;
+
+const LIMIT = 0;
+const ROW_COUNT = 1;
+const HEADER = 2;
+
+const TOTAL = 0;
+const BY_USE = 1;
+const BY_NAMESPACE = BY_USE + MEMORY_USES.length;
+/** Counters, not levels: they survive the thread. */
+const REFUSALS = BY_NAMESPACE + NAMESPACE_CELLS;
+const ROW = REFUSALS + MEMORY_USES.length;
+
+/** What another thread needs to draw on the same budget. */
+export interface BudgetShare {
+  readonly memory: SharedArrayBuffer;
+  readonly row: number;
+}
+
+/** The cells that a lease is counted in. */
+interface Account {
+  readonly use: number;
+  readonly namespace: number;
+}
+
+export class MemoryBudget {
+  #memory = new SharedArrayBuffer((HEADER + MAX_THREADS * ROW) * Int32Array.BYTES_PER_ELEMENT);
+  #cells = new Int32Array(this.#memory);
+  #row = 0;
+  readonly #freeRows: number[] = [];
+
+  constructor(limitBytes: number) {
+    this.#cells[ROW_COUNT] = 1;
+    this.setLimit(limitBytes);
+  }
+
+  get limitBytes(): number {
+    return Atomics.load(this.#cells, LIMIT) * UNIT;
+  }
+
+  /** Applies to all threads at once. Leases above a lowered limit stay until they are released. */
+  setLimit(bytes: number): void {
+    Atomics.store(this.#cells, LIMIT, Math.min(Math.floor(bytes / UNIT), MAX_UNITS));
+  }
+
+  usedBytes(use?: MemoryUse): number {
+    return this.#sum(use === undefined ? TOTAL : BY_USE + MEMORY_USES.indexOf(use)) * UNIT;
+  }
+
+  refusals(use: MemoryUse): number {
+    return this.#sum(REFUSALS + MEMORY_USES.indexOf(use));
+  }
+
+  /** In the main thread: a row for a thread that is about to start. */
+  share(): BudgetShare {
+    const row = this.#freeRows.pop() ?? Atomics.load(this.#cells, ROW_COUNT);
+    if (row === MAX_THREADS) throw new RangeError(`more than ${MAX_THREADS} threads share the memory budget`);
+    if (row === this.#cells[ROW_COUNT]) Atomics.add(this.#cells, ROW_COUNT, 1);
+    return { memory: this.#memory, row };
+  }
+
+  /** In the new thread, before its first lease. */
+  join({ memory, row }: BudgetShare): void {
+    this.#memory = memory;
+    this.#cells = new Int32Array(memory);
+    this.#row = row;
+  }
+
+  /** In the main thread, after the thread has exited: returns everything that it held. */
+  reclaim({ row }: BudgetShare): void {
+    this.#cells.fill(0, HEADER + row * ROW, HEADER + row * ROW + REFUSALS);
+    this.#freeRows.push(row);
+  }
+
+  /** For {@link MemoryLease}. Adds first and checks afterwards, so two threads never take the same room. */
+  tryCharge(account: Account, units: number): boolean {
+    const limit = Atomics.load(this.#cells, LIMIT);
+    if (units <= limit) {
+      this.charge(account, units);
+      const free = limit - this.#sum(TOTAL);
+      const held = account.namespace === NO_NAMESPACE ? 0 : this.#sum(BY_NAMESPACE + account.namespace);
+      if (isWithinFairShare(held, free)) return true;
+      this.charge(account, -units);
+    }
+    Atomics.add(this.#cells, HEADER + this.#row * ROW + REFUSALS + account.use, 1);
+    return false;
+  }
+
+  /** For {@link MemoryLease}. Negative units are returned. */
+  charge({ use, namespace }: Account, units: number): void {
+    const base = HEADER + this.#row * ROW;
+    Atomics.add(this.#cells, base + TOTAL, units);
+    Atomics.add(this.#cells, base + BY_USE + use, units);
+    if (namespace !== NO_NAMESPACE) Atomics.add(this.#cells, base + BY_NAMESPACE + namespace, units);
+  }
+
+  #sum(cell: number): number {
+    const rows = Atomics.load(this.#cells, ROW_COUNT);
+    let sum = 0;
+    for (let row = 0; row < rows; row++) sum += Atomics.load(this.#cells, HEADER + row * ROW + cell);
+    return sum;
+  }
+}
+
+/** This thread's view of the budget of the process. Like the allocator, it is not passed around. */
+export const memoryBudget = new MemoryBudget(DEFAULT_BUDGET_BYTES);
+
+/** The part of the budget that one holder has. The holder must release it, however its work ends. */
+export class MemoryLease {
+  readonly #account: Account;
+  readonly #budget: MemoryBudget;
+  #bytes = 0;
+
+  /** With a `namespace`, the lease counts towards the fair share of that namespace. */
+  constructor(use: MemoryUse, namespace?: string, budget: MemoryBudget = memoryBudget) {
+    this.#account = {
+      use: MEMORY_USES.indexOf(use),
+      namespace: namespace === undefined ? NO_NAMESPACE : cellOf(namespace),
+    };
+    this.#budget = budget;
+  }
+
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  /** Returns false, and takes nothing, if the budget or the share of the namespace is used up. */
+  grow(bytes: number): boolean {
+    const units = unitsOf(this.#bytes + bytes) - unitsOf(this.#bytes);
+    if (units > 0 && !this.#budget.tryCharge(this.#account, units)) return false;
+    this.#bytes += bytes;
+    return true;
+  }
+
+  /** Counts memory that is already allocated, even past the limit. */
+  force(bytes: number): void {
+    this.#resize(this.#bytes + bytes);
+  }
+
+  shrink(bytes: number): void {
+    this.#resize(Math.max(this.#bytes - bytes, 0));
+  }
+
+  /** May be called more than once, and the lease may grow again. */
+  release(): void {
+    this.#resize(0);
+  }
+
+  #resize(bytes: number): void {
+    const units = unitsOf(bytes) - unitsOf(this.#bytes);
+    this.#bytes = bytes;
+    if (units !== 0) this.#budget.charge(this.#account, units);
+  }
+}
+
+function unitsOf(bytes: number): number {
+  return Math.ceil(bytes / UNIT);
+}
+
+/** FNV-1a. */
+function cellOf(namespace: string): number {
+  let hash = 0x811c9dc5;
+  for (let i = 0; i < namespace.length; i++) hash = Math.imul(hash ^ namespace.charCodeAt(i), 0x01000193);
+  return (hash >>> 0) % NAMESPACE_CELLS;
+}
