@@ -44,6 +44,8 @@ export interface ListenerSettings {
   readonly proxyProtocol: boolean;
   /** CIDR ranges whose `Forwarded` and `X-Forwarded-*` are believed. */
   readonly trustedProxies: readonly string[];
+  /** The header in which trusted proxies send the client address, in lower case. Default: `X-Forwarded-For`, then `Forwarded`. */
+  readonly clientAddressHeader?: string;
 }
 
 export const DEFAULT_LISTENER_SETTINGS: ListenerSettings = {

@@ -1,3 +1,4 @@
+import { resolveClient } from '../../src/engine/exchange/client/resolve-client.js';
 import type { DownstreamContext } from '../../src/engine/exchange/contracts/downstream.js';
 import type { ExchangeRecord } from '../../src/engine/exchange/exchange-record.js';
 import { FieldList } from '../../src/engine/exchange/message/fields.js';
@@ -32,6 +33,7 @@ export function exchangeRecord(difference: Partial<ExchangeRecord>): ExchangeRec
   });
   return {
     context: CONTEXT,
+    client: resolveClient(difference.context ?? CONTEXT, difference.request ?? request),
     request,
     originalMethod: 'GET',
     originalAuthority: 'a.test',

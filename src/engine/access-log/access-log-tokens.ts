@@ -25,10 +25,10 @@ const TIME_UNITS: Readonly<Record<string, number>> = { '': 1e-3, s: 1e-3, ms: 1,
 /** Letters of Apache's log formats, by letter. */
 export const ACCESS_LOG_TOKENS: ReadonlyMap<string, AccessLogToken> = new Map(
   Object.entries<AccessLogToken>({
-    h: { meaning: 'address of the client', write: ({ context }) => context.remoteAddress },
-    a: { meaning: 'address of the client', write: ({ context }) => context.remoteAddress },
+    h: { meaning: 'address of the client', write: ({ client }) => client.address },
+    a: { meaning: 'address of the client', write: ({ client }) => client.address },
     A: { meaning: 'address that the client connected to', write: ({ context }) => context.localAddress },
-    p: { meaning: 'port that the client connected to', write: ({ context }) => String(context.publicPort) },
+    p: { meaning: 'port that the client connected to', write: ({ client }) => String(client.port) },
     l: { meaning: 'always `-`: nobody asks identd', write: nothing },
     u: {
       meaning: 'who has signed in, `-` for nobody; in `common` and `combined` with `access_log.users` only',
@@ -47,8 +47,8 @@ export const ACCESS_LOG_TOKENS: ReadonlyMap<string, AccessLogToken> = new Map(
     U: { meaning: 'path without the query', write: path },
     q: { meaning: 'query with its `?`', write: (record) => record.originalPath.slice(path(record).length) },
     H: { meaning: 'protocol', write: ({ request }) => `HTTP/${request.protocol}` },
-    v: { meaning: 'host that was asked for', write: ({ originalAuthority }) => originalAuthority },
-    V: { meaning: 'host that was asked for', write: ({ originalAuthority }) => originalAuthority },
+    v: { meaning: 'host that was asked for', write: ({ client }) => client.authority },
+    V: { meaning: 'host that was asked for', write: ({ client }) => client.authority },
     s: { meaning: 'status; 0 when the client left before', write: ({ status }) => String(status) },
     b: {
       meaning: 'bytes of the response body, `-` for none',
@@ -102,6 +102,10 @@ export const ACCESS_LOG_EXTENSIONS: ReadonlyMap<string, AccessLogExtension> = ne
       write: ({ rule }) => (rule ? `${rule.route}/${String(rule.index)}` : '-'),
     },
     listener: { meaning: 'socket, such as `tcp/127.0.0.1:80`', write: ({ context }) => context.listener },
+    peer: {
+      meaning: 'address of the connection, which is the last proxy if there is one',
+      write: ({ context }) => context.remoteAddress,
+    },
     attempts: { meaning: 'how often a backend was asked', write: ({ attempts }) => String(attempts) },
     termination: { meaning: 'how it ended, see below', write: ({ termination }) => termination },
     detail: { meaning: 'what went wrong', write: ({ detail }) => detail || '-' },

@@ -41,10 +41,10 @@ function lineOf(record: ExchangeRecord, time: Date, user: string | undefined): s
   const entry: JsonEntry = {
     time: time.toISOString(),
     listener: context.listener,
-    client: context.remoteAddress,
+    client: record.client.address,
     user: user === '' ? undefined : user,
     method: record.originalMethod,
-    authority: record.originalAuthority,
+    authority: record.client.authority,
     path: record.originalPath,
     protocol: `HTTP/${request.protocol}`,
     status: record.status,

@@ -107,7 +107,13 @@ export class AccessControls {
         ...releasing.map(({ releaseStep }) => releaseStep),
         ...places.slice(after),
       ],
-      responseSteps: places.filter(({ key }) => has(key, 'responds')).map(({ responseStep }) => responseStep),
+      responseSteps: places
+        .filter(({ key }) => has(key, 'responds'))
+        .map(({ key, responseStep }) =>
+          controls.get(key)?.type === 'response-rewriter'
+            ? { ...responseStep, isForBackends: true }
+            : responseStep,
+        ),
     };
   }
 

@@ -2,7 +2,6 @@ import type { DirectResponse } from '../../ir/access-control.js';
 import type { Exchange } from '../exchange/exchange.js';
 import { FieldList } from '../exchange/message/fields.js';
 import { PlainResponseHead } from '../exchange/message/heads.js';
-import { applyResponseSteps } from '../exchange/responses/response-steps.js';
 import { RESPONDED, type StepOutcome } from '../exchange/contracts/route-entry.js';
 import type { CompiledControl } from './compiled-control.js';
 
@@ -25,7 +24,7 @@ export class DirectResponseStep implements CompiledControl {
       ...(status === 204 ? [] : ['content-length', String(length)]),
     ]);
     const head = new PlainResponseHead(status, fields, length);
-    applyResponseSteps(exchange, head);
+
     exchange.sendResponse(head, this.#body);
     return RESPONDED;
   }

@@ -1,5 +1,4 @@
 import type { IpAcl } from '../../ir/access-control.js';
-import { clientAddress } from '../exchange/client-address.js';
 import type { Exchange } from '../exchange/exchange.js';
 import { RESPONDED, CONTINUE, type StepOutcome } from '../exchange/contracts/route-entry.js';
 import type { CompiledControl } from './compiled-control.js';
@@ -34,7 +33,7 @@ export class AddressGuard implements CompiledControl {
 
   isAllowed(exchange: Exchange): boolean {
     const isPeer = this.#acl.source === 'peer';
-    const verdict = this.#table.find(isPeer ? exchange.context.remoteAddress : clientAddress(exchange));
+    const verdict = this.#table.find(isPeer ? exchange.context.remoteAddress : exchange.client.address);
     return verdict === ALLOW || (verdict === 0 && this.#isAllowedByDefault);
   }
 

@@ -2,7 +2,7 @@ import type { Listener, Server } from '../../ir/listener.js';
 import type { Certificate } from '../../ir/tls.js';
 import { messageOf } from '../../util/errors.js';
 import type { Steps } from '../../util/async/steps.js';
-import { TrustedProxies } from '../exchange/contracts/connection-context.js';
+import { TrustedProxies } from '../exchange/client/trusted-proxies.js';
 import type { ListenerRuntime, TlsServer } from '../listeners/connection-acceptor.js';
 import { StreamDestination } from '../l4/stream-destination.js';
 import { HostTable } from '../routing/host-table.js';

@@ -5,6 +5,7 @@ import type { UpstreamTarget } from '../exchange/contracts/upstream.js';
 import {
   type CompiledFilters,
   compileFilters,
+  compileOwnResponseHeaders,
   compilePolicyHeaders,
   type FilterServices,
   NO_FILTERS,
@@ -54,6 +55,7 @@ export class RuleCompiler {
       affinity: affinityOf(rule, route, backends.entries, this.#services),
       backends,
       responseSteps,
+      ownResponseSteps: ownResponseStepsOf(backends, policy),
       compression: rule.compression,
       retry: rule.retry,
       backendRequestMs: timeouts.backendRequestMs ?? 0,
@@ -83,6 +85,7 @@ export class RuleCompiler {
         upstream,
         refusal: undefined,
         ...NO_FILTERS,
+        ownResponseSteps: NO_FILTERS.responseSteps,
         awaitHeadMs: undefined,
         policy,
       };
@@ -103,6 +106,14 @@ export class RuleCompiler {
     const isPlain = weight > 0 && !refusal && filters.length === 0 && policy === undefined;
     return isPlain && upstream !== undefined ? this.#services.upstream(upstream) : undefined;
   }
+}
+
+/** With one backend it is known whose settings apply, even before the request reaches it. */
+function ownResponseStepsOf(
+  { entries }: BackendChoice,
+  policy: CachePolicy | undefined,
+): RuleEntry['ownResponseSteps'] {
+  return entries.length === 1 ? entries[0]?.ownResponseSteps : compileOwnResponseHeaders(policy);
 }
 
 function affinityOf(
@@ -142,6 +153,7 @@ function compileBackend(
     ...destinationOf(backend, services),
     requestSteps: joined(filters.requestSteps, headers.requestSteps),
     responseSteps: joined(headers.responseSteps, filters.responseSteps),
+    ownResponseSteps: joined(compileOwnResponseHeaders(policy), filters.responseSteps),
     awaitHeadMs: own && awaitHeadMsOf(rule.timeouts, own),
     policy,
   };

@@ -1,4 +1,5 @@
 import type { UpstreamEndpoint } from '../../ir/upstream.js';
+import type { Client } from './client/client.js';
 import type { DownstreamContext } from './contracts/downstream.js';
 import type { RequestHead } from './message/heads.js';
 import type { BackendEntry, RuleEntry } from './contracts/route-entry.js';
@@ -11,6 +12,7 @@ import type { TraceContext } from './message/trace-context.js';
  */
 export interface ExchangeRecord {
   readonly context: DownstreamContext;
+  readonly client: Client;
   readonly request: RequestHead;
   /** Method and path as the client sent them, before any filter. */
   readonly originalMethod: string;

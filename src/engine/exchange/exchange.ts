@@ -55,8 +55,8 @@ export interface Exchange extends ExchangeRecord {
   /** After the cache answered `TAKEN`: asks the backend after all. */
   forward(): void;
 
-  /** A whole response made here; response steps are not applied. */
-  sendResponse(head: ResponseHead, body?: Buffer): void;
+  /** Sends a response that the gateway generates, through the rule's response steps. They cannot make an error cacheable. */
+  sendResponse(head: ResponseHead, body?: Buffer, isError?: boolean): void;
   /**
    * The gateway's own error: small, uniform, as gRPC trailers when the request is gRPC. `detail` is logged only. `fields`
    * (name, value, …) are added to it.

@@ -59,6 +59,7 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
 
   /** Asks the backend of another exchange, for the cache's sake. */
   beginLike(like: Exchange, tap: ResponseTap): void {
+    this.client = like.client;
     this.route = like.route;
     this.rule = like.rule;
     this.backend = like.backend;
@@ -87,7 +88,7 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
     const { body, request } = this;
     body.fill(scratch);
     const reuse = this.#replaced ? FRESH : isIdempotent(request.method) ? ANY : CERTAIN;
-    const upstream = choice.open({ head: request, chunk: scratch, reuse, client: this.context }, this);
+    const upstream = choice.open({ head: request, chunk: scratch, reuse, sender: this }, this);
     this.#upstream = upstream;
     if (this.#mayReplay()) body.keepFirst();
     else body.forget();

@@ -16,7 +16,7 @@ import { addResponseFields, dateNow } from './message/own-fields.js';
 import { PacedStream } from './body/paced-stream.js';
 import { BodyChunk } from './body/body-chunk.js';
 import { SWALLOW, type ResponseTap } from './contracts/response-cache.js';
-import { applyResponseSteps, changesResponses } from './responses/response-steps.js';
+import { applyOwnResponseSteps, applyResponseSteps, changesResponses } from './responses/response-steps.js';
 import { TimedExchange } from './timed-exchange.js';
 import type { Tunnel } from './tunnel.js';
 
@@ -77,7 +77,9 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
 
   // — a whole response —
 
-  sendResponse(head: ResponseHead, body = EMPTY): void {
+  sendResponse(head: ResponseHead, body = EMPTY, isError = false): void {
+    if (this.closed || this.responded) return;
+    applyOwnResponseSteps(this, head, isError);
     this.#respondWith(head, body, 'complete', '');
   }
 
@@ -88,6 +90,7 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
       : (this.errorPages?.sendResponse(cause) ?? gatewayResponse(status));
     const send = ({ head, body }: ErrorResponse): void => {
       for (let i = 0; i + 1 < fields.length; i += 2) head.fields.add(fields[i] ?? '', fields[i + 1] ?? '');
+      applyOwnResponseSteps(this, head, true);
       this.#respondWith(head, body, 'gateway', detail);
     };
     if (page.service) this.#awaitPage(page, cause, send);
@@ -258,7 +261,7 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
     this.responded = false;
     const send = ({ head, body }: ErrorResponse): void => {
       applyResponseSteps(this, head);
-      this.sendResponse(head, body);
+      this.#respondWith(head, body, 'complete', '');
     };
     if (page.service) this.#awaitPage(page, { status, isUnavailable: false }, send);
     else send(page);

@@ -1,3 +1,4 @@
+import { alignWithClient } from './client/resolve-client.js';
 import { PASS, FETCH } from './contracts/response-cache.js';
 import type { RequestBodyTap } from './exchange.js';
 import { addRequestFields } from './message/own-fields.js';
@@ -34,6 +35,7 @@ export abstract class StagedExchange extends RespondingExchange {
   }
 
   protected findRoute(): void {
+    alignWithClient(this.request, this.client, this.context);
     const found = this.services.router.route(this.context, this.request);
     if (typeof found === 'number') {
       this.refuse(found, found === 421 ? 'another server answers for the host' : 'no rule matches');

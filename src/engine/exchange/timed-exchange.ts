@@ -2,6 +2,8 @@ import { performance } from 'node:perf_hooks';
 import type { UpstreamEndpoint } from '../../ir/upstream.js';
 import type { Carrier, IdleWatch } from '../time/idle-watch.js';
 import { isDue, type DeadlineOwner, type Deadlines } from '../time/deadlines.js';
+import type { Client } from './client/client.js';
+import { resolveClient } from './client/resolve-client.js';
 import type { DownstreamContext, DownstreamStream } from './contracts/downstream.js';
 import type { Caller, ExchangeRecord, Termination } from './exchange-record.js';
 import type { ErrorPages } from './responses/error-pages.js';
@@ -18,6 +20,7 @@ import type { TraceContext } from './message/trace-context.js';
 /** The record of an exchange while it is written, and the points in time that it waits for. */
 export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Carrier {
   readonly context: DownstreamContext;
+  client: Client;
   request: RequestHead;
   readonly originalMethod: string;
   readonly originalAuthority: string;
@@ -61,6 +64,7 @@ export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Ca
     this.services = services;
     this.stream = stream;
     this.context = stream.context;
+    this.client = resolveClient(stream.context, request);
     this.request = request;
     this.originalMethod = request.method;
     this.originalAuthority = request.authority;

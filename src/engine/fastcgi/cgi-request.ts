@@ -1,9 +1,8 @@
 import type { FastCgi } from '../../ir/upstream.js';
 import { BodyStore } from '../exchange/body/body-store.js';
-import type { DownstreamContext } from '../exchange/contracts/downstream.js';
 import { PlainRequestHead } from '../exchange/message/heads.js';
 import type { BodyChunk } from '../exchange/body/body-chunk.js';
-import type { OutboundRequest } from '../exchange/contracts/upstream.js';
+import type { OutboundRequest, RequestSender } from '../exchange/contracts/upstream.js';
 import { cgiVariables } from './cgi-variables.js';
 import { encodeBeginning, encodeBody } from './records.js';
 
@@ -12,14 +11,14 @@ const MOST_HELD_BYTES = 16 * 1024 * 1024;
 /** Writes a request as records. CGI says the length of a body first, so one that comes without is held until its end. */
 export class CgiRequest {
   readonly #head: PlainRequestHead;
-  readonly #client: DownstreamContext | undefined;
+  readonly #sender: RequestSender | undefined;
   readonly #settings: FastCgi;
   /** Undefined once the head is written. */
   #held: BodyStore | undefined = new BodyStore();
 
-  constructor({ head, client }: OutboundRequest, settings: FastCgi) {
+  constructor({ head, sender }: OutboundRequest, settings: FastCgi) {
     this.#head = PlainRequestHead.of(head);
-    this.#client = client;
+    this.#sender = sender;
     this.#settings = settings;
   }
 
@@ -38,7 +37,7 @@ export class CgiRequest {
       head.contentLength = held.bytes;
     }
     this.#held = undefined;
-    const variables = cgiVariables(head, this.#client, this.#settings);
+    const variables = cgiVariables(head, this.#sender, this.#settings);
     return Buffer.concat([encodeBeginning(variables), encodeBody(held.join(), chunk.last)]);
   }
 }

@@ -1,15 +1,14 @@
 import { posix } from 'node:path';
 
 import type { FastCgi } from '../../ir/upstream.js';
-import { clientAddress } from '../exchange/client-address.js';
-import type { DownstreamContext } from '../exchange/contracts/downstream.js';
+import type { RequestSender } from '../exchange/contracts/upstream.js';
 import type { RequestHead } from '../exchange/message/heads.js';
 import { PSEUDONYM } from '../exchange/message/own-fields.js';
 
 /** A request as the meta-variables of RFC 3875 section 4.1, and those that applications know from web servers. */
 export function cgiVariables(
   head: RequestHead,
-  client: DownstreamContext | undefined,
+  sender: RequestSender | undefined,
   { index = '', params = {} }: FastCgi,
 ): ReadonlyMap<string, string> {
   const path = decodePath(head.path.slice(0, head.queryStart));
@@ -32,11 +31,11 @@ export function cgiVariables(
       // PHP refuses requests without it.
       REDIRECT_STATUS: '200',
       ...(head.scheme === 'https' && { HTTPS: 'on' }),
-      ...(client && {
-        REMOTE_ADDR: clientAddress({ context: client, request: head }),
-        REMOTE_PORT: String(client.remotePort),
-        SERVER_ADDR: client.localAddress,
-        SERVER_PORT: String(client.publicPort),
+      ...(sender && {
+        REMOTE_ADDR: sender.client.address,
+        REMOTE_PORT: String(sender.context.remotePort),
+        SERVER_ADDR: sender.context.localAddress,
+        SERVER_PORT: String(sender.client.port),
       }),
     }),
   ]);

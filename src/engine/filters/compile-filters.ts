@@ -14,7 +14,7 @@ import type { CachePolicy } from '../../ir/cache-policy.js';
 import type { ExternalAuth, HttpFilter } from '../../ir/http-filter.js';
 import { RESPONDED, type RequestStep, type ResponseStep } from '../exchange/contracts/route-entry.js';
 import type { UpstreamTarget } from '../exchange/contracts/upstream.js';
-import { CorsPolicy } from './cors.js';
+import { CorsPolicy, isPreflight } from './cors.js';
 import type { CompiledAuthorization } from './external-auth/external-auth.js';
 import { HeaderOperations, modifierOperations } from './header-operations.js';
 import { Mirror, type MirrorSender } from './mirror.js';
@@ -126,6 +126,17 @@ export function compilePolicyHeaders(policy: CachePolicy): CompiledFilters {
     requestSteps: requestHeaders.length > 0 ? [new HeaderOperations(requestHeaders).asRequestStep()] : [],
     responseSteps,
   };
+}
+
+/** What a policy changes in responses that the gateway generates. */
+export function compileOwnResponseHeaders(policy: CachePolicy | undefined): readonly ResponseStep[] {
+  const changes = policy && responseChangesOf(policy);
+  if (!changes) return NO_FILTERS.responseSteps;
+  // A policy that replaces the backend's CORS headers must leave the CORS filter's preflight response intact.
+  const run: ResponseStep['run'] = (exchange, head) => {
+    if (!isPreflight(exchange.request)) changes.run(exchange, head);
+  };
+  return [{ run }];
 }
 
 const PROXY_ONLY: ResponseStep = {

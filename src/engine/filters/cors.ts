@@ -55,7 +55,7 @@ export class CorsPolicy {
   /** Marks the responses to other requests. */
   readonly responseStep: ResponseStep = {
     run: ({ request }, head) => {
-      this.#decorate(request, head.fields);
+      if (!isPreflight(request)) this.#decorate(request, head.fields);
     },
   };
 

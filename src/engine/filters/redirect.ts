@@ -1,8 +1,7 @@
 import type { RequestRedirect } from '../../ir/http-filter.js';
 import type { Exchange } from '../exchange/exchange.js';
 import { FieldList } from '../exchange/message/fields.js';
-import { PlainResponseHead } from '../exchange/message/heads.js';
-import { applyResponseSteps } from '../exchange/responses/response-steps.js';
+import { hostnameOf, PlainResponseHead } from '../exchange/message/heads.js';
 import { RESPONDED, type RequestStep, type StepOutcome } from '../exchange/contracts/route-entry.js';
 import { compilePathModifier, fragmentOf, type PathRewrite } from './path-modifier.js';
 
@@ -23,8 +22,6 @@ export class Redirect implements RequestStep {
   run(exchange: Exchange): StepOutcome {
     const fields = new FieldList(['location', this.#location(exchange), 'content-length', '0']);
     const head = new PlainResponseHead(this.#filter.status, fields, 0);
-    // What else the rule says about responses holds for this one, Strict-Transport-Security above all.
-    applyResponseSteps(exchange, head);
     exchange.sendResponse(head);
     return RESPONDED;
   }
@@ -42,12 +39,13 @@ export class Redirect implements RequestStep {
     return path.startsWith('/') ? path : '/';
   }
 
-  #origin({ request, context }: Exchange): string {
+  #origin({ request, client, originalAuthority }: Exchange): string {
     const filter = this.#filter;
     const scheme = filter.scheme ?? request.scheme;
-    const host = filter.hostname ?? request.hostname;
-    // Given port; else the well-known port of a given scheme; else the port of the listener.
-    const port = filter.port ?? (filter.scheme ? DEFAULT_PORT[filter.scheme] : context.publicPort);
+    const isRewritten = request.authority !== originalAuthority;
+    const host = filter.hostname ?? hostnameOf(isRewritten ? request.authority : client.authority);
+    // Given port; else the well-known port of a given scheme; else the port that the client used.
+    const port = filter.port ?? (filter.scheme ? DEFAULT_PORT[filter.scheme] : client.port);
     const authority = port === DEFAULT_PORT[scheme] ? host : `${host}:${port}`;
     return `${scheme}://${authority}`;
   }

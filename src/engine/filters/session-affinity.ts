@@ -62,7 +62,7 @@ export class SessionAffinity implements Affinity {
 
   #cookie(exchange: Exchange, token: string, session: Session): string {
     const { name, cookie = {} } = this.#options.persistence;
-    const { domain, secure = exchange.context.secure } = cookie;
+    const { domain, secure = exchange.client.scheme === 'https' } = cookie;
     const path = cookie.path ?? exchange.route?.matchedPrefix;
     return [
       `${name}=${token}`,

@@ -138,10 +138,17 @@ function takeField(draft: Draft, name: string, value: string, trusted: boolean):
       // Pseudo-header fields after others are malformed (RFC 9113 §8.3).
       if (name.charCodeAt(0) === 0x3a || isConnectionSpecific(name)) return false;
       if (NEVER_FORWARDED_NAMES.has(name) || RESULT_NAMES.has(name)) return true;
-      if (!trusted && FORWARDED_NAMES.has(name)) return true;
+      if (isForged(name, trusted)) return true;
   }
   draft.fields.push(name, value);
   return true;
+}
+
+/** Backends that read headers as CGI variables take `x_real_ip` for `x-real-ip`. No proxy writes that spelling. */
+function isForged(name: string, trusted: boolean): boolean {
+  if (!name.includes('_')) return !trusted && FORWARDED_NAMES.has(name);
+  const plain = name.replaceAll('_', '-');
+  return FORWARDED_NAMES.has(plain) || RESULT_NAMES.has(plain);
 }
 
 function finish(draft: Draft, bytes: number): RequestTemplate | number {

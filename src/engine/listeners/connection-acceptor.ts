@@ -1,5 +1,6 @@
+import { canonicalAddress } from '../../formats/network/canonical-address.js';
 import type { Listener, Server } from '../../ir/listener.js';
-import type { TrustedProxies } from '../exchange/contracts/connection-context.js';
+import type { TrustedProxies } from '../exchange/client/trusted-proxies.js';
 import { ConnectionContext } from '../exchange/contracts/connection-context.js';
 import type { DownstreamContext } from '../exchange/contracts/downstream.js';
 import { Timer, type TimerWheel } from '../time/timer-wheel.js';
@@ -153,7 +154,7 @@ type Peer = Pick<Connection, 'remoteAddress' | 'remotePort' | 'localAddress' | '
 
 function peerFrom({ source, destination }: ProxyHeader, connection: Connection): Peer {
   return {
-    remoteAddress: source?.address ?? connection.remoteAddress,
+    remoteAddress: (source && canonicalAddress(source.address)) ?? connection.remoteAddress,
     remotePort: source?.port ?? connection.remotePort,
     localAddress: destination?.address ?? connection.localAddress,
     localPort: destination?.port ?? connection.localPort,

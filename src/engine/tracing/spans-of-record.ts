@@ -11,7 +11,7 @@ export function spansOf(record: ExchangeRecord, trace: TraceContext): readonly S
 }
 
 function requestSpan(record: ExchangeRecord, { traceId, spanId, parentId }: TraceContext): Span {
-  const { context, request, originalMethod, originalAuthority, originalPath, rule, status } = record;
+  const { client, request, originalMethod, originalPath, rule, status } = record;
   const queryAt = originalPath.indexOf('?');
   const path = queryAt < 0 ? originalPath : originalPath.slice(0, queryAt);
   const failure = failureOf(record);
@@ -24,10 +24,10 @@ function requestSpan(record: ExchangeRecord, { traceId, spanId, parentId }: Trac
     ...timesOf(record.startedAt, record.endedAt),
     attributes: {
       'http.request.method': originalMethod,
-      'url.scheme': context.secure ? 'https' : 'http',
+      'url.scheme': client.scheme,
       'url.path': path,
-      'server.address': originalAuthority,
-      'client.address': context.remoteAddress,
+      'server.address': client.authority,
+      'client.address': client.address,
       'network.protocol.version': request.protocol,
       'http.response.status_code': status,
       'router.path': rule?.route ?? '',

@@ -1,5 +1,4 @@
 import type { RequestKey } from '../../ir/upstream.js';
-import { clientAddress } from '../exchange/client-address.js';
 import { cookieOf } from '../exchange/message/cookies.js';
 import type { RequestHead } from '../exchange/message/heads.js';
 import { queryParam } from '../routing/query-string.js';
@@ -11,7 +10,7 @@ const BY_ADDRESS: RequestKey = { source: 'client-ip' };
 /** What tells the asker from others. Who lacks the header, cookie or parameter is known by the address. */
 export function requestKeyOf(subject: BalancingSubject, key: RequestKey = BY_ADDRESS): string {
   if ('address' in subject) return subject.address;
-  return valueOf(subject.request, key) ?? clientAddress(subject);
+  return valueOf(subject.request, key) ?? subject.client.address;
 }
 
 export function hashOf(subject: BalancingSubject, key: RequestKey | undefined): number {

@@ -32,7 +32,9 @@ export class NetworkTable {
       const value = this.#address;
       if (!value.read(slash < 0 ? network : network.slice(0, slash))) continue;
       const width = value.isIpv6 ? 128 : 32;
-      const length = slash < 0 ? width : Number(network.slice(slash + 1));
+      // The prefix of an IPv4-mapped network counts the 96 bits before the IPv4 address.
+      const skipped = !value.isIpv6 && network.includes(':') ? 96 : 0;
+      const length = slash < 0 ? width : Number(network.slice(slash + 1)) - skipped;
       if (!(length >= 0 && length <= width)) continue;
       if (value.isIpv6) ipv6.add(value.parts, 0, length, verdict);
       else ipv4.add(value.parts, 3, length, verdict);

@@ -1,3 +1,5 @@
+import { Type } from '@sinclair/typebox';
+
 import type { ListenerSettings } from '../../ir/listener.js';
 import { list, named, section, value } from '../fields.js';
 import {
@@ -7,9 +9,15 @@ import {
   readFlag,
   readTimeLimit,
   sizeFrom,
+  type Reader,
 } from '../readers.js';
 
 const PORT = '[1-9]\\d{0,3}|[1-5]\\d{4}|6[0-4]\\d{3}|65[0-4]\\d{2}|655[0-2]\\d|6553[0-5]';
+
+const readHeaderName: Reader<string> = (given) =>
+  typeof given === 'string' && /^[\w-]+$/.test(given)
+    ? { value: given.toLowerCase() }
+    : { problem: 'must be a header name, such as CF-Connecting-IP' };
 
 const listenerSection = section(
   {
@@ -54,6 +62,12 @@ const listenerSection = section(
       default: [],
       meaning: 'addresses and ranges whose `Forwarded` and `X-Forwarded-*` are believed',
     }),
+    client_address_header: Type.Optional(
+      value(readHeaderName, {
+        meaning: 'header in which trusted proxies send the client address, such as `CF-Connecting-IP`',
+        otherwise: '`X-Forwarded-For`, then `Forwarded`',
+      }),
+    ),
   },
   (given): ListenerSettings => ({
     connectionsLimit: given.connections_limit,
@@ -65,6 +79,7 @@ const listenerSection = section(
     maxRequestBodyBytes: given.max_request_body_size_bytes,
     proxyProtocol: given.proxy_protocol,
     trustedProxies: given.trusted_proxies,
+    ...(given.client_address_header !== undefined && { clientAddressHeader: given.client_address_header }),
   }),
 );
 

@@ -1,3 +1,6 @@
+import type { Client } from '../../../src/engine/exchange/client/client.js';
+import { alignWithClient, resolveClient } from '../../../src/engine/exchange/client/resolve-client.js';
+import { applyOwnResponseSteps } from '../../../src/engine/exchange/responses/response-steps.js';
 import type { UpstreamEndpoint } from '../../../src/ir/upstream.js';
 import { WRITTEN, type WriteOutcome } from '../../../src/engine/transport/transport.js';
 import type { ResponsePace } from '../../../src/engine/exchange/body/byte-allowance.js';
@@ -26,6 +29,7 @@ import { requestOf, type RequestFixture } from './routing-fixture.js';
 /** An exchange without a connection: it notes what is done to it. */
 export class FakeExchange implements Exchange {
   readonly context: DownstreamContext;
+  readonly client: Client;
   request: PlainRequestHead;
   route: RouteEntry | undefined;
   backend: BackendEntry | undefined;
@@ -80,6 +84,8 @@ export class FakeExchange implements Exchange {
     this.context = contextOf(rest.context);
     this.request = requestOf(request);
     if (this.context.secure) this.request.scheme = 'https';
+    this.client = resolveClient(this.context, this.request);
+    alignWithClient(this.request, this.client, this.context);
     this.originalMethod = this.request.method;
     this.originalAuthority = this.request.authority;
     this.originalPath = this.request.path;
@@ -96,7 +102,8 @@ export class FakeExchange implements Exchange {
     this.onSettled();
   }
 
-  sendResponse(head: ResponseHead, body?: Buffer): void {
+  sendResponse(head: ResponseHead, body?: Buffer, isError = false): void {
+    applyOwnResponseSteps(this, head, isError);
     this.#setHead(head);
     this.body = body?.toString('latin1') ?? '';
     this.#end();

@@ -1,8 +1,8 @@
+import { TrustedProxies } from '../../../src/engine/exchange/client/trusted-proxies.js';
 import { DEFAULT_LISTENER_SETTINGS, type ListenerSettings } from '../../../src/ir/listener.js';
 import type { Upstream } from '../../../src/ir/upstream.js';
 import {
   ConnectionContext,
-  TrustedProxies,
   type ForwardedForm,
 } from '../../../src/engine/exchange/contracts/connection-context.js';
 import { COUNTERS_LENGTH } from '../../../src/telemetry/engine-counters.js';

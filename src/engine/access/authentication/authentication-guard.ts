@@ -74,7 +74,7 @@ function refuse(exchange: Exchange, { status, detail, challenges, response: repl
   if (reply && !isGrpc(exchange.request)) {
     const { fields, body } = reply;
     fields.set('content-length', String(body.length));
-    exchange.sendResponse(new PlainResponseHead(status, fields, body.length), body);
+    exchange.sendResponse(new PlainResponseHead(status, fields, body.length), body, true);
     return;
   }
   exchange.refuse(

@@ -1,6 +1,5 @@
 import type { RateLimit } from '../../../ir/access-control.js';
 import { NetworkTable } from '../../../formats/network/network-table.js';
-import { clientAddress } from '../../exchange/client-address.js';
 import type { Exchange } from '../../exchange/exchange.js';
 import { FieldBlock } from '../../exchange/message/fields.js';
 import type { ResponseHead } from '../../exchange/message/heads.js';
@@ -43,7 +42,7 @@ export class RateGuard implements CompiledControl {
   }
 
   admit(exchange: Exchange): StepOutcome {
-    if (this.#excepted && this.#excepted.find(clientAddress(exchange)) > 0) return CONTINUE;
+    if (this.#excepted && this.#excepted.find(exchange.client.address) > 0) return CONTINUE;
     const { requests, windowMs, connections } = this.#limit;
     const position = this.#now() / windowMs;
     const window = Math.floor(position);
@@ -111,6 +110,8 @@ export class RateGuard implements CompiledControl {
   #refuse(exchange: Exchange, seconds: number): StepOutcome {
     const wait = String(Math.max(1, seconds));
     const fields = ['retry-after', wait];
+    // The 429 describes this limit only, not the earlier ones that passed.
+    exchange.rateLimit = '';
     if (this.#limit.headers && this.#limit.requests > 0)
       fields.push('ratelimit-policy', this.#policy, 'ratelimit', `${this.#name};r=0;t=${wait}`);
     exchange.refuse(this.#limit.status, `too many requests for ${this.#limit.key}`, fields);

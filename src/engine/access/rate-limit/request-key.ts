@@ -1,4 +1,3 @@
-import { clientAddress } from '../../exchange/client-address.js';
 import { cookieOf } from '../../exchange/message/cookies.js';
 import type { Exchange } from '../../exchange/exchange.js';
 import { queryParam } from '../../routing/query-string.js';
@@ -36,7 +35,7 @@ function headerKey(name: string): RequestKey {
 
 /** A subscriber has 64 bits of IPv6 for himself (RFC 6177): he must not be as many clients as he likes. */
 function clientNetwork(exchange: Exchange): string {
-  const address = clientAddress(exchange);
+  const address = exchange.client.address;
   return address.includes(':') ? firstGroups(address) : address;
 }
 

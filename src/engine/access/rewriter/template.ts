@@ -1,24 +1,18 @@
 import { randomUUID } from 'node:crypto';
 
-import { clientAddress } from '../../exchange/client-address.js';
 import type { Exchange } from '../../exchange/exchange.js';
 import type { Captures } from '../../exchange/contracts/route-entry.js';
 
 /** What a template may name of a request; a group of the same name comes first. */
 const VARIABLES: Readonly<Record<string, (exchange: Exchange) => string>> = {
-  client_ip: clientAddress,
+  client_ip: ({ client }) => client.address,
   host: ({ request }) => request.authority,
   method: ({ request }) => request.method,
   path: ({ originalPath }) => originalPath,
-  port: (exchange) => published(exchange, 'x-forwarded-port') ?? String(exchange.context.publicPort),
+  port: ({ client }) => String(client.port),
   request_id: ({ request }) => request.fields.get('x-request-id') ?? randomUUID().replaceAll('-', ''),
-  scheme: (exchange) => published(exchange, 'x-forwarded-proto') ?? exchange.request.scheme,
+  scheme: ({ client }) => client.scheme,
 };
-
-/** What a trusted proxy says. */
-function published({ context, request }: Exchange, name: string): string | undefined {
-  return context.trusted ? request.fields.get(name) : undefined;
-}
 
 type Part = (exchange: Exchange, captures: Captures | undefined) => string;
 

@@ -44,6 +44,7 @@ export class CacheKeys {
   readonly #known = new Map<string, KnownKey>();
   #listener = '';
   #authority = '';
+  #forwardedOrigin = '';
   /** Of the last listener and host. */
   #beginning = '';
 
@@ -64,7 +65,13 @@ export class CacheKeys {
 
   of(exchange: Exchange): CacheKey {
     const { context, request, originalAuthority, originalPath } = exchange;
-    if (context.listener !== this.#listener || originalAuthority !== this.#authority) {
+    const { forwardedOrigin } = exchange.client;
+    if (
+      context.listener !== this.#listener ||
+      originalAuthority !== this.#authority ||
+      forwardedOrigin !== this.#forwardedOrigin
+    ) {
+      this.#forwardedOrigin = forwardedOrigin;
       this.#listener = context.listener;
       this.#authority = originalAuthority;
       this.#beginning = this.#beginningOf(exchange);
@@ -106,7 +113,9 @@ export class CacheKeys {
   #beginningOf(exchange: Exchange): string {
     const scheme = exchange.context.secure ? 'https' : 'http';
     const authority = exchange.originalAuthority.toLowerCase();
-    const parts = [this.#entranceOf(exchange), scheme, authority].map(keyPart).join('');
+    const { forwardedOrigin } = exchange.client;
+    const forwarded = forwardedOrigin === '' ? [] : [forwardedOrigin];
+    const parts = [this.#entranceOf(exchange), scheme, authority, ...forwarded].map(keyPart).join('');
     let text = this.#beginnings.get(parts);
     if (text === undefined) {
       // 132 bits: nobody finds two of one digest.

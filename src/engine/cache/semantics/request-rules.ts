@@ -1,6 +1,5 @@
 import type { CachePolicy } from '../../../ir/cache-policy.js';
-import { clientAddress } from '../../exchange/client-address.js';
-import { TrustedProxies } from '../../exchange/contracts/connection-context.js';
+import { TrustedProxies } from '../../exchange/client/trusted-proxies.js';
 import type { Exchange } from '../../exchange/exchange.js';
 import type { Fields } from '../../exchange/message/fields.js';
 import { type NameTest, nameTest } from '../keys/name-test.js';
@@ -43,6 +42,6 @@ export class ReloadRules {
   }
 
   ignores(exchange: Exchange): boolean {
-    return !this.#allowed.has(clientAddress(exchange));
+    return !this.#allowed.has(exchange.client.address);
   }
 }

@@ -1,6 +1,5 @@
 import { isIPv6 } from 'node:net';
 import type { ListenerSettings } from '../../../ir/listener.js';
-import { NetworkTable } from '../../../formats/network/network-table.js';
 import type { DownstreamContext } from './downstream.js';
 import { FieldBlock, type Fields } from '../message/fields.js';
 import type { Connection, PeerCertificate } from '../../transport/transport.js';
@@ -10,20 +9,6 @@ import type { Connection, PeerCertificate } from '../../transport/transport.js';
  * (RFC 7239).
  */
 export type ForwardedForm = 'x' | 'standard' | 'both' | 'none';
-
-/** Addresses whose word about clients is believed. */
-export class TrustedProxies {
-  readonly #table: NetworkTable;
-
-  /** Ranges that are none were refused when the configuration was read; here they match nothing, which is the safe reading. */
-  constructor(ranges: readonly string[]) {
-    this.#table = new NetworkTable(ranges.map((network) => ({ network, verdict: 1 })));
-  }
-
-  has(address: string): boolean {
-    return this.#table.find(address) === 1;
-  }
-}
 
 export interface ConnectionContextInit {
   readonly listener: string;

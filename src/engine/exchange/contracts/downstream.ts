@@ -14,7 +14,7 @@ export interface DownstreamContext {
   readonly secure: boolean;
   /** Hostname of the `Server` that SNI chose (`''` is the one for any name); undefined without TLS. */
   readonly sniServer: string | undefined;
-  /** Address of the client: the peer, or what the PROXY protocol said. */
+  /** The peer, or the source in its PROXY header. It may be a proxy: features read `Client.address` instead. */
   readonly remoteAddress: string;
   readonly remotePort: number;
   readonly localAddress: string;

@@ -48,6 +48,8 @@ export interface RuleEntry {
   /** In order; empty for a plain rule. */
   readonly requestSteps: readonly RequestStep[];
   readonly responseSteps: readonly ResponseStep[];
+  /** Stands in for `BackendEntry.ownResponseSteps` if the gateway responds before a backend is chosen. */
+  readonly ownResponseSteps?: readonly ResponseStep[] | undefined;
   /** Empty when a step always answers (redirect). Otherwise an empty list answers 500. */
   readonly backends: BackendChoice;
   /** 0: none. */
@@ -72,6 +74,8 @@ export interface BackendEntry {
   /** After the rule's. */
   readonly requestSteps: readonly RequestStep[];
   readonly responseSteps: readonly ResponseStep[];
+  /** Replaces `responseSteps` for responses that the gateway generates, which do not pass the cache. */
+  readonly ownResponseSteps?: readonly ResponseStep[] | undefined;
   /** Instead of the rule's, where the backend has a policy of its own. */
   readonly awaitHeadMs?: number | undefined;
   /** The effective policy: the backend's, else the rule's. Undefined or `handler: 'proxy'`: the cache is not asked. */
@@ -98,8 +102,10 @@ export interface RequestStep {
   run(exchange: Exchange): StepOutcome;
 }
 
-/** Changes the head of a response from a backend or the cache, 101 included. Responses of the gateway are not touched. */
+/** Changes the head of a response from a backend, the cache or the gateway itself, 101 included. */
 export interface ResponseStep {
+  /** The step is skipped for responses that the gateway generates. */
+  readonly isForBackends?: boolean;
   run(exchange: Exchange, head: ResponseHead): void;
 }
 

@@ -1,5 +1,6 @@
 import type { UpstreamEndpoint } from '../../../ir/upstream.js';
 import type { WriteOutcome } from '../../transport/transport.js';
+import type { Client } from '../client/client.js';
 import type { DownstreamContext } from './downstream.js';
 import type { Fields } from '../message/fields.js';
 import type { RequestHead, ResponseHead } from '../message/heads.js';
@@ -29,6 +30,12 @@ export const CERTAIN = 1;
 export const ANY = 2;
 export type Reuse = typeof FRESH | typeof CERTAIN | typeof ANY;
 
+/** The client of a forwarded request, and its connection. */
+export interface RequestSender {
+  readonly client: Client;
+  readonly context: DownstreamContext;
+}
+
 /** One attempt. The object may be reused by its owner after `open` returned. */
 export interface OutboundRequest {
   readonly head: RequestHead;
@@ -36,7 +43,7 @@ export interface OutboundRequest {
   readonly chunk: BodyChunk;
   readonly reuse: Reuse;
   /** Absent: the gateway itself asks. */
-  readonly client?: DownstreamContext;
+  readonly sender?: RequestSender;
 }
 
 /** The codec's end of one request towards a backend. */
@@ -96,7 +103,7 @@ export interface UpstreamFailure {
 
 /** Whom an endpoint is chosen for: one may always get the same. Where nobody looks at the bytes only the address is known. */
 export type BalancingSubject =
-  { readonly context: DownstreamContext; readonly request: RequestHead } | { readonly address: string };
+  { readonly client: Client; readonly request: RequestHead } | { readonly address: string };
 
 /** A backend as rules refer to it; the same object through every revision of its endpoints. */
 export interface UpstreamTarget {

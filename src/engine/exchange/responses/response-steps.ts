@@ -26,6 +26,25 @@ export function applyResponseSteps(exchange: RoutedExchange, head: ResponseHead)
   rule.affinity?.remember(exchange, head);
 }
 
+/** A header modifier that is meant for content must not make an error cacheable or unreadable. */
+const KEPT_ON_ERRORS = ['cache-control', 'content-encoding', 'content-type', 'expires'];
+
+/** The same for a response that the gateway generates. No endpoint served it, so it starts no session. */
+export function applyOwnResponseSteps(exchange: RoutedExchange, head: ResponseHead, isError: boolean): void {
+  const { rule } = exchange;
+  if (!rule) return;
+  const ofBackend = exchange.backend ? exchange.backend.ownResponseSteps : rule.ownResponseSteps;
+  const steps = [...(ofBackend ?? []), ...rule.responseSteps].filter(({ isForBackends }) => !isForBackends);
+  if (steps.length === 0) return;
+  const { fields } = head;
+  const kept = isError ? KEPT_ON_ERRORS.map((name) => [name, fields.getAll(name)] as const) : [];
+  run(steps, exchange, head);
+  for (const [name, values] of kept) {
+    fields.remove(name);
+    for (const value of values) fields.add(name, value);
+  }
+}
+
 /** Steps may change everything except for what frames the message: that is not for filters to say. */
 function run(steps: readonly ResponseStep[], exchange: Exchange, head: ResponseHead): void {
   if (steps.length === 0) return;

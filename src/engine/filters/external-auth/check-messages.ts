@@ -38,7 +38,7 @@ export function encodeCheckRequest(
   headers: Iterable<readonly [string, string]>,
   body: Buffer | undefined,
 ): Buffer {
-  const { context, request } = exchange;
+  const { client, context, request } = exchange;
   const http = new ProtoWriter().text(2, request.method);
   for (const [name, value] of headers) {
     http.message(3, new ProtoWriter().text(1, name).bytes(2, utf8Of(value)));
@@ -51,8 +51,8 @@ export function encodeCheckRequest(
   // A protobuf string is UTF-8; anything else has a field of its own.
   if (body) http.bytes(isUtf8(body) ? 11 : 12, body);
   const attributes = new ProtoWriter()
-    .message(1, peer(context.remoteAddress, context.remotePort))
-    .message(2, peer(context.localAddress, context.publicPort))
+    .message(1, peer(client.address, client.address === context.remoteAddress ? context.remotePort : 0))
+    .message(2, peer(context.localAddress, client.port))
     .message(4, new ProtoWriter().message(2, http));
   return new ProtoWriter().message(1, attributes).finish();
 }

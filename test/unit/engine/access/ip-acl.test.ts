@@ -10,12 +10,10 @@ import { FakeExchange } from '../../../support/engine/fake-exchange.js';
 const settings = { ...DEFAULT_LISTENER_SETTINGS, trustedProxies: ['10.0.0.0/8', 'fd00::/8'] };
 
 function exchangeFrom(remoteAddress: string, fields: Readonly<Record<string, string>> = {}): FakeExchange {
-  const exchange = new FakeExchange(
-    {},
+  return new FakeExchange(
+    { headers: fields },
     { context: { remoteAddress, settings, trusted: remoteAddress.startsWith('10.') } },
   );
-  for (const [name, value] of Object.entries(fields)) exchange.request.fields.add(name, value);
-  return exchange;
 }
 
 describe('AddressGuard', () => {

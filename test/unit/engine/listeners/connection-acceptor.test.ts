@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { TrustedProxies } from '../../../../src/engine/exchange/contracts/connection-context.js';
+import { TrustedProxies } from '../../../../src/engine/exchange/client/trusted-proxies.js';
 import type { DownstreamContext } from '../../../../src/engine/exchange/contracts/downstream.js';
 import { TimerWheel } from '../../../../src/engine/time/timer-wheel.js';
 import { StreamDestination } from '../../../../src/engine/l4/stream-destination.js';

@@ -14,7 +14,7 @@ import { callService } from '../call-service.js';
 import { ExpiringMap } from '../expiring-map.js';
 import { IdentityFields } from '../identity-fields.js';
 import { requestKey, type RequestPart } from './request-key.js';
-import { isNavigation, originalUrl, type SignIn, signInLocation } from './sign-in.js';
+import { isNavigation, type SignIn, signInLocation } from './sign-in.js';
 
 export interface AuthRequestOptions {
   readonly upstream: () => UpstreamTarget | undefined;
@@ -132,19 +132,20 @@ export class AuthRequest implements Authenticator {
   #fieldsAbout(exchange: Exchange): FieldList {
     const { setHeaders } = this.#options;
     const allowed = this.#requestHeaders;
-    const { request, context } = exchange;
+    const { request, client } = exchange;
     const fields = new FieldList();
     request.fields.forEach((name, value) => {
       const isReported = isForwardable(name) && !isAboutContent(name) && !this.#isClaim(name);
       if (isReported && (allowed?.has(name) ?? true)) fields.add(name, value);
     });
     // The names that services for nginx and for Traefik read.
-    fields.set('x-original-url', originalUrl(exchange));
+    // The service decides about the host that selected the backend. A proxy may pass on a forged `X-Forwarded-Host`.
+    fields.set('x-original-url', `${client.scheme}://${exchange.originalAuthority}${exchange.originalPath}`);
     fields.set('x-original-method', exchange.originalMethod);
     fields.set('x-forwarded-method', exchange.originalMethod);
     fields.set('x-forwarded-uri', exchange.originalPath);
     fields.set('x-auth-request-redirect', exchange.originalPath);
-    fields.set('x-real-ip', context.remoteAddress);
+    fields.set('x-real-ip', client.address);
     for (const { name, value } of setHeaders) fields.set(name.toLowerCase(), value);
     return fields;
   }

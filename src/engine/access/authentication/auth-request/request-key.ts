@@ -15,12 +15,12 @@ export function requestKey(parts: readonly RequestPart[], exchange: Exchange): s
   return hash('sha256', JSON.stringify(parts.map((part) => valueOf(part, exchange))), 'base64');
 }
 
-function valueOf({ type, name }: RequestPart, { request, context }: Exchange): unknown {
+function valueOf({ type, name }: RequestPart, { request, client }: Exchange): unknown {
   switch (type) {
     case 'address':
-      return context.remoteAddress;
+      return client.address;
     case 'host':
-      return request.hostname;
+      return [request.hostname, client.scheme, client.forwardedOrigin];
     case 'method':
       return request.method;
     case 'path':

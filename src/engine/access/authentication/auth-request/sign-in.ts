@@ -19,23 +19,13 @@ export function isNavigation({ request }: Exchange): boolean {
   return mode === undefined || mode === 'navigate';
 }
 
-/** The address of a request as the client knows it. */
-export function originalUrl(exchange: Exchange): string {
-  return `${schemeOf(exchange)}://${exchange.originalAuthority}${exchange.originalPath}`;
-}
-
-/** Behind a proxy that ends TLS it is what that one says: an untrusted client's word was replaced before. */
-function schemeOf({ request }: Exchange): string {
-  const said = request.fields.get('x-forwarded-proto');
-  return said === 'https' || said === 'http' ? said : request.scheme;
-}
-
 /** Where to send who has to sign in. */
 export function signInLocation({ url, parameter }: SignIn, exchange: Exchange): string {
-  const back = encoded(originalUrl(exchange));
+  const { scheme, authority } = exchange.client;
+  const back = encoded(`${scheme}://${authority}${exchange.originalPath}`);
   const values = new Map([
-    ['host', exchange.originalAuthority],
-    ['scheme', schemeOf(exchange)],
+    ['host', authority],
+    ['scheme', scheme],
     ['method', exchange.originalMethod],
     ['path', encoded(exchange.originalPath)],
     ['url', back],

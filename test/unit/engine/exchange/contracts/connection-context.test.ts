@@ -1,8 +1,8 @@
 import { expect } from 'chai';
+import { TrustedProxies } from '../../../../../src/engine/exchange/client/trusted-proxies.js';
 import { DEFAULT_LISTENER_SETTINGS } from '../../../../../src/ir/listener.js';
 import {
   ConnectionContext,
-  TrustedProxies,
   type ForwardedForm,
 } from '../../../../../src/engine/exchange/contracts/connection-context.js';
 import { FieldList } from '../../../../../src/engine/exchange/message/fields.js';

@@ -114,10 +114,13 @@ describe('an authentication service asked about each request', () => {
 
   it('sends who has to sign in to where that is done, with the way back', async () => {
     const signIn = { url: 'https://login.test/start?x=1', parameter: 'rd' };
-    const exchange = new FakeExchange({
-      target: '/a?b=1&rd=//evil.test',
-      headers: { 'x-forwarded-proto': 'https' },
-    });
+    const exchange = new FakeExchange(
+      {
+        target: '/a?b=1&rd=//evil.test',
+        headers: { 'x-forwarded-proto': 'https' },
+      },
+      { context: { trusted: true } },
+    );
     await run(exchange, guardOf({ signIn }), () => {
       service.sendResponse(401, ['set-cookie', 'csrf=1']);
     });

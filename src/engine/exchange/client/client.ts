@@ -1,0 +1,18 @@
+/**
+ * Who sent a request, and to which origin. It is resolved once per request from the socket, the PROXY header and trusted
+ * proxies. Every feature reads it from the exchange; none reads the connection's address or `X-Forwarded-*` itself.
+ */
+export interface Client {
+  /** In canonical form. An IPv4-mapped address is IPv4. */
+  readonly address: string;
+  readonly scheme: 'http' | 'https';
+  /** `host` or `host:port` in the client's URL. Routing uses `Host`, which differs if a trusted proxy rewrote it. */
+  readonly authority: string;
+  /** The port that the client connected to. */
+  readonly port: number;
+  /**
+   * What the backend is told about the origin beyond the connection and `Host`; `''` if there is nothing. A response may depend
+   * on it, so it is part of cache keys.
+   */
+  readonly forwardedOrigin: string;
+}
