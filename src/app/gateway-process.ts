@@ -43,6 +43,7 @@ import { ServedCertificates } from '../secrets/served-certificates.js';
 import { translationSettings$ } from './translation/translation-settings.js';
 
 interface Parts {
+  readonly input: RunOptions['input']['type'];
   readonly container: Container;
   readonly options$: BehaviorSubject<Options>;
   readonly reloads$: Observable<OptionsState>;
@@ -113,13 +114,14 @@ export class GatewayProcess {
     return new GatewayProcess({
       container,
       environment,
+      input: run.input.type,
       options$,
       reloads$: run.reloads$ ?? NEVER,
       onApplied,
     });
   }
 
-  private constructor({ container, environment, options$, reloads$, onApplied }: Parts) {
+  private constructor({ container, environment, input, options$, reloads$, onApplied }: Parts) {
     this.#options$ = options$;
     this.#reloads$ = reloads$;
     this.#onApplied = onApplied;
@@ -129,7 +131,7 @@ export class GatewayProcess {
       engineModule(options$),
       pipelineModule({
         controllerName: options$.value.kubernetes.controllerName,
-        settings$: translationSettings$(options$, container.get(TOKENS.Logger)),
+        settings$: translationSettings$(options$, container.get(TOKENS.Logger), input),
         accessControls$: followControls(options$, container.get(TOKENS.Logger)),
         translate: this.#createTranslate(),
         sources: environment.sources,

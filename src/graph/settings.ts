@@ -9,6 +9,10 @@ export interface GraphSettings {
   /** `kubernetes.defaults` of the configuration file over the built-in defaults. */
   readonly defaults: ClassParameters;
   readonly names: ConfiguredNames;
+  /** The loopback and link-local networks that objects may point at. Absent when objects come from files: all. */
+  readonly allowedLocalNetworks?: readonly string[];
+  /** Services (`namespace/name`) that a `url` of any namespace may name without a ReferenceGrant. */
+  readonly sharedServices?: readonly string[];
 }
 
 export interface ReservedPort {

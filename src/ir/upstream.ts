@@ -23,6 +23,8 @@ export interface UpstreamEndpoint {
   readonly port: number;
   /** It is about to end: only sessions and connections that it has already stay with it. */
   readonly isLeaving?: true;
+  /** Present when `address` must not resolve to a loopback or link-local address outside of these networks. */
+  readonly allowedLocalNetworks?: readonly string[];
 }
 
 /** A response the gateway makes itself because something that was asked for cannot be supported. */

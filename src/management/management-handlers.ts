@@ -3,6 +3,7 @@ import type { HeldStatus } from '../status/status-store.js';
 import { certificateInventory } from './certificate-inventory.js';
 import { type Handler, json } from './management-server.js';
 import type { Readiness } from './readiness.js';
+import { redactConfiguration } from './redact-configuration.js';
 
 /** What the management port shows; asked at each request. */
 export interface ManagementView {
@@ -26,7 +27,9 @@ export function managementHandlers(view: ManagementView): Record<string, Handler
     '/trickster/config': () => {
       const configuration = view.configuration();
       // Private keys print themselves as "redacted".
-      return configuration ? json(configuration) : { status: 503, body: 'not programmed\n' };
+      return configuration
+        ? json(redactConfiguration(configuration))
+        : { status: 503, body: 'not programmed\n' };
     },
     '/trickster/certificates': () => {
       const configuration = view.configuration();

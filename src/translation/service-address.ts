@@ -1,4 +1,5 @@
 import type { ServiceSettings } from '../graph/policies/trickster-traffic/service-address.js';
+import { namedEndpoint } from '../graph/references/destination.js';
 import type { ServiceAddress } from '../ir/authentication.js';
 import type { UpstreamNames } from './upstream-request.js';
 
@@ -13,19 +14,26 @@ export function toServiceAddress(
     const authority = `${target.service}.${target.namespace}:${target.port}`;
     return { upstream: upstreams.http(target), scheme: 'http', authority, path };
   }
-  return toOutsideAddress(new URL(settings.url), outside, settings.caBundle);
+  return toOutsideAddress(settings, outside);
 }
 
-function toOutsideAddress(url: URL, upstream: string, caBundle: string | undefined): ServiceAddress {
+function toOutsideAddress(
+  { url: text, endpoint: checked, caBundle }: Extract<ServiceSettings, { url: string }>,
+  upstream: string,
+): ServiceAddress {
+  const url = new URL(text);
   const isSecure = url.protocol === 'https:';
-  const address = url.hostname.replace(/^\[|\]$/g, '');
-  const port = Number(url.port) || (isSecure ? 443 : 80);
-  const tls = { serverName: address, subjectAltNames: [], ...(caBundle !== undefined && { caBundle }) };
+  const endpoint = checked ?? namedEndpoint(url.hostname, Number(url.port) || (isSecure ? 443 : 80), {});
+  const tls = {
+    serverName: endpoint.address,
+    subjectAltNames: [],
+    ...(caBundle !== undefined && { caBundle }),
+  };
   return {
     upstream,
     scheme: isSecure ? 'https' : 'http',
     authority: url.host,
     path: url.pathname + url.search,
-    outside: { endpoints: [{ address, port }], ...(isSecure && { tls }) },
+    outside: { endpoints: [endpoint], ...(isSecure && { tls }) },
   };
 }

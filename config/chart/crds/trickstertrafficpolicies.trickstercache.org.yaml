@@ -545,7 +545,8 @@ spec:
                               maxLength: 1024
                               type: string
                             url:
-                              description: An address outside of the cluster, always with https; http is for names of Services alone.
+                              description: An https URL, or http://NAME.NAMESPACE.svc. A Service in another namespace needs the same
+                                ReferenceGrant as a backendRef.
                               minLength: 1
                               maxLength: 2048
                               pattern: ^(https://[^\s/?#@]+|http://[a-z0-9-]+\.[a-z0-9-]+\.svc(\.[a-z0-9.-]+)?(:[0-9]+)?)([/?][^\s#]*)?$
@@ -731,7 +732,8 @@ spec:
                           maxLength: 1024
                           type: string
                         url:
-                          description: An address outside of the cluster, always with https; http is for names of Services alone.
+                          description: An https URL, or http://NAME.NAMESPACE.svc. A Service in another namespace needs the same
+                            ReferenceGrant as a backendRef.
                           minLength: 1
                           maxLength: 2048
                           pattern: ^(https://[^\s/?#@]+|http://[a-z0-9-]+\.[a-z0-9-]+\.svc(\.[a-z0-9.-]+)?(:[0-9]+)?)([/?][^\s#]*)?$
@@ -1049,7 +1051,8 @@ spec:
                       required:
                         - name
                     url:
-                      description: An address outside of the cluster, always with https; http is for names of Services alone.
+                      description: An https URL, or http://NAME.NAMESPACE.svc. A Service in another namespace needs the same
+                        ReferenceGrant as a backendRef.
                       minLength: 1
                       maxLength: 2048
                       pattern: ^(https://[^\s/?#@]+|http://[a-z0-9-]+\.[a-z0-9-]+\.svc(\.[a-z0-9.-]+)?(:[0-9]+)?)([/?][^\s#]*)?$

@@ -15,9 +15,20 @@ export function describeErrors(
   const messages = new Map<string, string>();
   for (const error of errors) {
     const path = toFieldPath(error.path, root);
-    if (!messages.has(path)) messages.set(path, describe(error, shown));
+    if (!messages.has(path))
+      messages.set(
+        path,
+        describe(error, typeof error.value === 'string' && holdsHeaderValue(path) ? 'no-values' : shown),
+      );
   }
   return [...messages].map(([path, message]) => ({ path, message }));
+}
+
+/** Header values are often credentials, and problems are shown on the management port. */
+function holdsHeaderValue(path: string): boolean {
+  const parts = path.toLowerCase().split(/[.[]/);
+  const isOfHeaders = parts.some((part) => part.includes('header') || part.endsWith('rewriter'));
+  return isOfHeaders && !['name', 'type'].includes(parts.at(-1) ?? '');
 }
 
 function describe({ type, schema, value }: ValueError, shown: Shown): string {

@@ -4,6 +4,7 @@ import { concatMap, distinctUntilChanged, EMPTY, map, type Observable, startWith
 
 import type { ReservedPort } from '../../graph/settings.js';
 import { DEFAULT_LISTENER_SETTINGS, type ListenerSettings } from '../../ir/listener.js';
+import type { Input } from '../../options/run-options.js';
 import type { TranslationSettings } from '../../translation/translate.js';
 import type { Logger } from '../../telemetry/logger.js';
 import { messageOf } from '../../util/errors.js';
@@ -19,6 +20,7 @@ const POLL_MS = 1_000;
 export function translationSettings$(
   options$: Observable<Options>,
   logger: Pick<Logger, 'error'>,
+  input: Input['type'],
 ): Observable<TranslationSettings> {
   const known = (options: Options): unknown => [
     options.classDefaults,
@@ -41,7 +43,7 @@ export function translationSettings$(
     // A file that is gone for a moment, or written just now: what it said before holds.
     concatMap((options) => {
       try {
-        return [translationSettings(options)];
+        return [translationSettings(options, input)];
       } catch (error) {
         logger.error({ problem: messageOf(error) }, 'default certificate not taken up');
         return [];
@@ -51,7 +53,7 @@ export function translationSettings$(
 }
 
 /** What the translation has to know of the options. Throws ERR_CONFIG_INVALID when a file of theirs cannot be read. */
-export function translationSettings(options: Options): TranslationSettings {
+export function translationSettings(options: Options, input: Input['type'] = 'files'): TranslationSettings {
   const { kubernetes, management, metrics } = options;
   const defaultCertificate = readDefaultCertificate(options.tls.defaultCertificate);
   return {
@@ -59,6 +61,9 @@ export function translationSettings(options: Options): TranslationSettings {
     reservedPorts: [...reserved(management), ...reserved(metrics)],
     defaults: options.classDefaults,
     names: configuredNames(options),
+    // Files have one author, the operator.
+    ...(input === 'cluster' && { allowedLocalNetworks: kubernetes.allowedLocalNetworks }),
+    sharedServices: kubernetes.sharedServices,
     ingress: ingressSettings(kubernetes),
     listenerSettings: settingsByPort(options.listeners),
     ...(defaultCertificate && { defaultCertificate }),

@@ -98,8 +98,7 @@ export function tcpProbe(
           reject(new Error(error?.code ?? 'the connection was closed'));
         },
       };
-      const { address, port } = endpoint;
-      const connection = transport.connect({ address, port, timeoutMs, ...(tls && { tls }) }, handler);
+      const connection = transport.connect({ ...endpoint, timeoutMs, ...(tls && { tls }) }, handler);
     });
 }
 

@@ -108,7 +108,7 @@ export class Http1Connector implements EndpointConnector, ConnectionOwner {
     this.#all.add(connection);
     connection.connect((handler) =>
       this.#worker.transport.connect(
-        { address: endpoint.address, port: endpoint.port, timeoutMs: connectTimeoutMs, ...(tls && { tls }) },
+        { ...endpoint, timeoutMs: connectTimeoutMs, ...(tls && { tls }) },
         handler,
       ),
     );

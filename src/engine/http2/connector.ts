@@ -94,7 +94,7 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
 
   #connect(): Http2UpstreamConnection {
     const { transport: baseTransport, endpoint, connectTimeoutMs, tls, wheel, limits } = this.#options;
-    const target = { address: endpoint.address, port: endpoint.port, timeoutMs: connectTimeoutMs };
+    const target = { ...endpoint, timeoutMs: connectTimeoutMs };
     // No callback runs within the call, and the connection becomes the handler at once.
     const transport = baseTransport.connect(tls ? { ...target, tls } : target, NO_HANDLER);
     const connection = new Http2UpstreamConnection(transport, this, {

@@ -166,8 +166,7 @@ export class Relay extends Timer implements RelayOwner, EndpointUser, Carrier {
       connect: (handler) =>
         transport.connect(
           {
-            address: endpoint.address,
-            port: endpoint.port,
+            ...endpoint,
             timeoutMs: connectTimeoutMs,
             ...(tls && { tls }),
           },

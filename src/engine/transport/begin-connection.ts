@@ -1,5 +1,5 @@
-import { lookup } from 'node:dns';
 import { isIP } from 'node:net';
+import { resolveHost } from './resolve-host.js';
 import { toTransportError } from './transport-faults.js';
 import type { Connection, ConnectOptions, FaultReport, ListenOptions, TransportError } from './transport.js';
 
@@ -9,12 +9,13 @@ interface Unopened {
 }
 
 /** Opens it at once to an IP address, to a name when that is resolved. */
-export function openResolved(connection: Unopened, { address, port }: ConnectOptions): void {
+export function openResolved(connection: Unopened, options: ConnectOptions): void {
+  const { address, port } = options;
   if (isIP(address) !== 0) {
     connection.open(address, port);
     return;
   }
-  lookup(address, (error, resolved) => {
+  resolveHost(options, (error, resolved) => {
     if (error === null) connection.open(resolved, port);
     else connection.fail(toTransportError(error));
   });

@@ -87,6 +87,8 @@ export interface Acceptor {
 export interface ConnectOptions {
   readonly address: string;
   readonly port: number;
+  /** Present when a name must not resolve to a loopback or link-local address outside of these networks. */
+  readonly allowedLocalNetworks?: readonly string[];
   /** Time in ms for resolving, connecting and the handshake together. */
   readonly timeoutMs: number;
   readonly tls?: ClientTlsOptions;

@@ -63,12 +63,17 @@ function valuesProblem(
   for (const { type, name, value } of patterns) {
     const problem =
       type === 'RegularExpression'
-        ? regexProblem(`${field}[${name}]`, value, libraries)
+        ? valuePatternProblem(`${field}[${name}]`, value, libraries)
         : (typeProblem(`${field}[${name}].type`, type) ??
           (value === '' ? `${field}[${name}] has no value` : undefined));
     if (problem !== undefined) return problem;
   }
   return undefined;
+}
+
+/** Quotes neither the pattern nor the parser's message, which repeats it: the value of a header may be a credential. */
+function valuePatternProblem(field: string, pattern: string, libraries: Libraries): string | undefined {
+  return libraries.regexProblem(pattern) === undefined ? undefined : `${field} is not a valid RE2 expression`;
 }
 
 function regexProblem(field: string, pattern: string, libraries: Libraries): string | undefined {

@@ -1,7 +1,7 @@
 import { Type } from '@sinclair/typebox';
 
 import { list, named, section, value } from '../fields.js';
-import { readDuration, readFlag, readName, type Reader } from '../readers.js';
+import { readDuration, readFlag, readName, type Reader, readAddressRange } from '../readers.js';
 import { type IngressOptions, ingressSection } from './ingress.js';
 import { leaderElectionSection, type LeaderElectionOptions } from './leader-election.js';
 
@@ -14,6 +14,11 @@ export interface KubernetesOptions {
   readonly ingress: IngressOptions;
   readonly watchNamespaces?: readonly string[];
   readonly namespaceSelector?: Readonly<Record<string, string>>;
+  readonly allowedLocalNetworks: readonly string[];
+  /** `namespace/name`. */
+  readonly sharedServices: readonly string[];
+  /** Overrides the zone that is read from this pod's own endpoint. */
+  readonly zone?: string;
   readonly resyncMs: number;
   readonly debounceMs: number;
   readonly isReadOnly: boolean;
@@ -56,6 +61,11 @@ const readControllerName: Reader<string> = (given) =>
     ? { value: given }
     : { problem: 'must be a domain and a path, such as example.com/gateway-controller' };
 
+const readServiceKey: Reader<string> = (given) =>
+  typeof given === 'string' && /^[a-z0-9-]+\/[a-z0-9-]+$/.test(given)
+    ? { value: given }
+    : { problem: 'must be a namespace and a name, such as auth/oauth2-proxy' };
+
 const readParameter: Reader<string> = (given) =>
   ['string', 'number', 'boolean'].includes(typeof given)
     ? { value: String(given) }
@@ -90,6 +100,26 @@ export const kubernetesSection = section(
         meaning: 'labels of the namespaces to read; excludes `watch_namespaces`',
       }),
     ),
+    allowed_local_networks: Type.Optional(
+      list(value(readAddressRange, { meaning: '' }), {
+        otherwise: 'none',
+        meaning:
+          'loopback and link-local addresses or CIDRs that a `url`, an XBackend or an ExternalName Service in a cluster may point at',
+      }),
+    ),
+    shared_services: Type.Optional(
+      list(value(readServiceKey, { meaning: '' }), {
+        otherwise: 'none',
+        meaning:
+          'Services (`namespace/name`) that a `url` of any namespace may name without a ReferenceGrant',
+      }),
+    ),
+    zone: Type.Optional(
+      value(readName, {
+        otherwise: "that of the pod's own endpoint",
+        meaning: 'the zone of this replica, for zone-aware routing',
+      }),
+    ),
     resync_interval: value(readDuration, {
       default: '10m',
       meaning: 'a full list of everything, as a backstop',
@@ -120,6 +150,9 @@ export const kubernetesSection = section(
     ingress: given.ingress,
     ...(given.watch_namespaces && { watchNamespaces: given.watch_namespaces }),
     ...(given.namespace_selector && { namespaceSelector: given.namespace_selector }),
+    allowedLocalNetworks: given.allowed_local_networks ?? [],
+    sharedServices: given.shared_services ?? [],
+    ...(given.zone !== undefined && { zone: given.zone }),
     resyncMs: given.resync_interval,
     debounceMs: given.debounce_window,
     isReadOnly: given.read_only,

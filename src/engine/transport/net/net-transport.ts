@@ -1,7 +1,8 @@
-import { createServer, connect, type Server } from 'node:net';
+import { createServer, connect, type Server, type TcpNetConnectOpts } from 'node:net';
 import type { DatagramHandler, DatagramSocket } from '../datagrams/datagram-socket.js';
 import { NetDatagramSocket } from '../datagrams/net-datagram-socket.js';
 import { acceptWith } from '../begin-connection.js';
+import { resolveHost } from '../resolve-host.js';
 import { ClientSessions } from '../tls/client-sessions.js';
 import { NodeServerContext } from '../tls/secure-contexts.js';
 import type { ServerContext, ServerContextOptions } from '../tls/server-context.js';
@@ -59,7 +60,14 @@ export class NetTransport implements Transport {
   connect(options: ConnectOptions, handler: ConnectionHandler): Connection {
     return NetConnection.connecting(
       (onread) =>
-        connect({ host: options.address, port: options.port, allowHalfOpen: true, ...SOCKET, onread }),
+        connect({
+          host: options.address,
+          port: options.port,
+          allowHalfOpen: true,
+          ...SOCKET,
+          ...checkedLookup(options),
+          onread,
+        }),
       options,
       { handler, report: this.#report, sessions: this.#sessions },
     );
@@ -87,4 +95,15 @@ class NetAcceptor implements Acceptor {
     this.#server.close();
     return Promise.resolve();
   }
+}
+
+/** Replaces Node's own resolution where the result has to be checked. */
+function checkedLookup(options: ConnectOptions): Pick<TcpNetConnectOpts, 'autoSelectFamily' | 'lookup'> {
+  if (!options.allowedLocalNetworks) return {};
+  return {
+    autoSelectFamily: false,
+    lookup: (_host, _options, done) => {
+      resolveHost(options, done);
+    },
+  };
 }

@@ -2,12 +2,14 @@ import type { BackendObjectReference } from '../../../apis/gateway/references.js
 import type { Scope } from '../../context.js';
 import { type BackendTarget, resolveBackend } from '../../references/backend-ref.js';
 import { readCaBundle } from '../../references/ca-bundle.js';
+import type { NamedEndpoint } from '../../references/destination.js';
 import type { SettingsReading } from './traffic-settings.js';
+import { resolveUrl } from './url-destination.js';
 
-/** A port of a Service, or an address. */
+/** A port of a Service, or a URL. `endpoint` is what is dialed for a URL that a namespaced object names. */
 export type ServiceSettings =
   | { readonly target: BackendTarget; readonly path?: string }
-  | { readonly url: string; readonly caBundle?: string };
+  | { readonly url: string; readonly endpoint?: NamedEndpoint; readonly caBundle?: string };
 
 interface ServiceAddressSpec {
   readonly backendRef?: BackendObjectReference;
@@ -16,7 +18,7 @@ interface ServiceAddressSpec {
   readonly caFrom?: { readonly name: string };
 }
 
-/** Somebody whom the gateway itself asks. */
+/** Resolves a service that the gateway itself calls: a mirror, an authentication service or a key set. */
 export function readServiceAddress(
   { backendRef, path, url, caFrom }: ServiceAddressSpec,
   { field, namespace }: { readonly field: string; readonly namespace: string },
@@ -24,12 +26,14 @@ export function readServiceAddress(
 ): SettingsReading<ServiceSettings> {
   if (url !== undefined) {
     if (!URL.canParse(url)) return { unresolved: `${field}.url: "${url}" is no address` };
-    if (!caFrom) return { settings: { url } };
+    const destination = resolveUrl(new URL(url), namespace, scope);
+    if ('problem' in destination) return { unresolved: `${field}.url: ${destination.problem}` };
+    if (!caFrom) return { settings: { url, ...destination } };
     const ref = { group: '', kind: 'ConfigMap', key: `${namespace}/${caFrom.name}` } as const;
     const bundle = readCaBundle(ref, scope);
     return 'fault' in bundle
       ? { unresolved: `${field}.caFrom: ${bundle.message}` }
-      : { settings: { url, caBundle: bundle.pem } };
+      : { settings: { url, ...destination, caBundle: bundle.pem } };
   }
   if (!backendRef) return { unresolved: `${field}: neither backendRef nor url is given` };
   const granted = { group: 'trickstercache.org', kind: 'TricksterTrafficPolicy' };

@@ -58,9 +58,9 @@ function findFault(policy: TricksterTrafficPolicy, targets: readonly PolicyTarge
 }
 
 function findBadPattern({ spec }: TricksterTrafficPolicy, { libraries }: Scope): string | undefined {
-  for (const pattern of (spec.denyHeaders ?? []).flatMap(({ patterns }) => patterns)) {
-    const problem = libraries.regexProblem(pattern);
-    if (problem !== undefined) return `spec.denyHeaders: "${pattern}": ${problem}`;
+  for (const [index, { patterns }] of (spec.denyHeaders ?? []).entries()) {
+    const bad = patterns.findIndex((pattern) => libraries.regexProblem(pattern) !== undefined);
+    if (bad >= 0) return `spec.denyHeaders[${index}].patterns[${bad}] is not a valid RE2 expression`;
   }
   return undefined;
 }

@@ -21,7 +21,7 @@ export const serviceAddress = {
         '^(https://[^\\s/?#@]+|http://[a-z0-9-]+\\.[a-z0-9-]+\\.svc(\\.[a-z0-9.-]+)?(:[0-9]+)?)([/?][^\\s#]*)?$',
       form: 'an https address such as "https://issuer.example.com/keys"',
       description:
-        'An address outside of the cluster, always with https; http is for names of Services alone.',
+        'An https URL, or http://NAME.NAMESPACE.svc. A Service in another namespace needs the same ReferenceGrant as a backendRef.',
     }),
   ),
   caFrom: Type.Optional(

@@ -1,0 +1,160 @@
+configuration:
+  listeners:
+    - key: tcp/[::]:80
+      address: "::"
+      port: 80
+      transport: tcp
+      protocol: http
+      servers:
+        - hostname: ""
+          listeners:
+            - Gateway/shop/edge/http
+          application:
+            type: http
+            virtualHosts: []
+statuses:
+  - object: Gateway shop/edge
+    generation: 1
+    shape: gateway
+    conditions:
+      - "Accepted True Accepted: The Gateway is accepted"
+      - "Programmed True Programmed: The Gateway is served"
+      - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
+    addresses:
+      - type: IPAddress
+        value: 192.0.2.1
+    listeners:
+      - name: http
+        supportedKinds: GRPCRoute, HTTPRoute
+        attachedRoutes: 0
+        conditions:
+          - "Accepted True Accepted: The listener is accepted"
+          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
+          - "Programmed True Programmed: The listener is served"
+        sockets:
+          - tcp/[::]:80
+    attachedListenerSets: 0
+  - object: GatewayClass lab
+    generation: 1
+    conditions:
+      - "Accepted True Accepted: The GatewayClass is accepted by this controller"
+  - object: TricksterTrafficPolicy shop/allowed-granted
+    generation: 1
+    shape: policy
+    ancestors:
+      - ancestorRef:
+          group: gateway.networking.k8s.io
+          kind: Gateway
+          namespace: shop
+          name: edge
+        controllerName: trickstercache.org/gateway-controller
+        conditions:
+          - "Accepted True Accepted: The policy is accepted"
+          - "Effective False NotClaimed: No route of a Gateway of this controller meets Gateway shop/edge"
+          - "ResolvedRefs True ResolvedRefs: Everything that the policy refers to is there"
+  - object: TricksterTrafficPolicy shop/allowed-own
+    generation: 1
+    shape: policy
+    ancestors:
+      - ancestorRef:
+          group: gateway.networking.k8s.io
+          kind: Gateway
+          namespace: shop
+          name: edge
+        controllerName: trickstercache.org/gateway-controller
+        conditions:
+          - "Accepted True Accepted: The policy is accepted"
+          - "Effective False NotClaimed: No route of a Gateway of this controller meets Gateway shop/edge"
+          - "ResolvedRefs True ResolvedRefs: Everything that the policy refers to is there"
+  - object: TricksterTrafficPolicy shop/allowed-public
+    generation: 1
+    shape: policy
+    ancestors:
+      - ancestorRef:
+          group: gateway.networking.k8s.io
+          kind: Gateway
+          namespace: shop
+          name: edge
+        controllerName: trickstercache.org/gateway-controller
+        conditions:
+          - "Accepted True Accepted: The policy is accepted"
+          - "Effective False NotClaimed: No route of a Gateway of this controller meets Gateway shop/edge"
+          - "ResolvedRefs True ResolvedRefs: Everything that the policy refers to is there"
+  - object: TricksterTrafficPolicy shop/refused-alias
+    generation: 1
+    shape: policy
+    ancestors:
+      - ancestorRef:
+          group: gateway.networking.k8s.io
+          kind: Gateway
+          namespace: shop
+          name: edge
+        controllerName: trickstercache.org/gateway-controller
+        conditions:
+          - "Accepted False Invalid: spec.mirror.url: Service shop/alias is of type ExternalName: write the external name in the URL"
+          - "Effective False NotAccepted: The policy is not accepted, so it does nothing"
+          - "ResolvedRefs False RefNotFound: spec.mirror.url: Service shop/alias is of type ExternalName: write the external name in the URL"
+  - object: TricksterTrafficPolicy shop/refused-lookalike
+    generation: 1
+    shape: policy
+    ancestors:
+      - ancestorRef:
+          group: gateway.networking.k8s.io
+          kind: Gateway
+          namespace: shop
+          name: edge
+        controllerName: trickstercache.org/gateway-controller
+        conditions:
+          - "Accepted False Invalid: spec.mirror.url: no ReferenceGrant in namespace b permits Service b/a"
+          - "Effective False NotAccepted: The policy is not accepted, so it does nothing"
+          - "ResolvedRefs False RefNotFound: spec.mirror.url: no ReferenceGrant in namespace b permits Service b/a"
+  - object: TricksterTrafficPolicy shop/refused-mirror
+    generation: 1
+    shape: policy
+    ancestors:
+      - ancestorRef:
+          group: gateway.networking.k8s.io
+          kind: Gateway
+          namespace: shop
+          name: edge
+        controllerName: trickstercache.org/gateway-controller
+        conditions:
+          - "Accepted False Invalid: spec.mirror.url: no ReferenceGrant in namespace bank permits Service bank/internal"
+          - "Effective False NotAccepted: The policy is not accepted, so it does nothing"
+          - "ResolvedRefs False RefNotFound: spec.mirror.url: no ReferenceGrant in namespace bank permits Service bank/internal"
+  - object: TricksterTrafficPolicy shop/refused-pod
+    generation: 1
+    shape: policy
+    ancestors:
+      - ancestorRef:
+          group: gateway.networking.k8s.io
+          kind: Gateway
+          namespace: shop
+          name: edge
+        controllerName: trickstercache.org/gateway-controller
+        conditions:
+          - "Accepted False Invalid: spec.authentication.service.url: no ReferenceGrant in namespace bank permits Service bank/internal"
+          - "Effective False NotAccepted: The policy is not accepted, so it does nothing"
+          - "ResolvedRefs False RefNotFound: spec.authentication.service.url: no ReferenceGrant in namespace bank permits Service bank/internal"
+  - object: TricksterTrafficPolicy shop/refused-short
+    generation: 1
+    shape: policy
+    ancestors:
+      - ancestorRef:
+          group: gateway.networking.k8s.io
+          kind: Gateway
+          namespace: shop
+          name: edge
+        controllerName: trickstercache.org/gateway-controller
+        conditions:
+          - "Accepted False Invalid: spec.authentication.service.url: no ReferenceGrant in namespace bank permits Service bank/internal"
+          - "Effective False NotAccepted: The policy is not accepted, so it does nothing"
+          - "ResolvedRefs False RefNotFound: spec.authentication.service.url: no ReferenceGrant in namespace bank permits Service bank/internal"
+events:
+  - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
+  - "Warning TricksterTrafficPolicy shop/refused-alias Invalid: spec.mirror.url: Service shop/alias is of type ExternalName: write the external name in the URL"
+  - "Warning TricksterTrafficPolicy shop/refused-lookalike Invalid: spec.mirror.url: no ReferenceGrant in namespace b permits Service b/a"
+  - "Warning TricksterTrafficPolicy shop/refused-mirror Invalid: spec.mirror.url: no ReferenceGrant in namespace bank permits Service bank/internal"
+  - "Warning TricksterTrafficPolicy shop/refused-pod Invalid: spec.authentication.service.url: no ReferenceGrant in namespace bank permits Service bank/internal"
+  - "Warning TricksterTrafficPolicy shop/refused-short Invalid: spec.authentication.service.url: no ReferenceGrant in namespace bank permits Service bank/internal"
