@@ -10,6 +10,7 @@ export type ErrorCode =
   | 'ERR_LISTENER_BIND'
   | 'ERR_CONFIG_REJECTED'
   | 'ERR_WIRE_UNAVAILABLE'
+  | 'ERR_WORKER_TIMEOUT'
   | 'ERR_WORKER_LOST';
 
 /** Base of every error the operator throws on purpose. Faults of users are Conditions and are never thrown. */

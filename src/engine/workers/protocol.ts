@@ -67,5 +67,7 @@ export interface WorkerData extends WorkerStart {
   readonly descriptors: SharedArrayBuffer;
   /** That of its `TerminationLock`. */
   readonly lock: SharedArrayBuffer;
+  /** The memory of its `Heartbeat`. */
+  readonly heartbeat: SharedArrayBuffer;
   readonly budget: BudgetShare;
 }

@@ -1,8 +1,8 @@
-import { Worker } from 'node:worker_threads';
+import { type Transferable, Worker } from 'node:worker_threads';
 
 import { messageOf, OperatorError } from '../../util/errors.js';
 import type { TierConnection } from '../cache/tiers/tier-protocol.js';
-import { ThreadChannel } from '../threads/thread-channel.js';
+import { ThreadChannel, type ThreadMethod } from '../threads/thread-channel.js';
 import { DescriptorSet } from '../transport/epoll/descriptor-set.js';
 import { inlineMore } from './inlining.js';
 import type { LiveOptions } from '../data-plane/data-plane-options.js';
@@ -23,6 +23,9 @@ import {
 import { splitDelta } from '../data-plane/delta-parts.js';
 import { TerminationLock } from '../threads/termination-lock.js';
 import { memoryBudget } from '../../util/memory-budget.js';
+import { CallDeadlines } from '../threads/call-deadlines.js';
+import { Heartbeat } from '../threads/heartbeat.js';
+import type { WatchedWorker } from './watchdog.js';
 
 // The entry is TypeScript when the sources run as they are, all its modules in one when they were built.
 const ENTRY = new URL(
@@ -36,8 +39,14 @@ process.on('exit', () => {
   for (const lock of locks) lock.seize();
 });
 
-/** One worker thread. Whatever it is asked for fails with ERR_WORKER_LOST when the thread dies. */
-export class WorkerHandle {
+/** The deadline of a message to a worker. */
+const CALL_MS = 60_000;
+
+/** One worker thread. Its calls fail with ERR_WORKER_LOST when the thread dies. */
+export class WorkerHandle implements WatchedWorker {
+  readonly #heartbeat = new Heartbeat();
+  readonly #deadlines = new CallDeadlines();
+  #overdue: string | undefined;
   readonly #worker: Worker;
   readonly #lock = new TerminationLock();
   readonly channel: ThreadChannel;
@@ -52,12 +61,13 @@ export class WorkerHandle {
         ...start,
         descriptors: descriptors.memory,
         lock: this.#lock.memory,
+        heartbeat: this.#heartbeat.memory,
         budget,
       } satisfies WorkerData,
     });
     locks.add(this.#lock);
     this.channel = new ThreadChannel(this.#worker);
-    this.started = this.channel.ask(START, undefined);
+    this.started = this.#require(START, undefined);
     this.started.catch(() => undefined); // reported through onLost
     let fault: unknown;
     this.#worker.on('error', (error) => {
@@ -75,12 +85,50 @@ export class WorkerHandle {
     });
   }
 
+  get heartbeat(): number {
+    return this.#heartbeat.count;
+  }
+
+  advanceCalls(ms: number): string | undefined {
+    this.#deadlines.advance(ms);
+    return this.#overdue;
+  }
+
+  /** Rejects with ERR_WORKER_TIMEOUT after `ms`. The worker keeps serving: it may be waiting for Redis or a disk. */
+  ask<Value, Result>(
+    method: ThreadMethod<Value, Result>,
+    value: NoInfer<Value>,
+    ms = CALL_MS,
+  ): Promise<Result> {
+    return this.#deadlines.limit(
+      this.channel.ask(method, value),
+      ms,
+      () =>
+        new OperatorError(
+          'ERR_WORKER_TIMEOUT',
+          `a worker did not respond to "${method.name}" within ${ms / 1000} s`,
+        ),
+    );
+  }
+
+  /** A worker that misses the deadline would serve an outdated configuration, so the watchdog replaces it. */
+  #require<Value, Result>(
+    method: ThreadMethod<Value, Result>,
+    value: NoInfer<Value>,
+    transfer?: readonly Transferable[],
+  ): Promise<Result> {
+    return this.#deadlines.limit(this.channel.ask(method, value, transfer), CALL_MS, () => {
+      this.#overdue = method.name;
+      return new OperatorError('ERR_WORKER_LOST', `a worker did not respond to "${method.name}"`);
+    });
+  }
+
   /** Rejects with ERR_CONFIG_REJECTED when the worker cannot serve it. */
   async prepare(prepared: PreparedRevision): Promise<void> {
     try {
       const parts = splitDelta(prepared.delta);
-      for (const part of parts.slice(0, -1)) await this.channel.ask(STAGE, part);
-      await this.channel.ask(PREPARE, { ...prepared, delta: parts.at(-1) ?? {} });
+      for (const part of parts.slice(0, -1)) await this.#require(STAGE, part);
+      await this.#require(PREPARE, { ...prepared, delta: parts.at(-1) ?? {} });
     } catch (error) {
       throw error instanceof OperatorError
         ? error
@@ -89,23 +137,23 @@ export class WorkerHandle {
   }
 
   commit(revision: number): Promise<Outcomes> {
-    return this.channel.ask(COMMIT, revision);
+    return this.#require(COMMIT, revision);
   }
 
   async discard(): Promise<void> {
-    await this.channel.ask(DISCARD, undefined);
+    await this.#require(DISCARD, undefined);
   }
 
   async adjust(options: LiveOptions): Promise<void> {
-    await this.channel.ask(ADJUST, options);
+    await this.#require(ADJUST, options);
   }
 
   async connectTier(cache: string, connection: TierConnection): Promise<void> {
-    await this.channel.ask(CONNECT_TIER, { cache, ...connection }, [connection.port]);
+    await this.#require(CONNECT_TIER, { cache, ...connection }, [connection.port]);
   }
 
   async drain(timeoutMs: number): Promise<void> {
-    await this.channel.ask(DRAIN, { timeoutMs });
+    await this.ask(DRAIN, { timeoutMs }, timeoutMs + CALL_MS);
   }
 
   async terminate(): Promise<void> {

@@ -24,6 +24,7 @@ import { ReplicaCounts } from './replica-counts.js';
 import { routeHitsOf } from './route-hits.js';
 import { SharedMemories } from './shared-memories.js';
 import { WorkerHandle } from './worker-handle.js';
+import { Watchdog, WATCHDOG_TICK_MS } from './watchdog.js';
 
 /** A worker that dies within this time of its start is started again later and later, at most after the other. */
 const SHORT_LIFE_MS = 5_000;
@@ -36,6 +37,8 @@ export interface WorkerPoolOptions {
   readonly metrics: Metrics;
   /** Starts a worker thread; given by tests that end one. */
   readonly spawn?: StartWorker;
+  /** Tests make the watchdog's time pass faster. */
+  readonly watchdogTickMs?: number;
 }
 
 /** Draining that takes longer is explained, in ms. */
@@ -60,6 +63,8 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
   readonly endpoints: EndpointWatch;
   readonly #transportChoice = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
   readonly #bus = new BusNode();
+  readonly #watchdog: Watchdog;
+  readonly #watchdogTimer: NodeJS.Timeout;
   #dataPlane: DataPlaneOptions;
   #serving = EMPTY_CONFIGURATION;
   #result: ApplyResult = { revision: 0, listeners: new Map() };
@@ -94,7 +99,16 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
     this.#bus.subscribe(MEMORY_STATE, (state) => {
       this.#cacheStates.set(state.cache, state);
     });
+    this.#watchdog = new Watchdog(options.logger);
+    this.#watchdogTimer = setInterval(() => {
+      this.#watchdog.tick();
+    }, options.watchdogTickMs ?? WATCHDOG_TICK_MS).unref();
     for (const slot of this.#slots) this.#start(slot);
+  }
+
+  /** Why the liveness probe must fail; undefined while the workers run or can be replaced. */
+  get livenessProblem(): string | undefined {
+    return this.#watchdog.problem;
   }
 
   /** To every worker and from each of them; one worker's updates reaches the others through it. */
@@ -122,7 +136,7 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
   }
 
   async inspect(url: string): Promise<AddressReport> {
-    const asked = this.#liveWorkers().map(({ channel }) => channel.ask(INSPECT, url));
+    const asked = this.#liveWorkers().map((worker) => worker.ask(INSPECT, url));
     const reports = (await Promise.allSettled(asked)).flatMap(fulfilled);
     const [last] = reports.flatMap((report) => report.last ?? []).sort((a, b) => b.atMs - a.atMs);
     return { stored: [], ...reports[0], ...(last && { last }) };
@@ -147,6 +161,7 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
   async close(): Promise<void> {
     this.#closing = true;
     for (const slot of this.#slots) clearTimeout(slot.restart);
+    clearInterval(this.#watchdogTimer);
     this.endpoints.close();
     this.#replicas?.close();
     await Promise.all([this.#tiers.close(), ...this.#liveWorkers().map((worker) => worker.terminate())]);
@@ -214,7 +229,7 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
     for (const { worker } of this.#slots) {
       if (!worker) continue;
       try {
-        return await worker.channel.ask(query, value);
+        return await worker.ask(query, value);
       } catch (error) {
         if (!isLoss(error)) throw error;
       }
@@ -252,6 +267,7 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
     const worker: WorkerHandle = spawn(start, (lost) => {
       if (slot.worker) this.#bus.leave(slot.worker.channel);
       slot.worker = undefined;
+      this.#watchdog.watch(slot.thread, undefined);
       slot.counters.resetLevels();
       this.endpoints.sharedTable.forget(slot.thread);
       this.#memories.workerLost();
@@ -264,6 +280,7 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
     });
     slot.startedAt = Date.now();
     slot.worker = worker;
+    this.#watchdog.watch(slot.thread, worker);
     this.#bus.join(worker.channel);
     void this.#exclusive(() => this.#catchUp(worker));
   }

@@ -30,13 +30,14 @@ import {
 import type { ConfigurationDelta } from '../data-plane/configuration-delta.js';
 import { TerminationLock } from '../threads/termination-lock.js';
 import { memoryBudget } from '../../util/memory-budget.js';
+import { Heartbeat } from '../threads/heartbeat.js';
 
 if (!parentPort) throw new Error('this file is the entry of a worker thread');
 
-// What the pool hands over; nobody else starts this file.
-const { counters, peers, options, share, transportChoice, endpoints, sessions, descriptors, lock, budget } =
-  workerData as WorkerData;
-memoryBudget.join(budget);
+// Only `WorkerHandle` starts this file.
+const data = workerData as WorkerData;
+const { counters, peers, options, share, transportChoice, endpoints, sessions, descriptors, lock } = data;
+memoryBudget.join(data.budget);
 const log = createLog(options.logLevel);
 const logger = log.logger.child({ component: 'engine' });
 
@@ -63,6 +64,7 @@ process.on('uncaughtException', (error) => {
   logger.error({ err: error }, 'unexpected error in a worker');
 });
 
+new Heartbeat(data.heartbeat).start();
 const channel = new ThreadChannel(parentPort);
 bus.join(channel);
 channel.respond(START, () => transport.name);

@@ -5,11 +5,7 @@ const KINDS = { internal: 1, server: 2, client: 3 } as const;
 const ERROR = 2;
 
 /** An `ExportTraceServiceRequest` in its JSON form (OTLP 1.x): times are texts, for they exceed what a double holds. */
-export function toOtlpJson(
-  spans: readonly Span[],
-  service: { readonly name: string; readonly version: string },
-): string {
-  const resource = { 'service.name': service.name, 'service.version': service.version };
+export function toOtlpJson(spans: readonly Span[], resource: Span['attributes']): string {
   return JSON.stringify({
     resourceSpans: [
       {
@@ -20,11 +16,12 @@ export function toOtlpJson(
   });
 }
 
-function toSpan({ traceId, spanId, parentId, name, kind, failure, ...span }: Span): object {
+function toSpan({ traceId, spanId, parentId, traceState, name, kind, failure, ...span }: Span): object {
   return {
     traceId,
     spanId,
     ...(parentId !== undefined && { parentSpanId: parentId }),
+    ...(traceState !== undefined && { traceState }),
     name,
     kind: KINDS[kind],
     startTimeUnixNano: toNanoseconds(span.startMs),

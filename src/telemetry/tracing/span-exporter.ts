@@ -1,22 +1,23 @@
-import { promisify } from 'node:util';
-import { gzip } from 'node:zlib';
+import { hostname } from 'node:os';
 
-import { messageOf } from '../../util/errors.js';
 import type { Logger } from '../logger.js';
+import { type ExportOutcome, postSpans } from './otlp-client.js';
 import { toOtlpJson } from './otlp-json.js';
 import type { Span } from './span.js';
 import type { TracerOptions } from './tracer-options.js';
 
-const compress = promisify(gzip);
-
-/** A collector that is away costs memory for so many spans and no more. */
-const MOST_WAITING = 8_192;
+/** While the collector is unavailable, further spans are dropped. */
+const MAX_QUEUED = 8_192;
 const BATCH = 512;
 const INTERVAL_MS = 1_000;
-/** After a failure. */
-const PAUSE_MS = 5_000;
+/** Attempts for one batch. The pause doubles from `INTERVAL_MS` on, unless the collector sends `Retry-After`. */
+const MAX_ATTEMPTS = 6;
+const MAX_PAUSE_MS = 60_000;
+/** Clients choose the values of some attributes. */
+const MAX_ATTRIBUTE_LENGTH = 2_048;
 
-export type SpanResult = 'sent' | 'dropped';
+/** `rejected`: the collector refused the spans. `dropped`: they never reached it. */
+export type SpanResult = 'sent' | 'rejected' | 'dropped';
 
 export interface SpanExporterContext {
   readonly tracer: string;
@@ -27,11 +28,14 @@ export interface SpanExporterContext {
   readonly count: (result: SpanResult, spans: number) => void;
 }
 
-/** Hands the spans of one tracer on, some at a time. Never throws, never waits for the collector. */
+/** Exports the spans of one tracer in batches. Never throws, and never makes its caller wait for the collector. */
 export class SpanExporter {
   readonly #options: TracerOptions;
   readonly #context: SpanExporterContext;
-  #waiting: Span[] = [];
+  readonly #queue: Span[] = [];
+  /** The batch that is being sent or waits for its next attempt. */
+  #batch: readonly Span[] = [];
+  #attempts = 0;
   #timer: NodeJS.Timeout | undefined;
   #sending: Promise<void> | undefined;
   #problem: string | undefined;
@@ -43,86 +47,110 @@ export class SpanExporter {
 
   add(spans: readonly Span[]): void {
     if (this.#options.provider === 'none') return;
-    const tagged = spans.map((span) => this.#tag(span));
     if (this.#options.provider === 'stdout') {
-      for (const span of tagged) this.#context.print(`${JSON.stringify({ span })}\n`);
-      this.#context.count('sent', tagged.length);
+      for (const span of spans) this.#context.print(`${JSON.stringify({ span: this.#tag(span) })}\n`);
+      this.#count('sent', spans.length);
       return;
     }
-    const room = Math.max(0, MOST_WAITING - this.#waiting.length);
-    this.#waiting.push(...tagged.slice(0, room));
-    if (tagged.length > room) this.#context.count('dropped', tagged.length - room);
-    this.#schedule(this.#waiting.length >= BATCH ? 0 : INTERVAL_MS);
+    const room = Math.max(0, MAX_QUEUED - this.#queue.length);
+    this.#queue.push(...spans.slice(0, room).map((span) => this.#tag(span)));
+    this.#count('dropped', spans.length - room);
+    // A full queue must not cut the pause before a retry short.
+    if (this.#batch.length > 0) return;
+    if (this.#queue.length >= BATCH) this.#schedule(0);
+    else if (!this.#timer) this.#schedule(INTERVAL_MS);
   }
 
-  /** Sends what waits, once. */
+  /** Makes one last attempt for everything that is queued. */
   async close(): Promise<void> {
     clearTimeout(this.#timer);
     await this.#sending;
     clearTimeout(this.#timer);
-    if (this.#waiting.length > 0) await this.#send(this.#waiting.splice(0));
+    const spans = [...this.#batch, ...this.#queue.splice(0)];
+    this.#batch = [];
+    if (spans.length > 0) this.#settle(spans.length, await this.#post(spans));
   }
 
   #tag(span: Span): Span {
     const { tags, omittedTags } = this.#options;
-    const attributes = Object.entries({ ...span.attributes, ...tags });
-    const kept = attributes.filter(([name]) => !omittedTags.includes(name));
+    const kept = Object.entries({ ...span.attributes, ...tags })
+      .filter(([name]) => !omittedTags.includes(name))
+      .map(([name, value]) => [name, typeof value === 'string' ? truncate(value) : value] as const);
     return { ...span, attributes: Object.fromEntries(kept) };
   }
 
   #schedule(ms: number): void {
-    if (this.#sending || (this.#timer && ms > 0)) return;
     clearTimeout(this.#timer);
     this.#timer = setTimeout(() => {
       this.#timer = undefined;
-      this.#sending = this.#sendNext();
+      this.#sending = this.#sendBatch();
     }, ms).unref();
   }
 
-  async #sendNext(): Promise<void> {
-    const isSent = await this.#send(this.#waiting.splice(0, BATCH));
-    this.#sending = undefined;
-    if (this.#waiting.length > 0) this.#schedule(isSent ? 0 : PAUSE_MS);
-  }
-
-  async #send(spans: readonly Span[]): Promise<boolean> {
-    const problem = await this.#post(spans);
-    this.#context.count(problem === undefined ? 'sent' : 'dropped', spans.length);
-    this.#report(problem);
-    return problem === undefined;
-  }
-
-  async #post(spans: readonly Span[]): Promise<string | undefined> {
-    const { endpoint, serviceName: name, headers, timeoutMs, isCompressed } = this.#options;
-    const text = toOtlpJson(spans, { name, version: this.#context.version });
-    try {
-      const response = await fetch(endpoint, {
-        method: 'POST',
-        headers: {
-          'content-type': 'application/json',
-          ...(isCompressed && { 'content-encoding': 'gzip' }),
-          ...headers,
-        },
-        body: isCompressed ? await compress(text) : text,
-        signal: AbortSignal.timeout(timeoutMs),
-        redirect: 'error',
-      });
-      await response.body?.cancel();
-      return response.ok ? undefined : `it answers ${String(response.status)}`;
-    } catch (error) {
-      const cause = error instanceof Error && error.cause !== undefined ? error.cause : error;
-      return messageOf(cause);
+  async #sendBatch(): Promise<void> {
+    if (this.#batch.length === 0) this.#batch = this.#queue.splice(0, BATCH);
+    const outcome = await this.#post(this.#batch);
+    const pauseMs = outcome.type === 'retryable' ? pauseMsOf(++this.#attempts, outcome.retryAfterMs) : 0;
+    if (outcome.type !== 'retryable' || this.#attempts === MAX_ATTEMPTS) {
+      this.#settle(this.#batch.length, outcome);
+      this.#batch = [];
+      this.#attempts = 0;
     }
+    if (this.#batch.length + this.#queue.length > 0) this.#schedule(pauseMs);
   }
 
-  /** Once when it begins to fail, and once when it works again. */
+  async #post(spans: readonly Span[]): Promise<ExportOutcome> {
+    const resource = resourceOf(this.#options.serviceName, this.#context.version);
+    const outcome = await postSpans(toOtlpJson(spans, resource), this.#options);
+    this.#report(outcome.problem);
+    return outcome;
+  }
+
+  #settle(spans: number, outcome: ExportOutcome): void {
+    if (outcome.type === 'accepted') {
+      const rejected = Math.min(outcome.rejected, spans);
+      this.#count('sent', spans - rejected);
+      this.#count('rejected', rejected);
+    } else this.#count(outcome.type === 'refused' ? 'rejected' : 'dropped', spans);
+  }
+
+  #count(result: SpanResult, spans: number): void {
+    if (spans > 0) this.#context.count(result, spans);
+  }
+
+  /** Logs once when exports begin to fail, and once when they succeed again. */
   #report(problem: string | undefined): void {
     const { logger, tracer } = this.#context;
     const { endpoint } = this.#options;
     if (problem !== undefined && this.#problem === undefined)
-      logger.warn({ tracer, endpoint, problem }, 'spans cannot be sent, they are lost meanwhile');
+      logger.warn({ tracer, endpoint, problem }, 'span export failed');
     else if (problem === undefined && this.#problem !== undefined)
-      logger.info({ tracer, endpoint }, 'spans are sent again');
+      logger.info({ tracer, endpoint }, 'span export recovered');
     this.#problem = problem;
   }
+}
+
+/** The manifests set `POD_NAME` and `POD_NAMESPACE`. */
+function resourceOf(service: string, version: string): Span['attributes'] {
+  const { POD_NAME: pod, POD_NAMESPACE: namespace } = process.env;
+  return {
+    'service.name': service,
+    'service.version': version,
+    'service.instance.id': pod ?? hostname(),
+    ...(pod !== undefined && { 'k8s.pod.name': pod }),
+    ...(namespace !== undefined && { 'k8s.namespace.name': namespace }),
+  };
+}
+
+/** Exponential backoff with jitter, so that replicas do not retry together. */
+function pauseMsOf(attempts: number, retryAfterMs: number | undefined): number {
+  const backoffMs = INTERVAL_MS * 2 ** (attempts - 1) * (0.8 + 0.4 * Math.random());
+  return Math.min(retryAfterMs ?? backoffMs, MAX_PAUSE_MS);
+}
+
+/** Makes a copy: a slice would keep the whole string in memory. */
+function truncate(text: string): string {
+  return text.length <= MAX_ATTRIBUTE_LENGTH
+    ? text
+    : Buffer.from(text.slice(0, MAX_ATTRIBUTE_LENGTH)).toString();
 }

@@ -5,6 +5,8 @@ export interface Span {
   readonly spanId: string;
   /** Absent: it began the trace. */
   readonly parentId?: string;
+  /** The `tracestate` that came with the parent. */
+  readonly traceState?: string;
   readonly name: string;
   readonly kind: 'internal' | 'server' | 'client';
   /** In ms since 1970, with fractions. */

@@ -78,7 +78,11 @@ export class Transfers {
   #open(): void {
     const context = this.#system.createIoContext(MOST_TRANSFERS);
     if (context > 0) this.#descriptors.ioContext = context;
-    this.isAvailable = context > 0 && this.#system.complete(context, this.#completions, 0) === 0;
+    // Only Linux itself has this ring. gVisor accepts the calls, but fails each transfer on a socket with ESPIPE.
+    this.isAvailable =
+      context > 0 &&
+      this.#ringOf(context) !== undefined &&
+      this.#system.complete(context, this.#completions, 0) === 0;
     if (!this.isAvailable) this.#descriptors.closeIoContext();
   }
 

@@ -15,7 +15,9 @@ describe('telemetry/tracing/otlp-json', () => {
       attributes: { text: 'x', whole: 3, part: 0.5, flag: true },
       failure: 'no answer',
     } as const;
-    const written: unknown = JSON.parse(toOtlpJson([span], { name: 'shop', version: '1.2.3' }));
+    const written: unknown = JSON.parse(
+      toOtlpJson([span], { 'service.name': 'shop', 'service.version': '1.2.3' }),
+    );
     expect(written).to.deep.equal({
       resourceSpans: [
         {
