@@ -19,7 +19,7 @@ conformance: build cluster ## official suite; PROFILES=… RUN_TEST=… PARALLEL
 	@$(TSX) test/conformance/run.ts
 
 .PHONY: conformance-doc
-conformance-doc: install ## write docs/conformance.md from the last run
+conformance-doc: install ## write docs/reference/conformance.md from the last run
 	@$(TSX) test/conformance/document.ts
 
 .PHONY: e2e

@@ -17,7 +17,7 @@ controllerName: trickstercache.org/gateway-controller
 gatewayClass:
   create: true
   name: trickster
-  # Keys of a ConfigMap for parametersRef (docs/configuration.md, class parameters), such as cache_name: default.
+  # Keys of a ConfigMap for parametersRef (docs/reference/class-parameters.md), such as cache_name: default.
   parameters: {}
 
 ingressClass:
@@ -31,7 +31,7 @@ crossNamespacePaths: false
 # Namespace/name of the Service whose addresses the Gateways get. Empty: that of this release.
 publishService: ''
 
-# Laid over the configuration file (docs/configuration.md).
+# Laid over the configuration file (docs/reference/configuration.md).
 config: {}
 
 service:

@@ -36,7 +36,10 @@ export function resultLines({ tests }: SuiteResult): readonly string[] {
 export function unexplained({ workers, tests }: SuiteResult, text: string): readonly string[] {
   return tests
     .filter(({ id, passed }) => !passed && !text.includes(`\`${id}\``))
-    .map(({ id }) => `${id} did not pass with workers=${workers}, and docs/caching.md does not say why`);
+    .map(
+      ({ id }) =>
+        `${id} did not pass with workers=${workers}, and docs/reference/cache-tests.md does not say why`,
+    );
 }
 
 /** Tests whose result depends on the number of workers. */

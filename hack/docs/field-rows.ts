@@ -6,10 +6,12 @@ interface FieldRow {
   readonly meaning: string;
 }
 
-/** A row for each field of a schema that has a value of its own, in the schema's order. */
+/** Returns a row for each leaf field of a schema, in schema order. Fields of list items are written as `list[].field`. */
 export function fieldRows(node: SchemaNode, path = ''): readonly FieldRow[] {
+  const row = { path, value: valueOf(node), meaning: (node.description ?? '').replaceAll('|', '\\|') };
+  if (node.items?.properties) return [row, ...fieldRows(node.items, `${path}[]`)];
   const fields = Object.entries(node.properties ?? {});
-  if (fields.length === 0) return [{ path, value: valueOf(node), meaning: node.description ?? '' }];
+  if (fields.length === 0) return [row];
   return fields.flatMap(([name, child]) => fieldRows(child, path === '' ? name : `${path}.${name}`));
 }
 
@@ -24,7 +26,9 @@ function valueOf(node: SchemaNode): string {
 function plainValueOf({ type, form, minimum, maximum }: SchemaNode): string {
   if (minimum !== undefined && maximum !== undefined) return `${minimum} to ${maximum}`;
   if (type === 'boolean') return '`true`, `false`';
+  if (type === 'integer') return 'integer';
+  if (type === 'object') return 'object';
   // "a duration with a unit such as …"
   const [, word] = /^a (duration|size)\b/.exec(form ?? '') ?? [];
-  return word ?? 'text';
+  return word ?? 'string';
 }

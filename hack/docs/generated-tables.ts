@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 
-import { Type, type TSchema } from '@sinclair/typebox';
+import { Type, type TProperties, type TSchema } from '@sinclair/typebox';
 
 import { CLASS_PARAMETERS } from '../../src/graph/nodes/class-parameters.js';
 import { OptionsSchema } from '../../src/options/schema.js';
@@ -13,6 +13,7 @@ import { JSON_FIELDS } from '../../src/engine/access-log/json-line.js';
 import { TERMINATIONS } from '../../src/engine/exchange/exchange-record.js';
 import { EVENT_REASONS } from '../../src/planning/events.js';
 import { cachePolicySettings } from '../../src/apis/policy/trickster-cache-policy.js';
+import { TricksterTrafficPolicySchema } from '../../src/apis/policy/traffic/trickster-traffic-policy.js';
 import { fieldRows } from './field-rows.js';
 import { optionRows } from './option-rows.js';
 
@@ -26,34 +27,35 @@ const BOUNDARIES = JSON.parse(
   readFileSync(new URL('../boundaries.json', import.meta.url), 'utf8'),
 ) as Readonly<Record<'layers' | 'engine', Readonly<Record<string, Boundary>>>>;
 
-/** Everything that a policy can say but what it governs. */
-const POLICY_SETTINGS: TSchema = Type.Object(cachePolicySettings);
-
-/** What is generated of the documentation, by page and by the name that its place there has. */
+/** The generated tables of the documentation, by page and by the name in their `generated:` marker. */
 export const GENERATED_TABLES: Readonly<Record<string, Readonly<Record<string, () => string>>>> = {
-  'docs/configuration.md': {
+  'docs/reference/configuration.md': {
     options: () =>
       table(
-        ['key', 'default', 'meaning', 'a change'],
+        ['Key', 'Default', 'Meaning', 'Change applies'],
         optionRows(OptionsSchema).map((row) => [
           `\`${row.key}\``,
           row.default,
           row.meaning,
-          row.isLive ? 'at once' : 'restart',
+          row.isLive ? 'live' : 'restart',
         ]),
       ),
+  },
+  'docs/reference/class-parameters.md': {
     'class parameters': () =>
       table(
-        ['key', 'default', 'meaning'],
+        ['Key', 'Default', 'Meaning'],
         [...CLASS_PARAMETERS].map(([key, { meaning, default: value }]) => [
           `\`${key}\``,
           value === undefined ? '' : `\`${value}\``,
           meaning,
         ]),
       ),
+  },
+  'docs/reference/access-log.md': {
     'access log tokens': () =>
       table(
-        ['token', 'value'],
+        ['Token', 'Value'],
         [
           ...[...ACCESS_LOG_TOKENS].map(([letter, token]) => [
             `\`%${needsArgument(token) ? '{name}' : ''}${letter}\``,
@@ -63,32 +65,29 @@ export const GENERATED_TABLES: Readonly<Record<string, Readonly<Record<string, (
           ['`%%`', 'a percent sign'],
         ],
       ),
-    'access log fields': () => pairs(['field', 'value'], JSON_FIELDS),
-    terminations: () => pairs(['termination', 'what happened'], TERMINATIONS),
+    'access log fields': () => pairs(['Field', 'Value'], JSON_FIELDS),
+    terminations: () => pairs(['Termination', 'Meaning'], TERMINATIONS),
   },
-  'docs/caching.md': {
-    'policy fields': () =>
-      table(
-        ['field', 'value', 'meaning'],
-        fieldRows(POLICY_SETTINGS).map(({ path, value, meaning }) => [`\`${path}\``, value, meaning]),
-      ),
+  'docs/reference/cache-policy.md': { 'policy fields': () => fields(cachePolicySettings) },
+  'docs/reference/traffic-policy.md': {
+    'policy fields': () => fields(TricksterTrafficPolicySchema.properties.spec.properties),
   },
   'ARCHITECTURE.md': {
     layers: () => boundaries(BOUNDARIES.layers),
     'engine folders': () => boundaries(BOUNDARIES.engine),
   },
-  'docs/conditions.md': {
-    events: () => pairs(['reason', 'meaning'], EVENT_REASONS),
+  'docs/reference/conditions.md': {
+    events: () => pairs(['Reason', 'Meaning'], EVENT_REASONS),
   },
 };
 
-/** A page with its generated parts as they are now. Throws when one has no place in it. */
+/** Returns the page with up-to-date tables. Throws if a marker is missing. */
 export function withTables(page: string, tables: Readonly<Record<string, () => string>>): string {
   return Object.entries(tables).reduce((text, [name, make]) => {
     const [begin, end] = [`<!-- generated: ${name} -->\n`, '\n<!-- end -->'];
     const from = text.indexOf(begin);
     const to = text.indexOf(end, from);
-    if (from < 0 || to < 0) throw new Error(`there is no place for "${name}"`);
+    if (from < 0 || to < 0) throw new Error(`the marker "<!-- generated: ${name} -->" is missing`);
     return text.slice(0, from + begin.length) + make() + text.slice(to);
   }, page);
 }
@@ -101,6 +100,14 @@ function boundaries(folders: Readonly<Record<string, Boundary>>): string {
       does,
       typeof mayImport === 'string' ? mayImport : mayImport.join(', ') || '–',
     ]),
+  );
+}
+
+function fields(settings: TProperties): string {
+  const schema: TSchema = Type.Omit(Type.Object(settings), ['targetRefs']);
+  return table(
+    ['Field', 'Value', 'Meaning'],
+    fieldRows(schema).map(({ path, value, meaning }) => [`\`${path}\``, value, meaning]),
   );
 }
 

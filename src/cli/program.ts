@@ -237,7 +237,7 @@ function collect(value: string, before: readonly string[]): readonly string[] {
 }
 
 function config(): Option {
-  return fromEnvironment('--config <file>', 'configuration file (docs/configuration.md)');
+  return fromEnvironment('--config <file>', 'configuration file (docs/reference/configuration.md)');
 }
 
 /** A flag that `TRICKSTER_…`, named after it, can set as well; the flag wins. */

@@ -1,7 +1,7 @@
 import type { Condition } from '../apis/meta.js';
 import type { ObjectRef } from '../apis/object-ref.js';
 
-/** Every reason of an Event with its meaning and what to do; docs/conditions.md shows this table. */
+/** Every reason of an Event with its meaning and what to do; docs/reference/conditions.md shows this table. */
 export const EVENT_REASONS = {
   Accepted: 'the class is served by this controller',
   AddressNotAssigned: 'the published Service, or the AddressPool, has no address for the Gateway yet',

@@ -1,4 +1,4 @@
-/** `make conformance-doc`: writes docs/conformance.md from what the last `make conformance` left in build/conformance. */
+/** `make conformance-doc`: writes docs/reference/conformance.md from what the last `make conformance` left in build/conformance. */
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
@@ -90,7 +90,7 @@ const text = [
   '',
   `    make conformance PROFILES=${profiles}`,
   '',
-  "The suite's own report is then in build/conformance/report.yaml. More: [test/conformance](../test/conformance/README.md).",
+  "The suite's own report is then in build/conformance/report.yaml. More: [test/conformance](../../test/conformance/README.md).",
   '',
   ...summary(report),
   '',
@@ -98,4 +98,4 @@ const text = [
   ...tests(rows),
   '',
 ];
-await writeFile(join(repository, 'docs', 'conformance.md'), text.join('\n'));
+await writeFile(join(repository, 'docs', 'reference', 'conformance.md'), text.join('\n'));

@@ -10,7 +10,7 @@ export function needsArgument({ argument }: AccessLogToken): boolean {
 type Write = (record: ExchangeRecord, time: Date, argument: string) => string;
 
 export interface AccessLogToken {
-  /** For docs/configuration.md. */
+  /** For docs/reference/access-log.md. */
   readonly meaning: string;
   readonly write: Write;
   /** What may stand in braces before the letter; absent: nothing. */

@@ -2,7 +2,7 @@ import type { ExchangeRecord } from '../exchange/exchange-record.js';
 
 type JsonEntry = Readonly<Record<keyof typeof JSON_FIELDS, string | number | undefined>>;
 
-/** Members of a line of the format `json`, and what they mean for docs/configuration.md. */
+/** Members of a line of the format `json`, and what they mean for docs/reference/access-log.md. */
 export const JSON_FIELDS = {
   time: 'when it ended',
   listener: 'socket, such as `tcp/127.0.0.1:80`',

@@ -58,7 +58,7 @@ export function isIdentified({ caller }: ExchangeRecord): boolean {
   return caller !== undefined && caller.identity.length > 0;
 }
 
-/** How an exchange ends, and what that means for docs/configuration.md. */
+/** How an exchange ends, and what that means for docs/reference/access-log.md. */
 export const TERMINATIONS = {
   complete: 'the whole response was sent',
   gateway: 'complete, and the gateway made the answer because something was wrong',

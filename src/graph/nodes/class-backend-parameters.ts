@@ -24,7 +24,7 @@ export const BACKEND_PARAMETERS: readonly (readonly [string, BackendParameter])[
     {
       read: oneOf(['provider', 'probe'], (healthMode) => ({ healthMode })),
       meaning:
-        '`provider` (default) believes what EndpointSlices say of endpoints, `probe` (default with `healthcheck_name`) asks them as well ([backends](backends.md))',
+        '`provider` (default) believes what EndpointSlices say of endpoints, `probe` (default with `healthcheck_name`) asks them as well ([backends](../guides/health-checks.md))',
     },
   ],
   [
@@ -68,7 +68,7 @@ export const BACKEND_PARAMETERS: readonly (readonly [string, BackendParameter])[
     {
       read: number([1, 100], (consecutiveErrors) => ({ ejection: { consecutiveErrors } })),
       meaning:
-        'errors in a row after which an endpoint is out for a while ([backends](backends.md#take-out-who-fails)); each key that begins with `ejection_` turns this on, and the others then have the defaults of policies',
+        'errors in a row after which an endpoint is out for a while ([backends](../guides/health-checks.md#eject-failing-endpoints)); each key that begins with `ejection_` turns this on, and the others then have the defaults of policies',
     },
   ],
   [

@@ -84,7 +84,7 @@ type Reader = (text: string, names: ConfiguredNames) => Partial<ClassParameters>
 
 interface ClassParameter {
   readonly read: Reader;
-  /** For docs/configuration.md. */
+  /** For docs/reference/class-parameters.md. */
   readonly meaning: string;
   readonly default?: string;
 }
@@ -105,7 +105,7 @@ export const CLASS_PARAMETERS: ReadonlyMap<string, ClassParameter> = new Map<str
       read: oneOf(['shared', 'service', 'pool'], (addressing) => ({ addressing })),
       default: 'shared',
       meaning:
-        "where a Gateway's address comes from: `shared` the published Service, `service` one of its own ([addresses](install.md#addresses)), `pool` an AddressPool",
+        "where a Gateway's address comes from: `shared` the published Service, `service` one of its own ([addresses](../getting-started/install.md#gateway-addresses)), `pool` an AddressPool",
     },
   ],
   [
@@ -129,7 +129,7 @@ export const CLASS_PARAMETERS: ReadonlyMap<string, ClassParameter> = new Map<str
       read: timeout,
       default: '60s',
       meaning:
-        'how long a backend may take to begin its answer; `0s` is no limit ([timeouts](request-handling.md#timeouts))',
+        'how long a backend may take to begin its answer; `0s` is no limit ([timeouts](../concepts/timeouts-and-retries.md#timeouts))',
     },
   ],
   [
@@ -137,7 +137,7 @@ export const CLASS_PARAMETERS: ReadonlyMap<string, ClassParameter> = new Map<str
     {
       read: (text, { tracers }) => named(text, tracers, 'tracing') ?? { tracingName: text },
       meaning:
-        'tracer of all requests of the class; in `kubernetes.defaults` also of what the gateway does itself ([tracing](tracing.md))',
+        'tracer of all requests of the class; in `kubernetes.defaults` also of what the gateway does itself ([tracing](../guides/tracing.md))',
     },
   ],
   [
@@ -168,7 +168,8 @@ export const CLASS_PARAMETERS: ReadonlyMap<string, ClassParameter> = new Map<str
     'ip_acl_name',
     {
       read: control('ip_acls', (ipAclName) => ({ ipAclName })),
-      meaning: 'which addresses are let in, on all routes of the class ([access](access.md))',
+      meaning:
+        'which addresses are let in, on all routes of the class ([access](../guides/class-controls.md))',
     },
   ],
   [
@@ -189,7 +190,8 @@ export const CLASS_PARAMETERS: ReadonlyMap<string, ClassParameter> = new Map<str
     'rule_name',
     {
       read: control('rules', (ruleName) => ({ ruleName })),
-      meaning: 'what becomes of requests by something that they say ([rules](access.md#rules))',
+      meaning:
+        'what becomes of requests by something that they say ([rules](../guides/class-controls.md#rules))',
     },
   ],
   [
@@ -211,7 +213,7 @@ export const CLASS_PARAMETERS: ReadonlyMap<string, ClassParameter> = new Map<str
     {
       read: control('authenticators', (authenticatorName) => ({ authenticatorName })),
       meaning:
-        'who has to say who they are, on all routes of the class ([authentication](authentication.md))',
+        'who has to say who they are, on all routes of the class ([authentication](../concepts/authentication.md))',
     },
   ],
   ...BACKEND_PARAMETERS,

@@ -16,7 +16,7 @@ export const SERIES_PARAMETERS: readonly (readonly [string, SeriesParameter])[] 
     {
       read: duration((seriesTtlMs) => ({ seriesTtlMs })),
       meaning:
-        'how long stored points of range queries are used where a policy does not say so, as all of the following ([time series](time-series.md))',
+        'how long stored points of range queries are used where a policy does not say so, as all of the following ([time series](../concepts/time-series.md))',
     },
   ],
   [

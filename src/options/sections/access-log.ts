@@ -35,7 +35,7 @@ export const accessLogSection = section(
     users: value(readFlag, {
       default: false,
       isLive: true,
-      meaning: 'lines have the name of who has signed in ([authentication](authentication.md))',
+      meaning: 'lines have the name of who has signed in ([authentication](../concepts/authentication.md))',
     }),
   },
   (given): AccessLogOptions => ({

@@ -102,7 +102,9 @@ const serviceSection = section(
       }),
     ),
     user_header: name('header of its answer that names the user'),
-    signin_url: name('where clients are sent when it answers 401 ([authentication](authentication.md))'),
+    signin_url: name(
+      'where clients are sent when it answers 401 ([authentication](../concepts/authentication.md))',
+    ),
     signin_redirect_param: Type.Optional(
       value(readName, { meaning: 'parameter with the address to come back to', otherwise: '`rd`' }),
     ),

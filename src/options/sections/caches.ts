@@ -34,7 +34,7 @@ const cacheSection = section(
     provider: value(oneOf(['memory', 'filesystem', 'redis']), {
       default: 'memory',
       meaning:
-        'where responses are kept besides memory, which is always in front ([caching](caching.md#keep-it-over-restarts))',
+        'where responses are kept besides memory, which is always in front ([caching](../guides/persistent-cache.md))',
     }),
     memory: memorySection,
     filesystem: filesystemSection,

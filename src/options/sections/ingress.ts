@@ -25,7 +25,7 @@ export const ingressSection = section(
     controllers: list(value(readName, { meaning: '' }), {
       default: [],
       meaning:
-        '`spec.controller` of more IngressClasses to serve; `k8s.io/ingress-nginx` takes over those of ingress-nginx ([ingress](ingress.md))',
+        '`spec.controller` of more IngressClasses to serve; `k8s.io/ingress-nginx` takes over those of ingress-nginx ([ingress](../guides/ingress.md))',
     }),
     nginx_annotations: value(readFlag, {
       default: false,
@@ -35,7 +35,7 @@ export const ingressSection = section(
     nginx_configmap: Type.Optional(
       value(readObjectName, {
         meaning:
-          '`namespace/name` of the ConfigMap of ingress-nginx, whose settings then hold where its annotations do ([how to move](migrate/ingress-nginx.md))',
+          '`namespace/name` of the ConfigMap of ingress-nginx, whose settings then hold where its annotations do ([how to move](../migrate/ingress-nginx.md))',
       }),
     ),
     http_port: value(integerWithin(1, 65_535), { default: 80, meaning: 'port of Ingresses' }),

@@ -43,7 +43,7 @@ const listenerSection = section(
     udp_sessions_limit: value(integerWithin(1, 1_000_000), {
       default: 1024,
       meaning:
-        'clients of a UDPRoute that a worker knows at a time, each with a socket of its own; one more ends a [session](streams.md#udp) that is quiet',
+        'clients of a UDPRoute that a worker knows at a time, each with a socket of its own; one more ends a [session](../concepts/streams.md#udp) that is quiet',
     }),
     udp_idle_timeout: value(readTimeLimit, {
       default: '60s',

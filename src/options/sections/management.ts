@@ -31,8 +31,7 @@ export const managementSection = section(
     token_file: Type.Optional(
       value(readName, {
         otherwise: 'no such token',
-        meaning:
-          'tokens, one a line, that permit `POST /trickster/purge` ([caching](caching.md#purge-after-a-deployment))',
+        meaning: 'tokens, one a line, that permit `POST /trickster/purge` ([caching](../guides/purge.md))',
       }),
     ),
     kubernetes_tokens: value(readFlag, {

@@ -15,7 +15,7 @@ export const purgeSection = section(
   {
     tag_headers: list(value(readFieldName, { meaning: 'name of a response header' }), {
       default: ['Cache-Tag', 'Surrogate-Key'],
-      meaning: 'response headers whose members are tags ([caching](caching.md#purge-after-a-deployment))',
+      meaning: 'response headers whose members are tags ([caching](../guides/purge.md))',
     }),
   },
   (given): PurgeOptions => ({ tagFields: given.tag_headers }),

@@ -14,7 +14,7 @@ const rewriterSection = section(
   {
     instructions: list(value(readInstruction, { meaning: '' }), {
       minItems: 1,
-      meaning: 'what is changed, one after the other ([rewriters](access.md#rewriters))',
+      meaning: 'what is changed, one after the other ([rewriters](../guides/rewrites.md#instructions))',
     }),
   },
   ({ instructions }): readonly RewriteInstruction[] => instructions,

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 
 import { expect } from 'chai';
 
-/** Sections of docs/conditions.md by the files whose constructors they describe. */
+/** Sections of docs/reference/conditions.md by the files whose constructors they describe. */
 const SECTIONS: Readonly<Record<string, readonly string[]>> = {
   GatewayClass: ['gateway-class'],
   Gateway: ['gateway'],
@@ -31,7 +31,7 @@ function constructed(file: string): string[] {
 }
 
 function documented(section: string): string[] {
-  const text = readFileSync('docs/conditions.md', 'utf8');
+  const text = readFileSync('docs/reference/conditions.md', 'utf8');
   const [, body = ''] = new RegExp(`## ${section}\n([\\s\\S]*?)(?=\n## |$)`).exec(text) ?? [];
   return [...body.matchAll(/^\| (\w+=\w+) \| (\w+) \|/gm)].map(
     ([, name, reason]) => `${name ?? ''} ${reason ?? ''}`,
@@ -47,7 +47,7 @@ const CAN_BE_OVERLAID: ReadonlySet<string> = new Set([
   'TricksterCachePolicy',
 ]);
 
-describe('docs/conditions.md', () => {
+describe('docs/reference/conditions.md', () => {
   for (const [section, files] of Object.entries(SECTIONS)) {
     it(`describes every condition of ${section}, and none that does not happen`, () => {
       const possible = files.flatMap((file) => constructed(`${DIRECTORY}${file}.ts`));

@@ -1,4 +1,4 @@
-# The way from an installed gateway to a first cached answer, as docs/install.md says it.
+# The way from an installed gateway to a first cached answer, as docs/getting-started/install.md says it.
 commands:
   - run: kubectl apply -k "$REPOSITORY/config/samples"
   - run: kubectl -n shop rollout status deployment/shop --timeout=60s
