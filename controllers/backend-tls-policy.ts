@@ -1,18 +1,26 @@
 import { inject, injectable } from 'inversify';
-import type { Observable } from 'rxjs';
 
 import type { BackendTlsPolicy } from '../src/apis/gateway/index.js';
-import type { ResourceSnapshot, ResourceSource } from '../src/kube/watch/resource-source.js';
+import { checkBackendTlsPolicy } from '../src/graph/checks/backend-tls-policy.js';
+import type { PolicyCheck } from '../src/graph/checks/policy-check.js';
+import type { ResourceSource } from '../src/kube/watch/resource-source.js';
 import { TOKENS } from '../src/tokens.js';
-import { followOurs } from './follow-ours.js';
+import { reconcile, type Reconciled } from './reconcile.js';
 
-/** Follows all BackendTLSPolicies. */
+/**
+ * A BackendTLSPolicy requires TLS towards a Service.
+ *
+ * The check requires exactly one source of CA certificates and valid subject alternative names. An invalid policy fails
+ * closed: nothing is sent to its Service in plain text. The aggregator resolves the CA references and conflicts.
+ */
 @injectable()
 export class BackendTlsPolicyReconciler implements ResourceSource<BackendTlsPolicy> {
   readonly kind = 'BackendTLSPolicy';
-  readonly snapshots$: Observable<ResourceSnapshot<BackendTlsPolicy>>;
+  readonly snapshots$: Reconciled<BackendTlsPolicy, PolicyCheck>;
 
   constructor(@inject(TOKENS.sources.BackendTLSPolicy) source: ResourceSource<BackendTlsPolicy>) {
-    this.snapshots$ = followOurs(source);
+    this.snapshots$ = reconcile(source, {
+      check: checkBackendTlsPolicy,
+    });
   }
 }

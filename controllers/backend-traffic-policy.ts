@@ -1,18 +1,26 @@
 import { inject, injectable } from 'inversify';
-import type { Observable } from 'rxjs';
 
 import type { BackendTrafficPolicy } from '../src/apis/gateway/index.js';
-import type { ResourceSnapshot, ResourceSource } from '../src/kube/watch/resource-source.js';
+import { checkBackendTrafficPolicy } from '../src/graph/checks/backend-traffic-policy.js';
+import type { PolicyCheck } from '../src/graph/checks/policy-check.js';
+import type { ResourceSource } from '../src/kube/watch/resource-source.js';
 import { TOKENS } from '../src/tokens.js';
-import { followOurs } from './follow-ours.js';
+import { reconcile, type Reconciled } from './reconcile.js';
 
-/** Follows all XBackendTrafficPolicies. */
+/**
+ * An XBackendTrafficPolicy sets a retry budget and session persistence for a Service.
+ *
+ * The check validates the kinds of the targets and the session settings. The aggregator picks the oldest policy of each
+ * Service.
+ */
 @injectable()
 export class BackendTrafficPolicyReconciler implements ResourceSource<BackendTrafficPolicy> {
   readonly kind = 'XBackendTrafficPolicy';
-  readonly snapshots$: Observable<ResourceSnapshot<BackendTrafficPolicy>>;
+  readonly snapshots$: Reconciled<BackendTrafficPolicy, PolicyCheck>;
 
   constructor(@inject(TOKENS.sources.XBackendTrafficPolicy) source: ResourceSource<BackendTrafficPolicy>) {
-    this.snapshots$ = followOurs(source);
+    this.snapshots$ = reconcile(source, {
+      check: checkBackendTrafficPolicy,
+    });
   }
 }

@@ -1,18 +1,20 @@
 import { inject, injectable } from 'inversify';
-import type { Observable } from 'rxjs';
 
 import type { CachePurge } from '../src/apis/infra/cache-purge.js';
-import type { ResourceSnapshot, ResourceSource } from '../src/kube/watch/resource-source.js';
+import type { ResourceSource } from '../src/kube/watch/resource-source.js';
 import { TOKENS } from '../src/tokens.js';
-import { followOurs } from './follow-ours.js';
+import { reconcile, type Reconciled } from './reconcile.js';
 
-/** Follows all CachePurges. */
+/**
+ * A CachePurge asks every replica to purge cached responses. It does not change the configuration; `src/purges`
+ * carries it out.
+ */
 @injectable()
 export class CachePurgeReconciler implements ResourceSource<CachePurge> {
   readonly kind = 'CachePurge';
-  readonly snapshots$: Observable<ResourceSnapshot<CachePurge>>;
+  readonly snapshots$: Reconciled<CachePurge>;
 
   constructor(@inject(TOKENS.sources.CachePurge) source: ResourceSource<CachePurge>) {
-    this.snapshots$ = followOurs(source);
+    this.snapshots$ = reconcile(source);
   }
 }

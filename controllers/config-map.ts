@@ -1,18 +1,20 @@
 import { inject, injectable } from 'inversify';
-import type { Observable } from 'rxjs';
 
 import type { ConfigMap } from '../src/apis/core/index.js';
-import type { ResourceSnapshot, ResourceSource } from '../src/kube/watch/resource-source.js';
+import type { ResourceSource } from '../src/kube/watch/resource-source.js';
 import { TOKENS } from '../src/tokens.js';
-import { followOurs } from './follow-ours.js';
+import { reconcile, type Reconciled } from './reconcile.js';
 
-/** Follows all ConfigMaps: parameters of classes and certificates of authorities. */
+/**
+ * ConfigMaps hold class parameters, CA certificates, IP lists and error pages. All are selected; the aggregator parses
+ * one only when something refers to it.
+ */
 @injectable()
 export class ConfigMapReconciler implements ResourceSource<ConfigMap> {
   readonly kind = 'ConfigMap';
-  readonly snapshots$: Observable<ResourceSnapshot<ConfigMap>>;
+  readonly snapshots$: Reconciled<ConfigMap>;
 
   constructor(@inject(TOKENS.sources.ConfigMap) source: ResourceSource<ConfigMap>) {
-    this.snapshots$ = followOurs(source);
+    this.snapshots$ = reconcile(source);
   }
 }

@@ -1,21 +1,22 @@
 import { inject, injectable } from 'inversify';
-import type { Observable } from 'rxjs';
 
 import { SERVICE_NAME_LABEL, type EndpointSlice } from '../src/apis/core/index.js';
-import type { ResourceSnapshot, ResourceSource } from '../src/kube/watch/resource-source.js';
+import type { ResourceSource } from '../src/kube/watch/resource-source.js';
 import { TOKENS } from '../src/tokens.js';
-import { followOurs } from './follow-ours.js';
+import { reconcile, type Reconciled } from './reconcile.js';
 
-/** Follows the EndpointSlices that belong to a Service. */
+/**
+ * EndpointSlices list the endpoints of Services. Slices without a Service are dropped. A change updates upstreams only,
+ * and never rebuilds a route.
+ */
 @injectable()
 export class EndpointSliceReconciler implements ResourceSource<EndpointSlice> {
   readonly kind = 'EndpointSlice';
-  readonly snapshots$: Observable<ResourceSnapshot<EndpointSlice>>;
+  readonly snapshots$: Reconciled<EndpointSlice>;
 
   constructor(@inject(TOKENS.sources.EndpointSlice) source: ResourceSource<EndpointSlice>) {
-    this.snapshots$ = followOurs(
-      source,
-      ({ metadata }) => metadata.labels?.[SERVICE_NAME_LABEL] !== undefined,
-    );
+    this.snapshots$ = reconcile(source, {
+      select: ({ metadata }) => metadata.labels?.[SERVICE_NAME_LABEL] !== undefined,
+    });
   }
 }

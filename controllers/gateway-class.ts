@@ -1,18 +1,25 @@
 import { inject, injectable } from 'inversify';
-import type { Observable } from 'rxjs';
 
 import type { GatewayClass } from '../src/apis/gateway/index.js';
-import type { ResourceSnapshot, ResourceSource } from '../src/kube/watch/resource-source.js';
+import { checkGatewayClass, type GatewayClassCheck } from '../src/graph/checks/gateway-class.js';
+import type { ResourceSource } from '../src/kube/watch/resource-source.js';
 import { TOKENS } from '../src/tokens.js';
-import { followOurs } from './follow-ours.js';
+import { reconcile, type Reconciled } from './reconcile.js';
 
-/** Follows all GatewayClasses: that one of another controller exists matters to Gateways that name none of ours. */
+/**
+ * A GatewayClass names the controller of its Gateways, and may refer to a ConfigMap with parameters.
+ *
+ * Classes of other controllers are selected too: a Gateway that names one is not a mistake to report. The check
+ * validates `parametersRef`. The aggregator reads the ConfigMap.
+ */
 @injectable()
 export class GatewayClassReconciler implements ResourceSource<GatewayClass> {
   readonly kind = 'GatewayClass';
-  readonly snapshots$: Observable<ResourceSnapshot<GatewayClass>>;
+  readonly snapshots$: Reconciled<GatewayClass, GatewayClassCheck>;
 
   constructor(@inject(TOKENS.sources.GatewayClass) source: ResourceSource<GatewayClass>) {
-    this.snapshots$ = followOurs(source);
+    this.snapshots$ = reconcile(source, {
+      check: checkGatewayClass,
+    });
   }
 }

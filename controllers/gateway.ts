@@ -1,18 +1,29 @@
 import { inject, injectable } from 'inversify';
-import type { Observable } from 'rxjs';
 
 import type { Gateway } from '../src/apis/gateway/index.js';
-import type { ResourceSnapshot, ResourceSource } from '../src/kube/watch/resource-source.js';
+import { checkGateway, type GatewayCheck } from '../src/graph/checks/gateway.js';
+import type { ResourceSource } from '../src/kube/watch/resource-source.js';
 import { TOKENS } from '../src/tokens.js';
-import { followOurs } from './follow-ours.js';
+import { reconcile, type Reconciled } from './reconcile.js';
 
-/** Follows all Gateways: whose they are stands in their class, which the graph joins with them. */
+/**
+ * A Gateway asks for addresses and listeners.
+ *
+ * All Gateways are selected, because only their GatewayClass names the controller. The check finds what makes the
+ * Gateway or one listener not Accepted on its own: address types, TLS settings that do not fit the protocol, route
+ * kinds that the protocol does not carry, and unknown fields.
+ *
+ * The aggregator joins the Gateway with its class, resolves certificates, assigns addresses and settles conflicts
+ * between listeners.
+ */
 @injectable()
 export class GatewayReconciler implements ResourceSource<Gateway> {
   readonly kind = 'Gateway';
-  readonly snapshots$: Observable<ResourceSnapshot<Gateway>>;
+  readonly snapshots$: Reconciled<Gateway, GatewayCheck>;
 
   constructor(@inject(TOKENS.sources.Gateway) source: ResourceSource<Gateway>) {
-    this.snapshots$ = followOurs(source);
+    this.snapshots$ = reconcile(source, {
+      check: checkGateway,
+    });
   }
 }

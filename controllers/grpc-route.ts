@@ -1,19 +1,35 @@
 import { inject, injectable } from 'inversify';
-import type { Observable } from 'rxjs';
 
 import type { GrpcRoute } from '../src/apis/gateway/index.js';
-import type { ResourceSnapshot, ResourceSource } from '../src/kube/watch/resource-source.js';
+import { checkGrpcRoute } from '../src/graph/checks/grpc-route.js';
+import type { RuleFaults } from '../src/graph/checks/rule-faults.js';
+import type { Libraries } from '../src/graph/libraries.js';
+import type { ResourceSource } from '../src/kube/watch/resource-source.js';
 import { TOKENS } from '../src/tokens.js';
 import { attachesToGateway } from './attaches-to-gateway.js';
-import { followOurs } from './follow-ours.js';
+import { reconcile, type Reconciled } from './reconcile.js';
 
-/** Follows the GRPCRoutes that want to attach to a Gateway or a ListenerSet, of whatever controller. */
+/**
+ * A GRPCRoute sends gRPC calls to backends by service, method and metadata.
+ *
+ * 1. Select: routes without a Gateway or ListenerSet among their parents (service mesh routes) are dropped.
+ * 2. Check each rule: method and header matches, filters, session persistence, and fields of a newer API version.
+ *    An invalid rule fails closed.
+ *
+ * From there it takes the same path as an HTTPRoute.
+ */
 @injectable()
 export class GrpcRouteReconciler implements ResourceSource<GrpcRoute> {
   readonly kind = 'GRPCRoute';
-  readonly snapshots$: Observable<ResourceSnapshot<GrpcRoute>>;
+  readonly snapshots$: Reconciled<GrpcRoute, RuleFaults>;
 
-  constructor(@inject(TOKENS.sources.GRPCRoute) source: ResourceSource<GrpcRoute>) {
-    this.snapshots$ = followOurs(source, attachesToGateway);
+  constructor(
+    @inject(TOKENS.sources.GRPCRoute) source: ResourceSource<GrpcRoute>,
+    @inject(TOKENS.Libraries) libraries: Libraries,
+  ) {
+    this.snapshots$ = reconcile(source, {
+      select: attachesToGateway,
+      check: (route) => checkGrpcRoute(route, libraries),
+    });
   }
 }

@@ -1,18 +1,20 @@
 import { inject, injectable } from 'inversify';
-import type { Observable } from 'rxjs';
 
 import type { IngressClass } from '../src/apis/ingress/index.js';
-import type { ResourceSnapshot, ResourceSource } from '../src/kube/watch/resource-source.js';
+import type { ResourceSource } from '../src/kube/watch/resource-source.js';
 import { TOKENS } from '../src/tokens.js';
-import { followOurs } from './follow-ours.js';
+import { reconcile, type Reconciled } from './reconcile.js';
 
-/** Follows all IngressClasses. */
+/**
+ * An IngressClass names the controller of its Ingresses. Classes of other controllers are selected too, because one of
+ * them may be the default class.
+ */
 @injectable()
 export class IngressClassReconciler implements ResourceSource<IngressClass> {
   readonly kind = 'IngressClass';
-  readonly snapshots$: Observable<ResourceSnapshot<IngressClass>>;
+  readonly snapshots$: Reconciled<IngressClass>;
 
   constructor(@inject(TOKENS.sources.IngressClass) source: ResourceSource<IngressClass>) {
-    this.snapshots$ = followOurs(source);
+    this.snapshots$ = reconcile(source);
   }
 }

@@ -1,18 +1,22 @@
 import { inject, injectable } from 'inversify';
-import type { Observable } from 'rxjs';
 
 import type { Ingress } from '../src/apis/ingress/index.js';
-import type { ResourceSnapshot, ResourceSource } from '../src/kube/watch/resource-source.js';
+import type { ResourceSource } from '../src/kube/watch/resource-source.js';
 import { TOKENS } from '../src/tokens.js';
-import { followOurs } from './follow-ours.js';
+import { reconcile, type Reconciled } from './reconcile.js';
 
-/** Follows all Ingresses: whose they are is known once their classes are. */
+/**
+ * An Ingress is served through the Gateway, routes and policies that it implies (`src/ingress`).
+ *
+ * All Ingresses are selected and none is checked here: its IngressClass decides whether an Ingress is ours and how its
+ * annotations are read. The implied objects then pass the checks of their own kinds.
+ */
 @injectable()
 export class IngressReconciler implements ResourceSource<Ingress> {
   readonly kind = 'Ingress';
-  readonly snapshots$: Observable<ResourceSnapshot<Ingress>>;
+  readonly snapshots$: Reconciled<Ingress>;
 
   constructor(@inject(TOKENS.sources.Ingress) source: ResourceSource<Ingress>) {
-    this.snapshots$ = followOurs(source);
+    this.snapshots$ = reconcile(source);
   }
 }

@@ -1,18 +1,24 @@
 import { inject, injectable } from 'inversify';
-import type { Observable } from 'rxjs';
 
 import type { ListenerSet } from '../src/apis/gateway/index.js';
-import type { ResourceSnapshot, ResourceSource } from '../src/kube/watch/resource-source.js';
+import { checkListeners, type ListenerCheck } from '../src/graph/checks/listeners.js';
+import type { ResourceSource } from '../src/kube/watch/resource-source.js';
 import { TOKENS } from '../src/tokens.js';
-import { followOurs } from './follow-ours.js';
+import { reconcile, type Reconciled } from './reconcile.js';
 
-/** Follows all ListenerSets: whose they are stands in the class of their parent. */
+/**
+ * A ListenerSet adds listeners to a Gateway (GEP-1713). Each listener is checked as a Gateway's own listeners are.
+ *
+ * The aggregator finds the parent, applies its `allowedListeners` and merges the listeners.
+ */
 @injectable()
 export class ListenerSetReconciler implements ResourceSource<ListenerSet> {
   readonly kind = 'ListenerSet';
-  readonly snapshots$: Observable<ResourceSnapshot<ListenerSet>>;
+  readonly snapshots$: Reconciled<ListenerSet, readonly ListenerCheck[]>;
 
   constructor(@inject(TOKENS.sources.ListenerSet) source: ResourceSource<ListenerSet>) {
-    this.snapshots$ = followOurs(source);
+    this.snapshots$ = reconcile(source, {
+      check: checkListeners,
+    });
   }
 }

@@ -1,18 +1,17 @@
 import { inject, injectable } from 'inversify';
-import type { Observable } from 'rxjs';
 
 import type { Namespace } from '../src/apis/core/index.js';
-import type { ResourceSnapshot, ResourceSource } from '../src/kube/watch/resource-source.js';
+import type { ResourceSource } from '../src/kube/watch/resource-source.js';
 import { TOKENS } from '../src/tokens.js';
-import { followOurs } from './follow-ours.js';
+import { reconcile, type Reconciled } from './reconcile.js';
 
-/** Follows all Namespaces: their labels decide who may attach. */
+/** The labels of Namespaces decide which routes and ListenerSets may attach where a selector is used. */
 @injectable()
 export class NamespaceReconciler implements ResourceSource<Namespace> {
   readonly kind = 'Namespace';
-  readonly snapshots$: Observable<ResourceSnapshot<Namespace>>;
+  readonly snapshots$: Reconciled<Namespace>;
 
   constructor(@inject(TOKENS.sources.Namespace) source: ResourceSource<Namespace>) {
-    this.snapshots$ = followOurs(source);
+    this.snapshots$ = reconcile(source);
   }
 }

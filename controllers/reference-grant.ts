@@ -1,11 +1,10 @@
 import { inject, injectable } from 'inversify';
-import type { Observable } from 'rxjs';
 
 import type { ReferenceGrant } from '../src/apis/gateway/index.js';
 import { GATEWAY_EXPERIMENTAL_GROUP, GATEWAY_GROUP, TRICKSTER_GROUP } from '../src/apis/groups.js';
-import type { ResourceSnapshot, ResourceSource } from '../src/kube/watch/resource-source.js';
+import type { ResourceSource } from '../src/kube/watch/resource-source.js';
 import { TOKENS } from '../src/tokens.js';
-import { followOurs } from './follow-ours.js';
+import { reconcile, type Reconciled } from './reconcile.js';
 
 const REFERRING_GROUPS: ReadonlySet<string> = new Set([
   GATEWAY_GROUP,
@@ -13,15 +12,15 @@ const REFERRING_GROUPS: ReadonlySet<string> = new Set([
   TRICKSTER_GROUP,
 ]);
 
-/** Follows the grants that let something of the Gateway API, or a policy of ours, refer into a namespace. */
+/** A ReferenceGrant allows references into its namespace. Grants for kinds of other API groups are dropped. */
 @injectable()
 export class ReferenceGrantReconciler implements ResourceSource<ReferenceGrant> {
   readonly kind = 'ReferenceGrant';
-  readonly snapshots$: Observable<ResourceSnapshot<ReferenceGrant>>;
+  readonly snapshots$: Reconciled<ReferenceGrant>;
 
   constructor(@inject(TOKENS.sources.ReferenceGrant) source: ResourceSource<ReferenceGrant>) {
-    this.snapshots$ = followOurs(source, ({ spec }) =>
-      spec.from.some(({ group }) => REFERRING_GROUPS.has(group)),
-    );
+    this.snapshots$ = reconcile(source, {
+      select: ({ spec }) => spec.from.some(({ group }) => REFERRING_GROUPS.has(group)),
+    });
   }
 }

@@ -1,18 +1,20 @@
 import { inject, injectable } from 'inversify';
-import type { Observable } from 'rxjs';
 
 import type { Secret } from '../src/apis/core/index.js';
-import type { ResourceSnapshot, ResourceSource } from '../src/kube/watch/resource-source.js';
+import type { ResourceSource } from '../src/kube/watch/resource-source.js';
 import { TOKENS } from '../src/tokens.js';
-import { followOurs } from './follow-ours.js';
+import { reconcile, type Reconciled } from './reconcile.js';
 
-/** Follows the Secrets that its source selects: TLS ones, and those that something refers to. */
+/**
+ * Secrets hold certificates and credentials. The source already selects them: TLS Secrets, and those that an object
+ * refers to. The aggregator parses a Secret only when something uses it.
+ */
 @injectable()
 export class SecretReconciler implements ResourceSource<Secret> {
   readonly kind = 'Secret';
-  readonly snapshots$: Observable<ResourceSnapshot<Secret>>;
+  readonly snapshots$: Reconciled<Secret>;
 
   constructor(@inject(TOKENS.sources.Secret) source: ResourceSource<Secret>) {
-    this.snapshots$ = followOurs(source);
+    this.snapshots$ = reconcile(source);
   }
 }

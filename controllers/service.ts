@@ -1,18 +1,20 @@
 import { inject, injectable } from 'inversify';
-import type { Observable } from 'rxjs';
 
 import type { Service } from '../src/apis/core/index.js';
-import type { ResourceSnapshot, ResourceSource } from '../src/kube/watch/resource-source.js';
+import type { ResourceSource } from '../src/kube/watch/resource-source.js';
 import { TOKENS } from '../src/tokens.js';
-import { followOurs } from './follow-ours.js';
+import { reconcile, type Reconciled } from './reconcile.js';
 
-/** Follows all Services. */
+/**
+ * Services are the backends of routes. All are selected, because any route may refer to one; the aggregator resolves
+ * ports and `appProtocol`.
+ */
 @injectable()
 export class ServiceReconciler implements ResourceSource<Service> {
   readonly kind = 'Service';
-  readonly snapshots$: Observable<ResourceSnapshot<Service>>;
+  readonly snapshots$: Reconciled<Service>;
 
   constructor(@inject(TOKENS.sources.Service) source: ResourceSource<Service>) {
-    this.snapshots$ = followOurs(source);
+    this.snapshots$ = reconcile(source);
   }
 }

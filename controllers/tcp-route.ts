@@ -1,19 +1,30 @@
 import { inject, injectable } from 'inversify';
-import type { Observable } from 'rxjs';
 
 import type { TcpRoute } from '../src/apis/gateway/index.js';
-import type { ResourceSnapshot, ResourceSource } from '../src/kube/watch/resource-source.js';
+import { checkStreamRoute } from '../src/graph/checks/stream-route.js';
+import type { RuleFaults } from '../src/graph/checks/rule-faults.js';
+import type { ResourceSource } from '../src/kube/watch/resource-source.js';
 import { TOKENS } from '../src/tokens.js';
 import { attachesToGateway } from './attaches-to-gateway.js';
-import { followOurs } from './follow-ours.js';
+import { reconcile, type Reconciled } from './reconcile.js';
 
-/** Follows the TCPRoutes that want to attach to a Gateway or a ListenerSet, of whatever controller. */
+/**
+ * A TCPRoute forwards every connection of a TCP listener.
+ *
+ * 1. Select: routes without a Gateway or ListenerSet among their parents (service mesh routes) are dropped.
+ * 2. Check: a rule with a restricting field of a newer API version is invalid and forwards nothing.
+ *
+ * The aggregator attaches the route to listeners and resolves its backends.
+ */
 @injectable()
 export class TcpRouteReconciler implements ResourceSource<TcpRoute> {
   readonly kind = 'TCPRoute';
-  readonly snapshots$: Observable<ResourceSnapshot<TcpRoute>>;
+  readonly snapshots$: Reconciled<TcpRoute, RuleFaults>;
 
   constructor(@inject(TOKENS.sources.TCPRoute) source: ResourceSource<TcpRoute>) {
-    this.snapshots$ = followOurs(source, attachesToGateway);
+    this.snapshots$ = reconcile(source, {
+      select: attachesToGateway,
+      check: checkStreamRoute,
+    });
   }
 }

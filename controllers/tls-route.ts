@@ -1,19 +1,30 @@
 import { inject, injectable } from 'inversify';
-import type { Observable } from 'rxjs';
 
 import type { TlsRoute } from '../src/apis/gateway/index.js';
-import type { ResourceSnapshot, ResourceSource } from '../src/kube/watch/resource-source.js';
+import { checkStreamRoute } from '../src/graph/checks/stream-route.js';
+import type { RuleFaults } from '../src/graph/checks/rule-faults.js';
+import type { ResourceSource } from '../src/kube/watch/resource-source.js';
 import { TOKENS } from '../src/tokens.js';
 import { attachesToGateway } from './attaches-to-gateway.js';
-import { followOurs } from './follow-ours.js';
+import { reconcile, type Reconciled } from './reconcile.js';
 
-/** Follows the TLSRoutes that want to attach to a Gateway or a ListenerSet, of whatever controller. */
+/**
+ * A TLSRoute forwards TLS connections by server name (SNI), passed through or terminated as the listener says.
+ *
+ * 1. Select: routes without a Gateway or ListenerSet among their parents (service mesh routes) are dropped.
+ * 2. Check: a rule with a restricting field of a newer API version is invalid and forwards nothing.
+ *
+ * The aggregator attaches the route to listeners and resolves its backends.
+ */
 @injectable()
 export class TlsRouteReconciler implements ResourceSource<TlsRoute> {
   readonly kind = 'TLSRoute';
-  readonly snapshots$: Observable<ResourceSnapshot<TlsRoute>>;
+  readonly snapshots$: Reconciled<TlsRoute, RuleFaults>;
 
   constructor(@inject(TOKENS.sources.TLSRoute) source: ResourceSource<TlsRoute>) {
-    this.snapshots$ = followOurs(source, attachesToGateway);
+    this.snapshots$ = reconcile(source, {
+      select: attachesToGateway,
+      check: checkStreamRoute,
+    });
   }
 }

@@ -1,18 +1,28 @@
 import { inject, injectable } from 'inversify';
-import type { Observable } from 'rxjs';
 
 import type { TricksterCachePolicy } from '../src/apis/policy/trickster-cache-policy.js';
-import type { ResourceSnapshot, ResourceSource } from '../src/kube/watch/resource-source.js';
+import {
+  checkTricksterCachePolicy,
+  type TricksterCacheCheck,
+} from '../src/graph/checks/trickster-cache-policy.js';
+import type { ResourceSource } from '../src/kube/watch/resource-source.js';
 import { TOKENS } from '../src/tokens.js';
-import { followOurs } from './follow-ours.js';
+import { reconcile, type Reconciled } from './reconcile.js';
 
-/** Follows all TricksterCachePolicies. */
+/**
+ * A TricksterCachePolicy turns caching on for its targets.
+ *
+ * The check parses durations, sizes and cache key settings, and lists the targets. An invalid policy caches nothing.
+ * The aggregator looks up the named caches and merges the policies that apply to each rule.
+ */
 @injectable()
 export class TricksterCachePolicyReconciler implements ResourceSource<TricksterCachePolicy> {
   readonly kind = 'TricksterCachePolicy';
-  readonly snapshots$: Observable<ResourceSnapshot<TricksterCachePolicy>>;
+  readonly snapshots$: Reconciled<TricksterCachePolicy, TricksterCacheCheck>;
 
   constructor(@inject(TOKENS.sources.TricksterCachePolicy) source: ResourceSource<TricksterCachePolicy>) {
-    this.snapshots$ = followOurs(source);
+    this.snapshots$ = reconcile(source, {
+      check: checkTricksterCachePolicy,
+    });
   }
 }

@@ -1,18 +1,32 @@
 import { inject, injectable } from 'inversify';
-import type { Observable } from 'rxjs';
 
 import type { TricksterTrafficPolicy } from '../src/apis/policy/traffic/trickster-traffic-policy.js';
-import type { ResourceSnapshot, ResourceSource } from '../src/kube/watch/resource-source.js';
+import {
+  checkTricksterTrafficPolicy,
+  type TricksterTrafficCheck,
+} from '../src/graph/checks/trickster-traffic-policy.js';
+import type { Libraries } from '../src/graph/libraries.js';
+import type { ResourceSource } from '../src/kube/watch/resource-source.js';
 import { TOKENS } from '../src/tokens.js';
-import { followOurs } from './follow-ours.js';
+import { reconcile, type Reconciled } from './reconcile.js';
 
-/** Follows all TricksterTrafficPolicies. */
+/**
+ * A TricksterTrafficPolicy adds access controls, rewrites and backend settings to its targets.
+ *
+ * The check validates fields, patterns and targets, and notes whether the policy restricts access. An invalid policy
+ * that does fails closed: requests to its targets get 500. The aggregator resolves Secrets, ConfigMaps and Services.
+ */
 @injectable()
 export class TricksterTrafficPolicyReconciler implements ResourceSource<TricksterTrafficPolicy> {
   readonly kind = 'TricksterTrafficPolicy';
-  readonly snapshots$: Observable<ResourceSnapshot<TricksterTrafficPolicy>>;
+  readonly snapshots$: Reconciled<TricksterTrafficPolicy, TricksterTrafficCheck>;
 
-  constructor(@inject(TOKENS.sources.TricksterTrafficPolicy) source: ResourceSource<TricksterTrafficPolicy>) {
-    this.snapshots$ = followOurs(source);
+  constructor(
+    @inject(TOKENS.sources.TricksterTrafficPolicy) source: ResourceSource<TricksterTrafficPolicy>,
+    @inject(TOKENS.Libraries) libraries: Libraries,
+  ) {
+    this.snapshots$ = reconcile(source, {
+      check: (policy) => checkTricksterTrafficPolicy(policy, libraries),
+    });
   }
 }

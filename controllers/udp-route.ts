@@ -1,19 +1,30 @@
 import { inject, injectable } from 'inversify';
-import type { Observable } from 'rxjs';
 
 import type { UdpRoute } from '../src/apis/gateway/index.js';
-import type { ResourceSnapshot, ResourceSource } from '../src/kube/watch/resource-source.js';
+import { checkStreamRoute } from '../src/graph/checks/stream-route.js';
+import type { RuleFaults } from '../src/graph/checks/rule-faults.js';
+import type { ResourceSource } from '../src/kube/watch/resource-source.js';
 import { TOKENS } from '../src/tokens.js';
 import { attachesToGateway } from './attaches-to-gateway.js';
-import { followOurs } from './follow-ours.js';
+import { reconcile, type Reconciled } from './reconcile.js';
 
-/** Follows the UDPRoutes that want to attach to a Gateway or a ListenerSet, of whatever controller. */
+/**
+ * A UDPRoute forwards the datagrams of a UDP listener, with one session for each client.
+ *
+ * 1. Select: routes without a Gateway or ListenerSet among their parents (service mesh routes) are dropped.
+ * 2. Check: a rule with a restricting field of a newer API version is invalid and forwards nothing.
+ *
+ * The aggregator attaches the route to listeners and resolves its backends.
+ */
 @injectable()
 export class UdpRouteReconciler implements ResourceSource<UdpRoute> {
   readonly kind = 'UDPRoute';
-  readonly snapshots$: Observable<ResourceSnapshot<UdpRoute>>;
+  readonly snapshots$: Reconciled<UdpRoute, RuleFaults>;
 
   constructor(@inject(TOKENS.sources.UDPRoute) source: ResourceSource<UdpRoute>) {
-    this.snapshots$ = followOurs(source, attachesToGateway);
+    this.snapshots$ = reconcile(source, {
+      select: attachesToGateway,
+      check: checkStreamRoute,
+    });
   }
 }

@@ -16,6 +16,7 @@ import type { PrometheusMetrics } from './telemetry/metrics.js';
 import type { TrafficSource } from './telemetry/traffic-metrics.js';
 import type { Tracing } from './telemetry/tracing/tracing.js';
 import type { Clock } from './util/async/clock.js';
+import type { Libraries } from './graph/libraries.js';
 
 type SourceTokens = { readonly [K in Kind]: ServiceIdentifier<ResourceSource<ObjectsByKind[K]>> };
 
@@ -36,6 +37,8 @@ export const TOKENS = {
   Tracing: token<Tracing>('Tracing'),
   /** Whether anything is stored where a policy wants it. */
   StoringReport: token<StoringReport>('StoringReport'),
+  /** Parsers for regular expressions, certificates and addresses, which the pure layers do not import. */
+  Libraries: token<Libraries>('Libraries'),
   Aggregator: token<Aggregator>('Aggregator'),
   /** What this process would write, for the management port. */
   StatusStore: token<StatusStore>('StatusStore'),

@@ -89,6 +89,7 @@ export class GatewayProcess {
   readonly #logger: Logger;
   readonly #readiness = new Readiness(() => this.#findMissing());
   readonly #certificates = new ServedCertificates();
+  readonly #libraries = createLibraries(Date.now, (secret) => this.#certificates.lastGood(secret));
   #isLeading = false;
   readonly #subscriptions = new Subscription();
   readonly #onApplied: (outcome: PassOutcome) => void;
@@ -133,6 +134,7 @@ export class GatewayProcess {
         controllerName: options$.value.kubernetes.controllerName,
         settings$: translationSettings$(options$, container.get(TOKENS.Logger), input),
         accessControls$: followControls(options$, container.get(TOKENS.Logger)),
+        libraries: this.#libraries,
         translate: this.#createTranslate(),
         sources: environment.sources,
         spanTaker: spanTaker(container, options$),
@@ -220,12 +222,11 @@ export class GatewayProcess {
 
   #createTranslate(): Translate {
     const { publishedService: published } = this.#options$.value.kubernetes;
-    const libraries = createLibraries(Date.now, (secret) => this.#certificates.lastGood(secret));
     let current: { readonly settings: TranslationSettings; readonly translator: Translator } | undefined;
     return (input) => {
       const { settings } = input;
       if (current?.settings !== settings) {
-        current = { settings, translator: createTranslator(settings, libraries) };
+        current = { settings, translator: createTranslator(settings, this.#libraries) };
       }
       return current.translator({
         ...input,

@@ -16,11 +16,13 @@ import { TOKENS } from '../../tokens.js';
 import type { TranslationSettings } from '../../translation/translate.js';
 import type { Clock } from '../../util/async/clock.js';
 import type { ObjectSources } from '../environment/environment.js';
+import type { Libraries } from '../../graph/libraries.js';
 
 interface PipelineParts {
   readonly controllerName: string;
   readonly settings$: Observable<TranslationSettings>;
   readonly accessControls$: AggregatorInputs['accessControls$'];
+  readonly libraries: Libraries;
   readonly translate: Translate;
   readonly sources: ObjectSources;
   readonly spanTaker: SpanConsumer;
@@ -31,6 +33,7 @@ export function pipelineModule({
   controllerName,
   settings$,
   accessControls$,
+  libraries,
   translate,
   sources: input,
   spanTaker: taker,
@@ -41,6 +44,7 @@ export function pipelineModule({
       const token = TOKENS.sources[kind] as ServiceIdentifier<ResourceSource>;
       bind(token).toConstantValue(input.sourceOf(kind));
     }
+    bind(TOKENS.Libraries).toConstantValue(libraries);
     for (const reconciler of Object.values(RECONCILERS)) {
       bind<ResourceSource>(TOKENS.Reconciler).to(reconciler).inSingletonScope();
     }

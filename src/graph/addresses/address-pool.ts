@@ -7,6 +7,8 @@ import { selects } from '../references/label-selector.js';
 import type { AddressRange, Libraries } from '../libraries.js';
 import { compareAge } from '../conflicts/precedence.js';
 import type { GraphLookup } from '../memory/rows.js';
+import type { Checked } from '../checks/checked.js';
+import { checkAddressPool } from '../checks/address-pool.js';
 
 /** Addresses that Gateways hold already, by `namespace/name`: what was assigned before is kept while it can be. */
 export type HeldAddresses = ReadonlyMap<string, readonly { readonly value: string }[]>;
@@ -34,11 +36,13 @@ export function assignPoolAddresses(
   return new Map(ordered.map((gateway) => [gateway.id, allocation.outcomeOf(gateway)]));
 }
 
-/** What is no address, range or CIDR is left out: one bad entry must not take the pool away from everybody. */
-function toPools(pools: Iterable<AddressPool>, libraries: Libraries): readonly Pool[] {
+function toPools(
+  pools: Iterable<Checked<AddressPool, readonly AddressRange[]>>,
+  libraries: Libraries,
+): readonly Pool[] {
   return sortedBy(pools, ({ metadata }) => metadata.name).map((pool) => ({
     pool,
-    ranges: pool.spec.addresses.flatMap((text) => libraries.parseAddressRange(text) ?? []),
+    ranges: pool.check ?? checkAddressPool(pool, libraries),
   }));
 }
 

@@ -7,7 +7,8 @@ import { toExactLength } from '../../util/collections/collections.js';
 import { intersectHostnames, normalizeHostname } from '../references/hostname.js';
 import { selects } from '../references/label-selector.js';
 import type { GatewayNode } from './gateway.js';
-import type { ListenerNode, RouteKind } from './listener.js';
+import type { ListenerNode } from './listener.js';
+import type { RouteKind } from './route-kind.js';
 import type { ParentReference } from '../../apis/object-ref.js';
 import { listenersFor } from './listeners-by-hostname.js';
 

@@ -7,6 +7,8 @@ import type { Scope } from '../context.js';
 import { objectRefOf } from '../../apis/object-ref.js';
 import type { ObjectRef } from '../../apis/object-ref.js';
 import { ignoredFieldsOf, type WithIgnoredFields } from './unsupported-fields.js';
+import type { Checked } from '../checks/checked.js';
+import { checkGatewayClass, type GatewayClassCheck } from '../checks/gateway-class.js';
 
 /** A GatewayClass that is ours. */
 export interface ClassNode extends WithIgnoredFields {
@@ -18,7 +20,10 @@ export interface ClassNode extends WithIgnoredFields {
   readonly parameters?: ClassParameters;
 }
 
-export function examineGatewayClass(gatewayClass: GatewayClass, scope: Scope): ClassNode {
+export function examineGatewayClass(
+  gatewayClass: Checked<GatewayClass, GatewayClassCheck>,
+  scope: Scope,
+): ClassNode {
   const { metadata } = gatewayClass;
   const base = {
     name: metadata.name,
@@ -26,23 +31,18 @@ export function examineGatewayClass(gatewayClass: GatewayClass, scope: Scope): C
     generation: metadata.generation ?? 0,
     ...ignoredFieldsOf(gatewayClass),
   };
-  const parameters = readParameters(gatewayClass, scope);
+  const parameters = readParameters(gatewayClass.check ?? checkGatewayClass(gatewayClass), scope);
   return typeof parameters === 'string'
     ? { ...base, accepted: gatewayClassConditions.invalidParameters(parameters) }
     : { ...base, accepted: gatewayClassConditions.accepted(), parameters };
 }
 
 /** The parameters, or what is wrong with them. */
-function readParameters(gatewayClass: GatewayClass, scope: Scope): ClassParameters | string {
-  const ref = gatewayClass.spec.parametersRef;
+function readParameters(check: GatewayClassCheck, scope: Scope): ClassParameters | string {
+  if ('problem' in check) return check.problem;
+  const key = check.configMap;
   const { defaults, names } = scope.settings;
-  if (!ref) return defaults;
-  if (ref.group !== '' || ref.kind !== 'ConfigMap') {
-    return `spec.parametersRef: ${ref.kind} of group "${ref.group}" is not supported, only a core ConfigMap is`;
-  }
-  if (ref.namespace === undefined) return `spec.parametersRef: ConfigMap ${ref.name} needs a namespace`;
-
-  const key = `${ref.namespace}/${ref.name}`;
+  if (key === undefined) return defaults;
   const configMap = scope.lookup.find('configMaps', key);
   if (!configMap) return `spec.parametersRef: ${describeAbsent('ConfigMap', key)}`;
   const parsed = parseClassParameters(configMap.data ?? {}, defaults, names);

@@ -13,6 +13,9 @@ import { objectRefOf } from '../../apis/object-ref.js';
 import { createdAtOf, type Aged } from '../conflicts/precedence.js';
 import type { ObjectRef } from '../../apis/object-ref.js';
 import { ignoredFieldsOf, narrowingFields, type WithIgnoredFields } from './unsupported-fields.js';
+import type { GatewayScope } from './gateway-scope.js';
+import type { Checked } from '../checks/checked.js';
+import { checkGateway, type GatewayCheck } from '../checks/gateway.js';
 
 /** A Gateway of one of our classes on its own. Does not hold the object, which changes with our own status writes. */
 export interface GatewayNode extends Aged, WithIgnoredFields {
@@ -38,14 +41,11 @@ interface Infrastructure {
   readonly annotations: Readonly<Record<string, string>>;
 }
 
-/** The scope of what belongs to one Gateway. */
-export interface GatewayScope extends Scope {
-  readonly gateway: Gateway;
-  readonly parameters: ClassParameters;
-}
-
 /** Undefined when the Gateway's class is not ours. */
-export function examineGateway(gateway: Gateway, scope: Scope): GatewayNode | undefined {
+export function examineGateway(
+  gateway: Checked<Gateway, GatewayCheck>,
+  scope: Scope,
+): GatewayNode | undefined {
   const { metadata, spec } = gateway;
   const gatewayClass = scope.lookup.find('classes', spec.gatewayClassName);
   if (!gatewayClass) return undefined;
@@ -58,7 +58,8 @@ export function examineGateway(gateway: Gateway, scope: Scope): GatewayNode | un
     name: metadata.name,
     createdAt: createdAtOf(gateway),
   };
-  const refused = refuseClass(gatewayClass) ?? refuse(gateway);
+  const check = gateway.check ?? checkGateway(gateway);
+  const refused = refuseClass(gatewayClass) ?? check.refused;
   return {
     id: `${metadata.namespace}/${metadata.name}`,
     createdAt: owner.createdAt,
@@ -66,7 +67,7 @@ export function examineGateway(gateway: Gateway, scope: Scope): GatewayNode | un
     generation: metadata.generation ?? 0,
     className: gatewayClass.name,
     parameters,
-    listeners: examineListeners(gateway, owner, inner),
+    listeners: examineListeners(check.listeners, owner, inner),
     requestedAddresses: spec.addresses ?? [],
     allowedListeners: allowedListenersOf(gateway),
     ...(refused && { refused }),
@@ -92,17 +93,6 @@ function refuseClass({ name, parameters, accepted }: ClassNode): Condition | und
   return parameters
     ? undefined
     : gatewayConditions.invalidParameters(`GatewayClass ${name} has invalid parameters: ${accepted.message}`);
-}
-
-function refuse({ spec }: Gateway): Condition | undefined {
-  const ref = spec.infrastructure?.parametersRef;
-  if (ref) {
-    return gatewayConditions.invalidParameters(
-      `spec.infrastructure.parametersRef: ${ref.kind} of group "${ref.group}" is not supported`,
-    );
-  }
-  const strange = spec.addresses?.find(({ type }) => type !== 'IPAddress' && type !== 'Hostname');
-  return strange && gatewayConditions.unsupportedAddress(strange.type);
 }
 
 /** The certificate that backends with TLS are shown (GEP-3155). */

@@ -1,16 +1,11 @@
 import type { GrpcRoute, GrpcRouteMatch, GrpcRouteRule } from '../../apis/gateway/grpc-route.js';
 import { trafficSettingsOf } from '../policies/backend-traffic-policy.js';
 import type { Scope } from '../context.js';
-import type { RuleFault, RuleNode, RulesVerdict } from './http-rule.js';
-import { findGrpcMatchFault } from './match-faults.js';
-import { findSessionFault } from './session-fault.js';
-import {
-  findFiltersFault,
-  findUnsupportedField,
-  evaluateRules,
-  resolveBackends,
-  resolveFilters,
-} from './rule.js';
+import type { RuleNode, RulesVerdict } from './http-rule.js';
+import { evaluateRules, resolveBackends, resolveFilters } from './rule.js';
+import type { Checked } from '../checks/checked.js';
+import { checkGrpcRoute } from '../checks/grpc-route.js';
+import type { RuleFaults } from '../checks/rule-faults.js';
 
 export type GrpcRuleNode = RuleNode<GrpcRouteMatch, NoOptions>;
 
@@ -20,9 +15,14 @@ export interface GrpcRulesNode extends RulesVerdict {
   readonly rules: readonly GrpcRuleNode[];
 }
 
-/** Checks the rules of a GRPCRoute and follows their references; parents play no part. */
-export function examineGrpcRules(route: GrpcRoute, scope: Scope): GrpcRulesNode {
-  const rules = (route.spec.rules ?? []).map((rule, index) => examineRule(rule, index, route, scope));
+/** Resolves the references in the rules of a GRPCRoute; parents play no part. */
+export function examineGrpcRules(route: Checked<GrpcRoute, RuleFaults>, scope: Scope): GrpcRulesNode {
+  const faults = route.check ?? checkGrpcRoute(route, scope.libraries);
+  const rules = (route.spec.rules ?? []).map((rule, index) => {
+    const node = examineRule(rule, index, route, scope);
+    const fault = faults[index];
+    return fault ? { ...node, fault } : node;
+  });
   return { rules, ...evaluateRules(rules) };
 }
 
@@ -32,7 +32,6 @@ function examineRule(rule: GrpcRouteRule, index: number, route: GrpcRoute, scope
   const backends = resolveBackends(rule.backendRefs ?? [], owner, scope);
   const traffic = trafficSettingsOf(backends, scope);
   const sessionPersistence = rule.sessionPersistence ?? traffic.sessionPersistence;
-  const fault = findFault(rule, scope) ?? findUnsupportedField(route, field);
   return {
     index,
     ...(rule.name !== undefined && { name: rule.name }),
@@ -42,17 +41,5 @@ function examineRule(rule: GrpcRouteRule, index: number, route: GrpcRoute, scope
     options: {},
     ...(sessionPersistence && { sessionPersistence }),
     ...(traffic.retryBudget && { retryBudget: traffic.retryBudget }),
-    ...(fault && { fault }),
   };
-}
-
-function findFault(rule: GrpcRouteRule, { libraries }: Scope): RuleFault | undefined {
-  for (const [index, match] of (rule.matches ?? []).entries()) {
-    const fault = findGrpcMatchFault(match, `matches[${index}]`, libraries);
-    if (fault) return fault;
-  }
-  return (
-    findFiltersFault(rule.filters ?? [], rule.backendRefs ?? [], false) ??
-    findSessionFault(rule.sessionPersistence)
-  );
 }

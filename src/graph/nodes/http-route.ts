@@ -7,17 +7,11 @@ import type {
 } from '../../apis/gateway/http-route.js';
 import { trafficSettingsOf } from '../policies/backend-traffic-policy.js';
 import type { Scope } from '../context.js';
-import type { RuleFault, RuleNode, RulesVerdict } from './http-rule.js';
-import { findHttpMatchFault } from './match-faults.js';
-import { findSessionFault } from './session-fault.js';
-import {
-  findFiltersFault,
-  findTimeoutsFault,
-  findUnsupportedField,
-  evaluateRules,
-  resolveBackends,
-  resolveFilters,
-} from './rule.js';
+import type { RuleNode, RulesVerdict } from './http-rule.js';
+import { evaluateRules, resolveBackends, resolveFilters } from './rule.js';
+import type { Checked } from '../checks/checked.js';
+import { checkHttpRoute } from '../checks/http-route.js';
+import type { RuleFaults } from '../checks/rule-faults.js';
 
 export type HttpRuleNode = RuleNode<HttpRouteMatch, HttpRuleOptions>;
 
@@ -30,9 +24,14 @@ export interface HttpRulesNode extends RulesVerdict {
   readonly rules: readonly HttpRuleNode[];
 }
 
-/** Checks the rules of an HTTPRoute and follows their references; parents play no part. */
-export function examineHttpRules(route: HttpRoute, scope: Scope): HttpRulesNode {
-  const rules = route.spec.rules.map((rule, index) => examineRule(rule, index, route, scope));
+/** Resolves the references in the rules of an HTTPRoute; parents play no part. */
+export function examineHttpRules(route: Checked<HttpRoute, RuleFaults>, scope: Scope): HttpRulesNode {
+  const faults = route.check ?? checkHttpRoute(route, scope.libraries);
+  const rules = route.spec.rules.map((rule, index) => {
+    const node = examineRule(rule, index, route, scope);
+    const fault = faults[index];
+    return fault ? { ...node, fault } : node;
+  });
   return { rules, ...evaluateRules(rules) };
 }
 
@@ -42,7 +41,6 @@ function examineRule(rule: HttpRouteRule, index: number, route: HttpRoute, scope
   const backends = resolveBackends(rule.backendRefs ?? [], owner, scope);
   const traffic = trafficSettingsOf(backends, scope);
   const sessionPersistence = rule.sessionPersistence ?? traffic.sessionPersistence;
-  const fault = findFault(rule, scope) ?? findUnsupportedField(route, field);
   return {
     index,
     ...(rule.name !== undefined && { name: rule.name }),
@@ -55,19 +53,5 @@ function examineRule(rule: HttpRouteRule, index: number, route: HttpRoute, scope
     },
     ...(sessionPersistence && { sessionPersistence }),
     ...(traffic.retryBudget && { retryBudget: traffic.retryBudget }),
-    ...(fault && { fault }),
   };
-}
-
-function findFault(rule: HttpRouteRule, { libraries }: Scope): RuleFault | undefined {
-  for (const [index, match] of rule.matches.entries()) {
-    const fault = findHttpMatchFault(match, `matches[${index}]`, libraries);
-    if (fault) return fault;
-  }
-  const prefixOnly = rule.matches.every(({ path }) => path.type === 'PathPrefix');
-  return (
-    findFiltersFault(rule.filters ?? [], rule.backendRefs ?? [], prefixOnly) ??
-    findTimeoutsFault(rule.timeouts ?? {}) ??
-    findSessionFault(rule.sessionPersistence)
-  );
 }

@@ -15,7 +15,7 @@ import { renew, type Recorded, type Tables } from '../memory/lookup.js';
 import type { Rows } from '../memory/rows.js';
 import { attachRoute, type ParentNode } from './attachment.js';
 import type { RulesVerdict } from './http-rule.js';
-import type { RouteKind } from './listener.js';
+import type { RouteKind } from './route-kind.js';
 import type { RouteBase, RouteNode } from './route.js';
 import { ignoredFieldsOf } from './unsupported-fields.js';
 import type { List } from '../../util/collections/list.js';

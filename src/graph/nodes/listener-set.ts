@@ -2,13 +2,16 @@ import type { Gateway } from '../../apis/gateway/gateway.js';
 import type { ListenerSet } from '../../apis/gateway/listener-set.js';
 import { GATEWAY_GROUP } from '../../apis/groups.js';
 import type { Scope } from '../context.js';
-import type { GatewayNode, GatewayScope } from './gateway.js';
+import type { GatewayNode } from './gateway.js';
+import type { GatewayScope } from './gateway-scope.js';
 import { selects } from '../references/label-selector.js';
 import { examineListeners, type ListenerNode, type ListenerOwner } from './listener.js';
 import { objectRefOf } from '../../apis/object-ref.js';
 import { createdAtOf, type Aged } from '../conflicts/precedence.js';
 import type { ObjectRef } from '../../apis/object-ref.js';
 import { ignoredFieldsOf, type WithIgnoredFields } from './unsupported-fields.js';
+import type { Checked } from '../checks/checked.js';
+import { checkListeners, type ListenerCheck } from '../checks/listeners.js';
 
 /** A ListenerSet whose parent is one of our Gateways (GEP-1713). */
 export interface ListenerSetNode extends Aged, WithIgnoredFields {
@@ -29,7 +32,7 @@ export function parentOf({ metadata, spec }: ListenerSet): string | undefined {
 }
 
 export function examineListenerSet(
-  listenerSet: ListenerSet,
+  listenerSet: Checked<ListenerSet, readonly ListenerCheck[]>,
   parent: { readonly node: GatewayNode; readonly gateway: Gateway },
   scope: Scope,
 ): ListenerSetNode {
@@ -48,7 +51,7 @@ export function examineListenerSet(
     generation: metadata.generation ?? 0,
     gateway: parent.node.id,
     allowed: isAllowed(metadata.namespace, parent, scope),
-    listeners: examineListeners(listenerSet, owner, inner),
+    listeners: examineListeners(listenerSet.check ?? checkListeners(listenerSet), owner, inner),
     ...ignoredFieldsOf(listenerSet),
   };
 }

@@ -1,20 +1,17 @@
 import type { Gateway } from '../../apis/gateway/gateway.js';
 import type { Listener } from '../../apis/gateway/listener.js';
-import type { ListenerSet } from '../../apis/gateway/listener-set.js';
 import { GATEWAY_GROUP } from '../../apis/groups.js';
 import type { LabelSelector } from '../../apis/label-selector.js';
 import type { Condition } from '../../apis/meta.js';
-import { isUnsupported, writtenValue } from '../../apis/unsupported-value.js';
 import { resolveCertificates, type CertificateNode } from '../references/certificate.js';
 import { resolveClientValidation, type ClientValidationNode } from './client-validation.js';
 import { listenerConditions } from '../conditions/listener.js';
 import { normalizeHostname } from '../references/hostname.js';
 import { readTlsParameters } from '../references/tls-options.js';
 import type { TlsParameters } from '../../formats/tls/tls-parameters.js';
-import type { GatewayScope } from './gateway.js';
-import { describeUnsupported, narrowingFields } from './unsupported-fields.js';
-
-export type RouteKind = 'HTTPRoute' | 'GRPCRoute' | 'TLSRoute' | 'TCPRoute' | 'UDPRoute';
+import type { GatewayScope } from './gateway-scope.js';
+import type { RouteKind } from './route-kind.js';
+import type { ListenerCheck } from '../checks/listeners.js';
 
 /** What is spoken on a port: listeners share a port only within one of these. */
 export type PortProtocol = 'http' | 'tls' | 'tcp' | 'udp';
@@ -61,14 +58,6 @@ export interface TerminationSpec {
   readonly parameters?: TlsParameters;
 }
 
-const KINDS_BY_PROTOCOL: Readonly<Record<string, readonly RouteKind[]>> = {
-  HTTP: ['GRPCRoute', 'HTTPRoute'],
-  HTTPS: ['GRPCRoute', 'HTTPRoute'],
-  TLS: ['TLSRoute'],
-  TCP: ['TCPRoute'],
-  UDP: ['UDPRoute'],
-};
-
 const PORT_PROTOCOLS: Readonly<Record<string, PortProtocol>> = {
   HTTP: 'http',
   HTTPS: 'tls',
@@ -79,26 +68,15 @@ const PORT_PROTOCOLS: Readonly<Record<string, PortProtocol>> = {
 
 /** Examines the listeners of a Gateway, or of a ListenerSet attached to it. */
 export function examineListeners(
-  object: Gateway | ListenerSet,
+  checks: readonly ListenerCheck[],
   owner: ListenerOwner,
   scope: GatewayScope,
 ): readonly ListenerNode[] {
-  return object.spec.listeners.map((listener, index) => {
-    const unsupported = narrowingFields(object, `spec.listeners[${index}]`);
-    const refused =
-      unsupported.length > 0
-        ? listenerConditions.unsupportedValue(describeUnsupported(unsupported))
-        : undefined;
-    return examineListener(listener, owner, scope, refused);
-  });
+  return checks.map((check) => examineListener(check, owner, scope));
 }
 
-function examineListener(
-  listener: Listener,
-  owner: ListenerOwner,
-  scope: GatewayScope,
-  refused: Condition | undefined,
-): ListenerNode {
+function examineListener(check: ListenerCheck, owner: ListenerOwner, scope: GatewayScope): ListenerNode {
+  const { listener, kinds } = check;
   const base = describe(listener, owner, scope.gateway);
   const protocol = PORT_PROTOCOLS[listener.protocol];
   if (protocol === undefined) {
@@ -111,9 +89,8 @@ function examineListener(
       servable: false,
     };
   }
-  const kinds = supportedKinds(listener);
   const named = { ...base, protocol, supportedKinds: kinds.supported };
-  const refusal = refused ?? refuse(listener, scope);
+  const refusal = refusalOf(check, scope);
   if (refusal) return { ...named, ...unresolved(kinds.problem), notAccepted: refusal, servable: false };
   if (protocol !== 'tls') {
     return { ...named, ...unresolved(kinds.problem), servable: kinds.supported.length > 0 };
@@ -147,50 +124,11 @@ function describe(listener: Listener, owner: ListenerOwner, gateway: Gateway) {
   };
 }
 
-/** ListenerStatus.supportedKinds: the kinds the protocol carries, as far as `allowedRoutes.kinds` names them. */
-function supportedKinds(listener: Listener): { supported: readonly RouteKind[]; problem?: Condition } {
-  const possible = KINDS_BY_PROTOCOL[listener.protocol] ?? [];
-  const wanted = listener.allowedRoutes.kinds ?? [];
-  if (wanted.length === 0) return { supported: possible };
-
-  const supported = possible.filter((kind) =>
-    wanted.some((one) => one.group === GATEWAY_GROUP && one.kind === kind),
-  );
-  const impossible = wanted.filter(
-    (one) => one.group !== GATEWAY_GROUP || !possible.some((kind) => kind === one.kind),
-  );
-  if (impossible.length === 0) return { supported };
-  const names = impossible.map(({ group, kind }) => (group === GATEWAY_GROUP ? kind : `${kind}.${group}`));
-  return {
-    supported,
-    problem: listenerConditions.invalidRouteKinds(
-      `allowedRoutes.kinds: protocol ${listener.protocol} does not carry ${names.join(', ')}`,
-    ),
-  };
-}
-
-/** What makes a listener unacceptable whatever it refers to. */
-function refuse(listener: Listener, scope: GatewayScope): Condition | undefined {
-  const { protocol, port, tls } = listener;
-  if (isReserved(port, scope)) return listenerConditions.portUnavailable(port);
-  const usesTls = protocol === 'HTTPS' || protocol === 'TLS';
-  if (!usesTls) {
-    return tls && listenerConditions.unsupportedValue(`tls must not be set with protocol ${protocol}`);
-  }
-  if (!tls) return listenerConditions.unsupportedValue(`tls is required with protocol ${protocol}`);
-  if (isUnsupported(tls.mode)) {
-    return listenerConditions.unsupportedValue(`tls.mode "${writtenValue(tls.mode)}" is not supported`);
-  }
-  if (protocol === 'HTTPS' && tls.mode !== 'Terminate') {
-    return listenerConditions.unsupportedValue(`tls.mode ${tls.mode} is not possible with protocol HTTPS`);
-  }
-  return refuseOptions(tls);
-}
-
-function refuseOptions({ mode, options }: NonNullable<Listener['tls']>): Condition | undefined {
-  const { parameters, problem } = readTlsParameters(options, 'server');
-  const fault = parameters && mode === 'Passthrough' ? 'the backend makes the handshake' : problem;
-  return fault === undefined ? undefined : listenerConditions.unsupportedValue(`tls.options: ${fault}`);
+function refusalOf(
+  { listener: { port }, unsupported, invalidTls }: ListenerCheck,
+  scope: GatewayScope,
+): Condition | undefined {
+  return unsupported ?? (isReserved(port, scope) ? listenerConditions.portUnavailable(port) : invalidTls);
 }
 
 const EVERYWHERE: ReadonlySet<string | undefined> = new Set([undefined, '0.0.0.0', '::']);

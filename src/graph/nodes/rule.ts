@@ -7,7 +7,7 @@ import { cutMessage } from '../conditions/condition.js';
 import type { Scope } from '../context.js';
 import { findFilterFault } from './filter-faults.js';
 import type { BackendNode, FilterNode, RuleFault, RulesVerdict } from './http-rule.js';
-import type { RouteKind } from './listener.js';
+import type { RouteKind } from './route-kind.js';
 import { describeUnsupported, narrowingFields } from './unsupported-fields.js';
 
 /** Who a rule belongs to and where it stands. */

@@ -3,7 +3,10 @@ import type { TlsRoute } from '../../apis/gateway/tls-route.js';
 import type { UdpRoute } from '../../apis/gateway/udp-route.js';
 import type { Scope } from '../context.js';
 import type { BackendNode, RulesVerdict } from './http-rule.js';
-import { findUnsupportedField, evaluateRules, resolveBackends } from './rule.js';
+import { evaluateRules, resolveBackends } from './rule.js';
+import type { Checked } from '../checks/checked.js';
+import type { RuleFaults } from '../checks/rule-faults.js';
+import { checkStreamRoute } from '../checks/stream-route.js';
 
 /** The rules of a TLSRoute, TCPRoute or UDPRoute: there is exactly one, and it only has backends. */
 export interface StreamRulesNode extends RulesVerdict {
@@ -12,14 +15,15 @@ export interface StreamRulesNode extends RulesVerdict {
 }
 
 export function examineStreamRules(
-  route: TlsRoute | TcpRoute | UdpRoute,
+  route: Checked<TlsRoute | TcpRoute | UdpRoute, RuleFaults>,
   kind: 'TLSRoute' | 'TCPRoute' | 'UDPRoute',
   scope: Scope,
 ): StreamRulesNode {
   const { namespace } = route.metadata;
+  const faults = route.check ?? checkStreamRoute(route);
   const nodes = route.spec.rules.map((rule, index) => {
     const field = `spec.rules[${index}]`;
-    const fault = findUnsupportedField(route, field);
+    const fault = faults[index];
     const backends = resolveBackends(rule.backendRefs, { kind, namespace, field }, scope);
     return { index, filters: [], backends, ...(fault && { fault }) };
   });

@@ -1,7 +1,6 @@
 import { readCaBundle } from '../references/ca-bundle.js';
 import type { BackendTlsPolicy } from '../../apis/gateway/backend-tls-policy.js';
 import type { LocalObjectReference } from '../../apis/gateway/references.js';
-import { isUnsupported, writtenValue } from '../../apis/unsupported-value.js';
 import type { Condition } from '../../apis/meta.js';
 import { backendTlsConditions } from '../conditions/backend-tls-policy.js';
 import { cutMessage } from '../conditions/condition.js';
@@ -11,12 +10,10 @@ import { createdAtOf, type Aged } from '../conflicts/precedence.js';
 import type { ObjectRef } from '../../apis/object-ref.js';
 import type { CertificateNode } from '../references/certificate.js';
 import { type HandshakeSettings, readTlsOptions } from './backend-tls-options.js';
-import {
-  describeUnsupported,
-  ignoredFieldsOf,
-  narrowingFields,
-  type WithIgnoredFields,
-} from '../nodes/unsupported-fields.js';
+import { ignoredFieldsOf, type WithIgnoredFields } from '../nodes/unsupported-fields.js';
+import type { Checked } from '../checks/checked.js';
+import { checkBackendTlsPolicy } from '../checks/backend-tls-policy.js';
+import type { PolicyCheck } from '../checks/policy-check.js';
 
 /** A BackendTLSPolicy on its own, its references followed. */
 export interface BackendTlsNode extends Aged, WithIgnoredFields {
@@ -54,11 +51,14 @@ export interface SubjectAltNameSetting {
   readonly value: string;
 }
 
-export function examineBackendTlsPolicy(policy: BackendTlsPolicy, scope: Scope): BackendTlsNode {
+export function examineBackendTlsPolicy(
+  policy: Checked<BackendTlsPolicy, PolicyCheck>,
+  scope: Scope,
+): BackendTlsNode {
   const { metadata, spec } = policy;
   const trust = resolveTrust(policy, scope);
   const { certificate, problem, ...handshake } = readTlsOptions(policy, scope);
-  const fault = problem ?? findFault(policy);
+  const fault = problem ?? (policy.check ?? checkBackendTlsPolicy(policy)).fault;
   const accepted = fault === undefined ? trust.refused : backendTlsConditions.invalid(fault);
   return {
     id: `${metadata.namespace}/${metadata.name}`,
@@ -89,41 +89,6 @@ function targetsOf({ metadata, spec }: BackendTlsPolicy): readonly BackendTlsTar
       ? [{ service: `${metadata.namespace}/${name}`, ...(sectionName !== undefined && { sectionName }) }]
       : [],
   );
-}
-
-/** What this version of the CRD would have refused, and what cannot be supported. */
-function findFault(policy: BackendTlsPolicy): string | undefined {
-  const { spec } = policy;
-  const {
-    caCertificateRefs = [],
-    wellKnownCACertificates: wellKnown,
-    subjectAltNames = [],
-  } = spec.validation;
-  if (caCertificateRefs.length > 0 && wellKnown !== undefined)
-    return 'spec.validation has both caCertificateRefs and wellKnownCACertificates';
-  if (caCertificateRefs.length === 0 && wellKnown === undefined)
-    return 'spec.validation has neither caCertificateRefs nor wellKnownCACertificates';
-  // An unknown set of roots must not be taken for those of the system.
-  if (wellKnown !== undefined && wellKnown !== 'System')
-    return `spec.validation.wellKnownCACertificates: "${wellKnown}" is not supported, only "System" is`;
-  return findNameFault(subjectAltNames) ?? findUnsupported(policy);
-}
-
-function findUnsupported(policy: BackendTlsPolicy): string | undefined {
-  const unsupported = narrowingFields(policy);
-  return unsupported.length > 0 ? describeUnsupported(unsupported) : undefined;
-}
-
-function findNameFault(
-  names: NonNullable<BackendTlsPolicy['spec']['validation']['subjectAltNames']>,
-): string | undefined {
-  const newer = names.map(({ type }) => type).find(isUnsupported);
-  if (newer !== undefined)
-    return `spec.validation.subjectAltNames: type "${writtenValue(newer)}" is not supported`;
-  const nameless = names.findIndex(({ type, hostname, uri }) =>
-    type === 'Hostname' ? hostname === undefined : uri === undefined,
-  );
-  return nameless < 0 ? undefined : `spec.validation.subjectAltNames[${nameless}] has no value of its type`;
 }
 
 interface Trust {

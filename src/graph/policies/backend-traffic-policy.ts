@@ -4,7 +4,9 @@ import { parseDuration } from '../../util/text/duration.js';
 import type { Scope } from '../context.js';
 import type { BackendNode } from '../nodes/http-rule.js';
 import { createdAtOf, compareAge } from '../conflicts/precedence.js';
-import { findSessionFault } from '../nodes/session-fault.js';
+import type { Checked } from '../checks/checked.js';
+import { checkBackendTrafficPolicy } from '../checks/backend-traffic-policy.js';
+import type { PolicyCheck } from '../checks/policy-check.js';
 
 /** GEP-3388: how many of the requests to a backend may be retries. */
 export interface RetryBudgetSpec {
@@ -39,11 +41,9 @@ export function winnerOf(policies: readonly BackendTrafficPolicy[]): BackendTraf
   return winner?.policy;
 }
 
-/** What makes a policy govern nothing. */
-export function faultOf({ spec }: BackendTrafficPolicy): string | undefined {
-  const strange = spec.targetRefs.find(({ group, kind }) => group !== '' || kind !== 'Service');
-  if (strange) return `spec.targetRefs: ${strange.kind} of group "${strange.group}" is no backend`;
-  return findSessionFault(spec.sessionPersistence)?.cause;
+/** Why the policy applies to nothing. */
+export function faultOf(policy: Checked<BackendTrafficPolicy, PolicyCheck>): string | undefined {
+  return (policy.check ?? checkBackendTrafficPolicy(policy)).fault;
 }
 
 function agedOf(policy: BackendTrafficPolicy) {

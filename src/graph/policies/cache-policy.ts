@@ -1,19 +1,17 @@
-import { CACHE_POLICY_TARGETS, type TricksterCachePolicy } from '../../apis/policy/trickster-cache-policy.js';
+import type { TricksterCachePolicy } from '../../apis/policy/trickster-cache-policy.js';
 import type { Condition } from '../../apis/meta.js';
-import {
-  backendFieldProblem,
-  type BackendSettings,
-  settingsOfCachePolicy,
-} from './backends/backend-settings.js';
+import { type BackendSettings, settingsOfCachePolicy } from './backends/backend-settings.js';
 import type { CacheSettings } from './cache-settings.js';
-import { parseCacheSettings, type ReadSettings } from './parse-cache-settings.js';
+import type { ReadSettings } from './parse-cache-settings.js';
 import type { ConfiguredNames } from '../nodes/class-parameters.js';
 import { cachePolicyConditions } from '../conditions/cache-policy.js';
 import { objectRefOf } from '../../apis/object-ref.js';
 import { createdAtOf, type Aged } from '../conflicts/precedence.js';
 import type { ObjectRef } from '../../apis/object-ref.js';
-import { policyTargetsOf, type PolicyTarget } from './policy-target.js';
+import type { PolicyTarget } from './policy-target.js';
 import { ignoredFieldsOf, type WithIgnoredFields } from '../nodes/unsupported-fields.js';
+import type { Checked } from '../checks/checked.js';
+import { checkTricksterCachePolicy, type TricksterCacheCheck } from '../checks/trickster-cache-policy.js';
 
 /** A TricksterCachePolicy on its own. */
 export interface CachePolicyNode extends Aged, WithIgnoredFields, ReadSettings {
@@ -27,18 +25,14 @@ export interface CachePolicyNode extends Aged, WithIgnoredFields, ReadSettings {
   readonly resolvedRefs: Condition;
 }
 
-const NOTHING: ReadSettings = { settings: {}, forwarding: {}, cachingFields: [] };
-
-export function examineCachePolicy(policy: TricksterCachePolicy, names: ConfiguredNames): CachePolicyNode {
+export function examineCachePolicy(
+  policy: Checked<TricksterCachePolicy, TricksterCacheCheck>,
+  names: ConfiguredNames,
+): CachePolicyNode {
   const { metadata, spec } = policy;
-  const targets = policyTargetsOf(policy, CACHE_POLICY_TARGETS);
-  const parsed = parseCacheSettings(spec);
-  const read = 'settings' in parsed ? parsed : NOTHING;
+  const { targets, read, fault } = policy.check ?? checkTricksterCachePolicy(policy);
   const unknown = findUnknownName(read.settings, names);
-  const refused = refuse(
-    targets,
-    'problem' in parsed ? parsed.problem : (backendFieldProblem(spec) ?? unknown),
-  );
+  const refused = refuse(targets, fault ?? unknown);
   return {
     id: `${metadata.namespace}/${metadata.name}`,
     createdAt: createdAtOf(policy),

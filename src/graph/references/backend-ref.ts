@@ -5,7 +5,7 @@ import { GATEWAY_GROUP } from '../../apis/groups.js';
 import type { Condition } from '../../apis/meta.js';
 import { routeConditions } from '../conditions/route.js';
 import type { Scope } from '../context.js';
-import type { RouteKind } from '../nodes/listener.js';
+import type { RouteKind } from '../nodes/route-kind.js';
 import { backendTlsOf } from '../policies/resolve-backend-tls.js';
 import { findTransportFault, httpProtocolOf } from './app-protocol.js';
 import { isPermitted } from './reference-grant.js';

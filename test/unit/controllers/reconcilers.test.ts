@@ -1,12 +1,13 @@
 import { expect } from 'chai';
 import { Container } from 'inversify';
-import { map, NEVER, startWith } from 'rxjs';
+import { firstValueFrom, map, NEVER, of, startWith, toArray } from 'rxjs';
 
 import { RECONCILERS } from '../../../controllers/reconcilers.js';
 import { KINDS, type Kind } from '../../../src/apis/kinds.js';
 import type { ObjectsByKind } from '../../../src/apis/objects.js';
 import { parseObject } from '../../../src/apis/validate.js';
-import { followOurs } from '../../../controllers/follow-ours.js';
+import { reconcile } from '../../../controllers/reconcile.js';
+import { createLibraries } from '../../../src/app/translation/libraries.js';
 import type { ResourceSnapshot, ResourceSource } from '../../../src/kube/watch/resource-source.js';
 import { TOKENS } from '../../../src/tokens.js';
 import { marbles } from '../../support/marbles.js';
@@ -23,9 +24,14 @@ function parse<K extends Kind>(kind: K, fields: object, name = 'x'): ObjectsByKi
   throw new Error(JSON.stringify(parsed.problems));
 }
 
-/** Names of what the reconciler of a kind keeps, in the container that the operator builds. */
 function kept<K extends Kind>(kind: K, objects: readonly ObjectsByKind[K][]): readonly string[] {
+  return [...reconciled(kind, objects).keys()];
+}
+
+/** What the reconciler of a kind emits, in the container that the operator builds. */
+function reconciled<K extends Kind>(kind: K, objects: readonly ObjectsByKind[K][]): ResourceSnapshot {
   const container = new Container();
+  container.bind(TOKENS.Libraries).toConstantValue(createLibraries(Date.now));
   const source: ResourceSource<ObjectsByKind[K]> = {
     kind,
     snapshots$: NEVER.pipe(startWith(new Map(objects.map((object) => [object.metadata.name, object])))),
@@ -34,18 +40,18 @@ function kept<K extends Kind>(kind: K, objects: readonly ObjectsByKind[K][]): re
   container.bind<ResourceSource>(TOKENS.Reconciler).to(RECONCILERS[kind]);
   const reconciler = container.get<ResourceSource>(TOKENS.Reconciler);
   expect(reconciler.kind).to.equal(kind);
-  let names: readonly string[] = [];
+  let emitted: ResourceSnapshot = new Map();
   reconciler.snapshots$
     .subscribe({
       next: (snapshot) => {
-        names = [...snapshot.keys()];
+        emitted = snapshot;
       },
       error: (error: unknown) => {
         throw error;
       },
     })
     .unsubscribe();
-  return names;
+  return emitted;
 }
 
 describe('controllers', () => {
@@ -76,6 +82,34 @@ describe('controllers', () => {
       expect(kept(kind, routes)).to.deep.equal(['gateway', 'set', 'both']);
     });
   }
+
+  it('emits an HTTPRoute with the fault of each invalid rule', () => {
+    const rules = [{}, { matches: [{ path: { type: 'RegularExpression', value: '/(' } }] }];
+    const route = parse('HTTPRoute', { spec: { parentRefs: [{ name: 'edge' }], rules } });
+    const emitted = reconciled('HTTPRoute', [route]).get('x');
+    expect(emitted).to.have.nested.property('check[0]', undefined);
+    expect(emitted).to.have.nested.property('check[1].reason', 'UnsupportedValue');
+  });
+
+  it('emits a Gateway with the conditions of its listeners', () => {
+    const listeners = [{ name: 'https', port: 443, protocol: 'HTTPS' }];
+    const gateway = parse('Gateway', { spec: { gatewayClassName: 'any', listeners } });
+    const emitted = reconciled('Gateway', [gateway]).get('x');
+    expect(emitted).to.have.nested.property('check.listeners[0].invalidTls.status', 'False');
+  });
+
+  it('checks each version of an object once, and keeps the identity of unchanged objects', async () => {
+    const [a, b, newB] = ['a', 'b', 'b'].map((name) => parse('Namespace', {}, name));
+    const snapshots = [{ a: a!, b: b! }, { a: a!, b: newB! }, { b: newB! }].map(
+      (all) => new Map(Object.entries(all)),
+    );
+    let checks = 0;
+    const output$ = reconcile({ kind: 'Namespace', snapshots$: of(...snapshots) }, { check: () => ++checks });
+    const [first, second, third] = await firstValueFrom(output$.pipe(toArray()), { defaultValue: [] });
+    expect(second?.get('a')).to.equal(first?.get('a'));
+    expect([...third!].map(([key, { check }]) => [key, check])).to.deep.equal([['b', 3]]);
+    expect({ ...third!.get('b') }, 'a copy has no result').not.to.have.property('check');
+  });
 
   it('keeps grants for referrers that it knows', () => {
     const grant = (group: string, name: string) =>
@@ -121,7 +155,7 @@ describe('controllers', () => {
           ['b', one],
         ]),
       });
-      const ours$ = followOurs({ kind: 'Service', snapshots$: source }, () => true).pipe(
+      const ours$ = reconcile({ kind: 'Service', snapshots$: source }, { select: () => true }).pipe(
         map(({ size }) => String(size)),
       );
       expectObservable(ours$, '  ^----!').toBe('-1--2');

@@ -1,0 +1,43 @@
+import type { BackendTlsPolicy } from '../../apis/gateway/backend-tls-policy.js';
+import { isUnsupported, writtenValue } from '../../apis/unsupported-value.js';
+import { describeUnsupported, narrowingFields } from '../nodes/unsupported-fields.js';
+import type { PolicyCheck } from './policy-check.js';
+
+export function checkBackendTlsPolicy(policy: BackendTlsPolicy): PolicyCheck {
+  return { fault: findFault(policy) };
+}
+
+/** What this version of the CRD would have refused, and what cannot be supported. */
+function findFault(policy: BackendTlsPolicy): string | undefined {
+  const { spec } = policy;
+  const {
+    caCertificateRefs = [],
+    wellKnownCACertificates: wellKnown,
+    subjectAltNames = [],
+  } = spec.validation;
+  if (caCertificateRefs.length > 0 && wellKnown !== undefined)
+    return 'spec.validation has both caCertificateRefs and wellKnownCACertificates';
+  if (caCertificateRefs.length === 0 && wellKnown === undefined)
+    return 'spec.validation has neither caCertificateRefs nor wellKnownCACertificates';
+  // An unknown set of roots must not be taken for those of the system.
+  if (wellKnown !== undefined && wellKnown !== 'System')
+    return `spec.validation.wellKnownCACertificates: "${wellKnown}" is not supported, only "System" is`;
+  return findNameFault(subjectAltNames) ?? findUnsupported(policy);
+}
+
+function findUnsupported(policy: BackendTlsPolicy): string | undefined {
+  const unsupported = narrowingFields(policy);
+  return unsupported.length > 0 ? describeUnsupported(unsupported) : undefined;
+}
+
+function findNameFault(
+  names: NonNullable<BackendTlsPolicy['spec']['validation']['subjectAltNames']>,
+): string | undefined {
+  const newer = names.map(({ type }) => type).find(isUnsupported);
+  if (newer !== undefined)
+    return `spec.validation.subjectAltNames: type "${writtenValue(newer)}" is not supported`;
+  const nameless = names.findIndex(({ type, hostname, uri }) =>
+    type === 'Hostname' ? hostname === undefined : uri === undefined,
+  );
+  return nameless < 0 ? undefined : `spec.validation.subjectAltNames[${nameless}] has no value of its type`;
+}

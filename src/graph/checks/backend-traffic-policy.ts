@@ -1,0 +1,13 @@
+import type { BackendTrafficPolicy } from '../../apis/gateway/backend-traffic-policy.js';
+import { findSessionFault } from '../nodes/session-fault.js';
+import type { PolicyCheck } from './policy-check.js';
+
+export function checkBackendTrafficPolicy(policy: BackendTrafficPolicy): PolicyCheck {
+  return { fault: findFault(policy) };
+}
+
+function findFault({ spec }: BackendTrafficPolicy): string | undefined {
+  const strange = spec.targetRefs.find(({ group, kind }) => group !== '' || kind !== 'Service');
+  if (strange) return `spec.targetRefs: ${strange.kind} of group "${strange.group}" is no backend`;
+  return findSessionFault(spec.sessionPersistence)?.cause;
+}

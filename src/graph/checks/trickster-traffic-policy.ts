@@ -1,0 +1,46 @@
+import {
+  ACCESS_CONTROL_FIELDS,
+  TRAFFIC_POLICY_TARGETS,
+  type TricksterTrafficPolicy,
+} from '../../apis/policy/traffic/trickster-traffic-policy.js';
+import { trafficPolicyProblems } from '../../apis/rules/trickster-traffic-policy.js';
+import { describeUnsupported, unknownFields } from '../nodes/unsupported-fields.js';
+import { policyTargetsOf, type PolicyTarget } from '../policies/policy-target.js';
+import type { Libraries } from '../libraries.js';
+import type { PolicyCheck } from './policy-check.js';
+
+export interface TricksterTrafficCheck extends PolicyCheck {
+  readonly targets: readonly PolicyTarget[];
+  /** The policy has an access control, or an unknown field that may be one: any fault makes it fail closed. */
+  readonly restricts: boolean;
+}
+
+export function checkTricksterTrafficPolicy(
+  policy: TricksterTrafficPolicy,
+  libraries: Libraries,
+): TricksterTrafficCheck {
+  const targets = policyTargetsOf(policy, TRAFFIC_POLICY_TARGETS);
+  return {
+    targets,
+    fault: findFault(policy, targets) ?? findBadPattern(policy, libraries),
+    restricts:
+      unknownFields(policy).length > 0 ||
+      ACCESS_CONTROL_FIELDS.some((field) => Object.hasOwn(policy.spec, field)),
+  };
+}
+
+/** What this version of the CRD would have refused, and fields of a newer one: they may restrict access as well. */
+function findFault(policy: TricksterTrafficPolicy, targets: readonly PolicyTarget[]): string | undefined {
+  const unknown = unknownFields(policy);
+  if (unknown.length > 0) return describeUnsupported(unknown);
+  for (const { path, message } of trafficPolicyProblems(policy)) return `${path} ${message}`;
+  return targets.find(({ fault }) => fault !== undefined)?.fault;
+}
+
+function findBadPattern({ spec }: TricksterTrafficPolicy, libraries: Libraries): string | undefined {
+  for (const [index, { patterns }] of (spec.denyHeaders ?? []).entries()) {
+    const bad = patterns.findIndex((pattern) => libraries.regexProblem(pattern) !== undefined);
+    if (bad >= 0) return `spec.denyHeaders[${index}].patterns[${bad}] is not a valid RE2 expression`;
+  }
+  return undefined;
+}
