@@ -44,8 +44,14 @@ export class RedisServer {
   }
 
   /** Watches another one, under the name `mymaster`; `folder`: for what it has to write. */
-  static async startSentinel(primary: RedisServer, folder: TemporaryDirectory): Promise<RedisServer> {
-    const monitored = `sentinel monitor mymaster 127.0.0.1 ${String(primary.port)} 1\n`;
+  static async startSentinel(
+    primary: RedisServer,
+    folder: TemporaryDirectory,
+    ...settings: readonly string[]
+  ): Promise<RedisServer> {
+    const monitored = [`sentinel monitor mymaster 127.0.0.1 ${String(primary.port)} 1`, ...settings, ''].join(
+      '\n',
+    );
     const server = new RedisServer(await freePort(), [
       folder.write('sentinel.conf', monitored),
       '--sentinel',

@@ -1,4 +1,4 @@
-import { type StaticDecode, Type } from '@sinclair/typebox';
+import { Type } from '@sinclair/typebox';
 
 import type {
   RedisEndpoint,
@@ -55,6 +55,16 @@ const KEYS = {
     }),
   ),
   sentinel_master: value(readName, { default: 'mymaster', meaning: 'its name among the sentinels' }),
+  sentinel_username: Type.Optional(value(readName, { meaning: 'ACL user on the Sentinels' })),
+  sentinel_password_file: Type.Optional(
+    value(readName, {
+      otherwise: "the server's credentials, if the Sentinels require any",
+      meaning: 'file with the password of the Sentinels',
+    }),
+  ),
+  sentinel_password: Type.Optional(
+    value(readName, { meaning: 'the password of the Sentinels in plain text; prefer the file' }),
+  ),
   username: Type.Optional(value(readName, { meaning: 'of an ACL' })),
   password_file: Type.Optional(
     value(readName, {
@@ -79,16 +89,17 @@ const KEYS = {
   tls: tlsSection,
 };
 
-type RedisKeys = { readonly [K in keyof typeof KEYS]?: StaticDecode<(typeof KEYS)[K]> };
-
 /** Redis below memory. */
 export const redisSection = section(KEYS, (given): RedisOptions => {
-  const password = passwordOf(given);
+  const password = passwordOf(given.password_file, given.password);
+  const sentinelPassword = passwordOf(given.sentinel_password_file, given.sentinel_password);
   return {
     provider: 'redis',
     client: given.client_type,
     endpoints: given.endpoints ?? [given.endpoint],
     sentinelMaster: given.sentinel_master,
+    ...(given.sentinel_username !== undefined && { sentinelUsername: given.sentinel_username }),
+    ...(sentinelPassword && { sentinelPassword }),
     ...(given.username !== undefined && { username: given.username }),
     ...(password && { password }),
     db: given.db,
@@ -101,7 +112,7 @@ export const redisSection = section(KEYS, (given): RedisOptions => {
   };
 });
 
-function passwordOf({ password_file: file, password: text }: RedisKeys): RedisPassword | undefined {
+function passwordOf(file: string | undefined, text: string | undefined): RedisPassword | undefined {
   if (file !== undefined) return { file };
   return text === undefined ? undefined : { text };
 }

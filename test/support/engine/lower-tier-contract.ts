@@ -10,6 +10,7 @@ import type { StoredResponse } from '../../../src/engine/cache/stored-response.j
 import { encodeRecord } from '../../../src/engine/cache/tiers/record.js';
 import type { BackingEvents, TierBacking } from '../../../src/engine/cache/tiers/tier-backing.js';
 import { TierHost } from '../../../src/engine/cache/tiers/tier-host.js';
+import { DEFAULT_BUDGET_BYTES, memoryBudget } from '../../../src/util/memory-budget.js';
 import { until } from '../until.js';
 import { bodyOf, found, store, storedOf } from './cache-store-contract.js';
 
@@ -39,7 +40,9 @@ export class TierProcess {
   /** Stores something as a fetch does, and waits until the tier has it. */
   async store(key: string, body: string, rest: Partial<StoredResponse> = {}): Promise<StoredResponse> {
     const response = freshOf(key, body.length, rest);
-    if (!store(this.memory, key, { response, body })) throw new Error('there is no place');
+    const bytes = Buffer.from(body);
+    const writer = this.memory.begin(cacheKeyOf(key), { length: bytes.length, since: this.memory.moment });
+    if (!writer?.write(bytes) || !writer.commit(response)) throw new Error('the object was not stored');
     await this.host.keep({ key, uri: response.uri });
     return response;
   }
@@ -139,6 +142,17 @@ export function describeLowerTier(name: string, bench: () => TierBench): void {
       if (newer) memory.remove(newer);
       await host.keep({ key: 'k', uri: uriOf('k') });
       expect(await recall('k')).to.equal(undefined);
+    });
+
+    it('skips a write that exceeds the memory budget, and drops the older version', async () => {
+      const first = await start();
+      await first.store('k', 'old');
+      memoryBudget.setLimit(64 * 1024);
+      await first.store('k', 'y'.repeat(100_000)).finally(() => {
+        memoryBudget.setLimit(DEFAULT_BUDGET_BYTES);
+      });
+      expect(memoryBudget.usedBytes('cache-tier')).to.equal(0);
+      expect(await (await another(first)).recall('k')).to.equal(undefined);
     });
 
     it('keeps what is new before its process ends', async () => {

@@ -8,6 +8,9 @@ import type { CacheStore } from '../stores/cache-store.js';
 import { SurveyBuilder } from './survey-builder.js';
 import { VARIANT_INDEX_STATUS } from '../keys/variants.js';
 
+/** The spellings of one URL leave memory together, without waiting for a slow tier in between. */
+const PURGES_AT_ONCE = 16;
+
 interface AdministeredCaches {
   readonly stores: Iterable<CacheStore>;
   readonly misses: MissReasons;
@@ -27,12 +30,19 @@ export class CacheAdministration {
     this.#policies = policies;
   }
 
-  /** How many responses were forgotten or marked. */
+  /** Resolves with the number of responses that were removed or marked stale. A part that fails does not stop the others. */
   async purge(request: PurgeRequest): Promise<number> {
+    const purges = purgesOf(request, { nowMs: Date.now(), policies: this.#policies() });
+    const results: PromiseSettledResult<number>[] = [];
+    for (let at = 0; at < purges.length; at += PURGES_AT_ONCE) {
+      const batch = purges.slice(at, at + PURGES_AT_ONCE);
+      const running = batch.flatMap((purge) => this.#stores.map((store) => store.purge(purge)));
+      results.push(...(await Promise.allSettled(running)));
+    }
     let purged = 0;
-    for (const purge of purgesOf(request, { nowMs: Date.now(), policies: this.#policies() })) {
-      const counts = await Promise.all(this.#stores.map((store) => store.purge(purge)));
-      purged += counts.reduce((sum, count) => sum + count, 0);
+    for (const result of results) {
+      if (result.status === 'rejected') throw result.reason;
+      purged += result.value;
     }
     return purged;
   }

@@ -1,3 +1,4 @@
+import { messageOf } from '../../../util/errors.js';
 import type { StoredResponse } from '../stored-response.js';
 import type { LowerTier } from '../tiers/lower-tier.js';
 import type { CacheKey } from './cache-key.js';
@@ -38,10 +39,19 @@ export class TieredStore extends SharedStore {
   }
 
   override async purge(purge: Purge): Promise<number> {
-    // The tier is told first: what it brings to memory from now on is either not meant or not put there.
-    const below = this.below.purge(purge);
-    const [purged] = await Promise.all([super.purge(purge), below]);
+    // The tier goes first, so that it recalls nothing that the purge covers. Memory is purged even if the tier fails.
+    const failure = this.below.purge(purge).then(
+      () => undefined,
+      (error: unknown) => this.#purgeFailure(error),
+    );
+    const [purged, error] = await Promise.all([super.purge(purge), failure]);
+    if (error) throw error;
     return purged;
+  }
+
+  #purgeFailure(cause: unknown): Error {
+    const problem = `purged from this replica's memory, but not yet from ${this.below.name}: ${messageOf(cause)}`;
+    return new Error(`${problem}. The purge is retried until it succeeds.`, { cause });
   }
 
   #keep(key: CacheKey, object: StoredObject | undefined): StoredObject | undefined {

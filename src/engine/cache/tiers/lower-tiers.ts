@@ -1,6 +1,7 @@
 import { MessageChannel, Worker } from 'node:worker_threads';
 
 import type { Logger, LogLevel } from '../../../telemetry/logger.js';
+import { memoryBudget } from '../../../util/memory-budget.js';
 import { ThreadChannel } from '../../threads/thread-channel.js';
 import type { NamedCaches } from '../stores/open-stores.js';
 import type { SharedCaches } from '../stores/shared/shared-caches.js';
@@ -80,7 +81,8 @@ export class LowerTiers {
   }
 
   #start(start: TierStart): void {
-    const worker = new Worker(ENTRY, { workerData: start });
+    const budget = memoryBudget.share();
+    const worker = new Worker(ENTRY, { workerData: { ...start, budget } });
     const thread: TierThread = { start, worker, channel: new ThreadChannel(worker), state: undefined };
     this.#threads.set(start.cache, thread);
     thread.channel.onNotice(({ topic, value }) => {
@@ -91,6 +93,7 @@ export class LowerTiers {
       fault = error;
     });
     worker.on('exit', () => {
+      memoryBudget.reclaim(budget);
       thread.channel.close(new Error('the thread of the tier has ended'));
       if (!this.#isClosing) void this.#restart(start, fault);
     });

@@ -1,26 +1,32 @@
 import type { Purge } from '../stores/purge.js';
 
-const MOST_MISSED = 10_000;
+const MAX_PURGES = 10_000;
+/** A purge counts once more for each this many characters of its target. */
+const CHARACTERS_PER_PURGE = 1024;
 
-/** Purges that a backing has to hear of when it can be had again. */
+/** Purges that a tier has to apply when it is available again. */
 export class MissedPurges {
   #purges: Purge[] = [];
+  #weight = 0;
 
   get isEmpty(): boolean {
     return this.#purges.length === 0;
   }
 
-  /** Of too many only their time is remembered, and everything from before it is gone. */
+  /** Past the limit, the list becomes one purge of everything. */
   add(purge: Purge): void {
     this.#purges.push(purge);
-    if (this.#purges.length <= MOST_MISSED) return;
-    const atMs = Math.max(...this.#purges.map((each) => each.atMs));
-    this.#purges = [{ by: 'everything', isSoft: false, atMs }];
+    this.#weight +=
+      1 + (purge.by === 'everything' ? 0 : Math.floor(purge.value.length / CHARACTERS_PER_PURGE));
+    if (this.#weight <= MAX_PURGES) return;
+    const atMs = Math.max(...this.take().map((each) => each.atMs));
+    this.add({ by: 'everything', isSoft: false, atMs });
   }
 
   take(): readonly Purge[] {
     const purges = this.#purges;
     this.#purges = [];
+    this.#weight = 0;
     return purges;
   }
 }

@@ -3,6 +3,8 @@ import { ObjectSets } from '../stores/object-sets.js';
 import { expiredAt, isMeant, type Purge } from '../stores/purge.js';
 
 const MOST_PURGES = 20_000;
+/** Of all remembered URLs together. */
+const MAX_URL_CHARACTERS = 4 * 1024 * 1024;
 
 /**
  * What was purged, and when. Whoever recalls an object from a tier below memory asks it, so that a tier needs no index by tag or host:
@@ -21,6 +23,7 @@ export class PurgeList {
   readonly #broad = new Set<string>();
   /** Everything from before then is gone. */
   #forgottenMs = -Infinity;
+  #urlCharacters = 0;
 
   constructor(most = MOST_PURGES) {
     this.#most = most;
@@ -34,7 +37,9 @@ export class PurgeList {
     table.set(name, before && before.atMs > purge.atMs ? before : purge);
     if (purge.by === 'tag') this.#byTag.add(purge.value, name);
     else if (purge.by !== 'uri') this.#broad.add(name);
+    else if (!before) this.#urlCharacters += name.length;
     if (table.size > this.#most) this.#forgetFirst(table);
+    while (this.#urlCharacters > MAX_URL_CHARACTERS) this.#forgetFirst(this.#uris);
   }
 
   /** What a stored response is worth now: undefined when it was purged, stale from then on when that was soft. */
@@ -70,7 +75,10 @@ export class PurgeList {
     if (!first) return;
     const [name, purge] = first;
     table.delete(name);
-    if (purge.by === 'uri') return;
+    if (purge.by === 'uri') {
+      this.#urlCharacters -= name.length;
+      return;
+    }
     this.#broad.delete(name);
     if (purge.by === 'tag') this.#byTag.delete(purge.value, name);
     // What it meant must not come back.

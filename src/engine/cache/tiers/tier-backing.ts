@@ -23,6 +23,8 @@ export interface TierUsage {
  */
 export interface TierBacking {
   readonly usage: TierUsage;
+  /** The current failure with its cause; undefined while the tier is healthy. */
+  readonly problem: string | undefined;
   /** Undefined: there is none. */
   read(address: TierAddress): Promise<Buffer | undefined>;
   write(address: TierAddress, record: TierRecord): Promise<void>;
@@ -37,8 +39,10 @@ export interface TierBacking {
 
 /** What a backing tells of its own accord. */
 export interface BackingEvents {
-  /** A purge that somebody else has made; `isNew`: since this process began to listen. */
-  readonly purged: (purge: Purge, isNew: boolean) => void;
+  /** A purge by another process. `mayBeInMemory`: it happened while this process was running. */
+  readonly purged: (purge: Purge, mayBeInMemory: boolean) => void;
+  /** Purges of other replicas were missed and cannot be recovered, so nothing in memory can be trusted. */
+  readonly missedPurges?: () => void;
   /** Whether memory has something under a key: what is in use there is not evicted first. */
   readonly isInMemory: (key: string) => boolean;
 }

@@ -1,14 +1,16 @@
 /**
- * A lower tier within its own thread: between the memory that all workers share and a backing.
+ * The second tier inside its own thread, between the workers' shared memory and Redis or the cache file.
  *
- * In: what workers ask for and tell. Out: objects that were brought to memory, records for the backing. It reads bodies where the workers
- * have put them and puts them where they look, so none travels between threads.
+ * It reads bodies from shared memory and writes recalled ones into it, so no body is copied between threads.
  */
 import { setTimeout } from 'node:timers/promises';
 
+import { MemoryLease } from '../../../util/memory-budget.js';
 import { ThreadChannel } from '../../threads/thread-channel.js';
 import { cacheKeyOf } from '../stores/cache-key.js';
+import type { StoredObject } from '../stores/cache-store.js';
 import type { Purge } from '../stores/purge.js';
+import { isSeriesKey } from '../stores/series-key.js';
 import type { SharedStore } from '../stores/shared/shared-store.js';
 import { currentAge, type StoredResponse } from '../stored-response.js';
 import type { TierAddress } from './lower-tier.js';
@@ -22,6 +24,9 @@ import { OperationCounts } from './tier-state.js';
 
 /** A successor may be waiting for the files. */
 const MOST_CLOSING_MS = 5_000;
+
+/** The body, its record, and the command that carries the record. */
+const COPIES_PER_WRITE = 3;
 
 export interface TierHostOptions {
   readonly memory: SharedStore;
@@ -44,11 +49,12 @@ export class TierHost {
     this.#now = now;
     this.#queue = new WriteQueue((address) => this.#write(address));
     this.backing = open({
-      purged: (purge, isNew) => {
+      purged: (purge, mayBeInMemory) => {
         this.#purges.add(purge);
-        // Clocks differ a little: whatever is here when the updates comes may be what is meant.
-        if (isNew) void memory.purge({ ...purge, atMs: Math.max(purge.atMs, this.#now()) });
+        // Clocks differ a little, so the purge covers whatever is in memory when it arrives.
+        if (mayBeInMemory) void memory.purge({ ...purge, atMs: Math.max(purge.atMs, this.#now()) });
       },
+      missedPurges: () => void memory.purge({ by: 'everything', isSoft: false, atMs: this.#now() }),
       isInMemory: (key) => memory.lookup(cacheKeyOf(key)).length > 0,
     });
   }
@@ -84,7 +90,7 @@ export class TierHost {
     if (!response) return false;
     const key = cacheKeyOf(address.key);
     const [known] = this.#memory.lookup(key);
-    if (known && known.response.arrivedAtMs >= response.arrivedAtMs) return false;
+    if (known && !replaces(address, response, known.response)) return false;
     const { body } = found;
     const writer = this.#memory.begin(key, { length: body.length, since });
     return writer?.write(body) === true && writer.commit(response) !== undefined;
@@ -133,16 +139,26 @@ export class TierHost {
 
   async #write(address: TierAddress): Promise<void> {
     const [object] = this.#memory.lookup(cacheKeyOf(address.key));
+    const lease = new MemoryLease('cache-tier', object?.response.namespace);
+    try {
+      const isAffordable = object && lease.grow(COPIES_PER_WRITE * object.response.length);
+      await this.#writeObject(address, isAffordable ? object : undefined);
+    } finally {
+      lease.release();
+    }
+  }
+
+  async #writeObject(address: TierAddress, object: StoredObject | undefined): Promise<void> {
     const body = object && this.#memory.copy(object);
     if (!body) {
-      // It was evicted already. What the backing has may be older, and clients have seen the newer one.
+      // Evicted already, or over the memory budget. The backing may hold an older version than clients have seen.
       await this.#counted('del', this.backing.remove(address));
       return;
     }
     // A purge may be known here before memory has carried it out.
     const response = this.#purges.apply(object.response);
     if (!response) return;
-    const usefulMs = usefulMsOf(response, this.#now());
+    const usefulMs = usefulMsOf(address, response, this.#now());
     const bytes = encodeRecord(address.key, { response, body });
     await this.#counted(
       'set',
@@ -162,11 +178,17 @@ export class TierHost {
   }
 }
 
-/** What is stale can be validated or stand in for an error: as long as it was fresh, and some minutes at least. */
+/** Another version of a series block may hold other steps, whatever its age. The time series cache merges the two. */
+function replaces({ key }: TierAddress, recalled: StoredResponse, known: StoredResponse): boolean {
+  return isSeriesKey(key) ? recalled.dateMs !== known.dateMs : recalled.arrivedAtMs > known.arrivedAtMs;
+}
+
+/** A stale response can be revalidated or replace an error. It is kept as long as it was fresh, and at least this long. */
 const LEAST_STALE_MS = 10 * 60_000;
 
-function usefulMsOf(response: StoredResponse, nowMs: number): number {
+function usefulMsOf({ key }: TierAddress, response: StoredResponse, nowMs: number): number {
   const { lifetimeMs, staleWhileRevalidateMs = 0, staleIfErrorMs = 0 } = response.terms;
-  const staleMs = Math.max(lifetimeMs, staleWhileRevalidateMs, staleIfErrorMs, LEAST_STALE_MS);
+  const leastMs = isSeriesKey(key) ? 0 : LEAST_STALE_MS;
+  const staleMs = Math.max(lifetimeMs, staleWhileRevalidateMs, staleIfErrorMs, leastMs);
   return lifetimeMs + staleMs - currentAge(response, nowMs);
 }

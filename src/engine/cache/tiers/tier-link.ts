@@ -1,6 +1,7 @@
 import { ThreadChannel } from '../../threads/thread-channel.js';
 import type { Topic } from '../../threads/message-bus.js';
 import type { Purge } from '../stores/purge.js';
+import { isSeriesKey } from '../stores/series-key.js';
 import type { LowerTier, TierAddress } from './lower-tier.js';
 import { MissedPurges } from './missed-purges.js';
 import { LookupThrottle } from './lookup-throttle.js';
@@ -61,8 +62,7 @@ export class TierLink implements LowerTier {
   keep(address: TierAddress): void {
     const link = this.#link;
     if (!link || isBusy(link)) {
-      // What it has may be older, and clients have seen the newer one.
-      this.#missed.add({ by: 'uri', value: address.uri, isSoft: false, atMs: Date.now() });
+      this.#dropLater(address);
       return;
     }
     link.kept = (link.kept + 1) | 0;
@@ -70,21 +70,33 @@ export class TierLink implements LowerTier {
   }
 
   remove(address: TierAddress): void {
-    this.#notify(REMOVE, address);
+    if (this.#link) this.#notify(REMOVE, address);
+    else this.#dropLater(address);
   }
 
   async purge(purge: Purge): Promise<void> {
     const link = this.#link;
     if (!link) {
       this.#missed.add(purge);
-      throw new Error(`${this.name} cannot be told of a purge now`);
+      throw new Error(`${this.name} is restarting`);
     }
     // Seen by the tier before this thread's client hears anything: see `TierHost`.
     link.counts.announcePurge();
-    await within(PURGE_MS, link.channel.ask(PURGE, purge));
+    try {
+      await within(PURGE_MS, link.channel.ask(PURGE, purge));
+    } catch (error) {
+      // A running thread retries by itself. One that has ended took the purge with it.
+      if (this.#link !== link) this.#missed.add(purge);
+      throw error;
+    }
   }
 
-  /** Tells what could not be told before. False: not yet, and until then what the tier has may be outdated. */
+  /** The tier may hold an older version than clients have seen. */
+  #dropLater({ key, uri }: TierAddress): void {
+    if (!isSeriesKey(key)) this.#missed.add({ by: 'uri', value: uri, isSoft: false, atMs: Date.now() });
+  }
+
+  /** Sends the purges that could not be sent before. Returns false while some are left: the tier may be outdated until then. */
   #catchUp(link: OpenLink): boolean {
     if (this.#missed.isEmpty) return true;
     if (isBusy(link)) return false;
@@ -127,7 +139,7 @@ async function within(ms: number, work: Promise<unknown>): Promise<void> {
   let timeout: NodeJS.Timeout | undefined;
   const late = new Promise<never>((_, reject) => {
     timeout = setTimeout(() => {
-      reject(new Error(`no answer within ${String(ms)} ms`));
+      reject(new Error(`no response within ${String(ms)} ms`));
     }, ms);
   });
   try {

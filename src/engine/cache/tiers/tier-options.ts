@@ -19,6 +19,9 @@ export interface RedisOptions extends AnyTierOptions {
   /** host:port of servers or sentinels, or the path of a socket. */
   readonly endpoints: readonly RedisEndpoint[];
   readonly sentinelMaster?: string;
+  /** If both are absent and a Sentinel requires authentication, the server's credentials are used. */
+  readonly sentinelUsername?: string;
+  readonly sentinelPassword?: RedisPassword;
   readonly username?: string;
   readonly password?: RedisPassword;
   readonly db: number;

@@ -17,6 +17,8 @@ export interface TierState {
   readonly cache: string;
   readonly provider: string;
   readonly usage: TierUsage;
+  /** The current failure of the tier with its cause; absent while the tier is healthy. */
+  readonly problem?: string;
   readonly operations: readonly OperationCount[];
 }
 

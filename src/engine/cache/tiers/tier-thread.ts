@@ -2,6 +2,7 @@
 import { parentPort, workerData } from 'node:worker_threads';
 
 import { createLogger, type Logger, type LogLevel } from '../../../telemetry/logger.js';
+import { type BudgetShare, memoryBudget } from '../../../util/memory-budget.js';
 import { ThreadChannel } from '../../threads/thread-channel.js';
 import { SharedStore } from '../stores/shared/shared-store.js';
 import type { BackingEvents, TierBacking } from './tier-backing.js';
@@ -38,7 +39,8 @@ async function backingOf(
 if (!parentPort) throw new Error('this file is the entry of a thread');
 
 // What `LowerTiers` hands over; nobody else starts this file.
-const start = workerData as TierStart;
+const start = workerData as TierStart & { readonly budget: BudgetShare };
+memoryBudget.join(start.budget);
 const logger = createLogger(start.logLevel).child({ component: 'engine', cache: start.cache });
 // Invariant 10: no input ends the process.
 process.on('uncaughtException', (error) => {
@@ -57,10 +59,12 @@ channel.respond(LEAVE, async () => {
 });
 setInterval(() => {
   const { cache, tier } = start;
+  const { problem } = host.backing;
   const value = {
     cache,
     provider: tier.provider,
     usage: host.backing.usage,
+    ...(problem !== undefined && { problem }),
     operations: host.operations.all(),
   };
   channel.notify({ topic: TIER_STATE.name, value, keepsLast: false });

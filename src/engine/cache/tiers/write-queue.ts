@@ -46,7 +46,8 @@ export class WriteQueue {
     this.#lanes++;
     for (let next = this.#next(); next; next = this.#next()) {
       await nextTurn();
-      await this.#write(next.address);
+      // The backing has logged the failure, and the lane must go on.
+      await this.#write(next.address).catch(() => undefined);
       for (const done of next.done) done();
     }
     if (--this.#lanes > 0) return;

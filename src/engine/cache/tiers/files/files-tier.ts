@@ -6,36 +6,42 @@ import { messageOf } from '../../../../util/errors.js';
 import type { Purge } from '../../stores/purge.js';
 import type { TierAddress } from '../lower-tier.js';
 import { MissedPurges } from '../missed-purges.js';
+import { OutdatedRecords } from '../outdated-records.js';
 import { ProblemLog } from '../problem-log.js';
 import type { BackingEvents, TierBacking, TierRecord, TierUsage } from '../tier-backing.js';
 import { FILE_VERSION, ObjectFile } from './object-file.js';
+import { DamagedPurges } from './purge-rows.js';
 
 export interface FilesTierOptions {
   readonly folder: string;
   readonly cache: string;
   readonly maxSizeBytes: number;
   readonly logger: Logger;
-  /** How long until a folder is tried again that could not be had, in ms. */
+  /** How often the file is checked, or opened again after a failure, in ms. */
   readonly retryMs?: number;
 }
 
 const RETRY_MS = 1_000;
+/** On a full disk small writes succeed between large ones that fail. The disk counts as full for this long, in ms. */
+const QUIET_MS = 10_000;
 
 /** Result codes of SQLite. */
 const LOCKED = 5;
 const FULL = 13;
-const BROKEN: ReadonlySet<number> = new Set([11, 26]);
+const DAMAGED: ReadonlySet<number> = new Set([11, 26]);
 
-/** Keeps records in a folder. What is wrong there is said once, and looked at again until it is right. */
+/** Keeps records in a folder. A problem is logged once, and the file is tried again until it works. */
 export class FilesTier implements TierBacking {
   readonly #options: FilesTierOptions;
   readonly #events: BackingEvents;
   readonly #path: string;
+  readonly #log: ProblemLog;
+  readonly #timer: NodeJS.Timeout;
+  /** What happened while the file was closed. */
+  readonly #missed = new MissedPurges();
+  readonly #outdated = new OutdatedRecords();
   #file: ObjectFile | undefined;
   #evictions = 0;
-  readonly #missed = new MissedPurges();
-  readonly #log: ProblemLog;
-  #retry: NodeJS.Timeout | undefined;
 
   constructor(options: FilesTierOptions, events: BackingEvents) {
     this.#options = options;
@@ -43,6 +49,9 @@ export class FilesTier implements TierBacking {
     this.#path = join(options.folder, `${encodeURIComponent(options.cache)}.v${String(FILE_VERSION)}.db`);
     this.#log = new ProblemLog(options.logger.child({ file: this.#path }));
     this.#open();
+    this.#timer = setInterval(() => {
+      this.#check();
+    }, options.retryMs ?? RETRY_MS).unref();
   }
 
   get usage(): TierUsage {
@@ -54,53 +63,75 @@ export class FilesTier implements TierBacking {
     };
   }
 
+  get problem(): string | undefined {
+    return this.#log.problem;
+  }
+
   read(address: TierAddress): Promise<Buffer | undefined> {
     return this.#use((file) => file.read(address, Date.now()));
   }
 
   async write(address: TierAddress, { bytes }: TierRecord): Promise<void> {
-    await this.#use((file) => {
-      if (bytes.length > file.maxRecordBytes) file.remove(address);
-      else file.write(address, bytes, Date.now());
-    });
-    if (this.#file) this.#log.settle('files take new objects again');
+    if (!this.#file || bytes.length > this.#file.maxRecordBytes) return this.remove(address);
+    await this.#use(
+      (file) => {
+        file.write(address, bytes, Date.now());
+      },
+      // Clients have seen the new version, so the old one must not come back.
+      () => void this.remove(address),
+    );
+    this.#log.settle('the cache file accepts new objects again', QUIET_MS);
   }
 
-  async remove(address: TierAddress): Promise<void> {
-    await this.#use((file) => {
+  remove(address: TierAddress): Promise<void> {
+    if (!this.#file && !this.#outdated.add(address)) this.#invalidateAll();
+    return this.#erase((file) => {
       file.remove(address);
-    }, true);
+    });
   }
 
-  async purge(purge: Purge): Promise<void> {
+  purge(purge: Purge): Promise<void> {
     if (!this.#file) this.#missed.add(purge);
-    await this.#use((file) => {
+    return this.#erase((file) => {
       file.purge(purge);
-    }, true);
+    });
   }
 
   close(): Promise<void> {
-    clearTimeout(this.#retry);
+    clearInterval(this.#timer);
     this.#close();
     return Promise.resolve();
   }
 
-  /** `isForgetting`: what cannot be forgotten alone goes with all the rest, for it must not come back. */
-  #use<T>(work: (file: ObjectFile) => T, isForgetting = false): Promise<T | undefined> {
-    if (!this.#file) return Promise.resolve(undefined);
+  #use<T>(work: (file: ObjectFile) => T, onDiskFull?: () => void): Promise<T | undefined> {
     try {
-      return Promise.resolve(work(this.#file));
+      return Promise.resolve(this.#file && work(this.#file));
     } catch (error) {
-      const code = codeOf(error);
-      if (code === FULL && !isForgetting) {
-        this.#report('no space left on the disk, files take nothing new', error);
-      } else {
-        this.#report('stored files cannot be used, starting with none', error);
-        this.#startOver();
-        if (isForgetting) return Promise.resolve(undefined);
-      }
+      if (codeOf(error) === FULL) {
+        this.#report('no space left on the disk, new objects are not written to the cache file', error);
+        onDiskFull?.();
+      } else this.#startOver(error);
       return Promise.reject(error instanceof Error ? error : new Error(String(error)));
     }
+  }
+
+  /** What cannot be deleted from the file is deleted with the file. */
+  #erase(work: (file: ObjectFile) => void): Promise<void> {
+    try {
+      if (this.#file) work(this.#file);
+    } catch (error) {
+      this.#startOver(error);
+    }
+    return Promise.resolve();
+  }
+
+  /** An open file that was deleted still works, but nothing in it would survive a restart. */
+  #check(): void {
+    if (this.#file?.isDeleted === true) {
+      this.#log.report('the cache file was deleted, creating it again', 'it is no longer in the folder');
+      this.#close();
+    }
+    if (!this.#file) this.#open();
   }
 
   #open(): void {
@@ -110,36 +141,36 @@ export class FilesTier implements TierBacking {
       const file = new ObjectFile({ path: this.#path, maxBytes, isInMemory });
       this.#file = file;
       this.#catchUp(file);
-      this.#log.settle('stored files can be used again');
-      logger.info({ file: this.#path, objects: file.objects }, 'stored files are in use');
+      this.#log.settle('the cache file can be used again');
+      logger.info({ file: this.#path, objects: file.objects }, 'the cache file is in use');
     } catch (error) {
+      const wasOpen = this.#file !== undefined;
       this.#close();
       const code = codeOf(error);
-      if (code === LOCKED) this.#report('another process uses these files, going on without them', error);
-      else if (BROKEN.has(code)) {
-        this.#report('stored files are damaged, starting with none', error);
+      if (code === LOCKED) this.#report('another process uses the cache file, continuing without it', error);
+      else if (DAMAGED.has(code) || error instanceof DamagedPurges) {
+        this.#report('the cache file is damaged, starting with an empty one', error);
         this.#delete();
-      } else this.#report('stored files cannot be used, going on without them', error);
-      this.#openLater();
+      } else if (wasOpen) this.#startOver(error);
+      else this.#report('the cache file cannot be opened, continuing without it', error);
     }
   }
 
-  /** What was purged by others before, and by this process since. */
   #catchUp(file: ObjectFile): void {
-    for (const purge of this.#missed.take()) file.purge(purge);
     for (const purge of file.purges()) this.#events.purged(purge, false);
+    const outdated = this.#outdated.first(Infinity);
+    file.removeAll(outdated);
+    for (const address of outdated) this.#outdated.delete(address);
+    for (const purge of this.#missed.take()) {
+      file.purge(purge);
+      this.#events.purged(purge, false);
+    }
   }
 
-  #openLater(): void {
-    this.#retry = setTimeout(() => {
-      this.#open();
-    }, this.#options.retryMs ?? RETRY_MS);
-  }
-
-  #startOver(): void {
+  #startOver(error: unknown): void {
+    this.#report('the cache file cannot be used, starting with an empty one', error);
     this.#close();
     this.#delete();
-    this.#openLater();
   }
 
   #close(): void {
@@ -147,7 +178,7 @@ export class FilesTier implements TierBacking {
     try {
       this.#file?.close();
     } catch {
-      // It is of no more use, whatever is wrong with it.
+      // The file is of no more use, whatever is wrong with it.
     }
     this.#file = undefined;
   }
@@ -156,17 +187,22 @@ export class FilesTier implements TierBacking {
     try {
       for (const suffix of ['', '-wal', '-journal']) rmSync(this.#path + suffix, { force: true });
     } catch (error) {
-      // What is in them must not come back.
-      this.#missed.add({ by: 'everything', isSoft: false, atMs: Date.now() });
-      this.#report('stored files cannot be deleted', error);
+      this.#invalidateAll();
+      this.#report('the cache file cannot be deleted', error);
     }
+  }
+
+  /** Takes effect when the file is opened, and replaces the purges that wait for that. */
+  #invalidateAll(): void {
+    const atMs = Math.max(Date.now(), ...this.#missed.take().map((purge) => purge.atMs));
+    this.#missed.add({ by: 'everything', isSoft: false, atMs });
   }
 
   #report(problem: string, error: unknown): void {
     this.#log.report(problem, this.#reasonOf(error));
   }
 
-  /** SQLite does not say that a folder is read-only, or somebody else's. */
+  /** SQLite does not say that a folder is read-only or belongs to another user. */
   #reasonOf(error: unknown): string {
     try {
       accessSync(dirname(this.#path), constants.R_OK | constants.W_OK);
@@ -177,7 +213,7 @@ export class FilesTier implements TierBacking {
   }
 }
 
-/** The primary result code; 0: it is none of SQLite's. */
+/** The primary result code, or 0 if the error is not from SQLite. */
 function codeOf(error: unknown): number {
   return error instanceof Error && 'errcode' in error ? Number(error.errcode) & 0xff : 0;
 }

@@ -7,7 +7,7 @@
  *
  * What is in the tables is a promise, as records are: whoever changes them raises the version, which is part of the file's name.
  */
-import { chmodSync } from 'node:fs';
+import { chmodSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { DatabaseSync, type SQLInputValue, type StatementSync } from 'node:sqlite';
 
@@ -15,6 +15,7 @@ import { hashOf } from '../../stores/cache-key.js';
 import type { Purge } from '../../stores/purge.js';
 import type { TierAddress } from '../lower-tier.js';
 import { makeFolder } from './make-folder.js';
+import { DamagedPurges, purgeOf, rowOf } from './purge-rows.js';
 
 export const FILE_VERSION = 1;
 
@@ -43,7 +44,9 @@ const STATEMENTS = {
   pages: 'SELECT page_count - freelist_count AS pages FROM pragma_page_count, pragma_freelist_count',
   count: 'SELECT count(*) AS objects FROM objects',
   has: 'SELECT id FROM objects WHERE key = ?',
-  find: 'SELECT objects.id, used, record FROM objects JOIN records USING (id) WHERE key = ?',
+  // A purge finds an object through the index by URL. An object that a damaged index does not list may have escaped one.
+  find: `SELECT objects.id, used, record FROM objects JOIN records USING (id) WHERE key = ? AND EXISTS
+    (SELECT 1 FROM objects AS listed INDEXED BY objects_by_uri WHERE listed.uri = objects.uri AND listed.id = objects.id)`,
   use: 'UPDATE objects SET used = ? WHERE id = ?',
   put: `INSERT INTO objects (key, uri, used) VALUES (?, ?, ?)
     ON CONFLICT (key) DO UPDATE SET uri = excluded.uri, used = excluded.used RETURNING id`,
@@ -54,7 +57,8 @@ const STATEMENTS = {
   deleteUri: 'DELETE FROM objects WHERE uri = ?',
   purge: `INSERT INTO purges (meant, at, purge) VALUES (?, ?, ?)
     ON CONFLICT (meant) DO UPDATE SET at = excluded.at, purge = excluded.purge WHERE excluded.at > at`,
-  purges: 'SELECT purge FROM purges ORDER BY at',
+  purges: 'SELECT meant, at, purge FROM purges ORDER BY at',
+  checkPurges: 'PRAGMA integrity_check(purges)',
   surplus: 'SELECT at FROM purges ORDER BY at DESC LIMIT 1 OFFSET ?',
   forget: 'DELETE FROM purges WHERE at <= ?',
 } as const;
@@ -71,6 +75,8 @@ export class ObjectFile {
   objects: number;
   readonly #isInMemory: (key: string) => boolean;
   readonly #database: DatabaseSync;
+  readonly #path: string;
+  readonly #inode: bigint;
   readonly #maxPages: number;
   readonly #statements = new Map<string, StatementSync>();
   #purgesNoted = 0;
@@ -78,6 +84,7 @@ export class ObjectFile {
   /** Throws when the file cannot be had. */
   constructor({ path, maxBytes, isInMemory }: ObjectFileOptions) {
     this.#isInMemory = isInMemory;
+    this.#path = path;
     const logPages = Math.min(MOST_LOG_PAGES, Math.floor(maxBytes / PAGE_BYTES / 8));
     // One change may be as large as the log before it.
     this.#maxPages = Math.floor(maxBytes / PAGE_BYTES) - 2 * logPages;
@@ -95,12 +102,23 @@ export class ObjectFile {
         BEGIN IMMEDIATE; ${TABLES} COMMIT;`);
       // The group as well: a volume may be handed from one user to another.
       chmodSync(path, 0o660);
+      this.#inode = statSync(path, { bigint: true }).ino;
       this.objects = Number(this.#get('count')?.['objects']);
       this.#makeRoom(0);
       this.#forgetPurges();
     } catch (error) {
       this.#database.close();
       throw error;
+    }
+  }
+
+  /** Whether the path no longer leads to this file. */
+  get isDeleted(): boolean {
+    try {
+      return statSync(this.#path, { bigint: true, throwIfNoEntry: false })?.ino !== this.#inode;
+    } catch {
+      // The folder cannot be read at the moment, so a new file could not be created either.
+      return false;
     }
   }
 
@@ -135,27 +153,36 @@ export class ObjectFile {
     this.objects -= this.#run('deleteKey', key);
   }
 
-  purges(): readonly Purge[] {
-    // What `purge` has written.
-    return this.#statement('purges')
-      .all()
-      .map(({ purge }) => JSON.parse(String(purge)) as Purge);
+  removeAll(addresses: readonly TierAddress[]): void {
+    this.#atOnce(() => {
+      for (const address of addresses) this.remove(address);
+    });
   }
 
-  /** By `uri` it is done with: nothing that lies under another key comes back later. */
+  /** @throws DamagedPurges */
+  purges(): readonly Purge[] {
+    if (this.#get('checkPurges')?.['integrity_check'] !== 'ok')
+      throw new DamagedPurges('the list of purges is damaged');
+    return this.#statement('purges').all().map(purgeOf);
+  }
+
+  /** A purge by `uri` deletes its objects, so it need not be remembered. */
   purge(purge: Purge): void {
     if (purge.by === 'uri') {
-      this.objects -= this.#run('deleteUri', hashOf(purge.value));
-      return;
+      const deleted = this.#run('deleteUri', hashOf(purge.value));
+      this.objects -= deleted;
+      if (deleted === 0) return;
+    } else {
+      this.#makeRoom(1);
+      this.#note(purge);
+      if (++this.#purgesNoted % MOST_PURGES === 0) this.#forgetPurges();
     }
-    this.#makeRoom(1);
-    this.#note(purge);
-    if (++this.#purgesNoted % MOST_PURGES === 0) this.#forgetPurges();
+    // SQLite silently drops the end of a damaged log, which would undo the purge.
+    this.#database.exec('PRAGMA wal_checkpoint(TRUNCATE)');
   }
 
   #note(purge: Purge): void {
-    const { atMs, ...meant } = purge;
-    this.#run('purge', JSON.stringify(meant), atMs, JSON.stringify(purge));
+    this.#run('purge', ...rowOf(purge));
   }
 
   /** What the oldest ones meant must not come back: everything from before then is gone. */

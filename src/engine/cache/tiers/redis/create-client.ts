@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { isIP } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
 
 import { Cluster, Redis, type RedisOptions as ClientOptions } from 'ioredis';
@@ -7,12 +8,13 @@ import type { RedisOptions, RedisPassword, RedisTls } from '../tier-options.js';
 
 export type RedisClient = Redis | Cluster;
 
-/** What connections to single servers and to those of a cluster have in common. */
+/** What connections to a single server and to the nodes of a cluster have in common. */
 type ConnectionSettings = Pick<
   ClientOptions,
   | 'protocol'
   | 'connectTimeout'
   | 'commandTimeout'
+  | 'socketTimeout'
   | 'autoResendUnfulfilledCommands'
   | 'maxRetriesPerRequest'
   | 'disableClientInfo'
@@ -22,58 +24,89 @@ type ConnectionSettings = Pick<
   | 'tls'
 >;
 
-/**
- * What cannot be asked at once is not asked: the backend is faster than a connection that has to be made. Throws when a file that the options
- * name cannot be read.
- */
-export function createClient(options: RedisOptions): RedisClient {
-  const common = commonOptions(options);
-  return options.client === 'cluster' ? createCluster(options, common) : createSingle(options, common);
+/** Where the server is found. */
+type PlaceSettings = Omit<ClientOptions, 'replyMapping' | 'retryStrategy'>;
+
+interface Address {
+  readonly host: string;
+  readonly port: number;
 }
 
-function createSingle(options: RedisOptions, common: ConnectionSettings): Redis {
+/** The shortest time between two reconnections because of READONLY, in ms: the address may name a replica for good. */
+const READONLY_PAUSE_MS = 2_000;
+
+/**
+ * Commands fail at once while there is no connection, because the backend is faster than a reconnection. Throws if a file that the
+ * options name cannot be read.
+ */
+export function createClient(options: RedisOptions): RedisClient {
+  return options.client === 'cluster' ? createCluster(options) : createSingle(options);
+}
+
+/** Discards the socket with everything that is queued in it. The client reconnects. */
+export function dropConnection(client: RedisClient): void {
+  // The nodes of a cluster are closed by their socket timeout.
+  if (client instanceof Redis) client.stream.destroy();
+}
+
+/** For log lines. */
+export function describeEndpoints({ endpoints }: RedisOptions): string {
+  return endpoints
+    .map((each) => ('host' in each ? `${each.host}:${String(each.port)}` : each.path))
+    .join(', ');
+}
+
+function createSingle(options: RedisOptions): Redis {
   const redis: Redis = new Redis({
-    ...common,
-    ...placeOf(options),
+    ...commonSettings(options),
+    ...(options.client === 'sentinel' ? sentinelSettings(options) : serverSettings(options)),
     db: options.db,
     enableOfflineQueue: false,
+    reconnectOnError: reconnectWhenDemoted(),
     retryStrategy: (times) => {
-      renewPassword(redis.options, options.password);
+      redis.options.password = reread(options.password) ?? redis.options.password;
       return pauseOf(options, times);
     },
   });
+  if (options.client === 'sentinel') followSentinelCredentials(redis, options);
   return redis;
 }
 
-function createCluster(options: RedisOptions, common: ConnectionSettings): Cluster {
-  return new Cluster(
-    options.endpoints.flatMap((endpoint) => ('host' in endpoint ? [endpoint] : [])),
-    {
-      redisOptions: common,
-      enableOfflineQueue: false,
-      slotsRefreshTimeout: options.connectTimeoutMs,
-      clusterRetryStrategy: (times) => {
-        renewPassword(common, options.password);
-        return pauseOf(options, times);
-      },
-      // Certificates name hosts, not what they resolve to.
-      ...(options.tls && {
-        dnsLookup: (address, found) => {
-          found(null, address);
-        },
-      }),
+function createCluster(options: RedisOptions): Cluster {
+  const { tls, password } = options;
+  const settings = commonSettings(options);
+  const nodeOf = (address: Address): Address => ({
+    ...address,
+    ...(tls && { tls: tlsOf(tls, address.host) }),
+  });
+  return new Cluster(addressesOf(options).map(nodeOf), {
+    redisOptions: settings,
+    enableOfflineQueue: false,
+    slotsRefreshTimeout: options.connectTimeoutMs,
+    clusterRetryStrategy: (times) => {
+      settings.password = reread(password) ?? settings.password;
+      return pauseOf(options, times);
     },
-  );
+    ...(tls && {
+      natMap: (node: string) => nodeOf(parseAddress(node)),
+      // Certificates name hosts, not their addresses.
+      dnsLookup: (address, found) => {
+        found(null, address);
+      },
+    }),
+  });
 }
 
-function commonOptions(options: RedisOptions): ConnectionSettings {
+function commonSettings(options: RedisOptions): ConnectionSettings {
   const { connectTimeoutMs, writeTimeoutMs, username, password, tls } = options;
   return {
-    // What every server speaks that has streams.
+    // Every server with streams supports RESP 2.
     protocol: 2,
     disableClientInfo: true,
     connectTimeout: connectTimeoutMs,
     commandTimeout: writeTimeoutMs,
+    // A frozen server keeps its connections open.
+    socketTimeout: writeTimeoutMs,
     autoResendUnfulfilledCommands: false,
     maxRetriesPerRequest: 0,
     keepAlive: 10_000,
@@ -83,38 +116,85 @@ function commonOptions(options: RedisOptions): ConnectionSettings {
   };
 }
 
-function placeOf({ client, endpoints, sentinelMaster, tls }: RedisOptions) {
-  const [first] = endpoints;
-  if (client !== 'sentinel') return { ...first };
+function serverSettings({ endpoints: [first], tls }: RedisOptions): PlaceSettings {
+  return { ...first, ...(tls && first && 'host' in first && { tls: tlsOf(tls, first.host) }) };
+}
+
+function sentinelSettings(options: RedisOptions): PlaceSettings {
+  const { sentinelMaster, sentinelUsername, sentinelPassword, tls, writeTimeoutMs } = options;
+  const sentinels = addressesOf(options);
+  // The client has one set of TLS options for all Sentinels.
+  const [host, ...otherHosts] = new Set(sentinels.map((each) => each.host));
   return {
-    sentinels: endpoints.flatMap((endpoint) => ('host' in endpoint ? [endpoint] : [])),
+    sentinels,
     name: sentinelMaster ?? 'mymaster',
-    // The one that was the master: asking again finds the new one.
-    reconnectOnError: (error: Error) => error.message.startsWith('READONLY'),
-    ...(tls && { enableTLSForSentinelMode: true, sentinelTLS: tlsOf(tls) }),
+    failoverDetector: true,
+    sentinelCommandTimeout: writeTimeoutMs,
+    sentinelRetryStrategy: (times) => pauseOf(options, times),
+    ...(sentinelUsername !== undefined && { sentinelUsername }),
+    ...(sentinelPassword && { sentinelPassword: textOf(sentinelPassword) }),
+    ...(tls && {
+      enableTLSForSentinelMode: true,
+      sentinelTLS: tlsOf(tls, otherHosts.length === 0 ? host : undefined),
+      natMap: (server: string) => {
+        const address = parseAddress(server);
+        return { ...tlsOf(tls, address.host), ...address };
+      },
+    }),
   };
 }
 
-function tlsOf({ caFile, serverName, isVerified }: RedisTls): ConnectionOptions {
+/** A Sentinel without a password rejects AUTH, so the server's credentials are sent only after a Sentinel has asked for some. */
+function followSentinelCredentials(redis: Redis, options: RedisOptions): void {
+  redis.on('sentinelError', ({ message }: Error) => {
+    if (!message.includes('NOAUTH') && !message.includes('WRONGPASS')) return;
+    const { sentinelPassword, sentinelUsername, password, username } = options;
+    const text = reread(sentinelPassword ?? password);
+    const name = sentinelUsername ?? (sentinelPassword ? undefined : username);
+    if (text !== undefined) redis.options.sentinelPassword = text;
+    if (name !== undefined) redis.options.sentinelUsername = name;
+  });
+}
+
+/** After a failover the old primary keeps its connections. A new connection reaches the new primary. */
+function reconnectWhenDemoted(): (error: Error) => boolean {
+  let lastMs = -Infinity;
+  return ({ message }) => {
+    if (!message.startsWith('READONLY') || performance.now() - lastMs < READONLY_PAUSE_MS) return false;
+    lastMs = performance.now();
+    return true;
+  };
+}
+
+/** SNI carries host names only (RFC 6066 §3). */
+function tlsOf({ caFile, serverName, isVerified }: RedisTls, host?: string): ConnectionOptions {
+  const servername = serverName ?? (host !== undefined && isIP(host) === 0 ? host : undefined);
   return {
     rejectUnauthorized: isVerified,
     ...(caFile !== undefined && { ca: readFileSync(caFile) }),
-    ...(serverName !== undefined && { servername: serverName }),
+    ...(servername !== undefined && { servername }),
   };
+}
+
+function addressesOf({ endpoints }: RedisOptions): Address[] {
+  return endpoints.flatMap((endpoint) => ('host' in endpoint ? [endpoint] : []));
+}
+
+function parseAddress(text: string): Address {
+  const colon = text.lastIndexOf(':');
+  return { host: text.slice(0, colon), port: Number(text.slice(colon + 1)) };
 }
 
 function textOf(password: RedisPassword): string {
   return 'text' in password ? password.text : readFileSync(password.file, 'utf8').trimEnd();
 }
 
-function renewPassword(
-  options: { password?: string | undefined },
-  password: RedisPassword | undefined,
-): void {
+/** Returns undefined while the file is being replaced. The previous password stays in use until the next attempt. */
+function reread(password: RedisPassword | undefined): string | undefined {
   try {
-    if (password) options.password = textOf(password);
+    return password && textOf(password);
   } catch {
-    // The file is being replaced: what was in it may still be right, and it is looked at again.
+    return undefined;
   }
 }
 

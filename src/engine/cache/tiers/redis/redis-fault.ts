@@ -1,4 +1,4 @@
-/** What is wrong, for people: the client speaks of streams and transactions. */
+/** The cause of a failed command. The client's own messages speak of streams and transactions. */
 export function redisFault(error: unknown, isConnected: boolean): Error {
   if (!isConnected) return new Error('redis cannot be reached', { cause: error });
   // A command that is refused within a transaction says why; the transaction says only that it has ended.

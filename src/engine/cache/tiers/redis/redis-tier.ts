@@ -1,133 +1,167 @@
-import { createHash } from 'node:crypto';
-
 import type { Logger } from '../../../../telemetry/logger.js';
 import { messageOf } from '../../../../util/errors.js';
 import type { Purge } from '../../stores/purge.js';
 import type { TierAddress } from '../lower-tier.js';
 import { MissedPurges } from '../missed-purges.js';
+import { OutdatedRecords } from '../outdated-records.js';
 import { ProblemLog } from '../problem-log.js';
 import type { BackingEvents, TierBacking, TierRecord, TierUsage } from '../tier-backing.js';
 import type { RedisOptions } from '../tier-options.js';
-import { createClient, type RedisClient } from './create-client.js';
-import { PurgeFeed } from './purge-feed.js';
+import { createClient, describeEndpoints, dropConnection, type RedisClient } from './create-client.js';
+import { PurgeSync } from './purge-sync.js';
 import { redisFault } from './redis-fault.js';
+import { RedisKeys } from './redis-keys.js';
+import { RedisRecords } from './redis-records.js';
 
-/** Of what lies in Redis besides records: keys, and what is under them. It is part of every key. */
-export const REDIS_VERSION = 1;
-
-/** How often purges are tried again that Redis did not take, in ms. */
+/** How often failed purges and removals are retried, in ms. */
 const RETRY_MS = 1_000;
+const RETRY_BATCH = 500;
+/** A rejected command counts as a current problem for this long, in ms. */
+const QUIET_MS = 10_000;
 
-/**
- * Keeps records in Redis, for all replicas. What lies under one URI is one hash, so that an unsafe request drops it without knowing which
- * keys there are.
- */
+const UNREACHABLE = 'Redis is unreachable, continuing without it';
+const COMMAND_FAILED = 'Redis command failed';
+
+/** Keeps records in Redis, for all replicas. */
 export class RedisTier implements TierBacking {
   readonly usage: TierUsage = { objects: undefined, bytes: undefined, maxBytes: undefined, evictions: 0 };
   readonly #client: RedisClient;
-  readonly #update: PurgeFeed;
+  readonly #endpoints: string;
+  readonly #records: RedisRecords;
+  readonly #sync: PurgeSync;
   readonly #log: ProblemLog;
-  readonly #prefix: string;
   readonly #missed = new MissedPurges();
+  readonly #outdated = new OutdatedRecords();
   readonly #retry: NodeJS.Timeout;
+  #isRetrying = false;
 
   constructor(
     options: RedisOptions & { readonly cache: string; readonly logger: Logger },
     events: BackingEvents,
   ) {
-    const { keyPrefix, cache, logger } = options;
+    const { keyPrefix, cache, logger, retry } = options;
+    const keys = new RedisKeys(keyPrefix, cache);
     this.#log = new ProblemLog(logger);
-    this.#prefix = `${keyPrefix}:${String(REDIS_VERSION)}:${cache}`;
+    this.#endpoints = describeEndpoints(options);
     this.#client = createClient(options);
     this.#client.on('error', (error: unknown) => {
-      this.#log.report('redis cannot be used, going on without it', messageOf(error));
+      this.#report(UNREACHABLE, error);
     });
-    this.#update = new PurgeFeed({
+    this.#records = new RedisRecords(this.#client, keys);
+    this.#sync = new PurgeSync({
       client: this.#client,
-      listener: createClient(options),
-      prefix: this.#prefix,
+      subscriber: createClient(options),
+      keys,
+      logger,
       events,
-      onReady: () => {
-        this.#log.settle('redis is in use again');
+      reconnectMs: 2 * retry.maxMs + 1_000,
+      onSynced: () => {
+        this.#log.settle('Redis is in use again', this.#log.is(UNREACHABLE) ? 0 : QUIET_MS);
+        void this.#retryFailed();
+      },
+      onError: (error) => {
+        // The subscriber may still be connecting, which is no failure.
+        if (!messageOf(error).includes('enableOfflineQueue')) this.#fail(error);
       },
     });
-    this.#retry = setInterval(() => {
-      if (!this.#missed.isEmpty && this.#client.status === 'ready') void this.#catchUp();
-    }, RETRY_MS);
+    this.#retry = setInterval(() => void this.#retryFailed(), RETRY_MS);
+  }
+
+  get problem(): string | undefined {
+    return this.#log.problem;
   }
 
   async read(address: TierAddress): Promise<Buffer | undefined> {
-    // Purges may have been missed: what is there may be what they meant.
-    if (!this.#update.isComplete) return undefined;
-    const record: unknown = await this.#try(() =>
-      this.#client.hgetBuffer(this.#keyOf(address.uri), fieldOf(address)),
-    );
-    return Buffer.isBuffer(record) ? record : undefined;
+    // A purge that is not known yet may apply to the record.
+    if (!this.#sync.isComplete || this.#outdated.has(address)) return undefined;
+    return this.#try(() => this.#records.read(address));
   }
 
-  async write(address: TierAddress, { bytes, usefulMs }: TierRecord): Promise<void> {
-    const key = this.#keyOf(address.uri);
-    const results = await this.#try(() =>
-      this.#client.multi().hset(key, fieldOf(address), bytes).pexpire(key, Math.ceil(usefulMs)).exec(),
-    );
-    const failed = results?.find(([error]) => error)?.[0];
-    if (failed) throw failed;
+  write(address: TierAddress, record: TierRecord): Promise<void> {
+    return this.#change(address, () => this.#records.write(address, record));
   }
 
-  async remove(address: TierAddress): Promise<void> {
-    try {
-      await this.#try(() => this.#client.hdel(this.#keyOf(address.uri), fieldOf(address)));
-    } catch (error) {
-      this.#missed.add({ by: 'uri', value: address.uri, isSoft: false, atMs: Date.now() });
-      throw error;
-    }
+  remove(address: TierAddress): Promise<void> {
+    return this.#change(address, () => this.#records.remove(address));
   }
 
   async purge(purge: Purge): Promise<void> {
-    try {
-      await this.#try(async () => {
-        if (purge.by === 'uri') await this.#client.unlink(this.#keyOf(purge.value));
-        await this.#update.notify(purge);
-      });
-    } catch (error) {
+    const partial = await this.#try(() => this.#sync.purge(purge)).catch((error: unknown) => {
       this.#missed.add(purge);
       throw error;
-    }
+    });
+    if (!partial) return;
+    this.#missed.add(purge);
+    const fault = this.#fail(partial.unrecorded);
+    // The records of a URL are deleted, so a replica that connects later cannot find them.
+    if (purge.by !== 'uri') throw fault;
   }
 
   close(): Promise<void> {
     clearInterval(this.#retry);
-    this.#update.close();
+    this.#sync.close();
     this.#client.disconnect();
     return Promise.resolve();
   }
 
-  #keyOf(uri: string): string {
-    return `${this.#prefix}:${digestOf(uri)}`;
+  /** After a failure, Redis may hold an older version than clients have seen. It is removed when Redis is back. */
+  async #change(address: TierAddress, work: () => Promise<void>): Promise<void> {
+    try {
+      await this.#try(work);
+      this.#outdated.delete(address);
+    } catch (error) {
+      this.#outdated.add(address);
+      throw error;
+    }
   }
 
-  async #catchUp(): Promise<void> {
-    for (const purge of this.#missed.take()) await this.purge(purge).catch(() => undefined);
+  async #retryFailed(): Promise<void> {
+    if (this.#isRetrying || this.#client.status !== 'ready') return;
+    this.#isRetrying = true;
+    try {
+      await this.#retryPurges();
+      for (
+        let batch = this.#outdated.first(RETRY_BATCH);
+        batch.length > 0;
+        batch = this.#outdated.first(RETRY_BATCH)
+      )
+        await Promise.all(batch.map((address) => this.remove(address)));
+    } catch {
+      // The failure is reported, and what is left stays queued.
+    } finally {
+      this.#isRetrying = false;
+    }
+  }
+
+  /** Stops at the first failure, which has queued its purge again. */
+  async #retryPurges(): Promise<void> {
+    for (const purge of this.#missed.take()) {
+      if (this.#missed.isEmpty) await this.purge(purge).catch(() => undefined);
+      else this.#missed.add(purge);
+    }
   }
 
   async #try<T>(work: () => Promise<T>): Promise<T> {
     try {
       return await work();
     } catch (error) {
-      // What a server says that can be reached; who cannot be reached is reported by the connection.
-      const isConnected = this.#client.status === 'ready';
-      const fault = redisFault(error, isConnected);
-      if (isConnected) this.#log.report('redis refuses what it is asked', fault.message);
-      throw fault;
+      throw this.#fail(error);
     }
   }
-}
 
-function fieldOf({ key }: TierAddress): string {
-  return digestOf(key);
-}
+  #fail(error: unknown): Error {
+    const isConnected = this.#client.status === 'ready';
+    const fault = redisFault(error, isConnected);
+    // Without a connection, the client's error event has reported the cause.
+    if (!isConnected) return fault;
+    const isTimeout = fault.message === 'Command timed out';
+    // A command that timed out stays in the socket's queue, with its payload, until the socket closes.
+    if (isTimeout) dropConnection(this.#client);
+    this.#report(isTimeout ? UNREACHABLE : COMMAND_FAILED, fault);
+    return fault;
+  }
 
-/** 132 bits: nobody finds two of one digest. */
-function digestOf(text: string): string {
-  return createHash('sha256').update(text).digest('base64url').slice(0, 22);
+  #report(problem: string, error: unknown): void {
+    this.#log.report(problem, `${messageOf(error)} (${this.#endpoints})`);
+  }
 }

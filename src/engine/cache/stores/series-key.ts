@@ -1,0 +1,10 @@
+/** Begins every key of the time series cache. No key of an HTTP response begins with it. */
+export const SERIES_KEY_PREFIX = 'series:';
+
+/**
+ * Records of time series differ from HTTP responses in a tier: all of a database share one URL, and an older version of one is
+ * incomplete, but not wrong.
+ */
+export function isSeriesKey(key: string): boolean {
+  return key.startsWith(SERIES_KEY_PREFIX);
+}

@@ -1,0 +1,52 @@
+import { isRecord } from '../../../../util/is-record.js';
+import type { Purge } from '../../stores/purge.js';
+
+/** A purge as JSON, on the channel and in the streams. */
+export interface PurgeMessage {
+  /** The replica that sent it, or {@link TIER_ONLY}. */
+  readonly from: string;
+  /** On the channel: the ID of its stream entry. */
+  readonly id?: string;
+  /** In the URL stream: the digest of the URL, which names its Redis key. */
+  readonly digest?: string;
+  readonly purge: Purge;
+}
+
+/** The sender of a purge that invalidates what Redis holds, but not what replicas hold in memory. */
+export const TIER_ONLY = '';
+
+/** Returns undefined if the text is not a valid message. */
+export function parseMessage(text: string): PurgeMessage | undefined {
+  try {
+    const message: unknown = JSON.parse(text);
+    return isMessage(message) ? message : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function isMessage(given: unknown): given is PurgeMessage {
+  return (
+    isRecord(given) &&
+    typeof given['from'] === 'string' &&
+    isOptionalText(given['id']) &&
+    isOptionalText(given['digest']) &&
+    isPurge(given['purge'])
+  );
+}
+
+function isPurge(given: unknown): boolean {
+  if (!isRecord(given)) return false;
+  const { by, value, atMs, isSoft, namespace } = given;
+  return (
+    typeof atMs === 'number' &&
+    typeof isSoft === 'boolean' &&
+    isOptionalText(namespace) &&
+    (by === 'everything' ||
+      (['uri', 'prefix', 'host', 'tag'].includes(String(by)) && typeof value === 'string'))
+  );
+}
+
+function isOptionalText(value: unknown): boolean {
+  return value === undefined || typeof value === 'string';
+}

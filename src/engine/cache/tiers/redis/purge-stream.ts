@@ -1,0 +1,135 @@
+import type { RedisClient } from './create-client.js';
+import { parseMessage, type PurgeMessage } from './purge-message.js';
+
+/** Redis trims a stream to about this length. */
+export const MAX_STREAM_ENTRIES = 20_000;
+const PAGE_ENTRIES = 1_000;
+
+/** The difference between a stream and what this replica knows of it. */
+export interface StreamChanges {
+  /** Entries that this replica has not seen yet. */
+  readonly unseen: readonly PurgeMessage[];
+  /** Entries that Redis had and has lost, through a restart, a failover or an eviction. */
+  readonly lost: readonly PurgeMessage[];
+  /** Redis may have lost more entries than this replica remembers. */
+  readonly hasLostMore: boolean;
+  /** Redis trimmed entries before this replica saw them. */
+  readonly hasGap: boolean;
+}
+
+interface Entry {
+  readonly id: string;
+  readonly message: PurgeMessage;
+}
+
+/** A Redis stream of purges, with a local copy from which it can be restored. */
+export class PurgeStream {
+  readonly #client: RedisClient;
+  readonly #key: string;
+  readonly #maxEntries: number;
+  /** By content, oldest first. A restored entry has a new ID, but it is the same purge. */
+  readonly #journal = new Map<string, Entry>();
+  /** Whether there were earlier entries than the journal holds. */
+  #isTruncated = false;
+  #hasRead = false;
+  #lastId: string | undefined;
+
+  constructor(client: RedisClient, key: string, maxEntries = MAX_STREAM_ENTRIES) {
+    this.#client = client;
+    this.#key = key;
+    this.#maxEntries = maxEntries;
+  }
+
+  /** Resolves with the ID of the new entry. */
+  async append(message: PurgeMessage): Promise<string> {
+    const text = JSON.stringify(message);
+    const id =
+      (await this.#client.xadd(this.#key, 'MAXLEN', '~', this.#maxEntries, '*', 'purge', text)) ?? '';
+    this.note(id, message);
+    return id;
+  }
+
+  /** Remembers an entry. Returns the ID under which it was known before, if any. */
+  note(id: string, message: PurgeMessage): string | undefined {
+    const name = nameOf(message);
+    const before = this.#journal.get(name);
+    this.#journal.delete(name);
+    this.#journal.set(name, { id, message });
+    // Trimming is approximate, so the journal is longer than the stream.
+    if (this.#journal.size > this.#maxEntries * 1.25) this.#dropOldest();
+    return before?.id;
+  }
+
+  /** @param isReconnected the server may be a different one, or may have restarted. */
+  async changes(isReconnected: boolean): Promise<StreamChanges> {
+    const lastId = this.#lastId;
+    if (isReconnected || lastId === undefined) return this.#compareAll();
+    const [first, ...entries] = await this.#read(lastId);
+    if (first?.id !== lastId) return this.#compareAll();
+    this.#lastId = entries.at(-1)?.id ?? lastId;
+    return { unseen: this.#noteAll(entries), lost: [], hasLostMore: false, hasGap: false };
+  }
+
+  async #compareAll(): Promise<StreamChanges> {
+    const known = new Map(this.#journal);
+    const entries = await this.#read('-');
+    const present = new Set(entries.map(({ message }) => nameOf(message)));
+    const [first] = entries;
+    const trimmedBefore = first && entries.length >= this.#maxEntries ? first.id : undefined;
+    const lost = [...known]
+      .filter(([name, { id }]) => !present.has(name) && !isBefore(id, trimmedBefore ?? '0-0'))
+      .map(([, { message }]) => message);
+    const hasLostMore = this.#isTruncated && lost.length === known.size;
+    const hasGap = this.#hasRead && trimmedBefore !== undefined && this.#isAfterGap(first);
+    this.#hasRead = true;
+    this.#isTruncated ||= trimmedBefore !== undefined;
+    this.#lastId = entries.at(-1)?.id;
+    return { unseen: this.#noteAll(entries), lost, hasLostMore, hasGap };
+  }
+
+  #isAfterGap(first: Entry | undefined): boolean {
+    if (!first || this.#journal.has(nameOf(first.message))) return false;
+    return isBefore(this.#lastId ?? '0-0', first.id);
+  }
+
+  /** Returns the messages that were not known. */
+  #noteAll(entries: readonly Entry[]): readonly PurgeMessage[] {
+    return entries
+      .filter(({ id, message }) => this.note(id, message) === undefined)
+      .map(({ message }) => message);
+  }
+
+  /** Reads from an ID, inclusive, to the end. Stops early on a stream that grows as fast as it is read. */
+  async #read(fromId: string): Promise<readonly Entry[]> {
+    const entries: Entry[] = [];
+    let from = fromId;
+    for (let read = 0; read < 2 * this.#maxEntries; read += PAGE_ENTRIES) {
+      const page = await this.#client.xrange(this.#key, from, '+', 'COUNT', PAGE_ENTRIES);
+      for (const [id, [, text = '']] of page) {
+        const message = id === entries.at(-1)?.id ? undefined : parseMessage(text);
+        if (message) entries.push({ id, message });
+        from = id;
+      }
+      if (page.length < PAGE_ENTRIES) break;
+    }
+    return entries;
+  }
+
+  #dropOldest(): void {
+    const [oldest = ''] = this.#journal.keys();
+    this.#journal.delete(oldest);
+    this.#isTruncated = true;
+  }
+}
+
+function nameOf({ from, digest, purge }: PurgeMessage): string {
+  const value = digest ?? (purge.by === 'everything' ? null : purge.value);
+  return JSON.stringify([from, purge.by, value, purge.namespace, purge.isSoft, purge.atMs]);
+}
+
+/** Stream IDs are `<milliseconds>-<sequence>`. */
+function isBefore(id: string, other: string): boolean {
+  const [ms = 0, sequence = 0] = id.split('-').map(Number);
+  const [otherMs = 0, otherSequence = 0] = other.split('-').map(Number);
+  return ms < otherMs || (ms === otherMs && sequence < otherSequence);
+}

@@ -1,0 +1,227 @@
+/**
+ * Shares purges between replicas. A channel reaches those that are connected, and two streams reach those that connect later.
+ * If Redis loses entries, the replicas that saw them write them again.
+ */
+import { randomUUID } from 'node:crypto';
+
+import { Cluster } from 'ioredis';
+
+import type { Logger } from '../../../../telemetry/logger.js';
+import type { Purge } from '../../stores/purge.js';
+import type { BackingEvents } from '../tier-backing.js';
+import type { RedisClient } from './create-client.js';
+import { PurgeChannel } from './purge-channel.js';
+import { type PurgeMessage, TIER_ONLY } from './purge-message.js';
+import { PurgeStream } from './purge-stream.js';
+import { digestOf, type RedisKeys } from './redis-keys.js';
+import { ServerIdentity } from './server-identity.js';
+
+interface PurgeSyncOptions {
+  readonly client: RedisClient;
+  readonly subscriber: RedisClient;
+  readonly keys: RedisKeys;
+  readonly logger: Logger;
+  readonly events: BackingEvents;
+  /** How long other replicas may need to reconnect after a restart of Redis, in ms. */
+  readonly reconnectMs: number;
+  readonly onSynced: () => void;
+  readonly onError: (error: unknown) => void;
+}
+
+/** Lower than every ID that Redis generates, so only one replica can write it, and only as the first entry. */
+const FIRST_ID = '0-1';
+/** How often the streams are read, with and without the channel, in ms. */
+const POLL_MS = 1_000;
+const FAST_POLL_MS = 200;
+const FIRST_RETRY_MS = 25;
+/** A longer URL is recorded as a prefix of this length, which bounds the size of the stream. */
+const MAX_URL_LENGTH = 512;
+const CLOCK_SKEW_MS = 5_000;
+const RESTORE_BATCH = 500;
+
+export class PurgeSync {
+  /** Every purge of the other replicas is known, so records from Redis can be checked against them. */
+  isComplete = false;
+  readonly #options: PurgeSyncOptions;
+  readonly #self = randomUUID();
+  readonly #channel: PurgeChannel;
+  readonly #purges: PurgeStream;
+  readonly #urlPurges: PurgeStream;
+  readonly #server: ServerIdentity;
+  /** Memory holds nothing that is older. */
+  readonly #processStartMs = Date.now() - process.uptime() * 1000 - CLOCK_SKEW_MS;
+  #disconnects = 0;
+  #comparedAtDisconnects = -1;
+  #hasRead = false;
+  #wasComplete = false;
+  #serverChangedAtMs: number | undefined;
+  #retryMs = FIRST_RETRY_MS;
+  #timer: NodeJS.Timeout | undefined;
+  #isClosed = false;
+
+  constructor(options: PurgeSyncOptions) {
+    this.#options = options;
+    const { client, subscriber, keys, logger } = options;
+    const onClose = (): void => {
+      this.isComplete = false;
+      this.#disconnects++;
+    };
+    const onMessage = (message: PurgeMessage): void => {
+      this.#receive(message);
+    };
+    this.#channel = new PurgeChannel({ client, subscriber, name: keys.purges, logger, onMessage, onClose });
+    this.#purges = new PurgeStream(client, keys.purges);
+    this.#urlPurges = new PurgeStream(client, keys.urlPurges);
+    this.#server = new ServerIdentity(client, keys.server);
+    client.on('close', onClose);
+    for (const connection of [client, subscriber]) {
+      connection.on('ready', () => {
+        if (this.#timer) this.#schedule(0);
+      });
+    }
+    this.#schedule(0);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    clearTimeout(this.#timer);
+    this.#channel.close();
+  }
+
+  /**
+   * Applies a purge in Redis and sends it to the other replicas. Resolves with an error if only the stream entry is missing, as
+   * when Redis is full: connected replicas have the purge then, but replicas that connect later would not.
+   */
+  async purge(purge: Purge): Promise<{ readonly unrecorded: unknown } | undefined> {
+    const entry = entryOf({ from: this.#self, purge });
+    await this.#unlink(entry);
+    const result = await this.#record(entry).catch((unrecorded: unknown) => ({ unrecorded }));
+    const isRecorded = typeof result === 'string';
+    await this.#channel.publish({ from: this.#self, ...(isRecorded && { id: result }), purge });
+    return isRecorded ? undefined : result;
+  }
+
+  async #unlink({ digest }: PurgeMessage): Promise<void> {
+    if (digest !== undefined) await this.#options.client.unlink(this.#options.keys.url(digest));
+  }
+
+  async #record(entry: PurgeMessage): Promise<string> {
+    if (entry.digest === undefined) await this.#beginStream();
+    return this.#streamOf(entry).append(entry);
+  }
+
+  #streamOf({ digest }: PurgeMessage): PurgeStream {
+    return digest === undefined ? this.#purges : this.#urlPurges;
+  }
+
+  #receive({ id, from, purge }: PurgeMessage): void {
+    if (from === this.#self) return;
+    const entry = entryOf({ from, purge });
+    if (id !== undefined && this.#streamOf(entry).note(id, entry) === id) return;
+    this.#options.events.purged(purge, true);
+  }
+
+  #schedule(ms: number): void {
+    clearTimeout(this.#timer);
+    if (!this.#isClosed) this.#timer = setTimeout(() => void this.#poll(), ms);
+  }
+
+  async #poll(): Promise<void> {
+    this.#timer = undefined;
+    try {
+      await this.#sync();
+      this.#retryMs = FIRST_RETRY_MS;
+      this.#schedule(this.isComplete && !this.#channel.isDenied ? POLL_MS : FAST_POLL_MS);
+    } catch (error) {
+      this.isComplete = false;
+      if (!this.#isClosed) this.#options.onError(error);
+      this.#retryMs = Math.min(2 * this.#retryMs, POLL_MS);
+      this.#schedule(this.#retryMs);
+    }
+  }
+
+  /** Subscribes first, so that no purge falls between the channel and the streams. */
+  async #sync(): Promise<void> {
+    const disconnects = this.#disconnects;
+    await this.#channel.ensureOpen();
+    await this.#beginStream();
+    const isReconnected = this.#comparedAtDisconnects !== disconnects;
+    this.#comparedAtDisconnects = -1;
+    for (const stream of [this.#purges, this.#urlPurges]) await this.#catchUp(stream, isReconnected);
+    this.#comparedAtDisconnects = disconnects;
+    this.#hasRead = true;
+    this.isComplete = (await this.#verifyServer()) && disconnects === this.#disconnects;
+    if (!this.isComplete) return;
+    this.#wasComplete = true;
+    this.#options.onSynced();
+  }
+
+  /** Redis may have evicted the stream and kept the objects that it purged. A stream therefore begins with a purge of everything. */
+  async #beginStream(): Promise<void> {
+    const { client, keys } = this.#options;
+    if ((await client.exists(keys.purges)) > 0) return;
+    const text = JSON.stringify(invalidation(Date.now()));
+    await client.xadd(keys.purges, FIRST_ID, 'purge', text).catch(async (error: unknown) => {
+      // Another replica may have been faster.
+      if ((await client.exists(keys.purges)) === 0) throw error;
+    });
+  }
+
+  async #catchUp(stream: PurgeStream, isReconnected: boolean): Promise<void> {
+    const { events } = this.#options;
+    const { unseen, lost, hasLostMore, hasGap } = await stream.changes(isReconnected);
+    for (const { from, purge } of unseen) {
+      const mayBeInMemory = from !== TIER_ONLY && (this.#hasRead || purge.atMs >= this.#processStartMs);
+      if (from !== this.#self) events.purged(purge, mayBeInMemory);
+    }
+    if (hasGap) events.missedPurges?.();
+    if (hasLostMore) await this.#invalidate(Date.now());
+    for (let at = 0; at < lost.length; at += RESTORE_BATCH)
+      await Promise.all(lost.slice(at, at + RESTORE_BATCH).map((entry) => this.#restore(stream, entry)));
+  }
+
+  async #restore(stream: PurgeStream, entry: PurgeMessage): Promise<void> {
+    await this.#unlink(entry);
+    await stream.append(entry);
+  }
+
+  /**
+   * After a restart of Redis, a replica that was connected before has just restored the lost purges. A new replica waits for
+   * such a replica. If none appears, nobody knows which purges were lost, and everything in Redis is invalidated. In a cluster
+   * the node that lost a deletion need not hold the streams, so there the data is always invalidated.
+   */
+  async #verifyServer(): Promise<boolean> {
+    const { client, reconnectMs } = this.#options;
+    if (await this.#server.hasChanged()) {
+      const isCluster = client instanceof Cluster;
+      const changedAtMs = (this.#serverChangedAtMs ??= Date.now());
+      if (!isCluster && !this.#wasComplete && Date.now() - changedAtMs < reconnectMs) return false;
+      if (isCluster || !this.#wasComplete) await this.#invalidate(changedAtMs);
+      await this.#server.accept();
+    }
+    this.#serverChangedAtMs = undefined;
+    return true;
+  }
+
+  async #invalidate(atMs: number): Promise<void> {
+    const { logger, events } = this.#options;
+    const entry = invalidation(atMs);
+    events.purged(entry.purge, false);
+    await this.#purges.append(entry);
+    logger.warn('Redis may have lost purges in a restart or failover, ignoring the objects it held');
+  }
+}
+
+function invalidation(atMs: number): PurgeMessage {
+  return { from: TIER_ONLY, purge: { by: 'everything', isSoft: false, atMs } };
+}
+
+/** A message in the form in which it is recorded. */
+function entryOf({ from, purge }: PurgeMessage): PurgeMessage {
+  if (purge.by !== 'uri') return { from, purge };
+  const digest = digestOf(purge.value);
+  if (purge.value.length <= MAX_URL_LENGTH) return { from, digest, purge };
+  // A slice would keep the whole URL in memory.
+  const value = Buffer.from(purge.value.slice(0, MAX_URL_LENGTH)).toString();
+  return { from, digest, purge: { ...purge, by: 'prefix', value } };
+}

@@ -1,0 +1,37 @@
+import { hash } from 'node:crypto';
+
+/** The version of the key layout. It is part of every key: see "Stored data" in CONTRIBUTING.md. */
+export const REDIS_VERSION = 1;
+
+/** The names of the Redis keys of one cache. */
+export class RedisKeys {
+  /** The stream of all purges except those by URL, and the channel of all purges. */
+  readonly purges: string;
+  /** The stream of purges by URL. Every unsafe request causes one, so they would push the others out of a common stream. */
+  readonly urlPurges: string;
+  /** The run IDs of the servers on which the streams were last known to be complete. */
+  readonly server: string;
+  readonly #prefix: string;
+
+  constructor(keyPrefix: string, cache: string) {
+    this.#prefix = `${keyPrefix}:${String(REDIS_VERSION)}:${cache}`;
+    this.purges = `${this.#prefix}:purges`;
+    this.urlPurges = `${this.#prefix}:url-purges`;
+    this.server = `${this.#prefix}:server`;
+  }
+
+  /** The hash with everything that is stored for a URL. */
+  url(urlDigest: string): string {
+    return `${this.#prefix}:${urlDigest}`;
+  }
+
+  /** One record of a time series. */
+  series(key: string): string {
+    return `${this.#prefix}:series:${digestOf(key)}`;
+  }
+}
+
+/** 132 bits, which rules out collisions. */
+export function digestOf(text: string): string {
+  return hash('sha256', text, 'base64url').slice(0, 22);
+}

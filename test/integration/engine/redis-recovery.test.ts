@@ -1,0 +1,271 @@
+import { once } from 'node:events';
+import { connect, createServer, type Socket } from 'node:net';
+import { createServer as createTlsServer } from 'node:tls';
+
+import { expect } from 'chai';
+import { Redis } from 'ioredis';
+import { pino } from 'pino';
+
+import type { Purge, PurgeTarget } from '../../../src/engine/cache/stores/purge.js';
+import { createClient } from '../../../src/engine/cache/tiers/redis/create-client.js';
+import { PurgeStream } from '../../../src/engine/cache/tiers/redis/purge-stream.js';
+import { RedisTier } from '../../../src/engine/cache/tiers/redis/redis-tier.js';
+import type { RedisOptions } from '../../../src/engine/cache/tiers/tier-options.js';
+import { messageOf } from '../../../src/util/errors.js';
+import { TestAuthority } from '../../support/certificates.js';
+import { found } from '../../support/engine/cache-store-contract.js';
+import { TierProcess } from '../../support/engine/lower-tier-contract.js';
+import { freePort } from '../../support/free-port.js';
+import { describeWithRedis, RedisServer } from '../../support/redis-server.js';
+import { TemporaryDirectory } from '../../support/temporary-directory.js';
+import { until } from '../../support/until.js';
+
+const at = (port: number): Pick<RedisOptions, 'endpoints'> => ({ endpoints: [{ host: '127.0.0.1', port }] });
+const purgeOf = (target: PurgeTarget): Purge => ({ ...target, isSoft: false, atMs: Date.now() });
+const byUrl = (key: string): Purge => purgeOf({ by: 'uri', value: `http://a.test/${key}` });
+
+const OPTIONS: RedisOptions = {
+  provider: 'redis',
+  client: 'standard',
+  endpoints: [],
+  db: 0,
+  keyPrefix: 'test',
+  readTimeoutMs: 250,
+  writeTimeoutMs: 3_000,
+  connectTimeoutMs: 5_000,
+  retry: { minMs: 10, maxMs: 50 },
+};
+
+describeWithRedis('a Redis that fails and comes back', function () {
+  this.timeout(60_000);
+  let folder: TemporaryDirectory;
+  let warnings: string[];
+  const cleanups: (() => unknown)[] = [];
+
+  beforeEach(() => {
+    folder = new TemporaryDirectory();
+    warnings = [];
+  });
+
+  afterEach(async () => {
+    for (const cleanup of cleanups.splice(0).reverse()) await cleanup();
+    folder.remove();
+  });
+
+  async function server(starting: Promise<RedisServer>): Promise<RedisServer> {
+    const started = await starting;
+    cleanups.push(() => started.stop());
+    return started;
+  }
+
+  const redis = (...args: readonly string[]): Promise<RedisServer> =>
+    server(RedisServer.start('--dir', folder.at(''), ...args));
+
+  async function command({ port }: RedisServer, name: string, ...args: string[]): Promise<unknown> {
+    const client = new Redis(port, '127.0.0.1');
+    return client.call(name, ...args).finally(() => {
+      client.disconnect();
+    });
+  }
+
+  function replica(options: Partial<RedisOptions>): TierProcess {
+    const logger = pino({ level: 'warn' }, { write: (line: string) => void warnings.push(line) });
+    const process = new TierProcess(
+      (events) => new RedisTier({ ...OPTIONS, ...options, cache: 'default', logger }, events),
+    );
+    cleanups.push(() => process.close());
+    return process;
+  }
+
+  async function connected(options: Partial<RedisOptions>): Promise<TierProcess> {
+    const process = replica(options);
+    await process.connected();
+    return process;
+  }
+
+  /** One address in front of Redis. New connections go to `target`, or are refused while it is undefined. */
+  async function relay(target: number | undefined) {
+    const sockets = new Set<Socket>();
+    const state = {
+      port: await freePort(),
+      target,
+      cut: (): void => {
+        state.target = undefined;
+        for (const socket of sockets) socket.destroy();
+      },
+    };
+    const listener = createServer((socket) => {
+      const pair = state.target === undefined ? [] : [socket, connect(state.target, '127.0.0.1')];
+      if (pair.length === 0) socket.destroy();
+      for (const [index, each] of pair.entries()) {
+        sockets.add(each.on('error', () => undefined));
+        each.pipe(pair[1 - index]!);
+      }
+    }).listen(state.port, '127.0.0.1');
+    await once(listener, 'listening');
+    cleanups.push(() => listener.close(), state.cut);
+    return state;
+  }
+
+  it('is followed to the new primary behind one address', async () => {
+    const [old, next] = [await redis(), await redis()];
+    const address = await relay(old.port);
+    const process = await connected(at(address.port));
+    address.target = next.port;
+    await command(old, 'REPLICAOF', '127.0.0.1', String(await freePort()));
+    await process.connected();
+    expect(await command(next, 'DBSIZE')).to.be.greaterThan(1);
+    expect(warnings.join()).to.contain('READONLY');
+  });
+
+  it('is left when it freezes and the Sentinels name another primary', async () => {
+    const [old, next] = [await redis(), await redis()];
+    const sentinel = await server(RedisServer.startSentinel(old, folder));
+    const process = await connected({ client: 'sentinel', ...at(sentinel.port), writeTimeoutMs: 500 });
+    old.signal('SIGSTOP');
+    await command(sentinel, 'SENTINEL', 'REMOVE', 'mymaster');
+    await command(sentinel, 'SENTINEL', 'MONITOR', 'mymaster', '127.0.0.1', String(next.port), '1');
+    await process.connected();
+    expect(await command(next, 'DBSIZE')).to.be.greaterThan(1);
+  });
+
+  it("is found through Sentinels with their own password, with the server's, or with none", async () => {
+    const primary = await redis('--requirepass', 'server');
+    for (const text of ['own', 'server', undefined]) {
+      const settings = text === undefined ? [] : [`requirepass ${text}`];
+      const sentinel = await server(RedisServer.startSentinel(primary, folder, ...settings));
+      const process = await connected({
+        client: 'sentinel',
+        ...at(sentinel.port),
+        password: { text: 'server' },
+        ...(text === 'own' && { sentinelPassword: { text } }),
+      });
+      await until(() => process.host.backing.problem === undefined);
+      await process.close();
+      await sentinel.stop();
+    }
+  });
+
+  for (const client of ['standard', 'sentinel', 'cluster'] as const) {
+    it(`gets its host name by SNI (${client})`, async () => {
+      const { certificate: cert, privateKey: key } = new TestAuthority().server(['localhost']);
+      const port = await freePort();
+      const listener = createTlsServer({ cert, key }).listen(port, 'localhost');
+      const names: unknown[] = [];
+      listener.on('secureConnection', (socket) => names.push(socket.servername) && socket.destroy());
+      await once(listener, 'listening');
+      const endpoints = [{ host: 'localhost', port }];
+      const connection = createClient({ ...OPTIONS, client, endpoints, tls: { isVerified: false } });
+      connection.on('error', () => undefined);
+      cleanups.push(() => listener.close(), connection.disconnect.bind(connection));
+      await until(() => names.length > 0);
+      expect(names[0]).to.equal('localhost');
+    });
+  }
+
+  it('shares objects and purges between users without channels, with one warning each', async () => {
+    const { port } = await redis('--user', 'app', 'on', '>pw', '~*', 'resetchannels', '+@all');
+    const options = { ...at(port), username: 'app', password: { text: 'pw' } };
+    const [first, second] = [await connected(options), await connected(options)];
+    await first.store('page', 'old');
+    expect(await second.recall('page')).to.equal('old');
+    await first.purge(byUrl('page'));
+    await until(() => found(second.memory, 'page').length === 0);
+    expect(warnings.filter((line) => line.includes('purge channel'))).to.have.length(2);
+  });
+
+  it('is reported with the cause when it refuses the streams', async () => {
+    const { port } = await redis('--user', 'app', 'on', '>pw', '~*', '&*', '+@all', '-xrange');
+    const { host } = replica({ ...at(port), username: 'app', password: { text: 'pw' } });
+    await until(() => host.backing.problem !== undefined);
+    expect(host.backing.problem).to.match(/^Redis command failed: NOPERM .*xrange.* \(127\.0\.0\.1:\d+\)$/);
+  });
+
+  it('tells a disconnected replica of every purge, by URL too', async () => {
+    const { port } = await redis();
+    const address = await relay(port);
+    const [first, second] = [await connected(at(port)), await connected(at(address.port))];
+    const long = 'x'.repeat(2_000);
+    for (const key of ['page', long, 'tagged', 'kept']) await second.store(key, 'old', { tags: [key] });
+    address.cut();
+    for (const purge of [byUrl('page'), byUrl(long), purgeOf({ by: 'tag', value: 'tagged' })])
+      await first.purge(purge);
+    address.target = port;
+    await until(() => ['page', long, 'tagged'].every((key) => found(second.memory, key).length === 0));
+    expect(found(second.memory, 'kept')).to.have.length(1);
+  });
+
+  it('tells a replica that started without it of the purges since', async () => {
+    const { port } = await redis();
+    const address = await relay(undefined);
+    const [first, second] = [await connected(at(port)), replica(at(address.port))];
+    await second.store('page', 'old');
+    await first.purge(byUrl('page'));
+    address.target = port;
+    await until(() => found(second.memory, 'page').length === 0);
+  });
+
+  it('gets the purges and removals that failed while it was unreachable', async () => {
+    const { port } = await redis();
+    const address = await relay(port);
+    const [first, second] = [await connected(at(address.port)), await connected(at(port))];
+    for (const key of ['purged', 'replaced', 'kept']) await first.store(key, 'old');
+    address.cut();
+    await until(() => first.host.backing.problem !== undefined);
+    expect(await first.purge(byUrl('purged')).catch(messageOf)).to.be.a('string');
+    await first.store('replaced', 'new');
+    address.target = port;
+    const isGone = async (key: string): Promise<boolean> =>
+      (await second.host.backing.read({ key, uri: `http://a.test/${key}` })) === undefined;
+    await until(async () => (await isGone('purged')) && (await isGone('replaced')));
+    expect(await second.recall('kept')).to.equal('old');
+  });
+
+  describe('from an older snapshot', () => {
+    async function purgeAfterSnapshot(): Promise<readonly [RedisServer, TierProcess]> {
+      const running = await redis();
+      const first = await connected(at(running.port));
+      for (const key of ['page', 'tagged', 'kept']) await first.store(key, 'old', { tags: [key] });
+      await command(running, 'SAVE');
+      for (const purge of [byUrl('page'), purgeOf({ by: 'tag', value: 'tagged' })]) await first.purge(purge);
+      await running.stop();
+      return [running, first];
+    }
+
+    const recallAll = (process: TierProcess): Promise<unknown[]> =>
+      Promise.all(['page', 'tagged', 'kept'].map((key) => process.recall(key)));
+
+    it('gets the lost purges back from a replica, and keeps its other objects', async () => {
+      const [running, first] = await purgeAfterSnapshot();
+      await running.run();
+      await first.connected();
+      expect(await recallAll(await connected(at(running.port)))).to.deep.equal([undefined, undefined, 'old']);
+    });
+
+    it('is not trusted when no replica remembers the purges', async () => {
+      const [running, first] = await purgeAfterSnapshot();
+      await first.close();
+      await running.run();
+      const second = await connected(at(running.port));
+      expect(await recallAll(second)).to.deep.equal([undefined, undefined, undefined]);
+      expect(warnings.join()).to.contain('may have lost purges');
+    });
+  });
+
+  it('is known to have trimmed or lost more purges than a replica has seen', async () => {
+    const client = new Redis((await redis('--stream-node-max-entries', '1')).port, '127.0.0.1');
+    cleanups.push(client.disconnect.bind(client));
+    const [writer, reader] = [new PurgeStream(client, 'stream', 8), new PurgeStream(client, 'stream', 8)];
+    const append = async (count: number): Promise<void> => {
+      for (let i = 0; i < count; i++) await writer.append({ from: 'a', purge: byUrl(`${count}-${i}`) });
+    };
+    await append(1);
+    await reader.changes(true);
+    await append(7);
+    expect(await reader.changes(true)).to.deep.include({ hasGap: false, lost: [] });
+    await append(20);
+    expect(await reader.changes(false)).to.deep.include({ hasGap: true, hasLostMore: false, lost: [] });
+    await client.del('stream');
+    expect(await reader.changes(false)).to.include({ hasGap: false, hasLostMore: true });
+  });
+});
