@@ -1,7 +1,7 @@
 /**
  * `make cache-tests DIR=…`: the public HTTP cache suite (http-tests/cache-tests, in `DIR`) against the gateway as shipped,
- * once for each number of worker threads in `WORKERS` (1,2). `ID=…` runs one test and shows what was sent; `HEURISTICS=0` keeps
- * the policy from guessing lifetimes (RFC 9111 §4.2.2), which it does by default.
+ * once for each number of worker threads in `WORKERS` (1,2). `ID=…` runs one test and shows what was sent; `HEURISTICS=10` sets
+ * `freshness.heuristicPercent` (RFC 9111 §4.2.2), which is 0 by default.
  *
  * Writes every result to build/cache-tests/results.json and prints each test that did not pass. It has failed when
  * docs/caching.md does not explain it, or when it passes with one number of workers and not with another.

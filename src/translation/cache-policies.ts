@@ -8,30 +8,26 @@ import { fingerprint } from '../util/collections/fingerprint.js';
 const DEFAULTS = {
   cacheName: 'default',
   keyHeaders: [],
-  // RFC 9111 §4.2.2: what most caches do.
-  heuristicPercent: 10,
   requestHeaders: [],
   responseHeaders: [],
   collapsedForwarding: 'basic',
   resultHeader: 'expose',
 } as const;
 
+/** Heuristic freshness is opt-in. A policy that sets only `heuristicMax` gets the share that RFC 9111 §4.2.2 suggests. */
+const USUAL_HEURISTIC_PERCENT = 10;
+
 /** What merged settings are for the engine. */
 export function toCachePolicy(settings: CacheSettings): CachePolicy {
   const content: Omit<CachePolicy, 'key'> = {
     ...DEFAULTS,
-    ...(isGuessWanted(settings) ? {} : { heuristicPercent: 0 }),
+    heuristicPercent: settings.heuristicMaxMs === undefined ? 0 : USUAL_HEURISTIC_PERCENT,
     handler: handlerOf(settings),
     ...settings,
     ...(settings.corsHeaders && { corsMode: settings.corsMode ?? 'merge' }),
   };
   const text = JSON.stringify(Object.entries(content).sort(([a], [b]) => compareText(a, b)));
   return { key: `${content.handler}-${fingerprint(text)}`, ...content };
-}
-
-/** Who names a lifetime for responses without one wants no other, unless they say how to guess it. */
-function isGuessWanted({ defaultTtlMs, heuristicMaxMs }: CacheSettings): boolean {
-  return defaultTtlMs === undefined || heuristicMaxMs !== undefined;
 }
 
 export interface GovernedRules {

@@ -238,8 +238,8 @@ spec:
                         pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
                         type: string
                     heuristicPercent:
-                      description: Share of the time since Last-Modified for which an answer without a lifetime is fresh; when
-                        omitted 10, or 0 with a defaultTTL.
+                      description: Percentage of the time since Last-Modified for which a response without a lifetime is fresh.
+                        Defaults to 0 (always revalidate), or to 10 if heuristicMax is set.
                       minimum: 0
                       maximum: 100
                       type: integer

@@ -68,7 +68,7 @@ const freshness = Type.Optional(
           minimum: 0,
           maximum: 100,
           description:
-            'Share of the time since Last-Modified for which an answer without a lifetime is fresh; when omitted 10, or 0 with a defaultTTL.',
+            'Percentage of the time since Last-Modified for which a response without a lifetime is fresh. Defaults to 0 (always revalidate), or to 10 if heuristicMax is set.',
         }),
       ),
       heuristicMax: tricksterDuration('Longest lifetime that comes from heuristicPercent; 1d when omitted.'),

@@ -107,7 +107,7 @@ configuration:
             lifetime: permanent
             absoluteTimeoutMs: 3600000
             idleTimeoutMs: 600000
-          policy: proxy-08rz71lf0061s3a5wpgaxu
+          policy: proxy-2c03x3jh3vf1d8n29luesj
         - index: 1
           name: own-session
           matches:
@@ -126,7 +126,7 @@ configuration:
             type: cookie
             name: own
             lifetime: session
-          policy: proxy-08rz71lf0061s3a5wpgaxu
+          policy: proxy-2c03x3jh3vf1d8n29luesj
         - index: 2
           matches:
             - path:
@@ -216,14 +216,14 @@ configuration:
       slowStartMs: 5000
       endpoints: []
   policies:
-    - key: proxy-08rz71lf0061s3a5wpgaxu
+    - key: proxy-2c03x3jh3vf1d8n29luesj
       cacheName: default
       keyHeaders: []
-      heuristicPercent: 10
       requestHeaders: []
       responseHeaders: []
       collapsedForwarding: basic
       resultHeader: expose
+      heuristicPercent: 0
       handler: proxy
 statuses:
   - object: GRPCRoute shop/api

@@ -47,9 +47,9 @@ configuration:
             - weight: 1
               filters: []
               upstream: Service/ns/b/81/h2c
-              policy: proxy-1x1xizz1ye40n342dt1o7g
+              policy: proxy-14pg7pg7k1o2ci939iewta
           timeouts: {}
-          policy: proxy-1tk9npovwqn1wsphtyz0jt
+          policy: proxy-0z7pqnxfgrb2cyvhephs6i
     - key: HTTPRoute/ns/plain@Gateway/ns/edge
       kind: HTTPRoute
       namespace: ns
@@ -69,7 +69,7 @@ configuration:
               filters: []
               upstream: Service/ns/a/80
           timeouts: {}
-          policy: proxycache-2bpsxb7cxru1can8crgbqz
+          policy: proxycache-1erf14kznha2dd0uu8k2mo
     - key: HTTPRoute/ns/shop@Gateway/ns/edge
       kind: HTTPRoute
       namespace: ns
@@ -147,7 +147,6 @@ configuration:
       keyHeaders:
         - accept
         - x-tenant
-      heuristicPercent: 10
       requestHeaders:
         - operation: set
           name: X-Drop
@@ -164,6 +163,7 @@ configuration:
           value: Accept
       collapsedForwarding: basic
       resultHeader: expose
+      heuristicPercent: 10
       handler: proxy
       negativeCacheName: default
       corsMode: replace
@@ -185,10 +185,9 @@ configuration:
           - b
         isSorted: false
       defaultTtlMs: 30000
-    - key: proxy-1tk9npovwqn1wsphtyz0jt
+    - key: proxy-0z7pqnxfgrb2cyvhephs6i
       cacheName: default
       keyHeaders: []
-      heuristicPercent: 10
       requestHeaders:
         - operation: set
           name: X-Drop
@@ -202,6 +201,7 @@ configuration:
           value: Accept
       collapsedForwarding: basic
       resultHeader: hide
+      heuristicPercent: 0
       handler: proxy
       corsMode: replace
       corsHeaders:
@@ -211,10 +211,9 @@ configuration:
         - operation: set
           name: Access-Control-Max-Age
           value: "60"
-    - key: proxy-1x1xizz1ye40n342dt1o7g
+    - key: proxy-14pg7pg7k1o2ci939iewta
       cacheName: default
       keyHeaders: []
-      heuristicPercent: 10
       requestHeaders:
         - operation: set
           name: X-Drop
@@ -231,6 +230,7 @@ configuration:
           value: Accept
       collapsedForwarding: basic
       resultHeader: hide
+      heuristicPercent: 0
       handler: proxy
       corsMode: replace
       corsHeaders:
@@ -245,7 +245,6 @@ configuration:
       keyHeaders:
         - accept
         - x-tenant
-      heuristicPercent: 10
       requestHeaders:
         - operation: set
           name: X-Drop
@@ -262,6 +261,7 @@ configuration:
           value: Accept
       collapsedForwarding: basic
       resultHeader: expose
+      heuristicPercent: 10
       handler: proxycache
       negativeCacheName: default
       corsMode: replace
@@ -288,7 +288,6 @@ configuration:
       keyHeaders:
         - accept
         - x-tenant
-      heuristicPercent: 10
       requestHeaders:
         - operation: set
           name: X-Drop
@@ -302,6 +301,7 @@ configuration:
           value: Accept
       collapsedForwarding: basic
       resultHeader: expose
+      heuristicPercent: 10
       handler: proxycache
       negativeCacheName: default
       corsMode: replace
@@ -323,10 +323,9 @@ configuration:
           - b
         isSorted: false
       defaultTtlMs: 30000
-    - key: proxycache-2bpsxb7cxru1can8crgbqz
+    - key: proxycache-1erf14kznha2dd0uu8k2mo
       cacheName: default
       keyHeaders: []
-      heuristicPercent: 10
       requestHeaders:
         - operation: set
           name: X-Drop
@@ -340,6 +339,7 @@ configuration:
           value: Accept
       collapsedForwarding: basic
       resultHeader: expose
+      heuristicPercent: 0
       handler: proxycache
       negativeCacheName: default
       corsMode: replace
@@ -356,7 +356,6 @@ configuration:
     - key: proxycache-2gmje7ksifv0mvtnpm32ge
       cacheName: large
       keyHeaders: []
-      heuristicPercent: 0
       requestHeaders:
         - operation: remove
           name: x-drop
@@ -369,6 +368,7 @@ configuration:
           value: Accept, X-Tenant
       collapsedForwarding: progressive
       resultHeader: hide
+      heuristicPercent: 0
       handler: proxycache
       negativeCacheName: default
       corsMode: replace

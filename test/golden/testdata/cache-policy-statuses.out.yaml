@@ -38,9 +38,9 @@ configuration:
             - weight: 1
               filters: []
               upstream: Service/ns/a/80~726beu
-              policy: proxy-11qy7c71cpj08f9fjmkvtg
+              policy: proxy-07xo2i3g1wp0tc4pdkg97e
           timeouts: {}
-          policy: proxy-11qy7c71cpj08f9fjmkvtg
+          policy: proxy-07xo2i3g1wp0tc4pdkg97e
   upstreams:
     - key: Service/ns/a/80~726beu
       protocol: http
@@ -48,14 +48,14 @@ configuration:
         method: p2c
       endpoints: []
   policies:
-    - key: proxy-11qy7c71cpj08f9fjmkvtg
+    - key: proxy-07xo2i3g1wp0tc4pdkg97e
       cacheName: default
       keyHeaders: []
-      heuristicPercent: 10
       requestHeaders: []
       responseHeaders: []
       collapsedForwarding: basic
       resultHeader: expose
+      heuristicPercent: 0
       handler: proxy
       maxTtlMs: 120000
 statuses:

@@ -128,7 +128,7 @@ configuration:
             type: cookie
             name: trickster_session_5648fc23
             lifetime: session
-          policy: proxycache-26l5z72t0tk15jrj5o5g43
+          policy: proxycache-1eyaka1k4ex1u7o6xdz68i
         - index: 1
           matches:
             - path:
@@ -199,7 +199,7 @@ configuration:
                 status: 500
                 reason: "spec.rules[5].backendRefs[0]: no ReferenceGrant in namespace other permits Service other/lent"
           timeouts: {}
-          policy: proxycache-26l5z72t0tk15jrj5o5g43
+          policy: proxycache-1eyaka1k4ex1u7o6xdz68i
         - index: 6
           matches:
             - path:
@@ -213,7 +213,7 @@ configuration:
               filters: []
               upstream: Service/infra/secure/443
           timeouts: {}
-          policy: proxycache-26l5z72t0tk15jrj5o5g43
+          policy: proxycache-1eyaka1k4ex1u7o6xdz68i
   upstreams:
     - key: Service/infra/secure/443
       protocol: http
@@ -228,14 +228,14 @@ configuration:
       protocol: h2c
       endpoints: []
   policies:
-    - key: proxycache-26l5z72t0tk15jrj5o5g43
+    - key: proxycache-1eyaka1k4ex1u7o6xdz68i
       cacheName: default
       keyHeaders: []
-      heuristicPercent: 10
       requestHeaders: []
       responseHeaders: []
       collapsedForwarding: basic
       resultHeader: expose
+      heuristicPercent: 0
       handler: proxycache
 statuses:
   - object: BackendTLSPolicy infra/pinned

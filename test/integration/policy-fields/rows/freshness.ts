@@ -60,9 +60,9 @@ export const FRESHNESS_FIELDS: FieldRows = {
     {
       policy: 'freshness: {defaultTTL: 1m}',
       backend: unchangedSince(DAY_MS),
-      look: isFreshFor(3600),
-      sees: false,
-      otherwise: true,
+      look: askTwice,
+    sees: 'kmiss hit',
+    otherwise: 'kmiss kmiss',
     },
   ],
   'freshness.overrideTTL': {
@@ -87,19 +87,19 @@ export const FRESHNESS_FIELDS: FieldRows = {
       otherwise: false,
     },
     {
-      policy: 'freshness: {heuristicPercent: 0}',
+      policy: 'freshness: {heuristicPercent: 10}',
       backend: unchangedSince(DAY_MS),
       look: askTwice,
-      sees: 'kmiss kmiss',
-      otherwise: 'kmiss hit',
+      sees: 'kmiss hit',
+      otherwise: 'kmiss kmiss',
     },
   ],
   'freshness.heuristicMax': {
     policy: 'freshness: {heuristicMax: 1m}',
     backend: unchangedSince(DAY_MS),
-    look: isFreshFor(3600),
-    sees: false,
-    otherwise: true,
+    look: async (visitor) => [await isFreshFor(30)(visitor), await isFreshFor(3600)(visitor)],
+    sees: [true, false],
+    otherwise: [false, false],
   },
 
   'stale.whileRevalidate': {
