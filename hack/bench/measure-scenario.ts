@@ -1,4 +1,4 @@
-import { chmodSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { chmodSync, mkdirSync, mkdtempSync, rmSync, statfsSync } from 'node:fs';
 import path from 'node:path';
 import { makeCertificate } from './bench-certificate.js';
 import type { Contender, ContenderName, Setup } from './contenders/contender.js';
@@ -9,9 +9,10 @@ import { freePorts } from '../../test/support/free-ports.js';
 import { interleave } from './interleave.js';
 import type { LoadResult } from './load/load-result.js';
 import { BINARIES, BUILD } from './paths.js';
-import { LOAD_CORE, PinnedProcess } from './pinned-process.js';
+import { LOAD_CORE, PinnedProcess, stopAll } from './pinned-process.js';
 import { cpuMicros, residentBytes } from './process-meter.js';
 import type { Fact, Lane, Scenario } from './scenario.js';
+import { originRequests, writeSiteText } from './site-origin.js';
 import { spreadOf, type Spread } from './spread.js';
 
 export interface Result {
@@ -27,6 +28,8 @@ export interface Result {
   readonly p50Micros: Spread | null;
   readonly p99Micros: Spread | null;
   readonly residentBytes: Spread;
+  /** The share of requests that did not reach the origin; null where it is not measured. */
+  readonly hitRatio: number | null;
   readonly rounds: number;
 }
 
@@ -47,7 +50,15 @@ export interface Effort {
 interface Sample extends LoadResult {
   readonly cpuMicros: number;
   readonly residentBytes: number;
+  readonly originRequests: number;
 }
+
+interface Origin {
+  readonly port: number;
+  readonly process: PinnedProcess;
+}
+
+const MEMORY_FILES = '/dev/shm';
 
 /**
  * Runs the lanes of a scenario by turns, each round in the reverse order of the one before, with everything up all
@@ -55,26 +66,43 @@ interface Sample extends LoadResult {
  */
 export async function measureScenario(scenario: Scenario, effort: Effort): Promise<Measured> {
   mkdirSync(BUILD, { recursive: true });
-  const directory = mkdtempSync(path.join(BUILD, 'run-'));
+  const directory = mkdtempSync(path.join(parentDirectoryOf(scenario), 'run-'));
+  try {
+    return await measureIn(directory, scenario, effort);
+  } finally {
+    await stopAll();
+    rmSync(directory, { recursive: true });
+  }
+}
+
+/** nginx writes a file for each miss. It gets a memory file system where one has room, so that no disk slows it down. */
+function parentDirectoryOf({ traffic }: Scenario): string {
+  if (traffic !== 'site') return BUILD;
+  const { bavail, bsize } = statfsSync(MEMORY_FILES);
+  return bavail * bsize > 1e9 ? MEMORY_FILES : BUILD;
+}
+
+async function measureIn(directory: string, scenario: Scenario, effort: Effort): Promise<Measured> {
   // Varnish reads its configuration as another user.
   chmodSync(directory, 0o755);
-  const origin = await startOrigin(scenario);
+  const origins: Origin[] = [];
   const contenders = new Map<ContenderName, Contender>();
   const certificate = makeCertificate(directory, scenario.keyType);
-  const { traffic, hosts = 0 } = scenario;
+  const { traffic, hosts = 0, workers = 1 } = scenario;
   for (const name of new Set(scenario.lanes.map(({ contender }) => contender))) {
     const own = path.join(directory, name);
     mkdirSync(own);
-    const setup: Setup = { directory: own, origin: origin.port, traffic, certificate, hosts };
+    // The hit ratio is counted at the origin, so each cache needs its own.
+    const origin = (traffic === 'site' ? undefined : origins[0]) ?? (await startOrigin(scenario, own));
+    if (!origins.includes(origin)) origins.push(origin);
+    const setup: Setup = { directory: own, origin: origin.port, traffic, certificate, hosts, workers };
     contenders.set(name, await CONTENDERS[name](setup));
   }
   await scenario.prepare?.(contenders);
-  const samples = await alternate(scenario.lanes, contenders, effortFor(scenario, effort));
+  const samples = await alternate(scenario, contenders, effortFor(scenario, effort));
   const results = scenario.lanes.map((lane) => summarise(scenario, lane, contenders, samples));
   const facts = (await scenario.inspect?.(contenders)) ?? [];
-  for (const { process } of contenders.values()) await process.stop();
-  await origin.process.stop();
-  rmSync(directory, { recursive: true });
+  for (const { process } of [...contenders.values(), ...origins]) await process.stop();
   return { scenario, results, facts };
 }
 
@@ -83,26 +111,28 @@ function effortFor({ leastWarmSeconds = 0, leastRounds = 0 }: Scenario, effort: 
   return { ...effort, warmSeconds, ...(effort.rounds < leastRounds && { rounds: leastRounds, seconds: 1 }) };
 }
 
-async function startOrigin({ traffic }: Scenario): Promise<{ port: number; process: PinnedProcess }> {
+async function startOrigin({ traffic }: Scenario, directory: string): Promise<Origin> {
   if (traffic === 'series') return startSeries('series-origin', LOAD_CORE);
   const [port = 0] = await freePorts(1);
   const name = traffic === 'grpc' ? 'grpc-origin' : 'origin';
   const command = [path.join(BINARIES, name), String(port)];
-  return { port, process: await PinnedProcess.start({ name, core: LOAD_CORE, command, port }) };
+  const environment = traffic === 'site' ? { SITE_TEXT: writeSiteText(directory) } : {};
+  return { port, process: await PinnedProcess.start({ name, core: LOAD_CORE, command, port, environment }) };
 }
 
 async function alternate(
-  lanes: readonly Lane[],
+  scenario: Scenario,
   contenders: ReadonlyMap<ContenderName, Contender>,
   { rounds, seconds, warmSeconds, isInterleaved }: Effort,
 ): Promise<ReadonlyMap<string, readonly Sample[]>> {
+  const { lanes } = scenario;
   const samples = new Map<string, Sample[]>(lanes.map(({ name }) => [name, []]));
   for (const lane of lanes) await load(lane, contenderOf(lane, contenders), warmSeconds);
   for (let round = 0; round < rounds; round++) {
-    const together = isInterleaved ? await takeInterleaved(lanes, contenders, seconds) : [];
+    const together = isInterleaved ? await takeInterleaved(scenario, contenders, seconds) : [];
     for (const lane of round % 2 === 0 ? lanes : [...lanes].reverse()) {
       const sample =
-        together[lanes.indexOf(lane)] ?? (await take(lane, contenderOf(lane, contenders), seconds));
+        together[lanes.indexOf(lane)] ?? (await take(scenario, lane, contenderOf(lane, contenders), seconds));
       samples.get(lane.name)?.push(sample);
       const micros = (sample.cpuMicros / sample.count).toFixed(2);
       const tail = sample.p99 === undefined ? '' : `, p99 ${sample.p99} µs`;
@@ -113,11 +143,14 @@ async function alternate(
 }
 
 async function takeInterleaved(
-  lanes: readonly Lane[],
+  scenario: Scenario,
   contenders: ReadonlyMap<ContenderName, Contender>,
   seconds: number,
 ): Promise<readonly Sample[]> {
-  const loads = lanes.map((lane) => take(lane, contenderOf(lane, contenders), seconds * lanes.length));
+  const { lanes } = scenario;
+  const loads = lanes.map((lane) =>
+    take(scenario, lane, contenderOf(lane, contenders), seconds * lanes.length),
+  );
   const pids = [...contenders.values()].map(({ process }) => process.pid);
   const samples = await interleave(pids, Promise.all(loads));
   // Latencies would be the time that a contender was stopped for.
@@ -129,15 +162,27 @@ async function takeInterleaved(
   }));
 }
 
-async function take(lane: Lane, contender: Contender, seconds: number): Promise<Sample> {
+async function take(
+  { traffic }: Scenario,
+  lane: Lane,
+  contender: Contender,
+  seconds: number,
+): Promise<Sample> {
   const { pid } = contender.process;
+  const fetched = async (): Promise<number> => (traffic === 'site' ? originRequests(contender.origin) : 0);
+  const fetchedBefore = await fetched();
   const before = cpuMicros(pid);
   const result = await load(lane, contender, seconds);
   const used = cpuMicros(pid) - before;
   if (result.count === 0 || result.failed > result.count / 1000) {
     throw new Error(`${lane.name}: ${result.failed} failed, ${result.count} succeeded`);
   }
-  return { ...result, cpuMicros: used, residentBytes: residentBytes(pid) };
+  return {
+    ...result,
+    cpuMicros: used,
+    residentBytes: residentBytes(pid),
+    originRequests: (await fetched()) - fetchedBefore,
+  };
 }
 
 function load(lane: Lane, contender: Contender, seconds: number): Promise<LoadResult> {
@@ -175,6 +220,14 @@ function summarise(
     p50Micros: latencies(({ p50 }) => p50),
     p99Micros: latencies(({ p99 }) => p99),
     residentBytes: spreadOf(taken.map((sample) => sample.residentBytes)),
+    hitRatio: scenario.traffic === 'site' ? hitRatioOf(taken) : null,
     rounds: taken.length,
   };
+}
+
+function hitRatioOf(samples: readonly Sample[]): number {
+  const requests = samples.reduce((sum, { count }) => sum + count, 0);
+  const fetches = samples.reduce((sum, sample) => sum + sample.originRequests, 0);
+  // Requests that were in flight when a round ended have reached the origin, but are not counted by the load.
+  return Math.max(0, 1 - fetches / requests);
 }

@@ -11,11 +11,18 @@ import { family } from './process-meter.js';
 export const PROXY_CORE = 0;
 export const LOAD_CORE = 1;
 
+/** One core, or a list of cores as `taskset` takes it. */
+type Cores = number | string;
+
+export function proxyCores(workers = 1): Cores {
+  return workers > 1 ? `${PROXY_CORE},${LOAD_CORE}` : PROXY_CORE;
+}
+
 const KILL_AFTER_MS = 5_000;
 
 export interface Program {
   readonly name: string;
-  readonly core: number;
+  readonly core: Cores;
   readonly command: readonly string[];
   /** It is up when it accepts connections here. */
   readonly port: number;
@@ -29,7 +36,7 @@ const running = new Set<PinnedProcess>();
  * What a command is started through: on one core, before everything else that would like to run there. Where that is
  * not allowed, `nice` says so and goes on without.
  */
-export function pinned(core: number, command: readonly string[]): readonly [string, ...string[]] {
+export function pinned(core: Cores, command: readonly string[]): readonly [string, ...string[]] {
   return ['nice', '-n', '-20', 'taskset', '-c', String(core), ...command];
 }
 

@@ -43,8 +43,8 @@ function renderScenario({ scenario, results, facts }: Measured): string[] {
   return [
     `## ${scenario.name}: ${scenario.title}`,
     '',
-    '| contender | requests/s | CPU µs each | p50 µs | p99 µs | resident MB |',
-    '|---|---|---|---|---|---|',
+    '| contender | requests/s | CPU µs each | p50 µs | p99 µs | resident MB | hit ratio |',
+    '|---|---|---|---|---|---|---|',
     ...results.map(renderResult),
     '',
     ...facts.map(({ name, value, unit }) => `- ${name}: ${value} ${unit}`),
@@ -61,6 +61,7 @@ function renderResult(result: Result): string {
     result.p50Micros ? spread(result.p50Micros, 0) : '',
     result.p99Micros ? spread(result.p99Micros, 0) : '',
     (result.residentBytes.median / 1e6).toFixed(0),
+    result.hitRatio === null ? '' : `${(result.hitRatio * 100).toFixed(1)} %`,
   ];
   return `| ${cells.join(' | ')} |`;
 }

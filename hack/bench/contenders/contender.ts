@@ -4,7 +4,7 @@ import type { PinnedProcess } from '../pinned-process.js';
 export type ContenderName =
   'trickster' | 'baseline' | 'bare-node' | 'nginx' | 'haproxy' | 'varnish' | 'envoy' | 'prometheus';
 
-export type Traffic = 'http' | 'grpc' | 'series' | 'streams';
+export type Traffic = 'http' | 'grpc' | 'series' | 'streams' | 'site';
 
 /** What a contender shall serve. */
 export interface Setup {
@@ -17,11 +17,14 @@ export interface Setup {
    * `grpc`: calls go to an h2c origin.
    * `series`: everything goes to a Prometheus, through the time series cache.
    * `streams`: connections and datagrams go to the origin as they are.
+   * `site`: text is compressed, and everything outside of `/plain` goes through a cache of 128 MiB.
    */
   readonly traffic: Traffic;
   readonly certificate: BenchCertificate;
   /** Virtual hosts `h0.bench.test`, `h1.bench.test`, … with five prefixes each, beside everything else. */
   readonly hosts: number;
+  /** 1 by default. */
+  readonly workers?: number;
 }
 
 export interface Contender {

@@ -1,20 +1,21 @@
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { freePorts } from '../../../test/support/free-ports.js';
-import { PinnedProcess, PROXY_CORE } from '../pinned-process.js';
+import { PinnedProcess, proxyCores } from '../pinned-process.js';
+import { SITE_CACHE_MIB } from '../site-origin.js';
 import { hostName, PREFIXES, type Contender, type Setup } from './contender.js';
 
 /** 10,000 server blocks take nginx several seconds. */
 const START_DEADLINE_MS = 120_000;
 
-/** One worker. Its cache stays in the page cache and is sent with sendfile. */
+/** Its cache stays in the page cache and is sent with sendfile. */
 export async function startNginx(setup: Setup): Promise<Contender> {
   const [http = 0, https = 0] = await freePorts(2);
   const file = path.join(setup.directory, 'nginx.conf');
   writeFileSync(file, frame(setup, sectionOf(setup, http, https)));
   const process = await PinnedProcess.start({
     name: 'nginx',
-    core: PROXY_CORE,
+    core: proxyCores(setup.workers),
     command: ['nginx', '-c', file, '-e', path.join(setup.directory, 'nginx.err')],
     port: http,
     deadlineMs: START_DEADLINE_MS,
@@ -38,15 +39,17 @@ function sectionOf(setup: Setup, http: number, https: number): string {
       return httpSection(setup, grpcServers(setup, http));
     case 'streams':
       return streamSection(setup, http);
+    case 'site':
+      return httpSection(setup, siteServer(setup, http, https));
     default:
       return httpSection(setup, httpServers(setup, http, https));
   }
 }
 
-function frame({ directory, traffic }: Setup, section: string): string {
+function frame({ directory, traffic, workers = 1 }: Setup, section: string): string {
   return `
 ${traffic === 'streams' ? 'load_module modules/ngx_stream_module.so;' : ''}
-worker_processes 1;
+worker_processes ${workers};
 daemon off;
 user root;
 pid ${directory}/nginx.pid;
@@ -114,6 +117,36 @@ function httpServers(setup: Setup, http: number, https: number): string {
     location /c/ { proxy_pass http://origin; proxy_cache c; proxy_cache_valid 200 1h; }
   }
 ${virtualHosts(hosts, http)}`;
+}
+
+/**
+ * nginx enforces `max_size` lazily, and under this load its cache would grow by gigabytes. A key zone of 1 MB has room for
+ * about 8,000 keys, which makes it evict at about 160 MB.
+ */
+function siteServer({ directory, origin, certificate }: Setup, http: number, https: number): string {
+  return `
+  upstream origin { server 127.0.0.1:${origin}; keepalive 512; keepalive_requests 100000000; }
+  proxy_http_version 1.1;
+  proxy_set_header Host $host;
+  proxy_set_header Connection '';
+  proxy_set_header X-Forwarded-For $proxy_add_x_forwarded_for;
+  proxy_buffers 16 32k;
+  proxy_buffer_size 32k;
+  proxy_busy_buffers_size 64k;
+  proxy_cache_path ${directory}/cache keys_zone=c:1m max_size=${SITE_CACHE_MIB}m use_temp_path=off;
+  gzip on;
+  gzip_proxied any;
+  gzip_vary on;
+  ssl_certificate ${certificate.chainFile};
+  ssl_certificate_key ${certificate.keyFile};
+  ssl_protocols TLSv1.2 TLSv1.3;
+  server {
+    listen 127.0.0.1:${http};
+    listen 127.0.0.1:${https} ssl http2;
+    tcp_nopush off;
+    location / { proxy_pass http://origin; proxy_cache c; }
+    location /plain/ { proxy_pass http://origin; }
+  }`;
 }
 
 function virtualHosts(count: number, port: number): string {

@@ -3,7 +3,8 @@ import path from 'node:path';
 import { stringify } from 'yaml';
 import { freePorts } from '../../../test/support/free-ports.js';
 import { ROOT } from '../paths.js';
-import { PinnedProcess, PROXY_CORE } from '../pinned-process.js';
+import { PinnedProcess, proxyCores } from '../pinned-process.js';
+import { SITE_CACHE_MIB } from '../site-origin.js';
 import {
   changingRoute,
   gatewayObjects,
@@ -12,11 +13,21 @@ import {
   httpRoutes,
   seriesRoute,
 } from './bench-objects.js';
-import type { Contender, Setup } from './contender.js';
+import type { Contender, Setup, Traffic } from './contender.js';
+import { siteRoutes } from './site-objects.js';
 import { streamRoutes } from './stream-objects.js';
 
 const START_DEADLINE_MS = 60_000;
-const ROUTES = { http: httpRoutes, grpc: grpcRoute, series: seriesRoute, streams: streamRoutes } as const;
+const ROUTES = {
+  http: httpRoutes,
+  grpc: grpcRoute,
+  series: seriesRoute,
+  streams: streamRoutes,
+  site: siteRoutes,
+} as const;
+const SETTINGS: Partial<Record<Traffic, object>> = {
+  site: { caches: { default: { provider: 'memory', memory: { max_size_bytes: `${SITE_CACHE_MIB}Mi` } } } },
+};
 
 /**
  * The product as shipped: built, started by its own command, configured by files, metrics on, access log off. One
@@ -44,7 +55,8 @@ async function start(name: 'trickster' | 'baseline', build: string, setup: Setup
     stringify({
       kubernetes: { defaults: { addressing: 'pool' } },
       // A baseline may be a release that knows only the former name of the key.
-      engine: { workers: 1, [name === 'baseline' ? 'wire' : 'transport']: transport },
+      engine: { workers: setup.workers ?? 1, [name === 'baseline' ? 'wire' : 'transport']: transport },
+      ...SETTINGS[setup.traffic],
       mgmt: { listen_port: management },
       metrics: { listen_address: '127.0.0.1', listen_port: metrics },
       logging: { log_level: 'warn' },
@@ -56,7 +68,7 @@ async function start(name: 'trickster' | 'baseline', build: string, setup: Setup
   const main = path.join(build, 'src/main.js');
   const child = await PinnedProcess.start({
     name,
-    core: PROXY_CORE,
+    core: proxyCores(setup.workers),
     command: [process.execPath, ...profiling(), main, 'run', '--config', configuration, '--source', source],
     port: http,
     deadlineMs: START_DEADLINE_MS,

@@ -5,7 +5,8 @@ import type { LoadResult } from './load-result.js';
 import { runProgram } from './run-program.js';
 
 export interface H2loadOptions {
-  readonly url: string;
+  /** Several URLs are requested in turn. */
+  readonly url: string | readonly string[];
   readonly connections: number;
   readonly streams: number;
   readonly seconds: number;
@@ -26,7 +27,7 @@ export async function h2load(options: H2loadOptions): Promise<LoadResult> {
     ...['h2load', '-t1', `-c${connections}`, `-m${streams}`, `-D${seconds}`, `--log-file=${LATENCY_LOG}`],
     ...headers.flatMap((header) => ['-H', header]),
     ...(body === undefined ? [] : ['-d', body]),
-    url,
+    ...[url].flat(),
   ]);
   const rate = /finished in [\d.]+m?s, ([\d.]+) req\/s/.exec(output)?.[1];
   const counts = /(\d+) succeeded, (\d+) failed/.exec(output);

@@ -3,7 +3,7 @@
  * measured is the proxy. Paths that end in /1k, /100k and /10m choose the size of the body. A request with an Upgrade
  * field is answered 101, after which every byte is sent back. One to /open-loop/PORT/CONNECTIONS/RATE/SECONDS/PATH is
  * answered when such a load (open-loop.h) has ended, with its result, or with nothing when it cannot begin. Datagrams to
- * the same port of UDP are sent back.
+ * the same port of UDP are sent back. site.h adds the paths of a web site.
  *
  * Usage: origin PORT [any]: on the loopback address, or on all that its network has.
  */
@@ -42,6 +42,8 @@ struct connection {
   size_t out_left;
   char input[INPUT];
 };
+
+#include "site.h"
 
 static struct blob small, medium, large, switching;
 static const char open_loop_path[] = "/open-loop/";
@@ -118,6 +120,8 @@ static void answer(struct connection *c, char *head, size_t length) {
   const struct blob *blob = &small;
   if (end && end - target > 5 && !memcmp(end - 5, "/100k", 5)) blob = &medium;
   if (end && end - target > 4 && !memcmp(end - 4, "/10m", 4)) blob = &large;
+  const struct blob *page = target ? site_response(target + 1) : NULL;
+  if (page) blob = page;
   if (strcasestr(head, "\r\nupgrade:")) {
     blob = &switching;
     c->echoes = 1;
@@ -220,6 +224,7 @@ int main(int count, char **arguments) {
     return 2;
   }
   signal(SIGPIPE, SIG_IGN);
+  open_site();
   small = make_response(1024, "text/plain");
   medium = make_response(102400, "text/plain");
   large = make_response(10485760, "application/octet-stream");

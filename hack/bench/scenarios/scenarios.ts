@@ -9,6 +9,7 @@ import { latency } from './latency.js';
 import { newConnection } from './new-connection.js';
 import { relays } from './relays.js';
 import { series } from './series.js';
+import { site } from './site.js';
 import { tlsHandshakes } from './tls-handshakes.js';
 import { tlsKeepAlive } from './tls.js';
 import { websocket } from './websocket.js';
@@ -18,6 +19,7 @@ export const SCENARIOS: readonly Scenario[] = [
   ...h1Bodies,
   newConnection,
   ...cacheHits,
+  ...site,
   tlsKeepAlive,
   ...tlsHandshakes,
   ...http2,

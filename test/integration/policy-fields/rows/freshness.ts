@@ -61,8 +61,8 @@ export const FRESHNESS_FIELDS: FieldRows = {
       policy: 'freshness: {defaultTTL: 1m}',
       backend: unchangedSince(DAY_MS),
       look: askTwice,
-    sees: 'kmiss hit',
-    otherwise: 'kmiss kmiss',
+      sees: 'kmiss hit',
+      otherwise: 'kmiss kmiss',
     },
   ],
   'freshness.overrideTTL': {

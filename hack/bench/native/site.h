@@ -1,0 +1,71 @@
+/*
+ * The web site of the origin. /text/SIZE/… is HTML and /image/SIZE/… is an image of SIZE bytes, taken from the start of
+ * the file that SITE_TEXT names. /plain/SIZE/… is the same HTML for a route without a cache. /site-requests returns the
+ * number of these requests so far, from which the hit ratio of a cache follows.
+ */
+enum { SITE_FILES = 64, SITE_BYTES = 1 << 20 };
+
+struct site_file {
+  const char *type;
+  size_t size;
+  struct blob response;
+};
+
+static struct site_file site_files[SITE_FILES];
+static char site_text[SITE_BYTES];
+static size_t site_text_length;
+static unsigned long site_requests;
+
+static void open_site(void) {
+  const char *name = getenv("SITE_TEXT");
+  FILE *file = name ? fopen(name, "r") : NULL;
+  if (!file) return;
+  site_text_length = fread(site_text, 1, sizeof site_text, file);
+  fclose(file);
+}
+
+static struct blob make_site_response(size_t size, const char *type) {
+  char head[1024], date[64];
+  time_t now = time(NULL);
+  strftime(date, sizeof date, "%a, %d %b %Y %H:%M:%S GMT", gmtime(&now));
+  int length = snprintf(head, sizeof head,
+                        "HTTP/1.1 200 OK\r\n"
+                        "Server: origin\r\n"
+                        "Date: %s\r\n"
+                        "Content-Type: %s\r\n"
+                        "Content-Length: %zu\r\n"
+                        "Last-Modified: Sun, 29 Nov 2020 10:00:00 GMT\r\n"
+                        "ETag: \"site-%zu\"\r\n"
+                        "Cache-Control: max-age=3600\r\n"
+                        "Accept-Ranges: bytes\r\n\r\n",
+                        date, type, size, size);
+  struct blob blob = {malloc(length + size), length + size};
+  memcpy(blob.bytes, head, length);
+  for (size_t i = 0; i < size; i++) blob.bytes[length + i] = site_text[i % site_text_length];
+  return blob;
+}
+
+static const struct blob *site_file(const char *type, size_t size) {
+  site_requests++;
+  for (struct site_file *file = site_files; file < site_files + SITE_FILES; file++) {
+    if (!file->type) *file = (struct site_file){type, size, make_site_response(size, type)};
+    if (file->size == size && !strcmp(file->type, type)) return &file->response;
+  }
+  return NULL;
+}
+
+static const struct blob *site_count(void) {
+  static char response[128];
+  static struct blob blob = {response, 0};
+  blob.length = snprintf(response, sizeof response, "HTTP/1.1 200 OK\r\nContent-Length: 20\r\n\r\n%20lu", site_requests);
+  return &blob;
+}
+
+/* NULL when the path is not part of the site. */
+static const struct blob *site_response(const char *path) {
+  if (site_text_length == 0) return NULL;
+  if (!strncmp(path, "/text/", 6)) return site_file("text/html", strtoul(path + 6, NULL, 10));
+  if (!strncmp(path, "/plain/", 7)) return site_file("text/html", strtoul(path + 7, NULL, 10));
+  if (!strncmp(path, "/image/", 7)) return site_file("image/webp", strtoul(path + 7, NULL, 10));
+  return strncmp(path, "/site-requests", 14) ? NULL : site_count();
+}
