@@ -90,11 +90,12 @@ function fromFiles(
 
 /** Those of ingress-nginx and ours; of one class, whoever serves it. */
 function settingsFor(
-  { kubernetes, tls: { defaultCertificate } }: Options,
+  options: Options,
   { IngressClass }: ClusterSnapshot,
   className: string | undefined,
 ): IngressSettings {
-  const settings = ingressSettings(kubernetes);
+  const settings = ingressSettings(options);
+  const { defaultCertificate } = options.tls;
   const controller = className === undefined ? undefined : IngressClass.get(className)?.spec.controller;
   return {
     ...settings,

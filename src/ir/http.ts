@@ -75,6 +75,8 @@ export interface HttpMatch {
 export interface PathMatch {
   readonly type: 'exact' | 'prefix' | 'regex';
   readonly value: string;
+  /** The prefix is compared as text: `/admin` also matches `/admin.php`. */
+  readonly isText?: boolean;
 }
 
 export interface ValueMatch {

@@ -26,7 +26,7 @@ interface ListenerParts {
   readonly sockets: readonly Socket[];
   readonly routesOf: (listener: ListenerNode) => RoutesByHostname;
   readonly traitsOf: (gateway: string) => UpstreamTraits;
-  readonly settingsOf: (port: number) => ListenerSettings;
+  readonly settingsOf: (socket: Socket) => ListenerSettings;
   /** For clients of HTTPS ports who ask for no name that a listener has. */
   readonly defaultServer: Server | undefined;
   /** How the endpoints of backends are chosen and watched. */
@@ -88,7 +88,7 @@ export class ListenerWriter {
         servers.set(draft.hostname, server.server);
       }
       if (parts.defaultServer && !servers.has('') && endsHttps(servers)) servers.set('', parts.defaultServer);
-      listeners.push(this.#writeSocket(socket, servers, parts.settingsOf(socket.publicPort)));
+      listeners.push(this.#writeSocket(socket, servers, parts.settingsOf(socket)));
     }
     this.#memories.endGeneration();
     const virtualHosts = this.#virtualHosts.of(written.map((server) => server.virtualHosts));

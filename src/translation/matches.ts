@@ -1,6 +1,7 @@
 import type { GrpcMethodMatch, GrpcRouteMatch } from '../apis/gateway/grpc-route.js';
 import type { HttpPathMatch, HttpRouteMatch } from '../apis/gateway/http-route.js';
 import { isUnsupported } from '../apis/unsupported-value.js';
+import { textPrefixOf } from '../formats/http/text-prefix.js';
 import type { HttpMatch, PathMatch, ValueMatch } from '../ir/http.js';
 
 const EVERYTHING: PathMatch = { type: 'prefix', value: '' };
@@ -32,8 +33,12 @@ function toPath({ type, value }: HttpPathMatch): PathMatch {
   switch (type) {
     case 'Exact':
       return { type: 'exact', value };
-    case 'RegularExpression':
-      return { type: 'regex', value };
+    case 'RegularExpression': {
+      const prefix = textPrefixOf(value);
+      return prefix === undefined
+        ? { type: 'regex', value }
+        : { type: 'prefix', value: prefix, isText: true };
+    }
     case 'PathPrefix':
       // "A trailing slash is ignored": whole elements are compared (HTTPPathMatch, PathMatchPathPrefix).
       return { type: 'prefix', value: value.replace(/\/+$/, '') };

@@ -58,7 +58,14 @@ function signMatches(route: RouteNode): readonly SignedMatch[] {
 
 function sign(matches: readonly HttpMatch[], rule: number): readonly SignedMatch[] {
   return matches.map(({ path, method = '', headers, queryParams }) => ({
-    signature: JSON.stringify([path.type, path.value, method, ordered(headers), ordered(queryParams)]),
+    signature: JSON.stringify([
+      path.type,
+      path.value,
+      path.isText,
+      method,
+      ordered(headers),
+      ordered(queryParams),
+    ]),
     rule,
   }));
 }

@@ -36,6 +36,7 @@ import { ListenerWriter } from './listeners.js';
 import { NoEndpointsEvents } from './no-endpoints-events.js';
 import { OutsideUpstreams } from './outside-upstreams.js';
 import { RouteWriter } from './routes.js';
+import { nginxAddressHeader, SocketSettings } from './socket-settings.js';
 import { SocketCollector } from './sockets.js';
 import { toCertificate } from './tls.js';
 import type { Translation } from './translation.js';
@@ -94,6 +95,7 @@ const NO_ROUTES: RoutesByHostname = new Map();
 /** What one graph came to. */
 interface Written {
   readonly graph: Graph;
+  readonly addressHeader: string | undefined;
   readonly installedKinds: ReadonlySet<Kind>;
   readonly planned: PlannedStatuses;
   readonly configuration: Omit<ProxyConfiguration, 'upstreams'>;
@@ -112,6 +114,7 @@ class TranslatorState {
   readonly #routes: RouteWriter;
   readonly #attached = new AttachedRoutes();
   readonly #sockets = new SocketCollector();
+  readonly #socketSettings: SocketSettings;
   readonly #listeners: ListenerWriter;
   readonly #upstreams = new UpstreamWriter();
   readonly #outside = new OutsideUpstreams();
@@ -123,6 +126,7 @@ class TranslatorState {
 
   constructor(settings: TranslationSettings, libraries: Libraries) {
     this.#settings = settings;
+    this.#socketSettings = new SocketSettings(settings.listenerSettings);
     this.#listeners = new ListenerWriter(settings);
     this.#graph = new GraphBuilder(settings, libraries);
     this.#statuses = new StatusPlanner(settings);
@@ -133,8 +137,12 @@ class TranslatorState {
   translate(input: TranslationInput): Translation {
     const graph = this.#graph.build(input);
     const last = this.#last;
-    const isSame = last?.graph === graph && last.installedKinds === input.installedKinds;
-    const written = isSame ? last : this.#write(graph, input);
+    const addressHeader = nginxAddressHeader(input.cluster, this.#settings.ingress);
+    const isSame =
+      last?.graph === graph &&
+      last.addressHeader === addressHeader &&
+      last.installedKinds === input.installedKinds;
+    const written = isSame ? last : this.#write(graph, input, addressHeader);
     this.#last = written;
     const { configuration, planned, requests, infrastructure, obsoleteServices } = written;
     const { listeners, virtualHosts, routes, certificates, policies } = configuration;
@@ -161,7 +169,11 @@ class TranslatorState {
   }
 
   /** Everything but upstreams, which alone depend on endpoints. */
-  #write(graph: Graph, { installedKinds, cluster }: TranslationInput): Written {
+  #write(
+    graph: Graph,
+    { installedKinds, cluster }: TranslationInput,
+    addressHeader: string | undefined,
+  ): Written {
     const planned = this.#statuses.plan(graph, { installedKinds });
     const traits = this.#traits.of(graph);
     const attached = this.#attached.collect(graph);
@@ -170,7 +182,7 @@ class TranslatorState {
       sockets: this.#sockets.collect(graph),
       routesOf: ({ key }) => attached.get(key) ?? NO_ROUTES,
       traitsOf: (gateway) => traits.get(gateway) ?? { routingMode: 'endpoint' },
-      settingsOf: this.#settings.listenerSettings,
+      settingsOf: (socket) => this.#socketSettings.of(socket, addressHeader),
       defaultServer: defaultServer?.server,
       backends: graph.policies.backends.rules,
     });
@@ -187,6 +199,7 @@ class TranslatorState {
     this.#certificates.endGeneration();
     return {
       graph,
+      addressHeader,
       installedKinds,
       planned,
       configuration: {

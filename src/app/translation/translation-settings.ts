@@ -64,7 +64,7 @@ export function translationSettings(options: Options, input: Input['type'] = 'fi
     // Files have one author, the operator.
     ...(input === 'cluster' && { allowedLocalNetworks: kubernetes.allowedLocalNetworks }),
     sharedServices: kubernetes.sharedServices,
-    ingress: ingressSettings(kubernetes),
+    ingress: ingressSettings(options),
     listenerSettings: settingsByPort(options.listeners),
     ...(defaultCertificate && { defaultCertificate }),
     healthChecks: new Map(Object.entries(options.healthchecks)),
@@ -73,16 +73,15 @@ export function translationSettings(options: Options, input: Input['type'] = 'fi
 }
 
 /** How Ingresses are served, here and by `migrate`. */
-export function ingressSettings({
-  controllerName,
-  ingressClass,
-  ingress,
-}: Options['kubernetes']): TranslationSettings['ingress'] {
+export function ingressSettings({ kubernetes, listeners }: Options): TranslationSettings['ingress'] {
+  const { controllerName, ingressClass, ingress } = kubernetes;
+  const { trustedProxies } = settingsByPort(listeners)(ingress.httpPort);
   return {
     controllers: new Set([controllerName, ...ingress.controllers]),
     ...(ingressClass !== undefined && { className: ingressClass }),
     nginxAnnotations: ingress.nginxAnnotations,
     ...(ingress.nginxConfigMap !== undefined && { nginxConfigMap: ingress.nginxConfigMap }),
+    ...(trustedProxies.length > 0 && { isBehindProxy: true }),
     httpPort: ingress.httpPort,
     httpsPort: ingress.httpsPort,
   };

@@ -37,26 +37,34 @@ type Controls = ReadonlyMap<string, PlainControl>;
 
 /** What holds for all controls of a type, so that rules need not be compiled again when the content of one changes. */
 const TRAITS: Readonly<Record<PlainControl['type'], ControlTraits>> = {
-  'ip-acl': { responds: false, releases: false },
-  'header-acl': { responds: false, releases: false },
-  'rate-limit': { responds: true, releases: false },
-  'body-limit': { responds: false, releases: false },
-  'response-rate': { responds: false, releases: false },
-  'error-pages': { responds: false, releases: false },
-  rewriter: { responds: false, releases: false },
-  'response-rewriter': { responds: true, releases: false },
-  'request-copies': { responds: false, releases: false },
-  'fixed-answer': { responds: false, releases: false },
-  'request-rule': { responds: false, releases: false },
-  authentication: { responds: true, releases: true },
+  'ip-acl': { restricts: true, responds: false, releases: false },
+  'header-acl': { restricts: true, responds: false, releases: false },
+  'rate-limit': { restricts: true, responds: true, releases: false },
+  'body-limit': { restricts: true, responds: false, releases: false },
+  'response-rate': { restricts: false, responds: false, releases: false },
+  'error-pages': { restricts: false, responds: false, releases: false },
+  rewriter: { restricts: false, responds: false, releases: false },
+  'response-rewriter': { restricts: false, responds: true, releases: false },
+  'request-copies': { restricts: false, responds: false, releases: false },
+  'fixed-answer': { restricts: true, responds: false, releases: false },
+  'request-rule': { restricts: true, responds: false, releases: false },
+  authentication: { restricts: true, responds: true, releases: true },
 };
 
 interface ControlTraits {
+  /** It may keep a request from the backend, so it applies to every spelling of the paths of its rule. */
+  readonly restricts: boolean;
   /** It also says something in the responses of those that it lets in. */
   readonly responds: boolean;
   /** It takes something out of requests when all such controls have let them in. */
   readonly releases: boolean;
 }
+
+/** These only prepare the response, and may come before controls that restrict. */
+const PREPARING: ReadonlySet<PlainControl['type'] | undefined> = new Set([
+  'error-pages',
+  'response-rate',
+] as const);
 
 /** What controls need from the engine. */
 export interface ControlServices extends AuthenticationServices, MirrorServices {
@@ -92,7 +100,7 @@ export class AccessControls {
   }
 
   /** Steps that ask the controls of these keys. */
-  steps(keys: readonly string[], controls: Controls): ControlSteps {
+  steps(keys: readonly string[], controls = this.#controls): ControlSteps {
     const has = (key: string, trait: keyof ControlTraits): boolean => {
       const control = controls.get(key);
       return control !== undefined && TRAITS[control.type][trait];
@@ -115,6 +123,17 @@ export class AccessControls {
             : responseStep,
         ),
     };
+  }
+
+  /** The keys of `own`, plus those of `others` that restrict access. They run before anything changes the request. */
+  merge(own: readonly string[], others: readonly string[]): readonly string[] {
+    const restricts = (key: string): boolean => {
+      const control = this.#controls.get(key);
+      return !control || TRAITS[control.type].restricts;
+    };
+    const added = [...new Set(others)].filter((key) => !own.includes(key) && restricts(key));
+    const changes = own.findIndex((key) => !restricts(key) && !PREPARING.has(this.#controls.get(key)?.type));
+    return added.length === 0 ? own : own.toSpliced(changes < 0 ? own.length : changes, 0, ...added);
   }
 
   close(): void {

@@ -26,6 +26,7 @@ import type { Steps } from '../../util/async/steps.js';
 import { ConfigurationTables } from './configuration-tables.js';
 import type { DataPlaneInit } from './data-plane-init.js';
 import { httpConnectors } from './http-connectors.js';
+import { guardMerger } from './merge-guards.js';
 import { SESSION_KEYS } from './process-keys.js';
 import { ProtocolServer } from './protocol-server.js';
 import { RuleCompiler, type RuleServices } from './rule-compiler.js';
@@ -47,7 +48,7 @@ interface HttpPlaneServices {
 export class HttpPlane {
   readonly protocols: ProtocolServer;
   readonly #services: HttpPlaneServices;
-  readonly #router = new TableRouter(new RoutingTables(new Map()));
+  readonly #router: TableRouter;
   readonly #passwords = new PasswordThread();
   readonly #tokens = new SessionTokens();
   readonly #mirror: MirrorClient;
@@ -68,7 +69,9 @@ export class HttpPlane {
       httpConnectors({ transport, wheel, counters: counters.cells, buffers }),
       endpoints,
     );
-    const rules = new RuleCompiler(this.#ruleServices(init));
+    const ruleServices = this.#ruleServices(init);
+    const rules = new RuleCompiler(ruleServices);
+    this.#router = new TableRouter(new RoutingTables(new Map()), guardMerger(this.#controls, ruleServices));
     this.#routing = new RoutingCompiler((rule, route) => rules.compile(rule, route));
     this.protocols = new ProtocolServer({ runner: this.#createRunner(init), wheel, buffers }, counts);
   }

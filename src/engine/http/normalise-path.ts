@@ -1,3 +1,4 @@
+import { resolveDotSegments } from '../../formats/http/resolve-dot-segments.js';
 import { HEX, UNRESERVED } from './characters.js';
 
 /**
@@ -27,7 +28,7 @@ export function normalisePath(target: string): { readonly path: string } | { rea
       return { problem: 'the path has a dot segment behind an escaped backslash' };
     }
   }
-  return { path: (path.includes('/.') ? resolveDots(path) : path) + query };
+  return { path: (path.includes('/.') ? resolveDotSegments(path) : path) + query };
 }
 
 /** Undefined: an escape is not two hexadecimal digits, or stands for NUL. */
@@ -45,19 +46,4 @@ function decodeUnreserved(path: string): string | undefined {
     from = at + 3;
   }
   return out + path.slice(from);
-}
-
-/** RFC 3986 section 5.2.4 for a path that begins with `/`. */
-function resolveDots(path: string): string {
-  const segments = path.split('/');
-  const kept: string[] = [];
-  const last = segments.length - 1;
-  for (let i = 1; i <= last; i++) {
-    const segment = segments[i] ?? '';
-    if (segment === '..') kept.pop();
-    else if (segment !== '.') kept.push(segment);
-    // A dot segment at the end leaves the slash before it.
-    if (i === last && (segment === '..' || segment === '.')) kept.push('');
-  }
-  return `/${kept.join('/')}`;
 }

@@ -1,3 +1,4 @@
+import { decodedPath } from '../../formats/http/path-readings.js';
 import type { HttpMatch, HttpRoute, HttpRule, ValueMatch } from '../../ir/http.js';
 import { compareText } from '../../util/collections/collections.js';
 import type { RequestHead } from '../exchange/message/heads.js';
@@ -34,6 +35,22 @@ export function toCandidate<R>(rule: R, source: MatchSource): Candidate<R> {
   const matchedPrefix = path.type === 'prefix' ? path.value : undefined;
   const pattern = path.type === 'regex' ? new PathPattern(path.value) : undefined;
   return { rule, matchedPrefix, pattern, predicate: compilePredicate(source), source };
+}
+
+/** Whether a rule may keep a request from the backend. The types of its access controls are not known here. */
+export function mayGuard({ accessControls, refusal, backends, filters }: HttpRule): boolean {
+  const isAuthorized = [filters, ...backends.map((backend) => backend.filters)].some((list) =>
+    list.some(({ type }) => type === 'external-auth'),
+  );
+  return accessControls !== undefined || refusal !== undefined || backends.length === 0 || isAuthorized;
+}
+
+/** A guarded path that is written with other escapes than `decodedPath` leaves also matches in that spelling. */
+export function spellingsOf(match: HttpMatch, rule: HttpRule): readonly HttpMatch[] {
+  const { path } = match;
+  if (path.type === 'regex' || !path.value.includes('%') || !mayGuard(rule)) return [match];
+  const value = decodedPath(path.value);
+  return value === path.value ? [match] : [match, { ...match, path: { ...path, value } }];
 }
 
 function compilePredicate({ rule, match }: MatchSource): Predicate | undefined {

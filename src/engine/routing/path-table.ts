@@ -1,6 +1,6 @@
 import { groupBy } from '../../util/collections/collections.js';
 import type { RequestHead } from '../exchange/message/heads.js';
-import { type Candidate, compareCandidates } from './candidate.js';
+import { type Candidate, compareCandidates, mayGuard } from './candidate.js';
 import { compilePatternSet, type PatternSet } from './pattern.js';
 import { type PrefixSet, PrefixSets } from './prefix-set.js';
 
@@ -15,21 +15,28 @@ export class PathTable<R> {
   readonly prefixes: PrefixSet;
   /** By position in the prefixes. */
   readonly leaves: readonly Leaf<R>[];
+  readonly hasGuards: boolean;
 
   constructor(candidates: readonly Candidate<R>[], sets = new PrefixSets()) {
     const exact: Candidate<R>[] = [];
     const regex: Candidate<R>[] = [];
     const prefix: Candidate<R>[] = [];
+    const text: Candidate<R>[] = [];
     const byType = { exact, regex, prefix };
-    for (const candidate of candidates) byType[candidate.source.match.path.type].push(candidate);
-    this.special = exact.length + regex.length > 0 ? new SpecialPaths(exact, regex) : undefined;
+    for (const candidate of candidates) {
+      const { type, isText } = candidate.source.match.path;
+      (isText ? text : byType[type]).push(candidate);
+    }
+    this.special = candidates.length > prefix.length ? new SpecialPaths(exact, regex, text) : undefined;
+    this.hasGuards = candidates.some(({ source }) => mayGuard(source.rule));
     const sorted = [...byPath(prefix)].sort(longestFirst);
     this.prefixes = sets.of(sorted.map(([path]) => path));
     this.leaves = sorted.map(([, leaf]) => leaf);
   }
 
   match(request: RequestHead): Candidate<R> | undefined {
-    return this.special?.match(request) ?? matchPrefixes(this.prefixes, this.leaves, 0, request);
+    const prefix = matchPrefixes(this.prefixes, this.leaves, 0, request);
+    return this.special ? this.special.match(request, prefix) : prefix;
   }
 }
 
@@ -51,22 +58,39 @@ export function matchPrefixes<R>(
   return undefined;
 }
 
-/** Exact paths and patterns. */
+/** Exact paths, patterns and text prefixes. */
 export class SpecialPaths<R> {
   readonly #exact: ReadonlyMap<string, Leaf<R>>;
   readonly #patterns: PatternSet | undefined;
   /** By position in the pattern set. */
   readonly #patternLeaves: readonly Leaf<R>[];
+  /** Longest first. */
+  readonly #texts: readonly (readonly [prefix: string, leaf: Leaf<R>])[];
 
-  constructor(exact: readonly Candidate<R>[], regex: readonly Candidate<R>[]) {
+  constructor(exact: readonly Candidate<R>[], regex: readonly Candidate<R>[], text: readonly Candidate<R>[]) {
+    this.#texts = [...byPath(text)].sort(longestFirst);
     this.#exact = byPath(exact);
     const sorted = [...byPath(regex)].sort(longestFirst);
     this.#patterns = sorted.length > 0 ? compilePatternSet(sorted.map(([source]) => source)) : undefined;
     this.#patternLeaves = sorted.map(([, leaf]) => leaf);
   }
 
-  match(request: RequestHead): Candidate<R> | undefined {
+  /** `prefix` is the best prefix of whole segments. It wins unless a special path is more specific. */
+  match(request: RequestHead, prefix: Candidate<R> | undefined): Candidate<R> | undefined {
     const path = pathOf(request);
+    return this.#matchWhole(path, request) ?? this.#matchText(path, request, prefix?.matchedPrefix) ?? prefix;
+  }
+
+  #matchText(path: string, request: RequestHead, toBeat = ''): Candidate<R> | undefined {
+    for (const [text, leaf] of this.#texts) {
+      if (text.length <= toBeat.length) break;
+      const found = path.startsWith(text) ? firstOf(leaf, request) : undefined;
+      if (found) return found;
+    }
+    return undefined;
+  }
+
+  #matchWhole(path: string, request: RequestHead): Candidate<R> | undefined {
     const exact = this.#exact.size > 0 ? firstOf(this.#exact.get(path), request) : undefined;
     if (exact || !this.#patterns) return exact;
     for (const position of this.#patterns.matching(path)) {

@@ -5,7 +5,7 @@ import { toExactLength } from '../../util/collections/collections.js';
 import { changedKeys, listDifference } from '../../util/collections/differences.js';
 import { Links } from '../../util/collections/links.js';
 import { doAtOnce, type Steps } from '../../util/async/steps.js';
-import { type Candidate, toCandidate } from './candidate.js';
+import { type Candidate, spellingsOf, toCandidate } from './candidate.js';
 import { HostTable } from './host-table.js';
 import { PathTable } from './path-table.js';
 import { PrefixSets } from './prefix-set.js';
@@ -192,8 +192,10 @@ export class RoutingCompiler<R> {
       candidates = toExactLength(
         route.rules.flatMap((rule) => {
           const compiled = this.#compileRule(rule, route);
-          return rule.matches.map((match, matchIndex) =>
-            toCandidate(compiled, { route, rule, match, matchIndex }),
+          return rule.matches.flatMap((given, matchIndex) =>
+            spellingsOf(given, rule).map((match) =>
+              toCandidate(compiled, { route, rule, match, matchIndex }),
+            ),
           );
         }),
       );

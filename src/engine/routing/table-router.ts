@@ -1,3 +1,4 @@
+import { isAmbiguous } from '../../formats/http/path-readings.js';
 import type { DownstreamContext } from '../exchange/contracts/downstream.js';
 import type { RequestHead } from '../exchange/message/heads.js';
 import {
@@ -7,13 +8,17 @@ import {
   type Router,
   type RuleEntry,
 } from '../exchange/contracts/route-entry.js';
+import type { Candidate } from './candidate.js';
+import { type GuardMerger, guardReadings } from './guard-readings.js';
 import type { ListenerTable, RoutingTables } from './routing-tables.js';
 
 /** Routes requests with the tables of the newest revision. */
 export class TableRouter implements Router {
   #tables: RoutingTables<RuleEntry>;
+  readonly #mergeGuards: GuardMerger;
 
-  constructor(tables: RoutingTables<RuleEntry>) {
+  constructor(tables: RoutingTables<RuleEntry>, mergeGuards: GuardMerger) {
+    this.#mergeGuards = mergeGuards;
     this.#tables = tables;
   }
 
@@ -24,7 +29,12 @@ export class TableRouter implements Router {
 
   route(context: DownstreamContext, head: RequestHead): RouteEntry | typeof NO_ROUTE | typeof MISDIRECTED {
     const table = this.#tables.listener(context.listener);
-    return table ? matchRequest(table, context.sniServer, head) : NO_ROUTE;
+    if (!table) return NO_ROUTE;
+    const found = matchRequest(table, context.sniServer, head);
+    if (typeof found === 'number' || !isAmbiguous(head.path, head.queryStart)) return found;
+    const hosts = table.servers.find(head.hostname)?.hosts;
+    if (!hosts?.find(head.hostname)?.paths.hasGuards) return found;
+    return guardReadings(found, hosts.matchReadings(head), { head, mergeGuards: this.#mergeGuards });
   }
 
   /** The listeners of the Gateway API that a host is served by on a socket, in one name. */
@@ -39,7 +49,7 @@ export function matchRequest(
   table: ListenerTable<RuleEntry>,
   sniServer: string | undefined,
   head: RequestHead,
-): RouteEntry | typeof NO_ROUTE | typeof MISDIRECTED {
+): Candidate<RuleEntry> | typeof NO_ROUTE | typeof MISDIRECTED {
   const server = table.servers.find(head.hostname);
   // RFC 9110 §15.5.20 and GatewayHTTPListenerIsolation: another server's routes are not for this connection.
   if (sniServer !== undefined && server?.server.hostname !== sniServer) return MISDIRECTED;

@@ -1,3 +1,4 @@
+import { readingsOf } from '../../formats/http/path-readings.js';
 import { PlainRequestHead, type RequestHead } from '../exchange/message/heads.js';
 import { mergeSlashes } from '../../formats/http/merge-slashes.js';
 import type { Candidate } from './candidate.js';
@@ -50,22 +51,31 @@ export class VirtualHosts<R> {
     const found = this.#matchAt(row, request);
     const repeated = request.path.indexOf('//');
     if (repeated < 0 || repeated >= request.queryStart) return found;
-    return moreSpecific(found, this.#matchAt(row, withMergedSlashes(request)));
+    const merged = mergeSlashes(request.path.slice(0, request.queryStart));
+    return moreSpecific(found, this.#matchAt(row, withPath(request, merged)));
+  }
+
+  /** The matches of the other paths that a backend may take this one for. */
+  matchReadings(request: RequestHead): readonly Candidate<R>[] {
+    const row = this.#layout.rows.find(request.hostname) ?? -1;
+    const readings = readingsOf(request.path.slice(0, request.queryStart));
+    return readings.flatMap((path) => this.#matchAt(row, withPath(request, path)) ?? []);
   }
 
   #matchAt(row: number, request: RequestHead): Candidate<R> | undefined {
     const { prefixes: all, special, leaves, begins } = this.#layout;
     const prefixes = all[row];
     if (!prefixes) return undefined;
-    const found = special.size > 0 ? special.get(row)?.match(request) : undefined;
-    return found ?? matchPrefixes(prefixes, leaves, begins[row] ?? 0, request);
+    const prefix = matchPrefixes(prefixes, leaves, begins[row] ?? 0, request);
+    const paths = special.size > 0 ? special.get(row) : undefined;
+    return paths ? paths.match(request, prefix) : prefix;
   }
 }
 
-function withMergedSlashes(request: RequestHead): RequestHead {
-  const { method, scheme, authority, hostname, fields, path, queryStart } = request;
-  const merged = mergeSlashes(path.slice(0, queryStart)) + path.slice(queryStart);
-  return new PlainRequestHead({ method, scheme, authority, hostname, fields, path: merged });
+function withPath(request: RequestHead, path: string): RequestHead {
+  const { method, scheme, authority, hostname, fields } = request;
+  const query = request.path.slice(request.queryStart);
+  return new PlainRequestHead({ method, scheme, authority, hostname, fields, path: path + query });
 }
 
 const TYPES = ['exact', 'regex', 'prefix'];

@@ -36,7 +36,7 @@ function only<R>(tables: RoutingTables<R>): ListenerTable<R> {
 const compile = (configuration: RoutingConfiguration): RoutingTables<RuleEntry> =>
   new RoutingCompiler(ruleEntryOf).compile(sectionsOf(configuration));
 
-function outcomeOf(result: ReturnType<typeof matchRequest>): string | number {
+function outcomeOf(result: ReturnType<TableRouter['route']>): string | number {
   return typeof result === 'number' ? result : result.rule.route.replace(/^HTTPRoute.ns.|@.*/g, '');
 }
 
@@ -126,7 +126,7 @@ describe('TableRouter', () => {
       compiler.compile(
         sectionsOf({ listeners: [listener], virtualHosts: [hostOf('h', '', [route])], routes: [route] }),
       );
-    const router = new TableRouter(tablesOf(before));
+    const router = new TableRouter(tablesOf(before), ({ rule }) => rule);
     const context = contextOf({ listener: listener.key });
     expect(outcomeOf(router.route(context, requestOf()))).to.equal('before');
     router.swap(tablesOf(after));

@@ -1,0 +1,57 @@
+import { mergeSlashes } from './merge-slashes.js';
+import { resolveDotSegments } from './resolve-dot-segments.js';
+
+/** Whether backends may read a normalised request target as another path than the one that is matched. */
+export function isAmbiguous(target: string, queryStart: number): boolean {
+  return (
+    occursBefore(target, '%', queryStart) ||
+    occursBefore(target, ';', queryStart) ||
+    occursBefore(target, '//', queryStart)
+  );
+}
+
+function occursBefore(target: string, text: string, end: number): boolean {
+  const at = target.indexOf(text);
+  return at >= 0 && at < end;
+}
+
+/**
+ * The paths that backends take a path for: at most 30, typically two. Backends differ in four ways, which combine freely.
+ * Servlet containers drop `;parameters`, Windows takes `\` for `/`, and most servers merge slashes and resolve dot segments.
+ */
+export function readingsOf(path: string): readonly string[] {
+  const merged = distinct(segmentedReadings(path).flatMap((one) => [one, mergeSlashes(one)]));
+  const resolved = merged.map(resolveDotSegments);
+  return distinct([...merged, ...resolved, ...resolved.map(mergeSlashes)]);
+}
+
+/** Whether a backend may find a `..` segment in a path whose plain dot segments are resolved. */
+export function hidesParentSegment(path: string): boolean {
+  return path.includes('..') && segmentedReadings(path).some((one) => one.split('/').includes('..'));
+}
+
+function segmentedReadings(path: string): readonly string[] {
+  const decoded = decodedPath(path);
+  const paths = distinct([decoded, withoutParameters(decoded), decodedPath(withoutParameters(path))]);
+  return distinct(paths.flatMap((one) => [one, one.replaceAll('\\', '/')]));
+}
+
+/** Decoding these would change what follows: an escape, the query or a fragment. */
+const DELIMITERS = '%?#';
+
+/** One spelling for all paths that decode to the same bytes: visible ASCII is literal, and other escapes are in upper case. */
+export function decodedPath(path: string): string {
+  return path.replace(/%[0-9a-f]{2}/gi, (escape) => {
+    const code = parseInt(escape.slice(1), 16);
+    const character = String.fromCharCode(code);
+    return code > 0x20 && code < 0x7f && !DELIMITERS.includes(character) ? character : escape.toUpperCase();
+  });
+}
+
+function withoutParameters(path: string): string {
+  return path.replace(/;[^/]*/g, '');
+}
+
+function distinct(paths: readonly string[]): readonly string[] {
+  return [...new Set(paths)];
+}
