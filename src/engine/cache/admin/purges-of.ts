@@ -1,7 +1,10 @@
 import type { CachePolicy } from '../../../ir/cache-policy.js';
 import type { PurgeRequest } from '../../../ir/purge-request.js';
 import { queryChoiceOf, withChosenQuery } from '../keys/key-query.js';
+import { asHeaderText, normalAuthority, normalTarget } from '../keys/normal-uri.js';
 import type { Purge, PurgeTarget } from '../stores/purge.js';
+
+const SCHEMES = ['https', 'http'];
 
 interface PurgeTerms {
   readonly nowMs: number;
@@ -28,9 +31,26 @@ function targetsOf(
   return [
     ...urls.flatMap((url) => storedFormsOf(url, policies)).map((value) => ({ by: 'uri', value }) as const),
     ...prefixes.flatMap(writtenFormsOf).map((value) => ({ by: 'prefix', value }) as const),
-    ...hosts.map((host) => ({ by: 'host', value: host.toLowerCase() }) as const),
-    ...tags.map((tag) => ({ by: 'tag', value: tag }) as const),
+    ...hosts.flatMap(hostTargetsOf),
+    ...tags.flatMap(tagFormsOf).map((value) => ({ by: 'tag', value }) as const),
   ];
+}
+
+/** A host without a port means all of its ports. Stored URIs have no default port, so one is matched by prefix. */
+function hostTargetsOf(written: string): readonly PurgeTarget[] {
+  const value = normalAuthority(URL.parse(`http://${written}/`)?.host ?? written);
+  if (hasPort(written) && !hasPort(value))
+    return SCHEMES.map((scheme) => ({ by: 'prefix', value: `${scheme}://${value}/` }));
+  return [{ by: 'host', value }];
+}
+
+function hasPort(host: string): boolean {
+  return host.lastIndexOf(':') > host.lastIndexOf(']');
+}
+
+/** Tags are stored as the bytes of a header, which a backend has written in UTF-8 or in Latin-1. */
+function tagFormsOf(tag: string): readonly string[] {
+  return [...new Set([tag, asHeaderText(tag)])];
 }
 
 /** What an address may be stored as. */
@@ -45,12 +65,16 @@ export function storedFormsOf(url: string, policies: Iterable<CachePolicy>): rea
 }
 
 /**
- * As `cacheUriOf` has it, without fragment and default port. People name what they see in a browser: where a load balancer ends TLS,
- * the gateway was asked by HTTP. Browsers escape what others send as it is.
+ * A URL as `cacheUriOf` spells it, under both schemes: where a load balancer terminates TLS, the gateway sees HTTP. The
+ * spelling as written is included for entries that earlier versions put into the second tier.
  */
 function writtenFormsOf(address: string): readonly string[] {
   const { host, pathname, search } = new URL(address);
   const [, asTyped = ''] = /^[^:]+:\/\/[^/?#]+(\/[^#]*)/.exec(address) ?? [];
-  const paths = new Set([pathname + search, ...(asTyped === '' ? [] : [asTyped])]);
-  return ['https', 'http'].flatMap((scheme) => [...paths].map((path) => `${scheme}://${host}${path}`));
+  const targets = [pathname + search, ...(asTyped === '' ? [] : [asTyped])];
+  const forms = new Set([
+    ...targets.map((target) => normalAuthority(host) + normalTarget(asHeaderText(target))),
+    ...targets.map((target) => host + target),
+  ]);
+  return SCHEMES.flatMap((scheme) => [...forms].map((form) => `${scheme}://${form}`));
 }

@@ -2,6 +2,7 @@ import type { Exchange } from '../../exchange/exchange.js';
 import type { Fields } from '../../exchange/message/fields.js';
 import { BypassTap } from './bypass-tap.js';
 import { cacheUriOf } from '../keys/cache-keys.js';
+import { normalAuthority, normalTarget } from '../keys/normal-uri.js';
 import type { CachePlan } from '../cache-plan.js';
 
 /** A tier that could not be told says so itself, and hears of it later. */
@@ -32,8 +33,9 @@ function invalidatedUris(uri: string, response: Fields): readonly string[] {
   if (!base) return [uri];
   const named = ['location', 'content-location'].flatMap((name) => response.getAll(name));
   const others = named.flatMap((reference) => {
-    const target = URL.parse(reference, uri);
-    return target?.origin === base.origin ? [asStored(target, uri)] : [];
+    const target = URL.parse(normalTarget(reference), uri);
+    const isSameOrigin = target?.protocol === base.protocol && normalAuthority(target.host) === base.host;
+    return isSameOrigin ? [asStored(target, uri)] : [];
   });
   return [uri, ...others];
 }
@@ -41,5 +43,5 @@ function invalidatedUris(uri: string, response: Fields): readonly string[] {
 /** With the authority as it is stored. */
 function asStored({ pathname, search }: URL, uri: string): string {
   const pathAt = uri.indexOf('/', uri.indexOf('://') + 3);
-  return (pathAt < 0 ? uri : uri.slice(0, pathAt)) + pathname + search;
+  return (pathAt < 0 ? uri : uri.slice(0, pathAt)) + normalTarget(pathname + search);
 }

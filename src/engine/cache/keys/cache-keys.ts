@@ -3,6 +3,7 @@ import type { CachePolicy } from '../../../ir/cache-policy.js';
 import type { Exchange } from '../../exchange/exchange.js';
 import type { Fields } from '../../exchange/message/fields.js';
 import { type QueryChoice, queryChoiceOf, withChosenQuery } from './key-query.js';
+import { normalAuthority, normalTarget } from './normal-uri.js';
 import { cookiesOf } from './request-cookies.js';
 import { type CacheKey, cacheKeyOf } from '../stores/cache-key.js';
 
@@ -127,12 +128,9 @@ export class CacheKeys {
   }
 }
 
-/** What invalidation and purges name: the target URI of the client's request, without a default port. */
+/** The URI of the client's request in the spelling that purges and invalidation look for. */
 export function cacheUriOf({ context: { secure }, originalAuthority, originalPath }: Exchange): string {
-  const [scheme, defaultPort] = secure ? ['https', ':443'] : ['http', ':80'];
-  const authority = originalAuthority.toLowerCase();
-  const host = authority.endsWith(defaultPort) ? authority.slice(0, -defaultPort.length) : authority;
-  return `${scheme}://${host}${originalPath}`;
+  return `${secure ? 'https' : 'http'}://${normalAuthority(originalAuthority)}${normalTarget(originalPath)}`;
 }
 
 /** With its length before it, so that no two lists of parts look alike. */

@@ -5,10 +5,10 @@ export const DEFAULT_TAG_FIELDS: readonly string[] = ['cache-tag', 'surrogate-ke
 
 const NO_TAGS: readonly string[] = [];
 
-/** No tag has a space or comma in it: products separate them by the one or the other. */
+/** Tags are separated by spaces or commas. `\s` would also split at the byte 0xA0, which occurs within UTF-8 characters. */
 export function tagsOf(fields: Fields, names: readonly string[]): readonly string[] {
+  if (!names.some((name) => fields.has(name))) return NO_TAGS;
   const lines = names.flatMap((name) => fields.getAll(name));
-  if (lines.length === 0) return NO_TAGS;
-  const tags = lines.flatMap((line) => line.split(/[\s,]+/)).filter((tag) => tag !== '');
+  const tags = lines.flatMap((line) => line.split(/[ \t,]+/)).filter((tag) => tag !== '');
   return [...new Set(tags)];
 }
