@@ -4,7 +4,7 @@
  * `freshness.heuristicPercent` (RFC 9111 §4.2.2), which is 0 by default.
  *
  * Writes every result to build/cache-tests/results.json and prints each test that did not pass. It has failed when
- * docs/caching.md does not explain it, or when it passes with one number of workers and not with another.
+ * docs/reference/cache-tests.md does not explain it, or when it passes with one number of workers and not with another.
  */
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
@@ -63,7 +63,7 @@ async function main(): Promise<boolean> {
   }
   if (ID !== undefined) return true;
   await writeFile(path.join(BUILD, 'results.json'), JSON.stringify(runs, null, 2));
-  return verdict(runs, await readFile(path.join(ROOT, 'docs/caching.md'), 'utf8'));
+  return verdict(runs, await readFile(path.join(ROOT, 'docs/reference/cache-tests.md'), 'utf8'));
 }
 
 async function runWith(

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { MemoryStore } from '../../../src/engine/cache/stores/memory-store.js';
+import type { CacheStore } from '../../../src/engine/cache/stores/cache-store.js';
 import { ObjectCache } from '../../../src/engine/cache/object-cache.js';
 import type { ResponseCache } from '../../../src/engine/exchange/contracts/response-cache.js';
 import type { ResponseStep } from '../../../src/engine/exchange/contracts/route-entry.js';
@@ -10,6 +10,7 @@ import { Http1Lab, TRANSPORTS } from '../../support/engine/http1-lab.js';
 import type { RawClient } from '../../support/engine/raw-client.js';
 import { ok, type OriginConnection, RawOrigin } from '../../support/engine/raw-origin.js';
 import { until } from '../../support/until.js';
+import { privateStore } from '../../support/engine/private-store.js';
 
 const FRESH = 'Cache-Control: max-age=60\r\n';
 const CHUNKED = `HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n${FRESH}ETag: "a"\r\n\r\n`;
@@ -18,7 +19,7 @@ for (const transport of TRANSPORTS) {
   const { name } = transport;
   describe(`object cache behind HTTP/1.1 over the ${name} transport`, () => {
     let lab: Http1Lab;
-    let store: MemoryStore;
+    let store: CacheStore;
     let nowMs: number;
     const wheel = new TimerWheel(5);
     const origins: RawOrigin[] = [];
@@ -32,7 +33,7 @@ for (const transport of TRANSPORTS) {
       responseSteps = [];
       admitted = 0;
       nowMs = Date.now();
-      store = new MemoryStore({ maxSizeBytes: 16 * 1024 * 1024, maxObjectBytes: 1024 * 1024 });
+      store = privateStore({ maxSizeBytes: 16 * 1024 * 1024, maxObjectBytes: 1024 * 1024 });
       wheel.start();
       const cache = new ObjectCache({
         stores: new Map([['default', store]]),

@@ -4,13 +4,14 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { AddressInfo } from 'node:net';
 import { expect } from 'chai';
 import { ObjectCache } from '../../../src/engine/cache/object-cache.js';
-import { MemoryStore } from '../../../src/engine/cache/stores/memory-store.js';
+import type { CacheStore } from '../../../src/engine/cache/stores/cache-store.js';
 import { TimerWheel } from '../../../src/engine/time/timer-wheel.js';
 import { WeightedBackends } from '../../../src/engine/upstream/weighted-backends.js';
 import { CACHING_POLICY } from '../../support/engine/cache-harness.js';
 import { Http1Lab, TRANSPORTS } from '../../support/engine/http1-lab.js';
 import type { RawClient, RawResponse } from '../../support/engine/raw-client.js';
 import { until } from '../../support/until.js';
+import { privateStore } from '../../support/engine/private-store.js';
 
 const SLICE = 64 * 1024;
 const LENGTH = 2_000_000;
@@ -95,7 +96,7 @@ for (const transport of TRANSPORTS) {
     const wheel = new TimerWheel(5);
     let film: Film;
     let lab: Http1Lab;
-    let store: MemoryStore;
+    let store: CacheStore;
     let nowMs: number;
     const clients: RawClient[] = [];
     const faults: unknown[] = [];
@@ -103,7 +104,7 @@ for (const transport of TRANSPORTS) {
     beforeEach(async () => {
       nowMs = Date.now();
       film = new Film();
-      store = new MemoryStore({ maxSizeBytes: 16 * 1024 * 1024, maxObjectBytes: SLICE });
+      store = privateStore({ maxSizeBytes: 16 * 1024 * 1024, maxObjectBytes: SLICE });
       wheel.start();
       const cache = new ObjectCache({
         stores: new Map([['default', store]]),

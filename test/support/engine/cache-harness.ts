@@ -1,5 +1,5 @@
 import type { CachePolicy } from '../../../src/ir/cache-policy.js';
-import { MemoryStore } from '../../../src/engine/cache/stores/memory-store.js';
+import type { CacheStore } from '../../../src/engine/cache/stores/cache-store.js';
 import { ObjectCache, type ObjectCacheOptions } from '../../../src/engine/cache/object-cache.js';
 import { FieldList } from '../../../src/engine/exchange/message/fields.js';
 import type { ResponseSource } from '../../../src/engine/exchange/exchange.js';
@@ -15,6 +15,7 @@ import type { BackendEntry } from '../../../src/engine/exchange/contracts/route-
 import { TimerWheel } from '../../../src/engine/time/timer-wheel.js';
 import { FakeExchange, routeEntryOf } from './fake-exchange.js';
 import type { RequestFixture } from './routing-fixture.js';
+import { privateStore } from './private-store.js';
 
 export const START = Date.UTC(2026, 0, 2, 3, 4, 5);
 
@@ -66,7 +67,7 @@ export interface HarnessOptions extends Partial<ObjectCacheOptions> {
 /** The object cache with a clock, a memory store and an origin that the test plays. */
 export class CacheHarness {
   nowMs = START;
-  readonly store: MemoryStore;
+  readonly store: CacheStore;
   readonly timers: TimerWheel;
   readonly cache: ObjectCache;
   readonly pending: PendingFetch[] = [];
@@ -86,7 +87,7 @@ export class CacheHarness {
 
   constructor(options: HarnessOptions = {}) {
     const { policy, maxObjectBytes = 64 * 1024, hasBackground = true, ...rest } = options;
-    this.store = new MemoryStore({ maxSizeBytes: 4 * 1024 * 1024, maxObjectBytes });
+    this.store = privateStore({ maxSizeBytes: 4 * 1024 * 1024, maxObjectBytes });
     this.timers = new TimerWheel(20, () => this.nowMs);
     this.#backend = backendOf(policy);
     this.cache = new ObjectCache({

@@ -1,5 +1,5 @@
-/** Addresses that are remembered, and the longest of them. */
-const MOST = 2048;
+/** The number of URIs in each of two generations, and the longest URI that is remembered. */
+const GENERATION = 1024;
 const LONGEST = 1024;
 
 interface MissReason {
@@ -8,21 +8,22 @@ interface MissReason {
   readonly atMs: number;
 }
 
-/** Why requests went to the backend lately, by address. Hits are not noted: they cost nothing here. */
+/** Why recent requests went to the backend, by URI. Hits are not recorded, so they cost nothing here. */
 export class MissReasons {
-  /** The one noted last comes last. */
-  readonly #misses = new Map<string, MissReason>();
+  #recent = new Map<string, MissReason>();
+  /** Dropped as a whole, because finding the oldest entry of a Map gets slow after many deletions. */
+  #older = new Map<string, MissReason>();
 
   note(uri: string, said: string, atMs: number): void {
     if (uri.length > LONGEST) return;
-    this.#misses.delete(uri);
-    this.#misses.set(uri, { said, atMs });
-    if (this.#misses.size <= MOST) return;
-    const [oldest] = this.#misses.keys();
-    if (oldest !== undefined) this.#misses.delete(oldest);
+    if (this.#recent.size >= GENERATION) {
+      this.#older = this.#recent;
+      this.#recent = new Map();
+    }
+    this.#recent.set(uri, { said, atMs });
   }
 
   of(uri: string): MissReason | undefined {
-    return this.#misses.get(uri);
+    return this.#recent.get(uri) ?? this.#older.get(uri);
   }
 }

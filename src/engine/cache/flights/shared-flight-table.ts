@@ -59,7 +59,7 @@ export class SharedFlightTable implements FlightTable {
       return undefined;
     }
     // Too many at one time: who asks for this key elsewhere is not told.
-    return at === NONE ? OWN_CLAIM : this.#claimOf(at);
+    return at === NONE ? OWN_CLAIM : new TableClaim(this.#cells, at, this.#release);
   }
 
   /** Ends what a thread was fetching that has died. False: to be tried again later, see `GuardedIndex.forget`. */
@@ -73,19 +73,11 @@ export class SharedFlightTable implements FlightTable {
     return true;
   }
 
-  #claimOf(at: number): FlightClaim {
-    const cells = this.#cells;
-    return {
-      get isAwaited() {
-        return Atomics.load(cells, at + AWAITED) === 1;
-      },
-      end: (outcome) => {
-        this.#lock.take();
-        this.#end(at, outcome);
-        this.#lock.give();
-      },
-    };
-  }
+  readonly #release = (at: number, outcome: FlightOutcome): void => {
+    this.#lock.take();
+    this.#end(at, outcome);
+    this.#lock.give();
+  };
 
   #occupy(at: number, hash: number): void {
     this.#cells[at + HASH] = hash;
@@ -97,7 +89,7 @@ export class SharedFlightTable implements FlightTable {
     const turns = Math.floor(this.#get(at + TURN) / OUTCOMES) + 1;
     this.#cells[at + OWNER] = 0;
     Atomics.store(this.#cells, at + TURN, turns * OUTCOMES + outcome);
-    Atomics.notify(this.#cells, at + TURN);
+    if (this.#get(at + AWAITED) === 1) Atomics.notify(this.#cells, at + TURN);
   }
 
   async #wait(at: number, turn: number): Promise<FlightOutcome> {
@@ -118,6 +110,22 @@ export class SharedFlightTable implements FlightTable {
 
   #get(at: number): number {
     return this.#cells[at] ?? 0;
+  }
+}
+
+class TableClaim implements FlightClaim {
+  constructor(
+    private readonly cells: Int32Array,
+    private readonly at: number,
+    private readonly release: (at: number, outcome: FlightOutcome) => void,
+  ) {}
+
+  get isAwaited(): boolean {
+    return Atomics.load(this.cells, this.at + AWAITED) === 1;
+  }
+
+  end(outcome: FlightOutcome): void {
+    this.release(this.at, outcome);
   }
 }
 

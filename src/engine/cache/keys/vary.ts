@@ -27,34 +27,29 @@ export function isSelected({ selectors }: StoredResponse, request: Fields): bool
   return true;
 }
 
-/** Whether two responses stand for the same variant. */
-export function isSameVariant(a: readonly Selector[], b: readonly Selector[]): boolean {
-  return (
-    a.length === b.length &&
-    a.every(({ name, value }, index) => name === b[index]?.name && value === b[index].value)
-  );
-}
-
 /** Lists whose members are tokens of any case, and whose order says nothing: quality values do (RFC 9110 §12.4.2). */
 const PREFERENCES: ReadonlySet<string> = new Set(['accept-charset', 'accept-encoding', 'accept-language']);
 
 /** Without the differences that never mean anything: lines, white space between members, and those of preferences. */
 function selectingValue(request: Fields, name: string): string | undefined {
-  const first = request.get(name);
-  if (first === undefined) return undefined;
-  const value = request
-    .getAll(name)
-    .join(',')
-    .replace(/\s*,\s*/g, ',');
-  return PREFERENCES.has(name) ? preferencesOf(value) : value;
-}
-
-function preferencesOf(value: string): string {
-  const members = value.toLowerCase().replace(/\s+/g, '').split(',');
-  // `q=1` is what a member has without a quality, and `q=0.50` is `q=0.5`.
-  const plain = members.map((member) => member.replace(/;q=1(\.0*)?$/, '').replace(/(;q=0\.\d*?)0+$/, '$1'));
-  return plain
+  if (!request.has(name)) return undefined;
+  const members = request.getAll(name).join(',').split(',');
+  if (!PREFERENCES.has(name)) return members.map((member) => member.trim()).join(',');
+  return members
+    .map((member) => withShortestWeight(member.toLowerCase().replace(/\s+/g, '')))
     .filter((member) => member !== '')
     .sort()
     .join(',');
+}
+
+/** `q=1` is the default weight, and `q=0.50` equals `q=0.5`. */
+function withShortestWeight(member: string): string {
+  const at = member.lastIndexOf(';q=');
+  if (at < 0) return member;
+  const weight = member.slice(at + ';q='.length);
+  if (/^1(?:\.0*)?$/.test(weight)) return member.slice(0, at);
+  if (!/^0\.\d*$/.test(weight)) return member;
+  let end = member.length;
+  while (member[end - 1] === '0') end--;
+  return member.slice(0, end);
 }

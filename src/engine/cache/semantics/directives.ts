@@ -2,6 +2,8 @@
 export type Directives = ReadonlyMap<string, string | true>;
 
 const NO_DIRECTIVES: Directives = new Map();
+/** Most responses of a backend have the same directives, so the last result is kept. */
+let last = { text: '', directives: NO_DIRECTIVES };
 const DIRECTIVE = /([!#$%&'*+.^_`|~\w-]+)(?:=(?:"((?:[^"\\]|\\.)*)"?|([^\s,;"]*)))?/g;
 
 /**
@@ -10,8 +12,14 @@ const DIRECTIVE = /([!#$%&'*+.^_`|~\w-]+)(?:=(?:"((?:[^"\\]|\\.)*)"?|([^\s,;"]*)
  */
 export function parseDirectives(lines: readonly string[]): Directives {
   if (lines.length === 0) return NO_DIRECTIVES;
+  const text = lines.join(',');
+  if (text !== last.text) last = { text, directives: directivesOf(text) };
+  return last.directives;
+}
+
+function directivesOf(text: string): Directives {
   const directives = new Map<string, string | true>();
-  for (const [, name = '', quoted, token] of lines.join(',').matchAll(DIRECTIVE)) {
+  for (const [, name = '', quoted, token] of text.matchAll(DIRECTIVE)) {
     const key = name.toLowerCase();
     if (!directives.has(key)) directives.set(key, quoted?.replace(/\\(.)/g, '$1') ?? token ?? true);
   }

@@ -11,11 +11,19 @@ const FORMS = [
   new RegExp(`^${DAY} ${MONTH} (?<day>[ \\d]\\d) ${TIME} (?<year>\\d{4})$`, 'i'),
 ];
 
+/** All responses of one second have the same `Date`, so the last result is kept. */
+let lastText = '';
+let lastTime: number | undefined;
+
 /** Time in ms since 1970, or undefined when it is no HTTP date. `nowMs` decides the century of two digits. */
 export function parseHttpDate(text: string, nowMs: number): number | undefined {
+  if (text === lastText) return lastTime;
   for (const form of FORMS) {
     const parts = form.exec(text)?.groups;
-    if (parts) return toTime(parts, nowMs);
+    if (!parts) continue;
+    const time = toTime(parts, nowMs);
+    if (parts['year']?.length === 4) [lastText, lastTime] = [text, time];
+    return time;
   }
   return undefined;
 }

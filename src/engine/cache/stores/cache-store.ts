@@ -13,6 +13,8 @@ import type { Purge } from './purge.js';
  * As long as nothing changes, the same object is found each time, with the same description.
  */
 export interface StoredObject {
+  /** Absent if the object does not come from a store. */
+  readonly key?: CacheKey;
   readonly response: StoredResponse;
 }
 

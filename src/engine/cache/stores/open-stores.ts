@@ -1,7 +1,7 @@
 import { TierLink } from '../tiers/tier-link.js';
 import type { TierOptions } from '../tiers/tier-options.js';
 import type { CacheStore } from './cache-store.js';
-import { MemoryStore } from './memory-store.js';
+import { createStoreMemory } from './shared/create-store-memory.js';
 import { SharedStore } from './shared/shared-store.js';
 import { TieredStore } from './tiered-store.js';
 
@@ -36,37 +36,21 @@ export interface OpenStores {
   readonly links: ReadonlyMap<string, TierLink>;
 }
 
-/** One thread keeps a cache in its own memory. Several need it in common: each would know another truth. */
+/**
+ * Without a `share` the thread is alone and allocates its own memory. A cache that got no memory has no store, so its
+ * requests bypass the cache.
+ */
 export function openStores(caches: NamedCaches, share: CacheShare | undefined): OpenStores {
   const stores = new Map<string, CacheStore>();
-  const reported = new Map<string, CacheStore>();
   const links = new Map<string, TierLink>();
-  for (const [name, options] of Object.entries(caches)) {
-    const memory = share?.memories[name];
-    const link = memory && options.tier && new TierLink(options.tier);
+  const thread = share?.thread ?? 0;
+  for (const [name, { maxSizeBytes, maxObjectSizeBytes, tier }] of Object.entries(caches)) {
+    const memory = share ? share.memories[name] : createStoreMemory(maxSizeBytes, 1);
+    if (!memory) continue;
+    const settings = { memory, thread, maxObjectBytes: maxObjectSizeBytes };
+    const link = share && tier && new TierLink(tier);
     if (link) links.set(name, link);
-    const store = memory ? sharedStore(memory, { options, share, link }) : ownStore(options, share);
-    stores.set(name, store);
-    if (!memory || share.thread === 0) reported.set(name, store);
+    stores.set(name, link ? new TieredStore(settings, link) : new SharedStore(settings));
   }
-  return { stores, reported, links };
-}
-
-interface SharedPart {
-  readonly options: NamedCacheOptions;
-  readonly share: CacheShare;
-  readonly link: TierLink | undefined;
-}
-
-function sharedStore(memory: SharedArrayBuffer, { options, share, link }: SharedPart): SharedStore {
-  const settings = { memory, thread: share.thread, maxObjectBytes: options.maxObjectSizeBytes };
-  return link ? new TieredStore(settings, link) : new SharedStore(settings);
-}
-
-function ownStore(
-  { maxSizeBytes, maxObjectSizeBytes: maxObjectBytes }: NamedCacheOptions,
-  share: CacheShare | undefined,
-): MemoryStore {
-  const isAlone = (share?.threads ?? 1) === 1;
-  return new MemoryStore({ maxSizeBytes: isAlone ? maxSizeBytes : 0, maxObjectBytes });
+  return { stores, reported: thread === 0 ? stores : new Map(), links };
 }

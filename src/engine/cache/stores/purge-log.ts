@@ -40,6 +40,7 @@ export class PurgeLog {
   /** Not while another one is noted. */
   hasPurged(uri: string, since: number): boolean {
     const cells = this.#cells;
+    if (cells.get(MOMENT) === since) return false;
     const hash = hashOf(uri);
     const at = placeOf(hash);
     if (cells.get(LAST_OF_ALL) > since || cells.get(at + OTHER) > since) return true;

@@ -1,10 +1,8 @@
 import { expect } from 'chai';
 import { cacheKeyOf } from '../../../../src/engine/cache/stores/cache-key.js';
 import type { CacheStore } from '../../../../src/engine/cache/stores/cache-store.js';
-import { MemoryStore } from '../../../../src/engine/cache/stores/memory-store.js';
-import { createStoreMemory } from '../../../../src/engine/cache/stores/shared/create-store-memory.js';
-import { SharedStore } from '../../../../src/engine/cache/stores/shared/shared-store.js';
 import { bodyOf, store, storedOf } from '../../../support/engine/cache-store-contract.js';
+import { privateStore } from '../../../support/engine/private-store.js';
 import { seededRandom } from '../../../support/seeded-random.js';
 
 const BUDGET = { maxSizeBytes: 1_500_000, maxObjectBytes: 10_000 };
@@ -14,15 +12,6 @@ const REQUESTS = 24_000;
 /** A crawler comes after so many requests and asks for as many pages that nobody else wants. */
 const SCAN_EVERY = 8_000;
 const SCANNED = 3_000;
-
-const STORES: Readonly<Record<string, () => CacheStore>> = {
-  memory: () => new MemoryStore(BUDGET),
-  shared: () => {
-    const memory = createStoreMemory(BUDGET.maxSizeBytes, 1);
-    if (!memory) throw new Error('no shared memory');
-    return new SharedStore({ memory, thread: 0, maxObjectBytes: BUDGET.maxObjectBytes });
-  },
-};
 
 /** What people ask for (Zipf, exponent 1), with or without a crawler in between; scanned keys begin with `s`. */
 function traceOf(hasScans: boolean): string[] {
@@ -60,17 +49,15 @@ class LeastRecentlyUsed {
   }
 }
 
-for (const [name, create] of Object.entries(STORES)) {
-  describe(`hit ratio of the ${name} store`, () => {
-    for (const hasScans of [false, true]) {
-      it(`is better than that of LRU ${hasScans ? 'with' : 'without'} a crawler`, () => {
-        const trace = traceOf(hasScans);
-        const target = create();
-        const hits = hitsOf(trace, (key) => askStore(target, key));
-        const lru = new LeastRecentlyUsed(target.statistics.objects);
-        const lruHits = hitsOf(trace, (key) => lru.ask(key));
-        expect(hits).to.be.greaterThan(lruHits);
-      });
-    }
-  });
-}
+describe('hit ratio of the store', () => {
+  for (const hasScans of [false, true]) {
+    it(`is better than that of LRU ${hasScans ? 'with' : 'without'} a crawler`, () => {
+      const trace = traceOf(hasScans);
+      const target = privateStore(BUDGET);
+      const hits = hitsOf(trace, (key) => askStore(target, key));
+      const lru = new LeastRecentlyUsed(target.statistics.objects);
+      const lruHits = hitsOf(trace, (key) => lru.ask(key));
+      expect(hits).to.be.greaterThan(lruHits);
+    });
+  }
+});

@@ -10,8 +10,8 @@ const CACHES = {
 const X = { response: storedOf('k', 1), body: 'x' };
 
 describe('openStores', () => {
-  it('gives one thread stores of its own', () => {
-    const { stores, reported } = openStores(CACHES, new SharedCaches(CACHES, 1).shareOf(0));
+  it('allocates the stores of a thread that is alone', () => {
+    const { stores, reported } = openStores(CACHES, undefined);
     store(stores.get('large')!, 'k', X);
     expect(found(stores.get('large')!, 'k').length).to.equal(1);
     expect(reported).to.deep.equal(stores);
@@ -25,8 +25,7 @@ describe('openStores', () => {
     expect(found(second!.stores.get('large')!, 'k')).to.deep.equal([X.response]);
     expect(first!.reported.get('large')).to.equal(first!.stores.get('large'));
     expect(second!.reported.has('large')).to.equal(false);
-    // Rather nothing than one truth for each.
     expect(shortages).to.deep.equal(['tiny']);
-    expect(store(first!.stores.get('tiny')!, 'k', X)).to.equal(undefined);
+    expect(first!.stores.has('tiny')).to.equal(false);
   });
 });

@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
-import { MemoryStore } from '../../../../src/engine/cache/stores/memory-store.js';
 import { CacheHarness } from '../../../support/engine/cache-harness.js';
 import type { FakeExchange } from '../../../support/engine/fake-exchange.js';
+import { privateStore } from '../../../support/engine/private-store.js';
 
 const LENGTH = 100;
 
@@ -18,13 +18,20 @@ class Cinema {
   version = 0;
   bytes = 0;
 
-  constructor(maxSizeBytes: number) {
-    const store = new MemoryStore({ maxSizeBytes, maxObjectBytes: 16 });
+  readonly target: string;
+
+  /** Each slice is stored with its URL, so a long URL leaves room for few of them. */
+  constructor(urlLength: number) {
+    this.target = '/'.padEnd(urlLength, 'x');
+    const store = privateStore({ maxSizeBytes: 65_536, maxObjectBytes: 16 });
     this.harness = new CacheHarness({ stores: new Map([['default', store]]) });
   }
 
   watch(range: string | undefined): FakeExchange {
-    const exchange = this.harness.send(range === undefined ? {} : { headers: { range: `bytes=${range}` } });
+    const exchange = this.harness.send({
+      target: this.target,
+      headers: range === undefined ? {} : { range: `bytes=${range}` },
+    });
     while (this.harness.pending.length > 0) this.#reply();
     return exchange;
   }
@@ -58,19 +65,15 @@ describe('slices', () => {
 
   it('give each client the bytes of one version, whatever is evicted, expires or changes', () => {
     fc.assert(
-      fc.property(
-        fc.array(step, { maxLength: 40 }),
-        fc.constantFrom(3_000, 8_000, 1_000_000),
-        (steps, size) => {
-          const cinema = new Cinema(size);
-          for (const each of steps) {
-            if (each === 'expire') cinema.harness.pass(61_000);
-            else if (each === 'change') cinema.version++;
-            else if (each === 'replace') cinema.harness.ask({ method: 'PUT' });
-            else checkResponse(cinema.watch(each === 'all' ? undefined : each), each);
-          }
-        },
-      ),
+      fc.property(fc.array(step, { maxLength: 40 }), fc.constantFrom(8_000, 3_000, 1), (steps, urlLength) => {
+        const cinema = new Cinema(urlLength);
+        for (const each of steps) {
+          if (each === 'expire') cinema.harness.pass(61_000);
+          else if (each === 'change') cinema.version++;
+          else if (each === 'replace') cinema.harness.ask({ method: 'PUT', target: cinema.target });
+          else checkResponse(cinema.watch(each === 'all' ? undefined : each), each);
+        }
+      }),
       { numRuns: 300 },
     );
   });
@@ -87,7 +90,7 @@ describe('slices', () => {
   it('are fetched once each, in any order of ranges', () => {
     fc.assert(
       fc.property(fc.array(range, { minLength: 1, maxLength: 30 }), (ranges) => {
-        const cinema = new Cinema(1_000_000);
+        const cinema = new Cinema(1);
         for (const each of ranges) cinema.watch(each);
         const slices = new Set(
           ranges.flatMap((each) => {

@@ -1,64 +1,228 @@
-import { deserialize, serialize } from 'node:v8';
-import type { StoredResponse } from '../../stored-response.js';
+/**
+ * How the description of a response lies in shared memory. The layout is private to one process.
+ *
+ * 1. The nodes of {@link TagChains}. The first holds the number of tags, the number of strings, and the time of a soft purge.
+ * 2. The numbers, as 64-bit floats. NaN stands for undefined.
+ * 3. The length of each string, as a 32-bit integer. -1 stands for undefined.
+ * 4. All strings, concatenated, in UTF-8.
+ */
+import type { Selector, StoredResponse } from '../../stored-response.js';
 import { type CacheKey, hashOf } from '../cache-key.js';
-import { expiredAt, freshUntil, type Purgeable } from '../purge.js';
-import type { SlotHashes } from './store-index.js';
+import { expiredAt, type Purgeable } from '../purge.js';
+import { type StoreMemory, UNIT } from './store-memory.js';
 import { NODE_CELLS } from './tag-chains.js';
 
-/** What is stored beside a body. */
-export interface Description {
-  /** Text of the key: hashes may be the same. */
-  readonly key: string;
-  readonly response: StoredResponse;
-}
-
-/** What purges ask for, so that they need not read the rest. */
+/** What purges need to know of a response. */
 export interface Facts extends Purgeable {
   readonly freshUntilMs: number;
 }
 
-/**
- * First come the nodes of {@link TagChains}, of which the first has the number of the others, the length of the facts that
- * follow, and when a soft purge ended the lifetime, or 0. No fact has line feeds in it: they are parts of a URI and of a field.
- */
-const NODE_BYTES = NODE_CELLS * Int32Array.BYTES_PER_ELEMENT;
-const LENGTH_AT = Int32Array.BYTES_PER_ELEMENT;
-export const EXPIRED_AT = 2 * Int32Array.BYTES_PER_ELEMENT;
+const CELL_BYTES = Int32Array.BYTES_PER_ELEMENT;
+const EXPIRED_AT = 1;
 
-export function encodeDescription(description: Description): Buffer {
-  const { arrivedAtMs, namespace, uri, tags } = description.response;
-  const times = [String(arrivedAtMs), String(freshUntil(description.response))];
-  const facts = Buffer.from([...times, namespace, uri, ...tags].join('\n'));
-  const nodes = Buffer.alloc(NODE_BYTES * (1 + tags.length));
-  nodes.writeInt32LE(tags.length);
-  nodes.writeInt32LE(facts.length, LENGTH_AT);
-  for (const [i, tag] of tags.entries()) nodes.writeInt32LE(hashOf(tag) | 0, NODE_BYTES * (i + 1));
-  return Buffer.concat([nodes, facts, serialize(description)]);
+/** Positions among the numbers. */
+const ARRIVED_AT = 0;
+const AGE = 1;
+const DATE = 2;
+const LIFETIME = 3;
+const WHILE_REVALIDATE = 4;
+const IF_ERROR = 5;
+const LENGTH = 6;
+const STATUS = 7;
+const FLAGS = 8;
+const FIELDS = 9;
+const SELECTORS = 10;
+const NUMBERS = 11;
+
+const ALWAYS_VALIDATE = 1;
+const MUST_REVALIDATE = 2;
+const NEGATIVE = 4;
+
+/** A description that is ready to be written. It is prepared before the lock is taken. */
+export class EncodedDescription {
+  readonly bytes: number;
+  /** Hashes by which the object is found. Objects with the same key and variant hash replace each other. */
+  readonly key: number;
+  readonly variant: number;
+  readonly uri: number;
+  readonly #response: StoredResponse;
+  readonly #strings: readonly (string | undefined)[];
+  readonly #text: string;
+  readonly #textAt: number;
+
+  constructor(key: CacheKey, response: StoredResponse) {
+    const { namespace, uri, tags, etag, lastModified, fields, selectors, terms } = response;
+    const strings = [namespace, uri, ...tags, key.text, etag, lastModified, ...fields];
+    for (const { name, value, line } of selectors) strings.push(name, value, line);
+    for (const name of terms.withheld) strings.push(name);
+    this.#response = response;
+    this.#strings = strings;
+    this.#text = strings.join('');
+    this.#textAt = textOffsetOf(tags.length, strings.length);
+    this.bytes = this.#textAt + Buffer.byteLength(this.#text);
+    this.key = key.hash | 0;
+    this.variant = variantHashOf(selectors);
+    this.uri = hashOf(uri) | 0;
+  }
+
+  /** The slot must have room for {@link bytes}. */
+  writeTo(memory: StoreMemory, slot: number): void {
+    const { words, floats } = memory;
+    const { tags } = this.#response;
+    const start = memory.textNodeOf(slot) * NODE_CELLS;
+    words.set(start, tags.length);
+    words.set(start + 1, this.#strings.length);
+    floats[start / 2 + EXPIRED_AT] = 0;
+    let at = start + NODE_CELLS;
+    for (const tag of tags) {
+      words.set(at, hashOf(tag) | 0);
+      at += NODE_CELLS;
+    }
+    writeNumbers(floats, at / 2, this.#response);
+    at += 2 * NUMBERS;
+    for (const text of this.#strings) words.set(at++, text === undefined ? -1 : text.length);
+    memory.viewOf(start * CELL_BYTES + this.#textAt, this.bytes - this.#textAt).write(this.#text);
+  }
 }
 
-/** How much of it `decodeFacts` has to have, by its first node. */
-export function bytesOfFacts(tags: number, facts: number): number {
-  return NODE_BYTES * (1 + tags) + facts;
+function textOffsetOf(tags: number, strings: number): number {
+  return (NODE_CELLS * (1 + tags) + 2 * NUMBERS + strings) * CELL_BYTES;
 }
 
-export function decodeDescription(text: Buffer): Description {
-  const at = bytesOfFacts(text.readInt32LE(), text.readInt32LE(LENGTH_AT));
-  // What `encodeDescription` has written.
-  const description = deserialize(text.subarray(at)) as Description;
-  const expiredAtMs = text.readDoubleLE(EXPIRED_AT);
-  if (expiredAtMs === 0) return description;
-  return { ...description, response: expiredAt(description.response, expiredAtMs) ?? description.response };
+function variantHashOf(selectors: readonly Selector[]): number {
+  let hash = 0;
+  for (const { name, value } of selectors)
+    hash = Math.imul(hash, 31) ^ hashOf(value === undefined ? name : `${name}:${value}`);
+  return hash;
 }
 
-export function decodeFacts(text: Buffer): Facts {
-  const [count, length] = [text.readInt32LE(), text.readInt32LE(LENGTH_AT)];
-  const facts = text.toString('utf8', bytesOfFacts(count, 0), bytesOfFacts(count, length));
-  const [arrivedAtMs, freshUntilMs, namespace = '', uri = '', ...tags] = facts.split('\n');
-  return { arrivedAtMs: Number(arrivedAtMs), freshUntilMs: Number(freshUntilMs), namespace, uri, tags };
+function writeNumbers(floats: Float64Array, at: number, response: StoredResponse): void {
+  const { terms } = response;
+  floats[at + ARRIVED_AT] = response.arrivedAtMs;
+  floats[at + AGE] = response.ageAtArrivalMs;
+  floats[at + DATE] = response.dateMs;
+  floats[at + LIFETIME] = terms.lifetimeMs;
+  floats[at + WHILE_REVALIDATE] = terms.staleWhileRevalidateMs ?? NaN;
+  floats[at + IF_ERROR] = terms.staleIfErrorMs ?? NaN;
+  floats[at + LENGTH] = response.length;
+  floats[at + STATUS] = response.status;
+  floats[at + FLAGS] =
+    (terms.alwaysValidate ? ALWAYS_VALIDATE : 0) |
+    (terms.mustRevalidate ? MUST_REVALIDATE : 0) |
+    (terms.negative ? NEGATIVE : 0);
+  floats[at + FIELDS] = response.fields.length;
+  floats[at + SELECTORS] = response.selectors.length;
 }
 
-/** By what an object is found; those of one key and one variant have the same. */
-export function hashesOf(key: CacheKey, { uri, selectors }: StoredResponse): SlotHashes {
-  const variant = JSON.stringify(selectors.map(({ name, value }) => [name, value ?? null]));
-  return { key: key.hash | 0, variant: hashOf(variant) | 0, uri: hashOf(uri) | 0 };
+const NONE: readonly never[] = [];
+
+/** Reads the description of one slot from start to end, once. The caller holds the lock. */
+export class DescriptionReader {
+  readonly #memory: StoreMemory;
+  readonly #start: number;
+  readonly #numbersAt: number;
+  readonly #text: string;
+  readonly #lengthsEnd: number;
+  #lengthAt: number;
+  #offset = 0;
+
+  constructor(memory: StoreMemory, slot: number) {
+    const start = memory.textNodeOf(slot) * NODE_CELLS;
+    const [tags, strings] = [memory.words.get(start), memory.words.get(start + 1)];
+    const textAt = textOffsetOf(tags, strings);
+    this.#memory = memory;
+    this.#start = start;
+    this.#numbersAt = (start + NODE_CELLS * (1 + tags)) / 2;
+    this.#lengthAt = 2 * (this.#numbersAt + NUMBERS);
+    this.#lengthsEnd = this.#lengthAt + strings;
+    this.#text = memory.viewOf(start * CELL_BYTES + textAt, memory.textLength.get(slot) - textAt).toString();
+  }
+
+  facts(): Facts {
+    const arrivedAtMs = this.#number(ARRIVED_AT);
+    return {
+      namespace: this.#string() ?? '',
+      uri: this.#string() ?? '',
+      tags: this.#strings(this.#memory.words.get(this.#start)),
+      arrivedAtMs,
+      freshUntilMs: arrivedAtMs + this.#number(LIFETIME) - this.#number(AGE),
+    };
+  }
+
+  /** With a `key`, returns undefined if the slot belongs to another key with the same hash. */
+  response(key?: string): StoredResponse | undefined {
+    const { namespace, uri, tags, arrivedAtMs } = this.facts();
+    const ownKey = this.#string();
+    if (key !== undefined && key !== ownKey) return undefined;
+    const [etag, lastModified] = [this.#string(), this.#string()];
+    const fields = this.#strings(this.#number(FIELDS));
+    const selectors = this.#selectors();
+    const response: StoredResponse = {
+      uri,
+      status: this.#number(STATUS) | 0,
+      terms: this.#terms(),
+      fields,
+      ageAtArrivalMs: this.#number(AGE),
+      arrivedAtMs,
+      dateMs: this.#number(DATE),
+      etag,
+      lastModified,
+      tags,
+      namespace,
+      selectors,
+      length: Math.trunc(this.#number(LENGTH)),
+    };
+    const expiredAtMs = this.#memory.floats[this.#start / 2 + EXPIRED_AT] ?? 0;
+    return expiredAtMs === 0 ? response : (expiredAt(response, expiredAtMs) ?? response);
+  }
+
+  #terms(): StoredResponse['terms'] {
+    const flags = this.#number(FLAGS);
+    return {
+      lifetimeMs: this.#number(LIFETIME),
+      alwaysValidate: (flags & ALWAYS_VALIDATE) !== 0,
+      negative: (flags & NEGATIVE) !== 0,
+      withheld: this.#strings(this.#lengthsEnd - this.#lengthAt),
+      mustRevalidate: (flags & MUST_REVALIDATE) !== 0,
+      staleWhileRevalidateMs: this.#optionalNumber(WHILE_REVALIDATE),
+      staleIfErrorMs: this.#optionalNumber(IF_ERROR),
+    };
+  }
+
+  #selectors(): readonly Selector[] {
+    const count = this.#number(SELECTORS);
+    if (count === 0) return NONE;
+    const selectors: Selector[] = [];
+    while (selectors.length < count) {
+      const [name = '', value, line] = [this.#string(), this.#string(), this.#string()];
+      selectors.push(line === undefined ? { name, value } : { name, value, line });
+    }
+    return selectors;
+  }
+
+  #number(position: number): number {
+    return this.#memory.floats[this.#numbersAt + position] ?? 0;
+  }
+
+  #optionalNumber(position: number): number | undefined {
+    const value = this.#number(position);
+    return Number.isNaN(value) ? undefined : value;
+  }
+
+  #string(): string | undefined {
+    const length = this.#memory.words.get(this.#lengthAt++);
+    return length < 0 ? undefined : this.#text.slice(this.#offset, (this.#offset += length));
+  }
+
+  #strings(count: number): readonly string[] {
+    if (count === 0) return NONE;
+    const strings: string[] = [];
+    while (strings.length < count) strings.push(this.#string() ?? '');
+    return strings;
+  }
+}
+
+/** The position in `floats` of the time at which a soft purge ended the lifetime. It holds 0 if none did. */
+export function expiryPositionOf({ textAt }: StoreMemory, slot: number): number {
+  return (textAt.get(slot) * UNIT) / Float64Array.BYTES_PER_ELEMENT + EXPIRED_AT;
 }

@@ -1,8 +1,7 @@
 import { isMeant, type Purge } from '../purge.js';
-import { bytesOfFacts, decodeFacts, EXPIRED_AT, type Facts } from './description-codec.js';
+import { DescriptionReader, expiryPositionOf } from './description-codec.js';
 import type { StoreIndex } from './store-index.js';
-import { LIVE, type StoreMemory, UNIT } from './store-memory.js';
-import { NODE_CELLS } from './tag-chains.js';
+import { LIVE, type StoreMemory } from './store-memory.js';
 
 /** Forgets those of some slots that a purge means, or ends their lifetime; how many that were. For whoever holds the lock. */
 export function purgeSlots(
@@ -13,7 +12,7 @@ export function purgeSlots(
   let purged = 0;
   for (const slot of slots) {
     if (index.stateOf(slot) !== LIVE) continue;
-    const facts = factsAt(memory, slot);
+    const facts = new DescriptionReader(memory, slot).facts();
     if (!isMeant(facts, purge)) continue;
     if (!purge.isSoft) index.remove(slot);
     else if (facts.freshUntilMs <= purge.atMs || !expire(memory, index, { slot, atMs: purge.atMs })) continue;
@@ -22,21 +21,14 @@ export function purgeSlots(
   return purged;
 }
 
-/** What a purge asks for, without the rest of the description. */
-export function factsAt(memory: StoreMemory, slot: number): Facts {
-  const { words } = memory;
-  const at = memory.textNodeOf(slot) * NODE_CELLS;
-  return decodeFacts(memory.textOf(slot, bytesOfFacts(words.get(at), words.get(at + 1))));
-}
-
-/** False: another purge did it before. */
+/** Returns false if an earlier purge has already ended the lifetime. */
 function expire(
-  { textAt, slab }: StoreMemory,
+  memory: StoreMemory,
   index: StoreIndex,
   { slot, atMs }: { readonly slot: number; readonly atMs: number },
 ): boolean {
-  const at = textAt.get(slot) * UNIT + EXPIRED_AT;
-  if (slab.readDoubleLE(at) > 0) return false;
-  index.alter(slot, () => slab.writeDoubleLE(atMs, at));
+  const at = expiryPositionOf(memory, slot);
+  if (memory.floats[at] !== 0) return false;
+  index.alter(slot, () => (memory.floats[at] = atMs));
   return true;
 }

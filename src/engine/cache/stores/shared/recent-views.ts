@@ -2,7 +2,6 @@ import type { SharedObject } from './shared-object.js';
 
 /** What a thread found under a key, and when that was. */
 export interface KeyView {
-  readonly bucket: number;
   readonly version: number;
   readonly objects: readonly SharedObject[];
 }

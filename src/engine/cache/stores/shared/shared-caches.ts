@@ -17,7 +17,7 @@ export class SharedCaches {
   /** What has to forget a thread that has ended. */
   readonly #holders: readonly { forget(thread: number): boolean }[];
 
-  /** One thread shares with nobody but the tiers below memory. `onShortage` hears of caches that get less memory than was asked for. */
+  /** `onShortage` is called for each cache that gets less memory than it is configured with. */
   constructor(
     caches: NamedCaches,
     threads: number,
@@ -25,9 +25,8 @@ export class SharedCaches {
   ) {
     this.#threads = threads;
     this.#tiered = Object.keys(caches).filter((name) => caches[name]?.tier);
-    const created = Object.entries(caches).filter(([, { tier }]) => threads > 1 || tier);
     this.#memories = Object.fromEntries(
-      created.flatMap(([name, { maxSizeBytes }]) => {
+      Object.entries(caches).flatMap(([name, { maxSizeBytes }]) => {
         const memory = createStoreMemory(maxSizeBytes, threads + 1 + this.#tiered.length);
         const bytes = memory?.byteLength ?? 0;
         if (bytes < maxSizeBytes) onShortage(name, bytes);

@@ -12,12 +12,13 @@ import { MOST_USES } from '../eviction-order.js';
 import { PurgeLog } from '../purge-log.js';
 import type { Purge } from '../purge.js';
 import { inTurns, runsOf } from '../turns.js';
-import { decodeDescription, encodeDescription, hashesOf } from './description-codec.js';
+import { copyBytes } from './copy-bytes.js';
+import { DescriptionReader, EncodedDescription } from './description-codec.js';
 import { GuardedIndex } from './guarded-index.js';
-import { factsAt, purgeSlots } from './purge-slots.js';
+import { purgeSlots } from './purge-slots.js';
 import { RecentViews } from './recent-views.js';
-import { SharedObject, type SlotPlace } from './shared-object.js';
-import { SharedWriter, type WriterHost } from './shared-writer.js';
+import { SharedObject } from './shared-object.js';
+import { type PendingBody, SharedWriter, type WriterHost } from './shared-writer.js';
 import type { StoreIndex } from './store-index.js';
 import { EVICTIONS, LIVE, OBJECTS, StoreMemory, UNIT, UNUSED_SLOT, USED_UNITS } from './store-memory.js';
 
@@ -33,15 +34,7 @@ export interface SharedStoreOptions {
 const FIRST_BYTES = 16 * 1024;
 /** Of objects with one tag: when there are more, it is as fast to look at all objects. */
 const MOST_BY_TAG = 16_384;
-/** Of no bucket. */
-const OUTDATED = NaN;
 const NOTHING: readonly SharedObject[] = [];
-
-/** What was read under the lock, to be decoded outside of it. */
-interface FoundObject {
-  readonly place: SlotPlace;
-  readonly text: Buffer;
-}
 
 /** Responses in memory that all threads of the process share; each thread has one of these. */
 export class SharedStore implements CacheStore {
@@ -53,6 +46,21 @@ export class SharedStore implements CacheStore {
   readonly #views = new RecentViews();
   /** How often this thread reads the body of a slot at the moment. */
   readonly #readers: Uint32Array;
+  /**
+   * The object that this thread stored last, for the requests that waited for it. Other objects stay off the heap until
+   * they get a hit, so that a stream of misses leaves nothing for the garbage collector to promote.
+   */
+  #published: SharedObject | undefined;
+  readonly #host: WriterHost = {
+    spaceOf: (slot) => this.#memory.bodyOf(slot),
+    enlarge: (slot, bytes) => this.#index.change((index) => index.enlarge(slot, bytes)),
+    discard: (slot) => {
+      this.#index.change((index) => {
+        index.discard(slot);
+      });
+    },
+    commit: (body, response) => this.#commit(body, response),
+  };
 
   constructor({ memory, thread, maxObjectBytes }: SharedStoreOptions) {
     this.maxObjectBytes = maxObjectBytes;
@@ -81,10 +89,12 @@ export class SharedStore implements CacheStore {
   }
 
   lookup(key: CacheKey): readonly StoredObject[] {
+    const { keyHeads, buckets, versions } = this.#memory;
+    const bucket = key.hash & (buckets - 1);
+    if (keyHeads.get(bucket) === 0) return NOTHING;
     const view = this.#views.get(key.text);
-    if (!view) return this.#look(key, NOTHING);
-    const isCurrent = this.#memory.versions.load(view.bucket) === view.version;
-    return isCurrent ? view.objects : this.#look(key, view.objects);
+    if (view && versions.load(bucket) === view.version) return view.objects;
+    return this.#look(key, bucket, view?.objects ?? NOTHING);
   }
 
   lease(object: StoredObject): Buffer | undefined {
@@ -92,15 +102,21 @@ export class SharedStore implements CacheStore {
     const uses = this.#memory.uses.get(object.slot);
     if (uses < MOST_USES) this.#memory.uses.set(object.slot, uses + 1);
     this.#memory.hits.add(object.slot, 1);
-    return object.body;
+    return this.#bodyOf(object);
   }
 
   /** A copy of the body, which does not count as a use. */
   copy(object: StoredObject): Buffer | undefined {
     if (!(object instanceof SharedObject) || !this.#hold(object)) return undefined;
-    const body = Buffer.from(object.body);
+    const body = Buffer.allocUnsafe(object.response.length);
+    copyBytes(this.#bodyOf(object), body, 0);
     this.release(object);
     return body;
+  }
+
+  /** The object must be leased. */
+  #bodyOf(object: SharedObject): Buffer {
+    return (object.body ??= this.#memory.bodyOf(object.slot, object.response.length));
   }
 
   #hold({ slot, stamp }: SharedObject): boolean {
@@ -127,7 +143,7 @@ export class SharedStore implements CacheStore {
     if (maxBytes > this.maxObjectBytes) return undefined;
     const firstBytes = length ?? Math.min(FIRST_BYTES, maxBytes);
     const slot = this.#index.change((index) => index.open(firstBytes, this.#thread));
-    return slot === 0 ? undefined : new SharedWriter(this.#hostOf(key, slot, since), maxBytes);
+    return slot === 0 ? undefined : new SharedWriter(this.#host, { key, slot, since }, maxBytes);
   }
 
   replace(old: StoredObject, next: StoredResponse, since: number): StoredObject | undefined {
@@ -171,16 +187,18 @@ export class SharedStore implements CacheStore {
   }
 
   variantsOf(uri: string): readonly StoredResponse[] {
-    const texts = this.#index.change((index) =>
-      index.uris.inBucket(hashOf(uri)).map((slot) => this.#memory.textOf(slot)),
+    const responses = this.#index.change((index) =>
+      index.uris
+        .inBucket(hashOf(uri))
+        .flatMap((slot) => new DescriptionReader(this.#memory, slot).response() ?? []),
     );
-    return texts.map((text) => decodeDescription(text).response).filter((response) => response.uri === uri);
+    return responses.filter((response) => response.uri === uri);
   }
 
   #entryAt(slot: number): StoredEntry {
     const { bodyUnits, textUnits, hits } = this.#memory;
     const bytes = (bodyUnits.get(slot) + textUnits.get(slot)) * UNIT;
-    const { uri, arrivedAtMs, namespace } = factsAt(this.#memory, slot);
+    const { uri, arrivedAtMs, namespace } = new DescriptionReader(this.#memory, slot).facts();
     return { uri, arrivedAtMs, namespace, bytes, hits: hits.get(slot) };
   }
 
@@ -193,76 +211,52 @@ export class SharedStore implements CacheStore {
     return this.#memory.stamp.load(slot) === stamp;
   }
 
-  #hostOf(key: CacheKey, slot: number, since: number): WriterHost {
-    return {
-      place: () => this.#memory.bodyOf(slot),
-      enlarge: (bytes) => this.#index.change((index) => index.enlarge(slot, bytes)),
-      discard: () => {
-        this.#index.change((index) => {
-          index.discard(slot);
-        });
-      },
-      commit: (response) =>
-        this.#publish(key, response, (index, text) => {
-          const isOutdated = this.#purges.hasPurged(response.uri, since);
-          if (isOutdated) index.discard(slot);
-          else index.close(slot, response.length, text.length);
-          return isOutdated ? 0 : slot;
-        }),
-    };
+  #commit({ key, slot, since }: PendingBody, response: StoredResponse): SharedObject | undefined {
+    return this.#publish(key, response, (index, text) => {
+      const isOutdated = this.#purges.hasPurged(response.uri, since);
+      if (isOutdated) index.discard(slot);
+      else index.close(slot, response.length, text.bytes);
+      return isOutdated ? 0 : slot;
+    });
   }
 
-  /** `take` gives the slot that the body lies in, out of sight; 0 when there is none any more. */
+  /** `take` returns the slot that holds the body and is not visible; 0 if the body is gone. */
   #publish(
     key: CacheKey,
     response: StoredResponse,
-    take: (index: StoreIndex, text: Buffer) => number,
+    take: (index: StoreIndex, text: EncodedDescription) => number,
   ): SharedObject | undefined {
-    const text = encodeDescription({ key: key.text, response });
-    const hashes = hashesOf(key, response);
-    const place = this.#index.change((index) => {
+    const text = new EncodedDescription(key, response);
+    this.#published = this.#index.change((index) => {
       const slot = take(index, text);
-      return slot > 0 && index.publish(slot, text, hashes) ? this.#placeOf(slot) : undefined;
+      if (slot === 0 || !index.publish(slot, text)) return undefined;
+      return new SharedObject(key, response, slot, this.#memory.stamp.get(slot));
     });
-    const object = place && new SharedObject(key, response, place);
-    if (object) {
-      // So that the next who looks finds this one instead of reading it again.
-      const others = this.#views.get(key.text)?.objects ?? NOTHING;
-      this.#views.set(key.text, { bucket: 0, version: OUTDATED, objects: [object, ...others] });
-    }
-    return object;
+    return this.#published;
   }
 
-  #look(key: CacheKey, known: readonly SharedObject[]): readonly SharedObject[] {
-    const { versions, keyHeads, keyHash, buckets } = this.#memory;
-    const bucket = key.hash & (buckets - 1);
-    if (known.length === 0 && keyHeads.load(bucket) === 0) return NOTHING;
-    const { version, found } = this.#index.change((index) => ({
-      version: versions.get(bucket),
-      found: index.keys
-        .inBucket(key.hash)
-        .filter((slot) => keyHash.get(slot) === (key.hash | 0))
-        .map((slot) => this.#find(slot, known)),
-    }));
-    const objects = found.flatMap((each) => (each instanceof SharedObject ? each : objectsOf(key, each)));
-    if (objects.length > 0) this.#views.set(key.text, { bucket, version, objects });
-    else this.#views.delete(key.text);
+  #look(key: CacheKey, bucket: number, known: readonly SharedObject[]): readonly SharedObject[] {
+    const { versions, keyHash } = this.#memory;
+    const objects: SharedObject[] = [];
+    const version = this.#index.change((index) => {
+      for (const slot of index.keys.inBucket(key.hash)) {
+        const object = keyHash.get(slot) === (key.hash | 0) && this.#objectAt(slot, key, known);
+        if (object) objects.push(object);
+      }
+      return versions.get(bucket);
+    });
+    if (objects.length > 0) this.#views.set(key.text, { version, objects });
+    else if (known.length > 0) this.#views.delete(key.text);
     return objects;
   }
 
-  #find(slot: number, known: readonly SharedObject[]): SharedObject | FoundObject {
+  /** Returns undefined if the slot belongs to another key with the same hash. */
+  #objectAt(slot: number, key: CacheKey, known: readonly SharedObject[]): SharedObject | undefined {
     const stamp = this.#memory.stamp.get(slot);
-    const before = known.find((object) => object.slot === slot && object.stamp === stamp);
-    return before ?? { place: this.#placeOf(slot), text: this.#memory.textOf(slot) };
+    for (const object of known) if (object.slot === slot && object.stamp === stamp) return object;
+    const last = this.#published;
+    if (last?.slot === slot && last.stamp === stamp && last.key.text === key.text) return last;
+    const response = new DescriptionReader(this.#memory, slot).response(key.text);
+    return response && new SharedObject(key, response, slot, stamp);
   }
-
-  #placeOf(slot: number): SlotPlace {
-    return { slot, stamp: this.#memory.stamp.get(slot), region: this.#memory.bodyOf(slot) };
-  }
-}
-
-/** None when another key has the same hash. */
-function objectsOf(key: CacheKey, { place, text }: FoundObject): readonly SharedObject[] {
-  const description = decodeDescription(text);
-  return description.key === key.text ? [new SharedObject(key, description.response, place)] : [];
 }

@@ -1,29 +1,40 @@
 import type { StoredResponse } from '../../stored-response.js';
+import type { CacheKey } from '../cache-key.js';
 import type { BodyWriter, StoredObject } from '../cache-store.js';
 import { copyBytes } from './copy-bytes.js';
 
-/** What a writer may do with its store. */
+/** What writers may do with their store. */
 export interface WriterHost {
-  /** Where the body lies. */
-  readonly place: () => Buffer;
-  /** Makes its place larger; false when there is none. */
-  readonly enlarge: (bytes: number) => boolean;
-  readonly commit: (response: StoredResponse) => StoredObject | undefined;
-  readonly discard: () => void;
+  /** The space that is allocated for the body. */
+  readonly spaceOf: (slot: number) => Buffer;
+  /** Returns false if there is no room for that many bytes. */
+  readonly enlarge: (slot: number, bytes: number) => boolean;
+  readonly commit: (body: PendingBody, response: StoredResponse) => StoredObject | undefined;
+  readonly discard: (slot: number) => void;
+}
+
+/** A body that is being written. */
+export interface PendingBody {
+  readonly key: CacheKey;
+  readonly slot: number;
+  /** The store's moment when its fetch began. */
+  readonly since: number;
 }
 
 /** Writes a body where it will be read. */
 export class SharedWriter implements BodyWriter {
   readonly #host: WriterHost;
+  readonly #body: PendingBody;
   readonly #maxBytes: number;
   #place: Buffer;
   #length = 0;
   #isOpen = true;
 
-  constructor(host: WriterHost, maxBytes: number) {
+  constructor(host: WriterHost, body: PendingBody, maxBytes: number) {
     this.#host = host;
+    this.#body = body;
     this.#maxBytes = maxBytes;
-    this.#place = host.place();
+    this.#place = host.spaceOf(body.slot);
   }
 
   write(bytes: Buffer): boolean {
@@ -45,20 +56,20 @@ export class SharedWriter implements BodyWriter {
       return undefined;
     }
     this.#isOpen = false;
-    return this.#host.commit(response);
+    return this.#host.commit(this.#body, response);
   }
 
   discard(): void {
     if (!this.#isOpen) return;
     this.#isOpen = false;
-    this.#host.discard();
+    this.#host.discard(this.#body.slot);
   }
 
   #holds(length: number): boolean {
     if (length <= this.#place.length) return true;
     const wanted = Math.min(this.#maxBytes, Math.max(length, 2 * this.#place.length));
-    if (!this.#host.enlarge(wanted)) return false;
-    this.#place = this.#host.place();
+    if (!this.#host.enlarge(this.#body.slot, wanted)) return false;
+    this.#place = this.#host.spaceOf(this.#body.slot);
     return true;
   }
 }

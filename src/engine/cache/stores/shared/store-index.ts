@@ -1,5 +1,6 @@
 import { enqueue, type EvictionLists } from '../eviction-order.js';
 import { MOST_VARIANTS, PENDING_SHARE } from '../limits.js';
+import type { EncodedDescription } from './description-codec.js';
 import { HashChains } from './hash-chains.js';
 import { NONE, Evictor } from './evictor.js';
 import { SlabSpace } from './slab-space.js';
@@ -25,13 +26,6 @@ import {
 const MOST_IN_BUCKET = 8 * MOST_VARIANTS;
 /** Taken with each body, so that its description lies beside it. */
 const TEXT_UNITS = 8;
-
-/** By what an object is found. */
-export interface SlotHashes {
-  readonly key: number;
-  readonly variant: number;
-  readonly uri: number;
-}
 
 /** The objects of a store in shared memory. For whoever holds the lock. */
 export class StoreIndex {
@@ -112,18 +106,18 @@ export class StoreIndex {
    * Makes a slot that was written, or taken out of sight, visible with a description; it replaces the same variant of its
    * key. False: there is no place for it, and the slot is free.
    */
-  publish(slot: number, text: Buffer, hashes: SlotHashes): boolean {
+  publish(slot: number, text: EncodedDescription): boolean {
     const { keyHash, variantHash, uriHash, textLength, uses, header } = this.#memory;
-    if (!this.#hasPlaceForText(slot, text.length)) {
+    if (!this.#hasPlaceForText(slot, text.bytes)) {
       this.#freeLater(slot);
       return false;
     }
-    textLength.set(slot, text.length);
-    text.copy(this.#memory.slab, this.#memory.textAt.get(slot) * UNIT);
-    this.#makeRoomInBucket(hashes);
-    keyHash.set(slot, hashes.key);
-    variantHash.set(slot, hashes.variant);
-    uriHash.set(slot, hashes.uri);
+    textLength.set(slot, text.bytes);
+    text.writeTo(this.#memory, slot);
+    this.#makeRoomInBucket(text);
+    keyHash.set(slot, text.key);
+    variantHash.set(slot, text.variant);
+    uriHash.set(slot, text.uri);
     uses.set(slot, 0);
     this.setState(slot, LIVE);
     this.link(slot);
@@ -223,9 +217,10 @@ export class StoreIndex {
     this.#memory.bodyUnits.set(slot, units);
   }
 
-  #makeRoomInBucket({ key, variant }: SlotHashes): void {
+  #makeRoomInBucket({ key, variant }: EncodedDescription): void {
     const { keyHash, variantHash } = this.#memory;
     const bucket = this.keys.inBucket(key);
+    if (bucket.length === 0) return;
     const variants = bucket.filter((slot) => keyHash.get(slot) === key);
     const same = variants.filter((slot) => variantHash.get(slot) === variant);
     const isFull = same.length === 0 && variants.length >= MOST_VARIANTS;
@@ -276,14 +271,13 @@ export class StoreIndex {
   /** Of a slot that is in no list. */
   #free(slot: number): void {
     const { bodyAt, bodyUnits, textAt, textUnits } = this.#memory;
-    const [body, bodySize, text, textSize] = [bodyAt, bodyUnits, textAt, textUnits].map((cells) =>
-      cells.get(slot),
-    );
+    const bodySize = bodyUnits.get(slot);
+    const textSize = textUnits.get(slot);
     this.setState(slot, FREE);
     bodyUnits.set(slot, 0);
     textUnits.set(slot, 0);
-    this.space.give(body ?? 0, bodySize ?? 0);
-    this.space.give(text ?? 0, textSize ?? 0);
+    this.space.give(bodyAt.get(slot), bodySize);
+    this.space.give(textAt.get(slot), textSize);
     this.giveSlot(slot);
   }
 

@@ -96,8 +96,9 @@ export class StoreMemory {
   /** See SlabSpace. */
   readonly tags: Cells;
   readonly slab: Buffer;
-  /** The slab again. */
+  /** The slab again, as integers and as floats. */
   readonly words: Cells;
+  readonly floats: Float64Array;
   readonly slabAt: number;
 
   constructor(shared: SharedArrayBuffer) {
@@ -144,28 +145,22 @@ export class StoreMemory {
     this.slabAt = Math.ceil(at / UNIT) * UNIT;
     this.slab = Buffer.from(shared, this.slabAt, this.units * UNIT);
     this.words = new Cells(new Int32Array(shared, this.slabAt, (this.units * UNIT) / CELL));
+    this.floats = new Float64Array(shared, this.slabAt, (this.units * UNIT) / (2 * CELL));
   }
 
-  /** What was handed out for a body. */
-  bodyOf(slot: number): Buffer {
-    return Buffer.from(
-      this.shared,
-      this.slabAt + this.bodyAt.get(slot) * UNIT,
-      this.bodyUnits.get(slot) * UNIT,
-    );
+  /** The start of a body; by default, all of the space that was allocated for it. */
+  bodyOf(slot: number, bytes = this.bodyUnits.get(slot) * UNIT): Buffer {
+    return this.viewOf(this.bodyAt.get(slot) * UNIT, bytes);
+  }
+
+  /** Bytes of the slab. */
+  viewOf(at: number, bytes: number): Buffer {
+    return Buffer.from(this.shared, this.slabAt + at, bytes);
   }
 
   /** The first of the nodes that a description begins with. They are counted through the slab. */
   textNodeOf(slot: number): number {
     return this.textAt.get(slot) * NODES_PER_UNIT;
-  }
-
-  /** A copy of what is stored beside a body, or of its beginning. */
-  textOf(slot: number, bytes = this.textLength.get(slot)): Buffer {
-    const at = this.textAt.get(slot) * UNIT;
-    const text = Buffer.allocUnsafe(bytes);
-    this.slab.copy(text, 0, at, at + text.length);
-    return text;
   }
 }
 

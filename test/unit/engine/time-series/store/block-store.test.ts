@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { cacheKeyOf } from '../../../../../src/engine/cache/stores/cache-key.js';
-import { MemoryStore } from '../../../../../src/engine/cache/stores/memory-store.js';
+import { privateStore } from '../../../../support/engine/private-store.js';
 import { BlockStore } from '../../../../../src/engine/time-series/store/block-store.js';
 import { compareLabels } from '../../../../../src/engine/time-series/prometheus/compare-labels.js';
 import { joinNeighbours, type SeriesPart } from '../../../../../src/engine/time-series/store/series-part.js';
@@ -18,7 +18,7 @@ const partOf = (from: number, to: number, fetchedAtMs: number): SeriesPart => ({
 describe('BlockStore', () => {
   it('forgets points when their time is over, however often later ones were added', () => {
     let nowMs = 1000;
-    const store = new MemoryStore({ maxSizeBytes: 1 << 20, maxObjectBytes: 1 << 16 });
+    const store = privateStore({ maxSizeBytes: 1 << 20, maxObjectBytes: 1 << 16 });
     const blocks = new BlockStore(() => nowMs);
     const identity = { store, key: 'a', uri: 'http://a.test/', namespace: 'a', ttlMs: 500 };
     const parts = joinNeighbours([partOf(0, 4, 1000), partOf(5, 5, 1400)], { compare: compareLabels });
@@ -31,7 +31,7 @@ describe('BlockStore', () => {
   });
 
   it('stores as several objects what is larger than one may be, and reads all or nothing', () => {
-    const store = new MemoryStore({ maxSizeBytes: 1 << 20, maxObjectBytes: 1 << 10 });
+    const store = privateStore({ maxSizeBytes: 1 << 20, maxObjectBytes: 1 << 10 });
     const identity = { store, key: 'a', uri: 'http://a.test/', namespace: 'a', ttlMs: 500 };
     const points = Buffer.from(Array.from({ length: 400 }, (_, at) => `[${String(at)},"1"]`).join(','));
     const parts = joinNeighbours([{ ...partOf(0, 399, 0), series: [{ metric: '{}', points }] }], {

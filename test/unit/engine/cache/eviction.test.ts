@@ -1,24 +1,17 @@
 import { expect } from 'chai';
-import { MemoryStore } from '../../../../src/engine/cache/stores/memory-store.js';
+import type { CacheStore } from '../../../../src/engine/cache/stores/cache-store.js';
 import { cacheKeyOf } from '../../../../src/engine/cache/stores/cache-key.js';
-import {
-  describeCacheStore,
-  expected,
-  found,
-  store,
-  storedOf,
-} from '../../../support/engine/cache-store-contract.js';
+import { expected, found, store, storedOf } from '../../../support/engine/cache-store-contract.js';
+import { privateStore } from '../../../support/engine/private-store.js';
 
-describeCacheStore('memory', (options) => new MemoryStore(options));
-
-describe('MemoryStore', () => {
+describe('eviction', () => {
   const KEPT = 20;
   /** Place for about a hundred objects of 1 KB. */
-  const create = (): MemoryStore => new MemoryStore({ maxSizeBytes: 220_000, maxObjectBytes: 100_000 });
-  const put = (target: MemoryStore, key: string): void => {
+  const create = (): CacheStore => privateStore({ maxSizeBytes: 180_000, maxObjectBytes: 100_000 });
+  const put = (target: CacheStore, key: string): void => {
     store(target, key, { response: storedOf(key, 1024), body: 'x'.repeat(1024) });
   };
-  const use = (target: MemoryStore, key: string): boolean => {
+  const use = (target: CacheStore, key: string): boolean => {
     const [stored] = target.lookup(cacheKeyOf(key));
     if (stored) target.lease(stored);
     return stored !== undefined;
@@ -58,11 +51,8 @@ describe('MemoryStore', () => {
   it('lets bodies being written take half of it at most', () => {
     const target = create();
     put(target, 'a');
-    expect(target.begin(cacheKeyOf('b'), expected(100_000))).to.not.equal(undefined);
+    expect(target.begin(cacheKeyOf('b'), expected(60_000))).to.not.equal(undefined);
     expect(target.begin(cacheKeyOf('c'), expected(50_000))).to.equal(undefined);
     expect(use(target, 'a')).to.equal(true);
-    const whole = new MemoryStore({ maxSizeBytes: 1_000, maxObjectBytes: 500 });
-    store(whole, 'k', { response: storedOf('k', 400), body: 'x'.repeat(400) });
-    expect(found(whole, 'k'), 'no place for the rest of the object').to.deep.equal([]);
   });
 });
