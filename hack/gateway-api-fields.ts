@@ -17,7 +17,7 @@ import type { OpenApiSchema } from './crds/open-api.js';
  * the Gateway API (experimental channel), which `make test` compares our schemas with. Needs Go. `--check` writes
  * nothing and fails when the file differs from the module.
  */
-const VERSION = '1.6.3';
+const VERSION = '1.7.0';
 const target = fileURLToPath(new URL(`../test/support/gateway-api-${VERSION}.fields.json`, import.meta.url));
 
 const Definition = Type.Object({
@@ -40,7 +40,7 @@ function moduleDirectory(): string {
   const output = execFileSync('go', ['mod', 'download', '-json', `sigs.k8s.io/gateway-api@v${VERSION}`], {
     cwd: mkdtempSync(join(tmpdir(), 'gateway-api-')),
     encoding: 'utf8',
-    env: { ...process.env, GOFLAGS: '-mod=mod' },
+    env: { ...process.env, GOFLAGS: '-mod=mod', GOTOOLCHAIN: 'go1.27.3' },
   });
   return Value.Parse(Type.Object({ Dir: Type.String() }), JSON.parse(output)).Dir;
 }

@@ -32,10 +32,19 @@ rules:
   - apiGroups: [networking.k8s.io]
     resources: [ingresses, ingressclasses]
     verbs: [list, watch]
-  # Which version of the Gateway API is installed.
+  # Which version of the Gateway API is installed, and which defaults its CRDs fill in.
   - apiGroups: [apiextensions.k8s.io]
     resources: [customresourcedefinitions]
-    resourceNames: [gateways.gateway.networking.k8s.io]
+    resourceNames:
+      - gateways.gateway.networking.k8s.io
+      - listenersets.gateway.networking.k8s.io
+      - httproutes.gateway.networking.k8s.io
+      - grpcroutes.gateway.networking.k8s.io
+      - tlsroutes.gateway.networking.k8s.io
+      - tcproutes.gateway.networking.k8s.io
+      - udproutes.gateway.networking.k8s.io
+      - referencegrants.gateway.networking.k8s.io
+      - backendtlspolicies.gateway.networking.k8s.io
     verbs: [get]
   # Policies of other products: when one is for a route or Gateway that is served here, an Event warns that it does not
   # apply. What is listed here is what is looked at; without these rules there is no warning.

@@ -140,6 +140,7 @@ export const DEFINITIONS = {
   }),
   Service: builtIn('services', core.ServiceSchema, {
     rules: [coreRules.nameIsLabel, coreRules.servicePorts],
+    trim: core.withRelevantAnnotations,
   }),
   EndpointSlice: builtIn('endpointslices', core.EndpointSliceSchema, {
     group: 'discovery.k8s.io',
@@ -177,14 +178,16 @@ interface Traits<S extends TSchema> extends Partial<Omit<Definition<S>, 'plural'
   readonly rules?: readonly Rule<Described<S>>[];
   /** Whether messages may show values of its fields. */
   readonly shown?: Shown;
+  /** Drops what the schema keeps but this object does not need. */
+  readonly trim?: (object: Described<S>) => Described<S>;
 }
 
 function define<S extends TSchema>(
   plural: string,
   schema: S,
-  { rules = [], shown = 'values', ...traits }: Traits<S> & Pick<Definition<S>, 'group'>,
+  { rules = [], shown = 'values', trim, ...traits }: Traits<S> & Pick<Definition<S>, 'group'>,
 ): Definition<S> {
-  const parser = createParser(schema, rules, shown);
+  const parser = createParser(schema, rules, shown, trim);
   return { plural, schema, parser, versions: ['v1'], namespaced: true, required: false, ...traits };
 }
 

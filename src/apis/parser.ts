@@ -25,6 +25,7 @@ export function createParser<S extends TSchema>(
   schema: S,
   rules: readonly Rule<Described<S>>[],
   shown: Shown,
+  trim: (object: Described<S>) => Described<S> = (object) => object,
 ): Parser<Described<S>> {
   const project = lazy<Projection>(() => compileProjection(schema));
   const tolerant = lazy(() => TypeCompiler.Compile(Type.Unsafe<Described<S>>(relax(schema))));
@@ -42,7 +43,7 @@ export function createParser<S extends TSchema>(
       const object = project()(raw, '');
       if (!tolerant().Check(object))
         return { problems: describeErrors(tolerant().Errors(object), object, shown) };
-      return { object: withUnsupported(withSharedSpec(object), unsupportedFieldsOf()(raw)) };
+      return { object: withUnsupported(withSharedSpec(trim(object)), unsupportedFieldsOf()(raw)) };
     },
     parseStrictly: (raw) => {
       const problems: FieldProblem[] = [];
@@ -58,7 +59,7 @@ export function createParser<S extends TSchema>(
         };
       for (const rule of rules) problems.push(...rule(object));
       return problems.length === 0
-        ? { object: withSharedSpec(object) }
+        ? { object: withSharedSpec(trim(object)) }
         : { problems: withoutConsequences(problems) };
     },
   };

@@ -1,5 +1,6 @@
 import { GATEWAY_GROUP } from '../apis/groups.js';
 import type { Condition } from '../apis/meta.js';
+import type { AddressOutcome } from '../graph/addresses/gateway-address.js';
 import { gatewayConditions } from '../graph/conditions/gateway.js';
 import { listenerConditions } from '../graph/conditions/listener.js';
 import type { ResolvedGateway, ResolvedListener, ResolvedListenerSet } from '../graph/graph.js';
@@ -13,9 +14,19 @@ export function gatewayConditionsOf(
 ): readonly Condition[] {
   const { node, accepted, listeners } = gateway;
   const conditions = [accepted, programmedOf(gateway, sets), resolvedOf(node.unresolved, listeners)];
+  if (!node.refused) conditions.push(addressesAssignedOf(gateway.address));
   // GEP-91: the condition must be there while the mode is on, and only then.
   if (node.insecureFallback) conditions.push(gatewayConditions.insecureFrontendValidation());
   return conditions;
+}
+
+/** GEP-5093. */
+function addressesAssignedOf({ addresses, problem, unassigned }: AddressOutcome): Condition {
+  const message = [problem?.message, unassigned].filter((part) => part !== undefined).join('; ');
+  if (message === '') return gatewayConditions.addressesAssigned();
+  return addresses.length > 0
+    ? gatewayConditions.addressesPartiallyAssigned(message)
+    : gatewayConditions.addressesNotAssigned(message);
 }
 
 function programmedOf(

@@ -1,4 +1,5 @@
 import type { Condition } from '../apis/meta.js';
+import { isWithheld } from '../graph/addresses/service-template.js';
 import type { Graph, ResolvedGateway, ResolvedListener, ResolvedListenerSet } from '../graph/graph.js';
 import {
   describeFaults,
@@ -36,6 +37,12 @@ function gatewayEvents({ node, accepted, address, listeners }: ResolvedGateway):
   const events = listeners.flatMap((listener) => listenerEvents(node.ref, listener));
   if (accepted.status !== 'True') events.push(warning(node.ref, 'Rejected', accepted.message));
   if (address.problem && !node.refused) events.push(warningOf(node.ref, address.problem));
+  if (address.unassigned !== undefined) events.push(warning(node.ref, 'Rejected', address.unassigned));
+  for (const key of address.service ? Object.keys(node.infrastructure.annotations) : []) {
+    if (!isWithheld(key, node)) continue;
+    const message = `Annotation ${key} is not put on the Service unless service_annotations of the GatewayClass lists it`;
+    events.push(warning(node.ref, 'Rejected', message));
+  }
   if (node.unresolved) events.push(warning(node.ref, 'InvalidCertificate', node.unresolved.message));
   return [...events, ...ignoredFieldEvents(node)];
 }

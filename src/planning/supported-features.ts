@@ -1,13 +1,11 @@
 import type { Kind } from '../apis/kinds.js';
 
-/**
- * What `GatewayClass.status.supportedFeatures` says: exactly what is implemented and has a test in the conformance
- * suite of Gateway API v1.6. Names without a test (session persistence, external authorisation, regular
- * expressions) are not published: two texts of the API spell them differently.
- */
+/** The names in `GatewayClass.status.supportedFeatures`: those of Gateway API v1.7 that are implemented. */
 const HTTP: readonly string[] = [
   'Gateway',
   'GatewayAddressEmpty',
+  'GatewayAddressRoutability',
+  'GatewayAddressRoutabilityCluster',
   'GatewayBackendClientCertificate',
   'GatewayFrontendClientCertificateValidation',
   'GatewayFrontendClientCertificateValidationInsecureFallback',
@@ -24,6 +22,7 @@ const HTTP: readonly string[] = [
   'HTTPRouteBackendProtocolWebSocket',
   'HTTPRouteBackendRequestHeaderModification',
   'HTTPRouteBackendTimeout',
+  'HTTPRouteBackendURLRewrite',
   'HTTPRouteCORS',
   'HTTPRouteDestinationPortMatching',
   'HTTPRouteHostRewrite',
@@ -39,8 +38,10 @@ const HTTP: readonly string[] = [
   'HTTPRouteRequestPercentageMirror',
   'HTTPRouteRequestTimeout',
   'HTTPRouteResponseHeaderModification',
+  // These two are the names of v1.6, whose suite reads them.
   'HTTPRouteRetry',
   'HTTPRouteRetryBackendTimeout',
+  'HTTPRouteRetryCodes',
   'HTTPRouteRetryConnectionError',
   'HTTPRouteSchemeRedirect',
 ];
@@ -48,7 +49,7 @@ const HTTP: readonly string[] = [
 /** Features that need a kind whose CRD may be missing. */
 const BY_KIND: ReadonlyMap<Kind, readonly string[]> = new Map<Kind, readonly string[]>([
   ['BackendTLSPolicy', ['BackendTLSPolicy', 'BackendTLSPolicySANValidation']],
-  ['GRPCRoute', ['GRPCRoute', 'GRPCRouteNamedRouteRule']],
+  ['GRPCRoute', ['GRPCRoute', 'GRPCRouteNamedRouteRule', 'GRPCRouteRequestHeaderModifier']],
   ['ListenerSet', ['ListenerSet']],
   ['ReferenceGrant', ['ReferenceGrant']],
   ['TCPRoute', ['TCPRoute']],

@@ -37,8 +37,8 @@ export function infrastructureService(
  * deletes it when its Gateway is gone.
  */
 export function addressService(
-  { gateway, labels, annotations }: PlannedInfrastructure,
-  { namespace, name, selector, ports }: OwnService,
+  { gateway, labels }: PlannedInfrastructure,
+  { namespace, name, selector, ports, annotations, spec }: OwnService,
 ) {
   return {
     apiVersion: 'v1',
@@ -50,7 +50,7 @@ export function addressService(
       annotations: { ...annotations, [GATEWAY_ANNOTATION]: `${gateway.namespace}/${gateway.name}` },
     },
     spec: {
-      type: 'LoadBalancer',
+      ...spec,
       selector,
       ports: ports.map((one) => ({ ...one, name: `${one.protocol.toLowerCase()}-${String(one.port)}` })),
     },

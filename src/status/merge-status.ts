@@ -1,3 +1,4 @@
+import type { StatusAddress } from '../graph/addresses/gateway-address.js';
 import type {
   DesiredStatus,
   GatewayClassStatus,
@@ -25,9 +26,19 @@ const OWNED = {
     'Accepted',
     'Programmed',
     'ResolvedRefs',
+    'AddressesAssigned',
     'AttachedListenerSets',
     'InsecureFrontendValidationMode',
     'Scheduled',
+    'Ready',
+  ]),
+  listener: new Set([
+    'Accepted',
+    'Programmed',
+    'ResolvedRefs',
+    'Conflicted',
+    'OverlappingTLSConfig',
+    'Detached',
     'Ready',
   ]),
   listenerset: new Set(['Accepted', 'Programmed', 'ResolvedRefs', 'Conflicted']),
@@ -88,11 +99,20 @@ function gatewayClassFields(before: JsonObject, desired: GatewayClassStatus, tim
 function gatewayFields(before: JsonObject, desired: GatewayStatus, time: MergeTime): JsonObject {
   const { addresses, attachedListenerSets } = desired;
   return {
-    addresses: addresses.map(({ type, value }) => ({ type, value })),
+    addresses: addresses.map((address) => toStoredAddress(address, listAt(before, 'addresses'))),
     attachedListenerSets,
     conditions: mergeConditions(listAt(before, 'conditions'), desired.conditions, OWNED.gateway, time),
     listeners: mergeListeners(listAt(before, 'listeners'), desired.listeners, time),
   };
+}
+
+/** GEP-5093 asks for an explicit empty routability. Most CRDs prune the field, so its absence is no reason to write. */
+function toStoredAddress(
+  { type, value, routability = '' }: StatusAddress,
+  before: readonly unknown[],
+): unknown {
+  const isPruned = routability === '' && before.some((one) => sameValue(one, { type, value }));
+  return isPruned ? { type, value } : { type, value, routability };
 }
 
 function listenerSetFields(before: JsonObject, desired: ListenerSetStatus, time: MergeTime): JsonObject {
@@ -115,7 +135,7 @@ function mergeListeners(
       // Written also when empty: CRDs before v1.5 require it.
       supportedKinds: supportedKinds.map(({ group, kind }) => ({ group, kind })),
       attachedRoutes,
-      conditions: mergeConditions(listAt(before, 'conditions'), conditions, 'all', time),
+      conditions: mergeConditions(listAt(before, 'conditions'), conditions, OWNED.listener, time),
     };
     return sameValue(before, stored) ? before : stored;
   });

@@ -36,7 +36,7 @@ function toRetryOfPolicy(
   };
 }
 
-/** GEP-1731 leaves the number of attempts to us when it is not given: one more try. */
+/** GEP-1731. With `attempts: 0`, not even a failed connection is retried. */
 function toRetry(
   { attempts = 1, codes = [], backoff }: NonNullable<Retry>,
   { retryBudget }: Budget,

@@ -1,4 +1,4 @@
-import type { SessionPersistence } from '../apis/gateway/session-persistence.js';
+import { type SessionPersistence, sessionSettingsOf } from '../apis/gateway/session-persistence.js';
 import type { BackendSettings } from '../graph/policies/backends/backend-settings.js';
 import type { RuleBackendSettings } from '../graph/policies/backends/backend-settings-resolver.js';
 import type * as ir from '../ir/http.js';
@@ -19,7 +19,9 @@ function withCookie(
 ): ir.SessionPersistence {
   const all = settings ? [settings.rule, ...settings.backends.values()] : [];
   const cookie = all.find((one) => one.sessionCookie)?.sessionCookie;
-  return cookie && session.type === 'cookie' ? { ...session, cookie } : session;
+  return cookie && session.type === 'cookie'
+    ? { ...session, cookie: { ...session.cookie, ...cookie } }
+    : session;
 }
 
 /** How a rule keeps clients on one endpoint: as it says itself, else as policies do. */
@@ -29,17 +31,17 @@ export function toSession(
   settings: RuleBackendSettings | undefined,
 ): Pick<ir.HttpRule, 'sessionPersistence'> {
   if (!sessionPersistence) return settings ? ofPolicies(settings, { route, index }) : {};
-  const { type, cookieConfig, absoluteTimeout } = sessionPersistence;
+  const { type, cookie, absoluteTimeout } = sessionPersistence;
+  const { name, lifetimeType } = sessionSettingsOf(sessionPersistence);
   const absoluteTimeoutMs = absoluteTimeout === undefined ? undefined : parseDuration(absoluteTimeout);
   return {
     sessionPersistence: withCookie(
       {
         type: type === 'Header' ? 'header' : 'cookie',
-        name:
-          sessionPersistence.sessionName ??
-          sessionName(`${route}/${index}`, type === 'Header' ? 'Header' : 'Cookie'),
-        lifetime: cookieConfig?.lifetimeType === 'Permanent' ? 'permanent' : 'session',
+        name: name ?? sessionName(`${route}/${index}`, type === 'Header' ? 'Header' : 'Cookie'),
+        lifetime: lifetimeType === 'Permanent' ? 'permanent' : 'session',
         ...(absoluteTimeoutMs !== undefined && { absoluteTimeoutMs }),
+        ...(cookie && { cookie: { path: cookie.path } }),
       },
       settings,
     ),

@@ -29,6 +29,13 @@ export const ServiceSchema = namespaced(
         externalName: Type.Optional(Type.String()),
         /** Of the published Service: a Service for one Gateway selects the same pods. */
         selector: Type.Optional(textMap()),
+        /** Of the published Service: the Services of Gateways inherit these five. */
+        externalTrafficPolicy: Type.Optional(Type.String()),
+        ipFamilies: Type.Optional(Type.Array(Type.String())),
+        ipFamilyPolicy: Type.Optional(Type.String()),
+        loadBalancerClass: Type.Optional(Type.String()),
+        loadBalancerSourceRanges: Type.Optional(Type.Array(Type.String())),
+        trafficDistribution: Type.Optional(Type.String()),
         ports: Type.Array(ServicePortSchema, {
           default: [],
           'x-kubernetes-list-type': 'map',
@@ -38,18 +45,12 @@ export const ServiceSchema = namespaced(
       {
         unread: [
           'allocateLoadBalancerNodePorts',
-          'externalTrafficPolicy',
           'healthCheckNodePort',
           'internalTrafficPolicy',
-          'ipFamilies',
-          'ipFamilyPolicy',
-          'loadBalancerClass',
           'loadBalancerIP',
-          'loadBalancerSourceRanges',
           'publishNotReadyAddresses',
           'sessionAffinity',
           'sessionAffinityConfig',
-          'trafficDistribution',
         ],
       },
     ),
@@ -74,6 +75,21 @@ export const ServiceSchema = namespaced(
       ),
     ),
   },
-  { unread: [] },
+  { unread: [], keepAnnotations: [''] },
 );
 export type Service = Described<typeof ServiceSchema>;
+
+/**
+ * Keeps the annotations of load balancers, which the Services of Gateways inherit. Other Services keep only ours, so that
+ * an annotation that changes often does not cause a pass.
+ */
+export function withRelevantAnnotations(service: Service): Service {
+  const { annotations } = service.metadata;
+  if (!annotations) return service;
+  const isKept = (key: string): boolean =>
+    service.spec.type === 'LoadBalancer'
+      ? !key.startsWith('kubectl.kubernetes.io/')
+      : key.startsWith('trickstercache.org/');
+  const kept = Object.fromEntries(Object.entries(annotations).filter(([key]) => isKept(key)));
+  return { ...service, metadata: { ...service.metadata, annotations: kept } };
+}

@@ -30,6 +30,8 @@ export const GatewayAddressSchema = Type.Object({
     default: 'IPAddress',
   }),
   value: Type.Optional(Type.String({ maxLength: 253 })),
+  /** GEP-5093: empty, `Cluster` or a domain-prefixed scope. */
+  routability: Type.Optional(Type.String({ maxLength: 253 })),
 });
 export type GatewayAddress = Described<typeof GatewayAddressSchema>;
 
@@ -97,7 +99,12 @@ export const GatewaySchema = namespaced(
       Type.Object(
         {
           addresses: Type.Optional(
-            atomicList(Type.Object({ type: Type.String({ default: 'IPAddress' }), value: Type.String() })),
+            atomicList(
+              Type.Object(
+                { type: Type.String({ default: 'IPAddress' }), value: Type.String() },
+                { unread: ['routability'] },
+              ),
+            ),
           ),
         },
         { unread: ['conditions', 'listeners', 'attachedListenerSets'] },

@@ -91,7 +91,7 @@ export const ExternalAuthSchema = Type.Object({
       allowedResponseHeaders: Type.Optional(setList(Type.String(), { maxItems: 64 })),
     }),
   ),
-  forwardBody: Type.Optional(Type.Object({ maxSize: Type.Optional(Type.Integer()) })),
+  forwardBody: Type.Optional(Type.Object({ maxSize: Type.Optional(Type.Integer({ minimum: 0 })) })),
 });
 export type ExternalAuth = Described<typeof ExternalAuthSchema>;
 

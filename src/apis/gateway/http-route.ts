@@ -64,7 +64,7 @@ export type HttpRouteTimeouts = Described<typeof HttpRouteTimeoutsSchema>;
 /** GEP-1731. */
 export const HttpRouteRetrySchema = Type.Object({
   codes: Type.Optional(setList(Type.Integer({ minimum: 400, maximum: 599 }))),
-  attempts: Type.Optional(Type.Integer({ minimum: 1 })),
+  attempts: Type.Optional(Type.Integer({ minimum: 0, default: 1 })),
   backoff: Type.Optional(duration()),
 });
 export type HttpRouteRetry = Described<typeof HttpRouteRetrySchema>;

@@ -14,7 +14,12 @@ import {
   subdomain,
   type Described,
 } from '../schema.js';
-import { ObjectReferenceSchema, SecretObjectReferenceSchema } from './references.js';
+import { ExternalAuthSchema } from './http-filter.js';
+import {
+  ObjectReferenceSchema,
+  SecretObjectReferenceSchema,
+  LocalObjectReferenceSchema,
+} from './references.js';
 
 export const annotationMap = (maxProperties: number) =>
   mapOf(Type.String({ minLength: 0, maxLength: 4096 }), { maxProperties });
@@ -52,6 +57,14 @@ export const AllowedRoutesSchema = Type.Object(
 );
 export type AllowedRoutes = Described<typeof AllowedRoutesSchema>;
 
+/** GEP-5224: runs before route matching. */
+const ListenerFilterSchema = Type.Object({
+  type: openOneOf(['ExternalAuth', 'ExtensionRef']),
+  externalAuth: Type.Optional(ExternalAuthSchema),
+  extensionRef: Type.Optional(LocalObjectReferenceSchema),
+});
+export type ListenerFilter = Described<typeof ListenerFilterSchema>;
+
 /** A listener of a Gateway or of a ListenerSet: they have the same fields. */
 export const ListenerSchema = Type.Object({
   name: subdomain(),
@@ -66,6 +79,9 @@ export const ListenerSchema = Type.Object({
   }),
   tls: Type.Optional(ListenerTlsSchema),
   allowedRoutes: AllowedRoutesSchema,
+  filters: Type.Optional(
+    Type.Object({ requests: Type.Optional(atomicList(ListenerFilterSchema, { maxItems: 16 })) }),
+  ),
 });
 export type Listener = Described<typeof ListenerSchema>;
 

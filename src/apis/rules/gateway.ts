@@ -9,7 +9,12 @@ const QUALIFIED_NAME =
 
 export function* gatewayAddresses({ spec: { addresses = [] } }: Gateway): Generator<FieldProblem> {
   const seen = new Set<string>();
-  for (const [index, { type, value }] of addresses.entries()) {
+  for (const [index, { type, value, routability = '' }] of addresses.entries()) {
+    yield* problemWhen(
+      !['', 'Cluster'].includes(routability) && !routability.includes('/'),
+      `${itemPath('spec.addresses', index)}.routability`,
+      `must be empty, Cluster or a domain-prefixed scope, not "${routability}"`,
+    );
     if (value === undefined) continue;
     const path = `${itemPath('spec.addresses', index)}.value`;
     yield* problemWhen(

@@ -1,5 +1,6 @@
 import type { Listener } from '../gateway/index.js';
 import { itemPath, type FieldProblem } from '../validation/field-problem.js';
+import { backendPort, requiredField } from './route-filters.js';
 import { problemWhen } from './rule.js';
 
 interface WithListeners {
@@ -11,6 +12,7 @@ export function* listenerRules({ spec }: WithListeners): Generator<FieldProblem>
   for (const [index, listener] of spec.listeners.entries()) {
     const path = itemPath('spec.listeners', index);
     yield* listenerTls(listener, `${path}.tls`);
+    yield* listenerFilters(listener, `${path}.filters`);
     yield* problemWhen(
       ['TCP', 'UDP'].includes(listener.protocol) && listener.hostname !== undefined,
       `${path}.hostname`,
@@ -39,6 +41,25 @@ function* listenerTls({ protocol, tls }: Listener, path: string): Generator<Fiel
     `${path}.certificateRefs`,
     'is required for mode Terminate: name the Secret with the certificate',
   );
+}
+
+const FIELD_OF_FILTER: Readonly<Record<string, string>> = {
+  ExternalAuth: 'externalAuth',
+  ExtensionRef: 'extensionRef',
+};
+
+function* listenerFilters({ protocol, filters }: Listener, path: string): Generator<FieldProblem> {
+  yield* problemWhen(
+    filters !== undefined && protocol !== 'HTTP' && protocol !== 'HTTPS',
+    path,
+    `must not be set for protocol ${protocol}: use HTTP or HTTPS`,
+  );
+  for (const [index, filter] of (filters?.requests ?? []).entries()) {
+    const at = itemPath(`${path}.requests`, index);
+    yield* requiredField<string>(filter, FIELD_OF_FILTER, at);
+    if (filter.externalAuth)
+      yield* backendPort(filter.externalAuth.backendRef, `${at}.externalAuth.backendRef`);
+  }
 }
 
 function* distinctListeners(listeners: readonly Listener[]): Generator<FieldProblem> {

@@ -1,5 +1,6 @@
 import { parseDuration } from '../../util/text/duration.js';
 import type { BackendObjectReference, ParentRef, SessionPersistence } from '../gateway/index.js';
+import { sessionSettingsOf } from '../gateway/session-persistence.js';
 import { itemPath, type FieldProblem } from '../validation/field-problem.js';
 import { backendPort } from './route-filters.js';
 import { problemWhen } from './rule.js';
@@ -83,16 +84,23 @@ export function* sessionPersistence(
   session: SessionPersistence | undefined,
   path: string,
 ): Generator<FieldProblem> {
+  if (!session) return;
   yield* problemWhen(
-    session?.cookieConfig?.lifetimeType === 'Permanent' && session.absoluteTimeout === undefined,
+    sessionSettingsOf(session).lifetimeType === 'Permanent' && session.absoluteTimeout === undefined,
     `${path}.absoluteTimeout`,
     'is required for cookies of lifetimeType Permanent',
   );
-  yield* problemWhen(
-    session?.cookieConfig !== undefined && session.type !== 'Cookie',
-    `${path}.cookieConfig`,
-    'must only be set for type Cookie',
-  );
+  for (const [field, type] of [
+    ['cookie', 'Cookie'],
+    ['cookieConfig', 'Cookie'],
+    ['header', 'Header'],
+  ] as const) {
+    yield* problemWhen(
+      session[field] !== undefined && session.type !== type,
+      `${path}.${field}`,
+      `must only be set for type ${type}`,
+    );
+  }
 }
 
 /** Both in milliseconds; undefined when a text is none, which the schema has reported. */

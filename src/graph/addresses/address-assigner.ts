@@ -5,6 +5,7 @@ import { Memo, StableValues } from '../memory/memo.js';
 import type { Rows } from '../memory/rows.js';
 import type { GatewayNode } from '../nodes/gateway.js';
 import { assignPoolAddresses, type HeldAddresses } from './address-pool.js';
+import { wantsAddress } from './address-requests.js';
 import { assignOwnServices } from './own-services.js';
 import {
   sharedAddress,
@@ -12,6 +13,7 @@ import {
   type PublishedAddresses,
   type PublishedPorts,
 } from './gateway-address.js';
+import { withRoutability } from './routability.js';
 
 interface AddressInput {
   readonly cluster: ClusterSnapshot;
@@ -37,14 +39,15 @@ export class AddressAssigner {
   assign(gateways: readonly GatewayNode[], input: AddressInput): ReadonlyMap<string, AddressOutcome> {
     const { cluster, publishedAddresses, publishedPorts } = input;
     const pools = [...cluster.AddressPool.values()];
-    const pooled = gateways.filter(({ parameters, refused }) => parameters.addressing === 'pool' && !refused);
-    const owning = gateways.filter(
-      ({ parameters, refused }) => parameters.addressing === 'service' && !refused,
-    );
+    const inMode = (mode: string): readonly GatewayNode[] =>
+      gateways.filter((node) => node.parameters.addressing === mode && !node.refused && wantsAddress(node));
+    const [pooled, owning] = [inMode('pool'), inMode('service')];
+    const published = publishedPorts && cluster.Service.get(publishedPorts.service);
     const held = new Map(pooled.map(({ id }) => [id, this.#heldBy(id, cluster)]));
     const inputs = [
       publishedAddresses,
       publishedPorts,
+      published,
       cluster.Namespace,
       ...gateways,
       '|',
@@ -65,15 +68,20 @@ export class AddressAssigner {
         libraries: this.#libraries,
       });
       const fromPools = assignPoolAddresses(pooled, pools, held, { lookup, libraries: this.#libraries });
-      return this.#settle(
-        gateways,
-        (node) =>
-          fromPools.get(node.id) ??
-          ownServices.get(node.id) ?? {
-            ...sharedAddress(node, publishedAddresses, this.#libraries),
-            ...(publishedPorts && { reachable: publishedPorts }),
-          },
-      );
+      return this.#settle(gateways, (node) => {
+        if (!wantsAddress(node))
+          return withRoutability(node, { bind: [], addresses: [] }, undefined, this.#libraries);
+        const own = fromPools.get(node.id) ?? ownServices.get(node.id);
+        if (own) {
+          const service = own.service && cluster.Service.get(`${own.service.namespace}/${own.service.name}`);
+          return withRoutability(node, own, service, this.#libraries);
+        }
+        const shared = {
+          ...sharedAddress(node, publishedAddresses, this.#libraries),
+          ...(publishedPorts && { reachable: publishedPorts }),
+        };
+        return withRoutability(node, shared, published, this.#libraries);
+      });
     });
     this.#held = new Map(pooled.map(({ id }) => [id, assigned.get(id)?.addresses ?? []]));
     return assigned;

@@ -11,6 +11,8 @@ import { placeOf } from './socket.js';
 export interface StatusAddress {
   readonly type: 'IPAddress' | 'Hostname';
   readonly value: string;
+  /** GEP-5093; absent for the default. */
+  readonly routability?: string;
 }
 
 /** Where a Gateway is reached and where its listeners are bound. */
@@ -20,6 +22,8 @@ export interface AddressOutcome {
   readonly addresses: readonly StatusAddress[];
   /** Why Programmed is False. */
   readonly problem?: Condition;
+  /** Which entries of `spec.addresses` are not satisfied while the Gateway is served at the others. */
+  readonly unassigned?: string;
   /** The only ports that clients reach at these addresses; absent: all. */
   readonly reachable?: PublishedPorts;
   /** Ports of the pod by what clients connect to, `80/TCP`; absent: the same ones. */

@@ -8,10 +8,11 @@ import type { ListenerNode } from '../nodes/listener.js';
 import type { ListenerSetNode } from '../nodes/listener-set.js';
 import { sharedAddress, type AddressOutcome, type PublishedPorts } from './gateway-address.js';
 import { serviceAddresses } from './service-addresses.js';
+import { type ServiceTemplate, serviceTemplateOf } from './service-template.js';
 import { placeOf } from './socket.js';
 
 /** The Service that a Gateway is to have for itself; it selects the pods that the published Service selects. */
-export interface OwnService {
+export interface OwnService extends ServiceTemplate {
   readonly namespace: string;
   readonly name: string;
   readonly selector: Readonly<Record<string, string>>;
@@ -53,8 +54,9 @@ export function assignOwnServices(
 ): ReadonlyMap<string, AddressOutcome> {
   const { services, published } = input;
   if (gateways.length === 0) return new Map();
-  const selector = published && services.get(published.service)?.spec.selector;
-  if (!published || !selector) return new Map(gateways.map(({ id }) => [id, WITHOUT_PODS]));
+  const model = published && services.get(published.service);
+  const selector = model?.spec.selector;
+  if (!published || !model || !selector) return new Map(gateways.map(({ id }) => [id, WITHOUT_PODS]));
   const namespace = published.service.slice(0, published.service.indexOf('/'));
   const taken = takenPorts(namespace, services);
   const sets = [...input.listenerSets];
@@ -62,25 +64,27 @@ export function assignOwnServices(
     [...gateways].sort(compareAge).map((node) => {
       const name = serviceNameOf(node.id);
       const existing = services.get(`${namespace}/${name}`);
+      const template = serviceTemplateOf(node, model, existing);
+      if ('problem' in template) return [node.id, withoutAddress(template.problem)];
       const listeners = [
         ...node.listeners,
         ...sets.filter((set) => set.gateway === node.id && set.allowed).flatMap((set) => set.listeners),
       ];
       const ports = portsOf(listeners, existing, taken);
       const isComplete = existing !== undefined && hasPorts(existing, ports);
-      const service = { namespace, name, selector, ports, isComplete };
+      const service = { namespace, name, selector, ports, isComplete, ...template };
       return [node.id, outcomeOf(node, service, existing, input.libraries)];
     }),
   );
 }
 
-const WITHOUT_PODS: AddressOutcome = {
-  bind: [],
-  addresses: [],
-  problem: gatewayConditions.addressNotAssigned(
-    'addressing: service needs kubernetes.published_service, whose pods the Service of the Gateway selects',
-  ),
-};
+const WITHOUT_PODS = withoutAddress(
+  'A Service for the Gateway (addressing: service, or routability Cluster) needs kubernetes.published_service, whose pods it selects',
+);
+
+function withoutAddress(problem: string): AddressOutcome {
+  return { bind: [], addresses: [], problem: gatewayConditions.addressNotAssigned(problem) };
+}
 
 /** Distinct for each Gateway of the cluster: the Services of all are in one namespace. */
 function serviceNameOf(gateway: string): string {

@@ -38,6 +38,13 @@ export const gatewayConditions = {
   notProgrammed: (): Condition =>
     condition('Programmed', 'False', 'Invalid', 'The Gateway is not accepted, so nothing of it is served'),
 
+  addressesAssigned: (): Condition =>
+    condition('AddressesAssigned', 'True', 'AddressesAssigned', 'The Gateway has its addresses'),
+  addressesPartiallyAssigned: (problem: string): Condition =>
+    condition('AddressesAssigned', 'False', 'PartiallyAssigned', problem),
+  addressesNotAssigned: (problem: string): Condition =>
+    condition('AddressesAssigned', 'False', 'NotAssigned', problem),
+
   resolvedRefs: (): Condition =>
     condition('ResolvedRefs', 'True', 'ResolvedRefs', 'All references of the Gateway are resolved'),
   listenersNotResolved: (listeners: readonly string[]): Condition =>

@@ -32,6 +32,8 @@ export const listenerConditions = {
     condition('ResolvedRefs', 'False', 'InvalidCertificateRef', problem),
   refNotPermitted: (problem: string): Condition =>
     condition('ResolvedRefs', 'False', 'RefNotPermitted', problem),
+  invalidFilterRef: (problem: string): Condition =>
+    condition('ResolvedRefs', 'False', 'InvalidListenerFilterRef', problem),
   invalidCaCertificateRef: (problem: string): Condition =>
     condition('ResolvedRefs', 'False', 'InvalidCACertificateRef', problem),
   invalidCaCertificateKind: (problem: string): Condition =>

@@ -15,6 +15,8 @@ export interface ClassParameters extends ClassControls, ClassBackendSettings, Se
   /** `service` dials the ClusterIP, `endpoint` the addresses of the EndpointSlices. */
   readonly routingMode: 'endpoint' | 'service';
   readonly addressing: Addressing;
+  /** Keys, or prefixes that end in `*`, of the annotations that a Gateway may put on its Service. */
+  readonly serviceAnnotations?: readonly string[];
   /** Lifts the ownership of hosts between the namespaces of one Gateway namespace. */
   readonly crossNamespacePaths: boolean;
   /** HTTPRoutes and GRPCRoutes may share a hostname on a listener. */
@@ -106,6 +108,14 @@ export const CLASS_PARAMETERS: ReadonlyMap<string, ClassParameter> = new Map<str
       default: 'shared',
       meaning:
         "where a Gateway's address comes from: `shared` the published Service, `service` one of its own ([addresses](../getting-started/install.md#gateway-addresses)), `pool` an AddressPool",
+    },
+  ],
+  [
+    'service_annotations',
+    {
+      read: (text) => ({ serviceAnnotations: text.split(/[\s,]+/).filter((key) => key !== '') }),
+      meaning:
+        'Comma-separated keys, or prefixes that end in `*`, of the annotations that a Gateway may set on its own Service. By default, it may set any but inherited ones and those of external-dns',
     },
   ],
   [

@@ -1,7 +1,8 @@
-import { backendCertificateRef, type Gateway, type GatewayAddress } from '../../apis/gateway/gateway.js';
+import { backendCertificateRef, type Gateway } from '../../apis/gateway/gateway.js';
 import { GATEWAY_GROUP } from '../../apis/groups.js';
 import type { LabelSelector } from '../../apis/label-selector.js';
 import type { Condition } from '../../apis/meta.js';
+import { type AddressRequests, addressRequestsOf, isClusterInternal } from '../addresses/address-requests.js';
 import { resolveCertificates, type CertificateNode } from '../references/certificate.js';
 import type { ClassParameters } from './class-parameters.js';
 import { usesInsecureFallback } from './client-validation.js';
@@ -18,13 +19,12 @@ import type { Checked } from '../checks/checked.js';
 import { checkGateway, type GatewayCheck } from '../checks/gateway.js';
 
 /** A Gateway of one of our classes on its own. Does not hold the object, which changes with our own status writes. */
-export interface GatewayNode extends Aged, WithIgnoredFields {
+export interface GatewayNode extends Aged, WithIgnoredFields, AddressRequests {
   readonly ref: ObjectRef;
   readonly generation: number;
   readonly className: string;
   readonly parameters: ClassParameters;
   readonly listeners: readonly ListenerNode[];
-  readonly requestedAddresses: readonly GatewayAddress[];
   readonly allowedListeners: { readonly from: string; readonly selector?: LabelSelector };
   /** Why nothing of it can be served, whatever its listeners are. */
   readonly refused?: Condition;
@@ -50,7 +50,12 @@ export function examineGateway(
   const gatewayClass = scope.lookup.find('classes', spec.gatewayClassName);
   if (!gatewayClass) return undefined;
 
-  const parameters = gatewayClass.parameters ?? scope.settings.defaults;
+  const requests = addressRequestsOf(gateway);
+  const ofClass = gatewayClass.parameters ?? scope.settings.defaults;
+  // On a shared port it would be reachable through the published address too.
+  const parameters: ClassParameters = isClusterInternal(requests)
+    ? { ...ofClass, addressing: 'service' }
+    : ofClass;
   const inner: GatewayScope = { ...scope, gateway, parameters };
   const owner: ListenerOwner = {
     kind: 'Gateway',
@@ -68,7 +73,7 @@ export function examineGateway(
     className: gatewayClass.name,
     parameters,
     listeners: examineListeners(check.listeners, owner, inner),
-    requestedAddresses: spec.addresses ?? [],
+    ...requests,
     allowedListeners: allowedListenersOf(gateway),
     ...(refused && { refused }),
     ...resolveClientCertificate(gateway, scope),

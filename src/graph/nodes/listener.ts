@@ -10,6 +10,8 @@ import { normalizeHostname } from '../references/hostname.js';
 import { readTlsParameters } from '../references/tls-options.js';
 import type { TlsParameters } from '../../formats/tls/tls-parameters.js';
 import type { GatewayScope } from './gateway-scope.js';
+import type { FilterNode } from './http-rule.js';
+import { resolveListenerFilters } from './listener-filters.js';
 import type { RouteKind } from './route-kind.js';
 import type { ListenerCheck } from '../checks/listeners.js';
 
@@ -41,6 +43,10 @@ export interface ListenerNode {
   readonly supportedKinds: readonly RouteKind[];
   readonly namespaces: { readonly from: string; readonly selector?: LabelSelector };
   readonly tls?: TerminationSpec;
+  /** They run before route matching; absent when there are none. */
+  readonly filters?: readonly FilterNode[];
+  /** It has a restriction that cannot be applied, so no broader listener may serve its hostname instead. */
+  readonly isClosed?: true;
   /** Why it is not Accepted. */
   readonly notAccepted?: Condition;
   /** Why ResolvedRefs is False; whether it is served nevertheless says `servable`. */
@@ -72,7 +78,16 @@ export function examineListeners(
   owner: ListenerOwner,
   scope: GatewayScope,
 ): readonly ListenerNode[] {
-  return checks.map((check) => examineListener(check, owner, scope));
+  return checks.map((check) => {
+    const { filters, refused, unresolved: problem } = resolveListenerFilters(check.listener, owner, scope);
+    const unsupported =
+      check.unsupported ??
+      refused ??
+      (filters.length > 0 ? listenerConditions.unsupportedValue('filters is not supported') : undefined);
+    const node = examineListener({ ...check, unsupported }, owner, scope);
+    if (unsupported) return { ...node, isClosed: true, ...unresolved(node.unresolved ?? problem) };
+    return filters.length === 0 ? node : { ...node, filters, ...unresolved(node.unresolved ?? problem) };
+  });
 }
 
 function examineListener(check: ListenerCheck, owner: ListenerOwner, scope: GatewayScope): ListenerNode {

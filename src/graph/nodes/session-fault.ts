@@ -1,4 +1,4 @@
-import type { SessionPersistence } from '../../apis/gateway/session-persistence.js';
+import { type SessionPersistence, sessionSettingsOf } from '../../apis/gateway/session-persistence.js';
 import { isUnsupported, writtenValue } from '../../apis/unsupported-value.js';
 import type { RuleFault } from './http-rule.js';
 
@@ -7,8 +7,9 @@ const TOKEN = /^[A-Za-z0-9!#$%&'*+\-.^_`|~]+$/;
 /** What cannot be supported of a session persistence (GEP-1619). */
 export function findSessionFault(session: SessionPersistence | undefined): RuleFault | undefined {
   if (!session) return undefined;
-  const { type, cookieConfig, absoluteTimeout, sessionName } = session;
-  const unknown = [type, cookieConfig?.lifetimeType].find(isUnsupported);
+  const { type, cookie, cookieConfig, absoluteTimeout } = session;
+  const { name, lifetimeType } = sessionSettingsOf(session);
+  const unknown = [type, lifetimeType, cookie?.lifetimeType].find(isUnsupported);
   if (unknown !== undefined) {
     return fault(`sessionPersistence: "${writtenValue(unknown)}" is not supported`);
   }
@@ -16,10 +17,14 @@ export function findSessionFault(session: SessionPersistence | undefined): RuleF
     return fault('sessionPersistence: cookieConfig is not possible with type Header');
   }
   // A permanent cookie needs a time after which it ends.
-  if (cookieConfig?.lifetimeType === 'Permanent' && absoluteTimeout === undefined) {
+  if (lifetimeType === 'Permanent' && absoluteTimeout === undefined) {
     return fault('sessionPersistence: lifetimeType Permanent needs absoluteTimeout');
   }
-  return sessionName !== undefined && !TOKEN.test(sessionName)
+  // RFC 6265 section 4.1.1.
+  if (cookie && /[^ -:<-~]/.test(cookie.path)) {
+    return fault('sessionPersistence.cookie.path must be printable ASCII without ";"');
+  }
+  return name !== undefined && !TOKEN.test(name)
     ? fault('sessionPersistence.sessionName is no token')
     : undefined;
 }

@@ -1,14 +1,14 @@
 import type { KubernetesObject } from '../../apis/meta.js';
 
 /**
- * Where a field says whom or what something is for: without one that is not known here it would hold for more than
- * its author meant. What has such a field is not served.
+ * The places where an unknown field may restrict access: ignoring it would serve more than its author meant, so the part
+ * that has it is not served. Defaults that a newer CRD fills in never get here, see `kube/watch/crd-defaults`.
  */
 const NARROWING = new RegExp(
   [
     String.raw`^spec\.rules\[\d+\]\.(backendRefs\[\d+\]\.)?(matches|filters)\b`,
-    String.raw`^spec\.listeners\[\d+\]\.(tls|allowedRoutes)\b`,
-    String.raw`^spec\.(tls\.frontend|allowedListeners)\b`,
+    String.raw`^spec\.(listeners|addresses)\[`,
+    String.raw`^spec\.(tls|allowedListeners)\b`,
     // BackendTLSPolicy and ReferenceGrant.
     String.raw`^spec\.(validation|from|to)\b`,
   ].join('|'),

@@ -10,7 +10,7 @@ import type { KubeClient } from '../client/kube-client.js';
 const CRD_PATH = `/apis/apiextensions.k8s.io/v1/customresourcedefinitions/gateways.${GATEWAY_GROUP}`;
 
 /** Minor versions of the Gateway API 1.x whose fields are known here. */
-const SUPPORTED = { first: 3, last: 6 };
+const SUPPORTED = { first: 2, last: 7 };
 
 export interface BundleVersionOptions {
   readonly client: Pick<KubeClient, 'get'>;

@@ -12,11 +12,13 @@ import {
   type SchedulerLike,
 } from 'rxjs';
 
-import { KINDS, type Kind, type KindDescription } from '../../apis/kinds.js';
+import { GATEWAY_EXPERIMENTAL_GROUP, GATEWAY_GROUP } from '../../apis/groups.js';
+import { KINDS, type Kind, type KindDescription, DEFINITIONS } from '../../apis/kinds.js';
 import type { ObjectsByKind } from '../../apis/objects.js';
 import type { Logger } from '../../telemetry/logger.js';
 import type { BackoffLimits } from '../queue/backoff.js';
 import type { Discovery } from '../discovery/discovery.js';
+import { withUnknownValues, withoutCrdDefaults } from './crd-defaults.js';
 import { narrowToNamespaces } from './filter-objects.js';
 import { followDiscovery } from '../discovery/follow-discovery.js';
 import { followKeys } from '../keys/follow-keys.js';
@@ -141,6 +143,8 @@ export class KubeSources {
     const all$ = mergeSnapshots(
       this.#targets(kind, served, selection).map((target) => this.#reflect(kind, target)),
     );
+    const { client, logger } = this.#options;
+    if (isGatewayApi(kind)) return all$.pipe(withoutCrdDefaults({ served, client, logger }));
     return kind === 'Secret' ? this.#withNamedSecrets(kind, served, all$) : all$;
   }
 
@@ -212,7 +216,12 @@ export class KubeSources {
     const reflector = new Reflector<ObjectsByKind[K]>({
       kind,
       listWatch: new KubeListWatch(client, target, random),
-      decode: (raw) => decode(kind, raw),
+      decode: (raw) => {
+        const decoded = decode(kind, raw);
+        return 'object' in decoded && isGatewayApi(kind)
+          ? { object: withUnknownValues(decoded.object, raw) }
+          : decoded;
+      },
       metrics,
       logger,
       recovered$: client.recovered$,
@@ -261,6 +270,11 @@ export class KubeSources {
 
 interface Target extends Selection {
   readonly path: string;
+}
+
+function isGatewayApi(kind: Kind): boolean {
+  const { group } = DEFINITIONS[kind];
+  return group === GATEWAY_GROUP || group === GATEWAY_EXPERIMENTAL_GROUP;
 }
 
 function describeKind(kind: Kind): KindDescription {

@@ -21,6 +21,7 @@ statuses:
       - "Accepted True Accepted: The Gateway is accepted"
       - "Programmed False AddressNotAssigned: The published Service has no address yet"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
+      - "AddressesAssigned False NotAssigned: The published Service has no address yet"
     addresses: []
     listeners:
       - name: http
@@ -41,6 +42,7 @@ statuses:
       - "Accepted True Accepted: The Gateway is accepted"
       - "Programmed False AddressNotAssigned: spec.addresses: no address of type IPAddress can be assigned"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
+      - "AddressesAssigned False NotAssigned: spec.addresses: no address of type IPAddress can be assigned"
     addresses: []
     listeners:
       - name: http

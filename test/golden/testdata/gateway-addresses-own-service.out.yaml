@@ -34,6 +34,7 @@ statuses:
       - "Accepted True Accepted: The Gateway is accepted"
       - "Programmed False AddressNotAssigned: Service infra/gateway-address-begun-0jn92vnxep of the Gateway is not there yet"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
+      - "AddressesAssigned False NotAssigned: Service infra/gateway-address-begun-0jn92vnxep of the Gateway is not there yet"
     addresses: []
     listeners:
       - name: http
@@ -53,6 +54,7 @@ statuses:
       - "Accepted True Accepted: The Gateway is accepted"
       - "Programmed True Programmed: The Gateway is served"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
+      - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
       - type: IPAddress
         value: 198.51.100.7
@@ -109,6 +111,9 @@ infrastructure:
           port: 80
           targetPort: 10003
       isComplete: false
+      annotations: {}
+      spec:
+        type: LoadBalancer
   - gateway:
       kind: Gateway
       namespace: shop
@@ -133,6 +138,10 @@ infrastructure:
           port: 8484
           targetPort: 10004
       isComplete: false
+      annotations:
+        example.com/scheme: internal
+      spec:
+        type: LoadBalancer
 obsoleteServices:
   - infra/gateway-address-left-00000000
 events:

@@ -104,6 +104,7 @@ statuses:
       - "Accepted True Accepted: The Gateway is accepted"
       - "Programmed True Programmed: The Gateway is served"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
+      - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
       - type: IPAddress
         value: 127.9.0.1
@@ -126,6 +127,7 @@ statuses:
       - "Accepted True Accepted: The Gateway is accepted"
       - "Programmed True Programmed: The Gateway is served"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
+      - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
       - type: IPAddress
         value: 127.9.0.2
@@ -148,6 +150,7 @@ statuses:
       - "Accepted True Accepted: The Gateway is accepted"
       - "Programmed True Programmed: The Gateway is served"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
+      - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
       - type: IPAddress
         value: 127.9.1.2
@@ -184,6 +187,7 @@ statuses:
       - "Accepted True Accepted: The Gateway is accepted"
       - "Programmed False AddressNotUsable: spec.addresses: 203.0.113.1 is in no AddressPool of the Gateway or taken"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
+      - "AddressesAssigned False PartiallyAssigned: spec.addresses: 203.0.113.1 is in no AddressPool of the Gateway or taken"
     addresses:
       - type: IPAddress
         value: 127.9.1.1
@@ -206,6 +210,7 @@ statuses:
       - "Accepted True Accepted: The Gateway is accepted"
       - "Programmed False AddressNotUsable: spec.addresses: 127.9.1.2 is in no AddressPool of the Gateway or taken"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
+      - "AddressesAssigned False NotAssigned: spec.addresses: 127.9.1.2 is in no AddressPool of the Gateway or taken"
     addresses: []
     listeners:
       - name: http
@@ -225,6 +230,7 @@ statuses:
       - "Accepted True Accepted: The Gateway is accepted"
       - "Programmed True Programmed: The Gateway is served"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
+      - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
       - type: IPAddress
         value: 127.9.0.3
@@ -247,6 +253,7 @@ statuses:
       - "Accepted True Accepted: The Gateway is accepted"
       - "Programmed False AddressNotAssigned: spec.addresses: no address of type Hostname can be assigned"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
+      - "AddressesAssigned False NotAssigned: spec.addresses: no address of type Hostname can be assigned"
     addresses: []
     listeners:
       - name: http
@@ -266,6 +273,7 @@ statuses:
       - "Accepted True Accepted: The Gateway is accepted"
       - "Programmed False AddressNotAssigned: No AddressPool has a free address for the Gateway"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
+      - "AddressesAssigned False NotAssigned: No AddressPool has a free address for the Gateway"
     addresses: []
     listeners:
       - name: http

@@ -39,6 +39,7 @@ statuses:
       - "Accepted True Accepted: The Gateway is accepted"
       - "Programmed True Programmed: The Gateway is served"
       - "ResolvedRefs False ListenersNotResolved: References of listeners to-another, no-grant, no-secret, near-misses are not resolved"
+      - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
       - type: IPAddress
         value: 192.0.2.1

@@ -51,6 +51,7 @@ statuses:
       - "Accepted True ListenersNotValid: Listeners no-ca are not valid, the others are served"
       - "Programmed True Programmed: The Gateway is served"
       - "ResolvedRefs False ListenersNotResolved: References of listeners no-ca are not resolved"
+      - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
       - type: IPAddress
         value: 192.0.2.1
@@ -94,6 +95,7 @@ statuses:
       - "Accepted True Accepted: The Gateway is accepted"
       - "Programmed True Programmed: The Gateway is served"
       - "ResolvedRefs False InvalidClientCertificateRef: spec.backendTLS.clientCertificateRef: Secret infra/ghost does not exist"
+      - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
       - type: IPAddress
         value: 192.0.2.1

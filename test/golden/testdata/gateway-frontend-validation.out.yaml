@@ -111,6 +111,7 @@ statuses:
       - "Accepted True ListenersNotValid: Listeners https are not valid, the others are served"
       - "Programmed True Programmed: The Gateway is served"
       - "ResolvedRefs False ListenersNotResolved: References of listeners https are not resolved"
+      - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
       - type: IPAddress
         value: 192.0.2.1
@@ -142,6 +143,7 @@ statuses:
       - "Accepted True ListenersNotValid: Listeners missing, kind, no-grant, malformed, keyless are not valid, the others are served"
       - "Programmed True Programmed: The Gateway is served"
       - "ResolvedRefs False ListenersNotResolved: References of listeners missing, kind, no-grant, malformed, keyless, half are not resolved"
+      - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
       - type: IPAddress
         value: 192.0.2.1
@@ -239,6 +241,7 @@ statuses:
       - "Accepted True Accepted: The Gateway is accepted"
       - "Programmed True Programmed: The Gateway is served"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
+      - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
       - "InsecureFrontendValidationMode True ConfigurationChanged: spec.tls.frontend uses AllowInsecureFallback: clients without a valid certificate are accepted"
     addresses:
       - type: IPAddress

@@ -7,6 +7,7 @@ statuses:
       - "Accepted True Accepted: The Gateway is accepted"
       - "Programmed False ListenersNotValid: No listener of the Gateway is programmed: https: tls.certificateRefs: Secret ns/shop-tls does not exist"
       - "ResolvedRefs False ListenersNotResolved: References of listeners https are not resolved"
+      - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
       - type: IPAddress
         value: 192.0.2.1

@@ -80,6 +80,7 @@ statuses:
       - "Accepted True Accepted: The Gateway is accepted"
       - "Programmed True Programmed: The Gateway is served"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
+      - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
       - type: IPAddress
         value: 192.0.2.1
@@ -132,6 +133,7 @@ statuses:
       - "Accepted True Accepted: The Gateway is accepted"
       - "Programmed False ListenersNotValid: No listener of the Gateway is programmed: admin: Port 9000/TCP is served, but not at the address of the Gateway: Service infra/edge has only 80/TCP, 53/UDP"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
+      - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
       - type: IPAddress
         value: 192.0.2.1

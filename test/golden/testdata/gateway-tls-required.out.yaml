@@ -27,6 +27,7 @@ statuses:
       - "Accepted True ListenersNotValid: Listeners no-tls, passthrough, options, http-with-tls are not valid, the others are served"
       - "Programmed True Programmed: The Gateway is served"
       - "ResolvedRefs False ListenersNotResolved: References of listeners no-certificate are not resolved"
+      - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
       - type: IPAddress
         value: 192.0.2.1

@@ -61,6 +61,7 @@ statuses:
       - "Accepted True Accepted: The Gateway is accepted"
       - "Programmed True Programmed: The Gateway is served"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
+      - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
       - type: IPAddress
         value: 192.0.2.1

@@ -89,6 +89,7 @@ statuses:
       - "Accepted True Accepted: The Gateway is accepted"
       - "Programmed True Programmed: The Gateway is served"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
+      - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
       - type: IPAddress
         value: 192.0.2.1
@@ -111,6 +112,7 @@ statuses:
       - "Accepted False ListenersNotValid: No listener of the Gateway is valid"
       - "Programmed False Invalid: The Gateway is not accepted, so nothing of it is served"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
+      - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
       - type: IPAddress
         value: 192.0.2.1

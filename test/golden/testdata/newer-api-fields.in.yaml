@@ -13,7 +13,8 @@ spec:
   colour: blue
   allowedListeners: {namespaces: {from: All, unless: night}}
   listeners:
-    - {name: http, port: 80, protocol: HTTP, colour: blue, allowedRoutes: {namespaces: {from: All}}}
+    - {name: http, port: 80, protocol: HTTP, allowedRoutes: {namespaces: {from: All}}}
+    - {name: unknown, port: 80, protocol: HTTP, hostname: staff.test, audience: staff}
     - {name: tcp, port: 5432, protocol: TCP}
     - {name: routes, port: 81, protocol: HTTP, allowedRoutes: {namespaces: {from: All}, signedBy: us}}
     - {name: tls, port: 443, protocol: HTTPS, tls: {certificateRefs: [{name: wild}], smartCard: {}}}

@@ -13,21 +13,6 @@ configuration:
             type: stream
             route: TCPRoute/infra/bytes
             backends: []
-    - key: tcp/[::]:80
-      address: "::"
-      port: 80
-      transport: tcp
-      protocol: http
-      servers:
-        - hostname: ""
-          listeners:
-            - Gateway/infra/edge/http
-          application:
-            type: http
-            virtualHosts:
-              - tcp/[::]:80|*|a.test
-              - tcp/[::]:80|*|b.test
-              - tcp/[::]:80|*|c.test
     - key: tcp/[::]:8080
       address: "::"
       port: 8080
@@ -40,203 +25,6 @@ configuration:
           application:
             type: http
             virtualHosts: []
-  virtualHosts:
-    - key: tcp/[::]:80|*|a.test
-      hostname: a.test
-      routes:
-        - HTTPRoute/infra/some@Gateway/infra/edge
-    - key: tcp/[::]:80|*|b.test
-      hostname: b.test
-      routes:
-        - HTTPRoute/infra/all@Gateway/infra/edge
-    - key: tcp/[::]:80|*|c.test
-      hostname: c.test
-      routes:
-        - GRPCRoute/infra/rpc@Gateway/infra/edge
-  routes:
-    - key: GRPCRoute/infra/rpc@Gateway/infra/edge
-      kind: GRPCRoute
-      namespace: infra
-      name: rpc
-      createdAt: 0
-      rules:
-        - index: 0
-          matches:
-            - path:
-                type: prefix
-                value: /com.example
-              headers: []
-              queryParams: []
-          filters: []
-          backends: []
-          timeouts: {}
-          refusal:
-            status: 500
-            reason: "Dropped Rule 0: matches[0].method.version is not supported"
-        - index: 1
-          matches:
-            - path:
-                type: prefix
-                value: ""
-              headers: []
-              queryParams: []
-          filters: []
-          backends:
-            - weight: 1
-              filters: []
-              upstream: Service/infra/v1/80/h2c
-          timeouts: {}
-    - key: HTTPRoute/infra/all@Gateway/infra/edge
-      kind: HTTPRoute
-      namespace: infra
-      name: all
-      createdAt: 0
-      rules:
-        - index: 0
-          matches:
-            - path:
-                type: prefix
-                value: ""
-              headers: []
-              queryParams: []
-          filters: []
-          backends: []
-          timeouts: {}
-          refusal:
-            status: 500
-            reason: "Dropped Rule 0: matches[0].cookies is not supported"
-    - key: HTTPRoute/infra/some@Gateway/infra/edge
-      kind: HTTPRoute
-      namespace: infra
-      name: some
-      createdAt: 0
-      rules:
-        - index: 0
-          matches:
-            - path:
-                type: prefix
-                value: /good
-              headers: []
-              queryParams: []
-          filters: []
-          backends:
-            - weight: 1
-              filters: []
-              upstream: Service/infra/v1/80
-          timeouts: {}
-          sessionPersistence:
-            type: cookie
-            name: trickster_session_5648fc23
-            lifetime: session
-          policy: proxycache-1eyaka1k4ex1u7o6xdz68i
-        - index: 1
-          matches:
-            - path:
-                type: prefix
-                value: /admin
-              headers: []
-              queryParams: []
-          filters: []
-          backends: []
-          timeouts: {}
-          refusal:
-            status: 500
-            reason: "Dropped Rule 1: matches[0].cookies is not supported"
-        - index: 2
-          matches:
-            - path:
-                type: prefix
-                value: /deep
-              headers:
-                - name: x-a
-                  type: exact
-                  value: a
-              queryParams: []
-          filters: []
-          backends: []
-          timeouts: {}
-          refusal:
-            status: 500
-            reason: "Dropped Rule 2: matches[0].headers[0].unless is not supported"
-        - index: 3
-          matches:
-            - path:
-                type: prefix
-                value: /filter
-              headers: []
-              queryParams: []
-          filters: []
-          backends: []
-          timeouts: {}
-          refusal:
-            status: 500
-            reason: "Dropped Rule 3: filters[0].externalAuth.required is not supported"
-        - index: 4
-          matches:
-            - path:
-                type: prefix
-                value: /backend-filter
-              headers: []
-              queryParams: []
-          filters: []
-          backends: []
-          timeouts: {}
-          refusal:
-            status: 500
-            reason: "Dropped Rule 4: backendRefs[0].filters[0].requestHeaderModifier.rename is not supported"
-        - index: 5
-          matches:
-            - path:
-                type: prefix
-                value: /lent
-              headers: []
-              queryParams: []
-          filters: []
-          backends:
-            - weight: 1
-              filters: []
-              refusal:
-                status: 500
-                reason: "spec.rules[5].backendRefs[0]: no ReferenceGrant in namespace other permits Service other/lent"
-          timeouts: {}
-          policy: proxycache-1eyaka1k4ex1u7o6xdz68i
-        - index: 6
-          matches:
-            - path:
-                type: prefix
-                value: /secure
-              headers: []
-              queryParams: []
-          filters: []
-          backends:
-            - weight: 1
-              filters: []
-              upstream: Service/infra/secure/443
-          timeouts: {}
-          policy: proxycache-1eyaka1k4ex1u7o6xdz68i
-  upstreams:
-    - key: Service/infra/secure/443
-      protocol: http
-      endpoints: []
-      refusal:
-        status: 500
-        reason: "Service infra/secure port 443: BackendTLSPolicy infra/pinned: spec.validation.pins is not supported"
-    - key: Service/infra/v1/80
-      protocol: http
-      endpoints: []
-    - key: Service/infra/v1/80/h2c
-      protocol: h2c
-      endpoints: []
-  policies:
-    - key: proxycache-1eyaka1k4ex1u7o6xdz68i
-      cacheName: default
-      keyHeaders: []
-      requestHeaders: []
-      responseHeaders: []
-      collapsedForwarding: basic
-      resultHeader: expose
-      heuristicPercent: 0
-      handler: proxycache
 statuses:
   - object: BackendTLSPolicy infra/pinned
     generation: 1
@@ -270,9 +58,10 @@ statuses:
     generation: 1
     shape: gateway
     conditions:
-      - "Accepted True ListenersNotValid: Listeners routes, tls are not valid, the others are served"
+      - "Accepted True ListenersNotValid: Listeners http, routes, tls are not valid, the others are served"
       - "Programmed True Programmed: The Gateway is served"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
+      - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
       - type: IPAddress
         value: 192.0.2.1
@@ -281,12 +70,11 @@ statuses:
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 2
         conditions:
-          - "Accepted True Accepted: The listener is accepted"
+          - "Accepted False UnsupportedValue: colour is not supported"
           - "Conflicted False NoConflicts: The listener conflicts with no other"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
-        sockets:
-          - tcp/[::]:80
+          - "Programmed False Invalid: The listener is not valid, so it is not served"
+        sockets: []
       - name: tcp
         supportedKinds: TCPRoute
         attachedRoutes: 0
@@ -323,6 +111,7 @@ statuses:
       - "Accepted True ListenersNotValid: Listeners https are not valid, the others are served"
       - "Programmed True Programmed: The Gateway is served"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
+      - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
       - type: IPAddress
         value: 192.0.2.1
@@ -438,16 +227,15 @@ statuses:
           - "Accepted True Accepted: The policy is accepted"
 events:
   - "Warning BackendTLSPolicy infra/pinned Invalid: spec.validation.pins is not supported"
-  - "Warning GRPCRoute infra/rpc NoEndpoints: Service infra/v1 has no ready endpoint for port 80, its share answers 503"
   - "Warning GRPCRoute infra/rpc UnsupportedFilter: Dropped Rule 0: matches[0].method.version is not supported"
+  - "Warning Gateway infra/edge Rejected: Listener http: colour is not supported"
   - "Warning Gateway infra/edge Rejected: Listener routes: allowedRoutes.signedBy is not supported"
   - "Warning Gateway infra/edge Rejected: Listener tls: tls.smartCard is not supported"
-  - "Warning Gateway infra/edge UnsupportedField: This version does not know spec.colour, spec.listeners[0].colour: what is asked for there is not done"
+  - "Warning Gateway infra/edge UnsupportedField: This version does not know spec.colour: what is asked for there is not done"
   - "Warning Gateway infra/frontend Rejected: Listener https: spec.tls of the Gateway: frontend.default.smartCard is not supported"
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
   - "Warning GatewayClass /lab UnsupportedField: This version does not know spec.colour: what is asked for there is not done"
   - "Warning HTTPRoute infra/all UnsupportedFilter: Dropped Rule 0: matches[0].cookies is not supported"
-  - "Warning HTTPRoute infra/some NoEndpoints: Service infra/v1 has no ready endpoint for port 80, its share answers 503"
   - "Warning HTTPRoute infra/some Rejected: spec.rules[5].backendRefs[0]: no ReferenceGrant in namespace other permits Service other/lent; spec.rules[6].backendRefs[0]: Service infra/secure port 443: BackendTLSPolicy infra/pinned: spec.validation.pins is not supported"
   - "Warning HTTPRoute infra/some UnsupportedField: This version does not know spec.rules[0].sessionPersistence.idleTimeout: what is asked for there is not done"
   - "Warning HTTPRoute infra/some UnsupportedFilter: Dropped Rule 1: matches[0].cookies is not supported; Rule 2: matches[0].headers[0].unless is not supported; Rule 3: filters[0].externalAuth.required is not supported; Rule 4: backendRefs[0].filters[0].requestHeaderModifier.rename is not supported"

@@ -146,6 +146,7 @@ statuses:
       - "Accepted True Accepted: The Gateway is accepted"
       - "Programmed True Programmed: The Gateway is served"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
+      - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
       - type: IPAddress
         value: 192.0.2.1
@@ -178,6 +179,7 @@ statuses:
       - "Accepted True ListenersNotValid: Listeners late are not valid, the others are served"
       - "Programmed True Programmed: The Gateway is served"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
+      - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
       - type: IPAddress
         value: 192.0.2.1

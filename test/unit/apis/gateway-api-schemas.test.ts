@@ -12,7 +12,7 @@ import { compileUnsupportedFields } from '../../../src/apis/validation/unsupport
 
 const published = Value.Parse(
   Type.Record(Type.String(), Type.Record(Type.String(), Type.String())),
-  JSON.parse(readFileSync(new URL('../../support/gateway-api-1.6.3.fields.json', import.meta.url), 'utf8')),
+  JSON.parse(readFileSync(new URL('../../support/gateway-api-1.7.0.fields.json', import.meta.url), 'utf8')),
 );
 
 /** An object with one field: `['spec', 'rules[]', 'name']`. */
@@ -23,13 +23,25 @@ function objectWith([part, ...rest]: readonly string[]): unknown {
   return { [name]: suffix === '[]' ? [inside] : suffix === '{}' ? { key: inside } : inside };
 }
 
+/** The standard channel and older versions accept `caCertificateRefs: []` beside `wellKnownCACertificates`. */
+function withEmptyCaList(facts: Readonly<Record<string, string>> = {}): object {
+  const relaxed = Object.entries(facts).map(([path, text]): [string, string] => [
+    path,
+    path.endsWith('spec.validation.caCertificateRefs') ||
+    path.endsWith('spec.tls.validation.caCertificateRefs')
+      ? text.replace(' minItems=1', '')
+      : text,
+  ]);
+  return Object.fromEntries(relaxed);
+}
+
 describe('schemas of the Gateway API', () => {
   for (const { kind, group } of KINDS) {
     if (!group.includes('gateway.networking')) continue;
-    it(`${kind} has the fields, types, bounds, enums and defaults of v1.6.3`, () => {
+    it(`${kind} has the fields, types, bounds, enums and defaults of v1.7.0`, () => {
       const schema: TSchema = DEFINITIONS[kind].schema;
       const spec = propertyOf(schema, 'spec');
-      expect(spec && fieldFacts(toOpenApi(spec))).to.deep.equal(published[kind]);
+      expect(spec && fieldFacts(toOpenApi(spec))).to.deep.equal(withEmptyCaList(published[kind]));
     });
 
     it(`no published field of ${kind} is taken for one that is not supported`, () => {

@@ -25,12 +25,12 @@ describe('kube/bundle-version', () => {
     return () => Promise.resolve({ metadata: { annotations } });
   }
 
-  for (const version of ['v1.3.0', 'v1.6.3'])
+  for (const version of ['v1.2.1', 'v1.7.0'])
     it(`says nothing of ${version}`, async () => {
       expect(await read(crd(version), GATEWAYS)).to.deep.equal({ versions: [version], warnings: [] });
     });
 
-  for (const version of ['v1.2.1', 'v1.7.0', 'v2.0.0', 'main'])
+  for (const version of ['v1.1.0', 'v1.8.0', 'v2.0.0', 'main'])
     it(`warns of ${version}`, async () => {
       expect(await read(crd(version), GATEWAYS)).to.deep.equal({ versions: [version], warnings: [version] });
     });

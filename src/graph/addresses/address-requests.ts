@@ -1,0 +1,56 @@
+import type { Gateway, GatewayAddress } from '../../apis/gateway/gateway.js';
+import { describeUnsupported, narrowingFields } from '../nodes/unsupported-fields.js';
+
+/** `spec.addresses`, by how each entry is satisfied (GEP-5093). */
+export interface AddressRequests {
+  /** By the addressing mode of the class. */
+  readonly requestedAddresses: readonly GatewayAddress[];
+  /** By a ClusterIP. */
+  readonly clusterAddresses: readonly GatewayAddress[];
+  /** By nothing: one message for each entry. */
+  readonly unsupportedAddresses: readonly string[];
+}
+
+export const CLUSTER_SCOPE = 'Cluster';
+/** Reserved for the conformance suite; it guarantees nothing. */
+export const SENTINEL_SCOPE = 'testing.x-k8s.io/sentinel';
+
+export function addressRequestsOf(gateway: Gateway): AddressRequests {
+  const entries = (gateway.spec.addresses ?? []).map((address, index) => {
+    const field = `spec.addresses[${index}]`;
+    const fault = findFault(address, narrowingFields(gateway, field));
+    return { address, problem: fault === undefined ? undefined : `${field}: ${fault}` };
+  });
+  const usable = entries.flatMap(({ address, problem }) => (problem === undefined ? [address] : []));
+  return {
+    requestedAddresses: usable.filter(({ routability }) => routability !== CLUSTER_SCOPE),
+    clusterAddresses: usable.filter(({ routability }) => routability === CLUSTER_SCOPE),
+    unsupportedAddresses: entries.flatMap(({ problem }) => problem ?? []),
+  };
+}
+
+function findFault(
+  { type, routability = '' }: GatewayAddress,
+  unknown: readonly string[],
+): string | undefined {
+  if (unknown.length > 0) return describeUnsupported(unknown);
+  if (routability === CLUSTER_SCOPE)
+    return type === 'IPAddress' ? undefined : 'routability Cluster needs type IPAddress';
+  return routability === '' || routability === SENTINEL_SCOPE
+    ? undefined
+    : `routability "${routability}" is not supported`;
+}
+
+/** Whether the Gateway asks for ClusterIPs alone, so that no address outside the cluster may lead to it. */
+export function isClusterInternal({ requestedAddresses, clusterAddresses }: AddressRequests): boolean {
+  return clusterAddresses.length > 0 && requestedAddresses.length === 0;
+}
+
+/** False if every entry is unsupported: a default address would be reachable for more clients than the author meant. */
+export function wantsAddress({
+  requestedAddresses,
+  clusterAddresses,
+  unsupportedAddresses,
+}: AddressRequests): boolean {
+  return unsupportedAddresses.length === 0 || requestedAddresses.length + clusterAddresses.length > 0;
+}

@@ -1,0 +1,116 @@
+import type { Service } from '../../apis/core/service.js';
+import type { GatewayNode } from '../nodes/gateway.js';
+import { isClusterInternal } from './address-requests.js';
+
+/** What the Service of a Gateway has besides its selector and ports. */
+export interface ServiceTemplate {
+  readonly annotations: Readonly<Record<string, string>>;
+  readonly spec: Pick<
+    Service['spec'],
+    | 'type'
+    | 'clusterIP'
+    | 'externalTrafficPolicy'
+    | 'ipFamilies'
+    | 'ipFamilyPolicy'
+    | 'loadBalancerClass'
+    | 'loadBalancerSourceRanges'
+  >;
+}
+
+const EXTERNAL_DNS = 'external-dns.alpha.kubernetes.io/';
+
+/** Annotations that tools and cloud controllers keep about one Service. */
+const BOOKKEEPING = [
+  EXTERNAL_DNS,
+  'argocd.argoproj.io/',
+  'cloud.google.com/neg-status',
+  'meta.helm.sh/',
+  'prometheus.io/',
+  'service.kubernetes.io/',
+  'trickstercache.org/',
+];
+
+/** Endings of annotations that name one load balancer or its address, which two Services cannot share. */
+const IDENTITIES =
+  `balancer-id balancer-name hostname /name /id /ips /ipv4 /ipv6 loadbalancerips balancer-ipv4
+  balancer-ipv6 -addresses pip-name dns-label-name eip-allocations ip-allocated-from-pool`.split(/\s+/);
+
+/** The operator's restrictions on the published Service apply to the Service of each Gateway too. */
+export function serviceTemplateOf(
+  node: GatewayNode,
+  published: Service,
+  existing: Service | undefined,
+): ServiceTemplate | { readonly problem: string } {
+  const isInternal = isClusterInternal(node);
+  const inherited = isInternal ? {} : inheritedAnnotations(published);
+  const own = Object.entries(node.infrastructure.annotations).filter(([key]) => !isWithheld(key, node));
+  const refused = own
+    .filter(([key, value]) => !isAllowed(key, value, inherited[key], node))
+    .map(([key]) => key);
+  if (refused.length > 0) {
+    return {
+      problem: `spec.infrastructure.annotations: ${refused.join(', ')} must be listed in service_annotations of GatewayClass ${node.className}`,
+    };
+  }
+  const spec = isInternal ? clusterIpSpec(node, existing) : loadBalancerSpec(published, existing);
+  return {
+    annotations: { ...inherited, ...Object.fromEntries(own) },
+    spec: { ...spec, ...familiesOf(published, existing) },
+  };
+}
+
+/** On a Service in the controller's namespace, external-dns would publish any name that a Gateway asks for. */
+export function isWithheld(key: string, { parameters }: GatewayNode): boolean {
+  return parameters.serviceAnnotations === undefined && key.startsWith(EXTERNAL_DNS);
+}
+
+/** Without a list in the class, a Gateway may add annotations but not change inherited ones. */
+function isAllowed(
+  key: string,
+  value: string,
+  inherited: string | undefined,
+  { parameters }: GatewayNode,
+): boolean {
+  if (value === inherited) return true;
+  const matches = (pattern: string): boolean =>
+    pattern.endsWith('*') ? key.startsWith(pattern.slice(0, -1)) : key === pattern;
+  return parameters.serviceAnnotations?.some(matches) ?? inherited === undefined;
+}
+
+function inheritedAnnotations({ metadata }: Service): Readonly<Record<string, string>> {
+  const isInherited = (key: string): boolean =>
+    !BOOKKEEPING.some((prefix) => key.startsWith(prefix)) &&
+    !IDENTITIES.some((ending) => key.toLowerCase().endsWith(ending));
+  return Object.fromEntries(Object.entries(metadata.annotations ?? {}).filter(([key]) => isInherited(key)));
+}
+
+function loadBalancerSpec({ spec }: Service, existing: Service | undefined): ServiceTemplate['spec'] {
+  const { externalTrafficPolicy, loadBalancerSourceRanges } = spec;
+  // The API server refuses to change the class of a load balancer.
+  const { loadBalancerClass } = existing?.spec.type === 'LoadBalancer' ? existing.spec : spec;
+  return {
+    type: 'LoadBalancer',
+    ...(externalTrafficPolicy !== undefined && { externalTrafficPolicy }),
+    ...(loadBalancerClass !== undefined && { loadBalancerClass }),
+    ...(loadBalancerSourceRanges && { loadBalancerSourceRanges }),
+  };
+}
+
+/** A ClusterIP can be chosen only when the Service is created. */
+function clusterIpSpec(
+  { clusterAddresses }: GatewayNode,
+  existing: Service | undefined,
+): ServiceTemplate['spec'] {
+  const wanted = clusterAddresses.find(({ value }) => value)?.value;
+  const clusterIP = wanted === undefined ? undefined : (existing?.spec.clusterIP ?? wanted);
+  return { type: 'ClusterIP', ...(clusterIP !== undefined && { clusterIP }) };
+}
+
+/** The first family of a Service cannot change either. */
+function familiesOf({ spec: { ipFamilies, ipFamilyPolicy } }: Service, existing: Service | undefined) {
+  const primary = existing?.spec.ipFamilies?.[0] ?? ipFamilies?.[0];
+  return {
+    ...(ipFamilies && ipFamilies[0] === primary && { ipFamilies }),
+    ...(ipFamilyPolicy !== undefined && { ipFamilyPolicy }),
+  };
+}

@@ -1,0 +1,130 @@
+configuration:
+  listeners:
+    - key: tcp/[::]:80
+      address: "::"
+      port: 80
+      transport: tcp
+      protocol: http
+      servers:
+        - hostname: ""
+          listeners:
+            - Gateway/infra/edge/any
+          application:
+            type: http
+            virtualHosts:
+              - tcp/[::]:80|*|*
+  virtualHosts:
+    - key: tcp/[::]:80|*|*
+      hostname: ""
+      routes:
+        - HTTPRoute/infra/shop@Gateway/infra/edge
+  routes:
+    - key: HTTPRoute/infra/shop@Gateway/infra/edge
+      kind: HTTPRoute
+      namespace: infra
+      name: shop
+      createdAt: 0
+      rules:
+        - index: 0
+          matches:
+            - path:
+                type: prefix
+                value: ""
+              headers: []
+              queryParams: []
+          filters: []
+          backends:
+            - weight: 1
+              filters: []
+              upstream: Service/infra/shop/80
+          timeouts: {}
+  upstreams:
+    - key: Service/infra/shop/80
+      protocol: http
+      endpoints: []
+statuses:
+  - object: Gateway infra/edge
+    generation: 1
+    shape: gateway
+    conditions:
+      - "Accepted True ListenersNotValid: Listeners guarded, missing, foreign, extension are not valid, the others are served"
+      - "Programmed True Programmed: The Gateway is served"
+      - "ResolvedRefs False ListenersNotResolved: References of listeners missing, foreign are not resolved"
+      - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
+    addresses:
+      - type: IPAddress
+        value: 192.0.2.1
+    listeners:
+      - name: any
+        supportedKinds: GRPCRoute, HTTPRoute
+        attachedRoutes: 1
+        conditions:
+          - "Accepted True Accepted: The listener is accepted"
+          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
+          - "Programmed True Programmed: The listener is served"
+        sockets:
+          - tcp/[::]:80
+      - name: guarded
+        supportedKinds: GRPCRoute, HTTPRoute
+        attachedRoutes: 1
+        conditions:
+          - "Accepted False UnsupportedValue: filters is not supported"
+          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
+          - "Programmed False Invalid: The listener is not valid, so it is not served"
+        sockets: []
+      - name: missing
+        supportedKinds: GRPCRoute, HTTPRoute
+        attachedRoutes: 1
+        conditions:
+          - "Accepted False UnsupportedValue: filters is not supported"
+          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "ResolvedRefs False InvalidListenerFilterRef: filters.requests[0].externalAuth.backendRef: Service infra/nobody does not exist"
+          - "Programmed False Invalid: The listener is not valid, so it is not served"
+        sockets: []
+      - name: foreign
+        supportedKinds: GRPCRoute, HTTPRoute
+        attachedRoutes: 1
+        conditions:
+          - "Accepted False UnsupportedValue: filters is not supported"
+          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "ResolvedRefs False RefNotPermitted: filters.requests[0].externalAuth.backendRef: no ReferenceGrant in namespace other permits Service other/auth"
+          - "Programmed False Invalid: The listener is not valid, so it is not served"
+        sockets: []
+      - name: extension
+        supportedKinds: GRPCRoute, HTTPRoute
+        attachedRoutes: 1
+        conditions:
+          - "Accepted False UnsupportedValue: filters.requests[0]: ExtensionRef Firewall is not supported"
+          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
+          - "Programmed False Invalid: The listener is not valid, so it is not served"
+        sockets: []
+    attachedListenerSets: 0
+  - object: GatewayClass lab
+    generation: 1
+    conditions:
+      - "Accepted True Accepted: The GatewayClass is accepted by this controller"
+  - object: HTTPRoute infra/shop
+    generation: 1
+    shape: route
+    parents:
+      - parentRef:
+          group: gateway.networking.k8s.io
+          kind: Gateway
+          namespace: infra
+          name: edge
+        controllerName: trickstercache.org/gateway-controller
+        conditions:
+          - "Accepted True Accepted: The route is accepted"
+          - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
+events:
+  - "Warning Gateway infra/edge InvalidCertificate: Listener foreign: filters.requests[0].externalAuth.backendRef: no ReferenceGrant in namespace other permits Service other/auth"
+  - "Warning Gateway infra/edge Rejected: Listener extension: filters.requests[0]: ExtensionRef Firewall is not supported"
+  - "Warning Gateway infra/edge Rejected: Listener foreign: filters is not supported"
+  - "Warning Gateway infra/edge Rejected: Listener guarded: filters is not supported"
+  - "Warning Gateway infra/edge Rejected: Listener missing: filters is not supported"
+  - "Warning Gateway infra/edge Rejected: Listener missing: filters.requests[0].externalAuth.backendRef: Service infra/nobody does not exist"
+  - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
+  - "Warning HTTPRoute infra/shop NoEndpoints: Service infra/shop has no ready endpoint for port 80, its share answers 503"
