@@ -33,6 +33,9 @@ spec:
         - name: Handler
           type: string
           jsonPath: .spec.handler
+        - name: Provider
+          type: string
+          jsonPath: .spec.provider
         - name: Cache
           type: string
           jsonPath: .spec.cacheName

@@ -47,6 +47,7 @@ const OWN_KINDS: readonly OwnKind[] = [
     columns: [
       ...TARGET,
       { name: 'Handler', type: 'string', jsonPath: '.spec.handler' },
+      { name: 'Provider', type: 'string', jsonPath: '.spec.provider' },
       { name: 'Cache', type: 'string', jsonPath: '.spec.cacheName' },
       EFFECTIVE,
       AGE,

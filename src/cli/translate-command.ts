@@ -7,6 +7,7 @@ import { readFiles } from '../files/read-files.js';
 import { OperatorError } from '../util/errors.js';
 import { EXIT } from './exit-codes.js';
 import { addMissingResources } from './missing-resources.js';
+import { printedConfiguration } from '../ir/printed-configuration.js';
 
 export interface TranslateOptions {
   readonly output?: string;
@@ -32,7 +33,10 @@ export function translateCommand(
       : cluster;
   const { configuration, statuses, events } = translateSnapshot(loaded, completed);
   return {
-    text: print({ configuration, statuses, events }, options.output ?? 'yaml'),
+    text: print(
+      { configuration: printedConfiguration(configuration), statuses, events },
+      options.output ?? 'yaml',
+    ),
     problems: problems.map(formatProblem),
     exitCode: problems.some(({ severity }) => severity === 'error') ? EXIT.input : EXIT.fine,
   };

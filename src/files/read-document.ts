@@ -52,7 +52,7 @@ export function readDocument(text: string): DocumentReading {
   for (const document of parseDocuments(text)) {
     if (document.errors.length === 0) readDocumentValue(text, document, builder);
     else if (/apiVersion|kind/.test(text)) builder.unreadable(text, document.errors);
-    else builder.unknown();
+    else builder.unknown(text, document.errors);
   }
   return builder.finished();
 }
@@ -80,9 +80,12 @@ class ReadingBuilder {
     };
   }
 
-  /** JSON with comments, for example. */
-  unknown(): void {
+  /** A document that does not parse and names no kind. It may belong to another program, so it is only a warning. */
+  unknown(text: string, [first]: ParsedDocument['errors']): void {
     this.foreign.push({ kind: NO_OBJECT, line: 1, targets: [] });
+    if (!first || isOtherFormat(text)) return;
+    const message = `is not valid YAML and is ignored: ${first.message}`;
+    this.problems.push({ severity: 'warning', line: first.line, path: '', message });
   }
 
   unreadable(text: string, errors: ParsedDocument['errors']): void {
@@ -96,6 +99,12 @@ class ReadingBuilder {
     }));
     this.problems.push(...(cause ? [cause] : named));
   }
+}
+
+/** Templates and JSON with comments are common in repositories, and are not meant to parse as YAML. */
+function isOtherFormat(text: string): boolean {
+  const start = text.replace(/^---/, '').trimStart();
+  return text.includes('{{') || (/^[[{/]/.test(start) && (text.includes('//') || text.includes('/*')));
 }
 
 /** What a conversion leaves in the place of bytes that are no text. */

@@ -4,6 +4,7 @@ import { certificateInventory } from './certificate-inventory.js';
 import { type Handler, json } from './management-server.js';
 import type { Readiness } from './readiness.js';
 import { redactConfiguration } from './redact-configuration.js';
+import { printedConfiguration } from '../ir/printed-configuration.js';
 
 /** What the management port shows; asked at each request. */
 export interface ManagementView {
@@ -28,7 +29,7 @@ export function managementHandlers(view: ManagementView): Record<string, Handler
       const configuration = view.configuration();
       // Private keys print themselves as "redacted".
       return configuration
-        ? json(redactConfiguration(configuration))
+        ? json(redactConfiguration(printedConfiguration(configuration)))
         : { status: 503, body: 'not programmed\n' };
     },
     '/trickster/certificates': () => {
