@@ -29,8 +29,12 @@ run: build ## start the standalone sample of examples/standalone
 	@$(NODE) dist/src/main.js run --config examples/standalone.yaml --source examples/standalone
 
 .PHONY: test
-test: install ## lint, types, boundaries, dead code, all tests without a cluster, coverage
+test: install ## lint, types, boundaries, dead code, all tests without a cluster; COVERAGE=1
 	@npx --no-install tsx hack/test.ts
+
+.PHONY: check
+check: install ## before a commit: types, and lint and unit tests of the changed files; BASE=commit
+	@npx --no-install tsx hack/check.ts
 
 .PHONY: format
 format: install ## format every file

@@ -8,7 +8,7 @@ const { existsSync, rmSync } = require('node:fs');
 if (process.env.BUILT_BY_MAKE === undefined && existsSync('src')) {
   // What an older build has left is not part of the package.
   rmSync('dist', { recursive: true, force: true });
-  execFileSync(process.execPath, ['node_modules/typescript/bin/tsc', '-p', 'tsconfig.build.json'], {
+  execFileSync(process.execPath, ['node_modules/typescript-native/bin/tsc', '-p', 'tsconfig.build.json'], {
     stdio: 'inherit',
   });
   execFileSync(process.execPath, ['hack/bundle-worker.mjs'], { stdio: 'inherit' });

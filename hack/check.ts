@@ -1,0 +1,29 @@
+/** `make check`: types, and format, lint and unit tests of the files that differ from BASE (by default HEAD). */
+import { execFileSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+
+import { relatedTests } from './testing/related-tests.js';
+import { runMocha, summarize } from './testing/run-mocha.js';
+import { runTools, type Tool, TYPES } from './testing/run-tool.js';
+
+function git(...words: string[]): readonly string[] {
+  return execFileSync('git', words, { encoding: 'utf8' }).split('\0');
+}
+
+function onFiles(name: string, command: readonly string[], files: readonly string[]): readonly Tool[] {
+  return files.length > 0 ? [{ name, command: [...command, ...files] }] : [];
+}
+
+const changed = [
+  ...git('diff', '-z', '--name-only', process.env['BASE'] ?? 'HEAD'),
+  ...git('ls-files', '-z', '--others', '--exclude-standard'),
+].filter((file) => existsSync(file));
+const sources = changed.filter((file) => file.endsWith('.ts'));
+const tools = await runTools([
+  ...onFiles('lint of streams and patterns', ['eslint', '--no-warn-ignored'], sources),
+  TYPES,
+  ...onFiles('lint', ['oxlint'], sources),
+  ...onFiles('format', ['prettier', '--check', '--ignore-unknown', '--log-level', 'warn'], changed),
+]);
+const tests = relatedTests(changed);
+summarize(tools, tests.length > 0 ? await runMocha(tests) : { passed: 0, failed: 0 });
