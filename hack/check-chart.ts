@@ -2,32 +2,23 @@
  * Lints the Helm chart, renders it with several values, and compares what it renders by default with what
  * `kubectl kustomize config/default` gives. Builds helm from its Go module once. Ends with `N passed, N failed`.
  */
-import { execFileSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
-import path from 'node:path';
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 
 import { parse, parseAllDocuments } from 'yaml';
 
-const HELM_VERSION = 'v3.22.1';
+import { parseOptions } from '../src/options/parse-options.js';
+import { helm, run } from './chart/helm.js';
+
 const CHART = 'config/chart';
-const tools = path.resolve('build/tools');
-const helm = process.env['HELM'] ?? path.join(tools, 'helm');
 
 interface Manifest {
   readonly kind: string;
   readonly metadata: { readonly name: string; readonly namespace?: string };
   readonly data?: Readonly<Record<string, string>>;
+  readonly spec?: unknown;
   readonly subjects?: readonly { readonly namespace?: string }[];
-}
-
-function run(command: string, ...words: string[]): string {
-  return execFileSync(command, words, {
-    encoding: 'utf8',
-    env: { ...process.env, GOBIN: tools },
-    maxBuffer: 64 * 1024 * 1024,
-    stdio: ['ignore', 'pipe', 'pipe'],
-  });
 }
 
 function render(...values: string[]): readonly Manifest[] {
@@ -40,7 +31,7 @@ function render(...values: string[]): readonly Manifest[] {
     'trickster-gateway',
     '--include-crds',
   ];
-  return manifests(run(helm, ...release, ...set));
+  return manifests(helm(...release, ...set));
 }
 
 function manifests(text: string): readonly Manifest[] {
@@ -69,8 +60,12 @@ function comparable(all: readonly Manifest[]): ReadonlyMap<string, unknown> {
   );
 }
 
+function ofKind(kind: string, ...values: string[]): Manifest | undefined {
+  return render(...values).find((one) => one.kind === kind);
+}
+
 const checks: readonly (readonly [name: string, check: () => void])[] = [
-  ['helm lint', () => void run(helm, 'lint', CHART, '--strict')],
+  ['helm lint', () => void helm('lint', CHART, '--strict')],
   [
     'the same objects as config/default',
     () => {
@@ -129,9 +124,65 @@ const checks: readonly (readonly [name: string, check: () => void])[] = [
         throw new Error([...kinds].join(', '));
     },
   ],
+  [
+    'misspelled values and configuration keys are rejected',
+    () => {
+      for (const typo of [
+        'replicaCount=5',
+        'kind=Daemonset',
+        'config.cachez.a=1',
+        'config.caches.default.providr=redis',
+      ])
+        assert.throws(() => render(typo), /schema/, typo);
+    },
+  ],
+  [
+    'the grace period follows the shutdown settings',
+    () => {
+      const pod = JSON.stringify(
+        ofKind('Deployment', 'config.mgmt.shutdown_delay=1m30s', 'config.mgmt.shutdown_drain_timeout=2500ms'),
+      );
+      assert.match(pod, /"terminationGracePeriodSeconds":103\b/);
+    },
+  ],
+  [
+    'disk cache, private CA, and extra volumes and environment',
+    () => {
+      const values = [
+        'diskCache.enabled=true',
+        'privateCA.configMap=corporate-ca',
+        'extraEnv[0].name=EXTRA',
+        'extraVolumes[0].name=users',
+        'extraVolumeMounts[0].mountPath=/users',
+      ];
+      const pod = JSON.stringify(ofKind('Deployment', ...values));
+      for (const part of [
+        '{"name":"disk-cache","emptyDir":{}}',
+        '"corporate-ca"',
+        '"SSL_CERT_FILE"',
+        '"EXTRA"',
+        '{"name":"users"}',
+        '"/users"',
+      ])
+        assert.ok(pod.includes(part), part);
+      const file = ofKind('ConfigMap', ...values)?.data?.['trickster-gateway.yaml'] ?? '';
+      assert.match(
+        JSON.stringify(parseOptions(file, 'chart').caches),
+        /"folder":"\/var\/cache\/trickster-gateway"/,
+      );
+    },
+  ],
+  [
+    'the NetworkPolicy is that of the kustomize component',
+    () => {
+      const [component] = manifests(
+        readFileSync('config/components/network-policy/network-policy.yaml', 'utf8'),
+      );
+      assert.deepEqual(ofKind('NetworkPolicy', 'networkPolicy.create=true')?.spec, component?.spec);
+    },
+  ],
 ];
 
-if (!existsSync(helm)) run('go', 'install', `helm.sh/helm/v3/cmd/helm@${HELM_VERSION}`);
 let failed = 0;
 for (const [name, check] of checks) {
   try {

@@ -46,9 +46,39 @@ service:
   # For listeners on other ports than 80 and 443: { name: web, port: 8080 }, with protocol: UDP where it is one.
   extraPorts: []
 
+# The cache and the buffers are sized from the limit. The request covers a full cache (512Mi) and two workers.
 resources:
-  requests: { cpu: 100m, memory: 256Mi }
+  requests: { cpu: 100m, memory: 768Mi }
   limits: { memory: 2Gi }
+
+# By default mgmt.shutdown_delay plus mgmt.shutdown_drain_timeout plus 10 seconds.
+terminationGracePeriodSeconds: null
+
+# Name of the Secret with the management token. By default <release name>-token; the Secret is optional.
+tokenSecret: ''
+
+# A second tier on disk for the default cache.
+diskCache:
+  enabled: false
+  maxSize: 1Gi
+  # A volume source. An emptyDir survives container restarts; a hostPath survives upgrades of a DaemonSet.
+  volume: {}
+
+# CA certificates (PEM) to trust beside the system's, from a ConfigMap in the release's namespace.
+privateCA:
+  configMap: ''
+  key: ca.crt
+
+# Limits the management port to pods of the release's namespace. All other ports stay open.
+networkPolicy:
+  create: false
+  # More peers that may reach the management port.
+  managementFrom: []
+
+extraEnv: []
+extraEnvFrom: []
+extraVolumes: []
+extraVolumeMounts: []
 
 podDisruptionBudget:
   minAvailable: 1

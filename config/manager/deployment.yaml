@@ -59,8 +59,9 @@ spec:
             httpGet: { path: /trickster/ready, port: mgmt }
             periodSeconds: 2
             failureThreshold: 1
+          # The cache and the buffers are sized from the limit. The request covers a full cache (512Mi) and two workers.
           resources:
-            requests: { cpu: 100m, memory: 256Mi }
+            requests: { cpu: 100m, memory: 768Mi }
             limits: { memory: 2Gi }
           securityContext:
             allowPrivilegeEscalation: false
@@ -73,6 +74,6 @@ spec:
       volumes:
         - name: config
           configMap: { name: trickster-gateway }
-        # Without it nobody may purge by the management port.
+        # Without this Secret, purges through the management port are refused.
         - name: token
           secret: { secretName: trickster-gateway-token, optional: true }

@@ -6,6 +6,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 
 import { parseAllDocuments, stringify } from 'yaml';
 
+import { valuesSchema } from './values-schema.js';
+
 const CHART = 'config/chart';
 const HEADER = '# Made by `make chart`; change config/ and crds/ instead.\n';
 
@@ -27,7 +29,12 @@ export function chartFiles(): ReadonlyMap<string, string> {
     .filter((name) => name !== 'kustomization.yaml')
     .map((name) => [`${CHART}/crds/${name}`, HEADER + readFileSync(`crds/${name}`, 'utf8')] as const);
   const configuration = HEADER + readFileSync('config/manager/trickster-gateway.yaml', 'utf8');
-  return new Map([...rules, ...definitions, [`${CHART}/generated/trickster-gateway.yaml`, configuration]]);
+  return new Map([
+    ...rules,
+    ...definitions,
+    [`${CHART}/generated/trickster-gateway.yaml`, configuration],
+    [`${CHART}/values.schema.json`, valuesSchema()],
+  ]);
 }
 
 function rulesOf(file: string): unknown {

@@ -28,5 +28,27 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{- with .Values.watchNamespaces }}{{ $_ := set $kubernetes "watch_namespaces" . }}{{ end }}
 {{- if .Values.crossNamespacePaths }}{{ $_ := set $kubernetes "defaults" (dict "cross_namespace_paths" true) }}{{ end }}
 {{- $file := .Files.Get "generated/trickster-gateway.yaml" | fromYaml }}
-{{- toYaml (mergeOverwrite $file (dict "kubernetes" $kubernetes) (deepCopy .Values.config)) }}
+{{- $values := dict "kubernetes" $kubernetes }}
+{{- if .Values.diskCache.enabled }}
+{{- $disk := dict "cache_path" "/var/cache/trickster-gateway" "max_size_bytes" .Values.diskCache.maxSize }}
+{{- $_ := set $values "caches" (dict "default" (dict "provider" "filesystem" "filesystem" $disk)) }}
+{{- end }}
+{{- toYaml (mergeOverwrite $file $values (deepCopy .Values.config)) }}
+{{- end }}
+
+{{- /* The whole seconds of a duration such as 1m30s. */ -}}
+{{- define "trickster-gateway.seconds" -}}
+{{- $units := dict "s" 1 "m" 60 "h" 3600 "d" 86400 "w" 604800 "y" 31536000 "ms" 0.001 }}
+{{- $total := 0.0 }}
+{{- range regexFindAll "[0-9.]+[a-zµ]+" (toString .) -1 }}
+{{- $total = addf $total (mulf (regexFind "[0-9.]+" .) (get $units (regexFind "[a-zµ]+" .) | default 0)) }}
+{{- end }}
+{{- ceil $total | int }}
+{{- end }}
+
+{{- define "trickster-gateway.gracePeriod" -}}
+{{- $mgmt := (include "trickster-gateway.config" . | fromYaml).mgmt }}
+{{- $delay := include "trickster-gateway.seconds" ($mgmt.shutdown_delay | default "0s") }}
+{{- $drain := include "trickster-gateway.seconds" ($mgmt.shutdown_drain_timeout | default "30s") }}
+{{- .Values.terminationGracePeriodSeconds | default (add $delay $drain 10) | int }}
 {{- end }}

@@ -38,7 +38,7 @@ spec:
       priorityClassName: {{ . }}
       {{- end }}
       # Longer than shutdown_delay and shutdown_drain_timeout together.
-      terminationGracePeriodSeconds: 45
+      terminationGracePeriodSeconds: {{ include "trickster-gateway.gracePeriod" . }}
       {{- if .Values.hostNetwork }}
       hostNetwork: true
       dnsPolicy: ClusterFirstWithHostNet
@@ -71,6 +71,14 @@ spec:
               valueFrom: { fieldRef: { fieldPath: metadata.namespace } }
             # For `trickster-gateway purge` in this container.
             - { name: TRICKSTER_TOKEN_FILE, value: /etc/trickster-gateway-token/token }
+            {{- if .Values.privateCA.configMap }}
+            - { name: NODE_EXTRA_CA_CERTS, value: /etc/trickster-gateway-ca/ca.crt }
+            - { name: SSL_CERT_FILE, value: /etc/trickster-gateway-ca/ca.crt }
+            {{- end }}
+            {{- with .Values.extraEnv }}{{ toYaml . | nindent 12 }}{{ end }}
+          {{- with .Values.extraEnvFrom }}
+          envFrom: {{- toYaml . | nindent 12 }}
+          {{- end }}
           ports:
             - { name: mgmt, containerPort: 8484 }
             - { name: metrics, containerPort: 8481 }
@@ -97,12 +105,30 @@ spec:
           volumeMounts:
             - { name: config, mountPath: /etc/trickster-gateway, readOnly: true }
             - { name: token, mountPath: /etc/trickster-gateway-token, readOnly: true }
+            {{- if .Values.diskCache.enabled }}
+            - { name: disk-cache, mountPath: /var/cache/trickster-gateway }
+            {{- end }}
+            {{- if .Values.privateCA.configMap }}
+            - { name: private-ca, mountPath: /etc/trickster-gateway-ca, readOnly: true }
+            {{- end }}
+            {{- with .Values.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
       volumes:
         - name: config
           configMap: { name: {{ $name }} }
-        # Without it nobody may purge by the management port.
+        # Without this Secret, purges through the management port are refused.
         - name: token
-          secret: { secretName: {{ $name }}-token, optional: true }
+          secret: { secretName: {{ .Values.tokenSecret | default (printf "%s-token" $name) | quote }}, optional: true }
+        {{- if .Values.diskCache.enabled }}
+        - name: disk-cache
+          {{- toYaml (.Values.diskCache.volume | default (dict "emptyDir" dict)) | nindent 10 }}
+        {{- end }}
+        {{- with .Values.privateCA.configMap }}
+        - name: private-ca
+          configMap:
+            name: {{ . | quote }}
+            items: [{ key: {{ $.Values.privateCA.key | quote }}, path: ca.crt }]
+        {{- end }}
+        {{- with .Values.extraVolumes }}{{ toYaml . | nindent 8 }}{{ end }}
       {{- with .Values.nodeSelector }}
       nodeSelector: {{- toYaml . | nindent 8 }}
       {{- end }}
