@@ -1,5 +1,5 @@
-# As the documentation says. The second try is for objects whose kinds the first one has only just defined.
+# The first installation uses the single file of a release; 03 then applies config/default over it.
 commands:
-  - run: kubectl apply -k "$REPOSITORY/config/default"
+  - run: kubectl apply -f "$REPOSITORY/build/release/install.yaml"
     retry: true
     timeout: 60

@@ -1,0 +1,24 @@
+# What a user downloads. The workflow .github/workflows/release.yaml only calls these targets.
+
+.PHONY: install-manifest
+install-manifest: install
+	@mkdir -p build/release
+	@npx --no-install tsx hack/release/install-manifest.ts >build/release/install.yaml
+
+.PHONY: release
+release: install-manifest ## build install.yaml, chart, npm package, SBOM and checksums in build/release; IMAGE=name:version
+	@npx --no-install tsx hack/release/build-release.ts
+
+.PHONY: check-release
+check-release: release ## build a release, verify its files, and lint the workflow; needs Go and kubectl
+	@hack/release/check-release.sh
+
+.PHONY: publish-image
+publish-image: ## build the image for amd64 and arm64 and push it; IMAGE=name:version
+	docker buildx build --platform linux/amd64,linux/arm64 --tag '$(IMAGE)' --push .
+
+.PHONY: publish-release
+publish-release: ## attach build/release to a new GitHub release; TAG=vX.Y.Z
+	gh release create '$(TAG)' --verify-tag --title '$(TAG)' --notes-file CHANGELOG.md build/release/*
+
+e2e: install-manifest
