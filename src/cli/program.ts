@@ -41,7 +41,7 @@ export async function runProgram(argv: readonly string[]): Promise<number> {
   }
 }
 
-function createProgram(exit: Exit): Command {
+export function createProgram(exit: Exit): Command {
   const program = new Command('trickster-gateway')
     .description('A Kubernetes Gateway API controller with an embedded caching proxy engine')
     .exitOverride()

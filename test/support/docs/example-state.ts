@@ -1,0 +1,100 @@
+import { globSync, readFileSync } from 'node:fs';
+
+import { parse, parseAllDocuments, stringify, type Document } from 'yaml';
+
+import { TestAuthority } from '../certificates.js';
+import type { TemporaryDirectory } from '../temporary-directory.js';
+import type { CodeBlock } from './pages.js';
+
+/** The first line of a YAML example that holds neither Kubernetes objects nor gateway configuration. */
+const FOREIGN_YAML = /^# (kustomize patch|kustomization\.yaml|Helm values|Prometheus)/;
+
+/** The contents of the files that configuration examples name, by key. Any other file holds a secret. */
+const FILES: Readonly<Record<string, string>> = {
+  users_file: 'alice:wonderland',
+  allow_file: '198.51.100.0/24',
+  deny_file: '198.51.100.0/24',
+};
+
+export const AUTHORITY = new TestAuthority();
+
+/** What a reader has after applying the YAML examples of a page, in order, to the sample application. */
+export class ExampleState {
+  readonly #objects = new Map<string, Document>();
+  readonly #directory: TemporaryDirectory;
+  #configuration: unknown = {};
+
+  constructor(directory: TemporaryDirectory) {
+    this.#directory = directory;
+    for (const file of globSync('examples/shop/*.yaml')) this.#apply(readFileSync(file, 'utf8'));
+  }
+
+  get configuration(): unknown {
+    return this.#configuration;
+  }
+
+  get objects(): readonly Document[] {
+    return [...this.#objects.values()];
+  }
+
+  addYaml({ text }: CodeBlock): void {
+    if (FOREIGN_YAML.test(text)) parse(text);
+    else if (/^apiVersion:/m.test(text)) this.#apply(text);
+    else this.#configuration = merged(this.#configuration, parse(this.#withFiles(text)));
+  }
+
+  /** Stands in for the `kubectl create` commands that make certificates, which a manifest cannot contain. */
+  addShell({ text }: CodeBlock): void {
+    for (const [, name] of text.matchAll(/create secret tls (\S+)/g)) this.#addTlsSecret(name ?? '');
+    for (const [, name] of text.matchAll(/create configmap (\S+) --from-file=ca\.crt/g)) {
+      const [metadata, data] = [{ name, namespace: 'shop' }, { 'ca.crt': AUTHORITY.certificate }];
+      this.#apply(stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata, data }));
+    }
+  }
+
+  /** Adds the Secret of the TLS guide, for pages that name it as a prerequisite. */
+  addPrerequisites(prose: string): void {
+    if (prose.includes('`shop-tls`')) this.#addTlsSecret('shop-tls');
+  }
+
+  #withFiles(configuration: string): string {
+    return configuration.replaceAll(/(\w+_file): \/[\w./-]+/g, (_, key: string) => {
+      return `${key}: ${this.#directory.write(key, FILES[key] ?? 'secret'.repeat(8))}`;
+    });
+  }
+
+  #addTlsSecret(name: string): void {
+    const { certificate, privateKey } = AUTHORITY.server(['shop.example.com']);
+    const [metadata, stringData] = [
+      { name, namespace: 'shop' },
+      { 'tls.crt': certificate, 'tls.key': privateKey },
+    ];
+    this.#apply(
+      stringify({ apiVersion: 'v1', kind: 'Secret', type: 'kubernetes.io/tls', metadata, stringData }),
+    );
+  }
+
+  /** Like `kubectl apply`, an object replaces an earlier one of the same name. */
+  #apply(yaml: string): void {
+    for (const object of parseAllDocuments(yaml)) {
+      const [error] = object.errors;
+      if (error) throw error;
+      const identity = [['kind'], ['metadata', 'namespace'], ['metadata', 'name']];
+      this.#objects.set(JSON.stringify(identity.map((path) => object.getIn(path))), object);
+    }
+  }
+}
+
+export function manifestOf(objects: readonly Document[]): string {
+  return objects.map((object) => stringify(object.toJS())).join('---\n');
+}
+
+export function merged(base: unknown, changes: unknown): unknown {
+  if (!isMapping(base) || !isMapping(changes)) return changes;
+  const entries = Object.entries(changes).map(([key, value]) => [key, merged(base[key], value)]);
+  return { ...base, ...Object.fromEntries(entries) };
+}
+
+function isMapping(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}

@@ -1,0 +1,27 @@
+import { globSync, readFileSync } from 'node:fs';
+
+export interface CodeBlock {
+  readonly language: string;
+  readonly text: string;
+  /** `page:line` of the opening fence. */
+  readonly location: string;
+}
+
+const FENCED = /^( *)```(\w*)\n([\s\S]*?)^\1```$/gm;
+
+/** The pages that users read. A new page under docs/ is picked up automatically. */
+export const MANUAL: readonly string[] = ['README.md', ...globSync('docs/**/*.md').sort()];
+
+export function codeBlocks(page: string): readonly CodeBlock[] {
+  const text = readFileSync(page, 'utf8');
+  return [...text.matchAll(FENCED)].map(({ 1: indent = '', 2: language = '', 3: body = '', index }) => ({
+    language,
+    text: body.replaceAll(new RegExp(`^${indent}`, 'gm'), ''),
+    location: `${page}:${String(text.slice(0, index).split('\n').length)}`,
+  }));
+}
+
+/** Returns the text of a page without its code blocks. */
+export function proseOf(page: string): string {
+  return readFileSync(page, 'utf8').replaceAll(FENCED, '');
+}

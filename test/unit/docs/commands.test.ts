@@ -1,0 +1,40 @@
+import { existsSync, globSync, readFileSync } from 'node:fs';
+
+import { expect } from 'chai';
+
+import { createProgram } from '../../../src/cli/program.js';
+import { codeBlocks, MANUAL } from '../../support/docs/pages.js';
+
+const SHELL = MANUAL.flatMap(codeBlocks).filter(({ language }) => ['sh', 'console'].includes(language));
+
+/** Returns the location of each match of the pattern in a shell example whose first group fails the check. */
+function failing(pattern: RegExp, check: (found: string) => boolean): readonly string[] {
+  return SHELL.flatMap(({ text, location }) =>
+    [...text.replaceAll('\\\n', '').matchAll(pattern)]
+      .filter(([, found = '']) => !check(found))
+      .map(([whole]) => `${location}: ${whole}`),
+  );
+}
+
+describe('shell examples in the manual', () => {
+  it('use only commands and options that trickster-gateway has', () => {
+    const { commands } = createProgram(() => undefined);
+    const isKnown = (line: string): boolean => {
+      const [name, ...words] = line.split(/\s+/);
+      const options = commands.find((command) => command.name() === name)?.options;
+      const flags = options?.flatMap(({ short, long }) => [short, long, '--help']);
+      return flags !== undefined && words.every((word) => !/^--?[a-z]/i.test(word) || flags.includes(word));
+    };
+    expect(failing(/(?:^|\$ |\| )trickster-gateway (\w[^|#\n]*)/gm, isKnown)).to.deep.equal([]);
+  });
+
+  it('use only make targets that exist', () => {
+    const makefiles = globSync(['Makefile', 'mk/*.mk']).map((file) => `\n${readFileSync(file, 'utf8')}`);
+    const exists = (target: string): boolean => makefiles.some((text) => text.includes(`\n${target}:`));
+    expect(failing(/^(?:\$ )?make ([\w-]+)/gm, exists)).to.deep.equal([]);
+  });
+
+  it('use only manifests and examples that exist', () => {
+    expect(failing(/ ((?:config|examples)\/[\w./-]+)/g, existsSync)).to.deep.equal([]);
+  });
+});

@@ -1,0 +1,63 @@
+import { existsSync, globSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+
+import { expect } from 'chai';
+
+import { MANUAL, proseOf } from '../../support/docs/pages.js';
+
+const PAGES = [...new Set([...MANUAL, ...globSync(['*.md', '{hack,test}/*/README.md'])])];
+
+/** Pages that only point to their successors, because released manifests and messages name them. */
+const MOVED = ['docs/configuration.md', 'docs/install.md'];
+
+/** Returns the relative links of a page as paths from the repository's root, with their fragments. */
+function linksOf(page: string): readonly string[] {
+  const text = proseOf(page).replaceAll(/`[^`\n]*`/g, '');
+  return [...text.matchAll(/\]\((?![a-z]+:)([^)\s]+)\)/g)].map(([, target = '']) =>
+    target.startsWith('#') ? page + target : join(dirname(page), target),
+  );
+}
+
+/** Returns the anchors that GitHub derives from the headings of a page. */
+function anchorsOf(page: string): readonly string[] {
+  return [...proseOf(page).matchAll(/^#+ (.+)$/gm)].map(([, heading = '']) =>
+    heading
+      .toLowerCase()
+      .replaceAll(/[^\w -]/g, '')
+      .replaceAll(' ', '-'),
+  );
+}
+
+function isBroken(link: string): boolean {
+  const [file = '', anchor] = link.split('#');
+  return !existsSync(file) || (anchor !== undefined && !anchorsOf(file).includes(anchor));
+}
+
+describe('links in the documentation', () => {
+  it('lead to existing files and headings', () => {
+    const broken = PAGES.flatMap((page) =>
+      linksOf(page)
+        .filter(isBroken)
+        .map((link) => `${page}: ${link}`),
+    );
+    expect(broken).to.deep.equal([]);
+  });
+
+  it('reach every page from the index', () => {
+    const reached = new Set(['README.md', 'docs/README.md', ...MOVED]);
+    for (const page of reached) {
+      const files = linksOf(page).map((link) => link.split('#')[0] ?? '');
+      for (const file of files) if (PAGES.includes(file)) reached.add(file);
+    }
+    expect(MANUAL.filter((page) => !reached.has(page))).to.deep.equal([]);
+  });
+
+  it('exist where messages and manifests name them', () => {
+    const broken = globSync(['src/**/*.ts', '{config,crds,examples}/**/*.{yaml,txt}']).flatMap((file) =>
+      (readFileSync(file, 'utf8').match(/(?<![\w/])docs\/[\w/-]+\.md(#[\w-]+)?/g) ?? [])
+        .filter(isBroken)
+        .map((link) => `${file}: ${link}`),
+    );
+    expect(broken).to.deep.equal([]);
+  });
+});
