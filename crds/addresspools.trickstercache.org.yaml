@@ -55,18 +55,19 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.all(a,
                         a.matches('^((25[0-5]|2[0-4][0-9]|1?[0-9]?[0-9])([.](25[0-5]|2[0-4][0-9]|1?[0-9]?[0-9])){3}(/(3[0-2]|[12]?[0-9])|-(25[0-5]|2[0-4][0-9]|1?[0-9]?[0-9])([.](25[0-5]|2[0-4][0-9]|1?[0-9]?[0-9])){3})?|[0-9a-fA-F]*:[0-9a-fA-F:.]+(/(12[0-8]|1[01][0-9]|[1-9]?[0-9])|-[0-9a-fA-F]*:[0-9a-fA-F:.]+)?)$'))
-                      message: must be CIDRs, addresses or ranges first-last of one family
+                      message: must be CIDRs, IP addresses, or first-last ranges within one IP family
                   type: array
                   items:
                     minLength: 1
                     maxLength: 100
                     type: string
                 autoAssign:
-                  description: Whether a Gateway that asks for no address gets one; otherwise only on request by spec.addresses.
+                  description: Whether Gateways that request no address get one from this pool. If false, they must request it
+                    in spec.addresses.
                   default: true
                   type: boolean
                 gatewayClassNames:
-                  description: "The classes whose Gateways may use the pool; absent: all."
+                  description: The GatewayClasses whose Gateways can use the pool. Defaults to all.
                   minItems: 1
                   maxItems: 16
                   x-kubernetes-list-type: set

@@ -86,7 +86,7 @@ export const purgeStatus: OpenApiSchema = {
             type: 'integer',
             format: 'int64',
             minimum: 0,
-            description: 'Stored responses that were forgotten or marked as stale.',
+            description: 'Number of cached responses that were forgotten or marked as stale.',
           },
           message: text(32768),
           time: { type: 'string', format: 'date-time' },

@@ -124,7 +124,7 @@ export function headerName() {
     minLength: 1,
     maxLength: 256,
     pattern: TOKEN,
-    form: 'the name of an HTTP field such as "X-Tenant"',
+    form: 'an HTTP header name such as "X-Tenant"',
   });
 }
 

@@ -23,12 +23,12 @@ export function optionConflicts({ kubernetes }: DecodedSections): readonly KeyPr
   ];
   const stickySecret = {
     key: 'kubernetes.defaults.sticky_secret',
-    problem: 'only a class can name a Secret; here it is sticky_secret_file, a file',
+    problem: 'only a class can reference a Secret; use sticky_secret_file here',
   };
   return [
     ...(Object.hasOwn(kubernetes.classParameters, 'sticky_secret') ? [stickySecret] : []),
     ...excluding.flatMap(([both, key, keys]) =>
-      both ? [{ key, problem: `${keys} exclude each other` }] : [],
+      both ? [{ key, problem: `${keys} are mutually exclusive` }] : [],
     ),
     ...leaseProblems(kubernetes.leaderElection),
   ];
@@ -44,7 +44,7 @@ function leaseProblems({
     renewDeadlineMs >= leaseDurationMs && ['renew_deadline', 'must be shorter than lease_duration'],
     retryPeriodMs * 1.2 >= renewDeadlineMs && [
       'retry_period',
-      '1.2 times it must be shorter than renew_deadline',
+      'multiplied by 1.2 must be shorter than renew_deadline',
     ],
   ];
   return problems.flatMap((each) => {

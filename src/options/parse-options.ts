@@ -61,5 +61,5 @@ export function decodeOptions(
 
 function invalid(origin: string, problems: readonly string[]): OperatorError {
   const list = problems.map((problem) => `\n  ${problem}`).join('');
-  return new OperatorError('ERR_CONFIG_INVALID', `${origin} cannot be used:${list}`);
+  return new OperatorError('ERR_CONFIG_INVALID', `${origin} is invalid:${list}`);
 }

@@ -12,7 +12,8 @@ export function parseYaml(
   if (document.errors.length > 0) {
     return {
       problems: document.errors.map(({ code, message, pos }) => {
-        const said = code === 'MULTIPLE_DOCS' ? 'a second document begins: remove the line ---' : message;
+        const said =
+          code === 'MULTIPLE_DOCS' ? 'only one YAML document is allowed: remove the line ---' : message;
         return `line ${String(lines.linePos(pos[0]).line)}: ${said}`;
       }),
     };

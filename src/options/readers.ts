@@ -69,7 +69,7 @@ export const readFlag: Reader<boolean> = (given) => {
 };
 
 export const readText: Reader<string> = (given) =>
-  orProblem(typeof given === 'string' ? given : undefined, 'must be a text; put it in quotes');
+  orProblem(typeof given === 'string' ? given : undefined, 'must be a string; put it in quotes');
 
 export const readName: Reader<string> = (given) =>
   given === '' ? { problem: 'must not be empty' } : readText(given);

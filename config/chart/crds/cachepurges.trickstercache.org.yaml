@@ -46,17 +46,17 @@ spec:
             metadata:
               type: object
             spec:
-              description: What is to go. It reaches what routes of the same namespace have stored, and nothing of others.
+              description: The responses to purge. Only responses cached by routes in the same namespace are affected.
               x-kubernetes-validations:
                 - rule: self == oldSelf
-                  message: "a purge is carried out once: make another one"
+                  message: spec is immutable because a purge runs once; create a new CachePurge
                 - rule: (has(self.everything) && self.everything) || has(self.urls) || has(self.prefixes) || has(self.hosts) ||
                     has(self.tags)
-                  message: name urls, prefixes, hosts or tags, or ask for everything
+                  message: must set urls, prefixes, hosts, tags or everything
               type: object
               properties:
                 urls:
-                  description: Whole addresses, query included; all variants of each.
+                  description: Absolute URLs to purge, including the query. All variants are purged.
                   minItems: 1
                   maxItems: 500
                   x-kubernetes-list-type: set
@@ -67,7 +67,7 @@ spec:
                     pattern: ^[hH][tT][tT][pP][sS]?://[^/?#\s][^\s]*$
                     type: string
                 prefixes:
-                  description: Beginnings of addresses.
+                  description: URL prefixes to purge.
                   minItems: 1
                   maxItems: 500
                   x-kubernetes-list-type: set
@@ -78,7 +78,7 @@ spec:
                     pattern: ^[hH][tT][tT][pP][sS]?://[^/?#\s][^\s]*$
                     type: string
                 hosts:
-                  description: Everything of a host, on all its ports unless one is named.
+                  description: Hosts to purge, on all ports unless one is given.
                   minItems: 1
                   maxItems: 500
                   x-kubernetes-list-type: set
@@ -89,7 +89,7 @@ spec:
                     pattern: ^[^/?#@*\s]+$
                     type: string
                 tags:
-                  description: What has one of these tags in Cache-Tag or Surrogate-Key.
+                  description: Purges responses with any of these tags in Cache-Tag or Surrogate-Key.
                   minItems: 1
                   maxItems: 500
                   x-kubernetes-list-type: set
@@ -100,15 +100,16 @@ spec:
                     pattern: ^[^,\s]+$
                     type: string
                 everything:
-                  description: All that routes of this namespace have stored.
+                  description: Purges everything cached by routes in this namespace.
                   default: false
                   type: boolean
                 soft:
-                  description: "Mark as stale instead: it is validated, and still stands in for errors."
+                  description: Marks responses stale instead of removing them. They are revalidated and can still be served on
+                    errors.
                   default: false
                   type: boolean
                 ttlSecondsAfterFinished:
-                  description: When the CachePurge itself is deleted, counted from its end.
+                  description: Seconds after completion until the CachePurge is deleted.
                   default: 86400
                   minimum: 0
                   maximum: 31536000
@@ -186,7 +187,7 @@ spec:
                         type: integer
                         format: int64
                         minimum: 0
-                        description: Stored responses that were forgotten or marked as stale.
+                        description: Number of cached responses that were forgotten or marked as stale.
                       message:
                         type: string
                         maxLength: 32768

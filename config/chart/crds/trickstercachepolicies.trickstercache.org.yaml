@@ -60,27 +60,28 @@ spec:
             metadata:
               type: object
             spec:
-              description: What is governed, and how. A field that is omitted is inherited from a less specific target.
+              description: The policy's targets and settings. Omitted fields are inherited from policies on less specific
+                targets.
               x-kubernetes-validations:
                 - rule: "!has(self.maxTTL) || !has(self.freshness) || !has(self.freshness.maxTTL)"
-                  message: "maxTTL and freshness.maxTTL are one setting: give one of them"
+                  message: maxTTL and freshness.maxTTL are the same setting; set only one
                 - rule: "!has(self.collapsedForwarding) || !has(self.collapse) || !has(self.collapse.mode)"
-                  message: "collapsedForwarding and collapse.mode are one setting: give one of them"
+                  message: collapsedForwarding and collapse.mode are the same setting; set only one
                 - rule: "!has(self.cacheKeyParams) || !has(self.key) || !has(self.key.query)"
-                  message: "cacheKeyParams and key.query are one setting: give one of them"
+                  message: cacheKeyParams and key.query are the same setting; set only one
                 - rule: "!has(self.cacheKeyHeaders) || !has(self.key) || !has(self.key.headers)"
-                  message: "cacheKeyHeaders and key.headers are one setting: give one of them"
+                  message: cacheKeyHeaders and key.headers are the same setting; set only one
               type: object
               properties:
                 targetRefs:
-                  description: What the policy governs, in its own namespace.
+                  description: The objects that the policy applies to, in the policy's namespace.
                   minItems: 1
                   maxItems: 16
                   x-kubernetes-list-type: atomic
                   x-kubernetes-validations:
                     - rule: "self.all(a, self.exists_one(b, a.kind == b.kind && a.name == b.name && (has(a.sectionName) ?
                         has(b.sectionName) && a.sectionName == b.sectionName : !has(b.sectionName))))"
-                      message: each target must be named once
+                      message: targets must be unique
                   type: array
                   items:
                     x-kubernetes-validations:
@@ -88,7 +89,7 @@ spec:
                         message: kind must be one of Gateway, HTTPRoute, Service, Ingress
                       - rule: "!has(self.group) || self.group == (self.kind in ['Gateway', 'HTTPRoute'] ? 'gateway.networking.k8s.io'
                           : self.kind == 'Ingress' ? 'networking.k8s.io' : '')"
-                        message: group must be the kind's own, or be left out
+                        message: group must match the kind or be omitted
                       - rule: "!has(self.sectionName) || self.kind in ['HTTPRoute', 'Service']"
                         message: sectionName must only be set for HTTPRoute (a rule) and Service (a port)
                     type: object
@@ -115,13 +116,13 @@ spec:
                       - kind
                       - name
                 handler:
-                  description: proxycache stores responses, proxy does not.
+                  description: proxycache enables caching, and proxy disables it.
                   type: string
                   enum:
                     - proxy
                     - proxycache
                 provider:
-                  description: "What the backend speaks: its range queries are answered from stored series."
+                  description: The type of time-series database. Enables incremental caching of its range queries.
                   type: string
                   enum:
                     - prometheus
@@ -129,34 +130,35 @@ spec:
                     - clickhouse
                     - graphite
                 cacheName:
-                  description: A cache of the configuration file; alone it makes the handler proxycache.
+                  description: "The name of a cache in the configuration file. Implies handler: proxycache unless handler is
+                    set."
                   minLength: 1
                   maxLength: 253
                   type: string
                 negativeCacheName:
-                  description: A negative cache of the configuration file.
+                  description: The name of a negative cache in the configuration file.
                   minLength: 1
                   maxLength: 253
                   type: string
                 maxTTL:
-                  description: The same as freshness.maxTTL.
+                  description: An alias of freshness.maxTTL.
                   maxLength: 64
                   pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
                   type: string
                 key:
-                  description: Which requests have one answer.
+                  description: The cache key, which determines the requests that share a cached response.
                   type: object
                   properties:
                     query:
-                      description: The part that the query string has in the key.
+                      description: How the query string contributes to the cache key.
                       x-kubernetes-validations:
                         - rule: has(self.names) == (has(self.mode) && self.mode in ['Include', 'Exclude'])
-                          message: names must be given for mode Include and Exclude, and for no other
+                          message: names is required for mode Include and Exclude, and not allowed otherwise
                       type: object
                       properties:
                         mode:
-                          description: "Which query parameters make a difference: Include only those named, Exclude all but those named.
-                            All when omitted."
+                          description: "Which query parameters are in the cache key: All (default), None, only those in names (Include),
+                            or all except those (Exclude)."
                           type: string
                           enum:
                             - All
@@ -164,7 +166,7 @@ spec:
                             - Include
                             - Exclude
                         names:
-                          description: Names of parameters; one that ends with * stands for all that begin so.
+                          description: Query parameter names. A trailing * matches any suffix.
                           maxItems: 64
                           x-kubernetes-list-type: atomic
                           type: array
@@ -173,10 +175,10 @@ spec:
                             maxLength: 256
                             type: string
                         sort:
-                          description: Whether the order of the parameters makes no difference.
+                          description: Sorts the parameters, so that their order does not affect the key.
                           type: boolean
                     headers:
-                      description: "Request headers in the key. Omitted: inherited; empty: none."
+                      description: Request headers to add to the cache key. Inherited if omitted; an empty list means none.
                       maxItems: 64
                       x-kubernetes-list-type: atomic
                       type: array
@@ -186,7 +188,7 @@ spec:
                         pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
                         type: string
                     cookies:
-                      description: "Cookies in the key, each by its name. Omitted: inherited; empty: none."
+                      description: Cookies to add to the cache key. Inherited if omitted; an empty list means none.
                       maxItems: 64
                       x-kubernetes-list-type: atomic
                       type: array
@@ -195,42 +197,42 @@ spec:
                         maxLength: 256
                         type: string
                     vary:
-                      description: "Ignore: of the request headers that Vary names only Accept-Encoding makes variants. Honor when
-                        omitted."
+                      description: Honor (default) creates variants for all headers in Vary. Ignore creates them only for
+                        Accept-Encoding.
                       type: string
                       enum:
                         - Honor
                         - Ignore
                 freshness:
-                  description: How long answers are fresh beyond what backends say.
+                  description: Adjusts the freshness lifetimes that backends specify.
                   type: object
                   properties:
                     maxTTL:
-                      description: Upper bound of the freshness of what is stored.
+                      description: Maximum freshness lifetime of cached responses.
                       maxLength: 64
                       pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
                       type: string
                     minTTL:
-                      description: Lower bound of the lifetime that good answers give themselves. Private, no-cache and no-store
-                        ones keep theirs.
+                      description: Minimum freshness lifetime of successful responses that specify one. Does not apply to private,
+                        no-cache or no-store responses.
                       maxLength: 64
                       pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
                       type: string
                     defaultTTL:
-                      description: Lifetime of good answers that give none. Errors, private and no-store answers are never stored by
-                        it.
+                      description: Freshness lifetime of successful responses that specify none. Does not apply to errors, or to
+                        private or no-store responses.
                       maxLength: 64
                       pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
                       type: string
                     overrideTTL:
-                      description: Lifetime of good answers, whatever lifetime they give. Errors, private, no-cache and no-store
-                        answers keep theirs.
+                      description: Replaces the freshness lifetime of successful responses. Does not apply to errors, or to private,
+                        no-cache or no-store responses.
                       maxLength: 64
                       pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
                       type: string
                     statusTTLs:
-                      description: 'Lifetime of answers with a status, whatever lifetime they give: {"404": 10s}. It counts before a
-                        negative cache.'
+                      description: "Freshness lifetime by status code, such as {\"404\": 10s}. Overrides the response's own lifetime
+                        and the negative cache."
                       maxProperties: 64
                       x-kubernetes-validations:
                         - rule: self.all(k, k.matches("^[2-5][0-9][0-9]$"))
@@ -247,27 +249,28 @@ spec:
                       maximum: 100
                       type: integer
                     heuristicMax:
-                      description: Longest lifetime that comes from heuristicPercent; 1d when omitted.
+                      description: Maximum heuristic freshness lifetime. Defaults to 1d.
                       maxLength: 64
                       pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
                       type: string
                 stale:
-                  description: When expired answers are given (RFC 5861), unless must-revalidate and the like forbid it.
+                  description: When stale responses are served (RFC 5861), unless a directive such as must-revalidate forbids
+                    it.
                   type: object
                   properties:
                     whileRevalidate:
-                      description: How long an expired answer is still given while it is fetched anew, where the backend gives no
+                      description: How long a stale response is served while it is revalidated, if the backend sends no
                         stale-while-revalidate.
                       maxLength: 64
                       pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
                       type: string
                     ifError:
-                      description: How long an expired answer stands in for an error, where the backend gives no stale-if-error.
+                      description: How long a stale response is served in place of an error, if the backend sends no stale-if-error.
                       maxLength: 64
                       pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
                       type: string
                     ifErrorCodes:
-                      description: What is an error; 500, 502, 503 and 504 when omitted.
+                      description: The status codes that count as errors. Defaults to 500, 502, 503 and 504.
                       maxItems: 32
                       x-kubernetes-list-type: atomic
                       type: array
@@ -276,25 +279,25 @@ spec:
                         maximum: 599
                         type: integer
                     serveOnOriginDown:
-                      description: Whether an expired answer also stands in for a backend that cannot be reached; true when omitted.
+                      description: Whether a stale response is also served when the backend is unreachable. Defaults to true.
                       type: boolean
                 bypass:
-                  description: What the cache leaves to the backend.
+                  description: The requests and responses that bypass the cache.
                   x-kubernetes-validations:
                     - rule: has(self.allowFrom) == (has(self.requestCacheControl) && self.requestCacheControl == 'AllowFrom')
-                      message: allowFrom must be given for requestCacheControl AllowFrom, and for no other
+                      message: allowFrom is required for requestCacheControl AllowFrom, and not allowed otherwise
                   type: object
                   properties:
                     requestCacheControl:
-                      description: "Whether clients may reload with Cache-Control and Pragma: all, none, or those of allowFrom.
-                        Honor when omitted."
+                      description: "Which clients can force a reload with Cache-Control or Pragma: all (Honor, the default), none
+                        (Ignore), or those in allowFrom (AllowFrom)."
                       type: string
                       enum:
                         - Honor
                         - Ignore
                         - AllowFrom
                     allowFrom:
-                      description: Addresses of clients, such as 10.0.0.0/8.
+                      description: Client IPs or CIDRs that can force a reload, such as 10.0.0.0/8.
                       maxItems: 64
                       x-kubernetes-list-type: atomic
                       type: array
@@ -303,8 +306,7 @@ spec:
                         maxLength: 64
                         type: string
                     cookies:
-                      description: Requests with one of these cookies are left to the backend; a name that ends with * stands for
-                        all that begin so.
+                      description: Requests with any of these cookies bypass the cache. A trailing * matches any suffix.
                       maxItems: 64
                       x-kubernetes-list-type: atomic
                       type: array
@@ -313,7 +315,7 @@ spec:
                         maxLength: 256
                         type: string
                     headers:
-                      description: Requests with one of these headers are left to the backend.
+                      description: Requests with any of these headers bypass the cache.
                       maxItems: 64
                       x-kubernetes-list-type: atomic
                       type: array
@@ -323,51 +325,51 @@ spec:
                         pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
                         type: string
                     setCookie:
-                      description: "Whether an answer that sets a cookie is for its client alone. Ignore: it is stored without the
-                        cookie, which only that client gets. Honor when omitted."
+                      description: Honor (default) does not cache responses that set a cookie. Ignore caches them without the
+                        cookie, which only the original client receives.
                       type: string
                       enum:
                         - Honor
                         - Ignore
                 collapse:
-                  description: Requests for one thing at the same time.
+                  description: "Request collapsing: concurrent requests for one key share a backend fetch."
                   type: object
                   properties:
                     mode:
-                      description: Whether requests that wait for the same response get it whole (basic), as it arrives
-                        (progressive), or do not wait (off).
+                      description: "How collapsed requests receive the response: once it is complete (basic) or as it arrives
+                        (progressive). off disables collapsing."
                       type: string
                       enum:
                         - basic
                         - progressive
                         - off
                     waitTimeout:
-                      description: How long a request waits for another one's answer before it asks the backend itself; as long as
-                        for an answer of its own when omitted.
+                      description: How long a collapsed request waits before it is sent to the backend itself. Defaults to the
+                        request's own timeout.
                       maxLength: 64
                       pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
                       type: string
                     hitForMissTTL:
-                      description: How long nobody waits for a key whose answer could not be stored; 5s when omitted.
+                      description: How long collapsing is disabled for a key after an uncacheable response. Defaults to 5s.
                       maxLength: 64
                       pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
                       type: string
                 limits:
-                  description: What is too large.
+                  description: Size limits for cached responses.
                   type: object
                   properties:
                     maxObjectSize:
-                      description: Larger answers are not stored, nor parts of them. The cache's own max_object_size_bytes holds as
-                        well.
+                      description: Larger responses are not cached, whole or in slices. The cache's max_object_size_bytes also
+                        applies.
                       maxLength: 32
                       pattern: ^[0-9]+(\.[0-9]+)?(k|K|M|G|Ki|Mi|Gi)?$
                       type: string
                 invalidation:
-                  description: What purges find answers by.
+                  description: How purges find cached responses.
                   type: object
                   properties:
                     tagHeaders:
-                      description: Response headers that name the tags of an answer; Cache-Tag and Surrogate-Key when omitted.
+                      description: Response headers that contain purge tags. Defaults to Cache-Tag and Surrogate-Key.
                       maxItems: 64
                       x-kubernetes-list-type: atomic
                       type: array
@@ -377,51 +379,51 @@ spec:
                         pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
                         type: string
                 timeSeries:
-                  description: How range queries of a provider are stored.
+                  description: How the provider's range queries are cached.
                   type: object
                   properties:
                     volatileWindow:
-                      description: How long the newest points may still change, because scrapes arrive late; they are fetched each
-                        time. 90s when omitted.
+                      description: How long new points can still change because of late samples. They are fetched on every request.
+                        Defaults to 90s.
                       maxLength: 64
                       pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
                       type: string
                     ttl:
-                      description: How long stored points are used; 6h when omitted.
+                      description: How long cached points are used. Defaults to 6h.
                       maxLength: 64
                       pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
                       type: string
                     retention:
-                      description: Points that are older are not stored; all are when omitted.
+                      description: Older points are not cached. Unlimited by default.
                       maxLength: 64
                       pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
                       type: string
                     servePartial:
-                      description: "With the backend down: answers with what is stored of a window, and a warning, instead of an
-                        error."
+                      description: If the backend is down, returns the cached part of the window with a warning instead of an error.
                       type: boolean
                     maxQueryRange:
-                      description: "Range queries over a longer time are refused with 400; 0s, or omitted: none."
+                      description: Range queries over a longer period get 400. Unlimited if 0s or omitted.
                       maxLength: 64
                       pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
                       type: string
                     maxPoints:
-                      description: "Range queries with more steps are refused with 400; 0, or omitted: none."
+                      description: Range queries with more steps get 400. Unlimited if 0 or omitted.
                       minimum: 0
                       type: integer
                 timeout:
-                  description: How long a backend may take to begin its answer; 0s is no limit. Timeouts of a route win.
+                  description: How long a backend can take to start its response; 0s means no limit. A route's own timeouts take
+                    precedence.
                   maxLength: 64
                   pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
                   type: string
                 collapsedForwarding:
-                  description: The same as collapse.mode.
+                  description: An alias of collapse.mode.
                   type: string
                   enum:
                     - basic
                     - progressive
                 cacheKeyParams:
-                  description: 'The same as key.query with mode Include; empty: None; "*": All.'
+                  description: An alias of key.query with mode Include. An empty list means None, and "*" means All.
                   maxItems: 64
                   x-kubernetes-list-type: atomic
                   type: array
@@ -430,7 +432,7 @@ spec:
                     maxLength: 256
                     type: string
                 cacheKeyHeaders:
-                  description: The same as key.headers.
+                  description: An alias of key.headers.
                   maxItems: 64
                   x-kubernetes-list-type: atomic
                   type: array
@@ -439,37 +441,37 @@ spec:
                     maxLength: 256
                     type: string
                 requestHeaders:
-                  description: Changes of the request that an upstream gets. Name sets, +Name appends, -Name removes.
+                  description: Modifies the headers of backend requests. Name sets, +Name appends and -Name removes.
                   maxProperties: 64
                   x-kubernetes-validations:
                     - rule: self.all(k, k.matches("^[A-Za-z0-9!#$%&'*+.^_`|~-]+$") && k.size() <= 256)
-                      message: keys must be header names, with + before them to append or - to remove
+                      message: keys must be header names, optionally prefixed with + to append or - to remove
                   type: object
                   additionalProperties:
                     maxLength: 4096
                     type: string
                 responseHeaders:
-                  description: Changes of the response, before it is decided whether it is stored.
+                  description: Modifies response headers before the gateway decides whether to cache the response.
                   maxProperties: 64
                   x-kubernetes-validations:
                     - rule: self.all(k, k.matches("^[A-Za-z0-9!#$%&'*+.^_`|~-]+$") && k.size() <= 256)
-                      message: keys must be header names, with + before them to append or - to remove
+                      message: keys must be header names, optionally prefixed with + to append or - to remove
                   type: object
                   additionalProperties:
                     maxLength: 4096
                     type: string
                 cors:
-                  description: Headers that tell browsers what pages of other origins may read.
+                  description: CORS response headers.
                   x-kubernetes-validations:
                     - rule: "!has(self.headers) || !has(self.mode) || self.mode in ['merge', 'replace']"
-                      message: headers must only be given for mode merge and replace
+                      message: headers is only allowed for mode merge and replace
                     - rule: "!has(self.headers) || self.headers.all(k, k.matches('^[+-]?(?i:access-control-)'))"
-                      message: "headers must be Access-Control headers: others belong to responseHeaders"
+                      message: headers must be Access-Control headers; use responseHeaders for others
                   type: object
                   properties:
                     mode:
-                      description: "What becomes of the backend's own Access-Control headers: they stay, stay below those of
-                        headers, give way to them, or go. merge when omitted."
+                      description: "How to treat the backend's Access-Control headers: keep them (preserve), overlay headers on them
+                        (merge, the default), use only headers (replace), or remove them (disable)."
                       type: string
                       enum:
                         - preserve
@@ -477,23 +479,25 @@ spec:
                         - replace
                         - disable
                     headers:
-                      description: Access-Control headers. Name sets, +Name appends, -Name removes.
+                      description: Access-Control headers. Name sets, +Name appends and -Name removes.
                       maxProperties: 64
                       x-kubernetes-validations:
                         - rule: self.all(k, k.matches("^[A-Za-z0-9!#$%&'*+.^_`|~-]+$") && k.size() <= 256)
-                          message: keys must be header names, with + before them to append or - to remove
+                          message: keys must be header names, optionally prefixed with + to append or - to remove
                       type: object
                       additionalProperties:
                         maxLength: 4096
                         type: string
                 healthMode:
-                  description: Whether endpoints are probed or believed to be as their slices say.
+                  description: Whether endpoints are actively checked (probe) or their readiness comes only from EndpointSlices
+                    (provider).
                   type: string
                   enum:
                     - probe
                     - provider
                 loadBalancing:
-                  description: Round robin, better of two, least connections, least time or rendezvous hash.
+                  description: "The algorithm: round-robin (rr), power of two choices (p2c), least connections (lc), least time
+                    (lt) or rendezvous hashing (hrw)."
                   type: string
                   enum:
                     - rr
@@ -502,12 +506,12 @@ spec:
                     - lt
                     - hrw
                 loadBalancingKey:
-                  description: "What hrw hashes: client_ip, host, uri, header:NAME, cookie:NAME or query:NAME."
+                  description: "The hash key for hrw: client_ip, host, uri, header:NAME, cookie:NAME or query:NAME."
                   maxLength: 256
                   pattern: ^(client_ip|host|uri|(header|cookie|query):[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+)$
                   type: string
                 sticky:
-                  description: How a client is kept on one endpoint.
+                  description: The sticky session mode, which keeps a client on one endpoint.
                   type: string
                   enum:
                     - cookie
@@ -515,25 +519,25 @@ spec:
                     - table
                     - none
                 stickyKey:
-                  description: Name of the cookie or header, or what the table is keyed by.
+                  description: The cookie or header name, or the key of the table.
                   minLength: 1
                   maxLength: 253
                   type: string
                 stickyTTL:
-                  description: Longest life of a session, at least 1s.
+                  description: The maximum lifetime of a session, at least 1s.
                   maxLength: 64
                   pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
                   type: string
                 stickyIdle:
-                  description: Longest pause within a session, at least 1s.
+                  description: The idle timeout of a session, at least 1s.
                   maxLength: 64
                   pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
                   type: string
                 stepAlignment:
-                  description: "What becomes of range queries that begin or end within a step: truncate answers from the step
-                    before to the last whole one, drop whole steps only, partial_start and partial_end keep
-                    the part at that end (of InfluxDB and ClickHouse), partial and off the whole window. off
-                    when omitted."
+                  description: How to handle range queries that start or end within a step. off (default) and partial return the
+                    exact window. truncate extends the start to a step boundary and drops a partial last step.
+                    drop returns whole steps only. partial_start and partial_end keep the partial step at that
+                    end (InfluxDB and ClickHouse).
                   type: string
                   enum:
                     - truncate
@@ -543,13 +547,13 @@ spec:
                     - partial_end
                     - off
                 resultHeader:
-                  description: Whether clients see X-Trickster-Result; exposed when omitted.
+                  description: Whether clients receive the X-Trickster-Result header. Defaults to Expose.
                   type: string
                   enum:
                     - Expose
                     - Hide
                 explain:
-                  description: Whether X-Trickster-Result also says why, from which cache and under which key.
+                  description: Adds the reason, the cache name and a digest of the key to X-Trickster-Result.
                   type: boolean
               required:
                 - targetRefs

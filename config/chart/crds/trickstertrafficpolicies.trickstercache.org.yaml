@@ -64,14 +64,14 @@ spec:
               type: object
               properties:
                 targetRefs:
-                  description: What the policy governs, in its own namespace.
+                  description: The objects that the policy applies to, in the policy's namespace.
                   minItems: 1
                   maxItems: 16
                   x-kubernetes-list-type: atomic
                   x-kubernetes-validations:
                     - rule: "self.all(a, self.exists_one(b, a.kind == b.kind && a.name == b.name && (has(a.sectionName) ?
                         has(b.sectionName) && a.sectionName == b.sectionName : !has(b.sectionName))))"
-                      message: each target must be named once
+                      message: targets must be unique
                   type: array
                   items:
                     x-kubernetes-validations:
@@ -79,7 +79,7 @@ spec:
                         message: kind must be one of Gateway, HTTPRoute, GRPCRoute, Service, Ingress
                       - rule: "!has(self.group) || self.group == (self.kind in ['Gateway', 'HTTPRoute', 'GRPCRoute'] ?
                           'gateway.networking.k8s.io' : self.kind == 'Ingress' ? 'networking.k8s.io' : '')"
-                        message: group must be the kind's own, or be left out
+                        message: group must match the kind or be omitted
                       - rule: "!has(self.sectionName) || self.kind in ['HTTPRoute', 'GRPCRoute', 'Service']"
                         message: sectionName must only be set for HTTPRoute (a rule) and GRPCRoute (a rule) and Service (a port)
                     type: object
@@ -106,37 +106,37 @@ spec:
                       - kind
                       - name
                 ipACL:
-                  description: Which addresses are let in.
+                  description: Allows or denies requests by IP address.
                   type: object
                   properties:
                     allow:
-                      description: Addresses and CIDRs that are let in.
+                      description: IP addresses and CIDRs to allow.
                       maxItems: 1024
                       x-kubernetes-list-type: atomic
                       x-kubernetes-validations:
                         - rule: self.all(a,
                             a.matches('^((25[0-5]|2[0-4][0-9]|1?[0-9]?[0-9])([.](25[0-5]|2[0-4][0-9]|1?[0-9]?[0-9])){3}(/(3[0-2]|[12]?[0-9]))?|[0-9a-fA-F]*:[0-9a-fA-F:.]+(/(12[0-8]|1[01][0-9]|[1-9]?[0-9]))?)$'))
-                          message: must be addresses or CIDRs, such as 10.0.0.0/8
+                          message: must be IP addresses or CIDRs, such as 10.0.0.0/8
                       type: array
                       items:
                         minLength: 1
                         maxLength: 49
                         type: string
                     deny:
-                      description: Addresses and CIDRs that are kept out.
+                      description: IP addresses and CIDRs to deny.
                       maxItems: 1024
                       x-kubernetes-list-type: atomic
                       x-kubernetes-validations:
                         - rule: self.all(a,
                             a.matches('^((25[0-5]|2[0-4][0-9]|1?[0-9]?[0-9])([.](25[0-5]|2[0-4][0-9]|1?[0-9]?[0-9])){3}(/(3[0-2]|[12]?[0-9]))?|[0-9a-fA-F]*:[0-9a-fA-F:.]+(/(12[0-8]|1[01][0-9]|[1-9]?[0-9]))?)$'))
-                          message: must be addresses or CIDRs, such as 10.0.0.0/8
+                          message: must be IP addresses or CIDRs, such as 10.0.0.0/8
                       type: array
                       items:
                         minLength: 1
                         maxLength: 49
                         type: string
                     allowFrom:
-                      description: Likewise, from a ConfigMap of the same namespace.
+                      description: Reads the list from a ConfigMap in the same namespace.
                       type: object
                       properties:
                         name:
@@ -144,7 +144,7 @@ spec:
                           maxLength: 253
                           type: string
                         key:
-                          description: "Holds an address or CIDR on each line; what follows # is a comment."
+                          description: "The key with one IP address or CIDR per line. # starts a comment."
                           default: networks
                           minLength: 1
                           maxLength: 253
@@ -152,7 +152,7 @@ spec:
                       required:
                         - name
                     denyFrom:
-                      description: Likewise, from a ConfigMap of the same namespace.
+                      description: Reads the list from a ConfigMap in the same namespace.
                       type: object
                       properties:
                         name:
@@ -160,7 +160,7 @@ spec:
                           maxLength: 253
                           type: string
                         key:
-                          description: "Holds an address or CIDR on each line; what follows # is a comment."
+                          description: "The key with one IP address or CIDR per line. # starts a comment."
                           default: networks
                           minLength: 1
                           maxLength: 253
@@ -168,32 +168,33 @@ spec:
                       required:
                         - name
                     match:
-                      description: "Which range decides about an address in several: the smallest (longest, the default), or one of
-                        deny before any of allow (ordered)."
+                      description: "Which entry decides if several match: the most specific (longest, the default), or any deny
+                        before any allow (ordered)."
                       type: string
                       enum:
                         - longest
                         - ordered
                     default:
-                      description: "What holds for other addresses. Omitted: deny where allow is given, else allow."
+                      description: The action for unlisted addresses. Defaults to deny if there is an allow list, and to allow
+                        otherwise.
                       type: string
                       enum:
                         - allow
                         - deny
                     source:
-                      description: "Whose address: the client behind trusted proxies (client_ip, the default), or whoever has
-                        connected (peer)."
+                      description: "The address to check: the client IP behind trusted proxies (client_ip, the default) or the
+                        connection's peer (peer)."
                       type: string
                       enum:
                         - client_ip
                         - peer
                     status:
-                      description: What those that are kept out are answered; 403 when omitted.
+                      description: The status for denied requests. Defaults to 403.
                       minimum: 400
                       maximum: 599
                       type: integer
                 denyHeaders:
-                  description: Requests with such a header are answered 403.
+                  description: Requests with a matching header get 403.
                   minItems: 1
                   maxItems: 16
                   x-kubernetes-list-type: atomic
@@ -207,7 +208,7 @@ spec:
                         pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
                         type: string
                       patterns:
-                        description: Regular expressions (RE2) for the whole value.
+                        description: RE2 regular expressions that must match the whole header value.
                         minItems: 1
                         maxItems: 1024
                         x-kubernetes-list-type: atomic
@@ -220,7 +221,7 @@ spec:
                       - name
                       - patterns
                 rateLimits:
-                  description: How much may be asked; each of them holds.
+                  description: Rate and concurrency limits. All of them apply.
                   minItems: 1
                   maxItems: 8
                   x-kubernetes-list-type: atomic
@@ -234,8 +235,8 @@ spec:
                     type: object
                     properties:
                       keys:
-                        description: "Requests that differ in one of these are counted apart: client_ip, host, route, header:NAME,
-                          cookie:NAME, query:NAME. Omitted: client_ip; empty: all are counted together."
+                        description: "Each combination of these values has its own counter: client_ip, host, route, header:NAME,
+                          cookie:NAME, query:NAME. Defaults to client_ip; an empty list uses one counter."
                         maxItems: 8
                         x-kubernetes-list-type: atomic
                         type: array
@@ -244,7 +245,7 @@ spec:
                           pattern: ^(client_ip|host|route|(header|cookie|query):[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+)$
                           type: string
                       limit:
-                        description: Requests in each window.
+                        description: The maximum number of requests per window.
                         minimum: 1
                         maximum: 1000000000
                         type: integer
@@ -253,69 +254,69 @@ spec:
                         pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
                         type: string
                       connections:
-                        description: Requests in progress at a time, WebSockets included.
+                        description: The maximum number of concurrent requests, including WebSockets.
                         minimum: 1
                         maximum: 1000000000
                         type: integer
                       exceptAddresses:
-                        description: Addresses and CIDRs of clients that the limit is not for.
+                        description: Client IPs and CIDRs that are exempt from the limit.
                         maxItems: 256
                         x-kubernetes-list-type: atomic
                         x-kubernetes-validations:
                           - rule: self.all(a,
                               a.matches('^((25[0-5]|2[0-4][0-9]|1?[0-9]?[0-9])([.](25[0-5]|2[0-4][0-9]|1?[0-9]?[0-9])){3}(/(3[0-2]|[12]?[0-9]))?|[0-9a-fA-F]*:[0-9a-fA-F:.]+(/(12[0-8]|1[01][0-9]|[1-9]?[0-9]))?)$'))
-                            message: must be addresses or CIDRs, such as 10.0.0.0/8
+                            message: must be IP addresses or CIDRs, such as 10.0.0.0/8
                         type: array
                         items:
                           minLength: 1
                           maxLength: 49
                           type: string
                       status:
-                        description: What those beyond the limit are answered; 429 when omitted.
+                        description: The status for requests over the limit. Defaults to 429.
                         minimum: 400
                         maximum: 599
                         type: integer
                 requestBody:
-                  description: How large bodies of requests may be.
+                  description: Limits the size of request bodies.
                   type: object
                   properties:
                     maxSize:
-                      description: Larger ones are answered 413. The limit of the listener holds as well.
+                      description: Requests with a larger body get 413. The listener's limit also applies.
                       maxLength: 32
                       pattern: ^[0-9]+(\.[0-9]+)?(k|K|M|G|Ki|Mi|Gi)?$
                       type: string
                 responseRate:
-                  description: How fast each response may be.
+                  description: Limits the bandwidth of each response.
                   type: object
                   properties:
                     maxPerSecond:
-                      description: Bytes of the body in a second, at least 1Ki.
+                      description: The maximum body bytes per second, at least 1Ki.
                       maxLength: 32
                       pattern: ^[0-9]+(\.[0-9]+)?(k|K|M|G|Ki|Mi|Gi)?$
                       type: string
                     after:
-                      description: The first bytes that are not held back; none when omitted.
+                      description: The number of bytes sent before throttling starts. Defaults to 0.
                       maxLength: 32
                       pattern: ^[0-9]+(\.[0-9]+)?(k|K|M|G|Ki|Mi|Gi)?$
                       type: string
                   required:
                     - maxPerSecond
                 authentication:
-                  description: Who has to say who they are, and how.
+                  description: Requires clients to authenticate.
                   x-kubernetes-validations:
                     - rule: has(self.clientCertificate) || has(self.jwt) || has(self.basic) || has(self.digest) || has(self.service)
-                      message: one of clientCertificate, jwt, basic, digest, service must be given
+                      message: one of clientCertificate, jwt, basic, digest, service is required
                   type: object
                   properties:
                     satisfy:
-                      description: Whether every way that is given has to let a request in (all, the default), or one is enough
-                        (any); with any also an address that ipACL allows.
+                      description: Whether a request must pass every method (all, the default) or only one (any). With any, a client
+                        IP that ipACL allows is also sufficient.
                       type: string
                       enum:
                         - all
                         - any
                     exceptPaths:
-                      description: Rules that match only these paths, or paths below them, ask nobody.
+                      description: Rules that match only these paths, or paths under them, skip authentication.
                       maxItems: 64
                       x-kubernetes-list-type: atomic
                       type: array
@@ -324,29 +325,27 @@ spec:
                         maxLength: 1024
                         type: string
                     clientCertificate:
-                      description: The certificate of the TLS connection of the client.
+                      description: Authentication with the client's TLS certificate (mTLS).
                       type: object
                       properties:
                         required:
-                          description: Whether requests without a certificate that verifies are refused; true when omitted.
+                          description: Whether requests without a valid certificate are rejected. Defaults to true.
                           type: boolean
                         refuseInvalid:
-                          description: "Whether, with required: false, a certificate that does not verify is refused; false when
-                            omitted."
+                          description: "With required: false, whether an invalid certificate is still rejected. Defaults to false."
                           type: boolean
                         unverifiedStatus:
-                          description: What those get who have no certificate that verifies; 403 when omitted.
+                          description: The status for requests without a valid certificate. Defaults to 403.
                           minimum: 400
                           maximum: 499
                           type: integer
                         caFrom:
-                          description: "ConfigMap or Secret of the same namespace whose ca.crt issues the certificates, and whose
-                            ca.crl, if any, revokes some. Omitted: the Gateway has verified them
-                            (spec.tls.frontend)."
+                          description: A ConfigMap or Secret in the same namespace with the issuing CA in ca.crt and an optional CRL in
+                            ca.crl. If omitted, the Gateway's verification (spec.tls.frontend) is used.
                           type: object
                           properties:
                             kind:
-                              description: ConfigMap when omitted.
+                              description: Defaults to ConfigMap.
                               type: string
                               enum:
                                 - ConfigMap
@@ -358,13 +357,14 @@ spec:
                           required:
                             - name
                         intermediates:
-                          description: How many certificates that a client sends along may stand between its own and those of caFrom; 0
-                            when omitted.
+                          description: The maximum number of client-supplied intermediate certificates between the client certificate
+                            and caFrom. Defaults to 0.
                           minimum: 0
                           maximum: 100
                           type: integer
                         names:
-                          description: One of these subjectAltNames has to be in the certificate; *.users.example.com is any name below.
+                          description: The certificate must contain one of these subjectAltNames. *.users.example.com matches any
+                            subdomain.
                           maxItems: 64
                           x-kubernetes-list-type: atomic
                           type: array
@@ -373,23 +373,22 @@ spec:
                             maxLength: 253
                             type: string
                         subject:
-                          description: "What the whole subject has to look like: a pattern of RE2 for a name such as
-                            CN=alice,O=Example."
+                          description: An RE2 pattern that must match the whole subject, such as CN=alice,O=Example.
                           minLength: 1
                           maxLength: 1024
                           type: string
                         headers:
-                          description: Request headers that tell the backend of the certificate. Clients cannot send them.
+                          description: Request headers that pass certificate details to the backend. Client-supplied values are removed.
                           type: object
                           properties:
                             verification:
-                              description: "SUCCESS, NONE, or FAILED: and why."
+                              description: "Header for the verification result: SUCCESS, NONE, or FAILED: followed by the reason."
                               minLength: 1
                               maxLength: 256
                               pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
                               type: string
                             subject:
-                              description: Such as CN=alice,O=Example.
+                              description: Header for the distinguished name, such as CN=alice,O=Example.
                               minLength: 1
                               maxLength: 256
                               pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
@@ -401,45 +400,46 @@ spec:
                               pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
                               type: string
                             subjectAltNames:
-                              description: Such as DNS:a.example.com, URI:spiffe://example.com/a.
+                              description: Header for the subjectAltNames, such as DNS:a.example.com, URI:spiffe://example.com/a.
                               minLength: 1
                               maxLength: 256
                               pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
                               type: string
                             serialNumber:
-                              description: In hexadecimal digits.
+                              description: Header for the serial number, in hexadecimal.
                               minLength: 1
                               maxLength: 256
                               pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
                               type: string
                             fingerprint:
-                              description: SHA-256 in hexadecimal digits.
+                              description: Header for the SHA-256 fingerprint, in hexadecimal.
                               minLength: 1
                               maxLength: 256
                               pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
                               type: string
                             certificate:
-                              description: PEM, encoded as in a URL; under the name Client-Cert as RFC 9440 has it.
+                              description: Header for the certificate as URL-encoded PEM. A header named Client-Cert uses the RFC 9440
+                                format.
                               minLength: 1
                               maxLength: 256
                               pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
                               type: string
                         refusalURL:
-                          description: "Where clients are sent that are refused; omitted: they get 403."
+                          description: The URL that rejected clients are redirected to. If omitted, they get 403.
                           maxLength: 2048
                           pattern: ^(https?://|/)[!-~]*$
                           type: string
                     jwt:
-                      description: JSON Web Tokens as bearer tokens (RFC 7519, RFC 6750).
+                      description: Authentication with JSON Web Tokens as bearer tokens (RFC 7519, RFC 6750).
                       type: object
                       properties:
                         issuer:
-                          description: What the claim iss has to be.
+                          description: The required value of the iss claim.
                           minLength: 1
                           maxLength: 1024
                           type: string
                         audiences:
-                          description: One of them has to be in the claim aud.
+                          description: The aud claim must contain one of these values.
                           maxItems: 64
                           x-kubernetes-list-type: atomic
                           type: array
@@ -448,7 +448,7 @@ spec:
                             maxLength: 253
                             type: string
                         algorithms:
-                          description: How tokens may be signed; any of these when omitted.
+                          description: The allowed signature algorithms. Defaults to all of the listed ones.
                           maxItems: 10
                           x-kubernetes-list-type: atomic
                           type: array
@@ -466,11 +466,11 @@ spec:
                               - ES512
                               - EdDSA
                         keys:
-                          description: The public keys of the issuer. Published ones are looked for again every five minutes.
+                          description: The issuer's public keys. Remote key sets are refreshed every five minutes.
                           x-kubernetes-validations:
                             - rule: "[has(self.inline), has(self.configMap), has(self.secret), has(self.backendRef),
                                 has(self.url)].filter(given, given).size() == 1"
-                              message: exactly one of inline, configMap, secret, backendRef, url must be given
+                              message: exactly one of inline, configMap, secret, backendRef, url is required
                           type: object
                           properties:
                             inline:
@@ -479,7 +479,7 @@ spec:
                               maxLength: 65536
                               type: string
                             configMap:
-                              description: Likewise, from a ConfigMap of the same namespace.
+                              description: Reads the keys from a ConfigMap in the same namespace.
                               type: object
                               properties:
                                 name:
@@ -494,7 +494,7 @@ spec:
                               required:
                                 - name
                             secret:
-                              description: Likewise, from a Secret of the same namespace.
+                              description: Reads the keys from a Secret in the same namespace.
                               type: object
                               properties:
                                 name:
@@ -509,8 +509,8 @@ spec:
                               required:
                                 - name
                             backendRef:
-                              description: A Service. In another namespace it needs a ReferenceGrant for TricksterTrafficPolicies there; a
-                                BackendTLSPolicy holds as for backends.
+                              description: A Service. One in another namespace needs a ReferenceGrant from TricksterTrafficPolicy. Its
+                                BackendTLSPolicy applies.
                               type: object
                               properties:
                                 group:
@@ -540,7 +540,7 @@ spec:
                               required:
                                 - name
                             path:
-                              description: Path and query that the Service is asked for; "/" when omitted.
+                              description: The path and query to request from the Service. Defaults to "/".
                               minLength: 1
                               maxLength: 1024
                               type: string
@@ -552,8 +552,8 @@ spec:
                               pattern: ^(https://[^\s/?#@]+|http://[a-z0-9-]+\.[a-z0-9-]+\.svc(\.[a-z0-9.-]+)?(:[0-9]+)?)([/?][^\s#]*)?$
                               type: string
                             caFrom:
-                              description: ConfigMap of the same namespace whose ca.crt has issued the certificate of url; the roots of the
-                                system when omitted.
+                              description: A ConfigMap in the same namespace whose ca.crt verifies the certificate of url. Defaults to the
+                                system CAs.
                               type: object
                               properties:
                                 name:
@@ -563,11 +563,11 @@ spec:
                               required:
                                 - name
                         leeway:
-                          description: How wrong clocks may be; 30s when omitted.
+                          description: The allowed clock skew. Defaults to 30s.
                           pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
                           type: string
                         tokenFrom:
-                          description: "Where tokens are looked for, in order: header:Authorization when omitted."
+                          description: Where to look for the token, in order. Defaults to header:Authorization.
                           minItems: 1
                           maxItems: 16
                           x-kubernetes-list-type: atomic
@@ -580,7 +580,7 @@ spec:
                             maxLength: 256
                             type: string
                         requiredClaims:
-                          description: "What tokens have to say: email, or realm_access.roles for a member of a claim."
+                          description: "Claims that the token must have, such as email. Use dots for nested claims: realm_access.roles."
                           maxItems: 16
                           x-kubernetes-list-type: atomic
                           type: array
@@ -592,7 +592,8 @@ spec:
                                 maxLength: 253
                                 type: string
                               values:
-                                description: "One of them has to be the claim, or in it when it is a list; omitted: any value will do."
+                                description: The claim must equal one of these values, or contain one if it is a list. If omitted, any value
+                                  is accepted.
                                 maxItems: 64
                                 x-kubernetes-list-type: atomic
                                 type: array
@@ -603,7 +604,7 @@ spec:
                             required:
                               - claim
                         requiredScopes:
-                          description: Scopes that tokens have to have, all of them.
+                          description: Scopes that the token must all have.
                           maxItems: 64
                           x-kubernetes-list-type: atomic
                           type: array
@@ -612,7 +613,7 @@ spec:
                             maxLength: 253
                             type: string
                         claimHeaders:
-                          description: "Request headers that tell the backend claims: the key is the claim, the value the header."
+                          description: Passes claims to the backend. Each key is a claim, and its value is the request header.
                           maxProperties: 64
                           type: object
                           additionalProperties:
@@ -621,27 +622,27 @@ spec:
                             pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
                             type: string
                         userClaim:
-                          description: The claim that names the user; sub when omitted.
+                          description: The claim that identifies the user. Defaults to sub.
                           minLength: 1
                           maxLength: 253
                           type: string
                         forwardToken:
-                          description: Whether the backend gets the token; true when omitted.
+                          description: Whether the token is forwarded to the backend. Defaults to true.
                           type: boolean
                         realm:
-                          description: Names the protected part to clients; "Restricted" when omitted.
+                          description: The realm in the WWW-Authenticate header. Defaults to "Restricted".
                           minLength: 1
                           maxLength: 256
                           type: string
                       required:
                         - keys
                     basic:
-                      description: Name and password (RFC 7617).
+                      description: Basic authentication with a username and password (RFC 7617).
                       type: object
                       properties:
                         usersFrom:
-                          description: "Secret of the same namespace: an htpasswd file under the key auth, or a key for each user with
-                            the hash of the password."
+                          description: A Secret in the same namespace, with an htpasswd file under the key auth or one key per user with
+                            the password hash.
                           type: object
                           properties:
                             name:
@@ -651,27 +652,27 @@ spec:
                           required:
                             - name
                         realm:
-                          description: What browsers show when they ask for the password; "Restricted" when omitted.
+                          description: The realm that browsers show in the password prompt. Defaults to "Restricted".
                           minLength: 1
                           maxLength: 256
                           type: string
                         userHeader:
-                          description: Request header that tells the backend the name of the user.
+                          description: The request header that passes the username to the backend.
                           minLength: 1
                           maxLength: 256
                           pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
                           type: string
                         forwardCredentials:
-                          description: Whether the backend gets the Authorization header; false when omitted.
+                          description: Whether the Authorization header is forwarded to the backend. Defaults to false.
                           type: boolean
                       required:
                         - usersFrom
                     digest:
-                      description: Digest authentication (RFC 7616) with MD5, for clients that know nothing else.
+                      description: Digest authentication with MD5 (RFC 7616), for clients that support nothing else.
                       type: object
                       properties:
                         usersFrom:
-                          description: Secret of the same namespace with an htdigest file under the key auth.
+                          description: A Secret in the same namespace with an htdigest file under the key auth.
                           type: object
                           properties:
                             name:
@@ -681,7 +682,7 @@ spec:
                           required:
                             - name
                         realm:
-                          description: The realm that the lines of the file were made for.
+                          description: The realm that the htdigest entries were created for.
                           maxLength: 256
                           pattern: ^[ -~]+$
                           type: string
@@ -692,12 +693,12 @@ spec:
                       description: "A service that is asked about each request, as auth_request of nginx does: 2xx lets it pass."
                       x-kubernetes-validations:
                         - rule: "[has(self.backendRef), has(self.url)].filter(given, given).size() == 1"
-                          message: exactly one of backendRef, url must be given
+                          message: exactly one of backendRef, url is required
                       type: object
                       properties:
                         backendRef:
-                          description: A Service. In another namespace it needs a ReferenceGrant for TricksterTrafficPolicies there; a
-                            BackendTLSPolicy holds as for backends.
+                          description: A Service. One in another namespace needs a ReferenceGrant from TricksterTrafficPolicy. Its
+                            BackendTLSPolicy applies.
                           type: object
                           properties:
                             group:
@@ -727,7 +728,7 @@ spec:
                           required:
                             - name
                         path:
-                          description: Path and query that the Service is asked for; "/" when omitted.
+                          description: The path and query to request from the Service. Defaults to "/".
                           minLength: 1
                           maxLength: 1024
                           type: string
@@ -739,8 +740,8 @@ spec:
                           pattern: ^(https://[^\s/?#@]+|http://[a-z0-9-]+\.[a-z0-9-]+\.svc(\.[a-z0-9.-]+)?(:[0-9]+)?)([/?][^\s#]*)?$
                           type: string
                         caFrom:
-                          description: ConfigMap of the same namespace whose ca.crt has issued the certificate of url; the roots of the
-                            system when omitted.
+                          description: A ConfigMap in the same namespace whose ca.crt verifies the certificate of url. Defaults to the
+                            system CAs.
                           type: object
                           properties:
                             name:
@@ -868,8 +869,7 @@ spec:
                           description: Whether requests pass while the service does not answer; false when omitted.
                           type: boolean
                 errorPages:
-                  description: What clients see instead of errors. A policy for something smaller has the first say about each
-                    status.
+                  description: Custom error pages. For each status, the most specific policy wins.
                   minItems: 1
                   maxItems: 16
                   x-kubernetes-list-type: atomic
@@ -881,12 +881,12 @@ spec:
                       - rule: has(self.body) || has(self.bodyFrom) || has(self.backendRef)
                         message: must have body, bodyFrom or backendRef
                       - rule: "!has(self.setHeaders) || has(self.backendRef)"
-                        message: setHeaders are for a backendRef
+                        message: setHeaders requires backendRef
                     type: object
                     properties:
                       statuses:
-                        description: 'Such as "404"; "4xx" and "5xx" are those without a page of their own. "unavailable": the backend
-                          has no endpoint, or is none.'
+                        description: Status codes such as "404". "4xx" and "5xx" cover codes without their own page. "unavailable"
+                          matches a backend that is missing or has no endpoints.
                         minItems: 1
                         maxItems: 64
                         x-kubernetes-list-type: atomic
@@ -895,11 +895,11 @@ spec:
                           pattern: ^([45]([0-9]{2}|xx)|unavailable)$
                           type: string
                       body:
-                        description: "The page, sent as it is: there are no variables in it."
+                        description: The page, sent verbatim.
                         maxLength: 65536
                         type: string
                       bodyFrom:
-                        description: Likewise, a key of a ConfigMap of the same namespace.
+                        description: Reads the page from a ConfigMap in the same namespace.
                         type: object
                         properties:
                           name:
@@ -914,9 +914,9 @@ spec:
                           - key
                           - name
                       backendRef:
-                        description: A Service that is asked for the page, with the status in X-Code. Its answer is sent as it is,
-                          with its status; the text is for when there is none. In another namespace it needs a
-                          ReferenceGrant for TricksterTrafficPolicies there.
+                        description: A Service that provides the page and its status; it receives the original status in X-Code. body
+                          is the fallback. A Service in another namespace needs a ReferenceGrant from
+                          TricksterTrafficPolicy.
                         type: object
                         properties:
                           group:
@@ -946,7 +946,7 @@ spec:
                         required:
                           - name
                       setHeaders:
-                        description: Headers that the Service is told besides.
+                        description: Additional headers to send to the Service.
                         maxProperties: 16
                         type: object
                         additionalProperties:
@@ -955,18 +955,18 @@ spec:
                           pattern: ^[!-~]+([\t ]?[!-~]+)*$
                           type: string
                       contentType:
-                        description: Of the text; text/plain; charset=utf-8 when omitted.
+                        description: The Content-Type of the body. Defaults to text/plain; charset=utf-8.
                         maxLength: 256
                         pattern: ^[!-~]+/[!-~]+( [!-~]+)*$
                         type: string
                       replaceBackends:
-                        description: Whether errors of backends are replaced too, not only those of the gateway.
+                        description: Whether backend errors are replaced too. By default, only the gateway's own errors are.
                         type: boolean
                     required:
                       - statuses
                 requestRewriter:
-                  description: Changes of requests that were let in, one after the other, such as [path, replace, /old/, /new/],
-                    in the words of request_rewriters of the configuration file.
+                  description: Rewrite instructions, applied in order after access control, such as [path, replace, /old/,
+                    /new/]. The syntax is that of request_rewriters in the configuration file.
                   minItems: 1
                   maxItems: 64
                   x-kubernetes-list-type: atomic
@@ -980,7 +980,7 @@ spec:
                       maxLength: 4096
                       type: string
                 responseRewriter:
-                  description: Changes of what backends say of places that clients know by another name.
+                  description: Rewrites a backend's internal hosts and paths in redirects and cookies.
                   minItems: 1
                   maxItems: 16
                   x-kubernetes-list-type: atomic
@@ -989,21 +989,21 @@ spec:
                     type: object
                     properties:
                       part:
-                        description: Where redirects lead (location), or the Domain or Path of cookies. Of several changes of a part
-                          the first one that fits is made.
+                        description: "What to rewrite: the redirect target (location), or a cookie's Domain or Path. For each part,
+                          the first matching entry applies."
                         type: string
                         enum:
                           - location
                           - cookieDomain
                           - cookiePath
                       from:
-                        description: What it begins with; for cookieDomain the whole domain.
+                        description: The prefix to replace. For cookieDomain, the whole domain.
                         minLength: 1
                         maxLength: 1024
                         pattern: ^[!-~]+$
                         type: string
                       to:
-                        description: What stands there instead.
+                        description: The replacement.
                         maxLength: 1024
                         pattern: ^[!-:<-~]*$
                         type: string
@@ -1012,16 +1012,15 @@ spec:
                       - part
                       - to
                 mirror:
-                  description: Who gets a copy of each request that is let in, as the client has sent it. The answers are thrown
-                    away.
+                  description: Mirrors each allowed request as the client sent it. Mirror responses are discarded.
                   x-kubernetes-validations:
                     - rule: "[has(self.backendRef), has(self.url)].filter(given, given).size() == 1"
-                      message: exactly one of backendRef, url must be given
+                      message: exactly one of backendRef, url is required
                   type: object
                   properties:
                     backendRef:
-                      description: A Service. In another namespace it needs a ReferenceGrant for TricksterTrafficPolicies there; a
-                        BackendTLSPolicy holds as for backends.
+                      description: A Service. One in another namespace needs a ReferenceGrant from TricksterTrafficPolicy. Its
+                        BackendTLSPolicy applies.
                       type: object
                       properties:
                         group:
@@ -1058,8 +1057,8 @@ spec:
                       pattern: ^(https://[^\s/?#@]+|http://[a-z0-9-]+\.[a-z0-9-]+\.svc(\.[a-z0-9.-]+)?(:[0-9]+)?)([/?][^\s#]*)?$
                       type: string
                     caFrom:
-                      description: ConfigMap of the same namespace whose ca.crt has issued the certificate of url; the roots of the
-                        system when omitted.
+                      description: A ConfigMap in the same namespace whose ca.crt verifies the certificate of url. Defaults to the
+                        system CAs.
                       type: object
                       properties:
                         name:
@@ -1069,38 +1068,39 @@ spec:
                       required:
                         - name
                     host:
-                      description: Host that copies are for; that of url, or of the request, when omitted.
+                      description: The Host header of mirrored requests. Defaults to the host of url, or of the original request.
                       minLength: 1
                       maxLength: 253
                       pattern: ^[A-Za-z0-9.-]+(:[0-9]+)?$
                       type: string
                     withoutBody:
-                      description: Whether copies have no body; false when omitted.
+                      description: Whether mirrored requests omit the body. Defaults to false.
                       type: boolean
                 answer:
-                  description: What everybody gets who is let in. No backend is asked.
+                  description: A direct response, sent without contacting a backend. Access controls still apply.
                   type: object
                   properties:
                     status:
-                      description: Of the answer; 200 when omitted.
+                      description: The response status. Defaults to 200.
                       minimum: 200
                       maximum: 599
                       type: integer
                     contentType:
-                      description: Of the text; text/plain; charset=utf-8 when omitted.
+                      description: The Content-Type of the body. Defaults to text/plain; charset=utf-8.
                       maxLength: 256
                       pattern: ^[!-~]+/[!-~]+( [!-~]+)*$
                       type: string
                     body:
-                      description: "Sent as it is: there are no variables in it."
+                      description: The response body, sent verbatim.
                       maxLength: 65536
                       type: string
                 compression:
-                  description: Compresses responses for clients that take it.
+                  description: Compresses responses for clients that accept it.
                   type: object
                   properties:
                     codings:
-                      description: "The best first; zstd, br and gzip when omitted. Empty: nothing is compressed."
+                      description: Content codings in order of preference. Defaults to zstd, br and gzip. An empty list disables
+                        compression.
                       maxItems: 3
                       x-kubernetes-list-type: atomic
                       type: array
@@ -1111,8 +1111,8 @@ spec:
                           - br
                           - gzip
                     contentTypes:
-                      description: Media types without parameters, or * for all; those of pages, scripts, styles, JSON, XML and SVG
-                        when omitted.
+                      description: Media types to compress, without parameters, or * for all. Defaults to HTML, JavaScript, CSS,
+                        JSON, XML and SVG.
                       maxItems: 128
                       x-kubernetes-list-type: atomic
                       type: array
@@ -1121,44 +1121,45 @@ spec:
                         maxLength: 128
                         type: string
                     minSize:
-                      description: Bodies that are known to be shorter stay as they are; 256 bytes when omitted.
+                      description: Bodies known to be smaller are not compressed. Defaults to 256 bytes.
                       maxLength: 32
                       pattern: ^[0-9]+(\.[0-9]+)?(k|K|M|G|Ki|Mi|Gi)?$
                       type: string
                 redirects:
-                  description: How filters of the type RequestRedirect write their Location.
+                  description: How RequestRedirect filters build the Location header.
                   type: object
                   properties:
                     relative:
-                      description: Whether one that changes nothing but the path names no host; false when omitted.
+                      description: Omits the host from Location if only the path changes. Defaults to false.
                       type: boolean
                     keepTrailingSlash:
-                      description: Whether one that changes neither host nor path keeps a slash at its end; true when omitted.
+                      description: Keeps a trailing slash if neither the host nor the path changes. Defaults to true.
                       type: boolean
                 telemetry:
-                  description: "What is recorded of requests. accessLog and tracing count where the class has
-                    optional_telemetry: true."
+                  description: "Logging and tracing of requests. accessLog and tracing require optional_telemetry: true on the
+                    class."
                   type: object
                   properties:
                     accessLog:
-                      description: Whether requests are in the access log; true when omitted.
+                      description: Whether requests are written to the access log. Defaults to true.
                       type: boolean
                     tracing:
-                      description: Whether they are traced; true when omitted.
+                      description: Whether requests are traced. Defaults to true.
                       type: boolean
                     trustIncomingSpan:
-                      description: Whether the trace of a client is continued; true when omitted.
+                      description: Whether the client's trace is continued. Defaults to true.
                       type: boolean
                 backends:
-                  description: Which endpoint answers.
+                  description: Load balancing, health checks, retries and connection settings for backends.
                   type: object
                   properties:
                     balancing:
-                      description: How an endpoint is chosen.
+                      description: Load balancing across endpoints.
                       type: object
                       properties:
                         algorithm:
-                          description: Round robin, better of two, least connections, least time or rendezvous hash.
+                          description: "The algorithm: round-robin (rr), power of two choices (p2c), least connections (lc), least time
+                            (lt) or rendezvous hashing (hrw)."
                           type: string
                           enum:
                             - rr
@@ -1167,33 +1168,33 @@ spec:
                             - lt
                             - hrw
                         key:
-                          description: What hrw tells clients apart by; the client's address when omitted, and where a request lacks it.
+                          description: The hash key for hrw. The client IP is the default, and the fallback if a request lacks the key.
                           maxLength: 256
                           pattern: ^(client_ip|host|uri|(header|cookie|query):[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+)$
                           type: string
                         subsetSize:
-                          description: "With hrw: how many endpoints share the requests of a key; 1 when omitted."
+                          description: With hrw, the number of endpoints that share one key. Defaults to 1.
                           minimum: 1
                           maximum: 100
                           type: integer
                     healthCheck:
-                      description: Asks every endpoint again and again; those that do not answer well get no requests.
+                      description: Active health checks. Unhealthy endpoints receive no requests.
                       x-kubernetes-validations:
                         - rule: "[has(self.http), has(self.tcp), has(self.grpc)].filter(given, given).size() <= 1"
-                          message: only one of http, tcp and grpc can be given
+                          message: only one of http, tcp and grpc can be set
                       type: object
                       properties:
                         http:
-                          description: Sends a request.
+                          description: Checks health with an HTTP request.
                           type: object
                           properties:
                             path:
-                              description: With the query, when there is one; / when omitted.
+                              description: The request path, with an optional query. Defaults to /.
                               maxLength: 1024
                               pattern: ^/[!-~]*$
                               type: string
                             method:
-                              description: GET when omitted.
+                              description: The request method. Defaults to GET.
                               type: string
                               enum:
                                 - GET
@@ -1201,12 +1202,12 @@ spec:
                                 - POST
                                 - OPTIONS
                             host:
-                              description: What the Host header says; the endpoint's address when omitted.
+                              description: The Host header. Defaults to the endpoint's address.
                               maxLength: 260
                               pattern: ^[A-Za-z0-9.:_\[\]-]+$
                               type: string
                             headers:
-                              description: Headers of the request.
+                              description: The request headers.
                               maxProperties: 16
                               x-kubernetes-validations:
                                 - rule: self.all(k, k.matches("^[A-Za-z0-9!#$%&'*+.^_`|~-]+$") && k.size() <= 256)
@@ -1216,12 +1217,12 @@ spec:
                                 maxLength: 4096
                                 type: string
                             body:
-                              description: Body of the request.
+                              description: The request body.
                               minLength: 1
                               maxLength: 4096
                               type: string
                             expectedStatuses:
-                              description: Statuses of good answers; 200-399 when omitted.
+                              description: The status codes of a healthy response. Defaults to 200-399.
                               minItems: 1
                               maxItems: 16
                               x-kubernetes-list-type: atomic
@@ -1231,7 +1232,7 @@ spec:
                                 pattern: ^[1-5][0-9]{2}(-[1-5][0-9]{2})?$
                                 type: string
                             expectedHeaders:
-                              description: Headers that a good answer has, with these values.
+                              description: Headers that a healthy response must have, with these values.
                               maxProperties: 16
                               x-kubernetes-validations:
                                 - rule: self.all(k, k.matches("^[A-Za-z0-9!#$%&'*+.^_`|~-]+$") && k.size() <= 256)
@@ -1241,99 +1242,98 @@ spec:
                                 maxLength: 4096
                                 type: string
                             expectedBody:
-                              description: What the body of a good answer contains.
+                              description: Text that the body of a healthy response must contain.
                               minLength: 1
                               maxLength: 4096
                               type: string
                         tcp:
-                          description: Opens a connection, with TLS where requests have it.
+                          description: Checks health by opening a connection, with TLS if requests use it.
                           type: object
                           properties: {}
                         grpc:
-                          description: Asks by the health protocol of gRPC.
+                          description: Checks health with the gRPC health protocol.
                           type: object
                           properties:
                             service:
-                              description: What is asked about; the whole server when omitted.
+                              description: The gRPC service to check. Defaults to the whole server.
                               minLength: 1
                               maxLength: 253
                               type: string
                         interval:
-                          description: Time between two probes of an endpoint; 5s when omitted.
+                          description: The interval between checks of an endpoint. Defaults to 5s.
                           maxLength: 64
                           pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
                           type: string
                         timeout:
-                          description: How long an answer may take; 3s when omitted.
+                          description: The timeout of a check. Defaults to 3s.
                           maxLength: 64
                           pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
                           type: string
                         failureThreshold:
-                          description: Bad answers in a row after which an endpoint is out; 3 when omitted.
+                          description: Consecutive failures that mark an endpoint unhealthy. Defaults to 3.
                           minimum: 1
                           maximum: 100
                           type: integer
                         recoveryThreshold:
-                          description: Good answers in a row after which it is back; 3 when omitted.
+                          description: Consecutive successes that mark an endpoint healthy again. Defaults to 3.
                           minimum: 1
                           maximum: 100
                           type: integer
                     ejection:
-                      description: Takes endpoints out for a while that fail while they serve.
+                      description: "Outlier ejection: temporarily removes endpoints whose requests fail."
                       type: object
                       properties:
                         consecutiveErrors:
-                          description: Errors in a row (5xx, no connection, no answer in time) after which an endpoint is out; 5 when
-                            omitted.
+                          description: Consecutive errors (5xx, connection failure, timeout) that eject an endpoint. Defaults to 5.
                           minimum: 1
                           maximum: 100
                           type: integer
                         slowerThan:
-                          description: "An answer that takes longer to begin is an error, too. Omitted: none is."
+                          description: Responses that take longer than this to start count as errors. Off by default.
                           maxLength: 64
                           pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
                           type: string
                         baseTime:
-                          description: How long an endpoint is out the first time; each further time is twice as long. 30s when omitted.
+                          description: The duration of the first ejection. Each further ejection doubles it. Defaults to 30s.
                           maxLength: 64
                           pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
                           type: string
                         maxTime:
-                          description: The longest time out; 5m when omitted.
+                          description: The maximum duration of an ejection. Defaults to 5m.
                           maxLength: 64
                           pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
                           type: string
                         maxPercent:
-                          description: Share of the endpoints that may be out at a time, one always when there are others; 50 when
-                            omitted.
+                          description: The maximum percentage of endpoints ejected at once. One can always be ejected if others remain.
+                            Defaults to 50.
                           minimum: 0
                           maximum: 100
                           type: integer
                     routingMode:
-                      description: Whether requests go to the Service's ClusterIP or to its endpoints; what the class says when
-                        omitted.
+                      description: Whether requests go to the Service's cluster IP or to its endpoints. Defaults to the class's
+                        routing_mode.
                       type: string
                       enum:
                         - service
                         - endpoint
                     protocol:
-                      description: What requests of HTTPRoutes are sent as; what the port's appProtocol says when omitted.
+                      description: The backend protocol for HTTPRoutes. Defaults to the port's appProtocol.
                       type: string
                       enum:
                         - http1
                         - http2
                         - fastcgi
                     fastCGI:
-                      description: "What an application is told besides the request, with protocol: fastcgi."
+                      description: "Settings for protocol: fastcgi."
                       type: object
                       properties:
                         index:
-                          description: Is added to SCRIPT_NAME where the path ends with a slash.
+                          description: Appended to SCRIPT_NAME if the path ends with a slash.
                           maxLength: 255
                           pattern: ^[A-Za-z0-9_][A-Za-z0-9._-]*$
                           type: string
                         params:
-                          description: "Further variables, in which ${NAME} is one of the request: SCRIPT_FILENAME:
+                          description: "Additional FastCGI variables. ${NAME} expands to a request variable, as in SCRIPT_FILENAME:
                             /var/www${SCRIPT_NAME}."
                           maxProperties: 64
                           type: object
@@ -1341,36 +1341,36 @@ spec:
                             maxLength: 4096
                             type: string
                     proxyProtocol:
-                      description: "Of TCPRoutes and TLSRoutes: connections begin with a PROXY header that names the client. Not
-                        where a BackendTLSPolicy encrypts them."
+                      description: Sends a PROXY protocol header on TCPRoute and TLSRoute connections, unless a BackendTLSPolicy
+                        encrypts them.
                       type: string
                       enum:
                         - v1
                         - v2
                     connectTimeout:
-                      description: How long connecting to an endpoint may take; 5s when omitted.
+                      description: The timeout for connecting to an endpoint. Defaults to 5s.
                       maxLength: 64
                       pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
                       type: string
                     sendTimeout:
-                      description: "How long an endpoint may take no more of the body of a request. Omitted: no limit."
+                      description: How long an endpoint can stall while receiving a request body. Unlimited by default.
                       maxLength: 64
                       pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
                       type: string
                     keepAlive:
-                      description: Whether a connection of HTTP/1.1 carries more than one request; true when omitted.
+                      description: Whether HTTP/1.1 connections are reused. Defaults to true.
                       type: boolean
                     retry:
-                      description: When a request is sent again, where the rule of the route has no retry of its own.
+                      description: Retries for route rules that have no retry setting of their own.
                       type: object
                       properties:
                         attempts:
-                          description: "How often a request is sent again; 1 when omitted, 0: never."
+                          description: The maximum number of retries. Defaults to 1; 0 disables retries.
                           minimum: 0
                           maximum: 10
                           type: integer
                         statuses:
-                          description: Answers after which it is, besides connections that fail and answers that do not begin.
+                          description: Status codes to retry, in addition to connection failures and timeouts.
                           maxItems: 64
                           x-kubernetes-list-type: atomic
                           type: array
@@ -1379,33 +1379,32 @@ spec:
                             maximum: 599
                             type: integer
                         within:
-                          description: "A request that came longer ago is not sent again. Omitted: no limit."
+                          description: Requests older than this are not retried. Unlimited by default.
                           maxLength: 64
                           pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
                           type: string
                         methods:
-                          description: "Whether statuses also hold for requests that may have changed something, such as POST;
-                            idempotent when omitted: they do not."
+                          description: Whether statuses applies only to idempotent methods (the default) or to all, including POST.
                           type: string
                           enum:
                             - idempotent
                             - all
                     sessionCookie:
-                      description: What browsers are told of the cookie that keeps a client on its endpoint.
+                      description: Attributes of the sticky session cookie.
                       type: object
                       properties:
                         path:
-                          description: The path that the rule matches when omitted.
+                          description: The cookie's Path. Defaults to the path that the rule matches.
                           maxLength: 1024
                           pattern: ^/[!-:<-~]*$
                           type: string
                         domain:
-                          description: "Omitted: only the host that has set it gets it."
+                          description: The cookie's Domain. By default, the cookie is host-only.
                           maxLength: 253
                           pattern: ^\.?[A-Za-z0-9.-]+$
                           type: string
                         sameSite:
-                          description: Whether it comes along with requests from other sites; Strict when omitted.
+                          description: The cookie's SameSite attribute. Defaults to Strict.
                           type: string
                           enum:
                             - Strict
@@ -1413,18 +1412,19 @@ spec:
                             - None
                             - Unset
                         conditionalSameSite:
-                          description: Whether SameSite=None is left out for old browsers that misread it; false when omitted.
+                          description: Omits SameSite=None for old browsers that mishandle it. Defaults to false.
                           type: boolean
                         secure:
-                          description: Whether only https carries it; as it was set when omitted.
+                          description: The cookie's Secure attribute. By default, it is set on HTTPS.
                           type: boolean
                     slowStart:
-                      description: Time in which an endpoint that comes, or comes back, gets its full share.
+                      description: The time over which a new or recovered endpoint ramps up to its full share of requests.
                       maxLength: 64
                       pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
                       type: string
                     panicThreshold:
-                      description: "With a smaller share of endpoints that are well, all get requests. Omitted: when none is left."
+                      description: If a lower percentage of endpoints is healthy, all endpoints receive requests. By default, this
+                        happens only when none is healthy.
                       minimum: 0
                       maximum: 100
                       type: integer

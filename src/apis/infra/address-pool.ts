@@ -14,20 +14,20 @@ export const AddressPoolSchema = clusterScoped('AddressPool', 'trickstercache.or
       'x-kubernetes-validations': [
         {
           rule: `self.all(a, a.matches('^(${ADDRESS_RANGE})$'))`,
-          message: 'must be CIDRs, addresses or ranges first-last of one family',
+          message: 'must be CIDRs, IP addresses, or first-last ranges within one IP family',
         },
       ],
     }),
     autoAssign: Type.Boolean({
       default: true,
       description:
-        'Whether a Gateway that asks for no address gets one; otherwise only on request by spec.addresses.',
+        'Whether Gateways that request no address get one from this pool. If false, they must request it in spec.addresses.',
     }),
     gatewayClassNames: Type.Optional(
       setList(objectName(), {
         minItems: 1,
         maxItems: 16,
-        description: 'The classes whose Gateways may use the pool; absent: all.',
+        description: 'The GatewayClasses whose Gateways can use the pool. Defaults to all.',
       }),
     ),
     namespaceSelector: Type.Optional(LabelSelectorSchema),

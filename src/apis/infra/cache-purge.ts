@@ -14,47 +14,55 @@ const named = (description: string, pattern: string, form: string) =>
   );
 
 const ADDRESS = '^[hH][tT][tT][pP][sS]?://[^/?#\\s][^\\s]*$';
-const ADDRESS_FORM = 'a whole URL such as "https://shop.example.com/cart"';
+const ADDRESS_FORM = 'an absolute URL such as "https://shop.example.com/cart"';
 
 /** An order to forget stored responses, carried out once by every replica. */
 export const CachePurgeSchema = namespaced('CachePurge', 'trickstercache.org/v1alpha1', {
   spec: Type.Object(
     {
-      urls: named('Whole addresses, query included; all variants of each.', ADDRESS, ADDRESS_FORM),
-      prefixes: named('Beginnings of addresses.', ADDRESS, ADDRESS_FORM),
+      urls: named(
+        'Absolute URLs to purge, including the query. All variants are purged.',
+        ADDRESS,
+        ADDRESS_FORM,
+      ),
+      prefixes: named('URL prefixes to purge.', ADDRESS, ADDRESS_FORM),
       hosts: named(
-        'Everything of a host, on all its ports unless one is named.',
+        'Hosts to purge, on all ports unless one is given.',
         '^[^/?#@*\\s]+$',
         'a host such as "shop.example.com"',
       ),
       tags: named(
-        'What has one of these tags in Cache-Tag or Surrogate-Key.',
+        'Purges responses with any of these tags in Cache-Tag or Surrogate-Key.',
         '^[^,\\s]+$',
-        'a tag without spaces and commas',
+        'a tag without spaces or commas',
       ),
       everything: Type.Boolean({
         default: false,
-        description: 'All that routes of this namespace have stored.',
+        description: 'Purges everything cached by routes in this namespace.',
       }),
       soft: Type.Boolean({
         default: false,
-        description: 'Mark as stale instead: it is validated, and still stands in for errors.',
+        description:
+          'Marks responses stale instead of removing them. They are revalidated and can still be served on errors.',
       }),
       ttlSecondsAfterFinished: Type.Integer({
         minimum: 0,
         maximum: 31_536_000,
         default: 86_400,
-        description: 'When the CachePurge itself is deleted, counted from its end.',
+        description: 'Seconds after completion until the CachePurge is deleted.',
       }),
     },
     {
       description:
-        'What is to go. It reaches what routes of the same namespace have stored, and nothing of others.',
+        'The responses to purge. Only responses cached by routes in the same namespace are affected.',
       'x-kubernetes-validations': [
-        { rule: 'self == oldSelf', message: 'a purge is carried out once: make another one' },
+        {
+          rule: 'self == oldSelf',
+          message: 'spec is immutable because a purge runs once; create a new CachePurge',
+        },
         {
           rule: '(has(self.everything) && self.everything) || has(self.urls) || has(self.prefixes) || has(self.hosts) || has(self.tags)',
-          message: 'name urls, prefixes, hosts or tags, or ask for everything',
+          message: 'must set urls, prefixes, hosts, tags or everything',
         },
       ],
     },

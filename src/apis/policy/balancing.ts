@@ -9,7 +9,8 @@ export type BalancingMethod = (typeof BALANCING_METHODS)[number];
 export const balancingMethod = () =>
   Type.Optional(
     oneOf(BALANCING_METHODS, {
-      description: 'Round robin, better of two, least connections, least time or rendezvous hash.',
+      description:
+        'The algorithm: round-robin (rr), power of two choices (p2c), least connections (lc), least time (lt) or rendezvous hashing (hrw).',
     }),
   );
 

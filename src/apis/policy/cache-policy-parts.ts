@@ -36,7 +36,7 @@ export const headerOperations = (description: string) =>
       'x-kubernetes-validations': [
         {
           rule: 'self.all(k, k.matches("^[A-Za-z0-9!#$%&\'*+.^_`|~-]+$") && k.size() <= 256)',
-          message: 'keys must be header names, with + before them to append or - to remove',
+          message: 'keys must be header names, optionally prefixed with + to append or - to remove',
         },
       ],
     }),

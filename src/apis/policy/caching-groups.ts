@@ -20,48 +20,50 @@ const key = Type.Optional(
           {
             mode: choice(
               ['All', 'None', 'Include', 'Exclude'],
-              'Which query parameters make a difference: Include only those named, Exclude all but those named. All when omitted.',
+              'Which query parameters are in the cache key: All (default), None, only those in names (Include), or all except those (Exclude).',
             ),
-            names: names('Names of parameters; one that ends with * stands for all that begin so.'),
-            sort: flag('Whether the order of the parameters makes no difference.'),
+            names: names('Query parameter names. A trailing * matches any suffix.'),
+            sort: flag('Sorts the parameters, so that their order does not affect the key.'),
           },
           {
-            description: 'The part that the query string has in the key.',
+            description: 'How the query string contributes to the cache key.',
             'x-kubernetes-validations': [
               {
                 rule: "has(self.names) == (has(self.mode) && self.mode in ['Include', 'Exclude'])",
-                message: 'names must be given for mode Include and Exclude, and for no other',
+                message: 'names is required for mode Include and Exclude, and not allowed otherwise',
               },
             ],
           },
         ),
       ),
-      headers: headerNames('Request headers in the key. Omitted: inherited; empty: none.'),
-      cookies: names('Cookies in the key, each by its name. Omitted: inherited; empty: none.'),
+      headers: headerNames(
+        'Request headers to add to the cache key. Inherited if omitted; an empty list means none.',
+      ),
+      cookies: names('Cookies to add to the cache key. Inherited if omitted; an empty list means none.'),
       vary: choice(
         ['Honor', 'Ignore'],
-        'Ignore: of the request headers that Vary names only Accept-Encoding makes variants. Honor when omitted.',
+        'Honor (default) creates variants for all headers in Vary. Ignore creates them only for Accept-Encoding.',
       ),
     },
-    { description: 'Which requests have one answer.' },
+    { description: 'The cache key, which determines the requests that share a cached response.' },
   ),
 );
 
 const freshness = Type.Optional(
   Type.Object(
     {
-      maxTTL: tricksterDuration('Upper bound of the freshness of what is stored.'),
+      maxTTL: tricksterDuration('Maximum freshness lifetime of cached responses.'),
       minTTL: tricksterDuration(
-        'Lower bound of the lifetime that good answers give themselves. Private, no-cache and no-store ones keep theirs.',
+        'Minimum freshness lifetime of successful responses that specify one. Does not apply to private, no-cache or no-store responses.',
       ),
       defaultTTL: tricksterDuration(
-        'Lifetime of good answers that give none. Errors, private and no-store answers are never stored by it.',
+        'Freshness lifetime of successful responses that specify none. Does not apply to errors, or to private or no-store responses.',
       ),
       overrideTTL: tricksterDuration(
-        'Lifetime of good answers, whatever lifetime they give. Errors, private, no-cache and no-store answers keep theirs.',
+        'Replaces the freshness lifetime of successful responses. Does not apply to errors, or to private, no-cache or no-store responses.',
       ),
       statusTTLs: statusDurations(
-        'Lifetime of answers with a status, whatever lifetime they give: {"404": 10s}. It counts before a negative cache.',
+        'Freshness lifetime by status code, such as {"404": 10s}. Overrides the response\'s own lifetime and the negative cache.',
       ),
       heuristicPercent: Type.Optional(
         Type.Integer({
@@ -71,9 +73,9 @@ const freshness = Type.Optional(
             'Percentage of the time since Last-Modified for which a response without a lifetime is fresh. Defaults to 0 (always revalidate), or to 10 if heuristicMax is set.',
         }),
       ),
-      heuristicMax: tricksterDuration('Longest lifetime that comes from heuristicPercent; 1d when omitted.'),
+      heuristicMax: tricksterDuration('Maximum heuristic freshness lifetime. Defaults to 1d.'),
     },
-    { description: 'How long answers are fresh beyond what backends say.' },
+    { description: 'Adjusts the freshness lifetimes that backends specify.' },
   ),
 );
 
@@ -81,24 +83,24 @@ const stale = Type.Optional(
   Type.Object(
     {
       whileRevalidate: tricksterDuration(
-        'How long an expired answer is still given while it is fetched anew, where the backend gives no stale-while-revalidate.',
+        'How long a stale response is served while it is revalidated, if the backend sends no stale-while-revalidate.',
       ),
       ifError: tricksterDuration(
-        'How long an expired answer stands in for an error, where the backend gives no stale-if-error.',
+        'How long a stale response is served in place of an error, if the backend sends no stale-if-error.',
       ),
       ifErrorCodes: Type.Optional(
         atomicList(Type.Integer({ minimum: 400, maximum: 599 }), {
           maxItems: 32,
-          description: 'What is an error; 500, 502, 503 and 504 when omitted.',
+          description: 'The status codes that count as errors. Defaults to 500, 502, 503 and 504.',
         }),
       ),
       serveOnOriginDown: flag(
-        'Whether an expired answer also stands in for a backend that cannot be reached; true when omitted.',
+        'Whether a stale response is also served when the backend is unreachable. Defaults to true.',
       ),
     },
     {
       description:
-        'When expired answers are given (RFC 5861), unless must-revalidate and the like forbid it.',
+        'When stale responses are served (RFC 5861), unless a directive such as must-revalidate forbids it.',
     },
   ),
 );
@@ -108,29 +110,27 @@ const bypass = Type.Optional(
     {
       requestCacheControl: choice(
         ['Honor', 'Ignore', 'AllowFrom'],
-        'Whether clients may reload with Cache-Control and Pragma: all, none, or those of allowFrom. Honor when omitted.',
+        'Which clients can force a reload with Cache-Control or Pragma: all (Honor, the default), none (Ignore), or those in allowFrom (AllowFrom).',
       ),
       allowFrom: Type.Optional(
         atomicList(Type.String({ minLength: 1, maxLength: 64 }), {
           maxItems: 64,
-          description: 'Addresses of clients, such as 10.0.0.0/8.',
+          description: 'Client IPs or CIDRs that can force a reload, such as 10.0.0.0/8.',
         }),
       ),
-      cookies: names(
-        'Requests with one of these cookies are left to the backend; a name that ends with * stands for all that begin so.',
-      ),
-      headers: headerNames('Requests with one of these headers are left to the backend.'),
+      cookies: names('Requests with any of these cookies bypass the cache. A trailing * matches any suffix.'),
+      headers: headerNames('Requests with any of these headers bypass the cache.'),
       setCookie: choice(
         ['Honor', 'Ignore'],
-        'Whether an answer that sets a cookie is for its client alone. Ignore: it is stored without the cookie, which only that client gets. Honor when omitted.',
+        'Honor (default) does not cache responses that set a cookie. Ignore caches them without the cookie, which only the original client receives.',
       ),
     },
     {
-      description: 'What the cache leaves to the backend.',
+      description: 'The requests and responses that bypass the cache.',
       'x-kubernetes-validations': [
         {
           rule: "has(self.allowFrom) == (has(self.requestCacheControl) && self.requestCacheControl == 'AllowFrom')",
-          message: 'allowFrom must be given for requestCacheControl AllowFrom, and for no other',
+          message: 'allowFrom is required for requestCacheControl AllowFrom, and not allowed otherwise',
         },
       ],
     },
@@ -142,16 +142,16 @@ const collapse = Type.Optional(
     {
       mode: choice(
         ['basic', 'progressive', 'off'],
-        'Whether requests that wait for the same response get it whole (basic), as it arrives (progressive), or do not wait (off).',
+        'How collapsed requests receive the response: once it is complete (basic) or as it arrives (progressive). off disables collapsing.',
       ),
       waitTimeout: tricksterDuration(
-        "How long a request waits for another one's answer before it asks the backend itself; as long as for an answer of its own when omitted.",
+        "How long a collapsed request waits before it is sent to the backend itself. Defaults to the request's own timeout.",
       ),
       hitForMissTTL: tricksterDuration(
-        'How long nobody waits for a key whose answer could not be stored; 5s when omitted.',
+        'How long collapsing is disabled for a key after an uncacheable response. Defaults to 5s.',
       ),
     },
-    { description: 'Requests for one thing at the same time.' },
+    { description: 'Request collapsing: concurrent requests for one key share a backend fetch.' },
   ),
 );
 
@@ -159,10 +159,10 @@ const limits = Type.Optional(
   Type.Object(
     {
       maxObjectSize: size(
-        "Larger answers are not stored, nor parts of them. The cache's own max_object_size_bytes holds as well.",
+        "Larger responses are not cached, whole or in slices. The cache's max_object_size_bytes also applies.",
       ),
     },
-    { description: 'What is too large.' },
+    { description: 'Size limits for cached responses.' },
   ),
 );
 
@@ -170,10 +170,10 @@ const invalidation = Type.Optional(
   Type.Object(
     {
       tagHeaders: headerNames(
-        'Response headers that name the tags of an answer; Cache-Tag and Surrogate-Key when omitted.',
+        'Response headers that contain purge tags. Defaults to Cache-Tag and Surrogate-Key.',
       ),
     },
-    { description: 'What purges find answers by.' },
+    { description: 'How purges find cached responses.' },
   ),
 );
 

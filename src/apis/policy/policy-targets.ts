@@ -49,7 +49,7 @@ export function policyTargetRefs(kinds: readonly PolicyTargetKind[]) {
         { rule: `self.kind in ${listed(kinds)}`, message: `kind must be one of ${kinds.join(', ')}` },
         {
           rule: `!has(self.group) || self.group == (self.kind in ${listed(kinds.filter((kind) => GROUPS[kind] === GATEWAY_GROUP))} ? '${GATEWAY_GROUP}' : self.kind == 'Ingress' ? '${GROUPS.Ingress}' : '')`,
-          message: "group must be the kind's own, or be left out",
+          message: 'group must match the kind or be omitted',
         },
         {
           rule: `!has(self.sectionName) || self.kind in ${listed(sectioned)}`,
@@ -60,11 +60,11 @@ export function policyTargetRefs(kinds: readonly PolicyTargetKind[]) {
     {
       minItems: 1,
       maxItems: 16,
-      description: 'What the policy governs, in its own namespace.',
+      description: "The objects that the policy applies to, in the policy's namespace.",
       'x-kubernetes-validations': [
         {
           rule: 'self.all(a, self.exists_one(b, a.kind == b.kind && a.name == b.name && (has(a.sectionName) ? has(b.sectionName) && a.sectionName == b.sectionName : !has(b.sectionName))))',
-          message: 'each target must be named once',
+          message: 'targets must be unique',
         },
       ],
     },

@@ -11,68 +11,74 @@ export const CACHE_POLICY_TARGETS = groupsOf(TARGETS);
 
 /** What a policy sets, without what it governs. */
 export const cachePolicySettings = {
-  handler: choice(['proxy', 'proxycache'], 'proxycache stores responses, proxy does not.'),
+  handler: choice(['proxy', 'proxycache'], 'proxycache enables caching, and proxy disables it.'),
   provider: choice(
     ['prometheus', 'influxdb', 'clickhouse', 'graphite'],
-    'What the backend speaks: its range queries are answered from stored series.',
+    'The type of time-series database. Enables incremental caching of its range queries.',
   ),
-  cacheName: name('A cache of the configuration file; alone it makes the handler proxycache.'),
-  negativeCacheName: name('A negative cache of the configuration file.'),
-  maxTTL: tricksterDuration('The same as freshness.maxTTL.'),
+  cacheName: name(
+    'The name of a cache in the configuration file. Implies handler: proxycache unless handler is set.',
+  ),
+  negativeCacheName: name('The name of a negative cache in the configuration file.'),
+  maxTTL: tricksterDuration('An alias of freshness.maxTTL.'),
   ...cachingGroups,
   timeSeries: Type.Optional(
     Type.Object(
       {
         volatileWindow: tricksterDuration(
-          'How long the newest points may still change, because scrapes arrive late; they are fetched each time. 90s when omitted.',
+          'How long new points can still change because of late samples. They are fetched on every request. Defaults to 90s.',
         ),
-        ttl: tricksterDuration('How long stored points are used; 6h when omitted.'),
-        retention: tricksterDuration('Points that are older are not stored; all are when omitted.'),
+        ttl: tricksterDuration('How long cached points are used. Defaults to 6h.'),
+        retention: tricksterDuration('Older points are not cached. Unlimited by default.'),
         servePartial: flag(
-          'With the backend down: answers with what is stored of a window, and a warning, instead of an error.',
+          'If the backend is down, returns the cached part of the window with a warning instead of an error.',
         ),
         maxQueryRange: tricksterDuration(
-          'Range queries over a longer time are refused with 400; 0s, or omitted: none.',
+          'Range queries over a longer period get 400. Unlimited if 0s or omitted.',
         ),
         maxPoints: Type.Optional(
           Type.Integer({
             minimum: 0,
-            description: 'Range queries with more steps are refused with 400; 0, or omitted: none.',
+            description: 'Range queries with more steps get 400. Unlimited if 0 or omitted.',
           }),
         ),
       },
-      { description: 'How range queries of a provider are stored.' },
+      { description: "How the provider's range queries are cached." },
     ),
   ),
   timeout: tricksterDuration(
-    'How long a backend may take to begin its answer; 0s is no limit. Timeouts of a route win.',
+    "How long a backend can take to start its response; 0s means no limit. A route's own timeouts take precedence.",
   ),
-  collapsedForwarding: choice(['basic', 'progressive'], 'The same as collapse.mode.'),
-  cacheKeyParams: names('The same as key.query with mode Include; empty: None; "*": All.'),
-  cacheKeyHeaders: names('The same as key.headers.'),
+  collapsedForwarding: choice(['basic', 'progressive'], 'An alias of collapse.mode.'),
+  cacheKeyParams: names(
+    'An alias of key.query with mode Include. An empty list means None, and "*" means All.',
+  ),
+  cacheKeyHeaders: names('An alias of key.headers.'),
   requestHeaders: headerOperations(
-    'Changes of the request that an upstream gets. Name sets, +Name appends, -Name removes.',
+    'Modifies the headers of backend requests. Name sets, +Name appends and -Name removes.',
   ),
-  responseHeaders: headerOperations('Changes of the response, before it is decided whether it is stored.'),
+  responseHeaders: headerOperations(
+    'Modifies response headers before the gateway decides whether to cache the response.',
+  ),
   cors: Type.Optional(
     Type.Object(
       {
         mode: choice(
           ['preserve', 'merge', 'replace', 'disable'],
-          "What becomes of the backend's own Access-Control headers: they stay, stay below those of headers, give way to them, or go. merge when omitted.",
+          "How to treat the backend's Access-Control headers: keep them (preserve), overlay headers on them (merge, the default), use only headers (replace), or remove them (disable).",
         ),
-        headers: headerOperations('Access-Control headers. Name sets, +Name appends, -Name removes.'),
+        headers: headerOperations('Access-Control headers. Name sets, +Name appends and -Name removes.'),
       },
       {
-        description: 'Headers that tell browsers what pages of other origins may read.',
+        description: 'CORS response headers.',
         'x-kubernetes-validations': [
           {
             rule: "!has(self.headers) || !has(self.mode) || self.mode in ['merge', 'replace']",
-            message: 'headers must only be given for mode merge and replace',
+            message: 'headers is only allowed for mode merge and replace',
           },
           {
             rule: "!has(self.headers) || self.headers.all(k, k.matches('^[+-]?(?i:access-control-)'))",
-            message: 'headers must be Access-Control headers: others belong to responseHeaders',
+            message: 'headers must be Access-Control headers; use responseHeaders for others',
           },
         ],
       },
@@ -80,22 +86,28 @@ export const cachePolicySettings = {
   ),
   healthMode: choice(
     ['probe', 'provider'],
-    'Whether endpoints are probed or believed to be as their slices say.',
+    'Whether endpoints are actively checked (probe) or their readiness comes only from EndpointSlices (provider).',
   ),
   loadBalancing: balancingMethod(),
   loadBalancingKey: requestKey(
-    'What hrw hashes: client_ip, host, uri, header:NAME, cookie:NAME or query:NAME.',
+    'The hash key for hrw: client_ip, host, uri, header:NAME, cookie:NAME or query:NAME.',
   ),
-  sticky: choice(['cookie', 'header', 'table', 'none'], 'How a client is kept on one endpoint.'),
-  stickyKey: name('Name of the cookie or header, or what the table is keyed by.'),
-  stickyTTL: tricksterDuration('Longest life of a session, at least 1s.'),
-  stickyIdle: tricksterDuration('Longest pause within a session, at least 1s.'),
+  sticky: choice(
+    ['cookie', 'header', 'table', 'none'],
+    'The sticky session mode, which keeps a client on one endpoint.',
+  ),
+  stickyKey: name('The cookie or header name, or the key of the table.'),
+  stickyTTL: tricksterDuration('The maximum lifetime of a session, at least 1s.'),
+  stickyIdle: tricksterDuration('The idle timeout of a session, at least 1s.'),
   stepAlignment: choice(
     ['truncate', 'drop', 'partial', 'partial_start', 'partial_end', 'off'],
-    'What becomes of range queries that begin or end within a step: truncate answers from the step before to the last whole one, drop whole steps only, partial_start and partial_end keep the part at that end (of InfluxDB and ClickHouse), partial and off the whole window. off when omitted.',
+    'How to handle range queries that start or end within a step. off (default) and partial return the exact window. truncate extends the start to a step boundary and drops a partial last step. drop returns whole steps only. partial_start and partial_end keep the partial step at that end (InfluxDB and ClickHouse).',
   ),
-  resultHeader: choice(['Expose', 'Hide'], 'Whether clients see X-Trickster-Result; exposed when omitted.'),
-  explain: flag('Whether X-Trickster-Result also says why, from which cache and under which key.'),
+  resultHeader: choice(
+    ['Expose', 'Hide'],
+    'Whether clients receive the X-Trickster-Result header. Defaults to Expose.',
+  ),
+  explain: flag('Adds the reason, the cache name and a digest of the key to X-Trickster-Result.'),
 };
 
 /** Fields of before there were groups, each with the field of a group that is the same setting. */
@@ -115,10 +127,10 @@ export const TricksterCachePolicySchema = namespaced('TricksterCachePolicy', 'tr
     },
     {
       description:
-        'What is governed, and how. A field that is omitted is inherited from a less specific target.',
+        "The policy's targets and settings. Omitted fields are inherited from policies on less specific targets.",
       'x-kubernetes-validations': SAME_SETTINGS.map(([field, group, inGroup]) => ({
         rule: `!has(self.${field}) || !has(self.${group}) || !has(self.${group}.${inGroup})`,
-        message: `${field} and ${group}.${inGroup} are one setting: give one of them`,
+        message: `${field} and ${group}.${inGroup} are the same setting; set only one`,
       })),
     },
   ),

@@ -8,6 +8,6 @@ export function* addressRanges({ spec: { addresses } }: AddressPool): Generator<
     yield* problemWhen(
       parseIpRange(text) === undefined,
       itemPath('spec.addresses', index),
-      `must be a CIDR, an address or a range first-last of one family, not "${text}"`,
+      `must be a CIDR, an IP address, or a first-last range within one IP family, not "${text}"`,
     );
 }

@@ -32,7 +32,7 @@ function* notExactlyOne(path: string, object: object, fields: readonly string[])
   yield* problemWhen(
     second !== undefined,
     fieldPath(path, second ?? ''),
-    `must not be given beside ${given[0] ?? ''}`,
+    `must not be set together with ${given[0] ?? ''}`,
   );
 }
 

@@ -12,7 +12,7 @@ export function* distinctTargets({ spec: { targetRefs } }: BackendTlsPolicy): Ge
       yield* problemWhen(
         oneIsWhole,
         path,
-        `refers to the target of targetRefs[${String(other)}]: both must give a sectionName`,
+        `has the same target as targetRefs[${String(other)}]: both must set sectionName`,
       );
       yield* problemWhen(
         !oneIsWhole && ref.sectionName === earlier.sectionName,

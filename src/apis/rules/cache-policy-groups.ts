@@ -9,7 +9,7 @@ export function* settingsGivenOnce({ spec }: TricksterCachePolicy): Generator<Fi
     yield* problemWhen(
       spec[field] !== undefined && fields[inGroup] !== undefined,
       `spec.${field}`,
-      `is the same setting as spec.${group}.${inGroup}: give one of them`,
+      `is the same setting as spec.${group}.${inGroup}: set only one`,
     );
   }
 }
@@ -20,13 +20,13 @@ export function* listsOfChoices({ spec: { key, bypass } }: TricksterCachePolicy)
   yield* problemWhen(
     (names !== undefined) !== (mode === 'Include' || mode === 'Exclude'),
     'spec.key.query.names',
-    'must be given for mode Include and Exclude, and for no other',
+    'is required for mode Include and Exclude, and not allowed otherwise',
   );
   const { requestCacheControl, allowFrom } = bypass ?? {};
   yield* problemWhen(
     (allowFrom !== undefined) !== (requestCacheControl === 'AllowFrom'),
     'spec.bypass.allowFrom',
-    'must be given for requestCacheControl AllowFrom, and for no other',
+    'is required for requestCacheControl AllowFrom, and not allowed otherwise',
   );
 }
 
@@ -44,12 +44,12 @@ export function* crossOriginHeaders({ spec: { cors } }: TricksterCachePolicy): G
   yield* problemWhen(
     headers !== undefined && mode !== 'merge' && mode !== 'replace',
     'spec.cors.headers',
-    `must not be given for mode ${mode}`,
+    `must not be set for mode ${mode}`,
   );
   for (const name of Object.keys(headers ?? {}))
     yield* problemWhen(
       !/^[+-]?access-control-/i.test(name),
       fieldPath('spec.cors.headers', name),
-      'must be an Access-Control header: others belong to responseHeaders',
+      'must be an Access-Control header: use responseHeaders for others',
     );
 }

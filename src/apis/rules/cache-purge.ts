@@ -7,6 +7,6 @@ export function* somethingToPurge({ spec }: CachePurge): Generator<FieldProblem>
   yield* problemWhen(
     !everything && !urls && !prefixes && !hosts && !tags,
     'spec',
-    'must name urls, prefixes, hosts or tags, or ask for everything',
+    'must set urls, prefixes, hosts, tags or everything',
   );
 }

@@ -39,7 +39,7 @@ export function* servicePorts({ spec }: Service): Generator<FieldProblem> {
     yield* problemWhen(
       name !== '' && names.has(name),
       path,
-      `must be unique: "${name}" names an earlier port`,
+      `must be unique: an earlier port is named "${name}"`,
     );
     names.add(name);
   }

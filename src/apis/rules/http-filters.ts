@@ -68,7 +68,7 @@ function* cors({ cors: config }: HttpRouteFilter, path: string): Generator<Field
     yield* problemWhen(
       list.length > 1 && list.includes('*'),
       `${path}.${name}`,
-      'must not have "*" beside other values',
+      'must not combine "*" with other values',
     );
   }
 }

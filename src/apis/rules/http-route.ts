@@ -36,7 +36,7 @@ export function* absolutePath({ type, value }: HttpPathMatch, path: string): Gen
   yield* problemWhen(
     value.startsWith('/') && !value.includes('#') && !PATH.test(value),
     at,
-    'must only have characters of a URL path: percent-encode the others',
+    'must contain only valid URL path characters: percent-encode the others',
   );
 }
 
@@ -45,7 +45,7 @@ function* redirectWithoutBackends(rule: HttpRouteRule, path: string): Generator<
     (rule.backendRefs ?? []).length > 0 &&
       (rule.filters ?? []).some(({ requestRedirect }) => requestRedirect),
     `${path}.backendRefs`,
-    'must be empty beside a RequestRedirect filter: nothing is sent to a backend',
+    'must be empty if the rule has a RequestRedirect filter',
   );
 }
 

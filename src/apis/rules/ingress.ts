@@ -14,7 +14,7 @@ export function* ingressPaths({ spec }: Ingress): Generator<FieldProblem> {
       yield* problemWhen(
         !path.startsWith('/') && pathType !== 'ImplementationSpecific',
         fieldPath(field, 'path'),
-        'must begin with "/"',
+        'must start with "/"',
       );
       yield* oneBackend(backend, fieldPath(field, 'backend'));
     }

@@ -20,12 +20,12 @@ export function* headerOperations({ spec }: TricksterCachePolicy): Generator<Fie
       yield* problemWhen(
         !FIELD_NAME.test(name),
         fieldPath(path, key),
-        'must have a key that is a header name, with "+" before it to append or "-" to remove',
+        'must have a key that is a header name, optionally prefixed with "+" to append or "-" to remove',
       );
       yield* problemWhen(
         earlier !== undefined,
         fieldPath(path, key),
-        `must not name the header of "${String(earlier)}" again`,
+        `must not repeat the header of "${String(earlier)}"`,
       );
       seen.set(name, key);
     }

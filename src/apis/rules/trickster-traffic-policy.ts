@@ -19,15 +19,17 @@ export function* trafficPolicyProblems(policy: TricksterTrafficPolicy): Generato
   yield* problemWhen(
     [http, tcp, grpc].filter((given) => given).length > 1,
     'spec.backends.healthCheck',
-    'only one of http, tcp and grpc can be given',
+    'only one of http, tcp and grpc can be set',
   );
   for (const [index, instruction] of (policy.spec.requestRewriter ?? []).entries()) {
     const problem =
-      instruction[0] === 'chain' ? 'chain is for the configuration file' : instructionProblem(instruction);
+      instruction[0] === 'chain'
+        ? 'chain is only supported in the configuration file'
+        : instructionProblem(instruction);
     yield* problemWhen(
       problem !== undefined,
       itemPath('spec.requestRewriter', index),
-      `cannot be carried out: ${problem ?? ''}`,
+      `is not a valid instruction: ${problem ?? ''}`,
     );
   }
   yield* badErrorPages(policy);
@@ -52,11 +54,7 @@ function* badErrorPages({ spec: { errorPages = [] } }: TricksterTrafficPolicy): 
       path,
       'must have body, bodyFrom or backendRef',
     );
-    yield* problemWhen(
-      setHeaders !== undefined && !backendRef,
-      `${path}.setHeaders`,
-      'are for a backendRef, which is not there',
-    );
+    yield* problemWhen(setHeaders !== undefined && !backendRef, `${path}.setHeaders`, 'requires backendRef');
   }
 }
 
@@ -86,7 +84,7 @@ function* controlsOfServices({ spec }: TricksterTrafficPolicy): Generator<FieldP
   yield* problemWhen(
     index >= 0 && control !== undefined,
     itemPath('spec.targetRefs', index),
-    `must not be a Service, for ${control ?? ''} is about what clients ask for: name the route`,
+    `must not be a Service, because ${control ?? ''} applies to client requests: target the route instead`,
   );
 }
 
@@ -95,6 +93,6 @@ function* badNetworks(path: string, networks: readonly string[]): Generator<Fiel
     yield* problemWhen(
       !isNetwork(text),
       itemPath(path, index),
-      `must be an address or a CIDR, such as 10.0.0.0/8, not "${text}"`,
+      `must be an IP address or a CIDR, such as 10.0.0.0/8, not "${text}"`,
     );
 }

@@ -24,7 +24,7 @@ export const BACKEND_PARAMETERS: readonly (readonly [string, BackendParameter])[
     {
       read: oneOf(['provider', 'probe'], (healthMode) => ({ healthMode })),
       meaning:
-        '`provider` (default) believes what EndpointSlices say of endpoints, `probe` (default with `healthcheck_name`) asks them as well ([backends](../guides/health-checks.md))',
+        '`provider` (default) relies on the readiness in EndpointSlices. `probe` (default with `healthcheck_name`) adds [active health checks](../guides/health-checks.md).',
     },
   ],
   [
@@ -33,8 +33,8 @@ export const BACKEND_PARAMETERS: readonly (readonly [string, BackendParameter])[
       read: (text, { healthChecks }) =>
         healthChecks.has(text)
           ? { healthCheckName: text }
-          : `"${text}" is not in healthchecks of the configuration file`,
-      meaning: 'how endpoints are asked; `healthcheck` of the configuration file when nothing is named',
+          : `"${text}" is not defined in healthchecks of the configuration file`,
+      meaning: 'The health check to use. Defaults to the `healthcheck` section of the configuration file.',
     },
   ],
   [
@@ -42,7 +42,7 @@ export const BACKEND_PARAMETERS: readonly (readonly [string, BackendParameter])[
     {
       read: oneOf(BALANCING_METHODS, (balancing) => ({ balancing })),
       meaning:
-        'how an endpoint is chosen: `rr` (default) in turn, `p2c` the less busy one of two, `lc` the least busy, `lt` the fastest, `hrw` the same one for the same client',
+        'The [load-balancing algorithm](../guides/load-balancing.md): `rr` (default), `p2c`, `lc`, `lt` or `hrw`.',
     },
   ],
   [
@@ -53,14 +53,14 @@ export const BACKEND_PARAMETERS: readonly (readonly [string, BackendParameter])[
           ? { balancingKey: text }
           : `"${text}" is not client_ip, host, uri, header:NAME, cookie:NAME or query:NAME`,
       meaning:
-        'what `hrw` tells clients apart by: `client_ip` (default), `host`, `uri`, `header:NAME`, `cookie:NAME` or `query:NAME`',
+        'The hash key for `hrw`: `client_ip` (default), `host`, `uri`, `header:NAME`, `cookie:NAME` or `query:NAME`.',
     },
   ],
   [
     'slow_start',
     {
       read: duration((slowStartMs) => ({ slowStartMs })),
-      meaning: 'time in which an endpoint that comes, or comes back, gets its full share',
+      meaning: 'The time over which a new or recovered endpoint ramps up to its full share of requests.',
     },
   ],
   [
@@ -68,46 +68,49 @@ export const BACKEND_PARAMETERS: readonly (readonly [string, BackendParameter])[
     {
       read: number([1, 100], (consecutiveErrors) => ({ ejection: { consecutiveErrors } })),
       meaning:
-        'errors in a row after which an endpoint is out for a while ([backends](../guides/health-checks.md#eject-failing-endpoints)); each key that begins with `ejection_` turns this on, and the others then have the defaults of policies',
+        'Consecutive errors that [eject an endpoint](../guides/health-checks.md#eject-failing-endpoints). Any `ejection_` key enables ejection, and the others then have the policy defaults.',
     },
   ],
   [
     'ejection_slower_than',
     {
       read: duration((_ms, slowerThan) => ({ ejection: { slowerThan } })),
-      meaning: 'an answer that takes longer to begin is an error, too',
+      meaning: 'Responses that take longer than this to start count as errors.',
     },
   ],
   [
     'ejection_base_time',
     {
       read: duration((_ms, baseTime) => ({ ejection: { baseTime } })),
-      meaning: 'how long an endpoint is out the first time',
+      meaning: 'The duration of the first ejection.',
     },
   ],
   [
     'ejection_max_time',
-    { read: duration((_ms, maxTime) => ({ ejection: { maxTime } })), meaning: 'the longest time out' },
+    {
+      read: duration((_ms, maxTime) => ({ ejection: { maxTime } })),
+      meaning: 'The maximum duration of an ejection.',
+    },
   ],
   [
     'ejection_max_percent',
     {
       read: number([0, 100], (maxPercent) => ({ ejection: { maxPercent } })),
-      meaning: 'share of the endpoints that may be out at a time',
+      meaning: 'The maximum percentage of endpoints ejected at once.',
     },
   ],
   [
     'panic_threshold',
     {
       read: number([0, 100], (panicPercent) => ({ panicPercent })),
-      meaning: 'with a smaller share of endpoints that are well, in percent, all get requests',
+      meaning: 'If a lower percentage of endpoints is healthy, all endpoints receive requests.',
     },
   ],
   [
     'backend_proxy_protocol',
     {
       read: oneOf(['v1', 'v2'], (proxyProtocol) => ({ proxyProtocol })),
-      meaning: 'connections of TCPRoutes and TLSRoutes to backends begin with a PROXY header',
+      meaning: 'Sends a PROXY protocol header to the backends of TCPRoutes and TLSRoutes.',
     },
   ],
   [
@@ -115,28 +118,31 @@ export const BACKEND_PARAMETERS: readonly (readonly [string, BackendParameter])[
     {
       read: oneOf(['none', 'cookie', 'header', 'table'], (sticky) => ({ sticky })),
       meaning:
-        'how a client is kept on one endpoint, where a route does not say it itself: `none` (default), `cookie`, `header` or `table`',
+        'The [sticky session](../guides/sticky-sessions.md) mode for routes without their own: `none` (default), `cookie`, `header` or `table`.',
     },
   ],
   [
     'sticky_key',
     {
       read: (stickyKey) => ({ stickyKey }),
-      meaning: 'name of the cookie or header, or what a table is keyed by, as `load_balancing_key`',
+      meaning: 'The cookie or header name, or the key of the table in the form of `load_balancing_key`.',
     },
   ],
-  ['sticky_ttl', { read: session((stickyTtlMs) => ({ stickyTtlMs })), meaning: 'longest life of a session' }],
+  [
+    'sticky_ttl',
+    { read: session((stickyTtlMs) => ({ stickyTtlMs })), meaning: 'The maximum lifetime of a session.' },
+  ],
   [
     'sticky_idle',
-    { read: session((stickyIdleMs) => ({ stickyIdleMs })), meaning: 'longest pause within a session' },
+    { read: session((stickyIdleMs) => ({ stickyIdleMs })), meaning: 'The idle timeout of a session.' },
   ],
   [
     'sticky_secret',
     {
       read: (text) =>
-        /^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/.test(text) ? {} : `"${text}" is no name of a Secret`,
+        /^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/.test(text) ? {} : `"${text}" is not a valid Secret name`,
       meaning:
-        "a Secret in the ConfigMap's namespace whose first value, at least 32 bytes, signs sessions; without it all replicas have a key of their own making. Only for classes: `kubernetes.defaults` has `sticky_secret_file`",
+        "A Secret in the ConfigMap's namespace whose first value, at least 32 bytes, signs sessions. By default, the replicas generate a key. In `kubernetes.defaults`, use `sticky_secret_file` instead.",
     },
   ],
 ];

@@ -16,32 +16,32 @@ export const SERIES_PARAMETERS: readonly (readonly [string, SeriesParameter])[] 
     {
       read: duration((seriesTtlMs) => ({ seriesTtlMs })),
       meaning:
-        'how long stored points of range queries are used where a policy does not say so, as all of the following ([time series](../concepts/time-series.md))',
+        "How long cached points are used. This and the following keys are defaults for the policy's [time-series settings](../concepts/time-series.md#settings).",
     },
   ],
   [
     'volatile_window',
     {
       read: duration((volatileMs) => ({ volatileMs })),
-      meaning: 'how long the newest points may still change',
+      meaning: 'How long new points can still change.',
     },
   ],
   [
     'backfill_tolerance',
-    { read: duration((volatileMs) => ({ volatileMs })), meaning: 'another name of `volatile_window`' },
+    { read: duration((volatileMs) => ({ volatileMs })), meaning: 'An alias of `volatile_window`.' },
   ],
   [
     'timeseries_retention',
     {
       read: duration((retentionMs) => ({ retentionMs })),
-      meaning: 'points that are older are not stored',
+      meaning: 'Older points are not cached.',
     },
   ],
   [
     'timeseries_retention_factor',
     {
       read: count((retentionPoints) => ({ retentionPoints })),
-      meaning: 'likewise, as a number of steps before now',
+      meaning: 'The retention as a number of steps before now.',
     },
   ],
   [
@@ -51,21 +51,21 @@ export const SERIES_PARAMETERS: readonly (readonly [string, SeriesParameter])[] 
         text === 'true' || text === 'false'
           ? { servePartial: text === 'true' }
           : `"${text}" is not one of true, false`,
-      meaning: 'with the backend down, what is stored is answered with a warning',
+      meaning: 'If the backend is down, returns the cached part of the window with a warning.',
     },
   ],
   [
     'max_query_range',
     {
       read: duration((maxQueryRangeMs) => ({ maxQueryRangeMs })),
-      meaning: 'range queries over a longer time are refused',
+      meaning: 'Range queries over a longer period are rejected.',
     },
   ],
   [
     'max_query_points',
     {
       read: count((maxQueryPoints) => ({ maxQueryPoints })),
-      meaning: 'range queries with more steps are refused',
+      meaning: 'Range queries with more steps are rejected.',
     },
   ],
   [
@@ -75,7 +75,7 @@ export const SERIES_PARAMETERS: readonly (readonly [string, SeriesParameter])[] 
         const stepAlignment = ALIGNMENTS.find((mode) => mode === text);
         return stepAlignment ? { stepAlignment } : `"${text}" is not one of ${ALIGNMENTS.join(', ')}`;
       },
-      meaning: 'what becomes of range queries that begin or end between two steps',
+      meaning: 'How to handle range queries that start or end within a step.',
     },
   ],
 ];

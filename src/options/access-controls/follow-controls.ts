@@ -35,7 +35,8 @@ export function followControls(
     ),
     scan((before, sections) => readControls(sections, before.controls), NOTHING),
     tap(({ problems }) => {
-      for (const problem of problems) logger.error({ problem }, 'access control not taken up');
+      for (const problem of problems)
+        logger.error({ problem }, 'access control not reloaded, keeping the previous version');
     }),
     map(({ controls }) => controls),
   );

@@ -34,7 +34,7 @@ export function readAuthenticator(key: string, options: AuthenticatorOptions): A
 /** The configuration file gives addresses. */
 const NO_SERVICES = {
   http: (): string => {
-    throw new Error('a Service cannot be named here');
+    throw new Error('a Service reference is not supported here; use a URL');
   },
 };
 
@@ -71,8 +71,8 @@ function usersOf({ users = {}, users_file: file, users_file_format: format }: Au
   }
   const all = new Map(lists.toReversed().flatMap((list: PasswordList) => [...list.users]));
   const [problem] = lists.flatMap(({ problems }) => problems);
-  if (problem !== undefined) throw new Error(`the users cannot be used: ${problem}`);
-  if (all.size === 0) throw new Error('must have users or a users_file with at least one');
+  if (problem !== undefined) throw new Error(`invalid users: ${problem}`);
+  if (all.size === 0) throw new Error('must define at least one user in users or users_file');
   return all;
 }
 
@@ -88,7 +88,7 @@ function readPairs(text: string): Readonly<Record<string, string>> {
 }
 
 function jwtOf({ jwt, proxy_preserve: forwardToken, config }: AuthenticatorOptions): JwtSettings {
-  if (!jwt) throw new Error('must have a section jwt for the provider jwt');
+  if (!jwt) throw new Error('must have a jwt section for the provider jwt');
   const { issuer, audiences, algorithms, leeway: leewayMs, token_from: tokenFrom } = jwt;
   const { required_scopes: requiredScopes, claim_headers: claimHeaders, user_claim: userClaim } = jwt;
   return {
@@ -118,7 +118,7 @@ function keysOf(jwt: NonNullable<AuthenticatorOptions['jwt']>): JwtSettings['key
 }
 
 function serviceOf({ auth_request: service }: AuthenticatorOptions): AuthServiceSettings {
-  if (!service) throw new Error('must have a section auth_request for the provider auth_request');
+  if (!service) throw new Error('must have an auth_request section for the provider auth_request');
   const { signin_url: signInUrl, signin_redirect_param: parameter, cache_key: key } = service;
   const durations = Object.entries(service.cache_duration ?? {}).map(([status, durationMs]) => ({
     statuses: [Number(status)],

@@ -16,9 +16,9 @@ export function readRewriter(
       const [what, , name = ''] = instruction;
       if (what !== 'chain') return [instruction];
       const next = Object.hasOwn(all, name) ? all[name] : undefined;
-      if (!next) throw new Error(`"${name}" is not in request_rewriters`);
+      if (!next) throw new Error(`"${name}" is not defined in request_rewriters`);
       if (++chained > MOST_CHAINED)
-        throw new Error(`more than ${String(MOST_CHAINED)} rewriters are chained, or one names itself`);
+        throw new Error(`more than ${String(MOST_CHAINED)} rewriters are chained, or the chain has a cycle`);
       return unchain(next);
     });
   return { key, type: 'rewriter', instructions: unchain(instructions) };

@@ -6,5 +6,5 @@ export function readUsableControls(sections: ControlSections): ConfiguredControl
   const { controls, problems } = readControls(sections);
   if (problems.length === 0) return controls;
   const list = problems.map((problem) => `\n  ${problem}`).join('');
-  throw new OperatorError('ERR_CONFIG_INVALID', `the configuration cannot be used:${list}`);
+  throw new OperatorError('ERR_CONFIG_INVALID', `the configuration is invalid:${list}`);
 }

@@ -20,22 +20,23 @@ export const accessLogSection = section(
     enabled: value(readFlag, {
       default: false,
       isLive: true,
-      meaning: 'one line for each request on standard output',
+      meaning: 'Writes one line per request to standard output.',
     }),
     format: value(readFormat, {
       default: 'json',
       isLive: true,
-      meaning: '`common`, `combined`, `json`, or a text with [tokens](#access-log) such as `%h %r %s`',
+      meaning:
+        '`common`, `combined`, `json`, or a string of [tokens](access-log.md#format-tokens) such as `%h %r %s`.',
     }),
     sample_rate: value(readShare, {
       default: 1,
       isLive: true,
-      meaning: 'share of the requests that are logged, 0 to 1',
+      meaning: 'The fraction of requests to log, from 0 to 1.',
     }),
     users: value(readFlag, {
       default: false,
       isLive: true,
-      meaning: 'lines have the name of who has signed in ([authentication](../concepts/authentication.md))',
+      meaning: 'Logs the name of the [authenticated](../concepts/authentication.md) user.',
     }),
   },
   (given): AccessLogOptions => ({

@@ -13,7 +13,7 @@ const duration = (meaning: string, otherwise: string) =>
 const readAddress: Reader<string> = (given) =>
   typeof given === 'string' && /^https?:\/\//.test(given) && URL.canParse(given)
     ? { value: given }
-    : { problem: 'must be an address, such as http://auth.internal:4180/oauth2/auth' };
+    : { problem: 'must be a URL, such as http://auth.internal:4180/oauth2/auth' };
 
 const readAlgorithm = oneOf(
   JWT_ALGORITHMS,
@@ -34,46 +34,50 @@ function readPart(plain: readonly string[]): Reader<string> {
 
 const loginSection = section(
   {
-    showLoginForm: flag('browsers ask for the password', '`true`'),
-    realm: name('what they show when they do'),
+    showLoginForm: flag('Makes browsers show a password prompt.', '`true`'),
+    realm: name('The realm shown in the prompt.'),
   },
   (given) => given,
 );
 
 const jwtSection = section(
   {
-    issuer: name('what the claim `iss` has to be'),
-    audiences: names('one of them has to be in the claim `aud`'),
+    issuer: name('The required value of the `iss` claim.'),
+    audiences: names('The `aud` claim must contain one of these values.'),
     algorithms: Type.Optional(
       list(value(readAlgorithm, { meaning: '' }), {
-        meaning: 'how tokens may be signed',
-        otherwise: 'any but those with a shared key',
+        meaning: 'The allowed signature algorithms.',
+        otherwise: 'all asymmetric algorithms',
       }),
     ),
-    keys_url: address('where the issuer publishes its keys'),
-    keys_file: name('a file with its keys instead: a JSON Web Key Set or PEM. The file is followed'),
-    ca_file: name('CA certificates that `keys_url` is verified with'),
-    leeway: duration('how wrong clocks may be', '`30s`'),
+    keys_url: address("The URL of the issuer's key set (JWKS)."),
+    keys_file: name(
+      'A file with a JSON Web Key Set or PEM keys, instead of `keys_url`. Reloaded when it changes.',
+    ),
+    ca_file: name('CA certificates that verify `keys_url`.'),
+    leeway: duration('The allowed clock skew.', '`30s`'),
     token_from: Type.Optional(
       list(value(readPart([]), { meaning: '' }), {
-        meaning: 'where tokens are looked for: `header:`, `cookie:` or `query:` and a name',
+        meaning: 'Where to look for the token: `header:NAME`, `cookie:NAME` or `query:NAME`.',
         otherwise: '`[header:Authorization]`',
       }),
     ),
     required_claims: Type.Optional(
       named(list(value(readText, { meaning: '' }), { meaning: '' }), {
         named: 'claim',
-        meaning: 'claims that tokens have to have, with one of the values that are listed',
+        meaning: 'Claims that the token must have, each with one of the listed values.',
       }),
     ),
-    required_scopes: names('scopes that tokens have to have'),
+    required_scopes: names('Scopes that the token must have.'),
     claim_headers: Type.Optional(
       named(value(readName, { meaning: '' }), {
         named: 'claim',
-        meaning: 'request header that tells the backend the claim',
+        meaning: 'The request header that passes this claim to the backend.',
       }),
     ),
-    user_claim: Type.Optional(value(readName, { meaning: 'claim that names the user', otherwise: '`sub`' })),
+    user_claim: Type.Optional(
+      value(readName, { meaning: 'The claim that identifies the user.', otherwise: '`sub`' }),
+    ),
   },
   (given) => given,
   {},
@@ -81,37 +85,42 @@ const jwtSection = section(
 
 const serviceSection = section(
   {
-    url: value(readAddress, { meaning: 'what is asked about each request' }),
-    ca_file: name('CA certificates that it is verified with'),
-    method: Type.Optional(value(readName, { meaning: 'of the question', otherwise: '`GET`' })),
-    timeout: duration('how long an answer may take', '`10s`'),
+    url: value(readAddress, { meaning: 'The URL of the authentication service.' }),
+    ca_file: name('CA certificates that verify the service.'),
+    method: Type.Optional(
+      value(readName, { meaning: 'The method of the authentication request.', otherwise: '`GET`' }),
+    ),
+    timeout: duration('The timeout of the authentication request.', '`10s`'),
     request_headers: Type.Optional(
       list(value(readName, { meaning: '' }), {
-        meaning: 'headers of the request that it is told',
+        meaning: 'The request headers to send to the service.',
         otherwise: 'all',
       }),
     ),
     set_headers: Type.Optional(
-      named(value(readText, { meaning: '' }), { named: 'header', meaning: 'what it is told besides' }),
+      named(value(readText, { meaning: '' }), {
+        named: 'header',
+        meaning: 'Additional headers to send to the service.',
+      }),
     ),
-    response_headers: names('headers of its answer that the backend gets'),
+    response_headers: names("Headers to copy from the service's response to the backend request."),
     client_headers: Type.Optional(
       list(value(readName, { meaning: '' }), {
-        meaning: 'headers of its answer that the client gets',
+        meaning: "Headers to copy from the service's response to the client's response.",
         otherwise: '`[Set-Cookie]`',
       }),
     ),
-    user_header: name('header of its answer that names the user'),
+    user_header: name("The header in the service's response that identifies the user."),
     signin_url: name(
-      'where clients are sent when it answers 401 ([authentication](../concepts/authentication.md))',
+      'Where to [redirect clients](../guides/external-auth.md#the-sign-in-url) when the service returns 401.',
     ),
     signin_redirect_param: Type.Optional(
-      value(readName, { meaning: 'parameter with the address to come back to', otherwise: '`rd`' }),
+      value(readName, { meaning: 'The query parameter for the return URL.', otherwise: '`rd`' }),
     ),
     cache_key: Type.Optional(
       list(value(readPart(['client_ip', 'host', 'method', 'path']), { meaning: '' }), {
         meaning:
-          'requests that have these in common get the same answer for some time: `client_ip`, `host`, `method`, `path`, `header:`, `cookie:` or `query:` and a name',
+          'The key for caching decisions: `client_ip`, `host`, `method`, `path`, `header:NAME`, `cookie:NAME` or `query:NAME`.',
       }),
     ),
     cache_duration: Type.Optional(
@@ -119,11 +128,11 @@ const serviceSection = section(
         named: 'status',
         pattern: '^[2-4][0-9][0-9]$',
         mustBe: 'a status from 200 to 499',
-        meaning: 'how long an answer with this status counts',
+        meaning: 'How long a decision with this status is cached.',
         otherwise: '`5m` for 200, 202 and 401',
       }),
     ),
-    fail_open: flag('requests pass while it does not answer', '`false`'),
+    fail_open: flag('Allows requests while the service is unreachable.', '`false`'),
   },
   (given) => given,
   {},
@@ -131,25 +140,27 @@ const serviceSection = section(
 
 const certificateSection = section(
   {
-    required: flag('requests without a certificate that verifies are refused', '`true`'),
+    required: flag('Rejects requests without a valid certificate.', '`true`'),
     ca_file: Type.Optional(
       value(readName, {
-        meaning: 'CA certificates that they are verified with',
-        otherwise: 'the Gateway has verified them',
+        meaning: 'CA certificates that verify client certificates.',
+        otherwise: "the Gateway's verification",
       }),
     ),
-    names: names('one of these subjectAltNames has to be in it; `*.a.example` is any name below'),
-    subject: name('RE2 pattern for the whole subject, such as `CN=alice,O=Example`'),
+    names: names(
+      'The certificate must contain one of these subjectAltNames. `*.a.example` matches any subdomain.',
+    ),
+    subject: name('An RE2 pattern that must match the whole subject, such as `CN=alice,O=Example`.'),
     headers: Type.Optional(
       named(value(readName, { meaning: '' }), {
         named: 'part',
         pattern: '^(verification|subject|issuer|subjectAltNames|serialNumber|fingerprint|certificate)$',
         mustBe:
           'one of verification, subject, issuer, subjectAltNames, serialNumber, fingerprint, certificate',
-        meaning: 'request header that tells the backend a part of it',
+        meaning: 'The request header that passes this certificate detail to the backend.',
       }),
     ),
-    refusal_url: address('where clients are sent that are refused'),
+    refusal_url: address('The URL that rejected clients are redirected to.'),
   },
   (given) => given,
   {},
@@ -160,29 +171,29 @@ const authenticatorSection = section(
     provider: value(oneOf(['basic', 'jwt', 'auth_request', 'client_certificate']), {
       default: 'basic',
       meaning:
-        '`basic` name and password, `jwt` bearer tokens, `auth_request` a service that is asked, `client_certificate` TLS',
+        'The method: `basic` (password), `jwt` (bearer token), `auth_request` (external service) or `client_certificate` (mTLS).',
     }),
     users: Type.Optional(
       named(value(readText, { meaning: '' }), {
         named: 'user',
-        meaning: 'password of a user: a hash as htpasswd writes it, or the password itself',
+        meaning: "The user's password, as an htpasswd hash or in plaintext.",
       }),
     ),
-    users_file: name('likewise, from a file, which is followed'),
+    users_file: name('A file of users. Reloaded when it changes.'),
     users_file_format: value(oneOf(['htpasswd', 'csv']), {
       default: 'htpasswd',
-      meaning: '`htpasswd`: `user:hash` on each line, `csv`: `user,password`',
+      meaning: 'The format of `users_file`: `htpasswd` (`user:hash`) or `csv` (`user,password`).',
     }),
     proxy_preserve: Type.Optional(
       value(readFlag, {
-        meaning: 'the backend gets the credentials as well',
-        otherwise: '`true` for `jwt`, else `false`',
+        meaning: 'Forwards the credentials to the backend.',
+        otherwise: '`true` for `jwt`, otherwise `false`',
       }),
     ),
-    user_header: name('request header that tells the backend the name of the user (`basic`)'),
+    user_header: name('The request header that passes the username to the backend (`basic`).'),
     observe_only: value(readFlag, {
       default: false,
-      meaning: 'who it is goes to log and backend, and nobody is kept out',
+      meaning: 'Identifies users for the log and the backend, but rejects no requests.',
     }),
     config: Type.Optional(loginSection),
     jwt: Type.Optional(jwtSection),

@@ -21,8 +21,8 @@ const memorySection = section(
   {
     max_size_bytes: Type.Optional(
       value(sizeFrom(0), {
-        otherwise: '512Mi, or a quarter of the memory of the container where that is less',
-        meaning: 'budget of the process, a hard limit; all worker threads use one store',
+        otherwise: "512Mi, or a quarter of the container's memory if that is less",
+        meaning: 'The hard memory limit of the cache, shared by all worker threads.',
       }),
     ),
   },
@@ -33,8 +33,7 @@ const cacheSection = section(
   {
     provider: value(oneOf(['memory', 'filesystem', 'redis']), {
       default: 'memory',
-      meaning:
-        'where responses are kept besides memory, which is always in front ([caching](../guides/persistent-cache.md))',
+      meaning: 'The [second tier](../guides/persistent-cache.md). Memory is always the first tier.',
     }),
     memory: memorySection,
     filesystem: filesystemSection,
@@ -43,7 +42,7 @@ const cacheSection = section(
     max_object_size_bytes: value(sizeFrom(0), {
       default: 8_388_608,
       meaning:
-        'larger responses are streamed and not stored; of those that clients want ranges of, the parts are',
+        'Larger responses are streamed instead of cached. Range requests for them are cached in slices.',
     }),
   },
   ({ provider, memory, filesystem, index, redis, max_object_size_bytes }): CacheOptions => ({
@@ -60,7 +59,7 @@ export const cachesSection = named(cacheSection, { named: 'name', default: { def
 export const negativeCachesSection = named(
   named(
     value(readDuration, {
-      meaning: 'how long an answer with this status (300 to 599) is kept, whatever it says itself',
+      meaning: 'How long responses with this status (300 to 599) are cached, regardless of their headers.',
     }),
     { named: 'status', pattern: '^[3-5]\\d\\d$', mustBe: 'a status from 300 to 599, such as 404' },
   ),

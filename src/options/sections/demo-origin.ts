@@ -11,11 +11,12 @@ export const demoOriginSection = section(
   {
     listen_address: value(readText, {
       default: '127.0.0.1',
-      meaning: 'a small origin to try things with; absent: not started',
+      meaning:
+        'The listen address of the built-in demo backend, which starts only if this section is present.',
     }),
     listen_ports: list(value(integerWithin(0, 65_535), { meaning: '' }), {
       minItems: 1,
-      meaning: 'its ports',
+      meaning: 'The ports of the demo backend.',
     }),
   },
   (given): DemoOriginOptions => ({ address: given.listen_address, ports: given.listen_ports }),

@@ -21,23 +21,23 @@ export const engineSection = section(
     workers: value(integerWithin(0, MOST_WORKERS), {
       default: 0,
       meaning:
-        'worker threads; 0 is one for each core that the container may use, and fewer when half of its memory is too small for them (96 MiB each)',
+        "The number of worker threads. 0 means one per available core, limited to what half of the container's memory allows at 96 MiB each.",
     }),
     memory_budget_bytes: Type.Optional(
       value(sizeFrom(0), {
-        otherwise: 'an eighth of the memory of the container, at most 1Gi',
+        otherwise: "an eighth of the container's memory, at most 1Gi",
         meaning:
-          'memory for copies of bodies in transit, for all threads together; the cache has its own limit',
+          'The memory for buffered bodies in transit, across all threads. The cache has its own limit.',
       }),
     ),
     transport: value(readTransport, {
       default: 'auto',
       meaning:
-        'transport: `epoll` (system calls of Linux, by a native library), `handle` (libuv), `net` (documented Node API); `auto` takes the first that passes its self-test',
+        'The socket transport: `epoll` (Linux system calls through a native library), `handle` (libuv) or `net` (the documented Node.js API). `auto` uses the first that passes its self-test.',
     }),
     wire: value(readTransport, {
       default: 'auto',
-      meaning: 'former name of `transport`; applies while `transport` is `auto`',
+      meaning: 'The former name of `transport`. Applies while `transport` is `auto`.',
     }),
   },
   ({ transport, wire, memory_budget_bytes, ...same }): EngineOptions => ({

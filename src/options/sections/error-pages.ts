@@ -13,14 +13,15 @@ export interface ErrorPageOptions {
 
 const errorPageSection = section(
   {
-    body: Type.Optional(
-      value(readText, { meaning: 'the page, sent as it is: there are no variables in it' }),
-    ),
-    file: Type.Optional(value(readName, { meaning: 'likewise, from a file, which is followed' })),
-    content_type: value(readName, { default: 'text/plain; charset=utf-8', meaning: 'of the page' }),
+    body: Type.Optional(value(readText, { meaning: 'The page, sent verbatim.' })),
+    file: Type.Optional(value(readName, { meaning: 'A file with the page. Reloaded when it changes.' })),
+    content_type: value(readName, {
+      default: 'text/plain; charset=utf-8',
+      meaning: 'The `Content-Type` of the page.',
+    }),
     replace_backends: value(readFlag, {
       default: false,
-      meaning: 'whether errors of backends are replaced too, not only those of the gateway',
+      meaning: "Also replaces backend errors, not only the gateway's own.",
     }),
   },
   ({ body, file, content_type: contentType, replace_backends: replacesBackends }): ErrorPageOptions => ({
@@ -36,7 +37,7 @@ export const errorPagesSection = named(
   named(errorPageSection, {
     named: 'status',
     pattern: '^[45](\\d\\d|xx)$',
-    mustBe: 'an error such as 404, or 5xx for all of a kind',
+    mustBe: 'an error status such as 404, or a class such as 5xx',
     default: {}, // without it those of its keys are not filled in
   }),
   { named: 'name', isLive: true, default: {} },

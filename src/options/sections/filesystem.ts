@@ -17,15 +17,15 @@ export const filesystemSection = section(
   {
     cache_path: value(readName, {
       default: '/tmp/trickster',
-      meaning: 'folder of the provider `filesystem`; one process uses it at a time',
+      meaning: 'The directory of the `filesystem` provider. Only one process can use it at a time.',
     }),
     max_size_bytes: value(readBudget, {
       default: '1Gi',
-      meaning: 'budget of the folder, a hard limit',
+      meaning: 'The hard size limit of the directory.',
     }),
     read_timeout: value(readDuration, {
       default: '250ms',
-      meaning: 'what the disk has not given by then is fetched from the backend',
+      meaning: 'The timeout of a disk read. After it, the response is fetched from the backend.',
     }),
   },
   (given): FilesOptions => ({
@@ -39,7 +39,9 @@ export const filesystemSection = section(
 export const indexSection = section(
   {
     max_size_bytes: Type.Optional(
-      value(readBudget, { meaning: "Trickster's name for `filesystem.max_size_bytes`, and stronger" }),
+      value(readBudget, {
+        meaning: "Trickster's name for `filesystem.max_size_bytes`. Takes precedence if set.",
+      }),
     ),
   },
   (given) => ({ ...(given.max_size_bytes !== undefined && { maxSizeBytes: given.max_size_bytes }) }),

@@ -9,7 +9,7 @@ const TOKEN = "[A-Za-z0-9!#$%&'*+.^_`|~-]+";
 const readPath: Reader<string> = (given) =>
   typeof given === 'string' && /^\/[!-~]*$/.test(given)
     ? { value: given }
-    : { problem: 'must be a path that begins with /' };
+    : { problem: 'must be a path that starts with /' };
 
 /** Trickster's bounds: shorter is noise, longer is no check. */
 const readProbeTime: Reader<number> = (given) => {
@@ -36,48 +36,48 @@ const healthCheckSection = section(
     protocol: value(oneOf(['http', 'tcp', 'grpc']), {
       default: 'http',
       isLive: true,
-      meaning: '`http` sends a request, `tcp` opens a connection, `grpc` asks by the health protocol of gRPC',
+      meaning: '`http` sends a request, `tcp` opens a connection, and `grpc` uses the gRPC health protocol.',
     }),
     verb: value(oneOf(['get', 'head', 'post', 'options']), {
       default: 'GET',
       isLive: true,
-      meaning: 'method of the request',
+      meaning: 'The request method.',
     }),
-    path: value(readPath, { default: '/', isLive: true, meaning: 'its path' }),
-    query: value(readText, { default: '', isLive: true, meaning: 'its query, without `?`' }),
+    path: value(readPath, { default: '/', isLive: true, meaning: 'The request path.' }),
+    query: value(readText, { default: '', isLive: true, meaning: 'The query string, without `?`.' }),
     host: Type.Optional(
       value(readName, {
         otherwise: "the endpoint's address",
         isLive: true,
-        meaning: 'what its Host header says; only endpoints are asked, whatever it is',
+        meaning: 'The `Host` header. The check always connects to the endpoint.',
       }),
     ),
-    headers: headers('its headers'),
-    body: value(readText, { default: '', isLive: true, meaning: 'its body' }),
+    headers: headers('The request headers.'),
+    body: value(readText, { default: '', isLive: true, meaning: 'The request body.' }),
     service: value(readText, {
       default: '',
       isLive: true,
-      meaning: 'for `grpc`: what is asked about; the whole server when empty',
+      meaning: 'The gRPC service to check. Empty means the whole server.',
     }),
     expected_codes: list(value(integerWithin(100, 599), { meaning: '' }), {
       default: [200],
       isLive: true,
-      meaning: 'statuses of good answers',
+      meaning: 'The status codes of a healthy response.',
     }),
-    expected_headers: headers('headers that a good answer has, with these values'),
+    expected_headers: headers('Headers that a healthy response must have, with these values.'),
     expected_body: value(readText, {
       default: '',
       isLive: true,
-      meaning: 'what the body of a good answer contains',
+      meaning: 'Text that the body of a healthy response must contain.',
     }),
     interval: value(readProbeTime, {
       default: '5s',
       isLive: true,
-      meaning: 'time between two probes of an endpoint',
+      meaning: 'The interval between checks of an endpoint.',
     }),
-    timeout: value(readProbeTime, { default: '3s', isLive: true, meaning: 'how long an answer may take' }),
-    failure_threshold: threshold('bad answers in a row after which an endpoint is out'),
-    recovery_threshold: threshold('good answers in a row after which it is back'),
+    timeout: value(readProbeTime, { default: '3s', isLive: true, meaning: 'The timeout of a check.' }),
+    failure_threshold: threshold('Consecutive failures that mark an endpoint unhealthy.'),
+    recovery_threshold: threshold('Consecutive successes that mark an endpoint healthy again.'),
   },
   (given): HealthCheck => ({
     probe: probeOf(given),

@@ -15,35 +15,36 @@ const ranges = (meaning: string) =>
 
 const ipAclSection = section(
   {
-    allow: ranges('addresses and ranges that are let in'),
-    deny: ranges('addresses and ranges that are kept out'),
+    allow: ranges('IP addresses and CIDRs to allow.'),
+    deny: ranges('IP addresses and CIDRs to deny.'),
     allow_file: Type.Optional(
       value(readName, {
         meaning:
-          'likewise, from a file with an address or range on each line; `#` begins a comment. The file is followed',
+          'A file with one IP address or CIDR per line; `#` starts a comment. Reloaded when it changes.',
       }),
     ),
     deny_file: Type.Optional(value(readName, { meaning: 'likewise' })),
     match: value(oneOf(['longest', 'ordered']), {
       default: 'longest',
       meaning:
-        'what decides about an address in several ranges: `longest` the smallest range, `ordered` any that is denied before any that is allowed',
+        'Which entry decides if several match: the most specific (`longest`), or any deny before any allow (`ordered`).',
     }),
     default: Type.Optional(
       value(oneOf(['allow', 'deny']), {
-        otherwise: '`deny` where something is allowed, else `allow`',
-        meaning: 'what holds for other addresses',
+        otherwise: '`deny` if there is an allow list, otherwise `allow`',
+        meaning: 'The action for unlisted addresses.',
       }),
     ),
     source: value(oneOf(['client_ip', 'peer']), {
       default: 'client_ip',
-      meaning: 'whose address: `client_ip` the client behind `trusted_proxies`, `peer` whoever has connected',
+      meaning:
+        "The address to check: the client IP behind `trusted_proxies` (`client_ip`) or the connection's peer (`peer`).",
     }),
     action: value(oneOf(['reject', 'drop']), {
       default: 'reject',
-      meaning: '`reject` answers with `status`, `drop` ends the connection without an answer',
+      meaning: '`reject` responds with `status`. `drop` closes the connection without a response.',
     }),
-    status: value(integerWithin(400, 599), { default: 403, meaning: 'what those that are kept out get' }),
+    status: value(integerWithin(400, 599), { default: 403, meaning: 'The status for denied requests.' }),
   },
   ({ allow_file: allowFile, deny_file: denyFile, ...given }): IpAclOptions => ({
     allow: given.allow ?? [],

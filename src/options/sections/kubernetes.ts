@@ -32,10 +32,11 @@ export interface KubernetesOptions {
 
 const connectionSection = section(
   {
-    in_cluster: Type.Optional(value(readFlag, { meaning: "use the pod's service account" })),
+    in_cluster: Type.Optional(value(readFlag, { meaning: "Connects with the pod's service account." })),
     kubeconfig: Type.Optional(
       value(readName, {
-        meaning: 'file to take the connection from; without both, the usual places are tried',
+        meaning:
+          'The kubeconfig file. If neither this nor `in_cluster` is set, the standard locations are tried.',
       }),
     ),
   },
@@ -47,9 +48,9 @@ const connectionSection = section(
 
 const publishedServiceSection = section(
   {
-    namespace: value(readName, { meaning: 'of the Service below' }),
+    namespace: value(readName, { meaning: 'The namespace of the published Service.' }),
     name: value(readName, {
-      meaning: 'the Service whose addresses Gateways of the address mode `shared` get',
+      meaning: 'The published Service, whose addresses Gateways get with `addressing: shared`.',
     }),
   },
   (given) => given,
@@ -69,21 +70,20 @@ const readServiceKey: Reader<string> = (given) =>
 const readParameter: Reader<string> = (given) =>
   ['string', 'number', 'boolean'].includes(typeof given)
     ? { value: String(given) }
-    : { problem: 'must be a text, a number, true or false' };
+    : { problem: 'must be a string, a number, true or false' };
 
 export const kubernetesSection = section(
   {
     connection: connectionSection,
     gateway_class_controller_name: value(readControllerName, {
       default: 'trickstercache.org/gateway-controller',
-      meaning:
-        '`spec.controllerName` of the GatewayClasses, and `spec.controller` of the IngressClasses, that are ours',
+      meaning: 'The controller name of the GatewayClasses and IngressClasses to serve.',
     }),
     ingress_class: Type.Optional(
       value(readName, {
-        otherwise: 'each of the controller',
+        otherwise: 'all classes of the controller',
         meaning:
-          'the only class whose Ingresses are served, also where just the annotation `kubernetes.io/ingress.class` names it',
+          'Serves only Ingresses of this class, including those that name it in the annotation `kubernetes.io/ingress.class`.',
       }),
     ),
     ingress: ingressSection,
@@ -91,45 +91,45 @@ export const kubernetesSection = section(
       list(value(readName, { meaning: '' }), {
         minItems: 1,
         otherwise: 'all',
-        meaning: 'list of namespaces to read',
+        meaning: 'The namespaces to watch.',
       }),
     ),
     namespace_selector: Type.Optional(
       named(value(readName, { meaning: '' }), {
         named: 'label',
-        meaning: 'labels of the namespaces to read; excludes `watch_namespaces`',
+        meaning: 'Labels that select the namespaces to watch. Mutually exclusive with `watch_namespaces`.',
       }),
     ),
     allowed_local_networks: Type.Optional(
       list(value(readAddressRange, { meaning: '' }), {
         otherwise: 'none',
         meaning:
-          'loopback and link-local addresses or CIDRs that a `url`, an XBackend or an ExternalName Service in a cluster may point at',
+          'Loopback and link-local addresses or CIDRs that a `url`, an XBackend or an ExternalName Service in a cluster can point to.',
       }),
     ),
     shared_services: Type.Optional(
       list(value(readServiceKey, { meaning: '' }), {
         otherwise: 'none',
         meaning:
-          'Services (`namespace/name`) that a `url` of any namespace may name without a ReferenceGrant',
+          'Services (`namespace/name`) that a `url` in any namespace can reference without a ReferenceGrant.',
       }),
     ),
     zone: Type.Optional(
       value(readName, {
-        otherwise: "that of the pod's own endpoint",
-        meaning: 'the zone of this replica, for zone-aware routing',
+        otherwise: "the zone of the pod's own endpoint",
+        meaning: 'The zone of this replica, for zone-aware routing.',
       }),
     ),
     resync_interval: value(readDuration, {
       default: '10m',
-      meaning: 'a full list of everything, as a backstop',
+      meaning: 'The interval between full relists of all objects.',
     }),
     debounce_window: value(readDuration, {
       default: '5ms',
       meaning:
-        'changes that arrive within it become one pass; for files it is at least `10ms`, for they have to be written to their end',
+        'Changes within this window are reconciled together. For files, it is at least `10ms`, so that writes can finish.',
     }),
-    read_only: value(readFlag, { default: false, meaning: 'write no status, Event or Lease' }),
+    read_only: value(readFlag, { default: false, meaning: 'Writes no statuses, Events or Leases.' }),
     leader_election: leaderElectionSection,
     published_service: Type.Optional(publishedServiceSection),
     defaults: named(value(readParameter, { meaning: '' }), {
@@ -137,7 +137,7 @@ export const kubernetesSection = section(
       default: {},
       isLive: true,
       fixed: ['sticky_secret_file'],
-      meaning: 'class parameters, below, and `sticky_secret_file`',
+      meaning: 'Default [class parameters](class-parameters.md), and `sticky_secret_file`.',
     }),
   },
   ({

@@ -15,18 +15,26 @@ export interface LeaderElectionOptions {
 
 export const leaderElectionSection = section(
   {
-    enabled: value(readFlag, { default: true, meaning: 'only the holder of the Lease writes' }),
-    namespace: Type.Optional(value(readName, { otherwise: "the pod's", meaning: 'where the Lease is' })),
-    name: value(readName, { default: 'trickster-gateway-controller', meaning: 'its name' }),
+    enabled: value(readFlag, {
+      default: true,
+      meaning: 'Only the replica that holds the Lease writes to the cluster.',
+    }),
+    namespace: Type.Optional(
+      value(readName, { otherwise: "the pod's namespace", meaning: 'The namespace of the Lease.' }),
+    ),
+    name: value(readName, { default: 'trickster-gateway-controller', meaning: 'The name of the Lease.' }),
     lease_duration: value(readDuration, {
       default: '15s',
-      meaning: 'others wait this long for a silent holder',
+      meaning: 'How long other replicas wait before taking over an unrenewed Lease.',
     }),
     renew_deadline: value(readDuration, {
       default: '10s',
-      meaning: 'a holder that could not renew for so long stops writing',
+      meaning: 'A leader that cannot renew the Lease for this long stops writing.',
     }),
-    retry_period: value(readDuration, { default: '2s', meaning: 'pause between tries' }),
+    retry_period: value(readDuration, {
+      default: '2s',
+      meaning: 'The interval between attempts to acquire or renew the Lease.',
+    }),
   },
   (given): LeaderElectionOptions => ({
     enabled: given.enabled,

@@ -23,48 +23,47 @@ const listenerSection = section(
   {
     connections_limit: value(integerWithin(0, Number.MAX_SAFE_INTEGER), {
       default: 0,
-      meaning: 'open connections; 0 is no limit',
+      meaning: 'The maximum number of open connections; 0 means no limit.',
     }),
     read_header_timeout: value(readTimeLimit, {
       default: '10s',
       meaning:
-        'time for a whole request head; `0s` is no limit. With `0s` or from `10s` on, and no `connections_limit`, the `epoll` transport accepts an HTTP or TLS client with its first bytes, a silent one after a second',
+        'The timeout for reading the request headers; `0s` means no limit. With `0s` or at least `10s`, and no `connections_limit`, the `epoll` transport defers accepting an HTTP or TLS client until its first bytes arrive, for up to a second.',
     }),
     keep_alive_timeout: value(readTimeLimit, {
       default: '75s',
       meaning:
-        'time that a client may keep a connection open without a request; `0s` is no limit. A load balancer in front must close first: set it higher than its own',
+        'The keep-alive timeout between requests; `0s` means no limit. Set it higher than the idle timeout of any load balancer in front.',
     }),
     stream_idle_timeout: value(readDuration, {
       default: '0s',
       meaning:
-        'WebSockets, answers that have begun (such as server-sent events) and TCP connections end after so long without a byte; `0s` is no limit. Peers that are gone are noticed without it',
+        'The idle timeout of WebSockets, TCP connections and responses in progress, such as server-sent events; `0s` means no limit. Dead peers are detected without it.',
     }),
     udp_sessions_limit: value(integerWithin(1, 1_000_000), {
       default: 1024,
       meaning:
-        'clients of a UDPRoute that a worker knows at a time, each with a socket of its own; one more ends a [session](../concepts/streams.md#udp) that is quiet',
+        'The maximum number of [UDP sessions](../concepts/streams.md#udp) per worker, each with its own socket. At the limit, a new session evicts an idle one.',
     }),
     udp_idle_timeout: value(readTimeLimit, {
       default: '60s',
-      meaning:
-        'such a session ends after so long without a datagram; `0s` is no limit. A few seconds are enough for DNS',
+      meaning: 'The idle timeout of a UDP session; `0s` means no limit. A few seconds are enough for DNS.',
     }),
     max_request_body_size_bytes: value(sizeFrom(-1), {
       default: 10_485_760,
-      meaning: 'larger bodies are 413; -1 is no limit',
+      meaning: 'Requests with a larger body get 413; -1 means no limit.',
     }),
     proxy_protocol: value(readFlag, {
       default: false,
-      meaning: 'connections begin with a PROXY protocol header, v1 or v2',
+      meaning: 'Expects a PROXY protocol header (v1 or v2) on every connection.',
     }),
     trusted_proxies: list(value(readAddressRange, { meaning: '' }), {
       default: [],
-      meaning: 'addresses and ranges whose `Forwarded` and `X-Forwarded-*` are believed',
+      meaning: 'IP addresses and CIDRs whose `Forwarded` and `X-Forwarded-*` headers are trusted.',
     }),
     client_address_header: Type.Optional(
       value(readHeaderName, {
-        meaning: 'header in which trusted proxies send the client address, such as `CF-Connecting-IP`',
+        meaning: 'The header in which trusted proxies send the client IP, such as `CF-Connecting-IP`.',
         otherwise: '`X-Forwarded-For`, then `Forwarded`',
       }),
     ),

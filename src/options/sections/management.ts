@@ -21,33 +21,34 @@ export const managementSection = section(
   {
     listen_address: value(readText, {
       default: '127.0.0.1',
-      meaning: "of the management port; `''` is every address",
+      meaning: "The listen address of the management port; `''` means all addresses.",
     }),
     listen_port: value(integerWithin(0, 65_535), {
       default: 8484,
       meaning:
-        '`/trickster/ping`, `/trickster/ready`, `/trickster/config`, `/trickster/certificates`, `/trickster/status`, `/trickster/problems`, `/trickster/explain?url=…`, `/trickster/cache`, `POST /trickster/purge`',
+        'The management port. It serves `/trickster/ping`, `/trickster/ready`, `/trickster/config`, `/trickster/certificates`, `/trickster/status`, `/trickster/problems`, `/trickster/explain?url=…`, `/trickster/cache` and `POST /trickster/purge`.',
     }),
     token_file: Type.Optional(
       value(readName, {
-        otherwise: 'no such token',
-        meaning: 'tokens, one a line, that permit `POST /trickster/purge` ([caching](../guides/purge.md))',
+        otherwise: 'no token',
+        meaning:
+          'A file with one token per line. The tokens authorize [`POST /trickster/purge`](../guides/purge.md#purge-across-namespaces).',
       }),
     ),
     kubernetes_tokens: value(readFlag, {
       default: false,
       meaning:
-        'tokens of the cluster permit it as well, when their users may create CachePurges; needs the ClusterRole `system:auth-delegator`',
+        'Also accepts Kubernetes tokens of users who can create CachePurges. Requires the ClusterRole `system:auth-delegator`.',
     }),
     shutdown_delay: value(readDuration, {
       default: '0s',
       isLive: true,
-      meaning: 'after SIGTERM: not ready, but still accepting',
+      meaning: 'After SIGTERM, how long the process reports unready but still accepts connections.',
     }),
     shutdown_drain_timeout: value(readDuration, {
       default: '30s',
       isLive: true,
-      meaning: 'then: time for requests in flight to end',
+      meaning: 'After `shutdown_delay`, how long requests in flight have to finish.',
     }),
   },
   (given): ManagementOptions => ({

@@ -13,8 +13,8 @@ export const metricsSection = section(
   {
     listen_address: value(readText, {
       default: '',
-      otherwise: 'every address',
-      meaning: 'of the metrics port',
+      otherwise: 'all addresses',
+      meaning: 'The listen address of the metrics port.',
     }),
     listen_port: value(integerWithin(0, 65_535), { default: 8481, meaning: '`/metrics`' }),
   },

@@ -9,13 +9,13 @@ export interface PurgeOptions {
 const readFieldName: Reader<string> = (given) =>
   typeof given === 'string' && /^[A-Za-z0-9!#$%&'*+.^_`|~-]+$/.test(given)
     ? { value: given.toLowerCase() }
-    : { problem: 'must be the name of an HTTP field such as Cache-Tag' };
+    : { problem: 'must be an HTTP header name such as Cache-Tag' };
 
 export const purgeSection = section(
   {
     tag_headers: list(value(readFieldName, { meaning: 'name of a response header' }), {
       default: ['Cache-Tag', 'Surrogate-Key'],
-      meaning: 'response headers whose members are tags ([caching](../guides/purge.md))',
+      meaning: 'Response headers that contain [purge tags](../guides/purge.md#tags).',
     }),
   },
   (given): PurgeOptions => ({ tagFields: given.tag_headers }),

@@ -25,24 +25,30 @@ const rateLimiterSection = section(
     keys: list(value(readRequestKey, { meaning: '' }), {
       default: ['client_ip'],
       meaning:
-        'requests that differ in one of these are counted apart: `client_ip` (64 bits of IPv6), `host`, `route`, `header:NAME`, `cookie:NAME`, `query:NAME`; `[]` counts all together',
+        'Each combination of these values has its own counter: `client_ip` (the /64 for IPv6), `host`, `route`, `header:NAME`, `cookie:NAME`, `query:NAME`. `[]` uses one counter.',
     }),
-    limit: count('requests in each window'),
+    limit: count('The maximum number of requests per window.'),
     window: value(readWindow, {
       default: '1m',
-      meaning: 'it slides, so no two minutes are cheaper than others',
+      meaning: 'The length of the sliding window.',
     }),
-    algorithm: value(oneOf(['sliding_window']), { default: 'sliding_window', meaning: 'the only one' }),
-    connections: count('requests in progress at a time, WebSockets included'),
+    algorithm: value(oneOf(['sliding_window']), {
+      default: 'sliding_window',
+      meaning: 'The algorithm. Only one is supported.',
+    }),
+    connections: count('The maximum number of concurrent requests, including WebSockets.'),
     except_addresses: Type.Optional(
       list(value(readAddressRange, { meaning: '' }), {
-        meaning: 'addresses and ranges of clients that the limit is not for',
+        meaning: 'Client IPs and CIDRs that are exempt from the limit.',
       }),
     ),
-    status: value(integerWithin(400, 599), { default: 429, meaning: 'what those beyond the limit get' }),
+    status: value(integerWithin(400, 599), {
+      default: 429,
+      meaning: 'The status for requests over the limit.',
+    }),
     headers: value(readFlag, {
       default: true,
-      meaning: 'whether responses say what is left, in `RateLimit` and `RateLimit-Policy`',
+      meaning: 'Reports the remaining quota in the `RateLimit` and `RateLimit-Policy` response headers.',
     }),
   },
   (given): RateLimiterOptions => ({

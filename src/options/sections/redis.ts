@@ -15,21 +15,24 @@ const readEndpoint: Reader<RedisEndpoint> = (given) => {
   const isPlain = url && url.hostname !== '' && url.username === '' && /^\/?$/.test(url.pathname);
   return isPlain
     ? { value: { host: url.hostname.replace(/^\[|\]$/g, ''), port: Number(url.port || 6379) } }
-    : { problem: 'must be host:port, such as redis:6379, or the path of a socket' };
+    : { problem: 'must be host:port, such as redis:6379, or a Unix socket path' };
 };
 
 const tlsSection = section(
   {
     ca_file: Type.Optional(
       value(readName, {
-        otherwise: 'those of Node',
-        meaning: 'certificates that may have signed that of the server',
+        otherwise: 'the CAs bundled with Node.js',
+        meaning: 'CA certificates that verify the server.',
       }),
     ),
     server_name: Type.Optional(
-      value(readName, { otherwise: 'that of the endpoint', meaning: 'name in the certificate' }),
+      value(readName, {
+        otherwise: "the endpoint's host",
+        meaning: "The name expected in the server's certificate.",
+      }),
     ),
-    insecure_skip_verify: value(readFlag, { default: false, meaning: 'take any certificate' }),
+    insecure_skip_verify: value(readFlag, { default: false, meaning: 'Skips certificate verification.' }),
   },
   (given): RedisTls => ({
     isVerified: !given.insecure_skip_verify,
@@ -41,51 +44,63 @@ const tlsSection = section(
 const KEYS = {
   client_type: value(oneOf(['standard', 'cluster', 'sentinel']), {
     default: 'standard',
-    meaning: 'what the endpoints are: one server, nodes of a cluster, sentinels',
+    meaning: 'The topology: a single server, Redis Cluster or Sentinel.',
   }),
   endpoint: value(readEndpoint, {
     default: 'redis:6379',
-    meaning: 'the server of the provider `redis`; Valkey is as good',
+    meaning: 'The Redis or Valkey server of the `redis` provider.',
   }),
   endpoints: Type.Optional(
     list(value(readEndpoint, { meaning: '' }), {
       minItems: 1,
       otherwise: '`endpoint` alone',
-      meaning: 'nodes of a cluster, or sentinels',
+      meaning: 'The cluster nodes or Sentinels.',
     }),
   ),
-  sentinel_master: value(readName, { default: 'mymaster', meaning: 'its name among the sentinels' }),
-  sentinel_username: Type.Optional(value(readName, { meaning: 'ACL user on the Sentinels' })),
+  sentinel_master: value(readName, {
+    default: 'mymaster',
+    meaning: 'The master name known to the Sentinels.',
+  }),
+  sentinel_username: Type.Optional(value(readName, { meaning: 'The ACL user for the Sentinels.' })),
   sentinel_password_file: Type.Optional(
     value(readName, {
       otherwise: "the server's credentials, if the Sentinels require any",
-      meaning: 'file with the password of the Sentinels',
+      meaning: 'A file with the Sentinel password.',
     }),
   ),
   sentinel_password: Type.Optional(
-    value(readName, { meaning: 'the password of the Sentinels in plain text; prefer the file' }),
+    value(readName, { meaning: 'The Sentinel password in plaintext. Prefer the file.' }),
   ),
-  username: Type.Optional(value(readName, { meaning: 'of an ACL' })),
+  username: Type.Optional(value(readName, { meaning: 'The ACL user.' })),
   password_file: Type.Optional(
     value(readName, {
-      meaning: 'file with the password, such as a mounted Secret; read for each connection',
+      meaning: 'A file with the password, such as a mounted Secret. Read for each new connection.',
     }),
   ),
-  password: Type.Optional(value(readName, { meaning: 'the password itself, where no file is to be had' })),
-  db: value(integerWithin(0, 65_535), { default: 0, meaning: 'number of the database' }),
+  password: Type.Optional(value(readName, { meaning: 'The password in plaintext. Prefer `password_file`.' })),
+  db: value(integerWithin(0, 65_535), { default: 0, meaning: 'The database number.' }),
   key_prefix: value(readName, {
     default: 'trickster',
-    meaning: 'before every key: two clusters that use one Redis need two',
+    meaning: 'The prefix of every key. Clusters that share one Redis need different prefixes.',
   }),
   read_timeout: value(readDuration, {
     default: '250ms',
-    meaning: 'what Redis has not given by then is fetched from the backend',
+    meaning: 'The timeout of a read. After it, the response is fetched from the backend.',
   }),
-  write_timeout: value(readDuration, { default: '3s', meaning: 'after that a response is not stored' }),
-  dial_timeout: value(readDuration, { default: '5s', meaning: 'for a new connection' }),
-  min_retry_backoff: value(readDuration, { default: '50ms', meaning: 'pause before the next connection' }),
-  max_retry_backoff: value(readDuration, { default: '2s', meaning: 'the longest such pause' }),
-  use_tls: value(readFlag, { default: false, meaning: 'speak TLS, as `tls` says' }),
+  write_timeout: value(readDuration, {
+    default: '3s',
+    meaning: 'The timeout of a write. After it, the response is not stored in Redis.',
+  }),
+  dial_timeout: value(readDuration, { default: '5s', meaning: 'The timeout for connecting.' }),
+  min_retry_backoff: value(readDuration, {
+    default: '50ms',
+    meaning: 'The initial delay before reconnecting.',
+  }),
+  max_retry_backoff: value(readDuration, {
+    default: '2s',
+    meaning: 'The maximum delay before reconnecting.',
+  }),
+  use_tls: value(readFlag, { default: false, meaning: 'Connects with TLS, using the settings in `tls`.' }),
   tls: tlsSection,
 };
 

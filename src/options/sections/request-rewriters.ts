@@ -14,7 +14,7 @@ const rewriterSection = section(
   {
     instructions: list(value(readInstruction, { meaning: '' }), {
       minItems: 1,
-      meaning: 'what is changed, one after the other ([rewriters](../guides/rewrites.md#instructions))',
+      meaning: '[Rewrite instructions](../guides/rewrites.md#instructions), applied in order.',
     }),
   },
   ({ instructions }): readonly RewriteInstruction[] => instructions,

@@ -7,9 +7,9 @@ export type ResponseRateOptions = Omit<ResponseRate, 'key' | 'type'>;
 const responseRateSection = section(
   {
     max_per_second: value(sizeFrom(1024), {
-      meaning: 'bytes of the body of a response in a second, at least 1Ki',
+      meaning: 'The maximum body bytes per second for each response, at least 1Ki.',
     }),
-    after: value(sizeFrom(0), { default: 0, meaning: 'the first bytes that are not held back' }),
+    after: value(sizeFrom(0), { default: 0, meaning: 'The number of bytes sent before throttling starts.' }),
   },
   ({ max_per_second: bytesPerSecond, after: afterBytes }): ResponseRateOptions => ({
     bytesPerSecond,

@@ -22,16 +22,19 @@ interface RuleCaseOptions {
 const readMatch: Reader<string> = (given) =>
   typeof given === 'string' || typeof given === 'number' || typeof given === 'boolean'
     ? { value: String(given) }
-    : { problem: 'must be a text or a number' };
+    : { problem: 'must be a string or a number' };
 
 const rewriterName = (meaning: string) => Type.Optional(value(readName, { meaning }));
 const redirectUrl = (meaning: string) => Type.Optional(value(readName, { meaning }));
 
 const ruleCaseSection = section(
   {
-    matches: list(value(readMatch, { meaning: '' }), { minItems: 1, meaning: 'one of them has to match' }),
-    req_rewriter_name: rewriterName('one of `request_rewriters`, for requests that match'),
-    redirect_url: redirectUrl('where clients are sent (302) whose requests match'),
+    matches: list(value(readMatch, { meaning: '' }), {
+      minItems: 1,
+      meaning: 'The case applies if any of these values matches.',
+    }),
+    req_rewriter_name: rewriterName('The entry of `request_rewriters` to apply to matching requests.'),
+    redirect_url: redirectUrl('Redirects matching requests to this URL with 302.'),
   },
   ({ matches, req_rewriter_name: name, redirect_url: url }): RuleCaseOptions => ({
     matches,
@@ -43,33 +46,38 @@ const ruleCaseSection = section(
 const ruleSection = section(
   {
     input_source: value(oneOf(RULE_SOURCES), {
-      meaning: `what is looked at: \`${RULE_SOURCES.join('`, `')}\` (who has signed in)`,
+      meaning: `The part of the request to inspect: \`${RULE_SOURCES.join('`, `')}\` (the authenticated user).`,
     }),
-    input_key: Type.Optional(value(readName, { meaning: 'name of the `param` or `header`' })),
-    input_type: value(oneOf(['string', 'num', 'bool']), { default: 'string', meaning: 'how `eq` compares' }),
-    input_delimiter: Type.Optional(value(readName, { meaning: 'what separates the parts of the input' })),
+    input_key: Type.Optional(value(readName, { meaning: 'The name of the `param` or `header`.' })),
+    input_type: value(oneOf(['string', 'num', 'bool']), {
+      default: 'string',
+      meaning: 'The type that `eq` compares values as.',
+    }),
+    input_delimiter: Type.Optional(
+      value(readName, { meaning: 'The delimiter that splits the input into parts.' }),
+    ),
     input_index: value(integerWithin(-100, 100), {
       default: 0,
-      meaning: 'which part, from 0 on; -1 is the last one',
+      meaning: 'The part to use, numbered from 0; -1 is the last.',
     }),
     input_encoding: value(oneOf(['none', 'base64']), {
       default: 'none',
-      meaning: 'of the input or its part',
+      meaning: 'The encoding of the input or the selected part.',
     }),
     operation: value(oneOf(RULE_OPERATIONS), {
-      meaning: `how input and matches are compared: \`${RULE_OPERATIONS.join('`, `')}\``,
+      meaning: `How the input is compared with \`matches\`: \`${RULE_OPERATIONS.join('`, `')}\`.`,
     }),
     operation_arg: value(integerWithin(1, 1_000_000_000), {
       default: 1,
-      meaning: 'what `modulo` divides by',
+      meaning: 'The divisor for `modulo`.',
     }),
     cases: named(ruleCaseSection, { named: 'case', default: {} }),
     ingress_req_rewriter_name: rewriterName(
-      'one of `request_rewriters`, for all requests, before they are looked at',
+      'The entry of `request_rewriters` to apply to all requests before matching.',
     ),
-    egress_req_rewriter_name: rewriterName('likewise, behind everything else'),
-    nomatch_req_rewriter_name: rewriterName('likewise, for requests that no case matches'),
-    redirect_url: redirectUrl('where clients are sent (302) whose requests no case matches'),
+    egress_req_rewriter_name: rewriterName('The entry of `request_rewriters` to apply to all requests last.'),
+    nomatch_req_rewriter_name: rewriterName('The entry of `request_rewriters` to apply if no case matches.'),
+    redirect_url: redirectUrl('Redirects requests that match no case to this URL with 302.'),
   },
   (given): RuleOptions => ({
     input: {

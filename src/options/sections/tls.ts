@@ -23,10 +23,10 @@ export const tlsSection = section(
   {
     default_certificate: Type.Optional(
       value(readSource, {
-        otherwise: 'their handshake is refused',
+        otherwise: 'the handshake is refused',
         isLive: true,
         meaning:
-          'what clients are shown that name no host, or one that is not served: a Secret as `namespace/name`, a folder with `tls.crt` and `tls.key`, or a PEM file with both. `./` begins a path that looks like a Secret',
+          'The certificate for clients that send no server name or an unknown one: a Secret (`namespace/name`), a directory with `tls.crt` and `tls.key`, or a PEM file with both. Start a path with `./` if it looks like a Secret.',
       }),
     ),
   },

@@ -23,37 +23,40 @@ const tracerSection = section(
     provider: value(oneOf(['otlp', 'stdout', 'none']), {
       default: 'none',
       meaning:
-        '`otlp` posts spans to a collector, `stdout` prints them, `none` only passes the trace of a request on',
+        '`otlp` exports spans to a collector, `stdout` prints them, and `none` only propagates the trace context.',
     }),
-    protocol: value(oneOf(['http']), { default: 'http', meaning: 'OTLP as JSON over HTTP' }),
+    protocol: value(oneOf(['http']), {
+      default: 'http',
+      meaning: 'The export protocol: OTLP as JSON over HTTP.',
+    }),
     endpoint: value(readEndpoint, {
       default: 'http://localhost:4318',
-      meaning: 'of the collector; without a path it is `/v1/traces`',
+      meaning: "The collector's URL. The path defaults to `/v1/traces`.",
     }),
-    service_name: value(readName, { default: 'trickster', meaning: '`service.name` of the spans' }),
-    timeout: value(readDuration, { default: '10s', meaning: 'for a batch of spans' }),
+    service_name: value(readName, { default: 'trickster', meaning: 'The `service.name` of the spans.' }),
+    timeout: value(readDuration, { default: '10s', meaning: 'The timeout for exporting a batch.' }),
     headers: named(value(readText, { meaning: '' }), {
       named: 'header',
       default: {},
-      meaning: 'sent to the collector with each batch',
+      meaning: 'Headers to send to the collector.',
     }),
     disable_compression: value(readFlag, {
       default: false,
-      meaning: 'send batches as they are, not in gzip',
+      meaning: 'Sends batches without gzip compression.',
     }),
     sample_rate: value(readShare, {
       default: 1,
       meaning:
-        'share of the requests that begin a trace, 0 to 1; those that have one are followed when their client is',
+        "The fraction of new traces to sample, from 0 to 1. Requests with a trace context follow the caller's decision.",
     }),
     tags: named(value(readText, { meaning: '' }), {
       named: 'name',
       default: {},
-      meaning: 'attributes that each span gets',
+      meaning: 'Attributes to add to every span.',
     }),
     omit_tags: list(value(readName, { meaning: '' }), {
       default: [],
-      meaning: 'names of attributes that spans do not get',
+      meaning: 'Attributes to omit from spans.',
     }),
   },
   (given): TracerOptions => ({

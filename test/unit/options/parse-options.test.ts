@@ -57,7 +57,7 @@ describe('parseOptions', () => {
     [
       'a second document',
       'mgmt: {}\n---\nmgmt: {}',
-      ['line 2: a second document begins: remove the line ---'],
+      ['line 2: only one YAML document is allowed: remove the line ---'],
     ],
     ['an alias without its anchor', 'mgmt: *x', ['Unresolved alias']],
     ['a key given twice', 'mgmt: {}\nmgmt: {}', ['unique']],
@@ -67,9 +67,9 @@ describe('parseOptions', () => {
       ['renew_deadline: must be shorter'],
     ],
     [
-      'options that exclude each other',
+      'options that are mutually exclusive',
       'kubernetes: {watch_namespaces: [a], namespace_selector: {b: c}}',
-      ['exclude each other'],
+      ['are mutually exclusive'],
     ],
     [
       'a wrong name among the listeners',
@@ -114,7 +114,7 @@ describe('parseOptions', () => {
   for (const [name, text, messages] of faults) {
     it(`refuses ${name}`, () => {
       const parse = (): unknown => parseOptions(text, 'conf.yaml');
-      expect(parse).to.throw('conf.yaml cannot be used');
+      expect(parse).to.throw('conf.yaml is invalid');
       for (const message of messages) expect(parse).to.throw(message);
     });
   }

@@ -7,13 +7,13 @@ export const answer = Type.Optional(
   Type.Object(
     {
       status: Type.Optional(
-        Type.Integer({ minimum: 200, maximum: 599, description: 'Of the answer; 200 when omitted.' }),
+        Type.Integer({ minimum: 200, maximum: 599, description: 'The response status. Defaults to 200.' }),
       ),
       contentType,
       body: Type.Optional(
-        Type.String({ maxLength: 65_536, description: 'Sent as it is: there are no variables in it.' }),
+        Type.String({ maxLength: 65_536, description: 'The response body, sent verbatim.' }),
       ),
     },
-    { description: 'What everybody gets who is let in. No backend is asked.' },
+    { description: 'A direct response, sent without contacting a backend. Access controls still apply.' },
   ),
 );

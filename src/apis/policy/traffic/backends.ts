@@ -33,22 +33,24 @@ const httpProbe = Type.Object(
     path: Type.Optional(
       Type.String({
         pattern: '^/[!-~]*$',
-        form: 'a path that begins with /',
+        form: 'a path that starts with /',
         maxLength: 1024,
-        description: 'With the query, when there is one; / when omitted.',
+        description: 'The request path, with an optional query. Defaults to /.',
       }),
     ),
-    method: Type.Optional(oneOf(['GET', 'HEAD', 'POST', 'OPTIONS'], { description: 'GET when omitted.' })),
+    method: Type.Optional(
+      oneOf(['GET', 'HEAD', 'POST', 'OPTIONS'], { description: 'The request method. Defaults to GET.' }),
+    ),
     host: Type.Optional(
       Type.String({
         pattern: '^[A-Za-z0-9.:_\\[\\]-]+$',
-        form: 'a host, with a port when one is needed',
+        form: 'a host with an optional port',
         maxLength: 260,
-        description: "What the Host header says; the endpoint's address when omitted.",
+        description: "The Host header. Defaults to the endpoint's address.",
       }),
     ),
-    headers: headers('Headers of the request.'),
-    body: text(4096, 'Body of the request.'),
+    headers: headers('The request headers.'),
+    body: text(4096, 'The request body.'),
     expectedStatuses: Type.Optional(
       atomicList(
         Type.String({
@@ -56,38 +58,42 @@ const httpProbe = Type.Object(
           form: '"200" or "200-299"',
           maxLength: 7,
         }),
-        { minItems: 1, maxItems: 16, description: 'Statuses of good answers; 200-399 when omitted.' },
+        {
+          minItems: 1,
+          maxItems: 16,
+          description: 'The status codes of a healthy response. Defaults to 200-399.',
+        },
       ),
     ),
-    expectedHeaders: headers('Headers that a good answer has, with these values.'),
-    expectedBody: text(4096, 'What the body of a good answer contains.'),
+    expectedHeaders: headers('Headers that a healthy response must have, with these values.'),
+    expectedBody: text(4096, 'Text that the body of a healthy response must contain.'),
   },
-  { description: 'Sends a request.' },
+  { description: 'Checks health with an HTTP request.' },
 );
 
 const healthCheck = Type.Object(
   {
     http: Type.Optional(httpProbe),
     tcp: Type.Optional(
-      Type.Object({}, { description: 'Opens a connection, with TLS where requests have it.' }),
+      Type.Object({}, { description: 'Checks health by opening a connection, with TLS if requests use it.' }),
     ),
     grpc: Type.Optional(
       Type.Object(
-        { service: text(253, 'What is asked about; the whole server when omitted.') },
-        { description: 'Asks by the health protocol of gRPC.' },
+        { service: text(253, 'The gRPC service to check. Defaults to the whole server.') },
+        { description: 'Checks health with the gRPC health protocol.' },
       ),
     ),
-    interval: tricksterDuration('Time between two probes of an endpoint; 5s when omitted.'),
-    timeout: tricksterDuration('How long an answer may take; 3s when omitted.'),
-    failureThreshold: threshold('Bad answers in a row after which an endpoint is out; 3 when omitted.'),
-    recoveryThreshold: threshold('Good answers in a row after which it is back; 3 when omitted.'),
+    interval: tricksterDuration('The interval between checks of an endpoint. Defaults to 5s.'),
+    timeout: tricksterDuration('The timeout of a check. Defaults to 3s.'),
+    failureThreshold: threshold('Consecutive failures that mark an endpoint unhealthy. Defaults to 3.'),
+    recoveryThreshold: threshold('Consecutive successes that mark an endpoint healthy again. Defaults to 3.'),
   },
   {
-    description: 'Asks every endpoint again and again; those that do not answer well get no requests.',
+    description: 'Active health checks. Unhealthy endpoints receive no requests.',
     'x-kubernetes-validations': [
       {
         rule: '[has(self.http), has(self.tcp), has(self.grpc)].filter(given, given).size() <= 1',
-        message: 'only one of http, tcp and grpc can be given',
+        message: 'only one of http, tcp and grpc can be set',
       },
     ],
   },
@@ -96,18 +102,20 @@ const healthCheck = Type.Object(
 const ejection = Type.Object(
   {
     consecutiveErrors: threshold(
-      'Errors in a row (5xx, no connection, no answer in time) after which an endpoint is out; 5 when omitted.',
+      'Consecutive errors (5xx, connection failure, timeout) that eject an endpoint. Defaults to 5.',
     ),
-    slowerThan: tricksterDuration('An answer that takes longer to begin is an error, too. Omitted: none is.'),
+    slowerThan: tricksterDuration(
+      'Responses that take longer than this to start count as errors. Off by default.',
+    ),
     baseTime: tricksterDuration(
-      'How long an endpoint is out the first time; each further time is twice as long. 30s when omitted.',
+      'The duration of the first ejection. Each further ejection doubles it. Defaults to 30s.',
     ),
-    maxTime: tricksterDuration('The longest time out; 5m when omitted.'),
+    maxTime: tricksterDuration('The maximum duration of an ejection. Defaults to 5m.'),
     maxPercent: percent(
-      'Share of the endpoints that may be out at a time, one always when there are others; 50 when omitted.',
+      'The maximum percentage of endpoints ejected at once. One can always be ejected if others remain. Defaults to 50.',
     ),
   },
-  { description: 'Takes endpoints out for a while that fail while they serve.' },
+  { description: 'Outlier ejection: temporarily removes endpoints whose requests fail.' },
 );
 
 const retry = Type.Object(
@@ -116,25 +124,24 @@ const retry = Type.Object(
       Type.Integer({
         minimum: 0,
         maximum: 10,
-        description: 'How often a request is sent again; 1 when omitted, 0: never.',
+        description: 'The maximum number of retries. Defaults to 1; 0 disables retries.',
       }),
     ),
     statuses: Type.Optional(
       atomicList(Type.Integer({ minimum: 400, maximum: 599 }), {
         maxItems: 64,
-        description:
-          'Answers after which it is, besides connections that fail and answers that do not begin.',
+        description: 'Status codes to retry, in addition to connection failures and timeouts.',
       }),
     ),
-    within: tricksterDuration('A request that came longer ago is not sent again. Omitted: no limit.'),
+    within: tricksterDuration('Requests older than this are not retried. Unlimited by default.'),
     methods: Type.Optional(
       oneOf(['idempotent', 'all'], {
         description:
-          'Whether statuses also hold for requests that may have changed something, such as POST; idempotent when omitted: they do not.',
+          'Whether statuses applies only to idempotent methods (the default) or to all, including POST.',
       }),
     ),
   },
-  { description: 'When a request is sent again, where the rule of the route has no retry of its own.' },
+  { description: 'Retries for route rules that have no retry setting of their own.' },
 );
 
 const sessionCookie = Type.Object(
@@ -142,9 +149,9 @@ const sessionCookie = Type.Object(
     path: Type.Optional(
       Type.String({
         pattern: '^/[!-:<-~]*$',
-        form: 'a path that begins with /',
+        form: 'a path that starts with /',
         maxLength: 1024,
-        description: 'The path that the rule matches when omitted.',
+        description: "The cookie's Path. Defaults to the path that the rule matches.",
       }),
     ),
     domain: Type.Optional(
@@ -152,25 +159,24 @@ const sessionCookie = Type.Object(
         pattern: '^\\.?[A-Za-z0-9.-]+$',
         form: 'a domain such as "example.com"',
         maxLength: 253,
-        description: 'Omitted: only the host that has set it gets it.',
+        description: "The cookie's Domain. By default, the cookie is host-only.",
       }),
     ),
     sameSite: Type.Optional(
       oneOf(['Strict', 'Lax', 'None', 'Unset'], {
-        description: 'Whether it comes along with requests from other sites; Strict when omitted.',
+        description: "The cookie's SameSite attribute. Defaults to Strict.",
       }),
     ),
     conditionalSameSite: Type.Optional(
       Type.Boolean({
-        description:
-          'Whether SameSite=None is left out for old browsers that misread it; false when omitted.',
+        description: 'Omits SameSite=None for old browsers that mishandle it. Defaults to false.',
       }),
     ),
     secure: Type.Optional(
-      Type.Boolean({ description: 'Whether only https carries it; as it was set when omitted.' }),
+      Type.Boolean({ description: "The cookie's Secure attribute. By default, it is set on HTTPS." }),
     ),
   },
-  { description: 'What browsers are told of the cookie that keeps a client on its endpoint.' },
+  { description: 'Attributes of the sticky session cookie.' },
 );
 
 const backendsGroup = Type.Object(
@@ -180,11 +186,11 @@ const backendsGroup = Type.Object(
         {
           algorithm: balancingMethod(),
           key: requestKey(
-            "What hrw tells clients apart by; the client's address when omitted, and where a request lacks it.",
+            'The hash key for hrw. The client IP is the default, and the fallback if a request lacks the key.',
           ),
-          subsetSize: threshold('With hrw: how many endpoints share the requests of a key; 1 when omitted.'),
+          subsetSize: threshold('With hrw, the number of endpoints that share one key. Defaults to 1.'),
         },
-        { description: 'How an endpoint is chosen.' },
+        { description: 'Load balancing across endpoints.' },
       ),
     ),
     healthCheck: Type.Optional(healthCheck),
@@ -192,39 +198,40 @@ const backendsGroup = Type.Object(
     routingMode: Type.Optional(
       oneOf(['service', 'endpoint'], {
         description:
-          "Whether requests go to the Service's ClusterIP or to its endpoints; what the class says when omitted.",
+          "Whether requests go to the Service's cluster IP or to its endpoints. Defaults to the class's routing_mode.",
       }),
     ),
     protocol: Type.Optional(
       oneOf(['http1', 'http2', 'fastcgi'], {
-        description:
-          "What requests of HTTPRoutes are sent as; what the port's appProtocol says when omitted.",
+        description: "The backend protocol for HTTPRoutes. Defaults to the port's appProtocol.",
       }),
     ),
     fastCGI: fastCgi,
     proxyProtocol: Type.Optional(
       oneOf(['v1', 'v2'], {
         description:
-          'Of TCPRoutes and TLSRoutes: connections begin with a PROXY header that names the client. Not where a BackendTLSPolicy encrypts them.',
+          'Sends a PROXY protocol header on TCPRoute and TLSRoute connections, unless a BackendTLSPolicy encrypts them.',
       }),
     ),
-    connectTimeout: tricksterDuration('How long connecting to an endpoint may take; 5s when omitted.'),
+    connectTimeout: tricksterDuration('The timeout for connecting to an endpoint. Defaults to 5s.'),
     sendTimeout: tricksterDuration(
-      'How long an endpoint may take no more of the body of a request. Omitted: no limit.',
+      'How long an endpoint can stall while receiving a request body. Unlimited by default.',
     ),
     keepAlive: Type.Optional(
       Type.Boolean({
-        description: 'Whether a connection of HTTP/1.1 carries more than one request; true when omitted.',
+        description: 'Whether HTTP/1.1 connections are reused. Defaults to true.',
       }),
     ),
     retry: Type.Optional(retry),
     sessionCookie: Type.Optional(sessionCookie),
-    slowStart: tricksterDuration('Time in which an endpoint that comes, or comes back, gets its full share.'),
+    slowStart: tricksterDuration(
+      'The time over which a new or recovered endpoint ramps up to its full share of requests.',
+    ),
     panicThreshold: percent(
-      'With a smaller share of endpoints that are well, all get requests. Omitted: when none is left.',
+      'If a lower percentage of endpoints is healthy, all endpoints receive requests. By default, this happens only when none is healthy.',
     ),
   },
-  { description: 'Which endpoint answers.' },
+  { description: 'Load balancing, health checks, retries and connection settings for backends.' },
 );
 export type BackendsSpec = Described<typeof backendsGroup>;
 

@@ -10,18 +10,19 @@ export const compression = Type.Optional(
       codings: Type.Optional(
         atomicList(oneOf(['zstd', 'br', 'gzip']), {
           maxItems: 3,
-          description: 'The best first; zstd, br and gzip when omitted. Empty: nothing is compressed.',
+          description:
+            'Content codings in order of preference. Defaults to zstd, br and gzip. An empty list disables compression.',
         }),
       ),
       contentTypes: Type.Optional(
         atomicList(Type.String({ minLength: 1, maxLength: 128 }), {
           maxItems: 128,
           description:
-            'Media types without parameters, or * for all; those of pages, scripts, styles, JSON, XML and SVG when omitted.',
+            'Media types to compress, without parameters, or * for all. Defaults to HTML, JavaScript, CSS, JSON, XML and SVG.',
         }),
       ),
-      minSize: size('Bodies that are known to be shorter stay as they are; 256 bytes when omitted.'),
+      minSize: size('Bodies known to be smaller are not compressed. Defaults to 256 bytes.'),
     },
-    { description: 'Compresses responses for clients that take it.' },
+    { description: 'Compresses responses for clients that accept it.' },
   ),
 );

@@ -6,6 +6,6 @@ export const contentType = Type.Optional(
     maxLength: 256,
     pattern: '^[!-~]+/[!-~]+( [!-~]+)*$',
     form: 'a media type such as "text/html; charset=utf-8"',
-    description: 'Of the text; text/plain; charset=utf-8 when omitted.',
+    description: 'The Content-Type of the body. Defaults to text/plain; charset=utf-8.',
   }),
 );

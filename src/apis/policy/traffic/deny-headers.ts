@@ -10,9 +10,9 @@ export const denyHeaders = Type.Optional(
       patterns: atomicList(Type.String({ minLength: 1, maxLength: 1024 }), {
         minItems: 1,
         maxItems: 1024,
-        description: 'Regular expressions (RE2) for the whole value.',
+        description: 'RE2 regular expressions that must match the whole header value.',
       }),
     }),
-    { minItems: 1, maxItems: 16, description: 'Requests with such a header are answered 403.' },
+    { minItems: 1, maxItems: 16, description: 'Requests with a matching header get 403.' },
   ),
 );

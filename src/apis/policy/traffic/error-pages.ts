@@ -12,43 +12,44 @@ export const errorPages = Type.Optional(
         statuses: atomicList(
           Type.String({
             pattern: '^([45]([0-9]{2}|xx)|unavailable)$',
-            form: 'an error such as "404", "5xx" for all of a kind, or "unavailable"',
+            form: 'an error status such as "404", a class such as "5xx", or "unavailable"',
           }),
           {
             minItems: 1,
             maxItems: 64,
             description:
-              'Such as "404"; "4xx" and "5xx" are those without a page of their own. "unavailable": the backend has no endpoint, or is none.',
+              'Status codes such as "404". "4xx" and "5xx" cover codes without their own page. "unavailable" matches a backend that is missing or has no endpoints.',
           },
         ),
         body: Type.Optional(
           Type.String({
             maxLength: 65_536,
-            description: 'The page, sent as it is: there are no variables in it.',
+            description: 'The page, sent verbatim.',
           }),
         ),
         bodyFrom: Type.Optional(
           Type.Object(
             { name: objectName(), key: Type.String({ minLength: 1, maxLength: 253 }) },
-            { description: 'Likewise, a key of a ConfigMap of the same namespace.' },
+            { description: 'Reads the page from a ConfigMap in the same namespace.' },
           ),
         ),
         backendRef: Type.Optional(
           Type.Object(BackendObjectReferenceSchema.properties, {
             description:
-              'A Service that is asked for the page, with the status in X-Code. Its answer is sent as it is, with its status; the text is for when there is none. In another namespace it needs a ReferenceGrant for TricksterTrafficPolicies there.',
+              'A Service that provides the page and its status; it receives the original status in X-Code. body is the fallback. A Service in another namespace needs a ReferenceGrant from TricksterTrafficPolicy.',
           }),
         ),
         setHeaders: Type.Optional(
           mapOf(headerValue(), {
             maxProperties: 16,
-            description: 'Headers that the Service is told besides.',
+            description: 'Additional headers to send to the Service.',
           }),
         ),
         contentType,
         replaceBackends: Type.Optional(
           Type.Boolean({
-            description: 'Whether errors of backends are replaced too, not only those of the gateway.',
+            description:
+              "Whether backend errors are replaced too. By default, only the gateway's own errors are.",
           }),
         ),
       },
@@ -64,7 +65,7 @@ export const errorPages = Type.Optional(
           },
           {
             rule: '!has(self.setHeaders) || has(self.backendRef)',
-            message: 'setHeaders are for a backendRef',
+            message: 'setHeaders requires backendRef',
           },
         ],
       },
@@ -72,8 +73,7 @@ export const errorPages = Type.Optional(
     {
       minItems: 1,
       maxItems: 16,
-      description:
-        'What clients see instead of errors. A policy for something smaller has the first say about each status.',
+      description: 'Custom error pages. For each status, the most specific policy wins.',
     },
   ),
 );

@@ -9,19 +9,19 @@ export const fastCgi = Type.Optional(
       index: Type.Optional(
         Type.String({
           pattern: '^[A-Za-z0-9_][A-Za-z0-9._-]*$',
-          form: 'the name of a file, such as "index.php"',
+          form: 'a file name such as "index.php"',
           maxLength: 255,
-          description: 'Is added to SCRIPT_NAME where the path ends with a slash.',
+          description: 'Appended to SCRIPT_NAME if the path ends with a slash.',
         }),
       ),
       params: Type.Optional(
         mapOf(Type.String({ maxLength: 4096 }), {
           maxProperties: 64,
           description:
-            'Further variables, in which ${NAME} is one of the request: SCRIPT_FILENAME: /var/www${SCRIPT_NAME}.',
+            'Additional FastCGI variables. ${NAME} expands to a request variable, as in SCRIPT_FILENAME: /var/www${SCRIPT_NAME}.',
         }),
       ),
     },
-    { description: 'What an application is told besides the request, with protocol: fastcgi.' },
+    { description: 'Settings for protocol: fastcgi.' },
   ),
 );

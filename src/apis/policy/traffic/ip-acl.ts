@@ -12,7 +12,7 @@ const networksFrom = (description: string) =>
           default: 'networks',
           minLength: 1,
           maxLength: 253,
-          description: 'Holds an address or CIDR on each line; what follows # is a comment.',
+          description: 'The key with one IP address or CIDR per line. # starts a comment.',
         }),
       },
       { description },
@@ -23,35 +23,36 @@ const networksFrom = (description: string) =>
 export const ipAcl = Type.Optional(
   Type.Object(
     {
-      allow: networks(1024, 'Addresses and CIDRs that are let in.'),
-      deny: networks(1024, 'Addresses and CIDRs that are kept out.'),
-      allowFrom: networksFrom('Likewise, from a ConfigMap of the same namespace.'),
-      denyFrom: networksFrom('Likewise, from a ConfigMap of the same namespace.'),
+      allow: networks(1024, 'IP addresses and CIDRs to allow.'),
+      deny: networks(1024, 'IP addresses and CIDRs to deny.'),
+      allowFrom: networksFrom('Reads the list from a ConfigMap in the same namespace.'),
+      denyFrom: networksFrom('Reads the list from a ConfigMap in the same namespace.'),
       match: Type.Optional(
         oneOf(['longest', 'ordered'], {
           description:
-            'Which range decides about an address in several: the smallest (longest, the default), or one of deny before any of allow (ordered).',
+            'Which entry decides if several match: the most specific (longest, the default), or any deny before any allow (ordered).',
         }),
       ),
       default: Type.Optional(
         oneOf(['allow', 'deny'], {
-          description: 'What holds for other addresses. Omitted: deny where allow is given, else allow.',
+          description:
+            'The action for unlisted addresses. Defaults to deny if there is an allow list, and to allow otherwise.',
         }),
       ),
       source: Type.Optional(
         oneOf(['client_ip', 'peer'], {
           description:
-            'Whose address: the client behind trusted proxies (client_ip, the default), or whoever has connected (peer).',
+            "The address to check: the client IP behind trusted proxies (client_ip, the default) or the connection's peer (peer).",
         }),
       ),
       status: Type.Optional(
         Type.Integer({
           minimum: 400,
           maximum: 599,
-          description: 'What those that are kept out are answered; 403 when omitted.',
+          description: 'The status for denied requests. Defaults to 403.',
         }),
       ),
     },
-    { description: 'Which addresses are let in.' },
+    { description: 'Allows or denies requests by IP address.' },
   ),
 );

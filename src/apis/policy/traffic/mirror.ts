@@ -17,15 +17,15 @@ export const mirror = Type.Optional(
           minLength: 1,
           maxLength: 253,
           pattern: '^[A-Za-z0-9.-]+(:[0-9]+)?$',
-          form: 'a host such as "copies.example.com"',
-          description: 'Host that copies are for; that of url, or of the request, when omitted.',
+          form: 'a host such as "staging.example.com"',
+          description:
+            'The Host header of mirrored requests. Defaults to the host of url, or of the original request.',
         }),
       ),
-      withoutBody: flag('Whether copies have no body; false when omitted.'),
+      withoutBody: flag('Whether mirrored requests omit the body. Defaults to false.'),
     },
     {
-      description:
-        'Who gets a copy of each request that is let in, as the client has sent it. The answers are thrown away.',
+      description: 'Mirrors each allowed request as the client sent it. Mirror responses are discarded.',
       'x-kubernetes-validations': [oneOfFields(['backendRef', 'url'])],
     },
   ),

@@ -12,7 +12,7 @@ export const networks = (maxItems: number, description: string) =>
       'x-kubernetes-validations': [
         {
           rule: `self.all(a, a.matches('^(${NETWORK})$'))`,
-          message: 'must be addresses or CIDRs, such as 10.0.0.0/8',
+          message: 'must be IP addresses or CIDRs, such as 10.0.0.0/8',
         },
       ],
     }),

@@ -17,20 +17,20 @@ export const rateLimits = Type.Optional(
             Type.String({ maxLength: 256, pattern: REQUEST_KEY_PATTERN, form: `one of ${REQUEST_KEYS}` }),
             {
               maxItems: 8,
-              description: `Requests that differ in one of these are counted apart: ${REQUEST_KEYS}. Omitted: client_ip; empty: all are counted together.`,
+              description: `Each combination of these values has its own counter: ${REQUEST_KEYS}. Defaults to client_ip; an empty list uses one counter.`,
             },
           ),
         ),
-        limit: count('Requests in each window.'),
+        limit: count('The maximum number of requests per window.'),
         // The API server estimates what a rule costs by it.
         window: Type.Optional(duration({ maxLength: 32 })),
-        connections: count('Requests in progress at a time, WebSockets included.'),
-        exceptAddresses: networks(256, 'Addresses and CIDRs of clients that the limit is not for.'),
+        connections: count('The maximum number of concurrent requests, including WebSockets.'),
+        exceptAddresses: networks(256, 'Client IPs and CIDRs that are exempt from the limit.'),
         status: Type.Optional(
           Type.Integer({
             minimum: 400,
             maximum: 599,
-            description: 'What those beyond the limit are answered; 429 when omitted.',
+            description: 'The status for requests over the limit. Defaults to 429.',
           }),
         ),
       },
@@ -47,7 +47,7 @@ export const rateLimits = Type.Optional(
     {
       minItems: 1,
       maxItems: 8,
-      description: 'How much may be asked; each of them holds.',
+      description: 'Rate and concurrency limits. All of them apply.',
     },
   ),
 );

@@ -6,11 +6,11 @@ import { flag } from './authentication/fields.js';
 export const redirects = Type.Optional(
   Type.Object(
     {
-      relative: flag('Whether one that changes nothing but the path names no host; false when omitted.'),
+      relative: flag('Omits the host from Location if only the path changes. Defaults to false.'),
       keepTrailingSlash: flag(
-        'Whether one that changes neither host nor path keeps a slash at its end; true when omitted.',
+        'Keeps a trailing slash if neither the host nor the path changes. Defaults to true.',
       ),
     },
-    { description: 'How filters of the type RequestRedirect write their Location.' },
+    { description: 'How RequestRedirect filters build the Location header.' },
   ),
 );

@@ -5,7 +5,7 @@ import { size } from '../cache-policy-parts.js';
 /** What bodies of requests may be. */
 export const requestBody = Type.Optional(
   Type.Object(
-    { maxSize: size('Larger ones are answered 413. The limit of the listener holds as well.') },
-    { description: 'How large bodies of requests may be.' },
+    { maxSize: size("Requests with a larger body get 413. The listener's limit also applies.") },
+    { description: 'Limits the size of request bodies.' },
   ),
 );

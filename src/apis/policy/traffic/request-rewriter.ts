@@ -8,6 +8,6 @@ export const requestRewriter = Type.Optional(
     minItems: 1,
     maxItems: 64,
     description:
-      'Changes of requests that were let in, one after the other, such as [path, replace, /old/, /new/], in the words of request_rewriters of the configuration file.',
+      'Rewrite instructions, applied in order after access control, such as [path, replace, /old/, /new/]. The syntax is that of request_rewriters in the configuration file.',
   }),
 );

@@ -6,9 +6,9 @@ import { size } from '../cache-policy-parts.js';
 export const responseRate = Type.Optional(
   Type.Object(
     {
-      maxPerSecond: Type.Optional(size('Bytes of the body in a second, at least 1Ki.'), false),
-      after: size('The first bytes that are not held back; none when omitted.'),
+      maxPerSecond: Type.Optional(size('The maximum body bytes per second, at least 1Ki.'), false),
+      after: size('The number of bytes sent before throttling starts. Defaults to 0.'),
     },
-    { description: 'How fast each response may be.' },
+    { description: 'Limits the bandwidth of each response.' },
   ),
 );

@@ -10,26 +10,26 @@ export const responseRewriter = Type.Optional(
     Type.Object({
       part: oneOf(RESPONSE_PARTS, {
         description:
-          'Where redirects lead (location), or the Domain or Path of cookies. Of several changes of a part the first one that fits is made.',
+          "What to rewrite: the redirect target (location), or a cookie's Domain or Path. For each part, the first matching entry applies.",
       }),
       from: Type.String({
         minLength: 1,
         maxLength: 1024,
         pattern: '^[!-~]+$',
         form: 'without spaces',
-        description: 'What it begins with; for cookieDomain the whole domain.',
+        description: 'The prefix to replace. For cookieDomain, the whole domain.',
       }),
       to: Type.String({
         maxLength: 1024,
         pattern: '^[!-:<-~]*$',
         form: 'without spaces and ";"',
-        description: 'What stands there instead.',
+        description: 'The replacement.',
       }),
     }),
     {
       minItems: 1,
       maxItems: 16,
-      description: 'Changes of what backends say of places that clients know by another name.',
+      description: "Rewrites a backend's internal hosts and paths in redirects and cookies.",
     },
   ),
 );

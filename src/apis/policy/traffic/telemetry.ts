@@ -6,13 +6,13 @@ import { flag } from './authentication/fields.js';
 export const telemetry = Type.Optional(
   Type.Object(
     {
-      accessLog: flag('Whether requests are in the access log; true when omitted.'),
-      tracing: flag('Whether they are traced; true when omitted.'),
-      trustIncomingSpan: flag('Whether the trace of a client is continued; true when omitted.'),
+      accessLog: flag('Whether requests are written to the access log. Defaults to true.'),
+      tracing: flag('Whether requests are traced. Defaults to true.'),
+      trustIncomingSpan: flag("Whether the client's trace is continued. Defaults to true."),
     },
     {
       description:
-        'What is recorded of requests. accessLog and tracing count where the class has optional_telemetry: true.',
+        'Logging and tracing of requests. accessLog and tracing require optional_telemetry: true on the class.',
     },
   ),
 );

@@ -7,11 +7,11 @@ commands:
     timeout: 15
   # A purge is carried out once.
   - run: k patch cachepurge release --type merge -p '{"spec":{"tags":["product-8"]}}' 2>&1 || true
-    expect: ['make another one']
+    expect: ['create a new CachePurge']
   - run: |
       echo "
       apiVersion: trickstercache.org/v1alpha1
       kind: CachePurge
       metadata: { name: nothing }
       spec: { soft: true }" | k apply -f - 2>&1 || true
-    expect: ['name urls, prefixes, hosts or tags']
+    expect: ['must set urls, prefixes, hosts, tags or everything']

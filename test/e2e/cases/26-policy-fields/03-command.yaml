@@ -23,15 +23,15 @@ commands:
       try 'maxTTL: 10'
       try 'limits: { maxObjectSize: big }'
     expect:
-      - maxTTL and freshness.maxTTL are one setting
-      - collapsedForwarding and collapse.mode are one setting
-      - cacheKeyParams and key.query are one setting
-      - cacheKeyHeaders and key.headers are one setting
-      - names must be given for mode Include and Exclude
+      - maxTTL and freshness.maxTTL are the same setting
+      - collapsedForwarding and collapse.mode are the same setting
+      - cacheKeyParams and key.query are the same setting
+      - cacheKeyHeaders and key.headers are the same setting
+      - names is required for mode Include and Exclude
       - keys must be status codes
-      - allowFrom must be given for requestCacheControl AllowFrom
+      - allowFrom is required for requestCacheControl AllowFrom
       - headers must be Access-Control headers
-      - headers must only be given for mode merge and replace
+      - headers is only allowed for mode merge and replace
       - keys must be header names
       - spec.maxTTL
       - spec.limits.maxObjectSize

@@ -27,7 +27,7 @@ describe('what spec.authentication must say', () => {
       'spec.authentication.service must have one of backendRef, url',
     ]);
     expect(problemsOf({ jwt: { keys: { inline: '{}', url } } })).to.deep.equal([
-      'spec.authentication.jwt.keys.url must not be given beside inline',
+      'spec.authentication.jwt.keys.url must not be set together with inline',
     ]);
   });
 

@@ -66,7 +66,7 @@ const httpRoute: readonly Omit<Case, 'kind'>[] = [
     name: 'path with a space',
     yaml: rule('matches: [{path: {value: "/a b"}}]'),
     want: [
-      'spec.rules[0].matches[0].path.value must only have characters of a URL path: percent-encode the others',
+      'spec.rules[0].matches[0].path.value must contain only valid URL path characters: percent-encode the others',
     ],
   },
   {
@@ -82,9 +82,7 @@ const httpRoute: readonly Omit<Case, 'kind'>[] = [
   {
     name: 'redirect and backends',
     yaml: rule('filters: [{type: RequestRedirect, requestRedirect: {}}], backendRefs: [{name: s, port: 80}]'),
-    want: [
-      'spec.rules[0].backendRefs must be empty beside a RequestRedirect filter: nothing is sent to a backend',
-    ],
+    want: ['spec.rules[0].backendRefs must be empty if the rule has a RequestRedirect filter'],
   },
   {
     name: 'a filter twice, also on a backend',
@@ -155,8 +153,8 @@ const httpRoute: readonly Omit<Case, 'kind'>[] = [
       'filters: [{type: CORS, cors: {allowOrigins: ["*", "https://a.test"], allowMethods: ["*"], allowHeaders: [a, "*"]}}]',
     ),
     want: [
-      'spec.rules[0].filters[0].cors.allowOrigins must not have "*" beside other values',
-      'spec.rules[0].filters[0].cors.allowHeaders must not have "*" beside other values',
+      'spec.rules[0].filters[0].cors.allowOrigins must not combine "*" with other values',
+      'spec.rules[0].filters[0].cors.allowHeaders must not combine "*" with other values',
     ],
   },
   {
@@ -270,7 +268,7 @@ const others: readonly Case[] = [
     name: 'targets, trust and names',
     yaml: 'spec: {targetRefs: [{group: "", kind: Service, name: a}, {group: "", kind: Service, name: a, sectionName: p}, {group: "", kind: Service, name: b}, {group: "", kind: Service, name: b}], validation: {hostname: a.test, subjectAltNames: [{type: URI, hostname: a.test}]}}',
     want: [
-      'spec.targetRefs[1] refers to the target of targetRefs[0]: both must give a sectionName',
+      'spec.targetRefs[1] has the same target as targetRefs[0]: both must set sectionName',
       'spec.targetRefs[3] must differ from targetRefs[2] in sectionName',
       'spec.validation must have caCertificateRefs or wellKnownCACertificates: System',
       'spec.validation.subjectAltNames[0].uri is required for type URI',
@@ -309,8 +307,8 @@ const others: readonly Case[] = [
     name: 'headers and sessions',
     yaml: 'spec: {targetRefs: [{kind: Service, name: b}], requestHeaders: {X-A: a, "+x-a": b, "b c": d}, stickyTTL: 10ms, maxTTL: 1h30m, timeout: 7d}',
     want: [
-      'spec.requestHeaders["+x-a"] must not name the header of "X-A" again',
-      'spec.requestHeaders["b c"] must have a key that is a header name, with "+" before it to append or "-" to remove',
+      'spec.requestHeaders["+x-a"] must not repeat the header of "X-A"',
+      'spec.requestHeaders["b c"] must have a key that is a header name, optionally prefixed with "+" to append or "-" to remove',
       'spec.stickyTTL must be at least 1s',
     ],
   },
@@ -325,8 +323,8 @@ const others: readonly Case[] = [
     name: 'ranges',
     yaml: 'spec: {addresses: [10.0.0.0/8, 10.0.0.9-10.0.0.1, "fd00::/129", "fd00::1-fd00::9", 10.0.0.1]}',
     want: [
-      'spec.addresses[1] must be a CIDR, an address or a range first-last of one family, not "10.0.0.9-10.0.0.1"',
-      'spec.addresses[2] must be a CIDR, an address or a range first-last of one family, not "fd00::/129"',
+      'spec.addresses[1] must be a CIDR, an IP address, or a first-last range within one IP family, not "10.0.0.9-10.0.0.1"',
+      'spec.addresses[2] must be a CIDR, an IP address, or a first-last range within one IP family, not "fd00::/129"',
     ],
   },
   {
@@ -334,16 +332,16 @@ const others: readonly Case[] = [
     name: 'what it names',
     yaml: 'spec: {urls: [/cart], hosts: ["*.a.test"], tags: [a b]}',
     want: [
-      'spec.urls[0] must be a whole URL such as "https://shop.example.com/cart", not "/cart"',
+      'spec.urls[0] must be an absolute URL such as "https://shop.example.com/cart", not "/cart"',
       'spec.hosts[0] must be a host such as "shop.example.com", not "*.a.test"',
-      'spec.tags[0] must be a tag without spaces and commas, not "a b"',
+      'spec.tags[0] must be a tag without spaces or commas, not "a b"',
     ],
   },
   {
     kind: 'CachePurge',
     name: 'nothing',
     yaml: 'spec: {soft: true}',
-    want: ['spec must name urls, prefixes, hosts or tags, or ask for everything'],
+    want: ['spec must set urls, prefixes, hosts, tags or everything'],
   },
   { kind: 'CachePurge', name: 'everything', yaml: 'spec: {everything: true}', want: [] },
   {
@@ -354,7 +352,7 @@ const others: readonly Case[] = [
       'spec.ports[3] must differ from element 0 in port, protocol',
       'metadata.name must be a DNS label: at most 63 of a-z, 0-9 and "-"',
       'spec.ports[0].name is required when there are several ports',
-      'spec.ports[2].name must be unique: "x" names an earlier port',
+      'spec.ports[2].name must be unique: an earlier port is named "x"',
     ],
   },
   { kind: 'Service', name: 'no port', yaml: 'spec: {}', want: ['spec.ports must have at least one port'] },

@@ -49,7 +49,7 @@ rules:
     );
     const { controls, problems } = readControls(options);
     expect(problems.join()).to.match(
-      /rules\.a: "none" is not in request_rewriters,rules\.b: .*missing closing/,
+      /rules\.a: "none" is not defined in request_rewriters,rules\.b: .*missing closing/,
     );
     expect([...controls.keys()]).to.deep.equal([]);
   });

@@ -20,18 +20,21 @@ export const authentication = Type.Optional(
       satisfy: Type.Optional(
         oneOf(['all', 'any'], {
           description:
-            'Whether every way that is given has to let a request in (all, the default), or one is enough (any); with any also an address that ipACL allows.',
+            'Whether a request must pass every method (all, the default) or only one (any). With any, a client IP that ipACL allows is also sufficient.',
         }),
       ),
-      exceptPaths: texts('Rules that match only these paths, or paths below them, ask nobody.', 1024),
+      exceptPaths: texts(
+        'Rules that match only these paths, or paths under them, skip authentication.',
+        1024,
+      ),
       ...ways,
     },
     {
-      description: 'Who has to say who they are, and how.',
+      description: 'Requires clients to authenticate.',
       'x-kubernetes-validations': [
         {
           rule: AUTHENTICATION_WAYS.map((way) => `has(self.${way})`).join(' || '),
-          message: `one of ${AUTHENTICATION_WAYS.join(', ')} must be given`,
+          message: `one of ${AUTHENTICATION_WAYS.join(', ')} is required`,
         },
       ],
     },

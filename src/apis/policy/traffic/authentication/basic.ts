@@ -11,13 +11,15 @@ export const basic = Type.Optional(
         { name: objectName() },
         {
           description:
-            'Secret of the same namespace: an htpasswd file under the key auth, or a key for each user with the hash of the password.',
+            'A Secret in the same namespace, with an htpasswd file under the key auth or one key per user with the password hash.',
         },
       ),
-      realm: text('What browsers show when they ask for the password; "Restricted" when omitted.', 256),
-      userHeader: header('Request header that tells the backend the name of the user.'),
-      forwardCredentials: flag('Whether the backend gets the Authorization header; false when omitted.'),
+      realm: text('The realm that browsers show in the password prompt. Defaults to "Restricted".', 256),
+      userHeader: header('The request header that passes the username to the backend.'),
+      forwardCredentials: flag(
+        'Whether the Authorization header is forwarded to the backend. Defaults to false.',
+      ),
     },
-    { description: 'Name and password (RFC 7617).' },
+    { description: 'Basic authentication with a username and password (RFC 7617).' },
   ),
 );

@@ -7,26 +7,26 @@ import { flag, header, text, texts } from './fields.js';
 export const clientCertificate = Type.Optional(
   Type.Object(
     {
-      required: flag('Whether requests without a certificate that verifies are refused; true when omitted.'),
+      required: flag('Whether requests without a valid certificate are rejected. Defaults to true.'),
       refuseInvalid: flag(
-        'Whether, with required: false, a certificate that does not verify is refused; false when omitted.',
+        'With required: false, whether an invalid certificate is still rejected. Defaults to false.',
       ),
       unverifiedStatus: Type.Optional(
         Type.Integer({
           minimum: 400,
           maximum: 499,
-          description: 'What those get who have no certificate that verifies; 403 when omitted.',
+          description: 'The status for requests without a valid certificate. Defaults to 403.',
         }),
       ),
       caFrom: Type.Optional(
         Type.Object(
           {
-            kind: Type.Optional(oneOf(['ConfigMap', 'Secret'], { description: 'ConfigMap when omitted.' })),
+            kind: Type.Optional(oneOf(['ConfigMap', 'Secret'], { description: 'Defaults to ConfigMap.' })),
             name: objectName(),
           },
           {
             description:
-              'ConfigMap or Secret of the same namespace whose ca.crt issues the certificates, and whose ca.crl, if any, revokes some. Omitted: the Gateway has verified them (spec.tls.frontend).',
+              "A ConfigMap or Secret in the same namespace with the issuing CA in ca.crt and an optional CRL in ca.crl. If omitted, the Gateway's verification (spec.tls.frontend) is used.",
           },
         ),
       ),
@@ -35,29 +35,33 @@ export const clientCertificate = Type.Optional(
           minimum: 0,
           maximum: 100,
           description:
-            'How many certificates that a client sends along may stand between its own and those of caFrom; 0 when omitted.',
+            'The maximum number of client-supplied intermediate certificates between the client certificate and caFrom. Defaults to 0.',
         }),
       ),
       names: texts(
-        'One of these subjectAltNames has to be in the certificate; *.users.example.com is any name below.',
+        'The certificate must contain one of these subjectAltNames. *.users.example.com matches any subdomain.',
       ),
-      subject: text(
-        'What the whole subject has to look like: a pattern of RE2 for a name such as CN=alice,O=Example.',
-      ),
+      subject: text('An RE2 pattern that must match the whole subject, such as CN=alice,O=Example.'),
       headers: Type.Optional(
         Type.Object(
           {
-            verification: header('SUCCESS, NONE, or FAILED: and why.'),
-            subject: header('Such as CN=alice,O=Example.'),
+            verification: header(
+              'Header for the verification result: SUCCESS, NONE, or FAILED: followed by the reason.',
+            ),
+            subject: header('Header for the distinguished name, such as CN=alice,O=Example.'),
             issuer: header('Likewise.'),
-            subjectAltNames: header('Such as DNS:a.example.com, URI:spiffe://example.com/a.'),
-            serialNumber: header('In hexadecimal digits.'),
-            fingerprint: header('SHA-256 in hexadecimal digits.'),
-            certificate: header('PEM, encoded as in a URL; under the name Client-Cert as RFC 9440 has it.'),
+            subjectAltNames: header(
+              'Header for the subjectAltNames, such as DNS:a.example.com, URI:spiffe://example.com/a.',
+            ),
+            serialNumber: header('Header for the serial number, in hexadecimal.'),
+            fingerprint: header('Header for the SHA-256 fingerprint, in hexadecimal.'),
+            certificate: header(
+              'Header for the certificate as URL-encoded PEM. A header named Client-Cert uses the RFC 9440 format.',
+            ),
           },
           {
             description:
-              'Request headers that tell the backend of the certificate. Clients cannot send them.',
+              'Request headers that pass certificate details to the backend. Client-supplied values are removed.',
           },
         ),
       ),
@@ -65,11 +69,11 @@ export const clientCertificate = Type.Optional(
         Type.String({
           maxLength: 2048,
           pattern: '^(https?://|/)[!-~]*$',
-          form: 'an address such as "https://help.example.com/"',
-          description: 'Where clients are sent that are refused; omitted: they get 403.',
+          form: 'a URL such as "https://help.example.com/"',
+          description: 'The URL that rejected clients are redirected to. If omitted, they get 403.',
         }),
       ),
     },
-    { description: 'The certificate of the TLS connection of the client.' },
+    { description: "Authentication with the client's TLS certificate (mTLS)." },
   ),
 );

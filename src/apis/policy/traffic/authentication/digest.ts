@@ -8,15 +8,15 @@ export const digest = Type.Optional(
     {
       usersFrom: Type.Object(
         { name: objectName() },
-        { description: 'Secret of the same namespace with an htdigest file under the key auth.' },
+        { description: 'A Secret in the same namespace with an htdigest file under the key auth.' },
       ),
       realm: Type.String({
         maxLength: 256,
         pattern: '^[ -~]+$',
-        form: 'a text in ASCII',
-        description: 'The realm that the lines of the file were made for.',
+        form: 'an ASCII string',
+        description: 'The realm that the htdigest entries were created for.',
       }),
     },
-    { description: 'Digest authentication (RFC 7616) with MD5, for clients that know nothing else.' },
+    { description: 'Digest authentication with MD5 (RFC 7616), for clients that support nothing else.' },
   ),
 );

@@ -46,6 +46,6 @@ export const requestPartList = (kinds: readonly string[], plain: readonly string
 export function oneOfFields(fields: readonly string[]): Validation {
   return {
     rule: `[${fields.map((field) => `has(self.${field})`).join(', ')}].filter(given, given).size() == 1`,
-    message: `exactly one of ${fields.join(', ')} must be given`,
+    message: `exactly one of ${fields.join(', ')} is required`,
   };
 }

@@ -19,59 +19,61 @@ export const JWT_ALGORITHMS = [
 
 const requiredClaim = Type.Object({
   claim: Type.String({ minLength: 1, maxLength: 253 }),
-  values: texts('One of them has to be the claim, or in it when it is a list; omitted: any value will do.'),
+  values: texts(
+    'The claim must equal one of these values, or contain one if it is a list. If omitted, any value is accepted.',
+  ),
 });
 
 /** JSON Web Tokens. */
 export const jwt = Type.Optional(
   Type.Object(
     {
-      issuer: text('What the claim iss has to be.'),
-      audiences: texts('One of them has to be in the claim aud.'),
+      issuer: text('The required value of the iss claim.'),
+      audiences: texts('The aud claim must contain one of these values.'),
       algorithms: Type.Optional(
         atomicList(oneOf(JWT_ALGORITHMS), {
           maxItems: 10,
-          description: 'How tokens may be signed; any of these when omitted.',
+          description: 'The allowed signature algorithms. Defaults to all of the listed ones.',
         }),
       ),
       keys: Type.Object(
         {
           inline: text('A JSON Web Key Set, or public keys in PEM.', 65_536),
-          configMap: keyOf('Likewise, from a ConfigMap of the same namespace.', 'jwks.json'),
-          secret: keyOf('Likewise, from a Secret of the same namespace.', 'jwks.json'),
+          configMap: keyOf('Reads the keys from a ConfigMap in the same namespace.', 'jwks.json'),
+          secret: keyOf('Reads the keys from a Secret in the same namespace.', 'jwks.json'),
           ...serviceAddress,
         },
         {
-          description:
-            'The public keys of the issuer. Published ones are looked for again every five minutes.',
+          description: "The issuer's public keys. Remote key sets are refreshed every five minutes.",
           'x-kubernetes-validations': [oneOfFields(['inline', 'configMap', 'secret', 'backendRef', 'url'])],
         },
       ),
       leeway: Type.Optional({
         ...duration(),
-        description: 'How wrong clocks may be; 30s when omitted.',
+        description: 'The allowed clock skew. Defaults to 30s.',
       }),
       tokenFrom: Type.Optional(
         requestPartList(
           ['header', 'cookie', 'query'],
           [],
-          'Where tokens are looked for, in order: header:Authorization when omitted.',
+          'Where to look for the token, in order. Defaults to header:Authorization.',
         ),
       ),
       requiredClaims: Type.Optional(
         atomicList(requiredClaim, {
           maxItems: 16,
-          description: 'What tokens have to say: email, or realm_access.roles for a member of a claim.',
+          description:
+            'Claims that the token must have, such as email. Use dots for nested claims: realm_access.roles.',
         }),
       ),
-      requiredScopes: texts('Scopes that tokens have to have, all of them.'),
+      requiredScopes: texts('Scopes that the token must all have.'),
       claimHeaders: headersFor(
-        'Request headers that tell the backend claims: the key is the claim, the value the header.',
+        'Passes claims to the backend. Each key is a claim, and its value is the request header.',
       ),
-      userClaim: text('The claim that names the user; sub when omitted.', 253),
-      forwardToken: flag('Whether the backend gets the token; true when omitted.'),
-      realm: text('Names the protected part to clients; "Restricted" when omitted.', 256),
+      userClaim: text('The claim that identifies the user. Defaults to sub.', 253),
+      forwardToken: flag('Whether the token is forwarded to the backend. Defaults to true.'),
+      realm: text('The realm in the WWW-Authenticate header. Defaults to "Restricted".', 256),
     },
-    { description: 'JSON Web Tokens as bearer tokens (RFC 7519, RFC 6750).' },
+    { description: 'Authentication with JSON Web Tokens as bearer tokens (RFC 7519, RFC 6750).' },
   ),
 );

@@ -9,17 +9,17 @@ export const serviceAddress = {
   backendRef: Type.Optional(
     Type.Object(BackendObjectReferenceSchema.properties, {
       description:
-        'A Service. In another namespace it needs a ReferenceGrant for TricksterTrafficPolicies there; a BackendTLSPolicy holds as for backends.',
+        'A Service. One in another namespace needs a ReferenceGrant from TricksterTrafficPolicy. Its BackendTLSPolicy applies.',
     }),
   ),
-  path: text('Path and query that the Service is asked for; "/" when omitted.'),
+  path: text('The path and query to request from the Service. Defaults to "/".'),
   url: Type.Optional(
     Type.String({
       minLength: 1,
       maxLength: 2048,
       pattern:
         '^(https://[^\\s/?#@]+|http://[a-z0-9-]+\\.[a-z0-9-]+\\.svc(\\.[a-z0-9.-]+)?(:[0-9]+)?)([/?][^\\s#]*)?$',
-      form: 'an https address such as "https://issuer.example.com/keys"',
+      form: 'an https URL such as "https://issuer.example.com/keys"',
       description:
         'An https URL, or http://NAME.NAMESPACE.svc. A Service in another namespace needs the same ReferenceGrant as a backendRef.',
     }),
@@ -29,7 +29,7 @@ export const serviceAddress = {
       { name: objectName() },
       {
         description:
-          'ConfigMap of the same namespace whose ca.crt has issued the certificate of url; the roots of the system when omitted.',
+          'A ConfigMap in the same namespace whose ca.crt verifies the certificate of url. Defaults to the system CAs.',
       },
     ),
   ),
