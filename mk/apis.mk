@@ -9,3 +9,7 @@ check-gateway-api: install ## compare the recorded fields of the Gateway API wit
 	@npx --no-install tsx hack/gateway-api-fields.ts --check
 
 conformance e2e: check-gateway-api
+
+.PHONY: interface
+interface: install ## record additions to the public interface in test/interface.snapshot.tsv
+	@npx --no-install tsx hack/generate-interface.ts
