@@ -2,6 +2,7 @@ import type { CachePolicy } from '../../ir/cache-policy.js';
 import type { RequestHead } from '../exchange/message/heads.js';
 import type { Reading } from './provider.js';
 import { PROVIDERS } from './providers.js';
+import { readQuery } from './query/read-query.js';
 import { exceededLimit } from './query/query-limits.js';
 import { isUnsettled, settledBefore } from './store/volatile-window.js';
 
@@ -20,7 +21,7 @@ export function explainQuery(
   const provider = policy.provider && PROVIDERS.get(policy.provider);
   const address = path.slice(0, queryStart);
   if (!provider?.concerns(method, address)) return undefined;
-  const reading = provider.read({
+  const reading = readQuery(provider, {
     method,
     path: address,
     search: path.slice(queryStart + 1),

@@ -15,7 +15,10 @@ export interface Provider {
   readonly isTimeless?: true;
   /** An error in the form of the database; `{"error": …}` when absent. */
   describeProblem?(message: string): object;
-  /** What is asked for. It depends on nothing but the request, of which the time is a part. */
+  /**
+   * What is asked for. It depends only on the request, including its time. Call it through `readQuery`.
+   * @throws NotSplittable
+   */
   read(request: QueryRequest): Reading;
 }
 
@@ -66,6 +69,8 @@ export interface PreliminaryQuery {
 export interface RangeQuery {
   /** Everything that a response depends on but the window and who asks. */
   readonly key: string;
+  /** The query for operators to read, without credentials. */
+  readonly text: string;
   readonly grid: StepGrid;
   readonly steps: StepRange;
   /**
@@ -84,7 +89,7 @@ export interface RangeQuery {
   ask(steps: StepRange): SubQuery;
   /**
    * The series of a response to {@link ask}, or to the client's own request, in its order.
-   * @throws UnfitAnswer when it is partial, has warnings, is an error or is not understood: it is never stored.
+   * @throws UncacheableResponse when it is partial, has warnings, is an error or is not understood: it is never stored.
    */
   parse(body: Buffer, steps: StepRange): SeriesResponse;
   /** The order of two series in a response, by what {@link Series.metric} says of them. */
@@ -107,6 +112,8 @@ export interface RangeQuery {
 export interface ObjectQuery {
   /** Everything that the response depends on but who asks. */
   readonly key: string;
+  /** The query for operators to read, without credentials. */
+  readonly text: string;
   /** How long a response holds. */
   readonly ttlMs: number;
   /** The latest data that it reads, in ms since 1970: when that is final, the response holds as long as stored points. */

@@ -1,4 +1,4 @@
-import { NotSplittable, TokenReader } from '../query/statement-tokens.js';
+import { NotSplittable, TokenReader } from '../syntax/statement-tokens.js';
 import { conjunctionOf } from './sql-conditions.js';
 import { plainName, readColumn, readExpression, type Expression } from './sql-expression.js';
 import { CLICKHOUSE_SQL } from './sql-tokens.js';
@@ -108,7 +108,8 @@ function readGrouping(reader: TokenReader, bucket: Expression): string {
   if (reader.accept('having')) readExpression(reader, ['order']);
   if (!reader.accept('order', 'by')) throw new NotSplittable('no-order');
   const [first] = readList(reader, ['limit', 'format', 'settings', 'union']);
-  if (!first || !isSame(first.text.replace(/\s+asc$/i, ''), bucket)) throw new NotSplittable('order');
+  if (!first || !isSame(first.text.replace(/\sasc$/i, '').trimEnd(), bucket))
+    throw new NotSplittable('order');
   return reader.statement.slice(start, reader.lastEnd);
 }
 

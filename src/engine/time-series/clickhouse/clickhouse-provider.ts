@@ -1,7 +1,7 @@
 import type { Provider, QueryRequest, RangeQuery, SubQuery } from '../provider.js';
 import { alignmentOf, statementHints } from '../query/query-hints.js';
 import { UncacheableResponse, type SeriesResponse } from '../series.js';
-import { NotSplittable } from '../query/statement-tokens.js';
+import { NotSplittable } from '../syntax/statement-tokens.js';
 import { timeOf, type StepRange } from '../step-grid.js';
 import type { ResponseFormat } from './response-format.js';
 import { readBucketQuery, type BucketQuery } from './bucket-query.js';
@@ -14,14 +14,7 @@ import { rowsOf, seriesOf, STAMP, STAMPED_ROWS } from './stamped-rows.js';
 export const CLICKHOUSE: Provider = {
   concerns: (method, path) => (method === 'GET' || method === 'POST') && path.endsWith('/'),
   isTimeless: true,
-  read: (request) => {
-    try {
-      return { type: 'range', seriesQuery: queryOf(request) };
-    } catch (error) {
-      if (error instanceof NotSplittable) return { type: 'backend', reason: error.reason };
-      throw error;
-    }
-  },
+  read: (request) => ({ type: 'range', seriesQuery: queryOf(request) }),
 };
 
 /** Parameters that are understood; others are settings that may change what a response has. */
@@ -49,6 +42,7 @@ function queryOf(request: QueryRequest): RangeQuery {
   const window = queryWindow(query, alignmentOf(hints, request));
   return {
     key: JSON.stringify([window.grid, formatName, others.sort(), textOf(query)]),
+    text: statement,
     ...window,
     // A bucket has its time at its start.
     lookaheadMs: window.grid.stepMs,

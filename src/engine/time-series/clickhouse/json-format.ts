@@ -42,5 +42,5 @@ function readRows(data: string, rowEnd: string, lastCell: RegExp): readonly Stam
   });
 }
 
-export const JSON_OBJECTS = jsonFormat('\n\t\t}', new RegExp(`,\\n\\t\\t\\t"${STAMP}": (\\d+)\\n\\t\\t\\}$`));
+export const JSON_OBJECTS = jsonFormat('\n\t\t}', /,\n\t\t\t"trickster_bucket": (\d+)\n\t\t\}$/);
 export const JSON_ARRAYS = jsonFormat(']', /, (\d+)\]$/);

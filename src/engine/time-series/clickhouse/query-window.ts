@@ -1,6 +1,6 @@
 import type { StepAlignment } from '../../../ir/cache-policy.js';
 import { alignBuckets, type AlignedWindow } from '../store/bucket-ends.js';
-import { NotSplittable } from '../query/statement-tokens.js';
+import { NotSplittable } from '../syntax/statement-tokens.js';
 import { stepAt, timeOf, type StepGrid } from '../step-grid.js';
 import type { BucketQuery } from './bucket-query.js';
 import type { TimeEnd } from './time-range.js';

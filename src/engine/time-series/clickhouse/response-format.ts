@@ -6,7 +6,7 @@ export interface ResponseFormat {
   readonly contentType: string;
   /**
    * Takes the column with the time of the bucket out of a response.
-   * @throws UnfitAnswer
+   * @throws UncacheableResponse
    */
   read(body: string): { readonly frame: SeriesFrame; readonly rows: readonly StampedRow[] };
   /** @param found how many rows there would be without a limit; undefined when there is none. */

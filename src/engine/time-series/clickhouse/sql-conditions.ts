@@ -1,62 +1,54 @@
-import { TokenReader, type Token } from '../query/statement-tokens.js';
+import { NotSplittable, type Token, tokensOf } from '../syntax/statement-tokens.js';
 import { CLICKHOUSE_SQL } from './sql-tokens.js';
 
-/** The conditions that all must hold, as they were written; brackets around several of them are taken away. */
+/** A token, or a pair of brackets with everything between them. */
+interface Item extends Pick<Token, 'start' | 'end' | 'text'> {
+  readonly inner?: readonly Item[];
+}
+
+/** The conditions that must all hold, as they were written, without the brackets around them. */
 export function conjunctionOf(where: string): readonly string[] {
-  const parts = splitAtAnd(where);
-  return parts.flatMap((part) => {
-    const inner = withoutBrackets(part);
-    return inner === undefined ? [part] : conjunctionOf(inner);
-  });
-}
-
-const DEPTHS: ReadonlyMap<string, number> = new Map([
-  ['(', 1],
-  ['[', 1],
-  [')', -1],
-  [']', -1],
-]);
-
-/** Tokens outside of all brackets. */
-function* outerTokens(text: string): Generator<Token> {
-  const reader = new TokenReader(text, CLICKHOUSE_SQL);
-  let depth = 0;
-  while (reader.peek()) {
-    const token = reader.next();
-    depth += DEPTHS.get(token.text) ?? 0;
-    if (depth === 0) yield token;
-  }
-}
-
-/** One part when there is an OR, which binds weaker. */
-function splitAtAnd(where: string): readonly string[] {
-  const parts: string[] = [];
-  let [start, isBetween] = [0, false];
-  for (const token of outerTokens(where)) {
-    const word = token.type === 'name' ? token.text.toLowerCase() : '';
-    if (word === 'or') return [where];
-    if (word === 'between') isBetween = true;
-    if (word !== 'and') continue;
-    // `BETWEEN a AND b` has an AND of its own.
-    if (!isBetween) {
-      parts.push(where.slice(start, token.start).trim());
-      start = token.end;
+  const conditions: string[] = [];
+  const collect = (items: readonly Item[]): void => {
+    for (const part of splitAtAnd(items)) {
+      const [first] = part;
+      if (part.length === 1 && first?.text === '(' && first.inner) collect(first.inner);
+      else conditions.push(where.slice(first?.start ?? 0, part.at(-1)?.end ?? 0));
     }
-    isBetween = false;
-  }
-  return [...parts, where.slice(start).trim()];
+  };
+  collect(nest(tokensOf(where, CLICKHOUSE_SQL)));
+  return conditions;
 }
 
-/** What stands in brackets that hold the whole text; undefined when there are none. */
-function withoutBrackets(text: string): string | undefined {
-  const reader = new TokenReader(text, CLICKHOUSE_SQL);
-  if (!reader.is('(')) return undefined;
-  const start = reader.next().end;
-  let depth = 1;
-  while (reader.peek() && depth > 0) {
-    const { text: sign } = reader.next();
-    if (sign === '(') depth += 1;
-    if (sign === ')') depth -= 1;
+/** The tokenizer has limited the depth. */
+function nest(tokens: readonly Token[]): readonly Item[] {
+  const open: { readonly token: Token; readonly outer: Item[] }[] = [];
+  let items: Item[] = [];
+  for (const token of tokens) {
+    const closed = token.text === ')' || token.text === ']' ? open.pop() : undefined;
+    if (closed) {
+      closed.outer.push({ ...closed.token, end: token.end, inner: items });
+      items = closed.outer;
+    } else if (token.text === '(' || token.text === '[') {
+      open.push({ token, outer: items });
+      items = [];
+    } else items.push(token);
   }
-  return depth === 0 && !reader.peek() ? text.slice(start, reader.lastEnd - 1) : undefined;
+  if (open.length > 0) throw new NotSplittable('query-not-understood');
+  return items;
+}
+
+/** One part if there is an OR, which binds more weakly. */
+function splitAtAnd(items: readonly Item[]): readonly (readonly Item[])[] {
+  const parts: Item[][] = [[]];
+  let isBetween = false;
+  for (const item of items) {
+    const word = item.text.toLowerCase();
+    if (word === 'or') return [items];
+    // `BETWEEN a AND b` has an AND of its own.
+    if (word === 'and' && !isBetween) parts.push([]);
+    else parts.at(-1)?.push(item);
+    if (word === 'between' || word === 'and') isBetween = word === 'between';
+  }
+  return parts;
 }

@@ -1,4 +1,4 @@
-import { NotSplittable, type Token, type TokenReader } from '../query/statement-tokens.js';
+import { NotSplittable, type Token, type TokenReader } from '../syntax/statement-tokens.js';
 import { isForbiddenWord, isKnownFunction } from './sql-functions.js';
 
 export interface Expression {

@@ -1,11 +1,15 @@
-import type { TokenRules } from '../query/statement-tokens.js';
+import { enclosed, lineComment, matching, quoted, whitespace } from '../syntax/scanners.js';
+import type { TokenRules } from '../syntax/statement-tokens.js';
 
 /** What ClickHouse's SQL is made of. Parameters (`{name:Type}`), lambdas and casts by `::` are not among it. */
 export const CLICKHOUSE_SQL: TokenRules = [
-  ['skipped', /(?:\s+|--[^\n]*|\/\*[^]*?\*\/)+/y],
-  ['quoted', /"(?:[^"\\]|\\[^])*"|`(?:[^`\\]|\\[^])*`/y],
-  ['text', /'(?:[^'\\]|\\[^]|'')*'/y],
-  ['number', /(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?(?!\w)/y],
-  ['name', /[A-Za-z_]\w*/y],
-  ['sign', /<=|>=|!=|<>|==|\|\||[-+*/%=<>(),.;[\]]/y],
+  ['skipped', whitespace],
+  ['skipped', lineComment('--')],
+  ['skipped', enclosed('/*', '*/')],
+  ['quoted', quoted('"')],
+  ['quoted', quoted('`')],
+  ['text', quoted("'", { isDoubled: true })],
+  ['number', matching(/(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?(?!\w)/y)],
+  ['name', matching(/[A-Za-z_]\w*/y)],
+  ['sign', matching(/<=|>=|!=|<>|==|\|\||[-+*/%=<>(),.;[\]]/y)],
 ];

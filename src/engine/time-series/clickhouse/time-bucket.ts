@@ -1,4 +1,4 @@
-import { NotSplittable, TokenReader } from '../query/statement-tokens.js';
+import { NotSplittable, TokenReader } from '../syntax/statement-tokens.js';
 import { readColumn } from './sql-expression.js';
 import { CLICKHOUSE_SQL } from './sql-tokens.js';
 

@@ -1,5 +1,5 @@
 import type { PreliminaryQuery, SubQuery } from '../provider.js';
-import { NotSplittable } from '../query/statement-tokens.js';
+import { NotSplittable } from '../syntax/statement-tokens.js';
 import type { RenderRequest } from './render-request.js';
 
 /** Ages of a window's start are asked for at these, so that a window that stands still is not asked about each second. */
@@ -35,7 +35,7 @@ export function askForInterval(
 }
 
 /** `name,start,end,interval|values`. */
-const LINE = /,(\d+),\d+,(\d+)\|[^|]*$/;
+const LINE = /,(\d{1,12}),\d{1,12},(\d{1,12})$/;
 
 /**
  * The seconds between stored points, the same for all series.
@@ -44,7 +44,7 @@ const LINE = /,(\d+),\d+,(\d+)\|[^|]*$/;
 export function intervalOf(responses: readonly Buffer[]): number {
   const lines = responses.flatMap((response) => response.toString().trim().split('\n'));
   const intervals = lines.map((line) => {
-    const [, start, interval] = LINE.exec(line) ?? [];
+    const [, start, interval] = LINE.exec(line.slice(0, Math.max(0, line.lastIndexOf('|')))) ?? [];
     return Number(start) % HOUR === Number(interval) % HOUR ? Number(interval) : NaN;
   });
   const [first = NaN] = intervals;

@@ -1,5 +1,4 @@
-import type { Provider, QueryRequest, RangeQuery, Reading, SubQuery } from '../provider.js';
-import { NotSplittable } from '../query/statement-tokens.js';
+import type { Provider, QueryRequest, RangeQuery, SubQuery } from '../provider.js';
 import { askForInterval, intervalOf } from './archive-interval.js';
 import {
   compareRenderSeries,
@@ -16,34 +15,24 @@ const OWN_CACHE_MS = 60_000;
 /** Graphite's `render`; `find` and everything else is the object cache's. */
 export const GRAPHITE: Provider = {
   concerns: (method, path) => (method === 'GET' || method === 'POST') && /\/render\/?$/.test(path),
-  read: (request) =>
-    reasoned(() => {
-      const render = readRenderRequest(request);
-      return {
-        type: 'ahead',
-        questions: askForInterval(render, (parameters) => subQuery(request, parameters)),
-        then: (responses) =>
-          reasoned(() => ({
-            type: 'range',
-            seriesQuery: queryOf(request, render, renderWindow(render, intervalOf(responses))),
-          })),
-      };
-    }),
+  read: (request) => {
+    const render = readRenderRequest(request);
+    return {
+      type: 'ahead',
+      questions: askForInterval(render, (parameters) => subQuery(request, parameters)),
+      then: (responses) => ({
+        type: 'range',
+        seriesQuery: queryOf(request, render, renderWindow(render, intervalOf(responses))),
+      }),
+    };
+  },
 };
-
-function reasoned(read: () => Reading): Reading {
-  try {
-    return read();
-  } catch (error) {
-    if (error instanceof NotSplittable) return { type: 'backend', reason: error.reason };
-    throw error;
-  }
-}
 
 function queryOf(request: QueryRequest, render: RenderRequest, window: RenderWindow): RangeQuery {
   const { grid, steps, interval, perPoint } = window;
   return {
     key: JSON.stringify([render.targets, interval, perPoint]),
+    text: render.targets.join(', '),
     grid,
     steps,
     whole: window.whole,

@@ -1,3 +1,6 @@
+import { matching, quoted, whitespace } from '../syntax/scanners.js';
+import { NotSplittable, type TokenRules, tokensOf } from '../syntax/statement-tokens.js';
+
 /** Functions whose value at a time depends on the series at that time only, and that keep every series. */
 const LOCAL = new Set(
   `absolute add aggregate aggregatewithwildcards alias aliasbymetric aliasbynode aliasbytags aliassub alpha aspercent
@@ -12,19 +15,25 @@ const LOCAL = new Set(
 /** These look at the point before as well, so the first one of a window has no value. */
 const OF_NEIGHBOURS = new Set(['derivative', 'nonnegativederivative', 'persecond']);
 
-export type TargetReading =
-  | { readonly isLocal: true; readonly looksBack: boolean }
-  | { readonly isLocal: false; readonly reason: string };
+/** Only calls matter here. Metric paths fall apart into names and other characters. */
+const TARGET: TokenRules = [
+  ['skipped', whitespace],
+  ['text', quoted('"')],
+  ['text', quoted("'")],
+  ['name', matching(/[A-Za-z_]\w*/y)],
+  ['sign', matching(/\d+|\S/y)],
+];
 
-const TEXTS = /"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'/g;
-const CALLED = /([A-Za-z_]\w*)\s*\(/g;
-
-/** Whether every point of a target stands for itself. */
-export function readTarget(target: string): TargetReading {
-  const text = target.replace(TEXTS, '0');
-  if (/["']/.test(text)) return { isLocal: false, reason: 'query-not-understood' };
-  const called = [...text.matchAll(CALLED)].map(([, name = '']) => name.toLowerCase());
+/**
+ * Whether a point of a target needs the point before it.
+ * @throws NotSplittable if a point may depend on more than that.
+ */
+export function looksBack(target: string): boolean {
+  const tokens = tokensOf(target, TARGET);
+  const called = tokens
+    .filter(({ type }, index) => type === 'name' && tokens[index + 1]?.text === '(')
+    .map(({ text }) => text.toLowerCase());
   const unknown = called.find((name) => !LOCAL.has(name) && !OF_NEIGHBOURS.has(name));
-  if (unknown !== undefined) return { isLocal: false, reason: `function-${unknown.slice(0, 40)}` };
-  return { isLocal: true, looksBack: called.some((name) => OF_NEIGHBOURS.has(name)) };
+  if (unknown !== undefined) throw new NotSplittable(`function-${unknown.slice(0, 40)}`);
+  return called.some((name) => OF_NEIGHBOURS.has(name));
 }

@@ -1,6 +1,6 @@
 import type { QueryRequest } from '../provider.js';
-import { NotSplittable } from '../query/statement-tokens.js';
-import { readTarget } from './graphite-target.js';
+import { NotSplittable } from '../syntax/statement-tokens.js';
+import { looksBack } from './graphite-target.js';
 import { graphiteTime } from './graphite-time.js';
 
 /** What `render` is asked for; times in seconds since 1970. */
@@ -28,7 +28,14 @@ export function readRenderRequest(request: QueryRequest): RenderRequest {
     throw new NotSplittable('parameters');
   if (from >= until || from >= now) throw new NotSplittable('window');
   const maxDataPoints = readMost(parameters.get('maxDataPoints'));
-  return { targets, from, until: Math.min(until, now), now, maxDataPoints, looksBack: readTargets(targets) };
+  return {
+    targets,
+    from,
+    until: Math.min(until, now),
+    now,
+    maxDataPoints,
+    looksBack: targets.map(looksBack).includes(true),
+  };
 }
 
 function readParameters({ search, body, contentType }: QueryRequest): URLSearchParams {
@@ -41,12 +48,6 @@ function readParameters({ search, body, contentType }: QueryRequest): URLSearchP
   }
   if (parameters.get('format') !== 'json') throw new NotSplittable('format');
   return parameters;
-}
-
-function readTargets(targets: readonly string[]): boolean {
-  const readings = targets.map(readTarget);
-  for (const reading of readings) if (!reading.isLocal) throw new NotSplittable(reading.reason);
-  return readings.some((reading) => reading.isLocal && reading.looksBack);
 }
 
 function readMost(text: string | null): number | undefined {

@@ -1,6 +1,7 @@
 import { delimitedPoints, splitPoints } from '../store/delimited-points.js';
 import type { JoinedSeries } from '../provider.js';
 import { UncacheableResponse, type Series } from '../series.js';
+import { JsonReader } from '../syntax/json-reader.js';
 import { lengthOf, timeOf, type StepGrid, type StepRange } from '../step-grid.js';
 
 const SEPARATOR = Buffer.from('], [');
@@ -18,23 +19,21 @@ export const GRAPHITE_POINTS = delimitedPoints({
 
 const DATA = Buffer.from(', "datapoints": [[');
 const DATA_END = Buffer.from(']]}');
-const TEXT = String.raw`"(?:[^"\\]|\\.)*"`;
-const SERIES_HEAD = new RegExp(`^\\{"target": ${TEXT}, "tags": \\{(?:${TEXT}: ${TEXT}(?:, )?)*\\}$`);
 
 /**
  * Reads `[{"target": …, "datapoints": [[1.5, 1700000000], …]}, …]`. A series is known by its place and what stands before its
  * points: nothing else says in which order they come.
- * @throws UnfitAnswer when a series has not exactly one point for each step.
+ * @throws UncacheableResponse when a series has not exactly one point for each step.
  */
 export function readRenderResponse(body: Buffer, steps: StepRange, grid: StepGrid): readonly Series[] {
   const series: Series[] = [];
-  if (body.toString('latin1') === '[]') return series;
+  if (body.toString('latin1', 0, 3) === '[]') return series;
   let at = 1;
   for (let place = 0; ; place++) {
     const headEnd = body.indexOf(DATA, at);
     const end = body.indexOf(DATA_END, headEnd);
     const head = body.toString('utf8', at, Math.max(at, headEnd));
-    if (headEnd < 0 || end < 0 || !SERIES_HEAD.test(head)) throw new UncacheableResponse('no-plain-answer');
+    if (headEnd < 0 || end < 0 || !isSeriesHead(head)) throw new UncacheableResponse('no-plain-answer');
     const points = body.subarray(headEnd + DATA.length, end);
     series.push({ metric: `${String(place)}${head}`, points: pointsOf(points, steps, grid) });
     at = end + DATA_END.length;
@@ -43,6 +42,18 @@ export function readRenderResponse(body: Buffer, steps: StepRange, grid: StepGri
     if (next !== ', ') throw new UncacheableResponse('no-plain-answer');
     at += 2;
   }
+}
+
+/** `{"target": "…", "tags": {…}`, without the closing brace of the series. */
+function isSeriesHead(head: string): boolean {
+  const reader = new JsonReader(Buffer.from(`${head}}`));
+  const names: string[] = [];
+  reader.members((name) => {
+    names.push(name);
+    if (name === 'tags') reader.members(() => reader.string());
+    else reader.string();
+  });
+  return reader.end() === '' && head.startsWith('{') && names.join() === 'target,tags';
 }
 
 function pointsOf(points: Buffer, steps: StepRange, grid: StepGrid): Buffer {

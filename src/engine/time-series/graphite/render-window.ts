@@ -1,4 +1,4 @@
-import { NotSplittable } from '../query/statement-tokens.js';
+import { NotSplittable } from '../syntax/statement-tokens.js';
 import type { StepGrid, StepRange } from '../step-grid.js';
 import type { RenderRequest } from './render-request.js';
 

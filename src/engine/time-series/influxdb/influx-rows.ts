@@ -30,7 +30,7 @@ export function emptyCells({ fill, columns }: BucketStatement): readonly string[
 
 /**
  * An empty text is filled with other things than a number, and nothing says which column has texts.
- * @throws UnfitAnswer
+ * @throws UncacheableResponse
  */
 export function requireFillable(points: Buffer, empty: readonly string[] | undefined): void {
   if (empty?.some((cell) => cell !== 'null') && points.includes(TEXT_CELL))

@@ -28,7 +28,7 @@ const DATES: TimeText = {
     return Number.isNaN(ms) ? undefined : ms;
   },
   // Without zeros at the end of the fraction.
-  write: (ms) => `"${new Date(ms).toISOString().replace(/\.?0*Z$/, 'Z')}"`,
+  write: (ms) => `"${new Date(ms).toISOString().replace(/\.?0{0,3}Z$/, 'Z')}"`,
 };
 
 const BY_EPOCH: ReadonlyMap<string, TimeText> = new Map([

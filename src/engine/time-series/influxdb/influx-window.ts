@@ -1,7 +1,7 @@
 import type { StepAlignment } from '../../../ir/cache-policy.js';
 import { alignBuckets, type AlignedWindow } from '../store/bucket-ends.js';
 import { gridOf, stepAt, timeOf, type StepGrid, type StepRange } from '../step-grid.js';
-import { NotSplittable } from '../query/statement-tokens.js';
+import { NotSplittable } from '../syntax/statement-tokens.js';
 import type { BucketStatement } from './influxql-statement.js';
 import type { TimeBounds } from './influxql-time.js';
 

@@ -20,8 +20,9 @@ export function writeInfluxResponse(
   { statements, rowsOf }: { statements: number; rowsOf: (series: JoinedSeries) => readonly Buffer[] },
 ): readonly Buffer[] {
   const parts: Buffer[] = [Buffer.from('{"results":[')];
+  const byStatement = Map.groupBy(series, ({ metric }) => statementOf(metric));
   for (let statement = 0; statement < statements; statement++) {
-    const own = series.filter(({ metric }) => statementOf(metric) === statement);
+    const own = byStatement.get(statement) ?? [];
     parts.push(Buffer.from(`${statement > 0 ? ',' : ''}{"statement_id":${String(statement)}`));
     for (const [index, one] of own.entries()) {
       const head = one.metric.slice(one.metric.indexOf('{'));

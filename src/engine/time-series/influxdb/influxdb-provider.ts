@@ -1,7 +1,7 @@
-import type { Provider, QueryRequest, RangeQuery } from '../provider.js';
+import type { JoinedSeries, Provider, QueryRequest, RangeQuery } from '../provider.js';
 import { alignmentOf, statementHints } from '../query/query-hints.js';
-import { NotSplittable } from '../query/statement-tokens.js';
-import type { StepRange } from '../step-grid.js';
+import { NotSplittable } from '../syntax/statement-tokens.js';
+import { lengthOf, type StepRange } from '../step-grid.js';
 import { fluxQueryOf } from './flux/flux-query.js';
 import { readInfluxResponse } from './influx-response.js';
 import { InfluxForm } from './influx-form.js';
@@ -18,17 +18,10 @@ const isFlux = (path: string): boolean => path.endsWith('/api/v2/query');
 export const INFLUXDB: Provider = {
   concerns: (method, path) =>
     path.endsWith('/query') && (method === 'POST' || (method === 'GET' && !isFlux(path))),
-  read: (request) => {
-    try {
-      return {
-        type: 'range',
-        seriesQuery: isFlux(request.path) ? fluxQueryOf(request) : queryOf(request),
-      };
-    } catch (error) {
-      if (error instanceof NotSplittable) return { type: 'backend', reason: error.reason };
-      throw error;
-    }
-  },
+  read: (request) => ({
+    type: 'range',
+    seriesQuery: isFlux(request.path) ? fluxQueryOf(request) : queryOf(request),
+  }),
 };
 
 /** Parameters that are understood; others may ask for another kind of response. */
@@ -51,6 +44,7 @@ function queryOf(request: QueryRequest): RangeQuery {
   const empty = statements.map(emptyCells);
   return {
     key: JSON.stringify([window.grid, form.others, statements.map((statement) => textOf(statement))]),
+    text: form.get('q'),
     ...window,
     // A bucket has its time at its start.
     lookaheadMs: window.grid.stepMs,
@@ -67,16 +61,30 @@ function queryOf(request: QueryRequest): RangeQuery {
     },
     compare: compareInfluxSeries,
     write: (frame, series) =>
-      writeInfluxResponse(frame, series, {
-        statements: statements.length,
-        rowsOf: ({ metric, chunks }) => {
-          const [statement, cells] = [statements[statementOf(metric)], empty[statementOf(metric)]];
-          return statement && cells
-            ? fillRows(chunks, { ...window, times, statement, empty: cells })
-            : chunks;
-        },
-      }),
+      exceedsFillLimit(series, window.steps, empty)
+        ? undefined
+        : writeInfluxResponse(frame, series, {
+            statements: statements.length,
+            rowsOf: ({ metric, chunks }) => {
+              const [statement, cells] = [statements[statementOf(metric)], empty[statementOf(metric)]];
+              return statement && cells
+                ? fillRows(chunks, { ...window, times, statement, empty: cells })
+                : chunks;
+            },
+          }),
   };
+}
+
+/** A sparse response grows to one row for each series and bucket. */
+const MAX_FILLED_ROWS = 1_000_000;
+
+function exceedsFillLimit(
+  series: readonly JoinedSeries[],
+  steps: StepRange,
+  empty: readonly unknown[],
+): boolean {
+  const filled = series.filter(({ metric }) => empty[statementOf(metric)] !== undefined);
+  return filled.length * lengthOf(steps) > MAX_FILLED_ROWS;
 }
 
 function timesOf(epoch: string, { grid }: InfluxWindow, statements: readonly BucketStatement[]): TimeText {

@@ -1,4 +1,4 @@
-import { NotSplittable, type TokenReader } from '../query/statement-tokens.js';
+import { NotSplittable, type TokenReader } from '../syntax/statement-tokens.js';
 
 /** What a column of a SELECT says of a bucket without data. */
 export type InfluxColumn =
@@ -36,7 +36,10 @@ function readExpression(reader: TokenReader): InfluxColumn {
 }
 
 function readOperand(reader: TokenReader): InfluxColumn {
-  if (reader.accept('-')) return ofComputed(readOperand(reader));
+  if (reader.is('-')) {
+    while (reader.is('-')) reader.next();
+    return ofComputed(readOperand(reader));
+  }
   if (reader.accept('(')) {
     const inner = readExpression(reader);
     reader.expect(')');

@@ -1,4 +1,4 @@
-import { NotSplittable, type TokenReader } from '../query/statement-tokens.js';
+import { NotSplittable, type TokenReader } from '../syntax/statement-tokens.js';
 import { intersect, readTimeBound, type TimeBounds } from './influxql-time.js';
 
 /** A WHERE: the window, and everything else that must hold, as it was written. */
@@ -14,20 +14,20 @@ export function readConditions(reader: TokenReader, nowMs: number): Conditions {
   const start = reader.position;
   const first = readConjunction(reader, nowMs);
   if (!reader.is('or')) return first;
-  let alternatives = [first];
-  while (reader.accept('or')) alternatives = [...alternatives, readConjunction(reader, nowMs)];
+  const alternatives = [first];
+  while (reader.accept('or')) alternatives.push(readConjunction(reader, nowMs));
   if (alternatives.some(({ bounds }) => bounds.lower !== undefined || bounds.upper !== undefined))
     throw new NotSplittable('time-condition');
   return { bounds: {}, others: [reader.statement.slice(start, reader.lastEnd)] };
 }
 
 function readConjunction(reader: TokenReader, nowMs: number): Conditions {
-  let all = readCondition(reader, nowMs);
-  while (reader.accept('and')) {
-    const next = readCondition(reader, nowMs);
-    all = { bounds: intersect(all.bounds, next.bounds), others: [...all.others, ...next.others] };
-  }
-  return all;
+  const all = [readCondition(reader, nowMs)];
+  while (reader.accept('and')) all.push(readCondition(reader, nowMs));
+  return {
+    bounds: all.map(({ bounds }) => bounds).reduce(intersect),
+    others: all.flatMap(({ others }) => others),
+  };
 }
 
 function readCondition(reader: TokenReader, nowMs: number): Conditions {

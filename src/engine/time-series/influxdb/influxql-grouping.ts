@@ -1,4 +1,4 @@
-import { NotSplittable, type TokenReader } from '../query/statement-tokens.js';
+import { NotSplittable, type TokenReader } from '../syntax/statement-tokens.js';
 import { nanosecondsOf } from './influxql-tokens.js';
 
 /** What becomes of buckets without data: no row, null, or a whole number. */
@@ -63,7 +63,9 @@ function readBuckets(reader: TokenReader): Buckets {
 function readMs(reader: TokenReader): number {
   const ns = nanosecondsOf(reader.expectType('duration').text);
   if (ns % NS_PER_MS !== 0n) throw new NotSplittable('interval');
-  return Number(ns / NS_PER_MS);
+  const ms = Number(ns / NS_PER_MS);
+  if (!Number.isSafeInteger(ms)) throw new NotSplittable('interval');
+  return ms;
 }
 
 function readFill(reader: TokenReader): Fill {

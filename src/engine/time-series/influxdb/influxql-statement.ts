@@ -1,5 +1,5 @@
 import { INFLUXQL } from './influxql-tokens.js';
-import { NotSplittable, TokenReader } from '../query/statement-tokens.js';
+import { NotSplittable, TokenReader } from '../syntax/statement-tokens.js';
 import { readColumns, type InfluxColumn } from './influxql-columns.js';
 import { readConditions } from './influxql-conditions.js';
 import type { TimeBounds } from './influxql-time.js';

@@ -1,4 +1,4 @@
-import { NotSplittable, type TokenReader } from '../query/statement-tokens.js';
+import { NotSplittable, type TokenReader } from '../syntax/statement-tokens.js';
 import { nanosecondsOf } from './influxql-tokens.js';
 
 /** Bounds of a window in ns since 1970, both included. */

@@ -1,15 +1,18 @@
-import type { TokenRules } from '../query/statement-tokens.js';
+import { enclosed, lineComment, matching, quoted, regexLiteral, whitespace } from '../syntax/scanners.js';
+import type { TokenRules } from '../syntax/statement-tokens.js';
 
 /** What InfluxQL is made of. Bound parameters (`$name`) and patterns in place of a name are not among it. */
 export const INFLUXQL: TokenRules = [
-  ['skipped', /(?:\s+|--[^\n]*|\/\*[^]*?\*\/)+/y],
-  ['quoted', /"(?:[^"\\\n]|\\["\\n])*"/y],
-  ['text', /'(?:[^'\\\n]|\\['\\n])*'/y],
-  ['regex', /(?<=[=!]~\s*)\/(?:[^/\\\n]|\\[^\n])*\//y],
-  ['duration', /(?:\d+(?:ns|ms|[uµsmhdw]))+(?!\w)/y],
-  ['number', /(?:\d+(?:\.\d+)?|\.\d+)(?!\w)/y],
-  ['name', /[A-Za-z_]\w*/y],
-  ['sign', /::|[<>!]=|<>|[=!]~|[-+*/%=<>(),.;]/y],
+  ['skipped', whitespace],
+  ['skipped', lineComment('--')],
+  ['skipped', enclosed('/*', '*/')],
+  ['quoted', quoted('"', { escapes: '"\\n', forbidden: '\n' })],
+  ['text', quoted("'", { escapes: "'\\n", forbidden: '\n' })],
+  ['regex', regexLiteral],
+  ['duration', matching(/(?:\d+(?:ns|ms|[uµsmhdw]))+(?!\w)/y)],
+  ['number', matching(/(?:\d+(?:\.\d+)?|\.\d+)(?!\w)/y)],
+  ['name', matching(/[A-Za-z_]\w*/y)],
+  ['sign', matching(/::|[<>!]=|<>|[=!]~|[-+*/%=<>(),.;]/y)],
 ];
 
 const NANOSECONDS: Readonly<Record<string, bigint>> = {
@@ -27,7 +30,7 @@ const NANOSECONDS: Readonly<Record<string, bigint>> = {
 /** `1h30m` in ns. */
 export function nanosecondsOf(duration: string): bigint {
   let total = 0n;
-  for (const [, count = '0', unit = 'ns'] of duration.matchAll(/(\d+)(ns|ms|[uµsmhdw])/g))
+  for (const [, count = '0', unit = 'ns'] of duration.matchAll(/(\d{1,64})(ns|ms|[uµsmhdw])/g))
     total += BigInt(count) * (NANOSECONDS[unit] ?? 0n);
   return total;
 }

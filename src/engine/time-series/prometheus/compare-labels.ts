@@ -1,42 +1,38 @@
-type Labels = readonly (readonly [name: string, value: string])[];
+import { TextMemo } from '../text-memo.js';
+import { quoted } from '../syntax/scanners.js';
 
-/** Labels of the series that were compared last: sorting asks for each of them many times. */
-const KEPT_LABELS = 4096;
-const known = new Map<string, Labels>();
+/** Name, value, name, value, … */
+type Labels = readonly string[];
 
-/** As Prometheus sorts series: by name, then value, of one label after the other, by bytes. */
+/** Sorting asks for the labels of each series many times. */
+const known = new TextMemo<Labels>(4096);
+const string = quoted('"');
+
+/** The order of Prometheus: by name, then by value, of one label after the other, bytewise. Floats precede histograms. */
 export function compareLabels(metric: string, other: string): number {
-  const [a, b] = [labelsOf(metric), labelsOf(other)];
-  for (const [index, [name, value]] of a.entries()) {
+  const [a, b] = [known.get(metric, readLabels), known.get(other, readLabels)];
+  for (const [index, text] of a.entries()) {
     const counterpart = b[index];
-    if (!counterpart) return 1;
-    const difference = compareText(name, counterpart[0]) || compareText(value, counterpart[1]);
-    if (difference !== 0) return difference;
+    if (counterpart === undefined) return 1;
+    if (text !== counterpart) return Buffer.compare(Buffer.from(text), Buffer.from(counterpart));
   }
-  return a.length - b.length;
+  return a.length - b.length || metric.length - other.length;
 }
 
-function labelsOf(metric: string): Labels {
-  const found = known.get(metric);
-  if (found) return found;
-  if (known.size >= KEPT_LABELS) known.clear();
-  const labels = readLabels(metric);
-  known.set(metric, labels);
+/** The members whose values are strings. `JSON.parse` would put numeric names first. */
+function readLabels(metric: string): Labels {
+  const labels: string[] = [];
+  let [previousStart, previousEnd] = [0, -2];
+  for (let start = metric.indexOf('"'); start >= 0; start = metric.indexOf('"', previousEnd)) {
+    const end = string(metric, start);
+    if (end < start) break;
+    if (start === previousEnd + 1 && metric[previousEnd] === ':')
+      labels.push(textOf(metric.slice(previousStart, previousEnd)), textOf(metric.slice(start, end)));
+    [previousStart, previousEnd] = [start, end];
+  }
   return labels;
 }
 
-/** JSON.parse would put names that are numbers first. */
-function readLabels(metric: string): Labels {
-  return [...metric.matchAll(/"((?:[^"\\]|\\.)*)":"((?:[^"\\]|\\.)*)"/g)].map(([, name = '', value = '']) => [
-    textOf(name),
-    textOf(value),
-  ]);
-}
-
-function textOf(escaped: string): string {
-  return escaped.includes('\\') ? String(JSON.parse(`"${escaped}"`)) : escaped;
-}
-
-function compareText(a: string, b: string): number {
-  return a === b ? 0 : Buffer.compare(Buffer.from(a), Buffer.from(b));
+function textOf(literal: string): string {
+  return literal.includes('\\') ? String(JSON.parse(literal)) : literal.slice(1, -1);
 }

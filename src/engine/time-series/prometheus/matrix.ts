@@ -1,63 +1,124 @@
 import { type Series, type SeriesResponse, UncacheableResponse } from '../series.js';
-import { NOTES } from './query-notes.js';
+import { JsonReader, OPEN_ARRAY, OPEN_OBJECT } from '../syntax/json-reader.js';
+import { MAX_TIME_LENGTH } from './points.js';
+import { isNoteList, readNotes } from './query-notes.js';
 
-const HEAD = /^\s*\{"status":"success",(?:"isPartial":false,)?"data":\{"resultType":"matrix","result":\[/;
-// Thanos says that it has analysed nothing; VictoriaMetrics how many series it has fetched, and how long that took.
-const TAIL = new RegExp(
-  String.raw`^\](?:,"analysis":\{\})?\}(?:,"stats":\{"seriesFetched":[^{}]*\})?${NOTES}?\}\s*$`,
-);
-const LONGEST_HEAD = 200;
-const LONGEST_TAIL = 8192;
+/** A series may have floats and native histograms. Its histograms are stored as a second series, whose name ends with this. */
+export const HISTOGRAMS = 'h';
 
-const METRIC = Buffer.from('{"metric":{');
-const VALUES = Buffer.from(',"values":[[');
-const QUOTE = 0x22;
-const BACKSLASH = 0x5c;
-const CLOSING_BRACE = 0x7d;
+/** Of everything around the series, which is stored with every block. */
+const MAX_FRAME_LENGTH = 8192;
+
+/** The members of an object as compact text, before and after the one that holds the series. */
+interface Around {
+  readonly head: string;
+  readonly tail: string;
+}
 
 /**
- * Reads `{"status":"success","data":{"resultType":"matrix","result":[…]}}`.
- * @throws UnfitAnswer
+ * Reads `{"status":"success","data":{"resultType":"matrix","result":[…]}}`, with any whitespace and any order of members.
+ * @throws UncacheableResponse
  */
 export function readMatrix(body: Buffer): SeriesResponse {
-  const head = HEAD.exec(body.toString('latin1', 0, LONGEST_HEAD))?.[0];
-  if (head === undefined) throw new UncacheableResponse('no-plain-matrix');
+  const reader = new JsonReader(body);
   const series: Series[] = [];
-  let at = head.length;
-  while (startsWith(body, METRIC, at)) {
-    const metricAt = at + METRIC.length - 1;
-    const metricEnd = endOfLabels(body, metricAt);
-    // A series of histograms has other points.
-    if (!startsWith(body, VALUES, metricEnd)) throw new UncacheableResponse('series-without-values');
-    const pointsAt = metricEnd + VALUES.length - 1;
-    const pointsEnd = body.indexOf(']]', pointsAt);
-    if (pointsEnd < 0 || body[pointsEnd + 2] !== CLOSING_BRACE)
-      throw new UncacheableResponse('points-without-an-end');
-    series.push({
-      metric: body.toString('utf8', metricAt, metricEnd),
-      points: body.subarray(pointsAt, pointsEnd + 1),
+  let notes = '';
+  const readResult = (): Around => {
+    reader.items(() => series.push(...readSeries(reader)));
+    return { head: '[', tail: ']' };
+  };
+  const readData = (): Around =>
+    readAround(reader, ['result', readResult], 'resultType', (name) => member(reader, name, DATA_MEMBERS));
+  const { head, tail } = readAround(reader, ['data', readData], 'status', (name) => {
+    if (!isNoteList(name)) return member(reader, name, TOP_MEMBERS);
+    notes += `,"${name}":${reader.raw(() => readNotes(reader)).toString()}`;
+    return undefined;
+  });
+  const frame = { head, tail: `${tail.slice(0, -1)}${notes}}${reader.end()}` };
+  if (frame.head.length + frame.tail.length > MAX_FRAME_LENGTH)
+    throw new UncacheableResponse('more-than-a-matrix');
+  return { frame, series };
+}
+
+type Members = ReadonlyMap<string, (value: string) => boolean>;
+
+/** Any other member may describe the whole window. */
+const TOP_MEMBERS: Members = new Map([
+  ['status', (value: string): boolean => value === '"success"'],
+  ['isPartial', (value) => value === 'false'],
+  // VictoriaMetrics reports how many series it has read, and how long that took.
+  ['stats', (value) => value.includes('"seriesFetched":') && !/[[{]|"infos"|"warnings"/.test(value.slice(1))],
+]);
+const DATA_MEMBERS: Members = new Map([
+  ['resultType', (value: string): boolean => value === '"matrix"'],
+  // Thanos.
+  ['analysis', (value) => value === '{}'],
+]);
+
+function member(reader: JsonReader, name: string, known: Members): string {
+  const isPlain = known.get(name);
+  if (!isPlain) throw new UncacheableResponse('more-than-a-matrix');
+  const value = reader.verbatim();
+  if (!isPlain(new JsonReader(value).raw().toString())) throw new UncacheableResponse('no-plain-matrix');
+  return `"${name}":${value.toString()}`;
+}
+
+function readAround(
+  reader: JsonReader,
+  [innerName, readInner]: readonly [name: string, read: () => Around],
+  required: string,
+  readOther: (name: string) => string | undefined,
+): Around {
+  const seen = new Set<string>();
+  let [head, tail] = ['{', ''];
+  reader.members((name) => {
+    if (seen.has(name)) throw new UncacheableResponse('no-plain-matrix');
+    seen.add(name);
+    if (name === innerName) {
+      const inner = readInner();
+      [head, tail] = [`${head}"${name}":${inner.head}`, inner.tail];
+      return;
+    }
+    const text = readOther(name);
+    if (text !== undefined && seen.has(innerName)) tail += `,${text}`;
+    else if (text !== undefined) head += `${text},`;
+  });
+  if (!seen.has(innerName) || !seen.has(required)) throw new UncacheableResponse('no-plain-matrix');
+  return { head, tail: `${tail}}` };
+}
+
+function readSeries(reader: JsonReader): readonly Series[] {
+  const found: { metric?: string; values?: Buffer; histograms?: Buffer } = {};
+  reader.members((name) => {
+    if (name in found) throw new UncacheableResponse('no-plain-matrix');
+    if (name === 'metric' && reader.peek() === OPEN_OBJECT) found.metric = reader.raw().toString();
+    else if (name === 'values' || name === 'histograms') found[name] = readPoints(reader, name);
+    else throw new UncacheableResponse('more-than-a-matrix');
+  });
+  const { metric, values, histograms } = found;
+  if (metric === undefined || (!values && !histograms))
+    throw new UncacheableResponse('series-without-values');
+  return [
+    ...(values ? [{ metric, points: values }] : []),
+    ...(histograms ? [{ metric: metric + HISTOGRAMS, points: histograms }] : []),
+  ];
+}
+
+/** Points are later found by their brackets, so only the expected ones may occur. */
+function readPoints(reader: JsonReader, kind: 'values' | 'histograms'): Buffer {
+  const { quotedBrackets } = reader;
+  const text = reader.raw(() => {
+    reader.items(() => {
+      const { objects } = reader;
+      const first = reader.pair(MAX_TIME_LENGTH);
+      const isPlain =
+        kind === 'values'
+          ? first !== OPEN_ARRAY && first !== OPEN_OBJECT
+          : first === OPEN_OBJECT && reader.objects === objects + 1;
+      if (!isPlain) throw new UncacheableResponse('unknown-points');
     });
-    at = pointsEnd + 3;
-    if (body[at] !== 0x2c) break;
-    at += 1;
-  }
-  const tail = body.toString('utf8', at, Math.min(body.length, at + LONGEST_TAIL));
-  if (!TAIL.test(tail)) throw new UncacheableResponse('more-than-a-matrix');
-  return { frame: { head, tail }, series };
-}
-
-function startsWith(body: Buffer, text: Buffer, at: number): boolean {
-  return at + text.length <= body.length && text.compare(body, at, at + text.length) === 0;
-}
-
-/** Labels are texts in one object; a brace may stand in a text. */
-function endOfLabels(body: Buffer, start: number): number {
-  let inText = false;
-  for (let at = start; at < body.length; at += 1) {
-    const byte = body[at];
-    if (inText && byte === BACKSLASH) at += 1;
-    else if (byte === QUOTE) inText = !inText;
-    else if (!inText && byte === CLOSING_BRACE) return at + 1;
-  }
-  throw new UncacheableResponse('labels-without-an-end');
+  });
+  if (reader.quotedBrackets !== quotedBrackets) throw new UncacheableResponse('unknown-points');
+  if (text.length === 2) throw new UncacheableResponse('series-without-values');
+  return text.subarray(1, -1);
 }

@@ -1,4 +1,6 @@
 import type { ObjectQuery } from '../provider.js';
+import { JsonReader } from '../syntax/json-reader.js';
+import { NotSplittable, TOO_COMPLEX } from '../syntax/statement-tokens.js';
 import { readTime } from './times.js';
 import { windowDependence } from './window-dependence.js';
 
@@ -14,6 +16,7 @@ export function objectQuery(endpoint: string, parameters: URLSearchParams): Obje
   relevant.sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0));
   return {
     key: JSON.stringify([endpoint, relevant]),
+    text: parameters.get('query') ?? parameters.getAll('match[]').join(', '),
     ttlMs: endpoint === 'query' ? NOW_MS : NAMES_MS,
     settledAtMs: endpoint === 'query' ? lastRead(parameters) : undefined,
     isWhole,
@@ -24,20 +27,26 @@ export function objectQuery(endpoint: string, parameters: URLSearchParams): Obje
 function lastRead(parameters: URLSearchParams): number | undefined {
   const timeMs = readTime(parameters.get('time') ?? '');
   const dependence = windowDependence(parameters.get('query') ?? '');
+  if (!dependence.splittable && dependence.reason === TOO_COMPLEX) throw new NotSplittable(TOO_COMPLEX);
   if (timeMs === undefined || !dependence.splittable) return undefined;
   return Math.max(timeMs + dependence.lookaheadMs, dependence.pinnedMs ?? timeMs);
 }
 
-const SUCCESS = Buffer.from('{"status":"success"');
-const NEVER_STORED = ['"warnings":[', '"isPartial":true'];
-
+/** Valid JSON that reports success, without warnings and not partial. */
 function isWhole(body: Buffer): boolean {
-  return (
-    body.subarray(0, SUCCESS.length).equals(SUCCESS) &&
-    body
-      .toString('latin1', body.length - 2)
-      .trimEnd()
-      .endsWith('}') &&
-    !NEVER_STORED.some((text) => body.includes(text))
-  );
+  const reader = new JsonReader(body);
+  const members = new Map<string, string>();
+  try {
+    reader.members((name) => {
+      if (DECIDING.has(name)) members.set(name, reader.raw().toString());
+      else reader.skip();
+    });
+    reader.end();
+  } catch {
+    return false;
+  }
+  const hasWarnings = !['[]', 'null'].includes(members.get('warnings') ?? 'null');
+  return members.get('status') === '"success"' && members.get('isPartial') !== 'true' && !hasWarnings;
 }
+
+const DECIDING = new Set(['status', 'warnings', 'isPartial']);

@@ -1,51 +1,69 @@
+/**
+ * The points of a series as compact JSON, in the order of their times. They are searched and cut as text, so a response is made by
+ * copying. Floats are `[1700000000,"1"],[1700000015.5,"2"]`: each has exactly one `[`. Native histograms are
+ * `[1700000000,{"count":"3","buckets":[[0,"1","2","3"]]}]`: each has exactly one `{`.
+ */
 import type { PointFormat } from '../provider.js';
 
-/**
- * Points of a series as Prometheus writes them, `[1700000000,"1"],[1700000015.5,"2"]`, in the order of their times. They
- * are searched and cut as text, so a response is made by copying. No value has a bracket in it.
- */
 const OPENING = 0x5b;
 const COMMA = 0x2c;
+const OPEN_HISTOGRAM = 0x7b;
+const CLOSE_HISTOGRAM = 0x7d;
 
-/** Time in ms of the point that begins at `at`; undefined when none does. */
+/** Of a timestamp, in characters. */
+export const MAX_TIME_LENGTH = 32;
+
+/** The time in ms of the point that begins at `at`; undefined if none does. */
 export function timeOfPoint(points: Buffer, at: number): number | undefined {
   const comma = points[at] === OPENING ? points.indexOf(COMMA, at) : -1;
-  if (comma < 0 || comma - at > 24) return undefined;
+  if (comma < 0 || comma - at - 1 > MAX_TIME_LENGTH) return undefined;
   const seconds = Number(points.toString('latin1', at + 1, comma));
   return Number.isFinite(seconds) ? Math.round(seconds * 1000) : undefined;
 }
 
 export function lastTime(points: Buffer): number | undefined {
-  return timeOfPoint(points, points.lastIndexOf(OPENING));
+  const before = areHistograms(points) ? points.lastIndexOf(OPEN_HISTOGRAM) : points.length;
+  return timeOfPoint(points, points.lastIndexOf(OPENING, before));
 }
 
 /** The points from one time to another, both included: a view, without commas around it. */
 export function cropPoints(points: Buffer, fromMs: number, toMs: number): Buffer {
   const start = firstPointFrom(points, fromMs);
   const end = firstPointFrom(points, toMs + 1);
-  // In front of a later point is the comma that parts it from those that stay.
+  // A comma precedes the first point that is left out.
   return points.subarray(start, end === points.length ? end : Math.max(start, end - 1));
 }
 
-/** Where the first point at or after a time begins; the length when there is none. */
+function areHistograms(points: Buffer): boolean {
+  return points[points.length - 2] === CLOSE_HISTOGRAM;
+}
+
+/** Where the first point at or after a position begins; -1 if there is none. */
+function nextPoint(points: Buffer, from: number): number {
+  if (!areHistograms(points)) return points.indexOf(OPENING, from);
+  for (let at = points.indexOf(OPEN_HISTOGRAM, from); at >= 0; at = points.indexOf(OPEN_HISTOGRAM, at + 1)) {
+    const start = points.lastIndexOf(OPENING, at);
+    if (start >= from) return start;
+  }
+  return -1;
+}
+
+/** Where the first point at or after a time begins; the length if there is none. */
 function firstPointFrom(points: Buffer, ms: number): number {
+  let found = points.length;
   let low = 0;
   let high = points.length;
   while (low < high) {
-    const middle = points.indexOf(OPENING, (low + high) >>> 1);
-    if (middle < 0 || middle >= high) {
-      // The second half has no other beginning: look at what begins in the first one, from its start.
-      const at = points.indexOf(OPENING, low);
-      if (at < 0 || at >= high) return high;
-      if ((timeOfPoint(points, at) ?? ms) >= ms) return at;
-      low = at + 1;
-    } else if ((timeOfPoint(points, middle) ?? ms) >= ms) {
+    const middle = (low + high) >>> 1;
+    const at = nextPoint(points, middle);
+    const isInside = at >= 0 && at < high;
+    if (isInside && (timeOfPoint(points, at) ?? ms) < ms) low = at + 1;
+    else {
+      if (isInside) found = at;
       high = middle;
-    } else {
-      low = middle + 1;
     }
   }
-  return high;
+  return found;
 }
 
 export const PROMETHEUS_POINTS: PointFormat = {

@@ -1,11 +1,12 @@
 import type { Provider, QueryRequest, RangeQuery, Reading, SubQuery } from '../provider.js';
-import { alignmentOf, readHints } from '../query/query-hints.js';
+import { alignmentOf, statementHints } from '../query/query-hints.js';
 import { timeOf, type StepGrid, type StepRange } from '../step-grid.js';
+import { TextMemo } from '../text-memo.js';
 import { compareLabels } from './compare-labels.js';
 import { readMatrix } from './matrix.js';
 import { objectQuery } from './object-request.js';
 import { PROMETHEUS_POINTS } from './points.js';
-import { commentsOf } from './promql-words.js';
+import { PROMQL } from './promql-words.js';
 import { addWarning, joinFrames } from './query-notes.js';
 import { readRangeRequest, sizeOfRange, type RangeRequest } from './range-request.js';
 import { windowDependence, type WindowDependence } from './window-dependence.js';
@@ -33,28 +34,18 @@ export const PROMETHEUS: Provider = {
 
 function readRange(request: QueryRequest, parameters: URLSearchParams): Reading {
   const query = parameters.get('query') ?? '';
-  const hints = readHints(commentsOf(query));
+  const dependence = dependences.get(query, windowDependence);
+  const hints = dependence.splittable ? statementHints(query, PROMQL) : {};
   const range = readRangeRequest(parameters, alignmentOf(hints, request));
   const size = sizeOfRange(parameters);
   if (typeof range === 'string') return { type: 'backend', reason: range, size };
-  const dependence = dependenceOf(query);
   return dependence.splittable
     ? { type: 'range', seriesQuery: { ...queryOf(request, range, dependence), hints } }
     : { type: 'backend', reason: dependence.reason, size };
 }
 
-const KEPT_QUERIES = 1024;
-const known = new Map<string, WindowDependence>();
-
 /** A dashboard asks for other windows of the same queries. */
-function dependenceOf(query: string): WindowDependence {
-  const found = known.get(query);
-  if (found) return found;
-  if (known.size >= KEPT_QUERIES) known.clear();
-  const dependence = windowDependence(query);
-  known.set(query, dependence);
-  return dependence;
-}
+const dependences = new TextMemo<WindowDependence>(1024);
 
 function queryOf(
   request: QueryRequest,
@@ -63,6 +54,7 @@ function queryOf(
 ): RangeQuery {
   return {
     key: JSON.stringify([query, grid, others]),
+    text: query,
     grid,
     steps,
     lookaheadMs,
@@ -96,7 +88,10 @@ function askFor({ path, search, body }: QueryRequest, grid: StepGrid, steps: Ste
 }
 
 function withoutWindow(form: string): string {
-  return form.replace(/(?<=^|&)(?:start|end|step)=[^&]*&?/g, '');
+  return form
+    .split('&')
+    .filter((pair) => !/^(?:start|end|step)=/.test(pair))
+    .join('&');
 }
 
 /** Prometheus reads seconds with a fraction; ms are exact in it. */

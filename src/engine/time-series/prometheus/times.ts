@@ -1,6 +1,6 @@
 import { prometheusDuration } from './duration.js';
 
-const SECONDS = /^[+-]?(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?$/;
+const SECONDS = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?$/;
 const RFC_3339 = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.(\d+))?(?:Z|[+-]\d\d:\d\d)$/;
 
 /** Seconds since 1970, rounded to ms as Prometheus does, or RFC 3339; undefined when it is neither, or finer than ms. */

@@ -1,3 +1,4 @@
+import { NotSplittable } from '../syntax/statement-tokens.js';
 import { prometheusDuration } from './duration.js';
 import { promqlWords, type Word } from './promql-words.js';
 
@@ -31,13 +32,19 @@ const KNOWN = new Set(
  * of a newer Prometheus costs speed, never a wrong response.
  */
 export function windowDependence(query: string): WindowDependence {
-  const words = promqlWords(query);
-  if (!words) return { splittable: false, reason: 'query-not-understood' };
+  try {
+    return dependenceOf(promqlWords(query));
+  } catch (error) {
+    if (error instanceof NotSplittable) return { splittable: false, reason: error.reason };
+    throw error;
+  }
+}
+
+function dependenceOf(words: readonly Word[]): WindowDependence {
   let lookaheadMs = 0;
   let pinnedMs: number | undefined;
   for (const [index, word] of words.entries()) {
-    if (isCalled(words, index) && !KNOWN.has(word.text))
-      return { splittable: false, reason: `function-${word.text}` };
+    if (isUnknown(words, index)) return { splittable: false, reason: `function-${word.text.slice(0, 50)}` };
     if (word.text === '@') {
       const time = signedNumber(words, index + 1);
       if (time === undefined) return { splittable: false, reason: 'at-modifier' };
@@ -52,8 +59,11 @@ export function windowDependence(query: string): WindowDependence {
   return { splittable: true, lookaheadMs, pinnedMs };
 }
 
-function isCalled(words: readonly Word[], index: number): boolean {
-  return words[index]?.type === 'name' && words[index + 1]?.text === '(';
+/** The modifier `smoothed` reads samples after the time of its step. */
+function isUnknown(words: readonly Word[], index: number): boolean {
+  const word = words[index];
+  if (word?.type !== 'name') return false;
+  return word.text === 'smoothed' || (words[index + 1]?.text === '(' && !KNOWN.has(word.text));
 }
 
 function isNegativeOffset(words: readonly Word[], index: number): boolean {

@@ -4,6 +4,8 @@ import { BypassTap } from '../../cache/fetch/bypass-tap.js';
 import { cacheUriOf, keyPart } from '../../cache/keys/cache-keys.js';
 import type { CachePlan } from '../../cache/cache-plan.js';
 import type { CacheStore } from '../../cache/stores/cache-store.js';
+import { SERIES_KEY_PREFIX } from '../../cache/stores/series-key.js';
+import { TextMemo } from '../text-memo.js';
 import type { Exchange } from '../../exchange/exchange.js';
 import { type CacheVerdict, FETCH } from '../../exchange/contracts/response-cache.js';
 
@@ -32,28 +34,22 @@ export interface SeriesIdentity {
 }
 
 const DEFAULT_TTL_MS = 6 * 3_600_000;
-const KEPT_DIGESTS = 4096;
-const digests = new Map<string, string>();
+/** A dashboard that refreshes has the same key each time. */
+const digests = new TextMemo<string>(4096);
 
 /** @param query everything that the response depends on but the window and who asks. */
 export function identityOf({ exchange, plan, store, tenant }: ClientQuery, query: string): SeriesIdentity {
   const { path, queryStart } = exchange.request;
   const authority = exchange.originalAuthority.toLowerCase();
   const owner = [plan.owner, plan.entranceOf(exchange), authority, path.slice(0, queryStart)];
-  const key = digestOf([...owner, query, tenant].map(keyPart).join(''));
+  const key = digests.get([...owner, query, tenant].map(keyPart).join(''), digestOf);
   const [uri = ''] = cacheUriOf(exchange).split('?', 1);
   const ttlMs = plan.policy.seriesTtlMs ?? DEFAULT_TTL_MS;
   return { store, key, uri, namespace: plan.namespace, ttlMs };
 }
 
-/** A dashboard that refreshes has the same one each time. */
 function digestOf(text: string): string {
-  const known = digests.get(text);
-  if (known !== undefined) return known;
-  if (digests.size >= KEPT_DIGESTS) digests.clear();
-  const digest = `series:${createHash('sha256').update(text).digest('base64url')}`;
-  digests.set(text, digest);
-  return digest;
+  return SERIES_KEY_PREFIX + createHash('sha256').update(text).digest('base64url');
 }
 
 /** The response is the backend's alone, because of what is asked; its Cache-Status says why. */

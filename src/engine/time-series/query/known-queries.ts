@@ -2,7 +2,9 @@ import type { CachePlan } from '../../cache/cache-plan.js';
 import type { Exchange } from '../../exchange/exchange.js';
 import type { SeriesIdentity } from './client-query.js';
 import type { Provider, Reading } from '../provider.js';
+import { TextMemo } from '../text-memo.js';
 import { queryRequestOf } from './query-request.js';
+import { readQuery } from './read-query.js';
 
 /** A request that came before, with what was found out about it. */
 export interface KnownQuery {
@@ -16,7 +18,7 @@ export interface KnownQuery {
 interface KnownOfPlan {
   /** Who asks decides what may be seen. */
   readonly tenantFields: readonly string[];
-  readonly queries: Map<string, KnownQuery>;
+  readonly queries: TextMemo<KnownQuery>;
 }
 
 const TENANT_FIELDS = `authorization cookie origin x-scope-orgid thanos-tenant
@@ -42,10 +44,10 @@ export class KnownQueries {
     askedAtMs: number,
   ): KnownQuery {
     const read = (): KnownQuery => ({
-      reading: provider.read(queryRequestOf(exchange, body, askedAtMs)),
-      times: 1,
+      reading: readQuery(provider, queryRequestOf(exchange, body, askedAtMs)),
+      times: 0,
     });
-    if (provider.isTimeless !== true) return read();
+    if (provider.isTimeless !== true) return { ...read(), times: 1 };
     const { request, context, originalAuthority } = exchange;
     const { queries } = this.#of(plan);
     // None of them has a line feed but the body.
@@ -57,22 +59,16 @@ export class KnownQueries {
       tenant,
       textOf(exchange, body),
     ].join('\n');
-    const known = queries.get(text);
-    if (known) {
-      known.times += 1;
-      return known;
-    }
-    if (queries.size >= KEPT_QUERIES) queries.clear();
-    const query = read();
-    queries.set(text, query);
-    return query;
+    const known = queries.get(text, read);
+    known.times += 1;
+    return known;
   }
 
   #of(plan: CachePlan): KnownOfPlan {
     const known = this.#plans.get(plan);
     if (known) return known;
     const tenantFields = [...TENANT_FIELDS, ...plan.policy.keyHeaders];
-    const made = { tenantFields, queries: new Map() };
+    const made = { tenantFields, queries: new TextMemo<KnownQuery>(KEPT_QUERIES) };
     this.#plans.set(plan, made);
     return made;
   }

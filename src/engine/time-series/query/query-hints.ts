@@ -1,6 +1,6 @@
 import type { StepAlignment } from '../../../ir/cache-policy.js';
 import type { QueryRequest } from '../provider.js';
-import { commentsOf, type TokenRules } from './statement-tokens.js';
+import { commentsOf, type TokenRules } from '../syntax/statement-tokens.js';
 
 /** What a comment in a query asks of the cache, in Trickster's words. */
 export interface QueryHints {
@@ -10,7 +10,7 @@ export interface QueryHints {
   readonly stepAlignment?: StepAlignment;
 }
 
-const HINT = /\btrickster-([a-z-]+):[ \t]*([\w.]+)/g;
+const HINT = /\btrickster-([a-z-]{1,32}):[ \t]{0,32}([\w.]{1,32})/g;
 const ALIGNMENTS: readonly StepAlignment[] = [
   'truncate',
   'drop',

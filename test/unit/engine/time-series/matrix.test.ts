@@ -44,6 +44,20 @@ describe('matrix', () => {
     }
   });
 
+  it('reads members in any order', () => {
+    const text =
+      '{"infos":[],"data":{"result":[{"histograms":[[2,{"sum":"1"}]],"values":[[1,"2"]],"metric":{"a":"b"}}],"resultType":"matrix"},"status":"success"}';
+    expect(JSON.parse(merged(text))).to.deep.equal(JSON.parse(text));
+  });
+
+  it('joins the floats and the native histograms of one series', () => {
+    const histograms = '"histograms":[[1,{"count":"1","buckets":[[0,"1","2","1"]]}]]';
+    const one = response(`{"metric":{"a":"x"},${histograms}}`, series({ a: 'y' }, '[1,"1"]'));
+    expect(merged(one, response(series({ a: 'x' }, '[2,"2"]')))).to.equal(
+      response(`{"metric":{"a":"x"},"values":[[2,"2"]],${histograms}}`, series({ a: 'y' }, '[1,"1"]')),
+    );
+  });
+
   it('joins windows: each series once, in the order of Prometheus', () => {
     const one = response(series({ a: 'x' }, '[1,"1"]'), series({ a: 'z' }, '[1,"1"]'));
     const two = response(
@@ -86,8 +100,11 @@ describe('matrix', () => {
     'warnings first': response().replace('"data"', '"warnings":["half of it"],"data"'),
     'a partial answer': response().replace('"data"', '"isPartial":true,"data"'),
     'a vector': '{"status":"success","data":{"resultType":"vector","result":[]}}',
-    histograms: response('{"metric":{},"histograms":[[1,{"count":"1","buckets":[[0,"1","2","3"]]}]]}'),
-    'values and histograms': response('{"metric":{},"values":[[1,"2"]],"histograms":[[1,{"count":"1"}]]}'),
+    'a histogram among the floats': response('{"metric":{},"values":[[1,{"count":"1"}]]}'),
+    'a histogram with a nested object': response('{"metric":{},"histograms":[[1,{"a":{}}]]}'),
+    'a bracket in a value': response(series({}, '[1,"["]')),
+    'a series without points': response(series({})),
+    'a repeated member': response('{"metric":{},"values":[[1,"2"]],"values":[[2,"2"]]}'),
     'a cut body': response(series({ a: 'x' }, '[1,"1"]', '[2,"1"]')).slice(0, -20),
     'a body cut in its labels': response(series({ a: 'x' }, '[1,"1"]')).slice(0, 75),
     HTML: '<html><body>Bad gateway</body></html>',

@@ -21,6 +21,7 @@ export function fluxQueryOf(request: QueryRequest): RangeQuery {
   const window = windowOf([script], { nowMs: request.askedAtMs, alignment: alignmentOf(hints, request) });
   return {
     key: JSON.stringify([request.search, before, after]),
+    text,
     ...window,
     lookaheadMs: window.grid.stepMs,
     pinnedMs: undefined,

@@ -1,6 +1,6 @@
 import { isRecord } from '../../../../util/is-record.js';
 import type { QueryRequest, SubQuery } from '../../provider.js';
-import { NotSplittable } from '../../query/statement-tokens.js';
+import { NotSplittable } from '../../syntax/statement-tokens.js';
 
 /** The lines that can stand above a table. All are asked for: without them nobody sees where the type of a column changes. */
 export const ANNOTATIONS = ['datatype', 'group', 'default'] as const;

@@ -1,17 +1,19 @@
 /** Reads the one form of Flux whose buckets provably do not depend on the window: from, range, filters, aggregateWindow, yield. */
-import { NotSplittable, type Token, TokenReader, type TokenRules } from '../../query/statement-tokens.js';
+import { lineComment, matching, quoted, regexLiteral, whitespace } from '../../syntax/scanners.js';
+import { NotSplittable, type Token, TokenReader, type TokenRules } from '../../syntax/statement-tokens.js';
 import type { TimeBounds } from '../influxql-time.js';
 import { durationOf, momentOf } from './flux-time.js';
 
 /** Texts with `${…}` in them are not among it. */
 export const FLUX: TokenRules = [
-  ['skipped', /\s+|\/\/[^\n]*/y],
-  ['text', /"(?:[^"\\$]|\$(?!\{)|\\["\\nrt])*"/y],
-  ['regex', /(?<=[=!]~\s*)\/(?:[^/\\\n]|\\[^\n])+\//y],
-  ['duration', /(?:\d+(?:ns|us|ms|[smhdw]))+(?!\w)/y],
-  ['number', /\d{4}-\d\d-\d\dT[\d:.]+Z|\d+(?:\.\d+)?(?!\w)/y],
-  ['name', /[A-Za-z_]\w*/y],
-  ['sign', /\|>|=>|[<>!=]=|[=!]~|[-<>(),.:[\]]/y],
+  ['skipped', whitespace],
+  ['skipped', lineComment('//')],
+  ['text', quoted('"', { escapes: '"\\nrt', forbidden: '${' })],
+  ['regex', regexLiteral],
+  ['duration', matching(/(?:\d+(?:ns|us|ms|[smhdw]))+(?!\w)/y)],
+  ['number', matching(/\d{4}-\d\d-\d\dT[\d:.]{1,32}Z|\d+(?:\.\d+)?(?!\w)/y)],
+  ['name', matching(/[A-Za-z_]\w*/y)],
+  ['sign', matching(/\|>|=>|[<>!=]=|[=!]~|[-<>(),.:[\]]/y)],
 ];
 
 const AGGREGATES = new Set(['mean', 'median', 'sum', 'count', 'min', 'max', 'first', 'last', 'spread']);

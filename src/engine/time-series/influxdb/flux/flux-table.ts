@@ -49,8 +49,26 @@ export function tableOf(metric: string): FluxTable {
 /** The cells of a line as they are written; undefined when a text in quotes goes on in the next one. */
 export function cellsOf(line: string): readonly string[] | undefined {
   if (!line.includes('"')) return line.split(',');
-  const cells = [...`${line},`.matchAll(/((?:"[^"]*")+|[^,"]*),/gy)].map(([, cell = '']) => cell);
-  return cells.join() === line ? cells : undefined;
+  const cells: string[] = [];
+  for (let start = 0; start <= line.length;) {
+    const end = endOfCell(line, start);
+    if (end < 0 || (end < line.length && line[end] !== ',')) return undefined;
+    cells.push(line.slice(start, end));
+    start = end + 1;
+  }
+  return cells;
+}
+
+/** Returns -1 if a quote is not closed. Two quotes in a row stand for one. */
+function endOfCell(line: string, start: number): number {
+  let at = start;
+  while (line[at] === '"') {
+    at = line.indexOf('"', at + 1) + 1;
+    if (at === 0) return -1;
+  }
+  if (at > start) return at;
+  while (at < line.length && line[at] !== ',' && line[at] !== '"') at++;
+  return at;
 }
 
 function unquoted(cell: string): string {

@@ -1,4 +1,4 @@
-import { NotSplittable } from '../../query/statement-tokens.js';
+import { NotSplittable } from '../../syntax/statement-tokens.js';
 import { readDate } from '../influxql-time.js';
 import { nanosecondsOf } from '../influxql-tokens.js';
 
@@ -33,6 +33,6 @@ export function printMoment(ns: bigint): string {
   const whole = new Date(Number(ns / NS_PER_SECOND) * 1000).toISOString().slice(0, 19);
   const fraction = String(ns % NS_PER_SECOND)
     .padStart(9, '0')
-    .replace(/0+$/, '');
+    .replace(/0{1,9}$/, '');
   return fraction === '' ? `${whole}Z` : `${whole}.${fraction}Z`;
 }

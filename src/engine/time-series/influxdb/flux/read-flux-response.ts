@@ -10,11 +10,13 @@ export interface FluxBuckets {
   readonly empty: string | undefined;
 }
 
+const MAX_HEAD_LENGTH = 8192;
+
 type Row = readonly string[];
 
 /**
  * The tables of annotated CSV, without their rows for empty buckets: whether there are any depends on the whole window.
- * @throws UnfitAnswer
+ * @throws UncacheableResponse
  */
 export function readFluxResponse(body: Buffer, buckets: FluxBuckets): SeriesResponse {
   const text = body.toString('latin1');
@@ -33,6 +35,9 @@ function readBlock(block: string, buckets: FluxBuckets): readonly Series[] {
   const isKnown = datatype.startsWith('#datatype,') && ROW_COLUMNS.every((name) => columns.includes(name));
   const rows = lines.map((line) => cellsOf(line) ?? []);
   if (!isKnown || rows.length === 0 || rows.some((row) => row.length !== columns.length))
+    throw new UncacheableResponse('not-understood');
+  // Each table is stored with a copy of these lines.
+  if (datatype.length + group.length + defaults.length + header.length > MAX_HEAD_LENGTH)
     throw new UncacheableResponse('not-understood');
   const annotations = { datatype, group, default: defaults };
   return [...groupBy(rows, (row) => row[2] ?? '').values()].map((own) => {

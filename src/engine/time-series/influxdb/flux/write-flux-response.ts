@@ -13,6 +13,7 @@ interface FluxForm extends FluxBuckets {
 /** Annotated CSV. A table has a head of its own where its columns differ from those of the one before. */
 export function writeFluxResponse(series: readonly JoinedSeries[], form: FluxForm): readonly Buffer[] {
   let before = '';
+  const ends = new Map([...form.starts].map(([end, start]) => [start, end]));
   const texts = series.map(({ metric, chunks }, index) => {
     const table = tableOf(metric);
     const schema = JSON.stringify([table.annotations, table.columns]);
@@ -21,7 +22,7 @@ export function writeFluxResponse(series: readonly JoinedSeries[], form: FluxFor
       ...form.annotations.map((name) => table.annotations[name]),
       table.columns.join(),
     ];
-    const lines = [...(schema === before ? [] : head), ...rowsOf(table, index, chunks, form)];
+    const lines = [...(schema === before ? [] : head), ...rowsOf(table, index, chunks, { ...form, ends })];
     before = schema;
     return `${lines.join('\r\n')}\r\n`;
   });
@@ -32,7 +33,7 @@ function rowsOf(
   { annotations, columns, cells }: FluxTable,
   index: number,
   chunks: readonly Buffer[],
-  form: FluxForm,
+  form: FluxForm & { readonly ends: ReadonlyMap<number, string> },
 ): readonly string[] {
   const result = form.annotations.includes('default') ? '' : cellsOf(annotations.default)?.[1];
   const same = new Map(
@@ -41,15 +42,12 @@ function rowsOf(
   const row = columns.map((name, at) => same.get(name) ?? cells[at]);
   const [time, value] = [columns.indexOf('_time'), columns.indexOf('_value')];
   const points = chunks.flatMap((chunk) => chunk.toString('latin1').split('\n'));
-  const rows: string[] = [];
-  let next = 0;
-  for (const [end, start] of form.starts) {
-    const point = points[next] ?? '';
-    const isThere = parseInt(point, 10) === start;
-    if (isThere) next++;
-    row[time] = end;
-    row[value] = isThere ? point.slice(point.indexOf(' ') + 1) : form.empty;
-    if (row[value] !== undefined) rows.push(row.join());
-  }
-  return rows;
+  const values = new Map(points.map((point) => [parseInt(point, 10), point.slice(point.indexOf(' ') + 1)]));
+  // Without rows for empty buckets, a sparse table does not cost the length of the window.
+  const starts = form.empty === undefined ? values.keys() : form.ends.keys();
+  return Array.from(starts, (start) => {
+    row[time] = form.ends.get(start);
+    row[value] = values.get(start) ?? form.empty;
+    return row.join();
+  });
 }

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { readBucketQuery } from '../../../../../src/engine/time-series/clickhouse/bucket-query.js';
-import { NotSplittable } from '../../../../../src/engine/time-series/query/statement-tokens.js';
+import { NotSplittable } from '../../../../../src/engine/time-series/syntax/statement-tokens.js';
 
 const W = 'ts >= toDateTime(1700000000) AND ts < toDateTime(1700003600)';
 const SELECT = 'SELECT toStartOfMinute(ts) AS t';

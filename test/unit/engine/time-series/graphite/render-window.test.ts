@@ -1,9 +1,9 @@
 import { expect } from 'chai';
 
-import { readTarget } from '../../../../../src/engine/time-series/graphite/graphite-target.js';
+import { looksBack } from '../../../../../src/engine/time-series/graphite/graphite-target.js';
 import { readRenderRequest } from '../../../../../src/engine/time-series/graphite/render-request.js';
 import { parametersFor, renderWindow } from '../../../../../src/engine/time-series/graphite/render-window.js';
-import { NotSplittable } from '../../../../../src/engine/time-series/query/statement-tokens.js';
+import { NotSplittable } from '../../../../../src/engine/time-series/syntax/statement-tokens.js';
 
 const NOW = 1_700_000_000;
 
@@ -26,19 +26,19 @@ function reasonOf(search: string): string {
   }
 }
 
-describe('readTarget', () => {
+describe('looksBack', () => {
   for (const target of [
     'servers.*.cpu-{user,system}.[0-9]',
     `aliasByNode(scale(sumSeries(a.b, c.d), 0.5), 1, "x('y')")`,
     "seriesByTag('name=cpu') | groupByTags('sum', 'host')",
   ]) {
     it(`finds that every point of ${target} stands for itself`, () => {
-      expect(readTarget(target)).to.deep.equal({ isLocal: true, looksBack: false });
+      expect(looksBack(target)).to.equal(false);
     });
   }
 
   it('knows the functions that look at the point before', () => {
-    expect(readTarget("alias(perSecond(a.b), 'x')")).to.deep.equal({ isLocal: true, looksBack: true });
+    expect(looksBack("alias(perSecond(a.b), 'x')")).to.equal(true);
   });
 
   for (const [target, reason] of [
@@ -52,7 +52,7 @@ describe('readTarget', () => {
     [`alias(a.b, "x')`, 'query-not-understood'],
   ] as const) {
     it(`leaves ${target} to Graphite`, () => {
-      expect(readTarget(target)).to.deep.equal({ isLocal: false, reason });
+      expect(() => looksBack(target)).to.throw(reason);
     });
   }
 });

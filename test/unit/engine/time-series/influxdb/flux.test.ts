@@ -2,6 +2,7 @@ import { expect } from 'chai';
 
 import { INFLUXDB } from '../../../../../src/engine/time-series/influxdb/influxdb-provider.js';
 import type { RangeQuery, Reading } from '../../../../../src/engine/time-series/provider.js';
+import { readQuery } from '../../../../../src/engine/time-series/query/read-query.js';
 import { UncacheableResponse } from '../../../../../src/engine/time-series/series.js';
 
 const FROM = 'from(bucket: "lab") |> range(start: -1m)';
@@ -9,7 +10,7 @@ const MEAN = '|> aggregateWindow(every: 1m, fn: mean)';
 
 function read(query: string, more: object = {}): Reading {
   const body = Buffer.from(JSON.stringify({ query, ...more }));
-  return INFLUXDB.read({
+  return readQuery(INFLUXDB, {
     method: 'POST',
     path: '/api/v2/query',
     search: '',

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { readStatements } from '../../../../../src/engine/time-series/influxdb/influxql-statement.js';
-import { NotSplittable } from '../../../../../src/engine/time-series/query/statement-tokens.js';
+import { NotSplittable } from '../../../../../src/engine/time-series/syntax/statement-tokens.js';
 
 const NOW_MS = 1_700_000_000_000;
 const W = 'time >= 60s AND time < 120s';

@@ -1,3 +1,12 @@
+import { type Scanner, UNTERMINATED } from './scanners.js';
+
+/** The limits of all query languages. A query past one of them goes to the backend uncached. */
+export const MAX_TOKENS = 10_000;
+export const MAX_DEPTH = 32;
+/** Of a number or a duration, in characters. */
+const MAX_NUMBER_LENGTH = 64;
+export const TOO_COMPLEX = 'query-too-complex';
+
 /** A token of a query language, with the place where it stands in the statement. */
 export interface Token {
   readonly type: 'name' | 'quoted' | 'text' | 'number' | 'duration' | 'regex' | 'sign';
@@ -7,40 +16,55 @@ export interface Token {
   readonly end: number;
 }
 
-/** What a token may look like (sticky patterns); the first that fits wins. `skipped` is space and comments. */
-export type TokenRules = readonly (readonly [type: Token['type'] | 'skipped', pattern: RegExp])[];
+/** The first rule that matches wins. `skipped` is whitespace and comments. */
+export type TokenRules = readonly (readonly [type: Token['type'] | 'skipped', scan: Scanner])[];
 
-/** The tokens of a statement; undefined when something in it fits no rule. */
-export function tokensOf(statement: string, rules: TokenRules): readonly Token[] | undefined {
+/**
+ * The tokens of a statement, in linear time.
+ * @throws NotSplittable if a character fits no rule, or a limit is exceeded.
+ */
+export function tokensOf(statement: string, rules: TokenRules): readonly Token[] {
   const tokens: Token[] = [];
-  let at = 0;
-  while (at < statement.length) {
-    const token = tokenAt(statement, at, rules);
-    if (!token) return undefined;
-    if (token.type !== 'skipped') tokens.push({ ...token, type: token.type });
-    at = token.end;
+  let depth = 0;
+  for (let start = 0; start < statement.length;) {
+    const [type, end] = scan(statement, start, rules);
+    if (type !== 'skipped') {
+      const text = statement.slice(start, end);
+      depth = Math.max(0, depth + (DEPTHS.get(text) ?? 0));
+      const isTooLong = (type === 'number' || type === 'duration') && text.length > MAX_NUMBER_LENGTH;
+      if (tokens.push({ type, text, start, end }) > MAX_TOKENS || depth > MAX_DEPTH || isTooLong)
+        throw new NotSplittable(TOO_COMPLEX);
+    }
+    start = end;
   }
   return tokens;
 }
 
-/** Whatever stands between the tokens; '' when something in the statement fits no rule. */
+const DEPTHS: ReadonlyMap<string, number> = new Map(
+  Object.entries({ '(': 1, '[': 1, '{': 1, ')': -1, ']': -1, '}': -1 }),
+);
+
+/**
+ * Whatever stands between the tokens.
+ * @throws NotSplittable
+ */
 export function commentsOf(statement: string, rules: TokenRules): string {
-  const tokens = tokensOf(statement, rules) ?? [];
+  const tokens = tokensOf(statement, rules);
   const starts = [...tokens.map(({ start }) => start), statement.length];
   return starts.map((start, index) => statement.slice(tokens[index - 1]?.end ?? 0, start)).join('\n');
 }
 
-function tokenAt(
+function scan(
   statement: string,
   start: number,
   rules: TokenRules,
-): (Omit<Token, 'type'> & { readonly type: Token['type'] | 'skipped' }) | undefined {
-  for (const [type, pattern] of rules) {
-    pattern.lastIndex = start;
-    const text = pattern.exec(statement)?.[0];
-    if (text !== undefined && text !== '') return { type, text, start, end: start + text.length };
+): readonly [type: Token['type'] | 'skipped', end: number] {
+  for (const [type, scanner] of rules) {
+    const end = scanner(statement, start);
+    if (end > start) return [type, end];
+    if (end === UNTERMINATED) break;
   }
-  return undefined;
+  throw new NotSplittable('query-not-understood');
 }
 
 /** A statement that is not understood, or whose buckets depend on the window. */
@@ -51,7 +75,7 @@ export class NotSplittable extends Error {
   /** @param reason may hold text of the statement. */
   constructor(reason: string) {
     super(reason);
-    this.reason = reason.replace(/\W+/g, '-').slice(0, LONGEST_REASON);
+    this.reason = reason.slice(0, LONGEST_REASON).replace(/\W+/g, '-');
   }
 }
 
@@ -64,10 +88,8 @@ export class TokenReader {
   #at = 0;
 
   constructor(statement: string, rules: TokenRules) {
-    const tokens = tokensOf(statement, rules);
-    if (!tokens) throw new NotSplittable('query-not-understood');
     this.statement = statement;
-    this.#tokens = tokens;
+    this.#tokens = tokensOf(statement, rules);
   }
 
   /** @param ahead how many tokens after the next one. */

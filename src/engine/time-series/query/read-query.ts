@@ -1,0 +1,31 @@
+import type { Provider, QueryRequest, RangeQuery, Reading } from '../provider.js';
+import { timeOf } from '../step-grid.js';
+import { NotSplittable } from '../syntax/statement-tokens.js';
+
+/** The range of `Date`, in ms. Arithmetic on steps is exact within it. */
+const MAX_TIME_MS = 8.64e15;
+
+/** Reads a request with its provider. Never throws: a query that cannot be read is for the backend alone. */
+export function readQuery(provider: Provider, request: QueryRequest): Reading {
+  return guarded(() => provider.read(request));
+}
+
+function guarded(read: () => Reading): Reading {
+  try {
+    const reading = read();
+    if (reading.type === 'ahead')
+      return { ...reading, then: (responses) => guarded(() => reading.then(responses)) };
+    if (reading.type === 'range' && !hasExactSteps(reading.seriesQuery))
+      return { type: 'backend', reason: 'window' };
+    return reading;
+  } catch (error) {
+    return {
+      type: 'backend',
+      reason: error instanceof NotSplittable ? error.reason : 'query-not-understood',
+    };
+  }
+}
+
+function hasExactSteps({ grid, steps }: RangeQuery): boolean {
+  return [steps.from, steps.to + 1].every((step) => Math.abs(timeOf(grid, step)) < MAX_TIME_MS);
+}
