@@ -48,7 +48,7 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
-          description: Caching and forwarding of Gateways, HTTPRoutes, Services and what is beneath them.
+          description: Configures caching and forwarding for Gateways, HTTPRoutes, Ingresses and Services.
           required:
             - spec
           properties:

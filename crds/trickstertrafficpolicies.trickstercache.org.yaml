@@ -39,7 +39,7 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
-          description: Who may come in, how much, and which backend answers.
+          description: Configures access control, limits, rewrites and backend settings.
           required:
             - spec
           properties:

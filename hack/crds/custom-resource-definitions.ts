@@ -42,7 +42,7 @@ const OWN_KINDS: readonly OwnKind[] = [
     singular: 'trickstercachepolicy',
     shortNames: ['tcpol'],
     labels: { 'gateway.networking.k8s.io/policy': 'inherited' },
-    description: 'Caching and forwarding of Gateways, HTTPRoutes, Services and what is beneath them.',
+    description: 'Configures caching and forwarding for Gateways, HTTPRoutes, Ingresses and Services.',
     status: policyStatus,
     columns: [
       ...TARGET,
@@ -58,7 +58,7 @@ const OWN_KINDS: readonly OwnKind[] = [
     singular: 'trickstertrafficpolicy',
     shortNames: ['ttpol'],
     labels: { 'gateway.networking.k8s.io/policy': 'inherited' },
-    description: 'Who may come in, how much, and which backend answers.',
+    description: 'Configures access control, limits, rewrites and backend settings.',
     status: policyStatus,
     columns: [...TARGET, EFFECTIVE, AGE],
   },
@@ -67,7 +67,7 @@ const OWN_KINDS: readonly OwnKind[] = [
     singular: 'addresspool',
     shortNames: ['apool'],
     labels: {},
-    description: 'Addresses that Gateways get when the address mode of their class is pool.',
+    description: 'IP addresses for the Gateways of classes with addressing: pool.',
     status: { type: 'object', properties: { conditions } },
     columns: [
       { name: 'Addresses', type: 'string', jsonPath: '.spec.addresses' },
@@ -80,7 +80,7 @@ const OWN_KINDS: readonly OwnKind[] = [
     singular: 'cachepurge',
     shortNames: ['cpurge'],
     labels: {},
-    description: 'An order to forget stored responses, carried out once by every replica.',
+    description: 'Purges cached responses once, on every replica.',
     status: purgeStatus,
     columns: [
       {

@@ -69,7 +69,7 @@ export const purgeStatus: OpenApiSchema = {
     completionTime: {
       type: 'string',
       format: 'date-time',
-      description: 'When it was over: carried out by every replica, or refused.',
+      description: 'The time at which every replica finished the purge, or it was refused.',
     },
     replicas: {
       type: 'array',
@@ -80,13 +80,13 @@ export const purgeStatus: OpenApiSchema = {
         type: 'object',
         required: ['name', 'result'],
         properties: {
-          name: text(253, { minLength: 1, description: 'Of the pod.' }),
+          name: text(253, { minLength: 1, description: 'The name of the pod.' }),
           result: { type: 'string', enum: ['Purged', 'Refused', 'Failed'] },
           objects: {
             type: 'integer',
             format: 'int64',
             minimum: 0,
-            description: 'Number of cached responses that were forgotten or marked as stale.',
+            description: 'Number of cached responses that were removed or marked stale.',
           },
           message: text(32768),
           time: { type: 'string', format: 'date-time' },

@@ -99,7 +99,7 @@ export class ControlPass {
     } catch (error) {
       metrics.increment('reconciles', { result: 'error' });
       metrics.increment('reconcileErrors', { stage: 'apply' });
-      logger.error({ err: error }, 'configuration refused, the last good one stays in service');
+      logger.error({ err: error }, 'configuration rejected, still serving the last valid one');
       const problem = messageOf(error);
       return {
         cluster,
@@ -129,7 +129,7 @@ export class ControlPass {
     } catch (error) {
       metrics.increment('reconciles', { result: 'error' });
       metrics.increment('reconcileErrors', { stage: 'compile' });
-      logger.error({ err: error }, 'translation failed, the last good configuration stays in service');
+      logger.error({ err: error }, 'translation failed, still serving the last valid configuration');
       return undefined;
     } finally {
       metrics.observe('translateDuration', (clock.now() - started) / 1000);
@@ -162,7 +162,7 @@ function rejections(statuses: StatusPlan, problem: string): PlannedEvent[] {
           warning(
             object,
             'Rejected',
-            `The configuration was refused, the last good one stays in service: ${problem}`,
+            `The configuration was rejected, and the last valid one is still served: ${problem}`,
           ),
         ]
       : [],

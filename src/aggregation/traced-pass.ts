@@ -51,7 +51,7 @@ export class TracedPass implements Pass {
           {
             ...pass,
             attributes: result ? { revision: result.revision } : {},
-            ...(!result && { failure: 'the last good configuration stays in service' }),
+            ...(!result && { failure: 'still serving the last valid configuration' }),
           },
           this.#phases,
         ),

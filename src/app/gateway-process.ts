@@ -161,7 +161,7 @@ export class GatewayProcess {
     await this.#openEndpoints();
     await this.#startOrigin();
     const error = (problem: unknown): void => {
-      this.#logger.fatal({ err: problem }, 'a stream of the control plane failed, this is a bug');
+      this.#logger.fatal({ err: problem }, 'a control plane stream failed; this is a bug, please report it');
     };
     this.#subscriptions.add(
       this.#environment.sources.problems$.subscribe({
@@ -319,9 +319,9 @@ export class GatewayProcess {
 
   #reportProblems(problems: readonly string[]): void {
     const known = new Set(this.#problems);
-    for (const problem of problems) if (!known.has(problem)) this.#logger.warn({ problem }, 'input problem');
+    for (const problem of problems) if (!known.has(problem)) this.#logger.warn({ problem }, 'invalid input');
     for (const problem of known)
-      if (!problems.includes(problem)) this.#logger.info({ problem }, 'input problem solved');
+      if (!problems.includes(problem)) this.#logger.info({ problem }, 'invalid input fixed');
     this.#problems = problems;
   }
 
@@ -347,7 +347,7 @@ export class GatewayProcess {
     const { result, statuses } = this.#outcome ?? {};
     const opened = [...(result?.listeners.values() ?? [])];
     if (opened.length > 0 && opened.every(({ state }) => state === 'failed'))
-      return ['no port can be opened, see /trickster/status'];
+      return ['no listener port can be opened; see /trickster/status'];
     return statuses ? this.#environment.findMissing(statuses, this.#isLeading) : [];
   }
 

@@ -17,7 +17,7 @@ export async function demoOriginCommand({ port, address }: DemoOriginFlags): Pro
   } catch (cause) {
     throw new OperatorError(
       'ERR_LISTENER_BIND',
-      `port ${String(port)} of ${address} cannot be opened: ${messageOf(cause)}`,
+      `cannot listen on ${address} port ${String(port)}: ${messageOf(cause)}`,
       { cause },
     );
   }

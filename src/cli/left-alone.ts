@@ -16,9 +16,9 @@ export function leftAlone({ files }: FilesState): string {
   if (kinds.length > MOST_KINDS) shown.push(`${String(kinds.length - MOST_KINDS)} more kinds`);
   const parts = [
     ...(objects > 0 ? [`${count(objects, 'object')} of other kinds (${shown.join(', ')})`] : []),
-    ...(others > 0 ? [`${count(others, 'document')} of other programs`] : []),
+    ...(others > 0 ? [`${count(others, 'document')} for other programs`] : []),
   ];
-  return parts.length > 0 ? `left alone: ${parts.join(' and ')}\n` : '';
+  return parts.length > 0 ? `skipped: ${parts.join(' and ')}\n` : '';
 }
 
 /** `1 object`, `2 objects`. */

@@ -43,7 +43,7 @@ export async function runProgram(argv: readonly string[]): Promise<number> {
 
 export function createProgram(exit: Exit): Command {
   const program = new Command('trickster-gateway')
-    .description('A Kubernetes Gateway API controller with an embedded caching proxy engine')
+    .description('A Kubernetes Gateway API and Ingress controller with a built-in caching proxy')
     .exitOverride()
     .showHelpAfterError();
   addRun(program, exit);
@@ -60,17 +60,19 @@ type Exit = (code: number) => void;
 function addRun(program: Command, exit: Exit): void {
   program
     .command('run', { isDefault: true })
-    .description('serve what a cluster or a directory of YAML files says')
+    .description('serve the objects of a cluster or of a directory of YAML files')
     .addOption(config())
-    .addOption(fromEnvironment('--kubeconfig <file>', 'connect to the cluster of this file'))
-    .addOption(fromEnvironment('--source <dir>', 'serve the objects of this directory, without a cluster'))
+    .addOption(fromEnvironment('--kubeconfig <file>', 'kubeconfig file of the cluster to serve'))
+    .addOption(fromEnvironment('--source <dir>', 'serve the YAML files in this directory, without a cluster'))
     .addOption(
-      fromEnvironment('--workers <n>', 'worker threads').argParser(readBy(integerWithin(1, MOST_WORKERS))),
+      fromEnvironment('--workers <n>', 'number of worker threads').argParser(
+        readBy(integerWithin(1, MOST_WORKERS)),
+      ),
     )
     .addOption(
       fromEnvironment(
         '--default-ssl-certificate <source>',
-        'for clients who ask for no served name: Secret namespace/name, or file',
+        'certificate for clients with a missing or unknown server name: a Secret (namespace/name) or a file',
       ),
     )
     .addOption(
@@ -91,11 +93,11 @@ function addRun(program: Command, exit: Exit): void {
     });
 }
 
-const PATHS = 'files and directories, - for standard input';
+const PATHS = 'files or directories; - reads standard input';
 
 async function standardInputFor(paths: readonly string[]): Promise<{ standardInput?: Buffer }> {
   if (!paths.includes(STANDARD_INPUT)) return {};
-  if (process.stdin.isTTY) process.stderr.write('reading standard input, Ctrl-D ends it\n');
+  if (process.stdin.isTTY) process.stderr.write('reading standard input; press Ctrl-D to finish\n');
   return { standardInput: await buffer(process.stdin) };
 }
 
@@ -103,9 +105,9 @@ async function standardInputFor(paths: readonly string[]): Promise<{ standardInp
 function addOffline(program: Command, exit: Exit): void {
   program
     .command('validate')
-    .description('say every problem of every object; exit 1 when there is one')
+    .description('check manifests and report every problem; exit 1 on errors')
     .argument('<paths...>', PATHS)
-    .option('--strict', 'exit 1 for warnings as well: what is not in these files, or not filled in')
+    .option('--strict', 'also exit 1 on warnings, such as missing references and unfilled templates')
     .addOption(config())
     .action(async (paths: string[], options: ValidateOptions) => {
       const report = validateCommand(paths, { ...options, ...(await standardInputFor(paths)) });
@@ -114,10 +116,13 @@ function addOffline(program: Command, exit: Exit): void {
     });
   program
     .command('translate')
-    .description('print what would be served and what the statuses would say')
+    .description('print the configuration and statuses that manifests produce')
     .argument('<paths...>', PATHS)
     .option('-o, --output <format>', 'yaml or json', 'yaml')
-    .option('--add-missing-resources', 'invent Gateways, classes and Services that routes name')
+    .option(
+      '--add-missing-resources',
+      'generate the Gateways, GatewayClasses and Services that routes reference',
+    )
     .addOption(config())
     .action(async (paths: string[], options: TranslateOptions) => {
       const { text, problems, exitCode } = translateCommand(paths, {
@@ -134,16 +139,16 @@ function addMigrate(program: Command, exit: Exit): void {
   program
     .command('migrate')
     .description(
-      'print Ingresses as Gateway, HTTPRoutes and policies that do the same, and say what does not come along',
+      'convert Ingresses to a Gateway, HTTPRoutes and policies, and report what cannot be converted',
     )
-    .argument('[paths...]', `${PATHS}; without any, the Ingresses of the cluster`)
-    .option('--check', 'only say in numbers how ready everything is')
-    .option('--class <name>', 'only Ingresses of this class, whichever controller serves it')
-    .option('--gateway-class <name>', 'class of the Gateways', 'trickster')
-    .option('--gateway-namespace <namespace>', 'where the Gateways go', 'trickster-gateway')
+    .argument('[paths...]', `${PATHS}; by default, the Ingresses of the cluster`)
+    .option('--check', 'only print a summary of how many Ingresses convert unchanged')
+    .option('--class <name>', 'only convert Ingresses of this class, regardless of its controller')
+    .option('--gateway-class <name>', 'GatewayClass of the generated Gateways', 'trickster')
+    .option('--gateway-namespace <namespace>', 'namespace of the generated Gateways', 'trickster-gateway')
     .option('-o, --output <format>', 'yaml or json', 'yaml')
     .addOption(config())
-    .addOption(fromEnvironment('--kubeconfig <file>', 'the cluster to read'))
+    .addOption(fromEnvironment('--kubeconfig <file>', 'kubeconfig file of the cluster to read'))
     .action(async (paths: string[], options: MigrateOptions) => {
       const { text, report, exitCode } = await migrateCommand(paths, {
         ...options,
@@ -159,9 +164,9 @@ function addMigrate(program: Command, exit: Exit): void {
 function addDemoOrigin(program: Command): void {
   program
     .command('demo-origin')
-    .description('answer as a backend would: says what it was asked; below /cached it may be stored')
-    .option('--port <port>', 'port to listen to', toPort, 8080)
-    .option('--address <address>', 'address to listen to', '0.0.0.0')
+    .description('run a demo backend that echoes requests; responses under /cached are cacheable')
+    .option('--port <port>', 'port to listen on', toPort, 8080)
+    .option('--address <address>', 'address to listen on', '0.0.0.0')
     .action(async (flags: DemoOriginFlags) => {
       await demoOriginCommand(flags);
     });
@@ -171,9 +176,9 @@ function addDemoOrigin(program: Command): void {
 function addQueryCommands(program: Command): void {
   program
     .command('explain')
-    .description('say which listener, route, rule and backend a request meets, and why')
+    .description('show the listener, route, rule and backend that a request would use')
     .argument('<words...>', '[METHOD] URL')
-    .option('-H, --header <name:value>', 'a header field of the request', collect, [])
+    .option('-H, --header <name:value>', 'request header; can be repeated', collect, [])
     .option('-o, --output <format>', 'yaml or json', 'yaml')
     .addOption(mgmt())
     .action(async (words: string[], options: ExplainOptions) => {
@@ -181,10 +186,10 @@ function addQueryCommands(program: Command): void {
     });
   program
     .command('status')
-    .description('conditions of everything that a running process knows, worst first')
-    .argument('[kind]', 'only this kind')
-    .option('-A, --all-namespaces', 'of all namespaces', false)
-    .option('-n, --namespace <namespace>', 'only of this one')
+    .description('show the conditions of all objects in a running gateway, problems first')
+    .argument('[kind]', 'show only this kind')
+    .option('-A, --all-namespaces', 'show all namespaces', false)
+    .option('-n, --namespace <namespace>', 'show only this namespace')
     .option('-o, --output <format>', 'wide, yaml or json')
     .addOption(mgmt())
     .action(async (kind: string | undefined, options: StatusOptions) => {
@@ -192,10 +197,10 @@ function addQueryCommands(program: Command): void {
     });
   program
     .command('cache')
-    .description('say what is stored, by host, largest and most used; or why an address is a hit or none')
-    .argument('[url]', 'a whole address, query included')
-    .option('--host <host>', 'only this host')
-    .option('--most <n>', 'lines in each list', '10')
+    .description('show what is cached, or why a URL is a hit or a miss')
+    .argument('[url]', 'absolute URL, including the query')
+    .option('--host <host>', 'show only this host')
+    .option('--most <n>', 'number of entries in each list', '10')
     .option('-o, --output <format>', 'json')
     .addOption(mgmt())
     .action(async (url: string | undefined, options: CacheOptions) => {
@@ -212,16 +217,26 @@ function addQueryCommands(program: Command): void {
 function addPurge(program: Command): void {
   program
     .command('purge')
-    .description('forget stored responses, in a running process or in all replicas')
-    .argument('[urls...]', 'whole addresses, query included; all variants of each')
-    .option('--prefix <url>', 'addresses that begin like this; may be repeated', collect, [])
-    .option('--host <host>', 'everything of a host; may be repeated', collect, [])
-    .option('--tag <tag>', 'what has this tag in Cache-Tag or Surrogate-Key; may be repeated', collect, [])
-    .option('--everything', 'all that is stored')
-    .option('--soft', 'mark it as stale instead: it is validated, and still stands in for errors')
-    .option('-n, --namespace <namespace>', 'only what routes of this namespace serve')
-    .option('--all-replicas', 'ask every address that the host name of --mgmt has, as for a headless Service')
-    .addOption(fromEnvironment('--token-file <file>', 'the token that permits it; - for standard input'))
+    .description('purge cached responses from one replica or from all')
+    .argument('[urls...]', 'absolute URLs, including the query; all variants are purged')
+    .option('--prefix <url>', 'purge URLs with this prefix; can be repeated', collect, [])
+    .option('--host <host>', 'purge all responses for this host; can be repeated', collect, [])
+    .option(
+      '--tag <tag>',
+      'purge responses with this tag in Cache-Tag or Surrogate-Key; can be repeated',
+      collect,
+      [],
+    )
+    .option('--everything', 'purge all responses')
+    .option('--soft', 'mark responses stale instead of removing them')
+    .option('-n, --namespace <namespace>', 'purge only responses cached by routes in this namespace')
+    .option(
+      '--all-replicas',
+      'purge every address that the --mgmt host resolves to, as for a headless Service',
+    )
+    .addOption(
+      fromEnvironment('--token-file <file>', 'file with the management token; - reads standard input'),
+    )
     .addOption(mgmt())
     .action(async (urls: string[], options: PurgeOptions) => {
       process.stdout.write(await purgeCommand(urls, options));
@@ -229,7 +244,7 @@ function addPurge(program: Command): void {
 }
 
 function mgmt(): Option {
-  return fromEnvironment('--mgmt <url>', 'management port').default('http://127.0.0.1:8484');
+  return fromEnvironment('--mgmt <url>', 'URL of the management port').default('http://127.0.0.1:8484');
 }
 
 function collect(value: string, before: readonly string[]): readonly string[] {
@@ -261,7 +276,7 @@ function readBy<T>(reader: Reader<T>): (text: string) => T {
 function toPort(text: string): number {
   const port = Number(text);
   if (!Number.isInteger(port) || port < 1 || port > 65_535) {
-    throw new InvalidArgumentError('must be a port, 1 to 65535');
+    throw new InvalidArgumentError('must be a port from 1 to 65535');
   }
   return port;
 }

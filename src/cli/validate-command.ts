@@ -50,7 +50,8 @@ export function validateCommand(paths: readonly string[], options: ValidateOptio
 }
 
 function verdict({ objects }: FilesState, errors: number, warnings: number): string {
-  const found = objects.size === 0 ? 'no object that trickster-gateway reads' : count(objects.size, 'object');
+  const found =
+    objects.size === 0 ? 'no objects that trickster-gateway supports' : count(objects.size, 'object');
   const parts = [found, errors === 0 ? 'no problem' : count(errors, 'problem')];
   return [...parts, ...(warnings === 0 ? [] : [count(warnings, 'warning')])].join(', ');
 }

@@ -124,7 +124,7 @@ function duplicate(found: Found, { found: earlier }: TrackedObject): FileProblem
     line: lineOf(found),
     object: problemNameOf(found.read.object),
     path: '',
-    message: `is described twice: ${earlier.file}:${String(lineOf(earlier))} counts, remove one of them`,
+    message: `is defined twice: the definition at ${earlier.file}:${String(lineOf(earlier))} applies; remove one of them`,
   };
 }
 

@@ -13,7 +13,7 @@ export type Identity =
   | { readonly problem: FieldProblem; readonly meant: readonly KindDescription[] };
 
 /** What such a document is called in a count. */
-export const NO_OBJECT = 'files that are no Kubernetes objects';
+export const NO_OBJECT = 'files that are not Kubernetes objects';
 
 /** Which of our kinds an object is, by its apiVersion and kind. */
 export function identify(raw: RawObject): Identity {
@@ -67,7 +67,7 @@ function foreignGroup(group: string, kind: string): Identity {
     return { foreign: sameKind.length > 0 ? `${kind} of ${group}` : kind };
   const [version = ''] = apiVersions(description);
   return {
-    problem: { path: 'apiVersion', message: `is of an unknown group, did you mean "${version}"?` },
+    problem: { path: 'apiVersion', message: `has an unknown group, did you mean "${version}"?` },
     meant: [description],
   };
 }
@@ -82,7 +82,7 @@ function unknownKind(group: string, kind: string, ofGroup: readonly KindDescript
   const renamed = KINDS.find((description) => description.kind === RENAMED.get(kind));
   if (renamed) {
     const [version = ''] = apiVersions(renamed);
-    const message = `is ${renamed.kind} of ${version} now: change kind and apiVersion`;
+    const message = `is now ${renamed.kind} in ${version}: change kind and apiVersion`;
     return { problem: { path: 'kind', message }, meant: [renamed] };
   }
   const names = ofGroup.map((description) => description.kind);

@@ -16,7 +16,7 @@ export function inertPolicies({
       const target = targets.find((key) => objects.has(key));
       if (target === undefined) return [];
       const [kind = '', ...name] = target.split('/');
-      const message = `does not apply: trickster-gateway does not read it, ${kind} ${name.join('/')} is served without it`;
+      const message = `is not supported by trickster-gateway: ${kind} ${name.join('/')} is served without it`;
       return [{ severity: 'warning' as const, file, line, object, path: '', message }];
     }),
   );

@@ -56,7 +56,7 @@ function hasParents(tracked: TrackedObject | undefined, objects: FilesState['obj
 
 const NO_PARENT = {
   severity: 'error',
-  message: 'spec.parentRefs is needed: without it the route belongs to no Gateway',
+  message: 'spec.parentRefs is missing: the route is not attached to any Gateway',
 } as const;
 
 function problemOfMissing(
@@ -66,7 +66,7 @@ function problemOfMissing(
 ): readonly FileProblem[] {
   if (!first) return [];
   const { severity, message } = describeMissing(kind, key, state);
-  const more = others.length === 0 ? '' : ` (named by ${String(others.length)} more)`;
+  const more = others.length === 0 ? '' : ` (referenced by ${String(others.length)} more)`;
   return [problemOf(first, path, { severity, message: `${path}: ${message}${more}` })];
 }
 

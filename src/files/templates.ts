@@ -3,7 +3,7 @@ export function isTemplate(text: string): boolean {
   return /\{\{|\$\{\w/.test(text);
 }
 
-const CURE = 'fill it in first, with what deploys it (Helm, Kustomize, Flux, envsubst)';
+const CURE = 'render it first with Helm, Kustomize, Flux or envsubst';
 
 export const TEMPLATE = `is a template: ${CURE}`;
-export const TEMPLATE_VALUE = `is a template's placeholder: ${CURE}`;
+export const TEMPLATE_VALUE = `is a template placeholder: ${CURE}`;

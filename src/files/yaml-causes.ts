@@ -20,6 +20,6 @@ export function knownCause(
 }
 
 const CAUSES: readonly (readonly [line: RegExp, message: string])[] = [
-  [/^ *\t\s*\S/, 'is indented with a tab: YAML takes spaces only'],
-  [/^\s*(```|~~~)/, 'has a line of Markdown that begins or ends a block of code: remove it'],
+  [/^ *\t\s*\S/, 'is indented with a tab: YAML allows only spaces'],
+  [/^\s*(```|~~~)/, 'contains a Markdown code fence: remove that line'],
 ];

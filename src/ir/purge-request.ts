@@ -33,15 +33,15 @@ export function purgeProblems({ urls, prefixes, hosts, tags, everything }: Purge
   if (!everything && urls.length + prefixes.length + hosts.length + tags.length === 0)
     return ['nothing is named: give a URL, prefix, host or tag, or ask for everything'];
   return [
-    ...faults('url', urls, isAddress, 'is no whole URL such as https://shop.example.com/cart'),
+    ...faults('url', urls, isAddress, 'is not an absolute URL such as https://shop.example.com/cart'),
+    ...faults('prefix', prefixes, isAddress, 'is not a URL prefix such as https://shop.example.com/static/'),
+    ...faults('host', hosts, isHost, 'is not a host such as shop.example.com, with an optional port'),
     ...faults(
-      'prefix',
-      prefixes,
-      isAddress,
-      'does not begin as a URL does: https://shop.example.com/static/',
+      'tag',
+      tags,
+      (tag) => /^[^\s,]+$/.test(tag),
+      'is not a valid tag: tags contain no spaces or commas',
     ),
-    ...faults('host', hosts, isHost, 'is no host such as shop.example.com; a port may follow it'),
-    ...faults('tag', tags, (tag) => /^[^\s,]+$/.test(tag), 'is no tag: those have no spaces and no commas'),
   ];
 }
 

@@ -41,7 +41,7 @@ export function managementHandlers(view: ManagementView): Record<string, Handler
     '/trickster/status': () => json(view.statuses()),
     '/trickster/explain': ({ searchParams }) => {
       const url = searchParams.get('url') ?? '';
-      if (!URL.canParse(url)) return { status: 400, body: 'the parameter url must be a whole URL\n' };
+      if (!URL.canParse(url)) return { status: 400, body: 'the url parameter must be an absolute URL\n' };
       const explained = view.explain({
         method: searchParams.get('method') ?? 'GET',
         url: new URL(url),

@@ -29,7 +29,11 @@ export function backendTlsAncestors(
     const targets = byGateway.get(gateway) ?? [];
     const lost = targets.flatMap((target) => {
       const winner = lostTo(target);
-      return winner ? [`${describe(target)} is governed by the older BackendTLSPolicy ${winner.id}`] : [];
+      return winner
+        ? [
+            `The older BackendTLSPolicy ${winner.id} has the same target (${describe(target)}); merge the two policies`,
+          ]
+        : [];
     });
     const accepted = evaluate(node, lost, targets.length);
     const [namespace = '', name = ''] = gateway.split('/');

@@ -8,7 +8,7 @@ export function certificateConcerns(node: ListenerNode): readonly string[] {
   const concerns = (node.tls?.certificates ?? []).flatMap((one) => one.warning ?? []);
   return isCovered(node, node.hostname)
     ? concerns
-    : [...concerns, `No certificate is for ${node.hostname}: clients refuse to connect`];
+    : [...concerns, `No certificate covers ${node.hostname}, so clients will reject the connection`];
 }
 
 /** About hostnames of a route for which its listener has no certificate, unless they are the listener's own. */
@@ -21,7 +21,7 @@ export function uncertifiedHostEvents({ route, parents }: ResolvedRoute): readon
       if (uncovered.length === 0) return [];
       const { owner, name } = listener;
       const where = `listener ${name} of ${owner.kind} ${owner.namespace}/${owner.name}`;
-      const message = `No certificate of ${where} is for ${uncovered.join(', ')}: clients refuse to connect`;
+      const message = `No certificate of ${where} covers ${uncovered.join(', ')}, so clients will reject the connection`;
       return [warning(route.ref, 'TLSSecret', message)];
     }),
   );

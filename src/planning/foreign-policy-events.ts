@@ -22,7 +22,7 @@ export function foreignPolicyEvents(
     [...new Set(targets)].flatMap((target) => {
       const [kind = '', namespace = '', name = ''] = target.split('/');
       const object = findPlanned(statuses, { kind, namespace, name });
-      const message = `${description} names this ${object?.kind ?? ''}, but its rules do not apply here: trickster-gateway does not read it`;
+      const message = `${description} targets this ${object?.kind ?? ''} but is not enforced, because trickster-gateway does not support it`;
       return object ? [warning(object, 'PolicyNotApplied', message)] : [];
     }),
   );

@@ -59,7 +59,7 @@ export function ignoredFieldEvents({
   ignoredFields = [],
 }: WithIgnoredFields & { readonly ref: ObjectRef }): readonly PlannedEvent[] {
   if (ignoredFields.length === 0) return [];
-  const message = `This version does not know ${ignoredFields.join(', ')}: what is asked for there is not done`;
+  const message = `This version does not support ${ignoredFields.join(', ')}; the setting is ignored`;
   return [warning(ref, 'UnsupportedField', message)];
 }
 

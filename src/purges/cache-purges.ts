@@ -95,7 +95,7 @@ export class CachePurges {
       );
       return { result: 'Purged', objects };
     } catch (error) {
-      logger.warn({ purge: keyOf(purge), problem: messageOf(error) }, 'cache could not be purged');
+      logger.warn({ purge: keyOf(purge), problem: messageOf(error) }, 'cache purge failed');
       return { result: 'Failed', message: messageOf(error) };
     }
   }
@@ -107,7 +107,7 @@ export class CachePurges {
     const hosts = this.#configuration ? strangeHosts(request, this.#configuration) : [];
     return hosts.length === 0
       ? undefined
-      : `no route of namespace ${request.namespace} serves ${hosts.join(', ')}; a CachePurge reaches its own namespace only`;
+      : `no route in namespace ${request.namespace} serves ${hosts.join(', ')}; a CachePurge applies only to its own namespace`;
   }
 }
 

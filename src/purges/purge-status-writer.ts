@@ -76,7 +76,10 @@ export class PurgeStatusWriter implements PurgeReports {
         if (this.#term) for (const [key, purge] of this.#purges) this.#queue.add(key, purge);
       },
       error: (problem: unknown) => {
-        this.#options.logger.error({ problem: String(problem) }, 'writer of purges lost its input');
+        this.#options.logger.error(
+          { problem: String(problem) },
+          'CachePurge status writer stopped: its input stream failed',
+        );
       },
     });
   }
@@ -206,7 +209,7 @@ export class PurgeStatusWriter implements PurgeReports {
     if (isStatus(error, 409)) {
       // Another replica has written its line meanwhile.
       await statuses.learn({ kind: 'CachePurge', key }, client.get(path)).catch(() => undefined);
-    } else logger.warn({ purge: key, problem: messageOf(error) }, 'status of a CachePurge not written');
+    } else logger.warn({ purge: key, problem: messageOf(error) }, 'CachePurge status update failed');
     return backoffMs(failures, RETRY, Math.random);
   }
 }

@@ -38,10 +38,10 @@ export function evaluate(status: unknown, expected: readonly string[] | undefine
   const failed = lines.find((line) => textAt(line, 'result') === 'Failed');
   if (missing.length > 0 || lines.length === 0) return waiting(`Waiting for ${listed(missing)}.`);
   if (refused) return verdict('False', 'Refused', `Nothing was purged: ${textAt(refused, 'message') ?? ''}.`);
-  if (failed) return waiting(`${nameOf(failed)} tries again: ${textAt(failed, 'message') ?? ''}.`);
+  if (failed) return waiting(`${nameOf(failed)} is retrying: ${textAt(failed, 'message') ?? ''}.`);
   const objects = lines.reduce<number>((sum, line) => sum + (numberAt(line, 'objects') ?? 0), 0);
   const what = `${counted(objects, 'stored response')} ${isSoft ? 'marked as stale' : 'removed'}`;
-  const unknown = expected ? '' : '; others are not known without kubernetes.published_service';
+  const unknown = expected ? '' : '; set kubernetes.published_service to include other replicas';
   return verdict('True', 'Purged', `${what} in ${counted(lines.length, 'replica')}${unknown}.`);
 }
 

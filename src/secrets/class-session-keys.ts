@@ -44,12 +44,13 @@ export class ClassSessionKeys {
       if (secret.length >= LEAST_SECRET_BYTES)
         return [createHmac('sha256', secret).update('session persistence').digest()];
       problems.push(
-        `sticky_secret: Secret ${name} is not there, or its first value has less than ${String(LEAST_SECRET_BYTES)} bytes`,
+        `sticky_secret: Secret ${name} is missing, or its first value is shorter than ${String(LEAST_SECRET_BYTES)} bytes`,
       );
       return [];
     });
     for (const problem of problems)
-      if (!this.#problems.includes(problem)) this.#logger.warn({ problem }, 'sessions have another key');
+      if (!this.#problems.includes(problem))
+        this.#logger.warn({ problem }, 'signing sessions with the default key instead');
     this.#problems = problems;
     const known = this.#keys$.value;
     const isSame = keys.length === known.length && keys.every((key, at) => known[at]?.equals(key));

@@ -26,6 +26,6 @@ function readSecret(file: string): Buffer {
   if (secret.length >= LEAST_SECRET_BYTES) return secret;
   throw new OperatorError(
     'ERR_CONFIG_INVALID',
-    `${place}: ${file} holds ${String(secret.length)} bytes, at least ${String(LEAST_SECRET_BYTES)} are needed`,
+    `${place}: ${file} contains ${String(secret.length)} bytes, but at least ${String(LEAST_SECRET_BYTES)} are required`,
   );
 }

@@ -28,7 +28,7 @@ export function eventChanges(
 }
 
 function toHealed({ object, reason }: PlannedEvent): PlannedEvent {
-  return { object, type: 'Normal', reason: 'Resolved', message: `${reason} does not apply any more` };
+  return { object, type: 'Normal', reason: 'Resolved', message: `${reason} is resolved` };
 }
 
 function isWarning({ type }: PlannedEvent): boolean {

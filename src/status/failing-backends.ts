@@ -14,7 +14,7 @@ export function failingBackendEvents(
     const [, namespace = '', name = '', port = ''] = backendNameOf(upstream).split('/');
     const service = services.get(`${namespace}/${name}`);
     if (!service || out.length < endpoints) return [];
-    const message = `No endpoint for port ${port} is well, so all of them get requests`;
+    const message = `No endpoint for port ${port} is healthy, so requests go to all of them`;
     return [warning(objectRefOf('Service', service), 'EndpointsFailing', message)];
   });
   // A port may be several upstreams.

@@ -69,7 +69,7 @@ export class InfrastructureWriter {
         this.publish(this.#plan);
       },
       error: (problem: unknown) => {
-        logger.error({ problem: String(problem) }, 'infrastructure writer lost its input');
+        logger.error({ problem: String(problem) }, 'infrastructure writer stopped: its input stream failed');
       },
     });
   }
@@ -104,7 +104,7 @@ export class InfrastructureWriter {
       if (!term.isCurrent()) return undefined;
       this.#options.logger.warn(
         { gateway: key, problem: messageOf(error) },
-        'infrastructure of a Gateway could not be written',
+        'failed to write the infrastructure of a Gateway',
       );
       work.attempts += 1;
       return backoffMs(work.attempts, RETRY, Math.random);

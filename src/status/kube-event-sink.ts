@@ -38,7 +38,10 @@ export class KubeEventSink implements EventSink {
         for (const event of this.#events) this.#record(event, { unlessRecorded: true });
       },
       error: (problem: unknown) => {
-        this.#options.logger.error({ problem: String(problem) }, 'event sink lost its input');
+        this.#options.logger.error(
+          { problem: String(problem) },
+          'event sink stopped: its input stream failed',
+        );
       },
     });
   }

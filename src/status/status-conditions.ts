@@ -12,19 +12,19 @@ export const servingConditions = {
   pending: (socket: string): Condition =>
     condition('Programmed', 'False', 'Pending', `${socket} is not being served yet`),
   noListenerServes: (): Condition =>
-    condition('Programmed', 'False', 'Invalid', 'No listener could be opened; their conditions say why'),
+    condition('Programmed', 'False', 'Invalid', 'No listener could be opened; see the listener conditions'),
   rejected: (problem: string): Condition =>
     condition(
       'Programmed',
       'False',
       'Pending',
-      `The data plane did not take the configuration and serves the one before: ${problem}`,
+      `The data plane rejected the configuration and is serving the previous one: ${problem}`,
     ),
   nothingStored: (refusal: string): Condition =>
     condition(
       'Effective',
       'False',
       'NothingStored',
-      `No answer could be stored so far, most often because of ${refusal}`,
+      `No response has been cacheable so far; the most frequent reason is ${refusal}`,
     ),
 } as const;

@@ -117,11 +117,11 @@ export class StatusWrite {
     const fields = { kind: key.kind, key: key.key, problem: messageOf(error) };
     if (error instanceof KubeApiError && (error.status === 400 || error.status === 422)) {
       // The same again would be refused again: as it is, so it stays, until something changes.
-      logger.error(fields, 'status refused by the API server');
+      logger.error(fields, 'status update rejected by the API server');
       this.#failures.delete(text);
       return { result: 'synced', stored: this.#options.statuses.get(key)?.status, wrote: false };
     }
-    logger.warn(fields, 'status not written');
+    logger.warn(fields, 'status update failed');
     const wanted = error instanceof KubeApiError ? (error.retryAfterMs ?? 0) : 0;
     return { result: 'retry', afterMs: Math.max(wanted, backoffMs(failures, ERROR_BACKOFF, random)) };
   }

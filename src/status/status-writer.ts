@@ -72,7 +72,7 @@ export class StatusWriter implements StatusSink {
   start(): void {
     const { leadership$, statuses, logger } = this.#options;
     const error = (problem: unknown): void => {
-      logger.error({ problem: String(problem) }, 'status writer lost its input');
+      logger.error({ problem: String(problem) }, 'status writer stopped: its input stream failed');
     };
     this.#subscription = leadership$.subscribe({
       next: (leadership) => {

@@ -36,7 +36,7 @@ export class NoEndpointsEvents {
 function eventsOf({ ref, requests }: WrittenRoute, upstream: string): readonly PlannedEvent[] {
   return requests.flatMap(({ key, target: { namespace, service, port } }): PlannedEvent[] => {
     if (key !== upstream) return [];
-    const message = `Service ${namespace}/${service} has no ready endpoint for port ${port}, its share answers 503`;
+    const message = `Service ${namespace}/${service} has no ready endpoint for port ${port}; its share of requests gets 503`;
     return [warning(ref, 'NoEndpoints', message)];
   });
 }

@@ -87,6 +87,6 @@ function conflict({ route, rule }: Holder, holder: Holder, hostname: string): Pl
     holder.route === route
       ? `of spec.rules[${holder.rule}]`
       : `of the older ${kind} ${id} on host ${hostname}`;
-  const message = `A match of spec.rules[${rule}] is that ${whose}, which is served instead`;
+  const message = `A match in spec.rules[${rule}] duplicates one ${whose}, which takes precedence`;
   return warning(route.ref, 'PathConflict', message);
 }

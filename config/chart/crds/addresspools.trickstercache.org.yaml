@@ -35,7 +35,7 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
-          description: Addresses that Gateways get when the address mode of their class is pool.
+          description: "IP addresses for the Gateways of classes with addressing: pool."
           required:
             - spec
           properties:

@@ -35,7 +35,7 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
-          description: An order to forget stored responses, carried out once by every replica.
+          description: Purges cached responses once, on every replica.
           required:
             - spec
           properties:
@@ -159,7 +159,7 @@ spec:
                 completionTime:
                   type: string
                   format: date-time
-                  description: "When it was over: carried out by every replica, or refused."
+                  description: The time at which every replica finished the purge, or it was refused.
                 replicas:
                   type: array
                   maxItems: 5000
@@ -176,7 +176,7 @@ spec:
                         type: string
                         maxLength: 253
                         minLength: 1
-                        description: Of the pod.
+                        description: The name of the pod.
                       result:
                         type: string
                         enum:
@@ -187,7 +187,7 @@ spec:
                         type: integer
                         format: int64
                         minimum: 0
-                        description: Number of cached responses that were forgotten or marked as stale.
+                        description: Number of cached responses that were removed or marked stale.
                       message:
                         type: string
                         maxLength: 32768

@@ -31,7 +31,7 @@ export function* gatewayAddresses({ spec: { addresses = [] } }: Gateway): Genera
     yield* problemWhen(
       seen.has(identity) && ['IPAddress', 'Hostname'].includes(type),
       path,
-      `must be unique: "${value}" is listed before`,
+      `must be unique: "${value}" is already listed`,
     );
     seen.add(identity);
   }

@@ -21,7 +21,7 @@ export function* distinctParents({ spec: { parentRefs = [] } }: AnyRoute): Gener
       yield* problemWhen(
         !asSpecific,
         path,
-        `refers to the parent of parentRefs[${String(other)}]: both must give a sectionName or both a port`,
+        `has the same parent as parentRefs[${String(other)}]: both must set sectionName, or both port`,
       );
       yield* problemWhen(
         asSpecific && ref.sectionName === earlier.sectionName && ref.port === earlier.port,
@@ -48,7 +48,7 @@ export function* uniqueRuleNames({ spec: { rules = [] } }: NamedRules): Generato
     yield* problemWhen(
       seen.has(name),
       `${itemPath('spec.rules', index)}.name`,
-      `must be unique within the route: "${name}" names an earlier rule`,
+      `must be unique within the route: an earlier rule is named "${name}"`,
     );
     seen.add(name);
   }
@@ -63,7 +63,7 @@ export function* boundedMatches({ spec: { rules = [] } }: MatchingRules): Genera
   yield* problemWhen(
     count > 128,
     'spec.rules',
-    `must not have more than 128 matches in all, not ${String(count)}: split the route`,
+    `must not have more than 128 matches in total, but has ${String(count)}: split the route`,
   );
 }
 

@@ -67,7 +67,7 @@ export function connectCluster(connection: ClusterConnection): Environment {
     tokens: { review: (token, namespace) => reviewToken(client, token, namespace) },
     findMissing: (statuses, isLeading) => {
       if (!access.discovery.find('Gateway') && !statuses.some(({ object }) => object.kind === 'Ingress'))
-        return ['the CRDs of the Gateway API are not installed, and there is no Ingress'];
+        return ['the cluster serves neither the Gateway API CRDs nor Ingress; install the Gateway API'];
       // What the leader says itself holds; who never writes could wait for a status that nobody takes back.
       return isLeading || options.isReadOnly
         ? []

@@ -41,7 +41,10 @@ export function engineModule(options$: BehaviorSubject<Options>): ContainerModul
           options$.pipe(skip(1)).subscribe({
             next: (changed) => void pool.adjust(liveOptions(changed)),
             error: (error: unknown) => {
-              logger.fatal({ err: error }, 'options of the engine ended, this is a bug');
+              logger.fatal(
+                { err: error },
+                'the engine stopped receiving configuration changes; this is a bug, please report it',
+              );
             },
           });
           registerTraffic(metrics.registry, pool);

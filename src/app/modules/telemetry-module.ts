@@ -15,7 +15,10 @@ export function telemetryModule(version: string, options$: BehaviorSubject<Optio
       log.setLevel(logging.level);
     },
     error: (error: unknown) => {
-      log.logger.fatal({ err: error }, 'options of the log ended, this is a bug');
+      log.logger.fatal(
+        { err: error },
+        'the logger stopped receiving configuration changes; this is a bug, please report it',
+      );
     },
   });
   return new ContainerModule(({ bind }) => {

@@ -27,7 +27,10 @@ export function tracingModule(version: string, options$: BehaviorSubject<Options
               tracing.setTracers(options.tracing);
             },
             error: (error: unknown) => {
-              logger.fatal({ err: error }, 'options of tracing ended, this is a bug');
+              logger.fatal(
+                { err: error },
+                'tracing stopped receiving configuration changes; this is a bug, please report it',
+              );
             },
           });
           return tracing;

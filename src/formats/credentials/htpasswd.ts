@@ -37,11 +37,11 @@ export function passwordFormatOf(stored: string): PasswordFormat | undefined {
 export function passwordProblem(stored: string, { allowPlain }: PasswordRules): string | undefined {
   const format = passwordFormatOf(stored);
   if (format === 'bcrypt' && Number(stored.slice(4, 6)) > MOST_BCRYPT_COST)
-    return `its bcrypt cost is above ${String(MOST_BCRYPT_COST)}`;
+    return `the bcrypt cost exceeds ${String(MOST_BCRYPT_COST)}`;
   if (Number(/^\$[56]\$rounds=(\d+)\$/.exec(stored)?.[1] ?? 0) > MOST_SHA_ROUNDS)
-    return `it has more than ${String(MOST_SHA_ROUNDS)} rounds`;
+    return `the hash has more than ${String(MOST_SHA_ROUNDS)} rounds`;
   if (format || (allowPlain && stored !== '' && !looksHashed(stored))) return undefined;
-  return 'it is no hash of the formats bcrypt, apr1, SHA, SHA-256 or SHA-512 crypt';
+  return 'not a bcrypt, apr1, SHA, SHA-256 crypt or SHA-512 crypt hash';
 }
 
 /** A damaged or unknown hash must not become a password. */
@@ -88,10 +88,10 @@ function listOf(entries: readonly PasswordEntry[], rules: PasswordRules): Passwo
 }
 
 function entryProblem(user: string, stored: string | undefined, rules: PasswordRules): string | undefined {
-  if (stored === undefined) return 'there is no colon between user and password';
-  if (user === '') return 'there is no user before the colon';
+  if (stored === undefined) return 'missing colon between user and password';
+  if (user === '') return 'missing username before the colon';
   // RFC 7617 section 2: the colon ends the user.
-  if (user.includes(':')) return 'a user cannot have a colon in its name';
+  if (user.includes(':')) return 'a username must not contain a colon';
   const problem = passwordProblem(stored, rules);
-  return problem === undefined ? undefined : `the password cannot be used: ${problem}`;
+  return problem === undefined ? undefined : `invalid password hash: ${problem}`;
 }

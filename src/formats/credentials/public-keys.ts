@@ -15,7 +15,7 @@ const PRIVATE_PARTS: ReadonlySet<string> = new Set(['d', 'p', 'q', 'dp', 'dq', '
 export function publicKeysOf(text: string): readonly PublicKey[] | string {
   const keys = text.trimStart().startsWith('-----BEGIN') ? keysOfPem(text) : keysOfSet(text);
   if (typeof keys === 'string') return keys;
-  return keys.length > 0 ? keys : 'there is no RSA, EC or OKP key in it';
+  return keys.length > 0 ? keys : 'no RSA, EC or OKP key found';
 }
 
 function keysOfSet(text: string): readonly PublicKey[] | string {
@@ -23,10 +23,10 @@ function keysOfSet(text: string): readonly PublicKey[] | string {
   try {
     parsed = JSON.parse(text);
   } catch {
-    return 'it is neither a JSON Web Key Set nor PEM';
+    return 'not a JSON Web Key Set or PEM';
   }
   const keys: unknown = isRecord(parsed) ? parsed['keys'] : undefined;
-  if (!Array.isArray(keys)) return 'it has no list "keys"';
+  if (!Array.isArray(keys)) return 'the key set has no "keys" list';
   return keys
     .filter(isRecord)
     .filter(({ kty, use }) => ASYMMETRIC.has(kty) && (use === undefined || use === 'sig'))
@@ -38,7 +38,7 @@ function keysOfPem(text: string): readonly PublicKey[] | string {
   try {
     return blocks.map((block) => ({ ...createPublicKey(block).export({ format: 'jwk' }) }));
   } catch (error) {
-    return `its PEM cannot be read: ${messageOf(error)}`;
+    return `invalid PEM: ${messageOf(error)}`;
   }
 }
 

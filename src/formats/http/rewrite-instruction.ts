@@ -9,8 +9,8 @@ interface Place {
 }
 
 const NAME: Place = { is: 'a name', allows: /^[A-Za-z0-9!#$%&'*+\-.^_`|~]+$/ };
-const TEXT: Place = { is: 'a text without control characters', allows: /^[^\u0000-\u001f\u007f]*$/ };
-const SOUGHT: Place = { is: 'a text that is not empty', allows: /^[^\u0000-\u001f\u007f]+$/ };
+const TEXT: Place = { is: 'a string without control characters', allows: /^[^\u0000-\u001f\u007f]*$/ };
+const SOUGHT: Place = { is: 'a non-empty string', allows: /^[^\u0000-\u001f\u007f]+$/ };
 const SCHEME: Place = { is: 'http or https', allows: /^https?$/ };
 const POSITION: Place = { is: 'a position in the path, such as 0', allows: /^\d{1,3}$/, isOptional: true };
 
@@ -45,8 +45,8 @@ const FORMS: ReadonlyMap<string, readonly Place[]> = new Map([
 export function instructionProblem([what = '', how = '', ...words]: RewriteInstruction): string | undefined {
   const kind = `${what} ${how}`;
   const places = FORMS.get(kind);
-  if (!places) return `"${kind}" is no instruction; there are: ${[...FORMS.keys()].join(', ')}`;
-  if (words.length > places.length) return `"${kind}" takes no more than ${String(places.length)} words`;
+  if (!places) return `unknown instruction "${kind}"; use one of: ${[...FORMS.keys()].join(', ')}`;
+  if (words.length > places.length) return `"${kind}" takes at most ${String(places.length)} arguments`;
   for (const [index, { is, allows, isOptional }] of places.entries()) {
     const word = words[index];
     if (word === undefined ? isOptional !== true : !allows.test(word))

@@ -10,7 +10,9 @@ export function parseNetworkList(text: string): NetworkList {
     const network = line.replace(/#.*/, '').trim();
     if (network === '') continue;
     if (!isNetwork(network)) {
-      return { problem: `line ${String(index + 1)} is no address or CIDR, such as 10.0.0.0/8: "${network}"` };
+      return {
+        problem: `line ${String(index + 1)} is not an IP address or CIDR, such as 10.0.0.0/8: "${network}"`,
+      };
     }
     networks.push(network);
   }

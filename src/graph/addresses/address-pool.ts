@@ -95,7 +95,7 @@ class Allocation {
     if (requestedAddresses.length === 0) {
       if (bind.length > 0) return { bind, addresses };
       const problem = gatewayConditions.addressNotAssigned(
-        'No AddressPool has a free address for the Gateway',
+        'No AddressPool has a free address for the Gateway; add addresses to a pool',
       );
       return { bind, addresses, problem };
     }
@@ -105,7 +105,11 @@ class Allocation {
         (type !== 'IPAddress' || !bind.includes(this.#libraries.canonicalAddress(value) ?? '')),
     );
     if (unmet.length > 0) {
-      return { bind, addresses, problem: notUsable(unmet, 'is in no AddressPool of the Gateway or taken') };
+      return {
+        bind,
+        addresses,
+        problem: notUsable(unmet, 'is already in use or not in an AddressPool available to the Gateway'),
+      };
     }
     const withoutValue = requestedAddresses.filter(({ value = '' }) => value === '');
     const isShort = bind.length < this.#openPlaces(gateway);

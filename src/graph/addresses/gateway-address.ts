@@ -59,7 +59,9 @@ export function sharedAddress(
       bind: EVERYWHERE,
       addresses: available,
       ...(missing && {
-        problem: gatewayConditions.addressNotAssigned(`${source} has no address yet`),
+        problem: gatewayConditions.addressNotAssigned(
+          `${source} has no address yet; check that the cluster has a load balancer`,
+        ),
       }),
     };
   }
@@ -74,7 +76,7 @@ export function sharedAddress(
     bind: EVERYWHERE,
     addresses: chosen,
     ...(missing.length > 0 && {
-      problem: notUsable(missing, `is not one of ${source.replace(/^The/, 'the')}`),
+      problem: notUsable(missing, `is not an address of ${source.replace(/^The/, 'the')}`),
     }),
   };
 }

@@ -145,7 +145,9 @@ function outcomeOf(
 ): AddressOutcome {
   const id = `${service.namespace}/${service.name}`;
   if (!existing) {
-    const problem = gatewayConditions.addressNotAssigned(`Service ${id} of the Gateway is not there yet`);
+    const problem = gatewayConditions.addressNotAssigned(
+      `The Gateway's Service ${id} has not been created yet`,
+    );
     return { bind: [], addresses: [], problem, service };
   }
   const podPorts = Object.fromEntries(

@@ -21,7 +21,7 @@ function findFault(policy: BackendTlsPolicy): string | undefined {
     return 'spec.validation has neither caCertificateRefs nor wellKnownCACertificates';
   // An unknown set of roots must not be taken for those of the system.
   if (wellKnown !== undefined && wellKnown !== 'System')
-    return `spec.validation.wellKnownCACertificates: "${wellKnown}" is not supported, only "System" is`;
+    return `spec.validation.wellKnownCACertificates: "${wellKnown}" is not supported; use "System"`;
   return findNameFault(subjectAltNames) ?? findUnsupported(policy);
 }
 
@@ -39,5 +39,5 @@ function findNameFault(
   const nameless = names.findIndex(({ type, hostname, uri }) =>
     type === 'Hostname' ? hostname === undefined : uri === undefined,
   );
-  return nameless < 0 ? undefined : `spec.validation.subjectAltNames[${nameless}] has no value of its type`;
+  return nameless < 0 ? undefined : `spec.validation.subjectAltNames[${nameless}] has no value for its type`;
 }

@@ -8,6 +8,7 @@ export function checkBackendTrafficPolicy(policy: BackendTrafficPolicy): PolicyC
 
 function findFault({ spec }: BackendTrafficPolicy): string | undefined {
   const strange = spec.targetRefs.find(({ group, kind }) => group !== '' || kind !== 'Service');
-  if (strange) return `spec.targetRefs: ${strange.kind} of group "${strange.group}" is no backend`;
+  if (strange)
+    return `spec.targetRefs: ${strange.kind} of group "${strange.group}" is not a supported backend; use a Service`;
   return findSessionFault(spec.sessionPersistence)?.cause;
 }

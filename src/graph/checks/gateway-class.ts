@@ -7,7 +7,7 @@ export function checkGatewayClass({ spec: { parametersRef: ref } }: GatewayClass
   if (!ref) return { configMap: undefined };
   if (ref.group !== '' || ref.kind !== 'ConfigMap') {
     return {
-      problem: `spec.parametersRef: ${ref.kind} of group "${ref.group}" is not supported, only a core ConfigMap is`,
+      problem: `spec.parametersRef: ${ref.kind} of group "${ref.group}" is not supported; use a core ConfigMap`,
     };
   }
   if (ref.namespace === undefined) {

@@ -57,7 +57,7 @@ function supportedKinds(listener: Listener): { supported: readonly RouteKind[]; 
   return {
     supported,
     problem: listenerConditions.invalidRouteKinds(
-      `allowedRoutes.kinds: protocol ${listener.protocol} does not carry ${names.join(', ')}`,
+      `allowedRoutes.kinds: protocol ${listener.protocol} does not support ${names.join(', ')}`,
     ),
   };
 }
@@ -72,13 +72,18 @@ function refuseTls({ protocol, tls }: Listener): Condition | undefined {
     return listenerConditions.unsupportedValue(`tls.mode "${writtenValue(tls.mode)}" is not supported`);
   }
   if (protocol === 'HTTPS' && tls.mode !== 'Terminate') {
-    return listenerConditions.unsupportedValue(`tls.mode ${tls.mode} is not possible with protocol HTTPS`);
+    return listenerConditions.unsupportedValue(
+      `tls.mode ${tls.mode} is not allowed with protocol HTTPS; use protocol TLS`,
+    );
   }
   return refuseOptions(tls);
 }
 
 function refuseOptions({ mode, options }: NonNullable<Listener['tls']>): Condition | undefined {
   const { parameters, problem } = readTlsParameters(options, 'server');
-  const fault = parameters && mode === 'Passthrough' ? 'the backend makes the handshake' : problem;
+  const fault =
+    parameters && mode === 'Passthrough'
+      ? 'not allowed with mode Passthrough, where the backend terminates TLS'
+      : problem;
   return fault === undefined ? undefined : listenerConditions.unsupportedValue(`tls.options: ${fault}`);
 }

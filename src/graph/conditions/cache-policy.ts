@@ -9,32 +9,31 @@ export const cachePolicyConditions = {
       'Accepted',
       'False',
       'Conflicted',
-      `${target} is governed by the older TricksterCachePolicy ${winner}`,
+      `The older TricksterCachePolicy ${winner} already targets ${target}; merge the two policies`,
     ),
   targetNotFound: (problem: string): Condition => condition('Accepted', 'False', 'TargetNotFound', problem),
   invalid: (problem: string): Condition => condition('Accepted', 'False', 'Invalid', problem),
 
   resolvedRefs: (): Condition =>
-    condition('ResolvedRefs', 'True', 'ResolvedRefs', 'All names in the policy are configured'),
+    condition('ResolvedRefs', 'True', 'ResolvedRefs', 'All references of the policy are resolved'),
   cacheNotFound: (problem: string): Condition => condition('ResolvedRefs', 'False', 'CacheNotFound', problem),
 
-  effective: (): Condition =>
-    condition('Effective', 'True', 'Effective', 'Requests are served as the policy says'),
+  effective: (): Condition => condition('Effective', 'True', 'Effective', 'The policy is in effect'),
   notAccepted: (): Condition =>
-    condition('Effective', 'False', 'NotAccepted', 'The policy is not accepted, so it does nothing'),
+    condition('Effective', 'False', 'NotAccepted', 'The policy is not in effect; see its Accepted condition'),
   notClaimed: (target: string): Condition =>
     condition(
       'Effective',
       'False',
       'NotClaimed',
-      `No HTTPRoute of a Gateway of this controller meets ${target}`,
+      `No HTTPRoute served by this controller uses ${target}; check spec.targetRefs`,
     ),
   notCaching: (fields: string, target: string): Condition =>
     condition(
       'Effective',
       'False',
       'NotCaching',
-      `Without handler proxycache nothing is stored for ${target}, so this does nothing: ${fields}`,
+      `Caching is off for ${target}, so these fields have no effect: ${fields}; set handler: proxycache`,
     ),
   overridden: (target: string): Condition =>
     condition(

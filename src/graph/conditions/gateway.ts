@@ -9,10 +9,15 @@ export const gatewayConditions = {
       'Accepted',
       'True',
       'ListenersNotValid',
-      `Listeners ${listeners.join(', ')} are not valid, the others are served`,
+      `Listeners ${listeners.join(', ')} are invalid, and the others are served; see the listener conditions`,
     ),
   noListenerValid: (): Condition =>
-    condition('Accepted', 'False', 'ListenersNotValid', 'No listener of the Gateway is valid'),
+    condition(
+      'Accepted',
+      'False',
+      'ListenersNotValid',
+      'The Gateway has no valid listener; see the listener conditions',
+    ),
   invalidParameters: (problem: string): Condition =>
     condition('Accepted', 'False', 'InvalidParameters', problem),
   unsupportedAddress: (type: string): Condition =>
@@ -20,10 +25,10 @@ export const gatewayConditions = {
       'Accepted',
       'False',
       'UnsupportedAddress',
-      `Address type ${type} in spec.addresses is not supported, use IPAddress or Hostname`,
+      `Address type ${type} in spec.addresses is not supported; use IPAddress or Hostname`,
     ),
 
-  programmed: (): Condition => condition('Programmed', 'True', 'Programmed', 'The Gateway is served'),
+  programmed: (): Condition => condition('Programmed', 'True', 'Programmed', 'The Gateway is programmed'),
   addressNotUsable: (problem: string): Condition =>
     condition('Programmed', 'False', 'AddressNotUsable', problem),
   addressNotAssigned: (problem: string): Condition =>
@@ -36,7 +41,7 @@ export const gatewayConditions = {
       `No listener of the Gateway is programmed: ${problems.join('; ')}`,
     ),
   notProgrammed: (): Condition =>
-    condition('Programmed', 'False', 'Invalid', 'The Gateway is not accepted, so nothing of it is served'),
+    condition('Programmed', 'False', 'Invalid', 'The Gateway is not served; see its Accepted condition'),
 
   addressesAssigned: (): Condition =>
     condition('AddressesAssigned', 'True', 'AddressesAssigned', 'The Gateway has its addresses'),
@@ -52,7 +57,7 @@ export const gatewayConditions = {
       'ResolvedRefs',
       'False',
       'ListenersNotResolved',
-      `References of listeners ${listeners.join(', ')} are not resolved`,
+      `Listeners ${listeners.join(', ')} have unresolved references; see the listener conditions`,
     ),
   invalidClientCertificateRef: (problem: string): Condition =>
     condition('ResolvedRefs', 'False', 'InvalidClientCertificateRef', problem),

@@ -9,25 +9,40 @@ export const listenerSetConditions = {
       'Accepted',
       'True',
       'ListenersNotValid',
-      `Listeners ${listeners.join(', ')} are not valid, the others are served`,
+      `Listeners ${listeners.join(', ')} are invalid, and the others are served; see the listener conditions`,
     ),
   noListenerValid: (): Condition =>
-    condition('Accepted', 'False', 'ListenersNotValid', 'No listener of the ListenerSet is valid'),
+    condition(
+      'Accepted',
+      'False',
+      'ListenersNotValid',
+      'The ListenerSet has no valid listener; see the listener conditions',
+    ),
   notAllowed: (gateway: string): Condition =>
     condition(
       'Accepted',
       'False',
       'NotAllowed',
-      `spec.allowedListeners of Gateway ${gateway} does not allow ListenerSets of this namespace`,
+      `spec.allowedListeners of Gateway ${gateway} does not allow ListenerSets from this namespace`,
     ),
   parentNotAccepted: (gateway: string): Condition =>
     condition('Accepted', 'False', 'ParentNotAccepted', `Gateway ${gateway} is not accepted`),
 
-  programmed: (): Condition => condition('Programmed', 'True', 'Programmed', 'The ListenerSet is served'),
+  programmed: (): Condition => condition('Programmed', 'True', 'Programmed', 'The ListenerSet is programmed'),
   notProgrammedAsNotAllowed: (): Condition =>
-    condition('Programmed', 'False', 'NotAllowed', 'The ListenerSet is not allowed, so it is not served'),
+    condition(
+      'Programmed',
+      'False',
+      'NotAllowed',
+      'The ListenerSet is not served because the Gateway does not allow it',
+    ),
   notProgrammedAsParent: (gateway: string): Condition =>
     condition('Programmed', 'False', 'ParentNotProgrammed', `Gateway ${gateway} is not programmed`),
   notProgrammedAsListeners: (): Condition =>
-    condition('Programmed', 'False', 'ListenersNotValid', 'No listener of the ListenerSet is valid'),
+    condition(
+      'Programmed',
+      'False',
+      'ListenersNotValid',
+      'The ListenerSet has no valid listener; see the listener conditions',
+    ),
 } as const;

@@ -9,7 +9,12 @@ export const listenerConditions = {
   unsupportedValue: (problem: string): Condition =>
     condition('Accepted', 'False', 'UnsupportedValue', problem),
   portUnavailable: (port: number): Condition =>
-    condition('Accepted', 'False', 'PortUnavailable', `Port ${port} is kept for the operator itself`),
+    condition(
+      'Accepted',
+      'False',
+      'PortUnavailable',
+      `Port ${port} is reserved for the management or metrics endpoint; choose another port`,
+    ),
   noValidCaCertificate: (problem: string): Condition =>
     condition('Accepted', 'False', 'NoValidCACertificate', problem),
   notAcceptedHostname: (problem: string): Condition =>
@@ -18,7 +23,7 @@ export const listenerConditions = {
     condition('Accepted', 'False', 'ProtocolConflict', problem),
 
   noConflicts: (): Condition =>
-    condition('Conflicted', 'False', 'NoConflicts', 'The listener conflicts with no other'),
+    condition('Conflicted', 'False', 'NoConflicts', 'The listener has no conflicts'),
   hostnameConflict: (problem: string): Condition =>
     condition('Conflicted', 'True', 'HostnameConflict', problem),
   protocolConflict: (problem: string): Condition =>
@@ -39,14 +44,14 @@ export const listenerConditions = {
   invalidCaCertificateKind: (problem: string): Condition =>
     condition('ResolvedRefs', 'False', 'InvalidCACertificateKind', problem),
 
-  programmed: (): Condition => condition('Programmed', 'True', 'Programmed', 'The listener is served'),
+  programmed: (): Condition => condition('Programmed', 'True', 'Programmed', 'The listener is programmed'),
   /** The Secret has gone bad, and what it held before is still served. */
   programmedWithKept: (certificates: readonly string[]): Condition =>
     condition(
       'Programmed',
       'True',
       'Programmed',
-      `The listener is served with the last good certificate (${certificates.join('; ')})`,
+      `The listener is serving the last valid certificate (${certificates.join('; ')}); fix the Secret`,
     ),
   /** The suite asks for the reason of the conflict in all three conditions (ListenerSetHostnameConflict). */
   notProgrammedHostname: (problem: string): Condition =>
@@ -54,16 +59,26 @@ export const listenerConditions = {
   notProgrammedProtocol: (problem: string): Condition =>
     condition('Programmed', 'False', 'ProtocolConflict', problem),
   notProgrammed: (): Condition =>
-    condition('Programmed', 'False', 'Invalid', 'The listener is not valid, so it is not served'),
+    condition(
+      'Programmed',
+      'False',
+      'Invalid',
+      'The listener is invalid and is not served; see its other conditions',
+    ),
   portNotPublished: (port: string, service: string, ports: readonly string[]): Condition =>
     condition(
       'Programmed',
       'False',
       'PortUnavailable',
-      `Port ${port} is served, but not at the address of the Gateway: Service ${service} has only ${ports.join(', ')}`,
+      `Port ${port} is not reachable at the Gateway's address: Service ${service} exposes only ${ports.join(', ')}; add the port to the Service`,
     ),
   gatewayNotAccepted: (): Condition =>
-    condition('Programmed', 'False', 'Invalid', 'The Gateway is not accepted, so the listener is not served'),
+    condition(
+      'Programmed',
+      'False',
+      'Invalid',
+      'The listener is not served because the Gateway is not accepted',
+    ),
   addressPending: (): Condition =>
     condition('Programmed', 'False', 'Pending', 'The Gateway has no usable address yet'),
 
@@ -72,27 +87,27 @@ export const listenerConditions = {
       'OverlappingTLSConfig',
       'True',
       'OverlappingHostnames',
-      `The hostname overlaps with ${hostnames.join(', ')} of other listeners on the port, misdirected requests answer 421`,
+      `The hostname overlaps with ${hostnames.join(', ')} of other listeners on this port; misdirected requests get 421`,
     ),
   overlappingCertificates: (names: readonly string[]): Condition =>
     condition(
       'OverlappingTLSConfig',
       'True',
       'OverlappingCertificates',
-      `The certificate overlaps with that of other listeners on the port in ${names.join(', ')}, misdirected requests answer 421`,
+      `The certificate shares ${names.join(', ')} with other listeners on this port; misdirected requests get 421`,
     ),
   certificatesPreferred: (other: string, hostname: string): Condition =>
     condition(
       'OverlappingTLSConfig',
       'True',
       'OverlappingCertificates',
-      `The newer ${other} has another certificate for ${hostname}; clients are shown that of this listener`,
+      `The newer ${other} has a different certificate for ${hostname}; this listener's certificate is served`,
     ),
   certificatesNotShown: (older: string, hostname: string): Condition =>
     condition(
       'OverlappingTLSConfig',
       'True',
       'OverlappingCertificates',
-      `The older ${older} has another certificate for ${hostname}; clients are shown that one, never that of this listener`,
+      `The older ${older} has a different certificate for ${hostname}, which is served instead of this listener's`,
     ),
 } as const;

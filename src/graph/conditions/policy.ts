@@ -10,7 +10,7 @@ export const trafficPolicyConditions = {
       'Accepted',
       'False',
       'Conflicted',
-      `The older XBackendTrafficPolicy ${winner} governs the same target`,
+      `The older XBackendTrafficPolicy ${winner} has the same target; merge the two policies`,
     ),
   targetNotFound: (service: string): Condition =>
     condition(

@@ -13,7 +13,7 @@ export const routeConditions = {
       'Accepted',
       'False',
       'NoMatchingListenerHostname',
-      `No hostname of spec.hostnames (${hostnames.join(', ')}) matches a listener of the parent`,
+      `No hostname in spec.hostnames (${hostnames.join(', ')}) matches a listener of the parent`,
     ),
   unsupportedValue: (problem: string): Condition =>
     condition('Accepted', 'False', 'UnsupportedValue', problem),

@@ -12,21 +12,25 @@ export const tricksterTrafficConditions = {
       'ResolvedRefs',
       'True',
       'ResolvedRefs',
-      `Everything that the policy refers to is there${warning === undefined ? '' : `, but ${warning}`}`,
+      `All references of the policy are resolved${warning === undefined ? '' : `, but ${warning}`}`,
     ),
   refNotFound: (problem: string): Condition => condition('ResolvedRefs', 'False', 'RefNotFound', problem),
 
-  effective: (): Condition =>
-    condition('Effective', 'True', 'Effective', 'Requests are served as the policy says'),
+  effective: (): Condition => condition('Effective', 'True', 'Effective', 'The policy is in effect'),
   closed: (target: string): Condition =>
     condition(
       'Effective',
       'False',
       'Closed',
-      `The policy restricts access and cannot be honoured, so requests for ${target} are answered 500`,
+      `The policy restricts access but cannot be applied, so requests for ${target} get 500; see its Accepted condition`,
     ),
   notAccepted: (): Condition =>
-    condition('Effective', 'False', 'NotAccepted', 'The policy is not accepted, so it does nothing'),
+    condition('Effective', 'False', 'NotAccepted', 'The policy is not in effect; see its Accepted condition'),
   notClaimed: (target: string): Condition =>
-    condition('Effective', 'False', 'NotClaimed', `No route of a Gateway of this controller meets ${target}`),
+    condition(
+      'Effective',
+      'False',
+      'NotClaimed',
+      `No route served by this controller uses ${target}; check spec.targetRefs`,
+    ),
 } as const;

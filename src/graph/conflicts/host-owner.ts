@@ -70,7 +70,7 @@ export function refusalByOwner(owner: Owner | undefined, claim: HostClaim): Clai
   const { gatewayNamespace, routeNamespace, mayShare, isGuest } = claim;
   if (owner.first.gatewayNamespace !== gatewayNamespace) {
     const kind = owner.first.gatewayNamespace === GATEWAY_NAMESPACE ? 'an Ingress' : 'a Gateway';
-    return conflict(`belongs to ${kind} of namespace ${tenantOf(owner, claim) ?? ''}`);
+    return conflict(`belongs to ${kind} in namespace ${tenantOf(owner, claim) ?? ''}`);
   }
   const known = owner.routes?.routeNamespace;
   if (routeNamespace === undefined || known === undefined || isGuest === true) return undefined;

@@ -54,7 +54,7 @@ export function conflictsWithin(listeners: readonly ListenerNode[]): ReadonlyMap
 }
 
 function otherProtocol(port: number, rival: ListenerNode): Verdict {
-  return protocolConflict(`Port ${port} is also used by ${nameOf(rival)} with another protocol`);
+  return protocolConflict(`Port ${port} is also used by ${nameOf(rival)} with a different protocol`);
 }
 
 function sameHostname(listener: ListenerNode, rival: ListenerNode): Verdict {
@@ -89,12 +89,12 @@ export class PortClaims {
     if (listener.notAccepted && !(conflicts && listener.unserved)) return undefined;
     if (conflicts) {
       return protocolConflict(
-        `Port ${listener.port} is held by ${nameOf(holder.first)} with another protocol`,
+        `Port ${listener.port} is already used by ${nameOf(holder.first)} with a different protocol`,
       );
     }
     const same = holder.byHostname.get(listener.hostname);
     return same && !canShare(same, listener)
-      ? hostnameConflict(`${describePlace(listener)} is held by ${nameOf(same)}`)
+      ? hostnameConflict(`${describePlace(listener)} is already used by ${nameOf(same)}`)
       : undefined;
   }
 

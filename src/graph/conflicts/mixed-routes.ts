@@ -133,7 +133,7 @@ function findLosers(
     const holder = firstOf(wanted, (hostname) => meets(hostname, other));
     if (holder) {
       // The route is accepted or not as a whole.
-      const message = `is served by ${holder.kind} ${holder.id}, and a listener serves a hostname to one kind of route; allow_mixed_routes: true in the parameters of the GatewayClass serves both`;
+      const message = `is already served by ${holder.kind} ${holder.id}; set allow_mixed_routes: true in the GatewayClass parameters to serve both route kinds`;
       const reason = 'RouteConflict';
       losers.set(
         route.key,

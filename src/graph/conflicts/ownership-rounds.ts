@@ -48,7 +48,7 @@ export class OwnershipRounds {
     const withListeners = attached.flatMap(({ listener, hostnames }): readonly HostRefusal[] => {
       const problem = this.#lost.get(listener.key);
       if (problem === undefined) return [];
-      const message = `goes with listener ${listener.name}: ${problem}`;
+      const message = `is unavailable on listener ${listener.name}: ${problem}`;
       const reason = 'HostnameConflict';
       return hostnames.map((hostname) => ({ listener: listener.key, hostname, reason, message }));
     });

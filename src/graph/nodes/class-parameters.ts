@@ -98,7 +98,7 @@ export const CLASS_PARAMETERS: ReadonlyMap<string, ClassParameter> = new Map<str
     {
       read: oneOf(['endpoint', 'service'], (routingMode) => ({ routingMode })),
       default: 'endpoint',
-      meaning: '`endpoint` dials the addresses of EndpointSlices, `service` the ClusterIP',
+      meaning: '`endpoint` connects to the addresses in EndpointSlices, and `service` to the cluster IP.',
     },
   ],
   [
@@ -107,7 +107,7 @@ export const CLASS_PARAMETERS: ReadonlyMap<string, ClassParameter> = new Map<str
       read: oneOf(['shared', 'service', 'pool'], (addressing) => ({ addressing })),
       default: 'shared',
       meaning:
-        "where a Gateway's address comes from: `shared` the published Service, `service` one of its own ([addresses](../getting-started/install.md#gateway-addresses)), `pool` an AddressPool",
+        "The source of a [Gateway's address](../getting-started/install.md#gateway-addresses): the published Service (`shared`), its own Service (`service`) or an AddressPool (`pool`).",
     },
   ],
   [
@@ -122,7 +122,7 @@ export const CLASS_PARAMETERS: ReadonlyMap<string, ClassParameter> = new Map<str
     'cache_name',
     {
       read: (text, { caches }) => named(text, caches, 'caches') ?? { cacheName: text },
-      meaning: 'cache of all routes of the class; set alone it turns caching on',
+      meaning: 'The cache for all routes of the class. Setting it enables caching.',
     },
   ],
   [
@@ -139,7 +139,7 @@ export const CLASS_PARAMETERS: ReadonlyMap<string, ClassParameter> = new Map<str
       read: timeout,
       default: '60s',
       meaning:
-        'how long a backend may take to begin its answer; `0s` is no limit ([timeouts](../concepts/timeouts-and-retries.md#timeouts))',
+        '[How long a backend can take](../concepts/timeouts-and-retries.md#timeouts) to start its response; `0s` means no limit.',
     },
   ],
   [
@@ -147,7 +147,7 @@ export const CLASS_PARAMETERS: ReadonlyMap<string, ClassParameter> = new Map<str
     {
       read: (text, { tracers }) => named(text, tracers, 'tracing') ?? { tracingName: text },
       meaning:
-        'tracer of all requests of the class; in `kubernetes.defaults` also of what the gateway does itself ([tracing](../guides/tracing.md))',
+        'The [tracer](../guides/tracing.md) for all requests of the class. In `kubernetes.defaults`, it also traces the control plane.',
     },
   ],
   [
@@ -155,7 +155,7 @@ export const CLASS_PARAMETERS: ReadonlyMap<string, ClassParameter> = new Map<str
     {
       read: flag((crossNamespacePaths) => ({ crossNamespacePaths })),
       default: 'false',
-      meaning: 'several namespaces may serve paths of one host',
+      meaning: 'Lets several namespaces serve paths on one host.',
     },
   ],
   [
@@ -163,7 +163,7 @@ export const CLASS_PARAMETERS: ReadonlyMap<string, ClassParameter> = new Map<str
     {
       read: flag((allowMixedRoutes) => ({ allowMixedRoutes })),
       default: 'false',
-      meaning: 'HTTPRoutes and GRPCRoutes may share a host',
+      meaning: 'Lets HTTPRoutes and GRPCRoutes share a host.',
     },
   ],
   [
@@ -171,29 +171,28 @@ export const CLASS_PARAMETERS: ReadonlyMap<string, ClassParameter> = new Map<str
     {
       read: flag((optionalTelemetry) => ({ optionalTelemetry })),
       default: 'false',
-      meaning: 'policies and annotations may take requests out of access log and traces',
+      meaning: 'Lets policies and annotations exclude requests from the access log and traces.',
     },
   ],
   [
     'ip_acl_name',
     {
       read: control('ip_acls', (ipAclName) => ({ ipAclName })),
-      meaning:
-        'which addresses are let in, on all routes of the class ([access](../guides/class-controls.md))',
+      meaning: 'The [IP ACL](../guides/class-controls.md) for all routes of the class.',
     },
   ],
   [
     'error_pages_name',
     {
       read: control('error_pages', (errorPagesName) => ({ errorPagesName })),
-      meaning: 'what clients see instead of errors; policies have the first say about each status',
+      meaning: 'The error pages for all routes of the class. Policies override them per status.',
     },
   ],
   [
     'req_rewriter_name',
     {
       read: control('request_rewriters', (requestRewriterName) => ({ requestRewriterName })),
-      meaning: 'changes of all requests that were let in',
+      meaning: 'The rewriter for all requests that pass access control.',
     },
   ],
   [
@@ -201,29 +200,28 @@ export const CLASS_PARAMETERS: ReadonlyMap<string, ClassParameter> = new Map<str
     {
       read: control('rules', (ruleName) => ({ ruleName })),
       meaning:
-        'what becomes of requests by something that they say ([rules](../guides/class-controls.md#rules))',
+        'The [rule](../guides/class-controls.md#rules) that conditionally rewrites or redirects requests.',
     },
   ],
   [
     'rate_limiter_name',
     {
       read: control('rate_limiters', (rateLimiterName) => ({ rateLimiterName })),
-      meaning: 'how much may be asked, of all routes of the class together',
+      meaning: 'The rate limiter, shared by all routes of the class.',
     },
   ],
   [
     'response_rate_name',
     {
       read: control('response_rates', (responseRateName) => ({ responseRateName })),
-      meaning: 'how fast each response is, on all routes of the class',
+      meaning: 'The bandwidth limit for each response, on all routes of the class.',
     },
   ],
   [
     'authenticator_name',
     {
       read: control('authenticators', (authenticatorName) => ({ authenticatorName })),
-      meaning:
-        'who has to say who they are, on all routes of the class ([authentication](../concepts/authentication.md))',
+      meaning: 'The [authenticator](../guides/class-controls.md#authenticators) for all routes of the class.',
     },
   ],
   ...BACKEND_PARAMETERS,
@@ -250,7 +248,7 @@ function timeout(text: string): Partial<ClassParameters> | string {
 }
 
 function named(name: string, known: ReadonlySet<string>, section: string): string | undefined {
-  return known.has(name) ? undefined : `"${name}" is not in ${section} of the configuration file`;
+  return known.has(name) ? undefined : `"${name}" is not defined in ${section} of the configuration file`;
 }
 
 /** An entry of a section whose entries stand before routes. */
@@ -258,7 +256,7 @@ function control(section: string, set: (name: string) => ClassControls): Reader 
   return (text, { controls }) =>
     controls.has(`${section}/${text}`)
       ? set(text)
-      : `"${text}" is not in ${section} of the configuration file`;
+      : `"${text}" is not defined in ${section} of the configuration file`;
 }
 
 function unknownKey(key: string): string {

@@ -32,12 +32,14 @@ export function findFilterFault(
 function findIncompatible(filters: readonly HttpRouteFilter[], field: string): RuleFault | undefined {
   const types = filters.map(({ type }) => type);
   const repeated = types.find((type, index) => !REPEATABLE.has(type) && types.indexOf(type) !== index);
-  if (repeated !== undefined) return incompatible(`${field}: ${repeated} stands there twice`);
+  if (repeated !== undefined) return incompatible(`${field}: ${repeated} is listed twice`);
   if (types.includes('RequestRedirect') && types.includes('URLRewrite')) {
-    return incompatible(`${field}: RequestRedirect and URLRewrite exclude each other`);
+    return incompatible(`${field}: RequestRedirect and URLRewrite are mutually exclusive`);
   }
   if (types.includes('RequestRedirect') && filters.some(changesLocation)) {
-    return incompatible(`${field}: ResponseHeaderModifier changes Location, which RequestRedirect makes`);
+    return incompatible(
+      `${field}: ResponseHeaderModifier must not change the Location that RequestRedirect sets`,
+    );
   }
   const setsHost = filters.some(({ requestHeaderModifier }) =>
     requestHeaderModifier?.set?.some(({ name }) => name.toLowerCase() === 'host'),
@@ -101,7 +103,7 @@ function unsupportedPart(filter: HttpRouteFilter, prefixOnly: boolean): string |
 
 function withoutSettings({ type, cors, externalAuth }: HttpRouteFilter): string | undefined {
   const settings = type === 'CORS' ? cors : externalAuth;
-  return settings ? undefined : `${type} without its settings`;
+  return settings ? undefined : `${type} has no settings`;
 }
 
 function modifierProblem(
@@ -109,17 +111,17 @@ function modifierProblem(
   modifier: HeaderModifier | undefined,
   isRequest: boolean,
 ): string | undefined {
-  if (!modifier) return `${type} without headers`;
+  if (!modifier) return `${type} lists no headers`;
   const { set = [], add = [], remove = [] } = modifier;
   const names = [...set, ...add].map(({ name }) => name).concat(remove);
   const framing = names.find((name) => FRAMING.has(name.toLowerCase()));
   if (framing !== undefined) return `${type} must not change ${framing}`;
   const others = add.map(({ name }) => name).concat(remove);
   if (isRequest && others.some((name) => name.toLowerCase() === 'host')) {
-    return `${type} may only set Host, not add or remove it`;
+    return `${type} can only set Host, not add or remove it`;
   }
   const bad = [...set, ...add].find(({ value }) => hasControlCharacter(value));
-  return bad && `${type}: the value of ${bad.name} holds a control character`;
+  return bad && `${type}: the value of ${bad.name} contains a control character`;
 }
 
 function hasControlCharacter(value: string): boolean {
@@ -135,28 +137,28 @@ function pathProblem(
   filter: HttpRouteFilter['urlRewrite'],
   prefixOnly: boolean,
 ): string | undefined {
-  if (!filter) return `${type} without its settings`;
+  if (!filter) return `${type} has no settings`;
   const { path } = filter;
   if (path?.type === 'ReplacePrefixMatch' && !prefixOnly) {
-    return `${type}: ReplacePrefixMatch needs matches of type PathPrefix only`;
+    return `${type}: ReplacePrefixMatch requires all matches to be of type PathPrefix`;
   }
   const value = path?.type === 'ReplaceFullPath' ? path.replaceFullPath : path?.replacePrefixMatch;
-  if (path && value === undefined) return `${type}: path of type ${path.type} without a value`;
+  if (path && value === undefined) return `${type}: path of type ${path.type} has no value`;
   return value === undefined ? undefined : valueProblem(type, path?.type, value);
 }
 
 function valueProblem(type: string, modifier: string | undefined, value: string): string | undefined {
-  if (hasControlCharacter(value)) return `${type}: the path holds a control character`;
+  if (hasControlCharacter(value)) return `${type}: the path contains a control character`;
   if (modifier === 'ReplacePrefixMatch' && /[?#]/.test(value)) {
-    return `${type}: the replacement of a prefix cannot hold "?" or "#"`;
+    return `${type}: a prefix replacement must not contain "?" or "#"`;
   }
   return type === 'URLRewrite' && value.includes('#')
-    ? `${type}: a backend is never sent a fragment ("#")`
+    ? `${type}: the path must not contain a fragment ("#")`
     : undefined;
 }
 
 function mirrorProblem({ requestMirror }: HttpRouteFilter): string | undefined {
-  if (!requestMirror) return 'RequestMirror without requestMirror';
+  if (!requestMirror) return 'RequestMirror requires requestMirror';
   const { percent, fraction } = requestMirror;
   if (percent !== undefined && fraction) return 'RequestMirror has both percent and fraction';
   return fraction && fraction.numerator > fraction.denominator

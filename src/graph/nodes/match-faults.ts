@@ -78,5 +78,7 @@ function valuePatternProblem(field: string, pattern: string, libraries: Librarie
 
 function regexProblem(field: string, pattern: string, libraries: Libraries): string | undefined {
   const problem = libraries.regexProblem(pattern);
-  return problem === undefined ? undefined : `${field}: "${pattern}" is no RE2 expression (${problem})`;
+  return problem === undefined
+    ? undefined
+    : `${field}: "${pattern}" is not a valid RE2 expression (${problem})`;
 }

@@ -61,7 +61,10 @@ export function findFiltersFault(
   const own = findFilterFault(filters, { field: 'filters', prefixOnly });
   if (own) return own;
   if (backendRefs.length > 0 && filters.some(({ type }) => type === 'RequestRedirect')) {
-    return { reason: 'UnsupportedValue', cause: 'filters: RequestRedirect excludes backendRefs' };
+    return {
+      reason: 'UnsupportedValue',
+      cause: 'filters: RequestRedirect cannot be combined with backendRefs',
+    };
   }
   for (const [index, ref] of backendRefs.entries()) {
     const fault = findFilterFault(ref.filters ?? [], {

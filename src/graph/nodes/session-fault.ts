@@ -14,18 +14,18 @@ export function findSessionFault(session: SessionPersistence | undefined): RuleF
     return fault(`sessionPersistence: "${writtenValue(unknown)}" is not supported`);
   }
   if (cookieConfig && type === 'Header') {
-    return fault('sessionPersistence: cookieConfig is not possible with type Header');
+    return fault('sessionPersistence: cookieConfig is not allowed with type Header');
   }
   // A permanent cookie needs a time after which it ends.
   if (lifetimeType === 'Permanent' && absoluteTimeout === undefined) {
-    return fault('sessionPersistence: lifetimeType Permanent needs absoluteTimeout');
+    return fault('sessionPersistence: lifetimeType Permanent requires absoluteTimeout');
   }
   // RFC 6265 section 4.1.1.
   if (cookie && /[^ -:<-~]/.test(cookie.path)) {
     return fault('sessionPersistence.cookie.path must be printable ASCII without ";"');
   }
   return name !== undefined && !TOKEN.test(name)
-    ? fault('sessionPersistence.sessionName is no token')
+    ? fault('sessionPersistence.sessionName is not a valid cookie or header name')
     : undefined;
 }
 

@@ -66,8 +66,8 @@ function findUnknownName(
   { caches, negativeCaches }: ConfiguredNames,
 ): string | undefined {
   if (cacheName !== undefined && !caches.has(cacheName))
-    return `spec.cacheName: "${cacheName}" is not in caches of the configuration file`;
+    return `spec.cacheName: "${cacheName}" is not defined in caches of the configuration file`;
   if (negativeCacheName !== undefined && !negativeCaches.has(negativeCacheName))
-    return `spec.negativeCacheName: "${negativeCacheName}" is not in negative_caches of the configuration file`;
+    return `spec.negativeCacheName: "${negativeCacheName}" is not defined in negative_caches of the configuration file`;
   return undefined;
 }

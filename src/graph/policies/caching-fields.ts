@@ -194,7 +194,7 @@ function statusTtlsOf(map: Readonly<Record<string, string>>): CacheSettings | st
   const statusTtls: Record<string, number> = {};
   for (const [status, text] of Object.entries(map)) {
     const ms = parseDuration(text);
-    if (!/^[2-5]\d\d$/.test(status)) return `"${status}" is no status code from 200 to 599`;
+    if (!/^[2-5]\d\d$/.test(status)) return `"${status}" is not a status code from 200 to 599`;
     if (ms === undefined) return `"${text}" is not a duration with a unit`;
     statusTtls[status] = ms;
   }
@@ -208,6 +208,6 @@ function reloadingOf({ bypass }: Spec): Bypass | undefined {
 
 function reloadsFrom({ requestCacheControl = 'Honor', allowFrom = [] }: Bypass): CacheSettings | string {
   const bad = allowFrom.find((range) => parseIpRange(range) === undefined);
-  if (bad !== undefined) return `"${bad}" in spec.bypass.allowFrom is neither an address nor a network`;
+  if (bad !== undefined) return `"${bad}" in spec.bypass.allowFrom is not an IP address or CIDR`;
   return { reloadsFrom: requestCacheControl === 'Honor' ? 'all' : sortedOnce(allowFrom) };
 }

@@ -13,9 +13,9 @@ export function findBadEdit(map: HeaderMap): string | undefined {
   const seen = new Set<string>();
   for (const [key, value] of Object.entries(map)) {
     const { name } = toEdit(key, value);
-    if (!isFieldName(name)) return `"${key}" is no header name`;
-    if (!isFieldValue(value)) return `the value of "${key}" has a control character`;
-    if (seen.has(name.toLowerCase())) return `"${name}" is there more than once`;
+    if (!isFieldName(name)) return `"${key}" is not a valid header name`;
+    if (!isFieldValue(value)) return `the value of "${key}" contains a control character`;
+    if (seen.has(name.toLowerCase())) return `"${name}" is listed more than once`;
     seen.add(name.toLowerCase());
   }
   return undefined;

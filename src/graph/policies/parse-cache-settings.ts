@@ -56,7 +56,7 @@ class SettingsReader {
       if (typeof made === 'string') return `spec.${path}: ${made}`;
       for (const name of Object.keys(made)) {
         const other = this.#pathOf.get(name);
-        if (other !== undefined) return `spec.${path} and spec.${other} are one setting: give one of them`;
+        if (other !== undefined) return `spec.${path} and spec.${other} are the same setting: set only one`;
         this.#pathOf.set(name, path);
       }
       this.settings = { ...this.settings, ...made };

@@ -48,7 +48,7 @@ export function headerNames(
 ): Reader<readonly string[]> {
   return (names) => {
     const bad = names.find((name) => !isFieldName(name));
-    if (bad !== undefined) return `"${bad}" is no header name`;
+    if (bad !== undefined) return `"${bad}" is not a valid header name`;
     return toSettings(sortedOnce(names.map((name) => name.toLowerCase())));
   };
 }

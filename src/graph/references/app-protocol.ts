@@ -47,6 +47,6 @@ export function findTransportFault(
   if (!known && carries === 'http') return `appProtocol "${port.appProtocol ?? ''}" is not supported`;
   if (policy) return policy.tls ? undefined : `BackendTLSPolicy ${policy.id}: ${policy.accepted.message}`;
   return known?.needsTls
-    ? `appProtocol "${port.appProtocol ?? ''}" needs a BackendTLSPolicy that says whom to trust`
+    ? `appProtocol "${port.appProtocol ?? ''}" requires a BackendTLSPolicy for the Service`
     : undefined;
 }

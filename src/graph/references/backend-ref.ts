@@ -40,7 +40,7 @@ interface BackendReferrer {
 
 /** Why such a Service is no backend, and what is: the end of a sentence that begins with its name. */
 export const NO_EXTERNAL_NAME =
-  'is of type ExternalName, whose name may lead past every ReferenceGrant: use a Service without a selector, and an EndpointSlice with the addresses';
+  'is of type ExternalName, which could bypass ReferenceGrants: use a Service without a selector and an EndpointSlice with the addresses';
 
 /** Follows a reference to a Service: permission first, then kind, then existence. */
 export function resolveBackend(
@@ -61,7 +61,7 @@ export function resolveBackend(
   if (ref.group !== '' || ref.kind !== 'Service') {
     return refuse(routeConditions.invalidKind, [
       from.field,
-      `${ref.kind} of group "${ref.group}" is no backend, only a core Service is`,
+      `${ref.kind} of group "${ref.group}" is not a supported backend; use a core Service`,
     ]);
   }
   const service = scope.lookup.find('services', key);
@@ -70,7 +70,7 @@ export function resolveBackend(
     return refuse(routeConditions.invalidKind, [from.field, `Service ${key} ${NO_EXTERNAL_NAME}`]);
   const port = findPort(service, ref.port, from.kind);
   if (!port) {
-    const missing = ref.port === undefined ? 'no port is given' : `has no port ${ref.port}`;
+    const missing = ref.port === undefined ? 'needs a port in the reference' : `has no port ${ref.port}`;
     return refuse(routeConditions.backendNotFound, [from.field, `Service ${key} ${missing}`]);
   }
   return examinePort(service, port, from, scope);

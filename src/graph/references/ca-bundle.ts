@@ -12,7 +12,7 @@ export function readCaBundle(
   { lookup, libraries }: Scope,
 ): CaBundle {
   if (group !== '' || (kind !== 'ConfigMap' && kind !== 'Secret')) {
-    const message = `${kind} of group "${group}" holds no CA certificates, only a core ConfigMap or Secret does`;
+    const message = `${kind} of group "${group}" is not supported for CA certificates; use a core ConfigMap or Secret`;
     return { fault: 'kind', message };
   }
   const object = lookup.find(kind === 'Secret' ? 'secrets' : 'configMaps', key);

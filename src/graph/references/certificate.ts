@@ -71,7 +71,7 @@ function resolveCertificate(
   if (ref.group !== '' || ref.kind !== 'Secret') {
     return {
       reason: 'Invalid',
-      message: `${from.field}: ${ref.kind} of group "${ref.group}" holds no certificate, only a core Secret does`,
+      message: `${from.field}: ${ref.kind} of group "${ref.group}" is not supported for certificates; use a core Secret`,
     };
   }
   return scope.certificateOf(key, scope.lookup.find('secrets', key));
@@ -107,7 +107,7 @@ function broken(id: string, key: string, problem: string, libraries: Libraries):
   const check = last && libraries.checkCertificate(last.chain, last.privateKey);
   if (!last || !check?.ok) return { key: id, problem };
   const pair = { chain: last.chain, privateKey: new SecretBytes(last.privateKey), names: check.names };
-  return { key: id, pair, problem, kept: `${check.identity}, in service since ${last.since}` };
+  return { key: id, pair, problem, kept: `${check.identity}, in use since ${last.since}` };
 }
 
 /** The text of a value of a Secret. */

@@ -23,7 +23,7 @@ const flag =
     value === 'true' || value === 'false' ? { [name]: value === 'true' } : '"true" or "false"';
 
 const OF_CLIENTS = new Map<string, ReadOption>([
-  [CIPHERS, (ciphers) => (isCipherList(ciphers) ? { ciphers } : 'a cipher list of OpenSSL')],
+  [CIPHERS, (ciphers) => (isCipherList(ciphers) ? { ciphers } : 'an OpenSSL cipher list')],
   [MIN_VERSION, version('minVersion')],
   [MAX_VERSION, version('maxVersion')],
 ]);
@@ -48,5 +48,5 @@ export function readTlsParameters(
   }
   if (!parameters) return {};
   const isEmpty = parameters.minVersion === 'TLSv1.3' && parameters.maxVersion === 'TLSv1.2';
-  return isEmpty ? { problem: `"${MIN_VERSION}" is above "${MAX_VERSION}"` } : { parameters };
+  return isEmpty ? { problem: `"${MIN_VERSION}" is higher than "${MAX_VERSION}"` } : { parameters };
 }

@@ -205,7 +205,7 @@ function parseStatus(text: string): unknown {
 function toPage(path: string, body: unknown): ListPage {
   const resourceVersion = textAt(body, 'metadata', 'resourceVersion');
   if (resourceVersion === undefined || !isJsonObject(body) || !('items' in body)) {
-    throw new KubeApiError(`GET ${path}: the answer is no list`, { status: 0, reason: 'malformed' });
+    throw new KubeApiError(`GET ${path}: the response is not a list`, { status: 0, reason: 'malformed' });
   }
   const apiVersion = textAt(body, 'apiVersion');
   const kind = textAt(body, 'kind')?.replace(/List$/, '');

@@ -49,7 +49,7 @@ function endWhenSilent(
   const timer = setInterval(() => {
     quietTurns = socket.bytesRead === read ? quietTurns + 1 : 0;
     read = socket.bytesRead;
-    if (quietTurns >= TURNS) socket.destroy(new Error('the API server gives no sign of life'));
+    if (quietTurns >= TURNS) socket.destroy(new Error('the API server stopped responding'));
   }, silenceMs / TURNS).unref();
   socket.once('close', () => {
     clearInterval(timer);

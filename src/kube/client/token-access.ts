@@ -23,7 +23,7 @@ export async function reviewToken(
   const user = valueAt(review, 'status', 'user');
   const caller = textAt(user, 'username');
   if (valueAt(review, 'status', 'authenticated') !== true || !isJsonObject(user) || caller === undefined)
-    return { status: 401, reason: 'the cluster does not know the token' };
+    return { status: 401, reason: 'the API server rejected the token' };
   const { uid, groups, extra } = user;
   const attributes = { group: TRICKSTER_GROUP, resource: 'cachepurges', verb: 'create' };
   const access = await client.create('/apis/authorization.k8s.io/v1/subjectaccessreviews', {
@@ -33,5 +33,8 @@ export async function reviewToken(
   });
   if (valueAt(access, 'status', 'allowed') === true) return { caller };
   const where = namespace === undefined ? 'in all namespaces' : `in namespace ${namespace}`;
-  return { status: 403, reason: `${caller} may not create cachepurges.${TRICKSTER_GROUP} ${where}` };
+  return {
+    status: 403,
+    reason: `${caller} is not allowed to create cachepurges.${TRICKSTER_GROUP} ${where}`,
+  };
 }

@@ -42,7 +42,7 @@ async function readVersion(client: Pick<KubeClient, 'get'>, logger: Logger): Pro
     const crd = await client.get(CRD_PATH);
     return textAt(crd, 'metadata', 'annotations', `${GATEWAY_GROUP}/bundle-version`);
   } catch (error) {
-    logger.debug({ problem: messageOf(error) }, 'the version of the Gateway API cannot be read');
+    logger.debug({ problem: messageOf(error) }, 'cannot read the Gateway API version');
     return undefined;
   }
 }
@@ -54,7 +54,7 @@ function warnOf(version: string, logger: Logger): void {
   else {
     logger.warn(
       { version, supported: `v1.${first} to v1.${last}` },
-      'this version of the Gateway API is not tested: fields may be missing, or be reported as unknown',
+      'untested Gateway API version: fields may be missing or reported as unknown',
     );
   }
 }

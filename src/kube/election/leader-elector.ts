@@ -98,7 +98,7 @@ export class LeaderElector implements LeaderElection {
       });
     try {
       if (await this.#claim(abort.signal)) this.#claimed(begun, activeTerm);
-      else this.#end('another holds the Lease');
+      else this.#end('another replica holds the Lease');
     } catch (error) {
       if (!this.#stop.signal.aborted) logger.warn({ problem: messageOf(error) }, 'lease attempt failed');
     } finally {
@@ -216,7 +216,7 @@ export class LeaderElector implements LeaderElection {
     if (activeTerm === undefined) return;
     this.#activeTerm = undefined;
     activeTerm.abort.abort();
-    this.#options.logger.info({ term: activeTerm.term.number, reason }, 'not leading any more');
+    this.#options.logger.info({ term: activeTerm.term.number, reason }, 'lost leadership');
     this.#leadership$.next(NOT_LEADING);
   }
 

@@ -84,7 +84,7 @@ class KeySecret {
       if (this.#stop.aborted || isStatus(error, 409)) return CONFLICT_MS;
       logger.warn(
         { secret: `${namespace}/${name}`, problem: messageOf(error) },
-        'keys that replicas share cannot be had: others do not know the sessions that begin here',
+        'cannot load the shared session keys; sessions started here are not valid on other replicas',
       );
       return RETRY_MS;
     }

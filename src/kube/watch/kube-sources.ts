@@ -195,7 +195,7 @@ export class KubeSources {
       (scope.mode !== 'names' || scope.names.includes(key.slice(0, key.indexOf('/'))));
     const named = [...wanted].filter((key) => !tls.has(key) && inScope(key)).sort();
     if (named.length > MAX_NAMED_SECRETS) {
-      logger.warn({ wanted: named.length, limit: MAX_NAMED_SECRETS }, 'too many Secrets are named');
+      logger.warn({ wanted: named.length, limit: MAX_NAMED_SECRETS }, 'too many Secrets are referenced');
     }
     return new Set(named.slice(0, MAX_NAMED_SECRETS));
   }

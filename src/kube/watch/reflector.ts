@@ -269,7 +269,7 @@ function levelOf(reason: string, failures: number): 'warn' | 'debug' {
 }
 
 function silence(): KubeApiError {
-  return new KubeApiError('the watch is silent', { status: 0, reason: 'silent' });
+  return new KubeApiError('the watch timed out without events', { status: 0, reason: 'silent' });
 }
 
 /** Label of the error metric: from a small set. */

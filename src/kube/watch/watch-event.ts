@@ -31,7 +31,7 @@ export function parseWatchEvent(line: string): WatchEvent {
   const type = TYPES[String(event['type'])];
   const version = textAt(object, 'metadata', 'resourceVersion');
   if (type === undefined || version === undefined || !isJsonObject(object)) {
-    throw new WatchBrokenError('malformed', 'the watch sent a line that is no event');
+    throw new WatchBrokenError('malformed', 'the watch sent a line that is not an event');
   }
   return type === 'bookmark' ? { type, version } : { type, object, version };
 }
@@ -43,5 +43,5 @@ function parse(line: string): JsonObject {
   } catch {
     // Said below: the line itself may hold a secret and is not repeated.
   }
-  throw new WatchBrokenError('malformed', 'the watch sent a line that is no JSON object');
+  throw new WatchBrokenError('malformed', 'the watch sent a line that is not a JSON object');
 }

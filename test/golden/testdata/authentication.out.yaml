@@ -140,7 +140,7 @@ configuration:
           timeouts: {}
           refusal:
             status: 500
-            reason: 'TricksterTrafficPolicy shop/broken cannot be honoured: spec.authentication.basic.usersFrom: Secret shop/plain: user "carol": the password cannot be used: it is no hash of the formats bcrypt, apr1, SHA, SHA-256 or SHA-512 crypt'
+            reason: 'TricksterTrafficPolicy shop/broken cannot be honoured: spec.authentication.basic.usersFrom: Secret shop/plain: user "carol": invalid password hash: not a bcrypt, apr1, SHA, SHA-256 crypt or SHA-512 crypt hash'
   upstreams:
     - key: Service/auth/login/4180
       protocol: http
@@ -328,7 +328,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -340,9 +340,9 @@ statuses:
         attachedRoutes: 1
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
     attachedListenerSets: 0
@@ -375,9 +375,9 @@ statuses:
           sectionName: broken
         controllerName: trickstercache.org/gateway-controller
         conditions:
-          - 'Accepted False Invalid: spec.authentication.basic.usersFrom: Secret shop/plain: user "carol": the password cannot be used: it is no hash of the formats bcrypt, apr1, SHA, SHA-256 or SHA-512 crypt'
-          - "Effective False Closed: The policy restricts access and cannot be honoured, so requests for rule broken of HTTPRoute shop/web are answered 500"
-          - 'ResolvedRefs False RefNotFound: spec.authentication.basic.usersFrom: Secret shop/plain: user "carol": the password cannot be used: it is no hash of the formats bcrypt, apr1, SHA, SHA-256 or SHA-512 crypt'
+          - 'Accepted False Invalid: spec.authentication.basic.usersFrom: Secret shop/plain: user "carol": invalid password hash: not a bcrypt, apr1, SHA, SHA-256 crypt or SHA-512 crypt hash'
+          - "Effective False Closed: The policy restricts access but cannot be applied, so requests for rule broken of HTTPRoute shop/web get 500; see its Accepted condition"
+          - 'ResolvedRefs False RefNotFound: spec.authentication.basic.usersFrom: Secret shop/plain: user "carol": invalid password hash: not a bcrypt, apr1, SHA, SHA-256 crypt or SHA-512 crypt hash'
   - object: TricksterTrafficPolicy shop/certificates
     generation: 1
     shape: policy
@@ -391,8 +391,8 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted True Accepted: The policy is accepted"
-          - "Effective True Effective: Requests are served as the policy says"
-          - "ResolvedRefs True ResolvedRefs: Everything that the policy refers to is there"
+          - "Effective True Effective: The policy is in effect"
+          - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
   - object: TricksterTrafficPolicy shop/everybody
     generation: 1
     shape: policy
@@ -405,8 +405,8 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted True Accepted: The policy is accepted"
-          - "Effective True Effective: Requests are served as the policy says"
-          - "ResolvedRefs True ResolvedRefs: Everything that the policy refers to is there, but spec.authentication.basic.usersFrom: Secret shop/users: line 2: the password cannot be used: it is no hash of the formats bcrypt, apr1, SHA, SHA-256 or SHA-512 crypt"
+          - "Effective True Effective: The policy is in effect"
+          - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved, but spec.authentication.basic.usersFrom: Secret shop/users: line 2: invalid password hash: not a bcrypt, apr1, SHA, SHA-256 crypt or SHA-512 crypt hash"
   - object: TricksterTrafficPolicy shop/login
     generation: 1
     shape: policy
@@ -420,8 +420,8 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted True Accepted: The policy is accepted"
-          - "Effective True Effective: Requests are served as the policy says"
-          - "ResolvedRefs True ResolvedRefs: Everything that the policy refers to is there"
+          - "Effective True Effective: The policy is in effect"
+          - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
   - object: TricksterTrafficPolicy shop/missing
     generation: 1
     shape: policy
@@ -435,7 +435,7 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted False Invalid: Secret shop/nobody in spec.authentication.basic.usersFrom does not exist"
-          - "Effective False Closed: The policy restricts access and cannot be honoured, so requests for rule missing of HTTPRoute shop/web are answered 500"
+          - "Effective False Closed: The policy restricts access but cannot be applied, so requests for rule missing of HTTPRoute shop/web get 500; see its Accepted condition"
           - "ResolvedRefs False RefNotFound: Secret shop/nobody in spec.authentication.basic.usersFrom does not exist"
   - object: TricksterTrafficPolicy shop/strangers
     generation: 1
@@ -450,8 +450,8 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted True Accepted: The policy is accepted"
-          - "Effective True Effective: Requests are served as the policy says"
-          - "ResolvedRefs True ResolvedRefs: Everything that the policy refers to is there, but spec.authentication.basic.usersFrom: Secret shop/users: line 2: the password cannot be used: it is no hash of the formats bcrypt, apr1, SHA, SHA-256 or SHA-512 crypt"
+          - "Effective True Effective: The policy is in effect"
+          - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved, but spec.authentication.basic.usersFrom: Secret shop/users: line 2: invalid password hash: not a bcrypt, apr1, SHA, SHA-256 crypt or SHA-512 crypt hash"
   - object: TricksterTrafficPolicy shop/tokens
     generation: 1
     shape: policy
@@ -465,8 +465,8 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted True Accepted: The policy is accepted"
-          - "Effective True Effective: Requests are served as the policy says"
-          - "ResolvedRefs True ResolvedRefs: Everything that the policy refers to is there"
+          - "Effective True Effective: The policy is in effect"
+          - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
   - object: TricksterTrafficPolicy shop/users
     generation: 1
     shape: policy
@@ -480,11 +480,11 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted True Accepted: The policy is accepted"
-          - "Effective True Effective: Requests are served as the policy says"
-          - "ResolvedRefs True ResolvedRefs: Everything that the policy refers to is there, but spec.authentication.basic.usersFrom: Secret shop/users: line 2: the password cannot be used: it is no hash of the formats bcrypt, apr1, SHA, SHA-256 or SHA-512 crypt"
+          - "Effective True Effective: The policy is in effect"
+          - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved, but spec.authentication.basic.usersFrom: Secret shop/users: line 2: invalid password hash: not a bcrypt, apr1, SHA, SHA-256 crypt or SHA-512 crypt hash"
 events:
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute shop/web NoEndpoints: Service auth/login has no ready endpoint for port 4180, its share answers 503"
-  - "Warning HTTPRoute shop/web NoEndpoints: Service shop/web has no ready endpoint for port 80, its share answers 503"
-  - 'Warning TricksterTrafficPolicy shop/broken Invalid: spec.authentication.basic.usersFrom: Secret shop/plain: user "carol": the password cannot be used: it is no hash of the formats bcrypt, apr1, SHA, SHA-256 or SHA-512 crypt'
+  - "Warning HTTPRoute shop/web NoEndpoints: Service auth/login has no ready endpoint for port 4180; its share of requests gets 503"
+  - "Warning HTTPRoute shop/web NoEndpoints: Service shop/web has no ready endpoint for port 80; its share of requests gets 503"
+  - 'Warning TricksterTrafficPolicy shop/broken Invalid: spec.authentication.basic.usersFrom: Secret shop/plain: user "carol": invalid password hash: not a bcrypt, apr1, SHA, SHA-256 crypt or SHA-512 crypt hash'
   - "Warning TricksterTrafficPolicy shop/missing Invalid: Secret shop/nobody in spec.authentication.basic.usersFrom does not exist"

@@ -244,7 +244,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -256,9 +256,9 @@ statuses:
         attachedRoutes: 2
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
       - name: mqtt
@@ -266,9 +266,9 @@ statuses:
         attachedRoutes: 1
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:1883
       - name: dns
@@ -276,9 +276,9 @@ statuses:
         attachedRoutes: 1
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - udp/[::]:53
     attachedListenerSets: 0
@@ -326,8 +326,8 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted True Accepted: The policy is accepted"
-          - "Effective True Effective: Requests are served as the policy says"
-          - "ResolvedRefs True ResolvedRefs: All names in the policy are configured"
+          - "Effective True Effective: The policy is in effect"
+          - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
       - ancestorRef:
           group: gateway.networking.k8s.io
           kind: HTTPRoute
@@ -337,8 +337,8 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted True Accepted: The policy is accepted"
-          - "Effective True Effective: Requests are served as the policy says"
-          - "ResolvedRefs True ResolvedRefs: All names in the policy are configured"
+          - "Effective True Effective: The policy is in effect"
+          - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
   - object: TricksterTrafficPolicy shop/cart
     generation: 1
     shape: policy
@@ -351,8 +351,8 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted True Accepted: The policy is accepted"
-          - "Effective True Effective: Requests are served as the policy says"
-          - "ResolvedRefs True ResolvedRefs: Everything that the policy refers to is there"
+          - "Effective True Effective: The policy is in effect"
+          - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
   - object: TricksterTrafficPolicy shop/gentle
     generation: 1
     shape: policy
@@ -365,8 +365,8 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted True Accepted: The policy is accepted"
-          - "Effective True Effective: Requests are served as the policy says"
-          - "ResolvedRefs True ResolvedRefs: Everything that the policy refers to is there"
+          - "Effective True Effective: The policy is in effect"
+          - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
   - object: TricksterTrafficPolicy shop/mqtt
     generation: 1
     shape: policy
@@ -379,8 +379,8 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted True Accepted: The policy is accepted"
-          - "Effective True Effective: Requests are served as the policy says"
-          - "ResolvedRefs True ResolvedRefs: Everything that the policy refers to is there"
+          - "Effective True Effective: The policy is in effect"
+          - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
   - object: TricksterTrafficPolicy shop/mqtt-clients
     generation: 1
     shape: policy
@@ -393,8 +393,8 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted True Accepted: The policy is accepted"
-          - "Effective True Effective: Requests are served as the policy says"
-          - "ResolvedRefs True ResolvedRefs: Everything that the policy refers to is there"
+          - "Effective True Effective: The policy is in effect"
+          - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
   - object: UDPRoute shop/dns
     generation: 1
     shape: route
@@ -410,7 +410,7 @@ statuses:
           - "Accepted True Accepted: The route is accepted"
           - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
 events:
-  - "Warning GRPCRoute shop/api NoEndpoints: Service shop/cart has no ready endpoint for port 80, its share answers 503"
+  - "Warning GRPCRoute shop/api NoEndpoints: Service shop/cart has no ready endpoint for port 80; its share of requests gets 503"
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute shop/web NoEndpoints: Service shop/cart has no ready endpoint for port 80, its share answers 503"
-  - "Warning HTTPRoute shop/web NoEndpoints: Service shop/web has no ready endpoint for port 80, its share answers 503"
+  - "Warning HTTPRoute shop/web NoEndpoints: Service shop/cart has no ready endpoint for port 80; its share of requests gets 503"
+  - "Warning HTTPRoute shop/web NoEndpoints: Service shop/web has no ready endpoint for port 80; its share of requests gets 503"

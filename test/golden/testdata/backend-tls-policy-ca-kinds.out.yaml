@@ -101,13 +101,13 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted True Accepted: The policy is accepted"
-          - 'ResolvedRefs False InvalidKind: spec.validation.caCertificateRefs[1]: Certificate of group "cert-manager.io" holds no CA certificates, only a core ConfigMap or Secret does'
+          - 'ResolvedRefs False InvalidKind: spec.validation.caCertificateRefs[1]: Certificate of group "cert-manager.io" is not supported for CA certificates; use a core ConfigMap or Secret'
   - object: Gateway ns/edge
     generation: 1
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -119,9 +119,9 @@ statuses:
         attachedRoutes: 2
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
     attachedListenerSets: 0
@@ -156,6 +156,6 @@ statuses:
           - "Accepted True Accepted: The route is accepted"
           - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
 events:
-  - 'Warning BackendTLSPolicy ns/web InvalidKind: spec.validation.caCertificateRefs[1]: Certificate of group "cert-manager.io" holds no CA certificates, only a core ConfigMap or Secret does'
+  - 'Warning BackendTLSPolicy ns/web InvalidKind: spec.validation.caCertificateRefs[1]: Certificate of group "cert-manager.io" is not supported for CA certificates; use a core ConfigMap or Secret'
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute ns/from-secret NoEndpoints: Service ns/from-secret has no ready endpoint for port 443, its share answers 503"
+  - "Warning HTTPRoute ns/from-secret NoEndpoints: Service ns/from-secret has no ready endpoint for port 443; its share of requests gets 503"

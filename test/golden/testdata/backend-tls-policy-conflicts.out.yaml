@@ -212,7 +212,7 @@ statuses:
           name: edge
         controllerName: trickstercache.org/gateway-controller
         conditions:
-          - "Accepted False Conflicted: Service ns/faulty is governed by the older BackendTLSPolicy ns/faulty-older"
+          - "Accepted False Conflicted: The older BackendTLSPolicy ns/faulty-older has the same target (Service ns/faulty); merge the two policies"
           - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
       - ancestorRef:
           group: gateway.networking.k8s.io
@@ -221,7 +221,7 @@ statuses:
           name: inner
         controllerName: trickstercache.org/gateway-controller
         conditions:
-          - "Accepted False Conflicted: Service ns/faulty is governed by the older BackendTLSPolicy ns/faulty-older"
+          - "Accepted False Conflicted: The older BackendTLSPolicy ns/faulty-older has the same target (Service ns/faulty); merge the two policies"
           - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
   - object: BackendTLSPolicy ns/section-a
     generation: 1
@@ -256,7 +256,7 @@ statuses:
           name: edge
         controllerName: trickstercache.org/gateway-controller
         conditions:
-          - "Accepted False Conflicted: Port https of Service ns/two is governed by the older BackendTLSPolicy ns/section-a"
+          - "Accepted False Conflicted: The older BackendTLSPolicy ns/section-a has the same target (Port https of Service ns/two); merge the two policies"
           - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
       - ancestorRef:
           group: gateway.networking.k8s.io
@@ -265,7 +265,7 @@ statuses:
           name: inner
         controllerName: trickstercache.org/gateway-controller
         conditions:
-          - "Accepted True Accepted: Port https of Service ns/two is governed by the older BackendTLSPolicy ns/section-a"
+          - "Accepted True Accepted: The older BackendTLSPolicy ns/section-a has the same target (Port https of Service ns/two); merge the two policies"
           - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
   - object: BackendTLSPolicy ns/whole-older
     generation: 1
@@ -300,7 +300,7 @@ statuses:
           name: edge
         controllerName: trickstercache.org/gateway-controller
         conditions:
-          - "Accepted False Conflicted: Service ns/two is governed by the older BackendTLSPolicy ns/whole-older"
+          - "Accepted False Conflicted: The older BackendTLSPolicy ns/whole-older has the same target (Service ns/two); merge the two policies"
           - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
       - ancestorRef:
           group: gateway.networking.k8s.io
@@ -309,14 +309,14 @@ statuses:
           name: inner
         controllerName: trickstercache.org/gateway-controller
         conditions:
-          - "Accepted False Conflicted: Service ns/two is governed by the older BackendTLSPolicy ns/whole-older"
+          - "Accepted False Conflicted: The older BackendTLSPolicy ns/whole-older has the same target (Service ns/two); merge the two policies"
           - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
   - object: Gateway ns/edge
     generation: 1
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -328,9 +328,9 @@ statuses:
         attachedRoutes: 1
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
     attachedListenerSets: 0
@@ -339,7 +339,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -351,9 +351,9 @@ statuses:
         attachedRoutes: 2
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:8080
     attachedListenerSets: 0
@@ -398,12 +398,12 @@ statuses:
           - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
 events:
   - "Warning BackendTLSPolicy ns/faulty-older NoValidCACertificate: spec.validation.caCertificateRefs[0]: ConfigMap ns/nowhere does not exist"
-  - "Warning BackendTLSPolicy ns/faulty-younger Conflicted: Service ns/faulty is governed by the older BackendTLSPolicy ns/faulty-older"
-  - "Warning BackendTLSPolicy ns/section-b Conflicted: Port https of Service ns/two is governed by the older BackendTLSPolicy ns/section-a"
-  - "Warning BackendTLSPolicy ns/whole-younger Conflicted: Service ns/two is governed by the older BackendTLSPolicy ns/whole-older"
+  - "Warning BackendTLSPolicy ns/faulty-younger Conflicted: The older BackendTLSPolicy ns/faulty-older has the same target (Service ns/faulty); merge the two policies"
+  - "Warning BackendTLSPolicy ns/section-b Conflicted: The older BackendTLSPolicy ns/section-a has the same target (Port https of Service ns/two); merge the two policies"
+  - "Warning BackendTLSPolicy ns/whole-younger Conflicted: The older BackendTLSPolicy ns/whole-older has the same target (Service ns/two); merge the two policies"
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute ns/both NoEndpoints: Service ns/two has no ready endpoint for port 443, its share answers 503"
-  - "Warning HTTPRoute ns/both NoEndpoints: Service ns/two has no ready endpoint for port 80, its share answers 503"
+  - "Warning HTTPRoute ns/both NoEndpoints: Service ns/two has no ready endpoint for port 443; its share of requests gets 503"
+  - "Warning HTTPRoute ns/both NoEndpoints: Service ns/two has no ready endpoint for port 80; its share of requests gets 503"
   - "Warning HTTPRoute ns/both Rejected: spec.rules[2].backendRefs[0]: Service ns/faulty port 443: BackendTLSPolicy ns/faulty-older: spec.validation.caCertificateRefs[0]: ConfigMap ns/nowhere does not exist"
-  - "Warning HTTPRoute ns/mirrored NoEndpoints: Service ns/plain has no ready endpoint for port 80, its share answers 503"
-  - "Warning HTTPRoute ns/mirrored NoEndpoints: Service ns/shadow has no ready endpoint for port 443, its share answers 503"
+  - "Warning HTTPRoute ns/mirrored NoEndpoints: Service ns/plain has no ready endpoint for port 80; its share of requests gets 503"
+  - "Warning HTTPRoute ns/mirrored NoEndpoints: Service ns/shadow has no ready endpoint for port 443; its share of requests gets 503"

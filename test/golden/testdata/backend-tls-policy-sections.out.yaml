@@ -186,7 +186,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -198,9 +198,9 @@ statuses:
         attachedRoutes: 1
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
     attachedListenerSets: 0
@@ -223,9 +223,9 @@ statuses:
           - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
 events:
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute ns/all NoEndpoints: Service ns/section-first has no ready endpoint for port 443, its share answers 503"
-  - "Warning HTTPRoute ns/all NoEndpoints: Service ns/section-first has no ready endpoint for port 80, its share answers 503"
-  - "Warning HTTPRoute ns/all NoEndpoints: Service ns/two-ports has no ready endpoint for port 443, its share answers 503"
-  - "Warning HTTPRoute ns/all NoEndpoints: Service ns/two-ports has no ready endpoint for port 80, its share answers 503"
-  - "Warning HTTPRoute ns/all NoEndpoints: Service ns/whole-first has no ready endpoint for port 443, its share answers 503"
-  - "Warning HTTPRoute ns/all NoEndpoints: Service ns/whole-first has no ready endpoint for port 80, its share answers 503"
+  - "Warning HTTPRoute ns/all NoEndpoints: Service ns/section-first has no ready endpoint for port 443; its share of requests gets 503"
+  - "Warning HTTPRoute ns/all NoEndpoints: Service ns/section-first has no ready endpoint for port 80; its share of requests gets 503"
+  - "Warning HTTPRoute ns/all NoEndpoints: Service ns/two-ports has no ready endpoint for port 443; its share of requests gets 503"
+  - "Warning HTTPRoute ns/all NoEndpoints: Service ns/two-ports has no ready endpoint for port 80; its share of requests gets 503"
+  - "Warning HTTPRoute ns/all NoEndpoints: Service ns/whole-first has no ready endpoint for port 443; its share of requests gets 503"
+  - "Warning HTTPRoute ns/all NoEndpoints: Service ns/whole-first has no ready endpoint for port 80; its share of requests gets 503"

@@ -199,7 +199,7 @@ configuration:
       endpoints: []
       refusal:
         status: 500
-        reason: "Service ns/nameless port 443: BackendTLSPolicy ns/nameless: spec.validation.subjectAltNames[0] has no value of its type"
+        reason: "Service ns/nameless port 443: BackendTLSPolicy ns/nameless: spec.validation.subjectAltNames[0] has no value for its type"
     - key: Service/ns/names/443
       protocol: http
       endpoints: []
@@ -236,7 +236,7 @@ configuration:
       endpoints: []
       refusal:
         status: 500
-        reason: 'Service ns/strange port 443: BackendTLSPolicy ns/strange: spec.validation.wellKnownCACertificates: "example.com/corporate" is not supported, only "System" is'
+        reason: 'Service ns/strange port 443: BackendTLSPolicy ns/strange: spec.validation.wellKnownCACertificates: "example.com/corporate" is not supported; use "System"'
     - key: Service/ns/system/443
       protocol: http
       endpoints: []
@@ -307,7 +307,7 @@ statuses:
           name: edge
         controllerName: trickstercache.org/gateway-controller
         conditions:
-          - "Accepted False Invalid: spec.validation.subjectAltNames[0] has no value of its type"
+          - "Accepted False Invalid: spec.validation.subjectAltNames[0] has no value for its type"
           - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
   - object: BackendTLSPolicy ns/names
     generation: 1
@@ -372,7 +372,7 @@ statuses:
           name: edge
         controllerName: trickstercache.org/gateway-controller
         conditions:
-          - 'Accepted False Invalid: spec.validation.wellKnownCACertificates: "example.com/corporate" is not supported, only "System" is'
+          - 'Accepted False Invalid: spec.validation.wellKnownCACertificates: "example.com/corporate" is not supported; use "System"'
           - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
   - object: BackendTLSPolicy ns/system
     generation: 1
@@ -396,7 +396,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -408,9 +408,9 @@ statuses:
         attachedRoutes: 1
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
     attachedListenerSets: 0
@@ -430,19 +430,19 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted True Accepted: The route is accepted"
-          - 'ResolvedRefs False UnsupportedProtocol: spec.rules[4].backendRefs[0]: Service ns/missing port 443: BackendTLSPolicy ns/missing: spec.validation.caCertificateRefs[0]: ConfigMap ns/nowhere does not exist; spec.validation.caCertificateRefs[1]: ConfigMap ns/empty has no ca.crt; spec.rules[5].backendRefs[0]: Service ns/kind port 443: BackendTLSPolicy ns/kind: spec.validation.caCertificateRefs[0]: Secret ns/ca does not exist; spec.rules[6].backendRefs[0]: Service ns/strange port 443: BackendTLSPolicy ns/strange: spec.validation.wellKnownCACertificates: "example.com/corporate" is not supported, only "System" is; spec.rules[7].backendRefs[0]: Service ns/option port 443: BackendTLSPolicy ns/option: spec.options: "example.com/min-version" is not supported; spec.rules[8].backendRefs[0]: Service ns/both port 443: BackendTLSPolicy ns/both: spec.validation has both caCertificateRefs and wellKnownCACertificates; spec.rules[9].backendRefs[0]: Service ns/neither port 443: BackendTLSPolicy ns/neither: spec.validation has neither caCertificateRefs nor wellKnownCACertificates; spec.rules[10].backendRefs[0]: Service ns/nameless port 443: BackendTLSPolicy ns/nameless: spec.validation.subjectAltNames[0] has no value of its type'
+          - 'ResolvedRefs False UnsupportedProtocol: spec.rules[4].backendRefs[0]: Service ns/missing port 443: BackendTLSPolicy ns/missing: spec.validation.caCertificateRefs[0]: ConfigMap ns/nowhere does not exist; spec.validation.caCertificateRefs[1]: ConfigMap ns/empty has no ca.crt; spec.rules[5].backendRefs[0]: Service ns/kind port 443: BackendTLSPolicy ns/kind: spec.validation.caCertificateRefs[0]: Secret ns/ca does not exist; spec.rules[6].backendRefs[0]: Service ns/strange port 443: BackendTLSPolicy ns/strange: spec.validation.wellKnownCACertificates: "example.com/corporate" is not supported; use "System"; spec.rules[7].backendRefs[0]: Service ns/option port 443: BackendTLSPolicy ns/option: spec.options: "example.com/min-version" is not supported; spec.rules[8].backendRefs[0]: Service ns/both port 443: BackendTLSPolicy ns/both: spec.validation has both caCertificateRefs and wellKnownCACertificates; spec.rules[9].backendRefs[0]: Service ns/neither port 443: BackendTLSPolicy ns/neither: spec.validation has neither caCertificateRefs nor wellKnownCACertificates; spec.rules[10].backendRefs[0]: Service ns/nameless port 443: BackendTLSPolicy ns/nameless: spec.validation.subjectAltNames[0] has no value for its type'
 events:
   - "Warning BackendTLSPolicy ns/both Invalid: spec.validation has both caCertificateRefs and wellKnownCACertificates"
   - "Warning BackendTLSPolicy ns/half InvalidCACertificateRef: spec.validation.caCertificateRefs[0]: ConfigMap ns/text: holds no PEM certificate"
   - "Warning BackendTLSPolicy ns/kind NoValidCACertificate: spec.validation.caCertificateRefs[0]: Secret ns/ca does not exist"
   - "Warning BackendTLSPolicy ns/missing NoValidCACertificate: spec.validation.caCertificateRefs[0]: ConfigMap ns/nowhere does not exist; spec.validation.caCertificateRefs[1]: ConfigMap ns/empty has no ca.crt"
-  - "Warning BackendTLSPolicy ns/nameless Invalid: spec.validation.subjectAltNames[0] has no value of its type"
+  - "Warning BackendTLSPolicy ns/nameless Invalid: spec.validation.subjectAltNames[0] has no value for its type"
   - "Warning BackendTLSPolicy ns/neither Invalid: spec.validation has neither caCertificateRefs nor wellKnownCACertificates"
   - 'Warning BackendTLSPolicy ns/option Invalid: spec.options: "example.com/min-version" is not supported'
-  - 'Warning BackendTLSPolicy ns/strange Invalid: spec.validation.wellKnownCACertificates: "example.com/corporate" is not supported, only "System" is'
+  - 'Warning BackendTLSPolicy ns/strange Invalid: spec.validation.wellKnownCACertificates: "example.com/corporate" is not supported; use "System"'
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute ns/all NoEndpoints: Service ns/half has no ready endpoint for port 443, its share answers 503"
-  - "Warning HTTPRoute ns/all NoEndpoints: Service ns/names has no ready endpoint for port 443, its share answers 503"
-  - "Warning HTTPRoute ns/all NoEndpoints: Service ns/own-ca has no ready endpoint for port 443, its share answers 503"
-  - "Warning HTTPRoute ns/all NoEndpoints: Service ns/system has no ready endpoint for port 443, its share answers 503"
-  - 'Warning HTTPRoute ns/all Rejected: spec.rules[4].backendRefs[0]: Service ns/missing port 443: BackendTLSPolicy ns/missing: spec.validation.caCertificateRefs[0]: ConfigMap ns/nowhere does not exist; spec.validation.caCertificateRefs[1]: ConfigMap ns/empty has no ca.crt; spec.rules[5].backendRefs[0]: Service ns/kind port 443: BackendTLSPolicy ns/kind: spec.validation.caCertificateRefs[0]: Secret ns/ca does not exist; spec.rules[6].backendRefs[0]: Service ns/strange port 443: BackendTLSPolicy ns/strange: spec.validation.wellKnownCACertificates: "example.com/corporate" is not supported, only "System" is; spec.rules[7].backendRefs[0]: Service ns/option port 443: BackendTLSPolicy ns/option: spec.options: "example.com/min-version" is not supported; spec.rules[8].backendRefs[0]: Service ns/both port 443: BackendTLSPolicy ns/both: spec.validation has both caCertificateRefs and wellKnownCACertificates; spec.rules[9].backendRefs[0]: Service ns/neither port 443: BackendTLSPolicy ns/neither: spec.validation has neither caCertificateRefs nor wellKnownCACertificates; spec.rules[10].backendRefs[0]: Service ns/nameless port 443: BackendTLSPolicy ns/nameless: spec.validation.subjectAltNames[0] has no value of its type'
+  - "Warning HTTPRoute ns/all NoEndpoints: Service ns/half has no ready endpoint for port 443; its share of requests gets 503"
+  - "Warning HTTPRoute ns/all NoEndpoints: Service ns/names has no ready endpoint for port 443; its share of requests gets 503"
+  - "Warning HTTPRoute ns/all NoEndpoints: Service ns/own-ca has no ready endpoint for port 443; its share of requests gets 503"
+  - "Warning HTTPRoute ns/all NoEndpoints: Service ns/system has no ready endpoint for port 443; its share of requests gets 503"
+  - 'Warning HTTPRoute ns/all Rejected: spec.rules[4].backendRefs[0]: Service ns/missing port 443: BackendTLSPolicy ns/missing: spec.validation.caCertificateRefs[0]: ConfigMap ns/nowhere does not exist; spec.validation.caCertificateRefs[1]: ConfigMap ns/empty has no ca.crt; spec.rules[5].backendRefs[0]: Service ns/kind port 443: BackendTLSPolicy ns/kind: spec.validation.caCertificateRefs[0]: Secret ns/ca does not exist; spec.rules[6].backendRefs[0]: Service ns/strange port 443: BackendTLSPolicy ns/strange: spec.validation.wellKnownCACertificates: "example.com/corporate" is not supported; use "System"; spec.rules[7].backendRefs[0]: Service ns/option port 443: BackendTLSPolicy ns/option: spec.options: "example.com/min-version" is not supported; spec.rules[8].backendRefs[0]: Service ns/both port 443: BackendTLSPolicy ns/both: spec.validation has both caCertificateRefs and wellKnownCACertificates; spec.rules[9].backendRefs[0]: Service ns/neither port 443: BackendTLSPolicy ns/neither: spec.validation has neither caCertificateRefs nor wellKnownCACertificates; spec.rules[10].backendRefs[0]: Service ns/nameless port 443: BackendTLSPolicy ns/nameless: spec.validation.subjectAltNames[0] has no value for its type'

@@ -205,13 +205,13 @@ configuration:
       endpoints: []
       refusal:
         status: 500
-        reason: 'Service infra/apps port 82: appProtocol "https" needs a BackendTLSPolicy that says whom to trust'
+        reason: 'Service infra/apps port 82: appProtocol "https" requires a BackendTLSPolicy for the Service'
     - key: Service/infra/apps/82/stream
       protocol: stream
       endpoints: []
       refusal:
         status: 500
-        reason: 'Service infra/apps port 82: appProtocol "https" needs a BackendTLSPolicy that says whom to trust'
+        reason: 'Service infra/apps port 82: appProtocol "https" requires a BackendTLSPolicy for the Service'
     - key: Service/infra/apps/83
       protocol: http
       endpoints: []
@@ -274,7 +274,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -286,9 +286,9 @@ statuses:
         attachedRoutes: 3
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
       - name: through
@@ -296,9 +296,9 @@ statuses:
         attachedRoutes: 1
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:443
       - name: ended
@@ -306,9 +306,9 @@ statuses:
         attachedRoutes: 1
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:443
       - name: tcp
@@ -316,9 +316,9 @@ statuses:
         attachedRoutes: 1
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:5432
     attachedListenerSets: 0
@@ -339,7 +339,7 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted True Accepted: The route is accepted"
-          - 'ResolvedRefs False UnsupportedProtocol: spec.rules[0].backendRefs[0]: Service infra/apps port 81: BackendTLSPolicy infra/no-ca: spec.validation.caCertificateRefs[0]: ConfigMap infra/ghost does not exist; spec.rules[1].backendRefs[0]: Service infra/apps port 82: appProtocol "https" needs a BackendTLSPolicy that says whom to trust; spec.rules[2].backendRefs[0]: Service infra/apps port 83: appProtocol "redis" is not supported; spec.rules[3].filters[0].backendRef: Service infra/apps port 82: appProtocol "https" needs a BackendTLSPolicy that says whom to trust'
+          - 'ResolvedRefs False UnsupportedProtocol: spec.rules[0].backendRefs[0]: Service infra/apps port 81: BackendTLSPolicy infra/no-ca: spec.validation.caCertificateRefs[0]: ConfigMap infra/ghost does not exist; spec.rules[1].backendRefs[0]: Service infra/apps port 82: appProtocol "https" requires a BackendTLSPolicy for the Service; spec.rules[2].backendRefs[0]: Service infra/apps port 83: appProtocol "redis" is not supported; spec.rules[3].filters[0].backendRef: Service infra/apps port 82: appProtocol "https" requires a BackendTLSPolicy for the Service'
   - object: HTTPRoute infra/good
     generation: 1
     shape: route
@@ -381,7 +381,7 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted True Accepted: The route is accepted"
-          - 'ResolvedRefs False UnsupportedProtocol: spec.rules[0].backendRefs[0]: Service infra/apps port 82: appProtocol "https" needs a BackendTLSPolicy that says whom to trust'
+          - 'ResolvedRefs False UnsupportedProtocol: spec.rules[0].backendRefs[0]: Service infra/apps port 82: appProtocol "https" requires a BackendTLSPolicy for the Service'
   - object: TLSRoute infra/through
     generation: 1
     shape: route
@@ -399,9 +399,9 @@ statuses:
 events:
   - "Warning BackendTLSPolicy infra/no-ca NoValidCACertificate: spec.validation.caCertificateRefs[0]: ConfigMap infra/ghost does not exist"
   - "Warning GRPCRoute infra/rpc Rejected: spec.rules[0].backendRefs[0]: Service infra/apps port 81: BackendTLSPolicy infra/no-ca: spec.validation.caCertificateRefs[0]: ConfigMap infra/ghost does not exist"
-  - "Warning Gateway infra/edge TLSSecret: Listener ended: No certificate is for ended.test: clients refuse to connect"
+  - "Warning Gateway infra/edge TLSSecret: Listener ended: No certificate covers ended.test, so clients will reject the connection"
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute infra/bad NoEndpoints: Service infra/apps has no ready endpoint for port 80, its share answers 503"
-  - 'Warning HTTPRoute infra/bad Rejected: spec.rules[0].backendRefs[0]: Service infra/apps port 81: BackendTLSPolicy infra/no-ca: spec.validation.caCertificateRefs[0]: ConfigMap infra/ghost does not exist; spec.rules[1].backendRefs[0]: Service infra/apps port 82: appProtocol "https" needs a BackendTLSPolicy that says whom to trust; spec.rules[2].backendRefs[0]: Service infra/apps port 83: appProtocol "redis" is not supported; spec.rules[3].filters[0].backendRef: Service infra/apps port 82: appProtocol "https" needs a BackendTLSPolicy that says whom to trust'
-  - "Warning HTTPRoute infra/good NoEndpoints: Service infra/apps has no ready endpoint for port 80, its share answers 503"
-  - 'Warning TLSRoute infra/ended Rejected: spec.rules[0].backendRefs[0]: Service infra/apps port 82: appProtocol "https" needs a BackendTLSPolicy that says whom to trust'
+  - "Warning HTTPRoute infra/bad NoEndpoints: Service infra/apps has no ready endpoint for port 80; its share of requests gets 503"
+  - 'Warning HTTPRoute infra/bad Rejected: spec.rules[0].backendRefs[0]: Service infra/apps port 81: BackendTLSPolicy infra/no-ca: spec.validation.caCertificateRefs[0]: ConfigMap infra/ghost does not exist; spec.rules[1].backendRefs[0]: Service infra/apps port 82: appProtocol "https" requires a BackendTLSPolicy for the Service; spec.rules[2].backendRefs[0]: Service infra/apps port 83: appProtocol "redis" is not supported; spec.rules[3].filters[0].backendRef: Service infra/apps port 82: appProtocol "https" requires a BackendTLSPolicy for the Service'
+  - "Warning HTTPRoute infra/good NoEndpoints: Service infra/apps has no ready endpoint for port 80; its share of requests gets 503"
+  - 'Warning TLSRoute infra/ended Rejected: spec.rules[0].backendRefs[0]: Service infra/apps port 82: appProtocol "https" requires a BackendTLSPolicy for the Service'

@@ -116,7 +116,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -128,9 +128,9 @@ statuses:
         attachedRoutes: 2
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
     attachedListenerSets: 0
@@ -175,7 +175,7 @@ statuses:
           name: edge
         controllerName: trickstercache.org/gateway-controller
         conditions:
-          - "Accepted False Invalid: sessionPersistence.sessionName is no token"
+          - "Accepted False Invalid: sessionPersistence.sessionName is not a valid cookie or header name"
   - object: XBackendTrafficPolicy infra/newer
     generation: 1
     shape: policy
@@ -187,7 +187,7 @@ statuses:
           name: edge
         controllerName: trickstercache.org/gateway-controller
         conditions:
-          - "Accepted False Conflicted: The older XBackendTrafficPolicy infra/older governs the same target"
+          - "Accepted False Conflicted: The older XBackendTrafficPolicy infra/older has the same target; merge the two policies"
   - object: XBackendTrafficPolicy infra/older
     generation: 1
     shape: policy
@@ -218,9 +218,9 @@ statuses:
     ancestors: []
 events:
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute infra/shop NoEndpoints: Service infra/v1 has no ready endpoint for port 80, its share answers 503"
-  - "Warning HTTPRoute infra/shop NoEndpoints: Service infra/v2 has no ready endpoint for port 80, its share answers 503"
-  - "Warning HTTPRoute infra/third NoEndpoints: Service infra/v3 has no ready endpoint for port 80, its share answers 503"
-  - "Warning XBackendTrafficPolicy infra/faulty Invalid: sessionPersistence.sessionName is no token"
-  - "Warning XBackendTrafficPolicy infra/newer Conflicted: The older XBackendTrafficPolicy infra/older governs the same target"
+  - "Warning HTTPRoute infra/shop NoEndpoints: Service infra/v1 has no ready endpoint for port 80; its share of requests gets 503"
+  - "Warning HTTPRoute infra/shop NoEndpoints: Service infra/v2 has no ready endpoint for port 80; its share of requests gets 503"
+  - "Warning HTTPRoute infra/third NoEndpoints: Service infra/v3 has no ready endpoint for port 80; its share of requests gets 503"
+  - "Warning XBackendTrafficPolicy infra/faulty Invalid: sessionPersistence.sessionName is not a valid cookie or header name"
+  - "Warning XBackendTrafficPolicy infra/newer Conflicted: The older XBackendTrafficPolicy infra/older has the same target; merge the two policies"
   - "Warning XBackendTrafficPolicy infra/target-missing TargetNotFound: Service infra/ghost in spec.targetRefs does not exist"

@@ -410,7 +410,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -422,9 +422,9 @@ statuses:
         attachedRoutes: 3
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
     attachedListenerSets: 0
@@ -470,8 +470,8 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted True Accepted: The policy is accepted"
-          - "Effective True Effective: Requests are served as the policy says"
-          - "ResolvedRefs True ResolvedRefs: All names in the policy are configured"
+          - "Effective True Effective: The policy is in effect"
+          - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
   - object: TricksterCachePolicy ns/port
     generation: 1
     shape: policy
@@ -485,8 +485,8 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted True Accepted: The policy is accepted"
-          - "Effective True Effective: Requests are served as the policy says"
-          - "ResolvedRefs True ResolvedRefs: All names in the policy are configured"
+          - "Effective True Effective: The policy is in effect"
+          - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
   - object: TricksterCachePolicy ns/route
     generation: 1
     shape: policy
@@ -499,8 +499,8 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted True Accepted: The policy is accepted"
-          - "Effective True Effective: Requests are served as the policy says"
-          - "ResolvedRefs True ResolvedRefs: All names in the policy are configured"
+          - "Effective True Effective: The policy is in effect"
+          - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
   - object: TricksterCachePolicy ns/rule
     generation: 1
     shape: policy
@@ -514,8 +514,8 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted True Accepted: The policy is accepted"
-          - "Effective True Effective: Requests are served as the policy says"
-          - "ResolvedRefs True ResolvedRefs: All names in the policy are configured"
+          - "Effective True Effective: The policy is in effect"
+          - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
   - object: TricksterCachePolicy ns/service
     generation: 1
     shape: policy
@@ -528,12 +528,12 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted True Accepted: The policy is accepted"
-          - "Effective True Effective: Requests are served as the policy says"
-          - "ResolvedRefs True ResolvedRefs: All names in the policy are configured"
+          - "Effective True Effective: The policy is in effect"
+          - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
 events:
-  - "Warning GRPCRoute ns/calls NoEndpoints: Service ns/b has no ready endpoint for port 81, its share answers 503"
+  - "Warning GRPCRoute ns/calls NoEndpoints: Service ns/b has no ready endpoint for port 81; its share of requests gets 503"
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute ns/plain NoEndpoints: Service ns/a has no ready endpoint for port 80, its share answers 503"
-  - "Warning HTTPRoute ns/shop NoEndpoints: Service ns/a has no ready endpoint for port 80, its share answers 503"
-  - "Warning HTTPRoute ns/shop NoEndpoints: Service ns/b has no ready endpoint for port 80, its share answers 503"
-  - "Warning HTTPRoute ns/shop NoEndpoints: Service ns/b has no ready endpoint for port 81, its share answers 503"
+  - "Warning HTTPRoute ns/plain NoEndpoints: Service ns/a has no ready endpoint for port 80; its share of requests gets 503"
+  - "Warning HTTPRoute ns/shop NoEndpoints: Service ns/a has no ready endpoint for port 80; its share of requests gets 503"
+  - "Warning HTTPRoute ns/shop NoEndpoints: Service ns/b has no ready endpoint for port 80; its share of requests gets 503"
+  - "Warning HTTPRoute ns/shop NoEndpoints: Service ns/b has no ready endpoint for port 81; its share of requests gets 503"

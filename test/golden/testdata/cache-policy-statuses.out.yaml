@@ -64,7 +64,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -76,9 +76,9 @@ statuses:
         attachedRoutes: 1
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
     attachedListenerSets: 0
@@ -111,8 +111,8 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted True Accepted: The policy is accepted"
-          - "Effective False NotClaimed: No HTTPRoute of a Gateway of this controller meets Gateway ns/foreign"
-          - "ResolvedRefs True ResolvedRefs: All names in the policy are configured"
+          - "Effective False NotClaimed: No HTTPRoute served by this controller uses Gateway ns/foreign; check spec.targetRefs"
+          - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
       - ancestorRef:
           group: ""
           kind: Service
@@ -121,8 +121,8 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted True Accepted: The policy is accepted"
-          - "Effective False NotClaimed: No HTTPRoute of a Gateway of this controller meets Service ns/idle"
-          - "ResolvedRefs True ResolvedRefs: All names in the policy are configured"
+          - "Effective False NotClaimed: No HTTPRoute served by this controller uses Service ns/idle; check spec.targetRefs"
+          - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
   - object: TricksterCachePolicy ns/invalid-duration
     generation: 1
     shape: policy
@@ -135,8 +135,8 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - 'Accepted False Invalid: spec.maxTTL: "60" is not a duration with a unit'
-          - "Effective False NotAccepted: The policy is not accepted, so it does nothing"
-          - "ResolvedRefs True ResolvedRefs: All names in the policy are configured"
+          - "Effective False NotAccepted: The policy is not in effect; see its Accepted condition"
+          - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
   - object: TricksterCachePolicy ns/invalid-header
     generation: 1
     shape: policy
@@ -148,9 +148,9 @@ statuses:
           name: a
         controllerName: trickstercache.org/gateway-controller
         conditions:
-          - 'Accepted False Invalid: spec.responseHeaders: "x-a" is there more than once'
-          - "Effective False NotAccepted: The policy is not accepted, so it does nothing"
-          - "ResolvedRefs True ResolvedRefs: All names in the policy are configured"
+          - 'Accepted False Invalid: spec.responseHeaders: "x-a" is listed more than once'
+          - "Effective False NotAccepted: The policy is not in effect; see its Accepted condition"
+          - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
   - object: TricksterCachePolicy ns/invalid-ingress
     generation: 1
     shape: policy
@@ -163,8 +163,8 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted False TargetNotFound: Ingress ns/a in spec.targetRefs does not exist"
-          - "Effective False NotAccepted: The policy is not accepted, so it does nothing"
-          - "ResolvedRefs True ResolvedRefs: All names in the policy are configured"
+          - "Effective False NotAccepted: The policy is not in effect; see its Accepted condition"
+          - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
   - object: TricksterCachePolicy ns/invalid-kind
     generation: 1
     shape: policy
@@ -177,8 +177,8 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - 'Accepted False Invalid: spec.targetRefs[1].kind must be one of Gateway, HTTPRoute, Service, Ingress, not "GRPCRoute"'
-          - "Effective False NotAccepted: The policy is not accepted, so it does nothing"
-          - "ResolvedRefs True ResolvedRefs: All names in the policy are configured"
+          - "Effective False NotAccepted: The policy is not in effect; see its Accepted condition"
+          - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
       - ancestorRef:
           group: ""
           kind: GRPCRoute
@@ -187,8 +187,8 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - 'Accepted False Invalid: spec.targetRefs[1].kind must be one of Gateway, HTTPRoute, Service, Ingress, not "GRPCRoute"'
-          - "Effective False NotAccepted: The policy is not accepted, so it does nothing"
-          - "ResolvedRefs True ResolvedRefs: All names in the policy are configured"
+          - "Effective False NotAccepted: The policy is not in effect; see its Accepted condition"
+          - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
   - object: TricksterCachePolicy ns/invalid-section
     generation: 1
     shape: policy
@@ -202,8 +202,8 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted False Invalid: spec.targetRefs[0].sectionName must not be set for kind Gateway"
-          - "Effective False NotAccepted: The policy is not accepted, so it does nothing"
-          - "ResolvedRefs True ResolvedRefs: All names in the policy are configured"
+          - "Effective False NotAccepted: The policy is not in effect; see its Accepted condition"
+          - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
   - object: TricksterCachePolicy ns/invalid-twice
     generation: 1
     shape: policy
@@ -216,8 +216,8 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted False Invalid: spec.targetRefs[1] names a target twice"
-          - "Effective False NotAccepted: The policy is not accepted, so it does nothing"
-          - "ResolvedRefs True ResolvedRefs: All names in the policy are configured"
+          - "Effective False NotAccepted: The policy is not in effect; see its Accepted condition"
+          - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
   - object: TricksterCachePolicy ns/nowhere
     generation: 1
     shape: policy
@@ -230,8 +230,8 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted False TargetNotFound: HTTPRoute ns/ghost in spec.targetRefs does not exist"
-          - "Effective False NotAccepted: The policy is not accepted, so it does nothing"
-          - "ResolvedRefs True ResolvedRefs: All names in the policy are configured"
+          - "Effective False NotAccepted: The policy is not in effect; see its Accepted condition"
+          - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
       - ancestorRef:
           group: gateway.networking.k8s.io
           kind: HTTPRoute
@@ -241,8 +241,8 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - 'Accepted False TargetNotFound: HTTPRoute ns/shop in spec.targetRefs has no rule named "ghost"'
-          - "Effective False NotAccepted: The policy is not accepted, so it does nothing"
-          - "ResolvedRefs True ResolvedRefs: All names in the policy are configured"
+          - "Effective False NotAccepted: The policy is not in effect; see its Accepted condition"
+          - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
       - ancestorRef:
           group: ""
           kind: Service
@@ -252,8 +252,8 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - 'Accepted False TargetNotFound: Service ns/a in spec.targetRefs has no port named "ghost"'
-          - "Effective False NotAccepted: The policy is not accepted, so it does nothing"
-          - "ResolvedRefs True ResolvedRefs: All names in the policy are configured"
+          - "Effective False NotAccepted: The policy is not in effect; see its Accepted condition"
+          - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
       - ancestorRef:
           group: gateway.networking.k8s.io
           kind: Gateway
@@ -262,8 +262,8 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted False TargetNotFound: Gateway ns/ghost in spec.targetRefs does not exist"
-          - "Effective False NotAccepted: The policy is not accepted, so it does nothing"
-          - "ResolvedRefs True ResolvedRefs: All names in the policy are configured"
+          - "Effective False NotAccepted: The policy is not in effect; see its Accepted condition"
+          - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
   - object: TricksterCachePolicy ns/older
     generation: 4
     shape: policy
@@ -277,7 +277,7 @@ statuses:
         conditions:
           - "Accepted True Accepted: The policy is accepted"
           - "Effective False Overridden: More specific policies override every setting for HTTPRoute ns/shop"
-          - "ResolvedRefs True ResolvedRefs: All names in the policy are configured"
+          - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
   - object: TricksterCachePolicy ns/only-balancing
     generation: 1
     shape: policy
@@ -290,8 +290,8 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted True Accepted: The policy is accepted"
-          - "Effective True Effective: Requests are served as the policy says"
-          - "ResolvedRefs True ResolvedRefs: All names in the policy are configured"
+          - "Effective True Effective: The policy is in effect"
+          - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
   - object: TricksterCachePolicy ns/overridden
     generation: 1
     shape: policy
@@ -305,7 +305,7 @@ statuses:
         conditions:
           - "Accepted True Accepted: The policy is accepted"
           - "Effective False Overridden: More specific policies override every setting for Gateway ns/edge"
-          - "ResolvedRefs True ResolvedRefs: All names in the policy are configured"
+          - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
   - object: TricksterCachePolicy ns/unknown-cache
     generation: 1
     shape: policy
@@ -317,9 +317,9 @@ statuses:
           name: a
         controllerName: trickstercache.org/gateway-controller
         conditions:
-          - 'Accepted False Invalid: spec.cacheName: "ghost" is not in caches of the configuration file'
-          - "Effective False NotAccepted: The policy is not accepted, so it does nothing"
-          - 'ResolvedRefs False CacheNotFound: spec.cacheName: "ghost" is not in caches of the configuration file'
+          - 'Accepted False Invalid: spec.cacheName: "ghost" is not defined in caches of the configuration file'
+          - "Effective False NotAccepted: The policy is not in effect; see its Accepted condition"
+          - 'ResolvedRefs False CacheNotFound: spec.cacheName: "ghost" is not defined in caches of the configuration file'
   - object: TricksterCachePolicy ns/unknown-negative-cache
     generation: 1
     shape: policy
@@ -331,9 +331,9 @@ statuses:
           name: a
         controllerName: trickstercache.org/gateway-controller
         conditions:
-          - 'Accepted False Invalid: spec.negativeCacheName: "ghost" is not in negative_caches of the configuration file'
-          - "Effective False NotAccepted: The policy is not accepted, so it does nothing"
-          - 'ResolvedRefs False CacheNotFound: spec.negativeCacheName: "ghost" is not in negative_caches of the configuration file'
+          - 'Accepted False Invalid: spec.negativeCacheName: "ghost" is not defined in negative_caches of the configuration file'
+          - "Effective False NotAccepted: The policy is not in effect; see its Accepted condition"
+          - 'ResolvedRefs False CacheNotFound: spec.negativeCacheName: "ghost" is not defined in negative_caches of the configuration file'
   - object: TricksterCachePolicy ns/younger
     generation: 1
     shape: policy
@@ -345,9 +345,9 @@ statuses:
           name: shop
         controllerName: trickstercache.org/gateway-controller
         conditions:
-          - "Accepted False Conflicted: HTTPRoute ns/shop is governed by the older TricksterCachePolicy ns/older"
-          - "Effective False NotAccepted: The policy is not accepted, so it does nothing"
-          - "ResolvedRefs True ResolvedRefs: All names in the policy are configured"
+          - "Accepted False Conflicted: The older TricksterCachePolicy ns/older already targets HTTPRoute ns/shop; merge the two policies"
+          - "Effective False NotAccepted: The policy is not in effect; see its Accepted condition"
+          - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
       - ancestorRef:
           group: gateway.networking.k8s.io
           kind: HTTPRoute
@@ -357,13 +357,13 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted True Accepted: The policy is accepted"
-          - "Effective False NotCaching: Without handler proxycache nothing is stored for rule only of HTTPRoute ns/shop, so this does nothing: maxTTL"
-          - "ResolvedRefs True ResolvedRefs: All names in the policy are configured"
+          - "Effective False NotCaching: Caching is off for rule only of HTTPRoute ns/shop, so these fields have no effect: maxTTL; set handler: proxycache"
+          - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
 events:
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute ns/shop NoEndpoints: Service ns/a has no ready endpoint for port 80, its share answers 503"
+  - "Warning HTTPRoute ns/shop NoEndpoints: Service ns/a has no ready endpoint for port 80; its share of requests gets 503"
   - 'Warning TricksterCachePolicy ns/invalid-duration Invalid: spec.maxTTL: "60" is not a duration with a unit'
-  - 'Warning TricksterCachePolicy ns/invalid-header Invalid: spec.responseHeaders: "x-a" is there more than once'
+  - 'Warning TricksterCachePolicy ns/invalid-header Invalid: spec.responseHeaders: "x-a" is listed more than once'
   - "Warning TricksterCachePolicy ns/invalid-ingress TargetNotFound: Ingress ns/a in spec.targetRefs does not exist"
   - 'Warning TricksterCachePolicy ns/invalid-kind Invalid: spec.targetRefs[1].kind must be one of Gateway, HTTPRoute, Service, Ingress, not "GRPCRoute"'
   - "Warning TricksterCachePolicy ns/invalid-section Invalid: spec.targetRefs[0].sectionName must not be set for kind Gateway"
@@ -372,6 +372,6 @@ events:
   - "Warning TricksterCachePolicy ns/nowhere TargetNotFound: HTTPRoute ns/ghost in spec.targetRefs does not exist"
   - 'Warning TricksterCachePolicy ns/nowhere TargetNotFound: HTTPRoute ns/shop in spec.targetRefs has no rule named "ghost"'
   - 'Warning TricksterCachePolicy ns/nowhere TargetNotFound: Service ns/a in spec.targetRefs has no port named "ghost"'
-  - 'Warning TricksterCachePolicy ns/unknown-cache Invalid: spec.cacheName: "ghost" is not in caches of the configuration file'
-  - 'Warning TricksterCachePolicy ns/unknown-negative-cache Invalid: spec.negativeCacheName: "ghost" is not in negative_caches of the configuration file'
-  - "Warning TricksterCachePolicy ns/younger Conflicted: HTTPRoute ns/shop is governed by the older TricksterCachePolicy ns/older"
+  - 'Warning TricksterCachePolicy ns/unknown-cache Invalid: spec.cacheName: "ghost" is not defined in caches of the configuration file'
+  - 'Warning TricksterCachePolicy ns/unknown-negative-cache Invalid: spec.negativeCacheName: "ghost" is not defined in negative_caches of the configuration file'
+  - "Warning TricksterCachePolicy ns/younger Conflicted: The older TricksterCachePolicy ns/older already targets HTTPRoute ns/shop; merge the two policies"

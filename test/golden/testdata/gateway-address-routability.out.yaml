@@ -30,7 +30,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -45,9 +45,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
     attachedListenerSets: 0
@@ -56,9 +56,9 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed False AddressNotAssigned: Service infra/gateway-address-internal-0tds388763 of the Gateway is not there yet"
+      - "Programmed False AddressNotAssigned: The Gateway's Service infra/gateway-address-internal-0tds388763 has not been created yet"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
-      - "AddressesAssigned False NotAssigned: Service infra/gateway-address-internal-0tds388763 of the Gateway is not there yet"
+      - "AddressesAssigned False NotAssigned: The Gateway's Service infra/gateway-address-internal-0tds388763 has not been created yet"
     addresses: []
     listeners:
       - name: http
@@ -66,7 +66,7 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
           - "Programmed False Pending: The Gateway has no usable address yet"
         sockets: []
@@ -86,7 +86,7 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
           - "Programmed False Pending: The Gateway has no usable address yet"
         sockets: []
@@ -96,7 +96,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned False PartiallyAssigned: spec.addresses: 10.96.9.9 is not a ClusterIP of the Gateway's Service"
     addresses:
@@ -108,9 +108,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
     attachedListenerSets: 0
@@ -119,7 +119,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -132,9 +132,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
     attachedListenerSets: 0
@@ -153,7 +153,7 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
           - "Programmed False Pending: The Gateway has no usable address yet"
         sockets: []
@@ -188,7 +188,7 @@ infrastructure:
           - IPv6
         ipFamilyPolicy: PreferDualStack
 events:
-  - "Warning Gateway infra/internal AddressNotAssigned: Service infra/gateway-address-internal-0tds388763 of the Gateway is not there yet"
+  - "Warning Gateway infra/internal AddressNotAssigned: The Gateway's Service infra/gateway-address-internal-0tds388763 has not been created yet"
   - 'Warning Gateway infra/other-scope AddressNotAssigned: spec.addresses[0]: routability "example.com/vpn" is not supported'
   - "Warning Gateway infra/partly Rejected: spec.addresses: 10.96.9.9 is not a ClusterIP of the Gateway's Service"
   - "Warning Gateway infra/unknown-field AddressNotAssigned: spec.addresses[0]: audience is not supported"

@@ -19,9 +19,9 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed False AddressNotAssigned: The published Service has no address yet"
+      - "Programmed False AddressNotAssigned: The published Service has no address yet; check that the cluster has a load balancer"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
-      - "AddressesAssigned False NotAssigned: The published Service has no address yet"
+      - "AddressesAssigned False NotAssigned: The published Service has no address yet; check that the cluster has a load balancer"
     addresses: []
     listeners:
       - name: http
@@ -29,9 +29,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
     attachedListenerSets: 0
@@ -50,9 +50,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
     attachedListenerSets: 0
@@ -61,6 +61,6 @@ statuses:
     conditions:
       - "Accepted True Accepted: The GatewayClass is accepted by this controller"
 events:
-  - "Warning Gateway infra/a-no-wish AddressNotAssigned: The published Service has no address yet"
+  - "Warning Gateway infra/a-no-wish AddressNotAssigned: The published Service has no address yet; check that the cluster has a load balancer"
   - "Warning Gateway infra/b-any AddressNotAssigned: spec.addresses: no address of type IPAddress can be assigned"
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"

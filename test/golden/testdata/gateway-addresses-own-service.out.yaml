@@ -32,9 +32,9 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed False AddressNotAssigned: Service infra/gateway-address-begun-0jn92vnxep of the Gateway is not there yet"
+      - "Programmed False AddressNotAssigned: The Gateway's Service infra/gateway-address-begun-0jn92vnxep has not been created yet"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
-      - "AddressesAssigned False NotAssigned: Service infra/gateway-address-begun-0jn92vnxep of the Gateway is not there yet"
+      - "AddressesAssigned False NotAssigned: The Gateway's Service infra/gateway-address-begun-0jn92vnxep has not been created yet"
     addresses: []
     listeners:
       - name: http
@@ -42,7 +42,7 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
           - "Programmed False Pending: The Gateway has no usable address yet"
         sockets: []
@@ -52,7 +52,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -64,9 +64,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:10007
       - name: new
@@ -74,7 +74,7 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
           - "Programmed False Pending: The Gateway has no usable address yet"
         sockets: []
@@ -83,9 +83,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - udp/[::]:10001
     attachedListenerSets: 0
@@ -145,5 +145,5 @@ infrastructure:
 obsoleteServices:
   - infra/gateway-address-left-00000000
 events:
-  - "Warning Gateway shop/begun AddressNotAssigned: Service infra/gateway-address-begun-0jn92vnxep of the Gateway is not there yet"
+  - "Warning Gateway shop/begun AddressNotAssigned: The Gateway's Service infra/gateway-address-begun-0jn92vnxep has not been created yet"
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"

@@ -102,7 +102,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -114,9 +114,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/127.9.0.1:80
     attachedListenerSets: 0
@@ -125,7 +125,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -137,9 +137,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/127.9.0.2:80
     attachedListenerSets: 0
@@ -148,7 +148,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -162,9 +162,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/127.9.1.2:80
           - tcp/[fd00::1]:80
@@ -173,9 +173,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/127.9.1.2:8484
           - tcp/[fd00::1]:8484
@@ -185,9 +185,9 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed False AddressNotUsable: spec.addresses: 203.0.113.1 is in no AddressPool of the Gateway or taken"
+      - "Programmed False AddressNotUsable: spec.addresses: 203.0.113.1 is already in use or not in an AddressPool available to the Gateway"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
-      - "AddressesAssigned False PartiallyAssigned: spec.addresses: 203.0.113.1 is in no AddressPool of the Gateway or taken"
+      - "AddressesAssigned False PartiallyAssigned: spec.addresses: 203.0.113.1 is already in use or not in an AddressPool available to the Gateway"
     addresses:
       - type: IPAddress
         value: 127.9.1.1
@@ -197,9 +197,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/127.9.1.1:80
     attachedListenerSets: 0
@@ -208,9 +208,9 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed False AddressNotUsable: spec.addresses: 127.9.1.2 is in no AddressPool of the Gateway or taken"
+      - "Programmed False AddressNotUsable: spec.addresses: 127.9.1.2 is already in use or not in an AddressPool available to the Gateway"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
-      - "AddressesAssigned False NotAssigned: spec.addresses: 127.9.1.2 is in no AddressPool of the Gateway or taken"
+      - "AddressesAssigned False NotAssigned: spec.addresses: 127.9.1.2 is already in use or not in an AddressPool available to the Gateway"
     addresses: []
     listeners:
       - name: http
@@ -218,7 +218,7 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
           - "Programmed False Pending: The Gateway has no usable address yet"
         sockets: []
@@ -228,7 +228,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -240,9 +240,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/127.9.0.3:80
     attachedListenerSets: 0
@@ -261,7 +261,7 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
           - "Programmed False Pending: The Gateway has no usable address yet"
         sockets: []
@@ -271,9 +271,9 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed False AddressNotAssigned: No AddressPool has a free address for the Gateway"
+      - "Programmed False AddressNotAssigned: No AddressPool has a free address for the Gateway; add addresses to a pool"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
-      - "AddressesAssigned False NotAssigned: No AddressPool has a free address for the Gateway"
+      - "AddressesAssigned False NotAssigned: No AddressPool has a free address for the Gateway; add addresses to a pool"
     addresses: []
     listeners:
       - name: http
@@ -281,7 +281,7 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
           - "Programmed False Pending: The Gateway has no usable address yet"
         sockets: []
@@ -291,8 +291,8 @@ statuses:
     conditions:
       - "Accepted True Accepted: The GatewayClass is accepted by this controller"
 events:
-  - "Warning Gateway infra/d-unusable AddressNotUsable: spec.addresses: 203.0.113.1 is in no AddressPool of the Gateway or taken"
-  - "Warning Gateway infra/e-taken AddressNotUsable: spec.addresses: 127.9.1.2 is in no AddressPool of the Gateway or taken"
+  - "Warning Gateway infra/d-unusable AddressNotUsable: spec.addresses: 203.0.113.1 is already in use or not in an AddressPool available to the Gateway"
+  - "Warning Gateway infra/e-taken AddressNotUsable: spec.addresses: 127.9.1.2 is already in use or not in an AddressPool available to the Gateway"
   - "Warning Gateway infra/g-hostname AddressNotAssigned: spec.addresses: no address of type Hostname can be assigned"
-  - "Warning Gateway outside/h-nothing-left AddressNotAssigned: No AddressPool has a free address for the Gateway"
+  - "Warning Gateway outside/h-nothing-left AddressNotAssigned: No AddressPool has a free address for the Gateway; add addresses to a pool"
   - "Normal GatewayClass /pooled Accepted: The GatewayClass is accepted by this controller"

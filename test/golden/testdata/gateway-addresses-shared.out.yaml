@@ -21,7 +21,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -35,9 +35,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
     attachedListenerSets: 0
@@ -46,7 +46,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -58,9 +58,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
     attachedListenerSets: 0
@@ -69,9 +69,9 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed False AddressNotUsable: spec.addresses: 203.0.113.1 is not one of the published Service"
+      - "Programmed False AddressNotUsable: spec.addresses: 203.0.113.1 is not an address of the published Service"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
-      - "AddressesAssigned False PartiallyAssigned: spec.addresses: 203.0.113.1 is not one of the published Service"
+      - "AddressesAssigned False PartiallyAssigned: spec.addresses: 203.0.113.1 is not an address of the published Service"
     addresses:
       - type: IPAddress
         value: 192.0.2.1
@@ -81,9 +81,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
     attachedListenerSets: 0
@@ -91,8 +91,8 @@ statuses:
     generation: 1
     shape: gateway
     conditions:
-      - "Accepted False UnsupportedAddress: Address type example.net/anycast in spec.addresses is not supported, use IPAddress or Hostname"
-      - "Programmed False Invalid: The Gateway is not accepted, so nothing of it is served"
+      - "Accepted False UnsupportedAddress: Address type example.net/anycast in spec.addresses is not supported; use IPAddress or Hostname"
+      - "Programmed False Invalid: The Gateway is not served; see its Accepted condition"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
     addresses: []
     listeners:
@@ -101,9 +101,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False Invalid: The Gateway is not accepted, so the listener is not served"
+          - "Programmed False Invalid: The listener is not served because the Gateway is not accepted"
         sockets: []
     attachedListenerSets: 0
   - object: Gateway infra/e-any-of-a-type
@@ -111,7 +111,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -123,9 +123,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
     attachedListenerSets: 0
@@ -134,6 +134,6 @@ statuses:
     conditions:
       - "Accepted True Accepted: The GatewayClass is accepted by this controller"
 events:
-  - "Warning Gateway infra/c-unusable-and-usable AddressNotUsable: spec.addresses: 203.0.113.1 is not one of the published Service"
-  - "Warning Gateway infra/d-unsupported-type Rejected: Address type example.net/anycast in spec.addresses is not supported, use IPAddress or Hostname"
+  - "Warning Gateway infra/c-unusable-and-usable AddressNotUsable: spec.addresses: 203.0.113.1 is not an address of the published Service"
+  - "Warning Gateway infra/d-unsupported-type Rejected: Address type example.net/anycast in spec.addresses is not supported; use IPAddress or Hostname"
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"

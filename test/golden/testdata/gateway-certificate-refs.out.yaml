@@ -58,8 +58,8 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
-      - "ResolvedRefs False ListenersNotResolved: References of listeners missing, group, kind, malformed, mismatch, empty, keyless, half, rotten are not resolved"
+      - "Programmed True Programmed: The Gateway is programmed"
+      - "ResolvedRefs False ListenersNotResolved: Listeners missing, group, kind, malformed, mismatch, empty, keyless, half, rotten have unresolved references; see the listener conditions"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
       - type: IPAddress
@@ -70,10 +70,10 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
-          - "OverlappingTLSConfig True OverlappingCertificates: The certificate overlaps with that of other listeners on the port in good.test, misdirected requests answer 421"
+          - "Programmed True Programmed: The listener is programmed"
+          - "OverlappingTLSConfig True OverlappingCertificates: The certificate shares good.test with other listeners on this port; misdirected requests get 421"
         sockets:
           - tcp/[::]:443
       - name: missing
@@ -81,72 +81,72 @@ statuses:
         attachedRoutes: 1
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs False InvalidCertificateRef: tls.certificateRefs: Secret infra/ghost does not exist"
-          - "Programmed False Invalid: The listener is not valid, so it is not served"
+          - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
         sockets: []
       - name: group
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
-          - 'ResolvedRefs False InvalidCertificateRef: tls.certificateRefs: Secret of group "example.net" holds no certificate, only a core Secret does'
-          - "Programmed False Invalid: The listener is not valid, so it is not served"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
+          - 'ResolvedRefs False InvalidCertificateRef: tls.certificateRefs: Secret of group "example.net" is not supported for certificates; use a core Secret'
+          - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
         sockets: []
       - name: kind
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
-          - 'ResolvedRefs False InvalidCertificateRef: tls.certificateRefs: ConfigMap of group "" holds no certificate, only a core Secret does'
-          - "Programmed False Invalid: The listener is not valid, so it is not served"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
+          - 'ResolvedRefs False InvalidCertificateRef: tls.certificateRefs: ConfigMap of group "" is not supported for certificates; use a core Secret'
+          - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
         sockets: []
       - name: malformed
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs False InvalidCertificateRef: tls.certificateRefs: Secret infra/malformed: holds no PEM certificate"
-          - "Programmed False Invalid: The listener is not valid, so it is not served"
+          - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
         sockets: []
       - name: mismatch
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs False InvalidCertificateRef: tls.certificateRefs: Secret infra/mismatch: has a key of another certificate"
-          - "Programmed False Invalid: The listener is not valid, so it is not served"
+          - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
         sockets: []
       - name: empty
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs False InvalidCertificateRef: tls.certificateRefs: Secret infra/empty has no tls.crt"
-          - "Programmed False Invalid: The listener is not valid, so it is not served"
+          - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
         sockets: []
       - name: keyless
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs False InvalidCertificateRef: tls.certificateRefs: Secret infra/keyless has no tls.key"
-          - "Programmed False Invalid: The listener is not valid, so it is not served"
+          - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
         sockets: []
       - name: expired
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:443
       - name: half
@@ -154,10 +154,10 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs False InvalidCertificateRef: tls.certificateRefs: Secret infra/ghost does not exist"
-          - "Programmed True Programmed: The listener is served"
-          - "OverlappingTLSConfig True OverlappingCertificates: The certificate overlaps with that of other listeners on the port in good.test, misdirected requests answer 421"
+          - "Programmed True Programmed: The listener is programmed"
+          - "OverlappingTLSConfig True OverlappingCertificates: The certificate shares good.test with other listeners on this port; misdirected requests get 421"
         sockets:
           - tcp/[::]:443
       - name: rotten
@@ -165,9 +165,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs False InvalidCertificateRef: tls.certificateRefs: Secret infra/rotten: holds no PEM certificate"
-          - "Programmed True Programmed: The listener is served with the last good certificate (pair old, in service since 2026-01-01T00:00:00Z)"
+          - "Programmed True Programmed: The listener is serving the last valid certificate (pair old, in use since 2026-01-01T00:00:00Z); fix the Secret"
         sockets:
           - tcp/[::]:443
     attachedListenerSets: 0
@@ -191,15 +191,15 @@ statuses:
           - "ResolvedRefs False BackendNotFound: spec.rules[0].backendRefs[0]: Service infra/ghost does not exist"
 events:
   - "Warning Gateway infra/edge InvalidCertificate: Listener empty: tls.certificateRefs: Secret infra/empty has no tls.crt"
-  - 'Warning Gateway infra/edge InvalidCertificate: Listener group: tls.certificateRefs: Secret of group "example.net" holds no certificate, only a core Secret does'
+  - 'Warning Gateway infra/edge InvalidCertificate: Listener group: tls.certificateRefs: Secret of group "example.net" is not supported for certificates; use a core Secret'
   - "Warning Gateway infra/edge InvalidCertificate: Listener half: tls.certificateRefs: Secret infra/ghost does not exist"
   - "Warning Gateway infra/edge InvalidCertificate: Listener keyless: tls.certificateRefs: Secret infra/keyless has no tls.key"
-  - 'Warning Gateway infra/edge InvalidCertificate: Listener kind: tls.certificateRefs: ConfigMap of group "" holds no certificate, only a core Secret does'
+  - 'Warning Gateway infra/edge InvalidCertificate: Listener kind: tls.certificateRefs: ConfigMap of group "" is not supported for certificates; use a core Secret'
   - "Warning Gateway infra/edge InvalidCertificate: Listener malformed: tls.certificateRefs: Secret infra/malformed: holds no PEM certificate"
   - "Warning Gateway infra/edge InvalidCertificate: Listener mismatch: tls.certificateRefs: Secret infra/mismatch: has a key of another certificate"
   - "Warning Gateway infra/edge InvalidCertificate: Listener missing: tls.certificateRefs: Secret infra/ghost does not exist"
   - "Warning Gateway infra/edge InvalidCertificate: Listener rotten: tls.certificateRefs: Secret infra/rotten: holds no PEM certificate"
   - "Warning Gateway infra/edge TLSSecret: Listener expired: Secret infra/expired: has expired"
-  - "Warning Gateway infra/edge TLSSecret: Listener half: No certificate is for half.test: clients refuse to connect"
+  - "Warning Gateway infra/edge TLSSecret: Listener half: No certificate covers half.test, so clients will reject the connection"
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
   - "Warning HTTPRoute infra/shop ServiceNotFound: spec.rules[0].backendRefs[0]: Service infra/ghost does not exist"

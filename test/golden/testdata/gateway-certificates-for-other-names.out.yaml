@@ -86,7 +86,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -98,10 +98,10 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
-          - "OverlappingTLSConfig True OverlappingCertificates: The older listener shop of Gateway ns/older has another certificate for shop.test; clients are shown that one, never that of this listener"
+          - "Programmed True Programmed: The listener is programmed"
+          - "OverlappingTLSConfig True OverlappingCertificates: The older listener shop of Gateway ns/older has a different certificate for shop.test, which is served instead of this listener's"
         sockets:
           - tcp/[::]:443
       - name: apps
@@ -109,9 +109,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:443
     attachedListenerSets: 0
@@ -120,7 +120,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -132,10 +132,10 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
-          - "OverlappingTLSConfig True OverlappingCertificates: The newer listener shop of Gateway ns/newer has another certificate for shop.test; clients are shown that of this listener"
+          - "Programmed True Programmed: The listener is programmed"
+          - "OverlappingTLSConfig True OverlappingCertificates: The newer listener shop of Gateway ns/newer has a different certificate for shop.test; this listener's certificate is served"
         sockets:
           - tcp/[::]:443
       - name: blog
@@ -143,10 +143,10 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
-          - "OverlappingTLSConfig True OverlappingCertificates: The certificate overlaps with that of other listeners on the port in shop.test, misdirected requests answer 421"
+          - "Programmed True Programmed: The listener is programmed"
+          - "OverlappingTLSConfig True OverlappingCertificates: The certificate shares shop.test with other listeners on this port; misdirected requests get 421"
         sockets:
           - tcp/[::]:443
       - name: apps
@@ -154,9 +154,9 @@ statuses:
         attachedRoutes: 1
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:443
     attachedListenerSets: 0
@@ -179,7 +179,7 @@ statuses:
           - "Accepted True Accepted: The route is accepted"
           - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
 events:
-  - "Warning Gateway ns/older TLSSecret: Listener blog: No certificate is for blog.test: clients refuse to connect"
+  - "Warning Gateway ns/older TLSSecret: Listener blog: No certificate covers blog.test, so clients will reject the connection"
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute ns/apps NoEndpoints: Service ns/web has no ready endpoint for port 80, its share answers 503"
-  - "Warning HTTPRoute ns/apps TLSSecret: No certificate of listener apps of Gateway ns/older is for deep.two.apps.test: clients refuse to connect"
+  - "Warning HTTPRoute ns/apps NoEndpoints: Service ns/web has no ready endpoint for port 80; its share of requests gets 503"
+  - "Warning HTTPRoute ns/apps TLSSecret: No certificate of listener apps of Gateway ns/older covers deep.two.apps.test, so clients will reject the connection"

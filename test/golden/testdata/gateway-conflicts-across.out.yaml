@@ -122,8 +122,8 @@ statuses:
     generation: 1
     shape: gateway
     conditions:
-      - "Accepted True ListenersNotValid: Listeners shop, other-protocol are not valid, the others are served"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Accepted True ListenersNotValid: Listeners shop, other-protocol are invalid, and the others are served; see the listener conditions"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -135,28 +135,28 @@ statuses:
         attachedRoutes: 1
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
       - name: shop
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
-          - "Accepted False HostnameConflict: Port 80 with hostname shop.test is held by listener shop of Gateway red/older"
-          - "Conflicted True HostnameConflict: Port 80 with hostname shop.test is held by listener shop of Gateway red/older"
+          - "Accepted False HostnameConflict: Port 80 with hostname shop.test is already used by listener shop of Gateway red/older"
+          - "Conflicted True HostnameConflict: Port 80 with hostname shop.test is already used by listener shop of Gateway red/older"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False HostnameConflict: Port 80 with hostname shop.test is held by listener shop of Gateway red/older"
+          - "Programmed False HostnameConflict: Port 80 with hostname shop.test is already used by listener shop of Gateway red/older"
         sockets: []
       - name: other-protocol
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 1
         conditions:
-          - "Accepted False ProtocolConflict: Port 443 is held by listener tls of Gateway red/older with another protocol"
-          - "Conflicted True ProtocolConflict: Port 443 is held by listener tls of Gateway red/older with another protocol"
+          - "Accepted False ProtocolConflict: Port 443 is already used by listener tls of Gateway red/older with a different protocol"
+          - "Conflicted True ProtocolConflict: Port 443 is already used by listener tls of Gateway red/older with a different protocol"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False ProtocolConflict: Port 443 is held by listener tls of Gateway red/older with another protocol"
+          - "Programmed False ProtocolConflict: Port 443 is already used by listener tls of Gateway red/older with a different protocol"
         sockets: []
     attachedListenerSets: 0
   - object: Gateway red/older
@@ -164,7 +164,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -176,9 +176,9 @@ statuses:
         attachedRoutes: 1
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
       - name: shop
@@ -186,9 +186,9 @@ statuses:
         attachedRoutes: 1
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
       - name: tls
@@ -196,10 +196,10 @@ statuses:
         attachedRoutes: 1
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
-          - "OverlappingTLSConfig True OverlappingCertificates: The newer listener tls of Gateway red/same-namespace has another certificate for shop.test; clients are shown that of this listener"
+          - "Programmed True Programmed: The listener is programmed"
+          - "OverlappingTLSConfig True OverlappingCertificates: The newer listener tls of Gateway red/same-namespace has a different certificate for shop.test; this listener's certificate is served"
         sockets:
           - tcp/[::]:443
     attachedListenerSets: 0
@@ -208,7 +208,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -220,9 +220,9 @@ statuses:
         attachedRoutes: 1
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
       - name: shop
@@ -230,9 +230,9 @@ statuses:
         attachedRoutes: 1
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
       - name: tls
@@ -240,10 +240,10 @@ statuses:
         attachedRoutes: 1
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
-          - "OverlappingTLSConfig True OverlappingCertificates: The older listener tls of Gateway red/older has another certificate for shop.test; clients are shown that one, never that of this listener"
+          - "Programmed True Programmed: The listener is programmed"
+          - "OverlappingTLSConfig True OverlappingCertificates: The older listener tls of Gateway red/older has a different certificate for shop.test, which is served instead of this listener's"
         sockets:
           - tcp/[::]:443
     attachedListenerSets: 0
@@ -251,8 +251,8 @@ statuses:
     generation: 1
     shape: gateway
     conditions:
-      - "Accepted False ListenersNotValid: No listener of the Gateway is valid"
-      - "Programmed False Invalid: The Gateway is not accepted, so nothing of it is served"
+      - "Accepted False ListenersNotValid: The Gateway has no valid listener; see the listener conditions"
+      - "Programmed False Invalid: The Gateway is not served; see its Accepted condition"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -263,10 +263,10 @@ statuses:
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
-          - "Accepted False HostnameConflict: Port 443 with hostname shop.test is held by listener tls of Gateway red/older"
-          - "Conflicted True HostnameConflict: Port 443 with hostname shop.test is held by listener tls of Gateway red/older"
+          - "Accepted False HostnameConflict: Port 443 with hostname shop.test is already used by listener tls of Gateway red/older"
+          - "Conflicted True HostnameConflict: Port 443 with hostname shop.test is already used by listener tls of Gateway red/older"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False HostnameConflict: Port 443 with hostname shop.test is held by listener tls of Gateway red/older"
+          - "Programmed False HostnameConflict: Port 443 with hostname shop.test is already used by listener tls of Gateway red/older"
         sockets: []
     attachedListenerSets: 0
   - object: GatewayClass lab
@@ -313,8 +313,8 @@ statuses:
           - "Accepted True Accepted: The route is accepted"
           - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
 events:
-  - "Warning Gateway blue/other-namespace HostnameConflict: Listener shop: Port 80 with hostname shop.test is held by listener shop of Gateway red/older"
-  - "Warning Gateway blue/other-namespace ProtocolConflict: Listener other-protocol: Port 443 is held by listener tls of Gateway red/older with another protocol"
-  - "Warning Gateway red/stricter HostnameConflict: Listener tls: Port 443 with hostname shop.test is held by listener tls of Gateway red/older"
-  - "Warning Gateway red/stricter Rejected: No listener of the Gateway is valid"
+  - "Warning Gateway blue/other-namespace HostnameConflict: Listener shop: Port 80 with hostname shop.test is already used by listener shop of Gateway red/older"
+  - "Warning Gateway blue/other-namespace ProtocolConflict: Listener other-protocol: Port 443 is already used by listener tls of Gateway red/older with a different protocol"
+  - "Warning Gateway red/stricter HostnameConflict: Listener tls: Port 443 with hostname shop.test is already used by listener tls of Gateway red/older"
+  - "Warning Gateway red/stricter Rejected: The Gateway has no valid listener; see the listener conditions"
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"

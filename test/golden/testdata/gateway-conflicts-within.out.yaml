@@ -66,8 +66,8 @@ statuses:
     generation: 1
     shape: gateway
     conditions:
-      - "Accepted True ListenersNotValid: Listeners a, b, c, d, f, g, h, i, n, o are not valid, the others are served"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Accepted True ListenersNotValid: Listeners a, b, c, d, f, g, h, i, n, o are invalid, and the others are served; see the listener conditions"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -78,19 +78,19 @@ statuses:
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
-          - "Accepted False ProtocolConflict: Port 8080 is also used by listener b of Gateway infra/edge with another protocol"
-          - "Conflicted True ProtocolConflict: Port 8080 is also used by listener b of Gateway infra/edge with another protocol"
+          - "Accepted False ProtocolConflict: Port 8080 is also used by listener b of Gateway infra/edge with a different protocol"
+          - "Conflicted True ProtocolConflict: Port 8080 is also used by listener b of Gateway infra/edge with a different protocol"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False ProtocolConflict: Port 8080 is also used by listener b of Gateway infra/edge with another protocol"
+          - "Programmed False ProtocolConflict: Port 8080 is also used by listener b of Gateway infra/edge with a different protocol"
         sockets: []
       - name: b
         supportedKinds: TCPRoute
         attachedRoutes: 0
         conditions:
-          - "Accepted False ProtocolConflict: Port 8080 is also used by listener a of Gateway infra/edge with another protocol"
-          - "Conflicted True ProtocolConflict: Port 8080 is also used by listener a of Gateway infra/edge with another protocol"
+          - "Accepted False ProtocolConflict: Port 8080 is also used by listener a of Gateway infra/edge with a different protocol"
+          - "Conflicted True ProtocolConflict: Port 8080 is also used by listener a of Gateway infra/edge with a different protocol"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False ProtocolConflict: Port 8080 is also used by listener a of Gateway infra/edge with another protocol"
+          - "Programmed False ProtocolConflict: Port 8080 is also used by listener a of Gateway infra/edge with a different protocol"
         sockets: []
       - name: c
         supportedKinds: GRPCRoute, HTTPRoute
@@ -115,28 +115,28 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
       - name: f
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
-          - "Accepted False ProtocolConflict: Port 443 is also used by listener g of Gateway infra/edge with another protocol"
-          - "Conflicted True ProtocolConflict: Port 443 is also used by listener g of Gateway infra/edge with another protocol"
+          - "Accepted False ProtocolConflict: Port 443 is also used by listener g of Gateway infra/edge with a different protocol"
+          - "Conflicted True ProtocolConflict: Port 443 is also used by listener g of Gateway infra/edge with a different protocol"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False ProtocolConflict: Port 443 is also used by listener g of Gateway infra/edge with another protocol"
+          - "Programmed False ProtocolConflict: Port 443 is also used by listener g of Gateway infra/edge with a different protocol"
         sockets: []
       - name: g
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
-          - "Accepted False ProtocolConflict: Port 443 is also used by listener f of Gateway infra/edge with another protocol"
-          - "Conflicted True ProtocolConflict: Port 443 is also used by listener f of Gateway infra/edge with another protocol"
+          - "Accepted False ProtocolConflict: Port 443 is also used by listener f of Gateway infra/edge with a different protocol"
+          - "Conflicted True ProtocolConflict: Port 443 is also used by listener f of Gateway infra/edge with a different protocol"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False ProtocolConflict: Port 443 is also used by listener f of Gateway infra/edge with another protocol"
+          - "Programmed False ProtocolConflict: Port 443 is also used by listener f of Gateway infra/edge with a different protocol"
         sockets: []
       - name: h
         supportedKinds: TCPRoute
@@ -161,9 +161,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:53
       - name: k
@@ -171,9 +171,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - udp/[::]:53
       - name: l
@@ -181,9 +181,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:8443
       - name: m
@@ -191,9 +191,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:8443
       - name: n
@@ -219,8 +219,8 @@ statuses:
     generation: 1
     shape: gateway
     conditions:
-      - "Accepted False ListenersNotValid: No listener of the Gateway is valid"
-      - "Programmed False Invalid: The Gateway is not accepted, so nothing of it is served"
+      - "Accepted False ListenersNotValid: The Gateway has no valid listener; see the listener conditions"
+      - "Programmed False Invalid: The Gateway is not served; see its Accepted condition"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -257,12 +257,12 @@ events:
   - "Warning Gateway infra/edge HostnameConflict: Listener i: Port 9000 is also used by listener h of Gateway infra/edge"
   - "Warning Gateway infra/edge HostnameConflict: Listener n: Port 8443 with hostname n.test is also used by listener o of Gateway infra/edge"
   - "Warning Gateway infra/edge HostnameConflict: Listener o: Port 8443 with hostname n.test is also used by listener n of Gateway infra/edge"
-  - "Warning Gateway infra/edge ProtocolConflict: Listener a: Port 8080 is also used by listener b of Gateway infra/edge with another protocol"
-  - "Warning Gateway infra/edge ProtocolConflict: Listener b: Port 8080 is also used by listener a of Gateway infra/edge with another protocol"
-  - "Warning Gateway infra/edge ProtocolConflict: Listener f: Port 443 is also used by listener g of Gateway infra/edge with another protocol"
-  - "Warning Gateway infra/edge ProtocolConflict: Listener g: Port 443 is also used by listener f of Gateway infra/edge with another protocol"
-  - "Warning Gateway infra/edge TLSSecret: Listener l: No certificate is for l.test: clients refuse to connect"
+  - "Warning Gateway infra/edge ProtocolConflict: Listener a: Port 8080 is also used by listener b of Gateway infra/edge with a different protocol"
+  - "Warning Gateway infra/edge ProtocolConflict: Listener b: Port 8080 is also used by listener a of Gateway infra/edge with a different protocol"
+  - "Warning Gateway infra/edge ProtocolConflict: Listener f: Port 443 is also used by listener g of Gateway infra/edge with a different protocol"
+  - "Warning Gateway infra/edge ProtocolConflict: Listener g: Port 443 is also used by listener f of Gateway infra/edge with a different protocol"
+  - "Warning Gateway infra/edge TLSSecret: Listener l: No certificate covers l.test, so clients will reject the connection"
   - "Warning Gateway infra/nothing-left HostnameConflict: Listener a: Port 81 with hostname * is also used by listener b of Gateway infra/nothing-left"
   - "Warning Gateway infra/nothing-left HostnameConflict: Listener b: Port 81 with hostname * is also used by listener a of Gateway infra/nothing-left"
-  - "Warning Gateway infra/nothing-left Rejected: No listener of the Gateway is valid"
+  - "Warning Gateway infra/nothing-left Rejected: The Gateway has no valid listener; see the listener conditions"
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"

@@ -48,9 +48,9 @@ statuses:
     generation: 1
     shape: gateway
     conditions:
-      - "Accepted True ListenersNotValid: Listeners no-ca are not valid, the others are served"
-      - "Programmed True Programmed: The Gateway is served"
-      - "ResolvedRefs False ListenersNotResolved: References of listeners no-ca are not resolved"
+      - "Accepted True ListenersNotValid: Listeners no-ca are invalid, and the others are served; see the listener conditions"
+      - "Programmed True Programmed: The Gateway is programmed"
+      - "ResolvedRefs False ListenersNotResolved: Listeners no-ca have unresolved references; see the listener conditions"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
       - type: IPAddress
@@ -61,10 +61,10 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
-          - "OverlappingTLSConfig True OverlappingCertificates: The certificate overlaps with that of other listeners on the port in a.test, misdirected requests answer 421"
+          - "Programmed True Programmed: The listener is programmed"
+          - "OverlappingTLSConfig True OverlappingCertificates: The certificate shares a.test with other listeners on this port; misdirected requests get 421"
         sockets:
           - tcp/[::]:443
       - name: closed
@@ -72,10 +72,10 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
-          - "OverlappingTLSConfig True OverlappingCertificates: The certificate overlaps with that of other listeners on the port in a.test, misdirected requests answer 421"
+          - "Programmed True Programmed: The listener is programmed"
+          - "OverlappingTLSConfig True OverlappingCertificates: The certificate shares a.test with other listeners on this port; misdirected requests get 421"
         sockets:
           - tcp/[::]:443
       - name: no-ca
@@ -83,9 +83,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted False NoValidCACertificate: tls.frontendValidation has no usable CA certificate for the port"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs False InvalidCACertificateRef: tls.frontendValidation: ConfigMap infra/ghost does not exist"
-          - "Programmed False Invalid: The listener is not valid, so it is not served"
+          - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
         sockets: []
     attachedListenerSets: 0
   - object: Gateway infra/ghost
@@ -93,7 +93,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs False InvalidClientCertificateRef: spec.backendTLS.clientCertificateRef: Secret infra/ghost does not exist"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -105,9 +105,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
     attachedListenerSets: 0
@@ -118,7 +118,7 @@ statuses:
 events:
   - "Warning Gateway infra/edge InvalidCertificate: Listener no-ca: tls.frontendValidation: ConfigMap infra/ghost does not exist"
   - "Warning Gateway infra/edge Rejected: Listener no-ca: tls.frontendValidation has no usable CA certificate for the port"
-  - "Warning Gateway infra/edge TLSSecret: Listener closed: No certificate is for closed.test: clients refuse to connect"
-  - "Warning Gateway infra/edge TLSSecret: Listener open: No certificate is for open.test: clients refuse to connect"
+  - "Warning Gateway infra/edge TLSSecret: Listener closed: No certificate covers closed.test, so clients will reject the connection"
+  - "Warning Gateway infra/edge TLSSecret: Listener open: No certificate covers open.test, so clients will reject the connection"
   - "Warning Gateway infra/ghost InvalidCertificate: spec.backendTLS.clientCertificateRef: Secret infra/ghost does not exist"
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"

@@ -108,9 +108,9 @@ statuses:
     generation: 1
     shape: gateway
     conditions:
-      - "Accepted True ListenersNotValid: Listeners https are not valid, the others are served"
-      - "Programmed True Programmed: The Gateway is served"
-      - "ResolvedRefs False ListenersNotResolved: References of listeners https are not resolved"
+      - "Accepted True ListenersNotValid: Listeners https are invalid, and the others are served; see the listener conditions"
+      - "Programmed True Programmed: The Gateway is programmed"
+      - "ResolvedRefs False ListenersNotResolved: Listeners https have unresolved references; see the listener conditions"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
       - type: IPAddress
@@ -121,9 +121,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:8001
       - name: https
@@ -131,18 +131,18 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted False NoValidCACertificate: spec.tls.frontend of the Gateway has no usable CA certificate for the port"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs False InvalidCACertificateRef: spec.tls.frontend of the Gateway: ConfigMap infra/ghost does not exist"
-          - "Programmed False Invalid: The listener is not valid, so it is not served"
+          - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
         sockets: []
     attachedListenerSets: 0
   - object: Gateway infra/b-per-port
     generation: 1
     shape: gateway
     conditions:
-      - "Accepted True ListenersNotValid: Listeners missing, kind, no-grant, malformed, keyless are not valid, the others are served"
-      - "Programmed True Programmed: The Gateway is served"
-      - "ResolvedRefs False ListenersNotResolved: References of listeners missing, kind, no-grant, malformed, keyless, half are not resolved"
+      - "Accepted True ListenersNotValid: Listeners missing, kind, no-grant, malformed, keyless are invalid, and the others are served; see the listener conditions"
+      - "Programmed True Programmed: The Gateway is programmed"
+      - "ResolvedRefs False ListenersNotResolved: Listeners missing, kind, no-grant, malformed, keyless, half have unresolved references; see the listener conditions"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
       - type: IPAddress
@@ -153,9 +153,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:443
       - name: other
@@ -163,9 +163,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:8443
       - name: missing
@@ -173,54 +173,54 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted False NoValidCACertificate: spec.tls.frontend of the Gateway has no usable CA certificate for the port"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs False InvalidCACertificateRef: spec.tls.frontend of the Gateway: ConfigMap infra/ghost does not exist"
-          - "Programmed False Invalid: The listener is not valid, so it is not served"
+          - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
         sockets: []
       - name: kind
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
           - "Accepted False NoValidCACertificate: spec.tls.frontend of the Gateway has no usable CA certificate for the port"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
-          - 'ResolvedRefs False InvalidCACertificateKind: spec.tls.frontend of the Gateway: Service of group "" holds no CA certificates, only a core ConfigMap or Secret does'
-          - "Programmed False Invalid: The listener is not valid, so it is not served"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
+          - 'ResolvedRefs False InvalidCACertificateKind: spec.tls.frontend of the Gateway: Service of group "" is not supported for CA certificates; use a core ConfigMap or Secret'
+          - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
         sockets: []
       - name: no-grant
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
           - "Accepted False NoValidCACertificate: spec.tls.frontend of the Gateway has no usable CA certificate for the port"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs False RefNotPermitted: spec.tls.frontend of the Gateway: no ReferenceGrant in namespace web permits ConfigMap web/ca"
-          - "Programmed False Invalid: The listener is not valid, so it is not served"
+          - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
         sockets: []
       - name: malformed
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
           - "Accepted False NoValidCACertificate: spec.tls.frontend of the Gateway has no usable CA certificate for the port"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs False InvalidCACertificateRef: spec.tls.frontend of the Gateway: ConfigMap infra/malformed: holds no PEM certificate"
-          - "Programmed False Invalid: The listener is not valid, so it is not served"
+          - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
         sockets: []
       - name: keyless
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
           - "Accepted False NoValidCACertificate: spec.tls.frontend of the Gateway has no usable CA certificate for the port"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs False InvalidCACertificateRef: spec.tls.frontend of the Gateway: ConfigMap infra/keyless has no ca.crt"
-          - "Programmed False Invalid: The listener is not valid, so it is not served"
+          - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
         sockets: []
       - name: nothing-asked
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:2443
       - name: half
@@ -228,9 +228,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs False InvalidCACertificateRef: spec.tls.frontend of the Gateway: ConfigMap infra/ghost does not exist"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:1443
     attachedListenerSets: 0
@@ -239,7 +239,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
       - "InsecureFrontendValidationMode True ConfigurationChanged: spec.tls.frontend uses AllowInsecureFallback: clients without a valid certificate are accepted"
@@ -252,9 +252,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:9443
     attachedListenerSets: 0
@@ -267,7 +267,7 @@ events:
   - "Warning Gateway infra/a-invalid-default Rejected: Listener https: spec.tls.frontend of the Gateway has no usable CA certificate for the port"
   - "Warning Gateway infra/b-per-port InvalidCertificate: Listener half: spec.tls.frontend of the Gateway: ConfigMap infra/ghost does not exist"
   - "Warning Gateway infra/b-per-port InvalidCertificate: Listener keyless: spec.tls.frontend of the Gateway: ConfigMap infra/keyless has no ca.crt"
-  - 'Warning Gateway infra/b-per-port InvalidCertificate: Listener kind: spec.tls.frontend of the Gateway: Service of group "" holds no CA certificates, only a core ConfigMap or Secret does'
+  - 'Warning Gateway infra/b-per-port InvalidCertificate: Listener kind: spec.tls.frontend of the Gateway: Service of group "" is not supported for CA certificates; use a core ConfigMap or Secret'
   - "Warning Gateway infra/b-per-port InvalidCertificate: Listener malformed: spec.tls.frontend of the Gateway: ConfigMap infra/malformed: holds no PEM certificate"
   - "Warning Gateway infra/b-per-port InvalidCertificate: Listener missing: spec.tls.frontend of the Gateway: ConfigMap infra/ghost does not exist"
   - "Warning Gateway infra/b-per-port InvalidCertificate: Listener no-grant: spec.tls.frontend of the Gateway: no ReferenceGrant in namespace web permits ConfigMap web/ca"

@@ -5,7 +5,7 @@ statuses:
     shape: gateway
     conditions:
       - 'Accepted False InvalidParameters: spec.infrastructure.parametersRef: Size of group "example.net" is not supported'
-      - "Programmed False Invalid: The Gateway is not accepted, so nothing of it is served"
+      - "Programmed False Invalid: The Gateway is not served; see its Accepted condition"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
     addresses: []
     listeners:
@@ -14,9 +14,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False Invalid: The Gateway is not accepted, so the listener is not served"
+          - "Programmed False Invalid: The listener is not served because the Gateway is not accepted"
         sockets: []
     attachedListenerSets: 0
   - object: GatewayClass lab

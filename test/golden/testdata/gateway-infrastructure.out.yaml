@@ -19,7 +19,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -31,9 +31,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:8080
     attachedListenerSets: 0
@@ -42,7 +42,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -54,9 +54,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:8080
     attachedListenerSets: 0
@@ -64,8 +64,8 @@ statuses:
     generation: 1
     shape: gateway
     conditions:
-      - "Accepted False ListenersNotValid: No listener of the Gateway is valid"
-      - "Programmed False Invalid: The Gateway is not accepted, so nothing of it is served"
+      - "Accepted False ListenersNotValid: The Gateway has no valid listener; see the listener conditions"
+      - "Programmed False Invalid: The Gateway is not served; see its Accepted condition"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -77,9 +77,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted False UnsupportedProtocol: Protocol INVALID is not supported"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False Invalid: The listener is not valid, so it is not served"
+          - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
         sockets: []
     attachedListenerSets: 0
   - object: GatewayClass lab
@@ -98,5 +98,5 @@ infrastructure:
       example.net/owner: team-a
 events:
   - "Warning Gateway infra/refused Rejected: Listener bad: Protocol INVALID is not supported"
-  - "Warning Gateway infra/refused Rejected: No listener of the Gateway is valid"
+  - "Warning Gateway infra/refused Rejected: The Gateway has no valid listener; see the listener conditions"
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"

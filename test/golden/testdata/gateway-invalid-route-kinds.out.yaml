@@ -30,8 +30,8 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
-      - "ResolvedRefs False ListenersNotResolved: References of listeners none, some, group are not resolved"
+      - "Programmed True Programmed: The Gateway is programmed"
+      - "ResolvedRefs False ListenersNotResolved: Listeners none, some, group have unresolved references; see the listener conditions"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
       - type: IPAddress
@@ -42,18 +42,18 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
-          - "ResolvedRefs False InvalidRouteKinds: allowedRoutes.kinds: protocol HTTP does not carry InvalidRoute"
-          - "Programmed False Invalid: The listener is not valid, so it is not served"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
+          - "ResolvedRefs False InvalidRouteKinds: allowedRoutes.kinds: protocol HTTP does not support InvalidRoute"
+          - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
         sockets: []
       - name: some
         supportedKinds: HTTPRoute
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
-          - "ResolvedRefs False InvalidRouteKinds: allowedRoutes.kinds: protocol HTTP does not carry InvalidRoute"
-          - "Programmed True Programmed: The listener is served"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
+          - "ResolvedRefs False InvalidRouteKinds: allowedRoutes.kinds: protocol HTTP does not support InvalidRoute"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:8080
       - name: group
@@ -61,18 +61,18 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
-          - "ResolvedRefs False InvalidRouteKinds: allowedRoutes.kinds: protocol HTTP does not carry HTTPRoute.example.net"
-          - "Programmed False Invalid: The listener is not valid, so it is not served"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
+          - "ResolvedRefs False InvalidRouteKinds: allowedRoutes.kinds: protocol HTTP does not support HTTPRoute.example.net"
+          - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
         sockets: []
       - name: good
         supportedKinds: GRPCRoute
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:8082
     attachedListenerSets: 0
@@ -81,7 +81,7 @@ statuses:
     conditions:
       - "Accepted True Accepted: The GatewayClass is accepted by this controller"
 events:
-  - "Warning Gateway infra/edge Rejected: Listener group: allowedRoutes.kinds: protocol HTTP does not carry HTTPRoute.example.net"
-  - "Warning Gateway infra/edge Rejected: Listener none: allowedRoutes.kinds: protocol HTTP does not carry InvalidRoute"
-  - "Warning Gateway infra/edge Rejected: Listener some: allowedRoutes.kinds: protocol HTTP does not carry InvalidRoute"
+  - "Warning Gateway infra/edge Rejected: Listener group: allowedRoutes.kinds: protocol HTTP does not support HTTPRoute.example.net"
+  - "Warning Gateway infra/edge Rejected: Listener none: allowedRoutes.kinds: protocol HTTP does not support InvalidRoute"
+  - "Warning Gateway infra/edge Rejected: Listener some: allowedRoutes.kinds: protocol HTTP does not support InvalidRoute"
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"

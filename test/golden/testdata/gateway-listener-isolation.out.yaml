@@ -122,7 +122,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -134,9 +134,9 @@ statuses:
         attachedRoutes: 1
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
       - name: w1
@@ -144,9 +144,9 @@ statuses:
         attachedRoutes: 1
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
       - name: w2
@@ -154,9 +154,9 @@ statuses:
         attachedRoutes: 1
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
       - name: one
@@ -164,9 +164,9 @@ statuses:
         attachedRoutes: 1
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
     attachedListenerSets: 0

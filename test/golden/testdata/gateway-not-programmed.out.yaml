@@ -6,7 +6,7 @@ statuses:
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
       - "Programmed False ListenersNotValid: No listener of the Gateway is programmed: https: tls.certificateRefs: Secret ns/shop-tls does not exist"
-      - "ResolvedRefs False ListenersNotResolved: References of listeners https are not resolved"
+      - "ResolvedRefs False ListenersNotResolved: Listeners https have unresolved references; see the listener conditions"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
       - type: IPAddress
@@ -17,9 +17,9 @@ statuses:
         attachedRoutes: 1
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs False InvalidCertificateRef: tls.certificateRefs: Secret ns/shop-tls does not exist"
-          - "Programmed False Invalid: The listener is not valid, so it is not served"
+          - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
         sockets: []
     attachedListenerSets: 0
   - object: Gateway ns/no-class
@@ -27,7 +27,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted False InvalidParameters: GatewayClass broken has invalid parameters: ConfigMap ns/broken: timeuot: unknown key, did you mean timeout?"
-      - "Programmed False Invalid: The Gateway is not accepted, so nothing of it is served"
+      - "Programmed False Invalid: The Gateway is not served; see its Accepted condition"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
     addresses: []
     listeners:
@@ -36,9 +36,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False Invalid: The Gateway is not accepted, so the listener is not served"
+          - "Programmed False Invalid: The listener is not served because the Gateway is not accepted"
         sockets: []
     attachedListenerSets: 0
   - object: GatewayClass broken
@@ -84,17 +84,17 @@ statuses:
     generation: 1
     shape: listenerset
     conditions:
-      - "Accepted False NotAllowed: spec.allowedListeners of Gateway ns/no-class does not allow ListenerSets of this namespace"
-      - "Programmed False NotAllowed: The ListenerSet is not allowed, so it is not served"
+      - "Accepted False NotAllowed: spec.allowedListeners of Gateway ns/no-class does not allow ListenerSets from this namespace"
+      - "Programmed False NotAllowed: The ListenerSet is not served because the Gateway does not allow it"
     listeners:
       - name: extra
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False Invalid: The Gateway is not accepted, so the listener is not served"
+          - "Programmed False Invalid: The listener is not served because the Gateway is not accepted"
         sockets: []
 events:
   - "Warning Gateway ns/no-certificate InvalidCertificate: Listener https: tls.certificateRefs: Secret ns/shop-tls does not exist"
@@ -102,4 +102,4 @@ events:
   - "Warning GatewayClass /broken InvalidParameters: ConfigMap ns/broken: timeuot: unknown key, did you mean timeout?"
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
   - "Warning HTTPRoute ns/shop Rejected: Gateway ns/no-class is not accepted: GatewayClass broken has invalid parameters: ConfigMap ns/broken: timeuot: unknown key, did you mean timeout?"
-  - "Warning ListenerSet ns/set Rejected: spec.allowedListeners of Gateway ns/no-class does not allow ListenerSets of this namespace"
+  - "Warning ListenerSet ns/set Rejected: spec.allowedListeners of Gateway ns/no-class does not allow ListenerSets from this namespace"

@@ -94,7 +94,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -106,10 +106,10 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
-          - "OverlappingTLSConfig True OverlappingCertificates: The certificate overlaps with that of other listeners on the port in *.z.test, misdirected requests answer 421"
+          - "Programmed True Programmed: The listener is programmed"
+          - "OverlappingTLSConfig True OverlappingCertificates: The certificate shares *.z.test with other listeners on this port; misdirected requests get 421"
         sockets:
           - tcp/[::]:9443
       - name: two
@@ -117,10 +117,10 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
-          - "OverlappingTLSConfig True OverlappingCertificates: The certificate overlaps with that of other listeners on the port in b.z.test, misdirected requests answer 421"
+          - "Programmed True Programmed: The listener is programmed"
+          - "OverlappingTLSConfig True OverlappingCertificates: The certificate shares b.z.test with other listeners on this port; misdirected requests get 421"
         sockets:
           - tcp/[::]:9443
     attachedListenerSets: 0
@@ -129,7 +129,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -141,10 +141,10 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
-          - "OverlappingTLSConfig True OverlappingHostnames: The hostname overlaps with *.x.test of other listeners on the port, misdirected requests answer 421"
+          - "Programmed True Programmed: The listener is programmed"
+          - "OverlappingTLSConfig True OverlappingHostnames: The hostname overlaps with *.x.test of other listeners on this port; misdirected requests get 421"
         sockets:
           - tcp/[::]:443
       - name: wild
@@ -152,10 +152,10 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
-          - "OverlappingTLSConfig True OverlappingHostnames: The hostname overlaps with a.x.test of other listeners on the port, misdirected requests answer 421"
+          - "Programmed True Programmed: The listener is programmed"
+          - "OverlappingTLSConfig True OverlappingHostnames: The hostname overlaps with a.x.test of other listeners on this port; misdirected requests get 421"
         sockets:
           - tcp/[::]:443
       - name: apart
@@ -163,9 +163,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:443
       - name: elsewhere
@@ -173,9 +173,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:8443
     attachedListenerSets: 0
@@ -184,8 +184,8 @@ statuses:
     conditions:
       - "Accepted True Accepted: The GatewayClass is accepted by this controller"
 events:
-  - "Warning Gateway infra/hostnames TLSSecret: Listener apart: No certificate is for y.test: clients refuse to connect"
-  - "Warning Gateway infra/hostnames TLSSecret: Listener elsewhere: No certificate is for a.x.test: clients refuse to connect"
-  - "Warning Gateway infra/hostnames TLSSecret: Listener exact: No certificate is for a.x.test: clients refuse to connect"
-  - "Warning Gateway infra/hostnames TLSSecret: Listener wild: No certificate is for *.x.test: clients refuse to connect"
+  - "Warning Gateway infra/hostnames TLSSecret: Listener apart: No certificate covers y.test, so clients will reject the connection"
+  - "Warning Gateway infra/hostnames TLSSecret: Listener elsewhere: No certificate covers a.x.test, so clients will reject the connection"
+  - "Warning Gateway infra/hostnames TLSSecret: Listener exact: No certificate covers a.x.test, so clients will reject the connection"
+  - "Warning Gateway infra/hostnames TLSSecret: Listener wild: No certificate covers *.x.test, so clients will reject the connection"
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"

@@ -78,7 +78,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -90,9 +90,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
       - name: high
@@ -100,9 +100,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False PortUnavailable: Port 8080/TCP is served, but not at the address of the Gateway: Service infra/edge has only 80/TCP, 53/UDP"
+          - "Programmed False PortUnavailable: Port 8080/TCP is not reachable at the Gateway's address: Service infra/edge exposes only 80/TCP, 53/UDP; add the port to the Service"
         sockets:
           - tcp/[::]:8080
       - name: dns
@@ -110,9 +110,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - udp/[::]:53
       - name: dns-tcp
@@ -120,9 +120,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False PortUnavailable: Port 53/TCP is served, but not at the address of the Gateway: Service infra/edge has only 80/TCP, 53/UDP"
+          - "Programmed False PortUnavailable: Port 53/TCP is not reachable at the Gateway's address: Service infra/edge exposes only 80/TCP, 53/UDP; add the port to the Service"
         sockets:
           - tcp/[::]:53
     attachedListenerSets: 1
@@ -131,7 +131,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed False ListenersNotValid: No listener of the Gateway is programmed: admin: Port 9000/TCP is served, but not at the address of the Gateway: Service infra/edge has only 80/TCP, 53/UDP"
+      - "Programmed False ListenersNotValid: No listener of the Gateway is programmed: admin: Port 9000/TCP is not reachable at the Gateway's address: Service infra/edge exposes only 80/TCP, 53/UDP; add the port to the Service"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -143,9 +143,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False PortUnavailable: Port 9000/TCP is served, but not at the address of the Gateway: Service infra/edge has only 80/TCP, 53/UDP"
+          - "Programmed False PortUnavailable: Port 9000/TCP is not reachable at the Gateway's address: Service infra/edge exposes only 80/TCP, 53/UDP; add the port to the Service"
         sockets:
           - tcp/[::]:9000
     attachedListenerSets: 0
@@ -158,21 +158,21 @@ statuses:
     shape: listenerset
     conditions:
       - "Accepted True Accepted: The ListenerSet is accepted"
-      - "Programmed True Programmed: The ListenerSet is served"
+      - "Programmed True Programmed: The ListenerSet is programmed"
     listeners:
       - name: more
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False PortUnavailable: Port 8081/TCP is served, but not at the address of the Gateway: Service infra/edge has only 80/TCP, 53/UDP"
+          - "Programmed False PortUnavailable: Port 8081/TCP is not reachable at the Gateway's address: Service infra/edge exposes only 80/TCP, 53/UDP; add the port to the Service"
         sockets:
           - tcp/[::]:8081
 events:
-  - "Warning Gateway ns/half PortUnavailable: Listener dns-tcp: Port 53/TCP is served, but not at the address of the Gateway: Service infra/edge has only 80/TCP, 53/UDP"
-  - "Warning Gateway ns/half PortUnavailable: Listener high: Port 8080/TCP is served, but not at the address of the Gateway: Service infra/edge has only 80/TCP, 53/UDP"
-  - "Warning Gateway ns/unreachable PortUnavailable: Listener admin: Port 9000/TCP is served, but not at the address of the Gateway: Service infra/edge has only 80/TCP, 53/UDP"
+  - "Warning Gateway ns/half PortUnavailable: Listener dns-tcp: Port 53/TCP is not reachable at the Gateway's address: Service infra/edge exposes only 80/TCP, 53/UDP; add the port to the Service"
+  - "Warning Gateway ns/half PortUnavailable: Listener high: Port 8080/TCP is not reachable at the Gateway's address: Service infra/edge exposes only 80/TCP, 53/UDP; add the port to the Service"
+  - "Warning Gateway ns/unreachable PortUnavailable: Listener admin: Port 9000/TCP is not reachable at the Gateway's address: Service infra/edge exposes only 80/TCP, 53/UDP; add the port to the Service"
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning ListenerSet ns/more PortUnavailable: Listener more: Port 8081/TCP is served, but not at the address of the Gateway: Service infra/edge has only 80/TCP, 53/UDP"
+  - "Warning ListenerSet ns/more PortUnavailable: Listener more: Port 8081/TCP is not reachable at the Gateway's address: Service infra/edge exposes only 80/TCP, 53/UDP; add the port to the Service"

@@ -5,9 +5,9 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed False AddressNotAssigned: Service infra/gateway-address-adds-20ct20v7bk of the Gateway is not there yet"
+      - "Programmed False AddressNotAssigned: The Gateway's Service infra/gateway-address-adds-20ct20v7bk has not been created yet"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
-      - "AddressesAssigned False NotAssigned: Service infra/gateway-address-adds-20ct20v7bk of the Gateway is not there yet"
+      - "AddressesAssigned False NotAssigned: The Gateway's Service infra/gateway-address-adds-20ct20v7bk has not been created yet"
     addresses: []
     listeners:
       - name: http
@@ -15,7 +15,7 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
           - "Programmed False Pending: The Gateway has no usable address yet"
         sockets: []
@@ -25,9 +25,9 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed False AddressNotAssigned: Service infra/gateway-address-may-override-09o7wcen5h of the Gateway is not there yet"
+      - "Programmed False AddressNotAssigned: The Gateway's Service infra/gateway-address-may-override-09o7wcen5h has not been created yet"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
-      - "AddressesAssigned False NotAssigned: Service infra/gateway-address-may-override-09o7wcen5h of the Gateway is not there yet"
+      - "AddressesAssigned False NotAssigned: The Gateway's Service infra/gateway-address-may-override-09o7wcen5h has not been created yet"
     addresses: []
     listeners:
       - name: http
@@ -35,7 +35,7 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
           - "Programmed False Pending: The Gateway has no usable address yet"
         sockets: []
@@ -55,7 +55,7 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
           - "Programmed False Pending: The Gateway has no usable address yet"
         sockets: []
@@ -75,7 +75,7 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
           - "Programmed False Pending: The Gateway has no usable address yet"
         sockets: []
@@ -168,9 +168,9 @@ infrastructure:
     annotations:
       example.com/scheme: public
 events:
-  - "Warning Gateway infra/adds AddressNotAssigned: Service infra/gateway-address-adds-20ct20v7bk of the Gateway is not there yet"
+  - "Warning Gateway infra/adds AddressNotAssigned: The Gateway's Service infra/gateway-address-adds-20ct20v7bk has not been created yet"
   - "Warning Gateway infra/adds Rejected: Annotation external-dns.alpha.kubernetes.io/hostname is not put on the Service unless service_annotations of the GatewayClass lists it"
-  - "Warning Gateway infra/may-override AddressNotAssigned: Service infra/gateway-address-may-override-09o7wcen5h of the Gateway is not there yet"
+  - "Warning Gateway infra/may-override AddressNotAssigned: The Gateway's Service infra/gateway-address-may-override-09o7wcen5h has not been created yet"
   - "Warning Gateway infra/not-listed AddressNotAssigned: spec.infrastructure.annotations: team must be listed in service_annotations of GatewayClass listed"
   - "Warning Gateway infra/overrides AddressNotAssigned: spec.infrastructure.annotations: example.com/scheme must be listed in service_annotations of GatewayClass usual"
   - "Normal GatewayClass /listed Accepted: The GatewayClass is accepted by this controller"

@@ -122,7 +122,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -134,10 +134,10 @@ statuses:
         attachedRoutes: 1
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
-          - "OverlappingTLSConfig True OverlappingHostnames: The hostname overlaps with *.wild.test of other listeners on the port, misdirected requests answer 421"
+          - "Programmed True Programmed: The listener is programmed"
+          - "OverlappingTLSConfig True OverlappingHostnames: The hostname overlaps with *.wild.test of other listeners on this port; misdirected requests get 421"
         sockets:
           - tcp/[::]:443
       - name: wild
@@ -145,10 +145,10 @@ statuses:
         attachedRoutes: 1
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
-          - "OverlappingTLSConfig True OverlappingHostnames: The hostname overlaps with * of other listeners on the port, misdirected requests answer 421"
+          - "Programmed True Programmed: The listener is programmed"
+          - "OverlappingTLSConfig True OverlappingHostnames: The hostname overlaps with * of other listeners on this port; misdirected requests get 421"
         sockets:
           - tcp/[::]:443
     attachedListenerSets: 0
@@ -157,7 +157,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -169,9 +169,9 @@ statuses:
         attachedRoutes: 1
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:443
     attachedListenerSets: 0
@@ -221,8 +221,8 @@ statuses:
           - "Accepted True Accepted: The route is accepted"
           - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
 events:
-  - "Warning Gateway blue/newer TLSSecret: Listener wild: No certificate is for *.wild.test: clients refuse to connect"
+  - "Warning Gateway blue/newer TLSSecret: Listener wild: No certificate covers *.wild.test, so clients will reject the connection"
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
   - "Warning HTTPRoute blue/any HostnameConflict: Hostname x.red.test is under *.red.test, which another namespace owns"
   - "Warning HTTPRoute red/any HostnameConflict: Hostname x.wild.test is under *.wild.test, which another namespace owns"
-  - "Warning HTTPRoute red/any TLSSecret: No certificate of listener https of Gateway red/older is for *.red.test: clients refuse to connect"
+  - "Warning HTTPRoute red/any TLSSecret: No certificate of listener https of Gateway red/older covers *.red.test, so clients will reject the connection"

@@ -24,9 +24,9 @@ statuses:
     generation: 1
     shape: gateway
     conditions:
-      - "Accepted True ListenersNotValid: Listeners no-tls, passthrough, options, http-with-tls are not valid, the others are served"
-      - "Programmed True Programmed: The Gateway is served"
-      - "ResolvedRefs False ListenersNotResolved: References of listeners no-certificate are not resolved"
+      - "Accepted True ListenersNotValid: Listeners no-tls, passthrough, options, http-with-tls are invalid, and the others are served; see the listener conditions"
+      - "Programmed True Programmed: The Gateway is programmed"
+      - "ResolvedRefs False ListenersNotResolved: Listeners no-certificate have unresolved references; see the listener conditions"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
       - type: IPAddress
@@ -37,54 +37,54 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted False UnsupportedValue: tls is required with protocol HTTPS"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False Invalid: The listener is not valid, so it is not served"
+          - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
         sockets: []
       - name: passthrough
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
-          - "Accepted False UnsupportedValue: tls.mode Passthrough is not possible with protocol HTTPS"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Accepted False UnsupportedValue: tls.mode Passthrough is not allowed with protocol HTTPS; use protocol TLS"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False Invalid: The listener is not valid, so it is not served"
+          - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
         sockets: []
       - name: no-certificate
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs False InvalidCertificateRef: tls.certificateRefs names no certificate"
-          - "Programmed False Invalid: The listener is not valid, so it is not served"
+          - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
         sockets: []
       - name: options
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
           - 'Accepted False UnsupportedValue: tls.options: "example.net/min-version" is not supported'
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False Invalid: The listener is not valid, so it is not served"
+          - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
         sockets: []
       - name: http-with-tls
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
           - "Accepted False UnsupportedValue: tls must not be set with protocol HTTP"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False Invalid: The listener is not valid, so it is not served"
+          - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
         sockets: []
       - name: good
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:443
     attachedListenerSets: 0
@@ -97,5 +97,5 @@ events:
   - "Warning Gateway infra/edge Rejected: Listener http-with-tls: tls must not be set with protocol HTTP"
   - "Warning Gateway infra/edge Rejected: Listener no-tls: tls is required with protocol HTTPS"
   - 'Warning Gateway infra/edge Rejected: Listener options: tls.options: "example.net/min-version" is not supported'
-  - "Warning Gateway infra/edge Rejected: Listener passthrough: tls.mode Passthrough is not possible with protocol HTTPS"
+  - "Warning Gateway infra/edge Rejected: Listener passthrough: tls.mode Passthrough is not allowed with protocol HTTPS; use protocol TLS"
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"

@@ -155,7 +155,7 @@ statuses:
           name: edge
         controllerName: trickstercache.org/gateway-controller
         conditions:
-          - "Accepted False RouteConflict: Hostname *.test is served by HTTPRoute infra/older, and a listener serves a hostname to one kind of route; allow_mixed_routes: true in the parameters of the GatewayClass serves both"
+          - "Accepted False RouteConflict: Hostname *.test is already served by HTTPRoute infra/older; set allow_mixed_routes: true in the GatewayClass parameters to serve both route kinds"
           - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
   - object: GRPCRoute infra/same-name
     generation: 1
@@ -175,7 +175,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -187,9 +187,9 @@ statuses:
         attachedRoutes: 4
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
       - name: alt
@@ -197,9 +197,9 @@ statuses:
         attachedRoutes: 4
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:8080
     attachedListenerSets: 0
@@ -219,7 +219,7 @@ statuses:
           sectionName: alt
         controllerName: trickstercache.org/gateway-controller
         conditions:
-          - "Accepted False RouteConflict: Hostname grpc.apart is served by GRPCRoute infra/apart, and a listener serves a hostname to one kind of route; allow_mixed_routes: true in the parameters of the GatewayClass serves both"
+          - "Accepted False RouteConflict: Hostname grpc.apart is already served by GRPCRoute infra/apart; set allow_mixed_routes: true in the GatewayClass parameters to serve both route kinds"
           - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
   - object: HTTPRoute infra/older
     generation: 1
@@ -248,6 +248,6 @@ statuses:
           - "Accepted True Accepted: The route is accepted"
           - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
 events:
-  - "Warning GRPCRoute infra/newer RouteConflict: Hostname *.test is served by HTTPRoute infra/older, and a listener serves a hostname to one kind of route; allow_mixed_routes: true in the parameters of the GatewayClass serves both"
+  - "Warning GRPCRoute infra/newer RouteConflict: Hostname *.test is already served by HTTPRoute infra/older; set allow_mixed_routes: true in the GatewayClass parameters to serve both route kinds"
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute infra/newest RouteConflict: Hostname grpc.apart is served by GRPCRoute infra/apart, and a listener serves a hostname to one kind of route; allow_mixed_routes: true in the parameters of the GatewayClass serves both"
+  - "Warning HTTPRoute infra/newest RouteConflict: Hostname grpc.apart is already served by GRPCRoute infra/apart; set allow_mixed_routes: true in the GatewayClass parameters to serve both route kinds"

@@ -68,13 +68,13 @@ configuration:
       endpoints: []
       refusal:
         status: 500
-        reason: 'Service infra/protocols port 82: appProtocol "kubernetes.io/wss" needs a BackendTLSPolicy that says whom to trust'
+        reason: 'Service infra/protocols port 82: appProtocol "kubernetes.io/wss" requires a BackendTLSPolicy for the Service'
     - key: Service/infra/protocols/83
       protocol: http
       endpoints: []
       refusal:
         status: 500
-        reason: 'Service infra/protocols port 83: appProtocol "HTTPS" needs a BackendTLSPolicy that says whom to trust'
+        reason: 'Service infra/protocols port 83: appProtocol "HTTPS" requires a BackendTLSPolicy for the Service'
     - key: Service/infra/protocols/84
       protocol: http
       endpoints: []
@@ -93,7 +93,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -105,9 +105,9 @@ statuses:
         attachedRoutes: 1
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
     attachedListenerSets: 0
@@ -127,11 +127,11 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted True Accepted: The route is accepted"
-          - 'ResolvedRefs False UnsupportedProtocol: spec.rules[0].backendRefs[2]: Service infra/protocols port 82: appProtocol "kubernetes.io/wss" needs a BackendTLSPolicy that says whom to trust; spec.rules[0].backendRefs[3]: Service infra/protocols port 83: appProtocol "HTTPS" needs a BackendTLSPolicy that says whom to trust; spec.rules[0].backendRefs[4]: Service infra/protocols port 84: appProtocol "example.com/gopher" is not supported'
+          - 'ResolvedRefs False UnsupportedProtocol: spec.rules[0].backendRefs[2]: Service infra/protocols port 82: appProtocol "kubernetes.io/wss" requires a BackendTLSPolicy for the Service; spec.rules[0].backendRefs[3]: Service infra/protocols port 83: appProtocol "HTTPS" requires a BackendTLSPolicy for the Service; spec.rules[0].backendRefs[4]: Service infra/protocols port 84: appProtocol "example.com/gopher" is not supported'
 events:
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute infra/shop NoEndpoints: Service infra/protocols has no ready endpoint for port 80, its share answers 503"
-  - "Warning HTTPRoute infra/shop NoEndpoints: Service infra/protocols has no ready endpoint for port 81, its share answers 503"
-  - "Warning HTTPRoute infra/shop NoEndpoints: Service infra/protocols has no ready endpoint for port 85, its share answers 503"
-  - "Warning HTTPRoute infra/shop NoEndpoints: Service infra/protocols has no ready endpoint for port 86, its share answers 503"
-  - 'Warning HTTPRoute infra/shop Rejected: spec.rules[0].backendRefs[2]: Service infra/protocols port 82: appProtocol "kubernetes.io/wss" needs a BackendTLSPolicy that says whom to trust; spec.rules[0].backendRefs[3]: Service infra/protocols port 83: appProtocol "HTTPS" needs a BackendTLSPolicy that says whom to trust; spec.rules[0].backendRefs[4]: Service infra/protocols port 84: appProtocol "example.com/gopher" is not supported'
+  - "Warning HTTPRoute infra/shop NoEndpoints: Service infra/protocols has no ready endpoint for port 80; its share of requests gets 503"
+  - "Warning HTTPRoute infra/shop NoEndpoints: Service infra/protocols has no ready endpoint for port 81; its share of requests gets 503"
+  - "Warning HTTPRoute infra/shop NoEndpoints: Service infra/protocols has no ready endpoint for port 85; its share of requests gets 503"
+  - "Warning HTTPRoute infra/shop NoEndpoints: Service infra/protocols has no ready endpoint for port 86; its share of requests gets 503"
+  - 'Warning HTTPRoute infra/shop Rejected: spec.rules[0].backendRefs[2]: Service infra/protocols port 82: appProtocol "kubernetes.io/wss" requires a BackendTLSPolicy for the Service; spec.rules[0].backendRefs[3]: Service infra/protocols port 83: appProtocol "HTTPS" requires a BackendTLSPolicy for the Service; spec.rules[0].backendRefs[4]: Service infra/protocols port 84: appProtocol "example.com/gopher" is not supported'

@@ -52,7 +52,7 @@ configuration:
           timeouts: {}
           refusal:
             status: 500
-            reason: "Dropped Rule 0: filters: URLRewrite stands there twice"
+            reason: "Dropped Rule 0: filters: URLRewrite is listed twice"
     - key: HTTPRoute/infra/all-unsupported@Gateway/infra/edge
       kind: HTTPRoute
       namespace: infra
@@ -103,7 +103,7 @@ configuration:
           timeouts: {}
           refusal:
             status: 500
-            reason: "Dropped Rule 1: filters: CORS stands there twice"
+            reason: "Dropped Rule 1: filters: CORS is listed twice"
         - index: 2
           matches:
             - path:
@@ -116,7 +116,7 @@ configuration:
           timeouts: {}
           refusal:
             status: 500
-            reason: "Dropped Rule 2: filters: ResponseHeaderModifier changes Location, which RequestRedirect makes"
+            reason: "Dropped Rule 2: filters: ResponseHeaderModifier must not change the Location that RequestRedirect sets"
     - key: HTTPRoute/infra/some@Gateway/infra/edge
       kind: HTTPRoute
       namespace: infra
@@ -153,7 +153,7 @@ configuration:
           timeouts: {}
           refusal:
             status: 500
-            reason: 'Dropped Rule 1: matches[0].path: "/admin/(?=x)" is no RE2 expression (error parsing regexp: invalid or unsupported Perl syntax: `(?=`)'
+            reason: 'Dropped Rule 1: matches[0].path: "/admin/(?=x)" is not a valid RE2 expression (error parsing regexp: invalid or unsupported Perl syntax: `(?=`)'
         - index: 2
           matches:
             - path:
@@ -166,7 +166,7 @@ configuration:
           timeouts: {}
           refusal:
             status: 500
-            reason: 'Dropped Rule 2: matches[0].path: "(?=x)|/y" is no RE2 expression (error parsing regexp: invalid or unsupported Perl syntax: `(?=`)'
+            reason: 'Dropped Rule 2: matches[0].path: "(?=x)|/y" is not a valid RE2 expression (error parsing regexp: invalid or unsupported Perl syntax: `(?=`)'
         - index: 3
           matches:
             - path:
@@ -221,7 +221,7 @@ configuration:
           timeouts: {}
           refusal:
             status: 500
-            reason: "Dropped Rule 6: filters: RequestRedirect stands there twice"
+            reason: "Dropped Rule 6: filters: RequestRedirect is listed twice"
         - index: 7
           matches:
             - path:
@@ -234,7 +234,7 @@ configuration:
           timeouts: {}
           refusal:
             status: 500
-            reason: "Dropped Rule 7: filters: RequestRedirect and URLRewrite exclude each other"
+            reason: "Dropped Rule 7: filters: RequestRedirect and URLRewrite are mutually exclusive"
         - index: 8
           matches:
             - path:
@@ -247,7 +247,7 @@ configuration:
           timeouts: {}
           refusal:
             status: 500
-            reason: "Dropped Rule 8: filters: RequestRedirect excludes backendRefs"
+            reason: "Dropped Rule 8: filters: RequestRedirect cannot be combined with backendRefs"
         - index: 9
           matches:
             - path:
@@ -260,7 +260,7 @@ configuration:
           timeouts: {}
           refusal:
             status: 500
-            reason: "Dropped Rule 9: filters: URLRewrite: ReplacePrefixMatch needs matches of type PathPrefix only"
+            reason: "Dropped Rule 9: filters: URLRewrite: ReplacePrefixMatch requires all matches to be of type PathPrefix"
         - index: 10
           matches:
             - path:
@@ -273,7 +273,7 @@ configuration:
           timeouts: {}
           refusal:
             status: 500
-            reason: "Dropped Rule 10: filters: RequestHeaderModifier: the value of X-A holds a control character"
+            reason: "Dropped Rule 10: filters: RequestHeaderModifier: the value of X-A contains a control character"
         - index: 11
           matches:
             - path:
@@ -299,7 +299,7 @@ configuration:
           timeouts: {}
           refusal:
             status: 500
-            reason: "Dropped Rule 12: filters: RequestHeaderModifier may only set Host, not add or remove it"
+            reason: "Dropped Rule 12: filters: RequestHeaderModifier can only set Host, not add or remove it"
         - index: 13
           matches:
             - path:
@@ -364,7 +364,7 @@ configuration:
           timeouts: {}
           refusal:
             status: 500
-            reason: "Dropped Rule 17: sessionPersistence: lifetimeType Permanent needs absoluteTimeout"
+            reason: "Dropped Rule 17: sessionPersistence: lifetimeType Permanent requires absoluteTimeout"
         - index: 18
           matches:
             - path:
@@ -377,7 +377,7 @@ configuration:
           timeouts: {}
           refusal:
             status: 500
-            reason: 'Dropped Rule 18: filters: URLRewrite: the replacement of a prefix cannot hold "?" or "#"'
+            reason: 'Dropped Rule 18: filters: URLRewrite: a prefix replacement must not contain "?" or "#"'
         - index: 19
           matches:
             - path:
@@ -390,7 +390,7 @@ configuration:
           timeouts: {}
           refusal:
             status: 500
-            reason: 'Dropped Rule 19: filters: URLRewrite: a backend is never sent a fragment ("#")'
+            reason: 'Dropped Rule 19: filters: URLRewrite: the path must not contain a fragment ("#")'
   upstreams:
     - key: Service/infra/v1/80
       protocol: http
@@ -401,7 +401,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -413,9 +413,9 @@ statuses:
         attachedRoutes: 2
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
     attachedListenerSets: 0
@@ -434,7 +434,7 @@ statuses:
           name: edge
         controllerName: trickstercache.org/gateway-controller
         conditions:
-          - "Accepted False IncompatibleFilters: Rule 0: filters: URLRewrite stands there twice"
+          - "Accepted False IncompatibleFilters: Rule 0: filters: URLRewrite is listed twice"
           - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
   - object: HTTPRoute infra/all-unsupported
     generation: 1
@@ -462,7 +462,7 @@ statuses:
         conditions:
           - "Accepted True Accepted: The route is accepted"
           - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
-          - "PartiallyInvalid True IncompatibleFilters: Dropped Rule 1: filters: CORS stands there twice; Rule 2: filters: ResponseHeaderModifier changes Location, which RequestRedirect makes"
+          - "PartiallyInvalid True IncompatibleFilters: Dropped Rule 1: filters: CORS is listed twice; Rule 2: filters: ResponseHeaderModifier must not change the Location that RequestRedirect sets"
   - object: HTTPRoute infra/some
     generation: 1
     shape: route
@@ -476,12 +476,12 @@ statuses:
         conditions:
           - "Accepted True Accepted: The route is accepted"
           - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
-          - 'PartiallyInvalid True UnsupportedValue: Dropped Rule 1: matches[0].path: "/admin/(?=x)" is no RE2 expression (error parsing regexp: invalid or unsupported Perl syntax: `(?=`); Rule 2: matches[0].path: "(?=x)|/y" is no RE2 expression (error parsing regexp: invalid or unsupported Perl syntax: `(?=`); Rule 3: matches[0].headers[X-A] is not a valid RE2 expression; Rule 4: matches[0].queryParams[q] is not a valid RE2 expression; Rule 5: filters: ExtensionRef Limiter is not supported; Rule 6: filters: RequestRedirect stands there twice; Rule 7: filters: RequestRedirect and URLRewrite exclude each other; Rule 8: filters: RequestRedirect excludes backendRefs; Rule 9: filters: URLRewrite: ReplacePrefixMatch needs matches of type PathPrefix only; Rule 10: filters: RequestHeaderModifier: the value of X-A holds a control character; Rule 11: filters: RequestHeaderModifier must not change Content-Length; Rule 12: filters: RequestHeaderModifier may only set Host, not add or remove it; Rule 13: filters: RequestHeaderModifier and URLRewrite both set the host; Rule 14: filters: RequestMirror: the numerator is greater than the denominator; Rule 15: timeouts: backendRequest is longer than request; Rule 16: backendRefs[0].filters: ExtensionRef Limiter is not supported; Rule 17: sessionPersistence: lifetimeType Permanent needs absoluteTimeout; Rule 18: filters: URLRewrite: the replacement of a prefix cannot hold "?" or "#"; Rule 19: filters: URLRewrite: a backend is never sent a fragment ("#")'
+          - 'PartiallyInvalid True UnsupportedValue: Dropped Rule 1: matches[0].path: "/admin/(?=x)" is not a valid RE2 expression (error parsing regexp: invalid or unsupported Perl syntax: `(?=`); Rule 2: matches[0].path: "(?=x)|/y" is not a valid RE2 expression (error parsing regexp: invalid or unsupported Perl syntax: `(?=`); Rule 3: matches[0].headers[X-A] is not a valid RE2 expression; Rule 4: matches[0].queryParams[q] is not a valid RE2 expression; Rule 5: filters: ExtensionRef Limiter is not supported; Rule 6: filters: RequestRedirect is listed twice; Rule 7: filters: RequestRedirect and URLRewrite are mutually exclusive; Rule 8: filters: RequestRedirect cannot be combined with backendRefs; Rule 9: filters: URLRewrite: ReplacePrefixMatch requires all matches to be of type PathPrefix; Rule 10: filters: RequestHeaderModifier: the value of X-A contains a control character; Rule 11: filters: RequestHeaderModifier must not change Content-Length; Rule 12: filters: RequestHeaderModifier can only set Host, not add or remove it; Rule 13: filters: RequestHeaderModifier and URLRewrite both set the host; Rule 14: filters: RequestMirror: the numerator is greater than the denominator; Rule 15: timeouts: backendRequest is longer than request; Rule 16: backendRefs[0].filters: ExtensionRef Limiter is not supported; Rule 17: sessionPersistence: lifetimeType Permanent requires absoluteTimeout; Rule 18: filters: URLRewrite: a prefix replacement must not contain "?" or "#"; Rule 19: filters: URLRewrite: the path must not contain a fragment ("#")'
 events:
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute infra/all-incompatible UnsupportedFilter: Dropped Rule 0: filters: URLRewrite stands there twice"
+  - "Warning HTTPRoute infra/all-incompatible UnsupportedFilter: Dropped Rule 0: filters: URLRewrite is listed twice"
   - "Warning HTTPRoute infra/all-unsupported UnsupportedFilter: Dropped Rule 0: filters: ExtensionRef Limiter is not supported"
-  - "Warning HTTPRoute infra/one-incompatible NoEndpoints: Service infra/v1 has no ready endpoint for port 80, its share answers 503"
-  - "Warning HTTPRoute infra/one-incompatible UnsupportedFilter: Dropped Rule 1: filters: CORS stands there twice; Rule 2: filters: ResponseHeaderModifier changes Location, which RequestRedirect makes"
-  - "Warning HTTPRoute infra/some NoEndpoints: Service infra/v1 has no ready endpoint for port 80, its share answers 503"
-  - 'Warning HTTPRoute infra/some UnsupportedFilter: Dropped Rule 1: matches[0].path: "/admin/(?=x)" is no RE2 expression (error parsing regexp: invalid or unsupported Perl syntax: `(?=`); Rule 2: matches[0].path: "(?=x)|/y" is no RE2 expression (error parsing regexp: invalid or unsupported Perl syntax: `(?=`); Rule 3: matches[0].headers[X-A] is not a valid RE2 expression; Rule 4: matches[0].queryParams[q] is not a valid RE2 expression; Rule 5: filters: ExtensionRef Limiter is not supported; Rule 6: filters: RequestRedirect stands there twice; Rule 7: filters: RequestRedirect and URLRewrite exclude each other; Rule 8: filters: RequestRedirect excludes backendRefs; Rule 9: filters: URLRewrite: ReplacePrefixMatch needs matches of type PathPrefix only; Rule 10: filters: RequestHeaderModifier: the value of X-A holds a control character; Rule 11: filters: RequestHeaderModifier must not change Content-Length; Rule 12: filters: RequestHeaderModifier may only set Host, not add or remove it; Rule 13: filters: RequestHeaderModifier and URLRewrite both set the host; Rule 14: filters: RequestMirror: the numerator is greater than the denominator; Rule 15: timeouts: backendRequest is longer than request; Rule 16: backendRefs[0].filters: ExtensionRef Limiter is not supported; Rule 17: sessionPersistence: lifetimeType Permanent needs absoluteTimeout; Rule 18: filters: URLRewrite: the replacement of a prefix cannot hold "?" or "#"; Rule 19: filters: URLRewrite: a backend is never sent a fragment ("#")'
+  - "Warning HTTPRoute infra/one-incompatible NoEndpoints: Service infra/v1 has no ready endpoint for port 80; its share of requests gets 503"
+  - "Warning HTTPRoute infra/one-incompatible UnsupportedFilter: Dropped Rule 1: filters: CORS is listed twice; Rule 2: filters: ResponseHeaderModifier must not change the Location that RequestRedirect sets"
+  - "Warning HTTPRoute infra/some NoEndpoints: Service infra/v1 has no ready endpoint for port 80; its share of requests gets 503"
+  - 'Warning HTTPRoute infra/some UnsupportedFilter: Dropped Rule 1: matches[0].path: "/admin/(?=x)" is not a valid RE2 expression (error parsing regexp: invalid or unsupported Perl syntax: `(?=`); Rule 2: matches[0].path: "(?=x)|/y" is not a valid RE2 expression (error parsing regexp: invalid or unsupported Perl syntax: `(?=`); Rule 3: matches[0].headers[X-A] is not a valid RE2 expression; Rule 4: matches[0].queryParams[q] is not a valid RE2 expression; Rule 5: filters: ExtensionRef Limiter is not supported; Rule 6: filters: RequestRedirect is listed twice; Rule 7: filters: RequestRedirect and URLRewrite are mutually exclusive; Rule 8: filters: RequestRedirect cannot be combined with backendRefs; Rule 9: filters: URLRewrite: ReplacePrefixMatch requires all matches to be of type PathPrefix; Rule 10: filters: RequestHeaderModifier: the value of X-A contains a control character; Rule 11: filters: RequestHeaderModifier must not change Content-Length; Rule 12: filters: RequestHeaderModifier can only set Host, not add or remove it; Rule 13: filters: RequestHeaderModifier and URLRewrite both set the host; Rule 14: filters: RequestMirror: the numerator is greater than the denominator; Rule 15: timeouts: backendRequest is longer than request; Rule 16: backendRefs[0].filters: ExtensionRef Limiter is not supported; Rule 17: sessionPersistence: lifetimeType Permanent requires absoluteTimeout; Rule 18: filters: URLRewrite: a prefix replacement must not contain "?" or "#"; Rule 19: filters: URLRewrite: the path must not contain a fragment ("#")'

@@ -300,7 +300,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -312,9 +312,9 @@ statuses:
         attachedRoutes: 4
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
     attachedListenerSets: 0
@@ -376,12 +376,12 @@ statuses:
           - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
 events:
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute infra/cors-and-auth NoEndpoints: Service infra/auth has no ready endpoint for port 80, its share answers 503"
-  - "Warning HTTPRoute infra/cors-and-auth NoEndpoints: Service infra/auth has no ready endpoint for port 81, its share answers 503"
-  - "Warning HTTPRoute infra/cors-and-auth NoEndpoints: Service infra/v1 has no ready endpoint for port 80, its share answers 503"
+  - "Warning HTTPRoute infra/cors-and-auth NoEndpoints: Service infra/auth has no ready endpoint for port 80; its share of requests gets 503"
+  - "Warning HTTPRoute infra/cors-and-auth NoEndpoints: Service infra/auth has no ready endpoint for port 81; its share of requests gets 503"
+  - "Warning HTTPRoute infra/cors-and-auth NoEndpoints: Service infra/v1 has no ready endpoint for port 80; its share of requests gets 503"
   - "Warning HTTPRoute infra/cors-and-auth ServiceNotFound: spec.rules[2].filters[0].backendRef: Service infra/ghost does not exist"
-  - "Warning HTTPRoute infra/modifiers NoEndpoints: Service infra/mirror has no ready endpoint for port 80, its share answers 503"
-  - "Warning HTTPRoute infra/modifiers NoEndpoints: Service infra/v1 has no ready endpoint for port 80, its share answers 503"
+  - "Warning HTTPRoute infra/modifiers NoEndpoints: Service infra/mirror has no ready endpoint for port 80; its share of requests gets 503"
+  - "Warning HTTPRoute infra/modifiers NoEndpoints: Service infra/v1 has no ready endpoint for port 80; its share of requests gets 503"
   - "Warning HTTPRoute infra/modifiers ServiceNotFound: spec.rules[0].filters[5].backendRef: Service infra/ghost does not exist"
-  - "Warning HTTPRoute infra/redirects NoEndpoints: Service infra/v1 has no ready endpoint for port 80, its share answers 503"
-  - "Warning HTTPRoute infra/set-host NoEndpoints: Service infra/v1 has no ready endpoint for port 80, its share answers 503"
+  - "Warning HTTPRoute infra/redirects NoEndpoints: Service infra/v1 has no ready endpoint for port 80; its share of requests gets 503"
+  - "Warning HTTPRoute infra/set-host NoEndpoints: Service infra/v1 has no ready endpoint for port 80; its share of requests gets 503"

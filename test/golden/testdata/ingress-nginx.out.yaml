@@ -298,9 +298,9 @@ statuses:
 events:
   - 'Warning Ingress shop/closed InvalidAnnotation: metadata.annotations["nginx.ingress.kubernetes.io/no-such-thing"] is not known'
   - 'Warning Ingress shop/closed InvalidAnnotation: metadata.annotations["nginx.ingress.kubernetes.io/whitelist-source-range"] "10.0.0.0/33" is no address or CIDR; requests are answered 503 until it is mended or removed'
-  - "Warning Ingress shop/closed NoEndpoints: Service shop/web has no ready endpoint for port 80, its share answers 503"
+  - "Warning Ingress shop/closed NoEndpoints: Service shop/web has no ready endpoint for port 80; its share of requests gets 503"
   - 'Warning Ingress shop/closed UnsupportedAnnotation: metadata.annotations["nginx.ingress.kubernetes.io/enable-modsecurity"] asks for ModSecurity, which is not here; requests are answered 503 until it is mended or removed'
-  - "Warning Ingress shop/not-of-nginx NoEndpoints: Service shop/web has no ready endpoint for port 80, its share answers 503"
+  - "Warning Ingress shop/not-of-nginx NoEndpoints: Service shop/web has no ready endpoint for port 80; its share of requests gets 503"
   - 'Warning Ingress shop/not-of-nginx UnsupportedAnnotation: metadata.annotations["nginx.ingress.kubernetes.io/whitelist-source-range"] does not count for this class without kubernetes.ingress.nginx_annotations: true in the configuration; requests are answered 503 until it is mended or removed'
-  - "Warning Ingress shop/rewritten NoEndpoints: Service shop/web has no ready endpoint for port 80, its share answers 503"
-  - "Warning Ingress shop/web NoEndpoints: Service shop/web has no ready endpoint for port 80, its share answers 503"
+  - "Warning Ingress shop/rewritten NoEndpoints: Service shop/web has no ready endpoint for port 80; its share of requests gets 503"
+  - "Warning Ingress shop/web NoEndpoints: Service shop/web has no ready endpoint for port 80; its share of requests gets 503"

@@ -83,7 +83,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -95,9 +95,9 @@ statuses:
         attachedRoutes: 1
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
     attachedListenerSets: 0
@@ -138,8 +138,8 @@ statuses:
       - "ResolvedRefs False BackendNotFound: spec.rules[0].http.paths[0].backend: Service b/web does not exist"
 events:
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute a/web HostnameConflict: Hostname old.a.test belongs to an Ingress of namespace a"
-  - "Warning HTTPRoute a/web NoEndpoints: Service a/web has no ready endpoint for port 80, its share answers 503"
-  - "Warning Ingress a/same-team NoEndpoints: Service a/web has no ready endpoint for port 80, its share answers 503"
+  - "Warning HTTPRoute a/web HostnameConflict: Hostname old.a.test belongs to an Ingress in namespace a"
+  - "Warning HTTPRoute a/web NoEndpoints: Service a/web has no ready endpoint for port 80; its share of requests gets 503"
+  - "Warning Ingress a/same-team NoEndpoints: Service a/web has no ready endpoint for port 80; its share of requests gets 503"
   - "Warning Ingress b/other-team HostnameConflict: Hostname x.a.test is under *.a.test, which another namespace owns"
   - "Warning Ingress b/other-team ServiceNotFound: spec.rules[0].http.paths[0].backend: Service b/web does not exist"

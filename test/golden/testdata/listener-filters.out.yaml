@@ -47,9 +47,9 @@ statuses:
     generation: 1
     shape: gateway
     conditions:
-      - "Accepted True ListenersNotValid: Listeners guarded, missing, foreign, extension are not valid, the others are served"
-      - "Programmed True Programmed: The Gateway is served"
-      - "ResolvedRefs False ListenersNotResolved: References of listeners missing, foreign are not resolved"
+      - "Accepted True ListenersNotValid: Listeners guarded, missing, foreign, extension are invalid, and the others are served; see the listener conditions"
+      - "Programmed True Programmed: The Gateway is programmed"
+      - "ResolvedRefs False ListenersNotResolved: Listeners missing, foreign have unresolved references; see the listener conditions"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
       - type: IPAddress
@@ -60,9 +60,9 @@ statuses:
         attachedRoutes: 1
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
       - name: guarded
@@ -70,36 +70,36 @@ statuses:
         attachedRoutes: 1
         conditions:
           - "Accepted False UnsupportedValue: filters is not supported"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False Invalid: The listener is not valid, so it is not served"
+          - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
         sockets: []
       - name: missing
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 1
         conditions:
           - "Accepted False UnsupportedValue: filters is not supported"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs False InvalidListenerFilterRef: filters.requests[0].externalAuth.backendRef: Service infra/nobody does not exist"
-          - "Programmed False Invalid: The listener is not valid, so it is not served"
+          - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
         sockets: []
       - name: foreign
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 1
         conditions:
           - "Accepted False UnsupportedValue: filters is not supported"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs False RefNotPermitted: filters.requests[0].externalAuth.backendRef: no ReferenceGrant in namespace other permits Service other/auth"
-          - "Programmed False Invalid: The listener is not valid, so it is not served"
+          - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
         sockets: []
       - name: extension
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 1
         conditions:
           - "Accepted False UnsupportedValue: filters.requests[0]: ExtensionRef Firewall is not supported"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False Invalid: The listener is not valid, so it is not served"
+          - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
         sockets: []
     attachedListenerSets: 0
   - object: GatewayClass lab
@@ -127,4 +127,4 @@ events:
   - "Warning Gateway infra/edge Rejected: Listener missing: filters is not supported"
   - "Warning Gateway infra/edge Rejected: Listener missing: filters.requests[0].externalAuth.backendRef: Service infra/nobody does not exist"
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute infra/shop NoEndpoints: Service infra/shop has no ready endpoint for port 80, its share answers 503"
+  - "Warning HTTPRoute infra/shop NoEndpoints: Service infra/shop has no ready endpoint for port 80; its share of requests gets 503"

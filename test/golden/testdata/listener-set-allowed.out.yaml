@@ -60,7 +60,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -72,9 +72,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
     attachedListenerSets: 0
@@ -83,7 +83,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -95,9 +95,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
     attachedListenerSets: 1
@@ -106,7 +106,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -118,9 +118,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
     attachedListenerSets: 1
@@ -129,7 +129,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -141,9 +141,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
     attachedListenerSets: 1
@@ -152,7 +152,7 @@ statuses:
     shape: gateway
     conditions:
       - 'Accepted False InvalidParameters: spec.infrastructure.parametersRef: Size of group "example.net" is not supported'
-      - "Programmed False Invalid: The Gateway is not accepted, so nothing of it is served"
+      - "Programmed False Invalid: The Gateway is not served; see its Accepted condition"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
     addresses: []
     listeners:
@@ -161,9 +161,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False Invalid: The Gateway is not accepted, so the listener is not served"
+          - "Programmed False Invalid: The listener is not served because the Gateway is not accepted"
         sockets: []
     attachedListenerSets: 0
   - object: GatewayClass lab
@@ -187,82 +187,82 @@ statuses:
     generation: 1
     shape: listenerset
     conditions:
-      - "Accepted False NotAllowed: spec.allowedListeners of Gateway infra/a-default does not allow ListenerSets of this namespace"
-      - "Programmed False NotAllowed: The ListenerSet is not allowed, so it is not served"
+      - "Accepted False NotAllowed: spec.allowedListeners of Gateway infra/a-default does not allow ListenerSets from this namespace"
+      - "Programmed False NotAllowed: The ListenerSet is not served because the Gateway does not allow it"
     listeners:
       - name: http
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False Invalid: The listener is not valid, so it is not served"
+          - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
         sockets: []
   - object: ListenerSet infra/of-same
     generation: 1
     shape: listenerset
     conditions:
       - "Accepted True Accepted: The ListenerSet is accepted"
-      - "Programmed True Programmed: The ListenerSet is served"
+      - "Programmed True Programmed: The ListenerSet is programmed"
     listeners:
       - name: http
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
   - object: ListenerSet infra/of-selector-unlabelled
     generation: 1
     shape: listenerset
     conditions:
-      - "Accepted False NotAllowed: spec.allowedListeners of Gateway infra/c-selector does not allow ListenerSets of this namespace"
-      - "Programmed False NotAllowed: The ListenerSet is not allowed, so it is not served"
+      - "Accepted False NotAllowed: spec.allowedListeners of Gateway infra/c-selector does not allow ListenerSets from this namespace"
+      - "Programmed False NotAllowed: The ListenerSet is not served because the Gateway does not allow it"
     listeners:
       - name: http
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False Invalid: The listener is not valid, so it is not served"
+          - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
         sockets: []
   - object: ListenerSet team/nothing-valid
     generation: 1
     shape: listenerset
     conditions:
-      - "Accepted False ListenersNotValid: No listener of the ListenerSet is valid"
-      - "Programmed False ListenersNotValid: No listener of the ListenerSet is valid"
+      - "Accepted False ListenersNotValid: The ListenerSet has no valid listener; see the listener conditions"
+      - "Programmed False ListenersNotValid: The ListenerSet has no valid listener; see the listener conditions"
     listeners:
       - name: bad
         supportedKinds: ""
         attachedRoutes: 0
         conditions:
           - "Accepted False UnsupportedProtocol: Protocol INVALID is not supported"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False Invalid: The listener is not valid, so it is not served"
+          - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
         sockets: []
   - object: ListenerSet team/of-all
     generation: 1
     shape: listenerset
     conditions:
-      - "Accepted True ListenersNotValid: Listeners bad are not valid, the others are served"
-      - "Programmed True Programmed: The ListenerSet is served"
+      - "Accepted True ListenersNotValid: Listeners bad are invalid, and the others are served; see the listener conditions"
+      - "Programmed True Programmed: The ListenerSet is programmed"
     listeners:
       - name: http
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:8443
       - name: bad
@@ -270,9 +270,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted False UnsupportedProtocol: Protocol INVALID is not supported"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False Invalid: The listener is not valid, so it is not served"
+          - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
         sockets: []
   - object: ListenerSet team/of-not-accepted
     generation: 1
@@ -286,51 +286,51 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False Invalid: The Gateway is not accepted, so the listener is not served"
+          - "Programmed False Invalid: The listener is not served because the Gateway is not accepted"
         sockets: []
   - object: ListenerSet team/of-same-elsewhere
     generation: 1
     shape: listenerset
     conditions:
-      - "Accepted False NotAllowed: spec.allowedListeners of Gateway infra/b-same does not allow ListenerSets of this namespace"
-      - "Programmed False NotAllowed: The ListenerSet is not allowed, so it is not served"
+      - "Accepted False NotAllowed: spec.allowedListeners of Gateway infra/b-same does not allow ListenerSets from this namespace"
+      - "Programmed False NotAllowed: The ListenerSet is not served because the Gateway does not allow it"
     listeners:
       - name: http
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False Invalid: The listener is not valid, so it is not served"
+          - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
         sockets: []
   - object: ListenerSet team/of-selector
     generation: 1
     shape: listenerset
     conditions:
       - "Accepted True Accepted: The ListenerSet is accepted"
-      - "Programmed True Programmed: The ListenerSet is served"
+      - "Programmed True Programmed: The ListenerSet is programmed"
     listeners:
       - name: http
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
 events:
   - 'Warning Gateway infra/e-not-accepted Rejected: spec.infrastructure.parametersRef: Size of group "example.net" is not supported'
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
   - "Warning HTTPRoute infra/to-a-set-that-is-not-in Rejected: parentRefs: ListenerSet of-default has no listener"
-  - "Warning ListenerSet infra/of-default Rejected: spec.allowedListeners of Gateway infra/a-default does not allow ListenerSets of this namespace"
-  - "Warning ListenerSet infra/of-selector-unlabelled Rejected: spec.allowedListeners of Gateway infra/c-selector does not allow ListenerSets of this namespace"
+  - "Warning ListenerSet infra/of-default Rejected: spec.allowedListeners of Gateway infra/a-default does not allow ListenerSets from this namespace"
+  - "Warning ListenerSet infra/of-selector-unlabelled Rejected: spec.allowedListeners of Gateway infra/c-selector does not allow ListenerSets from this namespace"
   - "Warning ListenerSet team/nothing-valid Rejected: Listener bad: Protocol INVALID is not supported"
-  - "Warning ListenerSet team/nothing-valid Rejected: No listener of the ListenerSet is valid"
+  - "Warning ListenerSet team/nothing-valid Rejected: The ListenerSet has no valid listener; see the listener conditions"
   - "Warning ListenerSet team/of-all Rejected: Listener bad: Protocol INVALID is not supported"
   - "Warning ListenerSet team/of-not-accepted Rejected: Gateway infra/e-not-accepted is not accepted"
-  - "Warning ListenerSet team/of-same-elsewhere Rejected: spec.allowedListeners of Gateway infra/b-same does not allow ListenerSets of this namespace"
+  - "Warning ListenerSet team/of-same-elsewhere Rejected: spec.allowedListeners of Gateway infra/b-same does not allow ListenerSets from this namespace"

@@ -59,7 +59,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -71,9 +71,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
     attachedListenerSets: 3
@@ -99,115 +99,115 @@ statuses:
     shape: listenerset
     conditions:
       - "Accepted True Accepted: The ListenerSet is accepted"
-      - "Programmed True Programmed: The ListenerSet is served"
+      - "Programmed True Programmed: The ListenerSet is programmed"
     listeners:
       - name: one
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 1
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
   - object: ListenerSet infra/set-2
     generation: 1
     shape: listenerset
     conditions:
-      - "Accepted True ListenersNotValid: Listeners two are not valid, the others are served"
-      - "Programmed True Programmed: The ListenerSet is served"
+      - "Accepted True ListenersNotValid: Listeners two are invalid, and the others are served; see the listener conditions"
+      - "Programmed True Programmed: The ListenerSet is programmed"
     listeners:
       - name: two
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
-          - "Accepted False HostnameConflict: Port 80 with hostname b.test is held by listener one of ListenerSet infra/set-1"
-          - "Conflicted True HostnameConflict: Port 80 with hostname b.test is held by listener one of ListenerSet infra/set-1"
+          - "Accepted False HostnameConflict: Port 80 with hostname b.test is already used by listener one of ListenerSet infra/set-1"
+          - "Conflicted True HostnameConflict: Port 80 with hostname b.test is already used by listener one of ListenerSet infra/set-1"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False HostnameConflict: Port 80 with hostname b.test is held by listener one of ListenerSet infra/set-1"
+          - "Programmed False HostnameConflict: Port 80 with hostname b.test is already used by listener one of ListenerSet infra/set-1"
         sockets: []
       - name: good
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
   - object: ListenerSet infra/set-3
     generation: 1
     shape: listenerset
     conditions:
-      - "Accepted False ListenersNotValid: No listener of the ListenerSet is valid"
-      - "Programmed False ListenersNotValid: No listener of the ListenerSet is valid"
+      - "Accepted False ListenersNotValid: The ListenerSet has no valid listener; see the listener conditions"
+      - "Programmed False ListenersNotValid: The ListenerSet has no valid listener; see the listener conditions"
     listeners:
       - name: three
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
-          - "Accepted False HostnameConflict: Port 80 with hostname a.test is held by listener http of Gateway infra/edge"
-          - "Conflicted True HostnameConflict: Port 80 with hostname a.test is held by listener http of Gateway infra/edge"
+          - "Accepted False HostnameConflict: Port 80 with hostname a.test is already used by listener http of Gateway infra/edge"
+          - "Conflicted True HostnameConflict: Port 80 with hostname a.test is already used by listener http of Gateway infra/edge"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False HostnameConflict: Port 80 with hostname a.test is held by listener http of Gateway infra/edge"
+          - "Programmed False HostnameConflict: Port 80 with hostname a.test is already used by listener http of Gateway infra/edge"
         sockets: []
   - object: ListenerSet infra/set-4
     generation: 1
     shape: listenerset
     conditions:
-      - "Accepted False ListenersNotValid: No listener of the ListenerSet is valid"
-      - "Programmed False ListenersNotValid: No listener of the ListenerSet is valid"
+      - "Accepted False ListenersNotValid: The ListenerSet has no valid listener; see the listener conditions"
+      - "Programmed False ListenersNotValid: The ListenerSet has no valid listener; see the listener conditions"
     listeners:
       - name: four
         supportedKinds: TCPRoute
         attachedRoutes: 0
         conditions:
-          - "Accepted False ProtocolConflict: Port 80 is held by listener http of Gateway infra/edge with another protocol"
-          - "Conflicted True ProtocolConflict: Port 80 is held by listener http of Gateway infra/edge with another protocol"
+          - "Accepted False ProtocolConflict: Port 80 is already used by listener http of Gateway infra/edge with a different protocol"
+          - "Conflicted True ProtocolConflict: Port 80 is already used by listener http of Gateway infra/edge with a different protocol"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False ProtocolConflict: Port 80 is held by listener http of Gateway infra/edge with another protocol"
+          - "Programmed False ProtocolConflict: Port 80 is already used by listener http of Gateway infra/edge with a different protocol"
         sockets: []
   - object: ListenerSet infra/set-5
     generation: 1
     shape: listenerset
     conditions:
       - "Accepted True Accepted: The ListenerSet is accepted"
-      - "Programmed True Programmed: The ListenerSet is served"
+      - "Programmed True Programmed: The ListenerSet is programmed"
     listeners:
       - name: five
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
   - object: ListenerSet infra/set-6
     generation: 1
     shape: listenerset
     conditions:
-      - "Accepted False ListenersNotValid: No listener of the ListenerSet is valid"
-      - "Programmed False ListenersNotValid: No listener of the ListenerSet is valid"
+      - "Accepted False ListenersNotValid: The ListenerSet has no valid listener; see the listener conditions"
+      - "Programmed False ListenersNotValid: The ListenerSet has no valid listener; see the listener conditions"
     listeners:
       - name: six
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
-          - "Accepted False HostnameConflict: Port 80 with hostname e.test is held by listener five of ListenerSet infra/set-5"
-          - "Conflicted True HostnameConflict: Port 80 with hostname e.test is held by listener five of ListenerSet infra/set-5"
+          - "Accepted False HostnameConflict: Port 80 with hostname e.test is already used by listener five of ListenerSet infra/set-5"
+          - "Conflicted True HostnameConflict: Port 80 with hostname e.test is already used by listener five of ListenerSet infra/set-5"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False HostnameConflict: Port 80 with hostname e.test is held by listener five of ListenerSet infra/set-5"
+          - "Programmed False HostnameConflict: Port 80 with hostname e.test is already used by listener five of ListenerSet infra/set-5"
         sockets: []
 events:
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning ListenerSet infra/set-2 HostnameConflict: Listener two: Port 80 with hostname b.test is held by listener one of ListenerSet infra/set-1"
-  - "Warning ListenerSet infra/set-3 HostnameConflict: Listener three: Port 80 with hostname a.test is held by listener http of Gateway infra/edge"
-  - "Warning ListenerSet infra/set-3 Rejected: No listener of the ListenerSet is valid"
-  - "Warning ListenerSet infra/set-4 ProtocolConflict: Listener four: Port 80 is held by listener http of Gateway infra/edge with another protocol"
-  - "Warning ListenerSet infra/set-4 Rejected: No listener of the ListenerSet is valid"
-  - "Warning ListenerSet infra/set-6 HostnameConflict: Listener six: Port 80 with hostname e.test is held by listener five of ListenerSet infra/set-5"
-  - "Warning ListenerSet infra/set-6 Rejected: No listener of the ListenerSet is valid"
+  - "Warning ListenerSet infra/set-2 HostnameConflict: Listener two: Port 80 with hostname b.test is already used by listener one of ListenerSet infra/set-1"
+  - "Warning ListenerSet infra/set-3 HostnameConflict: Listener three: Port 80 with hostname a.test is already used by listener http of Gateway infra/edge"
+  - "Warning ListenerSet infra/set-3 Rejected: The ListenerSet has no valid listener; see the listener conditions"
+  - "Warning ListenerSet infra/set-4 ProtocolConflict: Listener four: Port 80 is already used by listener http of Gateway infra/edge with a different protocol"
+  - "Warning ListenerSet infra/set-4 Rejected: The ListenerSet has no valid listener; see the listener conditions"
+  - "Warning ListenerSet infra/set-6 HostnameConflict: Listener six: Port 80 with hostname e.test is already used by listener five of ListenerSet infra/set-5"
+  - "Warning ListenerSet infra/set-6 Rejected: The ListenerSet has no valid listener; see the listener conditions"

@@ -105,7 +105,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -117,9 +117,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
     attachedListenerSets: 1
@@ -182,16 +182,16 @@ statuses:
     shape: listenerset
     conditions:
       - "Accepted True Accepted: The ListenerSet is accepted"
-      - "Programmed True Programmed: The ListenerSet is served"
+      - "Programmed True Programmed: The ListenerSet is programmed"
     listeners:
       - name: own
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 2
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
       - name: tls
@@ -199,9 +199,9 @@ statuses:
         attachedRoutes: 1
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:443
       - name: lent
@@ -209,9 +209,9 @@ statuses:
         attachedRoutes: 1
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:443
       - name: not-lent
@@ -219,25 +219,25 @@ statuses:
         attachedRoutes: 1
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs False RefNotPermitted: tls.certificateRefs: no ReferenceGrant in namespace infra permits Secret infra/cert"
-          - "Programmed False Invalid: The listener is not valid, so it is not served"
+          - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
         sockets: []
   - object: ListenerSet team/unresolved
     generation: 1
     shape: listenerset
     conditions:
-      - "Accepted False ListenersNotValid: No listener of the ListenerSet is valid"
-      - "Programmed False ListenersNotValid: No listener of the ListenerSet is valid"
+      - "Accepted False ListenersNotValid: The ListenerSet has no valid listener; see the listener conditions"
+      - "Programmed False ListenersNotValid: The ListenerSet has no valid listener; see the listener conditions"
     listeners:
       - name: https
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs False RefNotPermitted: tls.certificateRefs: no ReferenceGrant in namespace infra permits Secret infra/cert"
-          - "Programmed False Invalid: The listener is not valid, so it is not served"
+          - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
         sockets: []
 events:
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
@@ -245,4 +245,4 @@ events:
   - "Warning HTTPRoute team/to-both Rejected: parentRefs: listeners http do not allow HTTPRoutes of namespace team"
   - "Warning ListenerSet team/set InvalidCertificate: Listener not-lent: tls.certificateRefs: no ReferenceGrant in namespace infra permits Secret infra/cert"
   - "Warning ListenerSet team/unresolved InvalidCertificate: Listener https: tls.certificateRefs: no ReferenceGrant in namespace infra permits Secret infra/cert"
-  - "Warning ListenerSet team/unresolved Rejected: No listener of the ListenerSet is valid"
+  - "Warning ListenerSet team/unresolved Rejected: The ListenerSet has no valid listener; see the listener conditions"

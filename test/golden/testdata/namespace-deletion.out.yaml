@@ -87,7 +87,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -99,9 +99,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:8080
     attachedListenerSets: 0
@@ -109,8 +109,8 @@ statuses:
     generation: 1
     shape: gateway
     conditions:
-      - "Accepted False ListenersNotValid: No listener of the Gateway is valid"
-      - "Programmed False Invalid: The Gateway is not accepted, so nothing of it is served"
+      - "Accepted False ListenersNotValid: The Gateway has no valid listener; see the listener conditions"
+      - "Programmed False Invalid: The Gateway is not served; see its Accepted condition"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -121,10 +121,10 @@ statuses:
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
-          - "Accepted False HostnameConflict: Port 8080 with hostname api.test is held by listener http of Gateway new/edge"
-          - "Conflicted True HostnameConflict: Port 8080 with hostname api.test is held by listener http of Gateway new/edge"
+          - "Accepted False HostnameConflict: Port 8080 with hostname api.test is already used by listener http of Gateway new/edge"
+          - "Conflicted True HostnameConflict: Port 8080 with hostname api.test is already used by listener http of Gateway new/edge"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False HostnameConflict: Port 8080 with hostname api.test is held by listener http of Gateway new/edge"
+          - "Programmed False HostnameConflict: Port 8080 with hostname api.test is already used by listener http of Gateway new/edge"
         sockets: []
     attachedListenerSets: 0
   - object: GatewayClass lab
@@ -150,9 +150,9 @@ statuses:
       - "Accepted False HostnameConflict: Hostname shop.test belongs to the routes of namespace new"
       - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
 events:
-  - "Warning Gateway old/edge HostnameConflict: Listener http: Port 8080 with hostname api.test is held by listener http of Gateway new/edge"
-  - "Warning Gateway old/edge Rejected: No listener of the Gateway is valid"
+  - "Warning Gateway old/edge HostnameConflict: Listener http: Port 8080 with hostname api.test is already used by listener http of Gateway new/edge"
+  - "Warning Gateway old/edge Rejected: The Gateway has no valid listener; see the listener conditions"
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning Ingress new/web NoEndpoints: Service new/web has no ready endpoint for port 80, its share answers 503"
+  - "Warning Ingress new/web NoEndpoints: Service new/web has no ready endpoint for port 80; its share of requests gets 503"
   - "Warning Ingress old/web HostnameConflict: Hostname shop.test belongs to the routes of namespace new"
-  - "Warning Ingress old/web NoEndpoints: Service old/web has no ready endpoint for port 80, its share answers 503"
+  - "Warning Ingress old/web NoEndpoints: Service old/web has no ready endpoint for port 80; its share of requests gets 503"

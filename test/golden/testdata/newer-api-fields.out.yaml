@@ -13,6 +13,21 @@ configuration:
             type: stream
             route: TCPRoute/infra/bytes
             backends: []
+    - key: tcp/[::]:80
+      address: "::"
+      port: 80
+      transport: tcp
+      protocol: http
+      servers:
+        - hostname: ""
+          listeners:
+            - Gateway/infra/edge/http
+          application:
+            type: http
+            virtualHosts:
+              - tcp/[::]:80|*|a.test
+              - tcp/[::]:80|*|b.test
+              - tcp/[::]:80|*|c.test
     - key: tcp/[::]:8080
       address: "::"
       port: 8080
@@ -25,6 +40,203 @@ configuration:
           application:
             type: http
             virtualHosts: []
+  virtualHosts:
+    - key: tcp/[::]:80|*|a.test
+      hostname: a.test
+      routes:
+        - HTTPRoute/infra/some@Gateway/infra/edge
+    - key: tcp/[::]:80|*|b.test
+      hostname: b.test
+      routes:
+        - HTTPRoute/infra/all@Gateway/infra/edge
+    - key: tcp/[::]:80|*|c.test
+      hostname: c.test
+      routes:
+        - GRPCRoute/infra/rpc@Gateway/infra/edge
+  routes:
+    - key: GRPCRoute/infra/rpc@Gateway/infra/edge
+      kind: GRPCRoute
+      namespace: infra
+      name: rpc
+      createdAt: 0
+      rules:
+        - index: 0
+          matches:
+            - path:
+                type: prefix
+                value: /com.example
+              headers: []
+              queryParams: []
+          filters: []
+          backends: []
+          timeouts: {}
+          refusal:
+            status: 500
+            reason: "Dropped Rule 0: matches[0].method.version is not supported"
+        - index: 1
+          matches:
+            - path:
+                type: prefix
+                value: ""
+              headers: []
+              queryParams: []
+          filters: []
+          backends:
+            - weight: 1
+              filters: []
+              upstream: Service/infra/v1/80/h2c
+          timeouts: {}
+    - key: HTTPRoute/infra/all@Gateway/infra/edge
+      kind: HTTPRoute
+      namespace: infra
+      name: all
+      createdAt: 0
+      rules:
+        - index: 0
+          matches:
+            - path:
+                type: prefix
+                value: ""
+              headers: []
+              queryParams: []
+          filters: []
+          backends: []
+          timeouts: {}
+          refusal:
+            status: 500
+            reason: "Dropped Rule 0: matches[0].cookies is not supported"
+    - key: HTTPRoute/infra/some@Gateway/infra/edge
+      kind: HTTPRoute
+      namespace: infra
+      name: some
+      createdAt: 0
+      rules:
+        - index: 0
+          matches:
+            - path:
+                type: prefix
+                value: /good
+              headers: []
+              queryParams: []
+          filters: []
+          backends:
+            - weight: 1
+              filters: []
+              upstream: Service/infra/v1/80
+          timeouts: {}
+          sessionPersistence:
+            type: cookie
+            name: trickster_session_5648fc23
+            lifetime: session
+          policy: proxycache-1eyaka1k4ex1u7o6xdz68i
+        - index: 1
+          matches:
+            - path:
+                type: prefix
+                value: /admin
+              headers: []
+              queryParams: []
+          filters: []
+          backends: []
+          timeouts: {}
+          refusal:
+            status: 500
+            reason: "Dropped Rule 1: matches[0].cookies is not supported"
+        - index: 2
+          matches:
+            - path:
+                type: prefix
+                value: /deep
+              headers:
+                - name: x-a
+                  type: exact
+                  value: a
+              queryParams: []
+          filters: []
+          backends: []
+          timeouts: {}
+          refusal:
+            status: 500
+            reason: "Dropped Rule 2: matches[0].headers[0].unless is not supported"
+        - index: 3
+          matches:
+            - path:
+                type: prefix
+                value: /filter
+              headers: []
+              queryParams: []
+          filters: []
+          backends: []
+          timeouts: {}
+          refusal:
+            status: 500
+            reason: "Dropped Rule 3: filters[0].externalAuth.required is not supported"
+        - index: 4
+          matches:
+            - path:
+                type: prefix
+                value: /backend-filter
+              headers: []
+              queryParams: []
+          filters: []
+          backends: []
+          timeouts: {}
+          refusal:
+            status: 500
+            reason: "Dropped Rule 4: backendRefs[0].filters[0].requestHeaderModifier.rename is not supported"
+        - index: 5
+          matches:
+            - path:
+                type: prefix
+                value: /lent
+              headers: []
+              queryParams: []
+          filters: []
+          backends:
+            - weight: 1
+              filters: []
+              refusal:
+                status: 500
+                reason: "spec.rules[5].backendRefs[0]: no ReferenceGrant in namespace other permits Service other/lent"
+          timeouts: {}
+          policy: proxycache-1eyaka1k4ex1u7o6xdz68i
+        - index: 6
+          matches:
+            - path:
+                type: prefix
+                value: /secure
+              headers: []
+              queryParams: []
+          filters: []
+          backends:
+            - weight: 1
+              filters: []
+              upstream: Service/infra/secure/443
+          timeouts: {}
+          policy: proxycache-1eyaka1k4ex1u7o6xdz68i
+  upstreams:
+    - key: Service/infra/secure/443
+      protocol: http
+      endpoints: []
+      refusal:
+        status: 500
+        reason: "Service infra/secure port 443: BackendTLSPolicy infra/pinned: spec.validation.pins is not supported"
+    - key: Service/infra/v1/80
+      protocol: http
+      endpoints: []
+    - key: Service/infra/v1/80/h2c
+      protocol: h2c
+      endpoints: []
+  policies:
+    - key: proxycache-1eyaka1k4ex1u7o6xdz68i
+      cacheName: default
+      keyHeaders: []
+      requestHeaders: []
+      responseHeaders: []
+      collapsedForwarding: basic
+      resultHeader: expose
+      heuristicPercent: 0
+      handler: proxycache
 statuses:
   - object: BackendTLSPolicy infra/pinned
     generation: 1
@@ -58,8 +270,8 @@ statuses:
     generation: 1
     shape: gateway
     conditions:
-      - "Accepted True ListenersNotValid: Listeners http, routes, tls are not valid, the others are served"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Accepted True ListenersNotValid: Listeners unknown, routes, tls are invalid, and the others are served; see the listener conditions"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -70,19 +282,29 @@ statuses:
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 2
         conditions:
-          - "Accepted False UnsupportedValue: colour is not supported"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Accepted True Accepted: The listener is accepted"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False Invalid: The listener is not valid, so it is not served"
+          - "Programmed True Programmed: The listener is programmed"
+        sockets:
+          - tcp/[::]:80
+      - name: unknown
+        supportedKinds: GRPCRoute, HTTPRoute
+        attachedRoutes: 0
+        conditions:
+          - "Accepted False UnsupportedValue: audience is not supported"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
+          - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
+          - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
         sockets: []
       - name: tcp
         supportedKinds: TCPRoute
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:5432
       - name: routes
@@ -90,26 +312,26 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted False UnsupportedValue: allowedRoutes.signedBy is not supported"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False Invalid: The listener is not valid, so it is not served"
+          - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
         sockets: []
       - name: tls
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
           - "Accepted False UnsupportedValue: tls.smartCard is not supported"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False Invalid: The listener is not valid, so it is not served"
+          - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
         sockets: []
     attachedListenerSets: 0
   - object: Gateway infra/frontend
     generation: 1
     shape: gateway
     conditions:
-      - "Accepted True ListenersNotValid: Listeners https are not valid, the others are served"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Accepted True ListenersNotValid: Listeners https are invalid, and the others are served; see the listener conditions"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -121,9 +343,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:8080
       - name: https
@@ -131,9 +353,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted False UnsupportedValue: spec.tls of the Gateway: frontend.default.smartCard is not supported"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False Invalid: The listener is not valid, so it is not served"
+          - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
         sockets: []
     attachedListenerSets: 0
   - object: GatewayClass lab
@@ -173,17 +395,17 @@ statuses:
     generation: 1
     shape: listenerset
     conditions:
-      - "Accepted False NotAllowed: spec.allowedListeners of Gateway infra/edge does not allow ListenerSets of this namespace"
-      - "Programmed False NotAllowed: The ListenerSet is not allowed, so it is not served"
+      - "Accepted False NotAllowed: spec.allowedListeners of Gateway infra/edge does not allow ListenerSets from this namespace"
+      - "Programmed False NotAllowed: The ListenerSet is not served because the Gateway does not allow it"
     listeners:
       - name: http
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False Invalid: The listener is not valid, so it is not served"
+          - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
         sockets: []
   - object: TCPRoute infra/bytes
     generation: 1
@@ -211,8 +433,8 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted True Accepted: The policy is accepted"
-          - "Effective True Effective: Requests are served as the policy says"
-          - "ResolvedRefs True ResolvedRefs: All names in the policy are configured"
+          - "Effective True Effective: The policy is in effect"
+          - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
   - object: XBackendTrafficPolicy infra/later
     generation: 1
     shape: policy
@@ -227,19 +449,21 @@ statuses:
           - "Accepted True Accepted: The policy is accepted"
 events:
   - "Warning BackendTLSPolicy infra/pinned Invalid: spec.validation.pins is not supported"
+  - "Warning GRPCRoute infra/rpc NoEndpoints: Service infra/v1 has no ready endpoint for port 80; its share of requests gets 503"
   - "Warning GRPCRoute infra/rpc UnsupportedFilter: Dropped Rule 0: matches[0].method.version is not supported"
-  - "Warning Gateway infra/edge Rejected: Listener http: colour is not supported"
   - "Warning Gateway infra/edge Rejected: Listener routes: allowedRoutes.signedBy is not supported"
   - "Warning Gateway infra/edge Rejected: Listener tls: tls.smartCard is not supported"
-  - "Warning Gateway infra/edge UnsupportedField: This version does not know spec.colour: what is asked for there is not done"
+  - "Warning Gateway infra/edge Rejected: Listener unknown: audience is not supported"
+  - "Warning Gateway infra/edge UnsupportedField: This version does not support spec.colour; the setting is ignored"
   - "Warning Gateway infra/frontend Rejected: Listener https: spec.tls of the Gateway: frontend.default.smartCard is not supported"
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning GatewayClass /lab UnsupportedField: This version does not know spec.colour: what is asked for there is not done"
+  - "Warning GatewayClass /lab UnsupportedField: This version does not support spec.colour; the setting is ignored"
   - "Warning HTTPRoute infra/all UnsupportedFilter: Dropped Rule 0: matches[0].cookies is not supported"
+  - "Warning HTTPRoute infra/some NoEndpoints: Service infra/v1 has no ready endpoint for port 80; its share of requests gets 503"
   - "Warning HTTPRoute infra/some Rejected: spec.rules[5].backendRefs[0]: no ReferenceGrant in namespace other permits Service other/lent; spec.rules[6].backendRefs[0]: Service infra/secure port 443: BackendTLSPolicy infra/pinned: spec.validation.pins is not supported"
-  - "Warning HTTPRoute infra/some UnsupportedField: This version does not know spec.rules[0].sessionPersistence.idleTimeout: what is asked for there is not done"
+  - "Warning HTTPRoute infra/some UnsupportedField: This version does not support spec.rules[0].sessionPersistence.idleTimeout; the setting is ignored"
   - "Warning HTTPRoute infra/some UnsupportedFilter: Dropped Rule 1: matches[0].cookies is not supported; Rule 2: matches[0].headers[0].unless is not supported; Rule 3: filters[0].externalAuth.required is not supported; Rule 4: backendRefs[0].filters[0].requestHeaderModifier.rename is not supported"
-  - "Warning ListenerSet infra/kept-out Rejected: spec.allowedListeners of Gateway infra/edge does not allow ListenerSets of this namespace"
+  - "Warning ListenerSet infra/kept-out Rejected: spec.allowedListeners of Gateway infra/edge does not allow ListenerSets from this namespace"
   - "Warning TCPRoute infra/bytes UnsupportedFilter: Dropped Rule 0: matches is not supported"
-  - "Warning TricksterCachePolicy infra/later UnsupportedField: This version does not know spec.colour: what is asked for there is not done"
-  - "Warning XBackendTrafficPolicy infra/later UnsupportedField: This version does not know spec.colour: what is asked for there is not done"
+  - "Warning TricksterCachePolicy infra/later UnsupportedField: This version does not support spec.colour; the setting is ignored"
+  - "Warning XBackendTrafficPolicy infra/later UnsupportedField: This version does not support spec.colour; the setting is ignored"

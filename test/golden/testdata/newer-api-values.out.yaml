@@ -343,8 +343,8 @@ statuses:
     generation: 1
     shape: gateway
     conditions:
-      - "Accepted True ListenersNotValid: Listeners quantum, mostly, quic are not valid, the others are served"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Accepted True ListenersNotValid: Listeners quantum, mostly, quic are invalid, and the others are served; see the listener conditions"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -356,9 +356,9 @@ statuses:
         attachedRoutes: 2
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
       - name: friends
@@ -366,9 +366,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:8080
       - name: quantum
@@ -376,27 +376,27 @@ statuses:
         attachedRoutes: 0
         conditions:
           - 'Accepted False UnsupportedValue: tls.mode "Quantum" is not supported'
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False Invalid: The listener is not valid, so it is not served"
+          - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
         sockets: []
       - name: mostly
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
           - 'Accepted False UnsupportedValue: spec.tls.frontend of the Gateway: mode "AllowMostly" is not supported'
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False Invalid: The listener is not valid, so it is not served"
+          - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
         sockets: []
       - name: quic
         supportedKinds: ""
         attachedRoutes: 0
         conditions:
           - "Accepted False UnsupportedProtocol: Protocol HTTP3 is not supported"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False Invalid: The listener is not valid, so it is not served"
+          - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
         sockets: []
     attachedListenerSets: 0
   - object: GatewayClass lab
@@ -450,21 +450,21 @@ statuses:
     generation: 1
     shape: listenerset
     conditions:
-      - "Accepted False NotAllowed: spec.allowedListeners of Gateway infra/edge does not allow ListenerSets of this namespace"
-      - "Programmed False NotAllowed: The ListenerSet is not allowed, so it is not served"
+      - "Accepted False NotAllowed: spec.allowedListeners of Gateway infra/edge does not allow ListenerSets from this namespace"
+      - "Programmed False NotAllowed: The ListenerSet is not served because the Gateway does not allow it"
     listeners:
       - name: http
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False Invalid: The listener is not valid, so it is not served"
+          - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
         sockets: []
 events:
   - 'Warning BackendTLSPolicy infra/strange Invalid: spec.validation.subjectAltNames: type "Email" is not supported'
-  - "Warning GRPCRoute infra/rpc PathConflict: A match of spec.rules[3] is that of spec.rules[0], which is served instead"
+  - "Warning GRPCRoute infra/rpc PathConflict: A match in spec.rules[3] duplicates one of spec.rules[0], which takes precedence"
   - 'Warning GRPCRoute infra/rpc Rejected: spec.rules[0].backendRefs[0]: Service infra/v1 port 80: BackendTLSPolicy infra/strange: spec.validation.subjectAltNames: type "Email" is not supported; spec.rules[1].backendRefs[0]: Service infra/v1 port 80: BackendTLSPolicy infra/strange: spec.validation.subjectAltNames: type "Email" is not supported; spec.rules[2].backendRefs[0]: Service infra/v1 port 80: BackendTLSPolicy infra/strange: spec.validation.subjectAltNames: type "Email" is not supported; spec.rules[3].backendRefs[0]: Service infra/v1 port 80: BackendTLSPolicy infra/strange: spec.validation.subjectAltNames: type "Email" is not supported'
   - 'Warning GRPCRoute infra/rpc UnsupportedFilter: Dropped Rule 0: matches[0].method.type: "Prefix" is not supported; Rule 1: matches[0].headers[a].type: "Present" is not supported; Rule 2: filters: type "Transcode" is not supported'
   - 'Warning Gateway infra/edge Rejected: Listener mostly: spec.tls.frontend of the Gateway: mode "AllowMostly" is not supported'
@@ -477,4 +477,4 @@ events:
   - 'Warning HTTPRoute infra/friend Rejected: spec.rules[0].backendRefs[0]: Service infra/v1 port 80: BackendTLSPolicy infra/strange: spec.validation.subjectAltNames: type "Email" is not supported'
   - 'Warning HTTPRoute infra/some Rejected: spec.rules[0].backendRefs[0]: Service infra/v1 port 80: BackendTLSPolicy infra/strange: spec.validation.subjectAltNames: type "Email" is not supported; spec.rules[1].backendRefs[0]: Service infra/v1 port 80: BackendTLSPolicy infra/strange: spec.validation.subjectAltNames: type "Email" is not supported; spec.rules[2].backendRefs[0]: Service infra/v1 port 80: BackendTLSPolicy infra/strange: spec.validation.subjectAltNames: type "Email" is not supported; spec.rules[3].backendRefs[0]: Service infra/v1 port 80: BackendTLSPolicy infra/strange: spec.validation.subjectAltNames: type "Email" is not supported; spec.rules[4].backendRefs[0]: Service infra/v1 port 80: BackendTLSPolicy infra/strange: spec.validation.subjectAltNames: type "Email" is not supported; spec.rules[5].backendRefs[0]: Service infra/v1 port 80: BackendTLSPolicy infra/strange: spec.validation.subjectAltNames: type "Email" is not supported; spec.rules[6].backendRefs[0]: Service infra/v1 port 80: BackendTLSPolicy infra/strange: spec.validation.subjectAltNames: type "Email" is not supported; spec.rules[9].backendRefs[0]: Service infra/v1 port 80: BackendTLSPolicy infra/strange: spec.validation.subjectAltNames: type "Email" is not supported; spec.rules[10].backendRefs[0]: Service infra/v1 port 80: BackendTLSPolicy infra/strange: spec.validation.subjectAltNames: type "Email" is not supported; spec.rules[11].backendRefs[0]: Service infra/v1 port 80: BackendTLSPolicy infra/strange: spec.validation.subjectAltNames: type "Email" is not supported; spec.rules[11].filters[0].backendRef: Service infra/v1 port 80: BackendTLSPolicy infra/strange: spec.validation.subjectAltNames: type "Email" is not supported; spec.rules[12].backendRefs[0]: Service infra/v1 port 80: BackendTLSPolicy infra/strange: spec.validation.subjectAltNames: type "Email" is not supported'
   - 'Warning HTTPRoute infra/some UnsupportedFilter: Dropped Rule 1: matches[0].method: "QUERY" is not supported; Rule 2: matches[0].path.type: "Glob" is not supported; Rule 3: matches[0].headers[X-A].type: "Present" is not supported; Rule 4: matches[0].queryParams[q].type: "Present" is not supported; Rule 5: filters: type "Captcha" is not supported; Rule 6: backendRefs[0].filters: type "Captcha" is not supported; Rule 7: filters: RequestRedirect: "gopher" is not supported; Rule 8: filters: RequestRedirect: "309" is not supported; Rule 9: filters: URLRewrite: "ReplaceSuffix" is not supported; Rule 10: filters: CORS: "QUERY" is not supported; Rule 11: filters: ExternalAuth: "SOAP" is not supported; Rule 12: sessionPersistence: "Fingerprint" is not supported'
-  - "Warning ListenerSet infra/more Rejected: spec.allowedListeners of Gateway infra/edge does not allow ListenerSets of this namespace"
+  - "Warning ListenerSet infra/more Rejected: spec.allowedListeners of Gateway infra/edge does not allow ListenerSets from this namespace"

@@ -148,7 +148,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -160,9 +160,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:8084
     attachedListenerSets: 0
@@ -171,7 +171,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -183,9 +183,9 @@ statuses:
         attachedRoutes: 1
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
       - name: all
@@ -193,9 +193,9 @@ statuses:
         attachedRoutes: 1
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:8080
       - name: red
@@ -203,9 +203,9 @@ statuses:
         attachedRoutes: 1
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:8081
       - name: grpc
@@ -213,9 +213,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:8082
       - name: host
@@ -223,9 +223,9 @@ statuses:
         attachedRoutes: 1
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:8083
     attachedListenerSets: 0
@@ -310,7 +310,7 @@ statuses:
           sectionName: host
         controllerName: trickstercache.org/gateway-controller
         conditions:
-          - "Accepted False NoMatchingListenerHostname: No hostname of spec.hostnames (example.test, other.test) matches a listener of the parent"
+          - "Accepted False NoMatchingListenerHostname: No hostname in spec.hostnames (example.test, other.test) matches a listener of the parent"
           - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
   - object: HTTPRoute infra/no-such-port
     generation: 1
@@ -373,7 +373,7 @@ events:
   - "Warning HTTPRoute blue-team/namespace-not-allowed Rejected: parentRefs: listeners http do not allow HTTPRoutes of namespace blue-team"
   - "Warning HTTPRoute blue-team/namespace-not-allowed Rejected: parentRefs: listeners red do not allow HTTPRoutes of namespace blue-team"
   - "Warning HTTPRoute infra/kind-not-allowed Rejected: parentRefs: listeners grpc take GRPCRoutes by protocol and allowedRoutes.kinds, not HTTPRoutes"
-  - "Warning HTTPRoute infra/no-common-hostname Rejected: No hostname of spec.hostnames (example.test, other.test) matches a listener of the parent"
+  - "Warning HTTPRoute infra/no-common-hostname Rejected: No hostname in spec.hostnames (example.test, other.test) matches a listener of the parent"
   - "Warning HTTPRoute infra/no-such-port Rejected: parentRefs: Gateway edge has no listener with port 81"
   - "Warning HTTPRoute infra/no-such-section Rejected: parentRefs: Gateway edge has no listener with name nowhere"
   - "Warning HTTPRoute infra/section-and-port-disagree Rejected: parentRefs: Gateway edge has no listener with name all and port 80"

@@ -66,7 +66,7 @@ configuration:
               filters: []
               refusal:
                 status: 500
-                reason: 'spec.rules[1].backendRefs[0]: Widget of group "example.net" is no backend, only a core Service is'
+                reason: 'spec.rules[1].backendRefs[0]: Widget of group "example.net" is not a supported backend; use a core Service'
           timeouts: {}
         - index: 2
           matches:
@@ -81,7 +81,7 @@ configuration:
               filters: []
               refusal:
                 status: 500
-                reason: 'spec.rules[2].backendRefs[0]: ServiceImport of group "multicluster.x-k8s.io" is no backend, only a core Service is'
+                reason: 'spec.rules[2].backendRefs[0]: ServiceImport of group "multicluster.x-k8s.io" is not a supported backend; use a core Service'
           timeouts: {}
         - index: 3
           matches:
@@ -141,7 +141,7 @@ configuration:
               filters: []
               refusal:
                 status: 500
-                reason: "spec.rules[6].backendRefs[0]: Service infra/external is of type ExternalName, whose name may lead past every ReferenceGrant: use a Service without a selector, and an EndpointSlice with the addresses"
+                reason: "spec.rules[6].backendRefs[0]: Service infra/external is of type ExternalName, which could bypass ReferenceGrants: use a Service without a selector and an EndpointSlice with the addresses"
           timeouts: {}
         - index: 7
           matches:
@@ -206,7 +206,7 @@ configuration:
               filters: []
               refusal:
                 status: 500
-                reason: 'spec.rules[0].backendRefs[0]: Widget of group "example.net" is no backend, only a core Service is'
+                reason: 'spec.rules[0].backendRefs[0]: Widget of group "example.net" is not a supported backend; use a core Service'
           timeouts: {}
   upstreams:
     - key: Service/infra/v1/80
@@ -218,7 +218,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -230,9 +230,9 @@ statuses:
         attachedRoutes: 3
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
     attachedListenerSets: 0
@@ -252,7 +252,7 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted True Accepted: The route is accepted"
-          - 'ResolvedRefs False BackendNotFound: spec.rules[0].backendRefs[1]: Service infra/ghost does not exist; spec.rules[1].backendRefs[0]: Widget of group "example.net" is no backend, only a core Service is; spec.rules[2].backendRefs[0]: ServiceImport of group "multicluster.x-k8s.io" is no backend, only a core Service is; spec.rules[3].backendRefs[0]: Service infra/v1 has no port 81; spec.rules[4].backendRefs[0]: no ReferenceGrant in namespace web permits Service web/v1; spec.rules[5].backendRefs[0]: no ReferenceGrant in namespace web permits Widget web/ghost; spec.rules[6].backendRefs[0]: Service infra/external is of type ExternalName, whose name may lead past every ReferenceGrant: use a Service without a selector, and an EndpointSlice with the addresses'
+          - 'ResolvedRefs False BackendNotFound: spec.rules[0].backendRefs[1]: Service infra/ghost does not exist; spec.rules[1].backendRefs[0]: Widget of group "example.net" is not a supported backend; use a core Service; spec.rules[2].backendRefs[0]: ServiceImport of group "multicluster.x-k8s.io" is not a supported backend; use a core Service; spec.rules[3].backendRefs[0]: Service infra/v1 has no port 81; spec.rules[4].backendRefs[0]: no ReferenceGrant in namespace web permits Service web/v1; spec.rules[5].backendRefs[0]: no ReferenceGrant in namespace web permits Widget web/ghost; spec.rules[6].backendRefs[0]: Service infra/external is of type ExternalName, which could bypass ReferenceGrants: use a Service without a selector and an EndpointSlice with the addresses'
   - object: HTTPRoute infra/grant-only
     generation: 1
     shape: route
@@ -278,10 +278,10 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted True Accepted: The route is accepted"
-          - 'ResolvedRefs False InvalidKind: spec.rules[0].backendRefs[0]: Widget of group "example.net" is no backend, only a core Service is'
+          - 'ResolvedRefs False InvalidKind: spec.rules[0].backendRefs[0]: Widget of group "example.net" is not a supported backend; use a core Service'
 events:
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute infra/bad-backends NoEndpoints: Service infra/v1 has no ready endpoint for port 80, its share answers 503"
-  - 'Warning HTTPRoute infra/bad-backends ServiceNotFound: spec.rules[0].backendRefs[1]: Service infra/ghost does not exist; spec.rules[1].backendRefs[0]: Widget of group "example.net" is no backend, only a core Service is; spec.rules[2].backendRefs[0]: ServiceImport of group "multicluster.x-k8s.io" is no backend, only a core Service is; spec.rules[3].backendRefs[0]: Service infra/v1 has no port 81; spec.rules[4].backendRefs[0]: no ReferenceGrant in namespace web permits Service web/v1; spec.rules[5].backendRefs[0]: no ReferenceGrant in namespace web permits Widget web/ghost; spec.rules[6].backendRefs[0]: Service infra/external is of type ExternalName, whose name may lead past every ReferenceGrant: use a Service without a selector, and an EndpointSlice with the addresses'
+  - "Warning HTTPRoute infra/bad-backends NoEndpoints: Service infra/v1 has no ready endpoint for port 80; its share of requests gets 503"
+  - 'Warning HTTPRoute infra/bad-backends ServiceNotFound: spec.rules[0].backendRefs[1]: Service infra/ghost does not exist; spec.rules[1].backendRefs[0]: Widget of group "example.net" is not a supported backend; use a core Service; spec.rules[2].backendRefs[0]: ServiceImport of group "multicluster.x-k8s.io" is not a supported backend; use a core Service; spec.rules[3].backendRefs[0]: Service infra/v1 has no port 81; spec.rules[4].backendRefs[0]: no ReferenceGrant in namespace web permits Service web/v1; spec.rules[5].backendRefs[0]: no ReferenceGrant in namespace web permits Widget web/ghost; spec.rules[6].backendRefs[0]: Service infra/external is of type ExternalName, which could bypass ReferenceGrants: use a Service without a selector and an EndpointSlice with the addresses'
   - "Warning HTTPRoute infra/grant-only Rejected: spec.rules[0].backendRefs[0]: no ReferenceGrant in namespace web permits Service web/v1"
-  - 'Warning HTTPRoute infra/kind-only Rejected: spec.rules[0].backendRefs[0]: Widget of group "example.net" is no backend, only a core Service is'
+  - 'Warning HTTPRoute infra/kind-only Rejected: spec.rules[0].backendRefs[0]: Widget of group "example.net" is not a supported backend; use a core Service'

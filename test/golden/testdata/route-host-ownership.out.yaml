@@ -144,7 +144,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -156,9 +156,9 @@ statuses:
         attachedRoutes: 3
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
       - name: delegated
@@ -166,9 +166,9 @@ statuses:
         attachedRoutes: 1
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
     attachedListenerSets: 0
@@ -176,8 +176,8 @@ statuses:
     generation: 1
     shape: gateway
     conditions:
-      - "Accepted True ListenersNotValid: Listeners late are not valid, the others are served"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Accepted True ListenersNotValid: Listeners late are invalid, and the others are served; see the listener conditions"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -189,28 +189,28 @@ statuses:
         attachedRoutes: 1
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
       - name: late
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
-          - "Accepted False HostnameConflict: Hostname first.test belongs to a Gateway of namespace infra"
-          - "Conflicted True HostnameConflict: Hostname first.test belongs to a Gateway of namespace infra"
+          - "Accepted False HostnameConflict: Hostname first.test belongs to a Gateway in namespace infra"
+          - "Conflicted True HostnameConflict: Hostname first.test belongs to a Gateway in namespace infra"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed False HostnameConflict: Hostname first.test belongs to a Gateway of namespace infra"
+          - "Programmed False HostnameConflict: Hostname first.test belongs to a Gateway in namespace infra"
         sockets: []
       - name: free
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
     attachedListenerSets: 0
@@ -300,7 +300,7 @@ statuses:
           sectionName: late
         controllerName: trickstercache.org/gateway-controller
         conditions:
-          - "Accepted False HostnameConflict: Hostname first.test goes with listener late: Hostname first.test belongs to a Gateway of namespace infra"
+          - "Accepted False HostnameConflict: Hostname first.test is unavailable on listener late: Hostname first.test belongs to a Gateway in namespace infra"
           - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
   - object: HTTPRoute red/through-another-gateway
     generation: 1
@@ -331,10 +331,10 @@ statuses:
           - "Accepted False NotAllowedByListeners: Hostname a.blue.test is under *.blue.test, which another namespace owns"
           - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
 events:
-  - "Warning Gateway red/of-red HostnameConflict: Listener late: Hostname first.test belongs to a Gateway of namespace infra"
+  - "Warning Gateway red/of-red HostnameConflict: Listener late: Hostname first.test belongs to a Gateway in namespace infra"
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
   - "Warning HTTPRoute red/loses-all HostnameConflict: Hostname first.test belongs to the routes of namespace blue"
   - "Warning HTTPRoute red/loses-some HostnameConflict: Hostname first.test belongs to the routes of namespace blue"
-  - "Warning HTTPRoute red/on-the-late-listener HostnameConflict: Hostname first.test goes with listener late: Hostname first.test belongs to a Gateway of namespace infra"
-  - "Warning HTTPRoute red/through-another-gateway HostnameConflict: Hostname first.test belongs to a Gateway of namespace infra"
+  - "Warning HTTPRoute red/on-the-late-listener HostnameConflict: Hostname first.test is unavailable on listener late: Hostname first.test belongs to a Gateway in namespace infra"
+  - "Warning HTTPRoute red/through-another-gateway HostnameConflict: Hostname first.test belongs to a Gateway in namespace infra"
   - "Warning HTTPRoute red/under-a-wildcard HostnameConflict: Hostname a.blue.test is under *.blue.test, which another namespace owns"

@@ -103,7 +103,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -115,9 +115,9 @@ statuses:
         attachedRoutes: 3
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
       - name: exact
@@ -125,9 +125,9 @@ statuses:
         attachedRoutes: 2
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:8080
     attachedListenerSets: 0
@@ -146,7 +146,7 @@ statuses:
           name: edge
         controllerName: trickstercache.org/gateway-controller
         conditions:
-          - "Accepted False NoMatchingListenerHostname: No hostname of spec.hostnames (example.test) matches a listener of the parent"
+          - "Accepted False NoMatchingListenerHostname: No hostname in spec.hostnames (example.test) matches a listener of the parent"
           - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
   - object: HTTPRoute infra/catch-all
     generation: 1
@@ -190,7 +190,7 @@ statuses:
           - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
 events:
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute infra/apex Rejected: No hostname of spec.hostnames (example.test) matches a listener of the parent"
-  - "Warning HTTPRoute infra/several PathConflict: A match of spec.rules[0] is that of the older HTTPRoute infra/catch-all on host *.example.test, which is served instead"
-  - "Warning HTTPRoute infra/wider PathConflict: A match of spec.rules[0] is that of the older HTTPRoute infra/catch-all on host *.example.test, which is served instead"
-  - "Warning HTTPRoute infra/wider PathConflict: A match of spec.rules[0] is that of the older HTTPRoute infra/catch-all on host app.example.test, which is served instead"
+  - "Warning HTTPRoute infra/apex Rejected: No hostname in spec.hostnames (example.test) matches a listener of the parent"
+  - "Warning HTTPRoute infra/several PathConflict: A match in spec.rules[0] duplicates one of the older HTTPRoute infra/catch-all on host *.example.test, which takes precedence"
+  - "Warning HTTPRoute infra/wider PathConflict: A match in spec.rules[0] duplicates one of the older HTTPRoute infra/catch-all on host *.example.test, which takes precedence"
+  - "Warning HTTPRoute infra/wider PathConflict: A match in spec.rules[0] duplicates one of the older HTTPRoute infra/catch-all on host app.example.test, which takes precedence"

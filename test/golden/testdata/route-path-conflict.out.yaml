@@ -156,7 +156,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -168,9 +168,9 @@ statuses:
         attachedRoutes: 3
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
     attachedListenerSets: 0
@@ -219,7 +219,7 @@ statuses:
           - "ResolvedRefs False BackendNotFound: spec.rules[0].backendRefs[0]: Service infra/web does not exist; spec.rules[1].backendRefs[0]: Service infra/web does not exist"
 events:
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute infra/newer PathConflict: A match of spec.rules[0] is that of the older HTTPRoute infra/older on host a.test, which is served instead"
-  - "Warning HTTPRoute infra/newer PathConflict: A match of spec.rules[1] is that of the older HTTPRoute infra/older on host a.test, which is served instead"
-  - "Warning HTTPRoute infra/twice PathConflict: A match of spec.rules[1] is that of spec.rules[0], which is served instead"
+  - "Warning HTTPRoute infra/newer PathConflict: A match in spec.rules[0] duplicates one of the older HTTPRoute infra/older on host a.test, which takes precedence"
+  - "Warning HTTPRoute infra/newer PathConflict: A match in spec.rules[1] duplicates one of the older HTTPRoute infra/older on host a.test, which takes precedence"
+  - "Warning HTTPRoute infra/twice PathConflict: A match in spec.rules[1] duplicates one of spec.rules[0], which takes precedence"
   - "Warning HTTPRoute infra/twice ServiceNotFound: spec.rules[0].backendRefs[0]: Service infra/web does not exist; spec.rules[1].backendRefs[0]: Service infra/web does not exist"

@@ -171,7 +171,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -183,9 +183,9 @@ statuses:
         attachedRoutes: 5
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
     attachedListenerSets: 0
@@ -248,9 +248,9 @@ statuses:
 events:
   - "Warning GRPCRoute infra/wrong-kind Rejected: spec.rules[0].backendRefs[0]: no ReferenceGrant in namespace http-only permits Service http-only/v1"
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute infra/mirror NoEndpoints: Service infra/v1 has no ready endpoint for port 80, its share answers 503"
+  - "Warning HTTPRoute infra/mirror NoEndpoints: Service infra/v1 has no ready endpoint for port 80; its share of requests gets 503"
   - "Warning HTTPRoute infra/mirror Rejected: spec.rules[0].filters[0].backendRef: no ReferenceGrant in namespace near permits Service near/v1"
-  - "Warning HTTPRoute infra/nested NoEndpoints: Service http-only/v1 has no ready endpoint for port 80, its share answers 503"
-  - "Warning HTTPRoute infra/nested NoEndpoints: Service infra/v1 has no ready endpoint for port 80, its share answers 503"
-  - "Warning HTTPRoute infra/permitted NoEndpoints: Service http-only/v1 has no ready endpoint for port 80, its share answers 503"
+  - "Warning HTTPRoute infra/nested NoEndpoints: Service http-only/v1 has no ready endpoint for port 80; its share of requests gets 503"
+  - "Warning HTTPRoute infra/nested NoEndpoints: Service infra/v1 has no ready endpoint for port 80; its share of requests gets 503"
+  - "Warning HTTPRoute infra/permitted NoEndpoints: Service http-only/v1 has no ready endpoint for port 80; its share of requests gets 503"
   - "Warning HTTPRoute infra/wrong-name Rejected: spec.rules[0].backendRefs[0]: no ReferenceGrant in namespace http-only permits Service http-only/v2"

@@ -78,7 +78,7 @@ configuration:
                 filters: []
                 refusal:
                   status: 500
-                  reason: 'spec.rules[0].backendRefs[0]: Widget of group "example.net" is no backend, only a core Service is'
+                  reason: 'spec.rules[0].backendRefs[0]: Widget of group "example.net" is not a supported backend; use a core Service'
   virtualHosts:
     - key: tcp/[::]:443|web.test|web.test
       hostname: web.test
@@ -145,8 +145,8 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
-      - "ResolvedRefs False ListenersNotResolved: References of listeners kinds are not resolved"
+      - "Programmed True Programmed: The Gateway is programmed"
+      - "ResolvedRefs False ListenersNotResolved: Listeners kinds have unresolved references; see the listener conditions"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
       - type: IPAddress
@@ -157,9 +157,9 @@ statuses:
         attachedRoutes: 2
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:443
       - name: end
@@ -167,10 +167,10 @@ statuses:
         attachedRoutes: 1
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
-          - "OverlappingTLSConfig True OverlappingCertificates: The certificate overlaps with that of other listeners on the port in end.test, misdirected requests answer 421"
+          - "Programmed True Programmed: The listener is programmed"
+          - "OverlappingTLSConfig True OverlappingCertificates: The certificate shares end.test with other listeners on this port; misdirected requests get 421"
         sockets:
           - tcp/[::]:443
       - name: web
@@ -178,10 +178,10 @@ statuses:
         attachedRoutes: 1
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
-          - "OverlappingTLSConfig True OverlappingCertificates: The certificate overlaps with that of other listeners on the port in end.test, misdirected requests answer 421"
+          - "Programmed True Programmed: The listener is programmed"
+          - "OverlappingTLSConfig True OverlappingCertificates: The certificate shares end.test with other listeners on this port; misdirected requests get 421"
         sockets:
           - tcp/[::]:443
       - name: kinds
@@ -189,9 +189,9 @@ statuses:
         attachedRoutes: 1
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
-          - "ResolvedRefs False InvalidRouteKinds: allowedRoutes.kinds: protocol TLS does not carry TCPRoute"
-          - "Programmed True Programmed: The listener is served"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
+          - "ResolvedRefs False InvalidRouteKinds: allowedRoutes.kinds: protocol TLS does not support TCPRoute"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:8443
     attachedListenerSets: 0
@@ -239,7 +239,7 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted True Accepted: The route is accepted"
-          - 'ResolvedRefs False InvalidKind: spec.rules[0].backendRefs[0]: Widget of group "example.net" is no backend, only a core Service is'
+          - 'ResolvedRefs False InvalidKind: spec.rules[0].backendRefs[0]: Widget of group "example.net" is not a supported backend; use a core Service'
   - object: TLSRoute infra/newer
     generation: 1
     shape: route
@@ -266,7 +266,7 @@ statuses:
           sectionName: end
         controllerName: trickstercache.org/gateway-controller
         conditions:
-          - "Accepted False NoMatchingListenerHostname: No hostname of spec.hostnames (x.test) matches a listener of the parent"
+          - "Accepted False NoMatchingListenerHostname: No hostname in spec.hostnames (x.test) matches a listener of the parent"
           - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
   - object: TLSRoute infra/older
     generation: 1
@@ -297,11 +297,11 @@ statuses:
           - "Accepted True Accepted: The route is accepted"
           - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
 events:
-  - "Warning Gateway infra/edge Rejected: Listener kinds: allowedRoutes.kinds: protocol TLS does not carry TCPRoute"
-  - "Warning Gateway infra/edge TLSSecret: Listener web: No certificate is for web.test: clients refuse to connect"
+  - "Warning Gateway infra/edge Rejected: Listener kinds: allowedRoutes.kinds: protocol TLS does not support TCPRoute"
+  - "Warning Gateway infra/edge TLSSecret: Listener web: No certificate covers web.test, so clients will reject the connection"
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
   - "Warning HTTPRoute infra/http-to-tls Rejected: parentRefs: listeners pass take TLSRoutes by protocol and allowedRoutes.kinds, not HTTPRoutes"
-  - "Warning HTTPRoute infra/web NoEndpoints: Service infra/v1 has no ready endpoint for port 443, its share answers 503"
-  - 'Warning TLSRoute infra/bad-backend Rejected: spec.rules[0].backendRefs[0]: Widget of group "example.net" is no backend, only a core Service is'
+  - "Warning HTTPRoute infra/web NoEndpoints: Service infra/v1 has no ready endpoint for port 443; its share of requests gets 503"
+  - 'Warning TLSRoute infra/bad-backend Rejected: spec.rules[0].backendRefs[0]: Widget of group "example.net" is not a supported backend; use a core Service'
   - "Warning TLSRoute infra/newer RouteConflict: The older TLSRoute infra/older gets all connections to a.pass.test of listener pass of Gateway infra/edge, this route none"
-  - "Warning TLSRoute infra/no-common-hostname Rejected: No hostname of spec.hostnames (x.test) matches a listener of the parent"
+  - "Warning TLSRoute infra/no-common-hostname Rejected: No hostname in spec.hostnames (x.test) matches a listener of the parent"

@@ -249,7 +249,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -261,9 +261,9 @@ statuses:
         attachedRoutes: 2
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:80
     attachedListenerSets: 0
@@ -272,7 +272,7 @@ statuses:
     shape: gateway
     conditions:
       - "Accepted True Accepted: The Gateway is accepted"
-      - "Programmed True Programmed: The Gateway is served"
+      - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     addresses:
@@ -284,9 +284,9 @@ statuses:
         attachedRoutes: 0
         conditions:
           - "Accepted True Accepted: The listener is accepted"
-          - "Conflicted False NoConflicts: The listener conflicts with no other"
+          - "Conflicted False NoConflicts: The listener has no conflicts"
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
-          - "Programmed True Programmed: The listener is served"
+          - "Programmed True Programmed: The listener is programmed"
         sockets:
           - tcp/[::]:81
     attachedListenerSets: 0
@@ -320,8 +320,8 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted True Accepted: The policy is accepted"
-          - "Effective True Effective: Requests are served as the policy says"
-          - "ResolvedRefs True ResolvedRefs: Everything that the policy refers to is there"
+          - "Effective True Effective: The policy is in effect"
+          - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
   - object: TricksterTrafficPolicy shop/friendly
     generation: 1
     shape: policy
@@ -334,8 +334,8 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted True Accepted: The policy is accepted"
-          - "Effective True Effective: Requests are served as the policy says"
-          - "ResolvedRefs True ResolvedRefs: Everything that the policy refers to is there"
+          - "Effective True Effective: The policy is in effect"
+          - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
   - object: TricksterTrafficPolicy shop/no-bots
     generation: 1
     shape: policy
@@ -348,8 +348,8 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted True Accepted: The policy is accepted"
-          - "Effective True Effective: Requests are served as the policy says"
-          - "ResolvedRefs True ResolvedRefs: Everything that the policy refers to is there"
+          - "Effective True Effective: The policy is in effect"
+          - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
   - object: TricksterTrafficPolicy shop/no-list
     generation: 1
     shape: policy
@@ -363,7 +363,7 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted False Invalid: ConfigMap shop/missing in spec.ipACL.allowFrom does not exist"
-          - "Effective False Closed: The policy restricts access and cannot be honoured, so requests for rule broken of HTTPRoute shop/web are answered 500"
+          - "Effective False Closed: The policy restricts access but cannot be applied, so requests for rule broken of HTTPRoute shop/web get 500; see its Accepted condition"
           - "ResolvedRefs False RefNotFound: ConfigMap shop/missing in spec.ipACL.allowFrom does not exist"
       - ancestorRef:
           group: gateway.networking.k8s.io
@@ -373,7 +373,7 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted False Invalid: ConfigMap shop/missing in spec.ipACL.allowFrom does not exist"
-          - "Effective False NotAccepted: The policy is not accepted, so it does nothing"
+          - "Effective False NotAccepted: The policy is not in effect; see its Accepted condition"
           - "ResolvedRefs False RefNotFound: ConfigMap shop/missing in spec.ipACL.allowFrom does not exist"
   - object: TricksterTrafficPolicy shop/nobodys
     generation: 1
@@ -387,8 +387,8 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted False TargetNotFound: HTTPRoute shop/gone in spec.targetRefs does not exist"
-          - "Effective False NotAccepted: The policy is not accepted, so it does nothing"
-          - "ResolvedRefs True ResolvedRefs: Everything that the policy refers to is there"
+          - "Effective False NotAccepted: The policy is not in effect; see its Accepted condition"
+          - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
       - ancestorRef:
           group: gateway.networking.k8s.io
           kind: Gateway
@@ -397,8 +397,8 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted True Accepted: The policy is accepted"
-          - "Effective False NotClaimed: No route of a Gateway of this controller meets Gateway shop/idle"
-          - "ResolvedRefs True ResolvedRefs: Everything that the policy refers to is there"
+          - "Effective False NotClaimed: No route served by this controller uses Gateway shop/idle; check spec.targetRefs"
+          - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
   - object: TricksterTrafficPolicy shop/staff
     generation: 1
     shape: policy
@@ -412,8 +412,8 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted True Accepted: The policy is accepted"
-          - "Effective True Effective: Requests are served as the policy says"
-          - "ResolvedRefs True ResolvedRefs: Everything that the policy refers to is there"
+          - "Effective True Effective: The policy is in effect"
+          - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
       - ancestorRef:
           group: gateway.networking.k8s.io
           kind: GRPCRoute
@@ -422,12 +422,12 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted True Accepted: The policy is accepted"
-          - "Effective True Effective: Requests are served as the policy says"
-          - "ResolvedRefs True ResolvedRefs: Everything that the policy refers to is there"
+          - "Effective True Effective: The policy is in effect"
+          - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
 events:
-  - "Warning GRPCRoute shop/api NoEndpoints: Service shop/web has no ready endpoint for port 80, its share answers 503"
+  - "Warning GRPCRoute shop/api NoEndpoints: Service shop/web has no ready endpoint for port 80; its share of requests gets 503"
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute shop/web NoEndpoints: Service shop/pages has no ready endpoint for port 80, its share answers 503"
-  - "Warning HTTPRoute shop/web NoEndpoints: Service shop/web has no ready endpoint for port 80, its share answers 503"
+  - "Warning HTTPRoute shop/web NoEndpoints: Service shop/pages has no ready endpoint for port 80; its share of requests gets 503"
+  - "Warning HTTPRoute shop/web NoEndpoints: Service shop/web has no ready endpoint for port 80; its share of requests gets 503"
   - "Warning TricksterTrafficPolicy shop/no-list Invalid: ConfigMap shop/missing in spec.ipACL.allowFrom does not exist"
   - "Warning TricksterTrafficPolicy shop/nobodys TargetNotFound: HTTPRoute shop/gone in spec.targetRefs does not exist"

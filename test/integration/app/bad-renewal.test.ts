@@ -60,9 +60,7 @@ ${secret(first, first)}`);
     await untilStatus('"type":"Programmed","status":"True"');
     const serial = await handshake();
     gateway.apply(secret(second, first));
-    await untilStatus(
-      `The listener is served with the last good certificate (serial ${serial}, valid until `,
-    );
+    await untilStatus(`The listener is serving the last valid certificate (serial ${serial}, valid until `);
     expect(await handshake()).to.equal(serial);
 
     const late = await gateway.addReplica();

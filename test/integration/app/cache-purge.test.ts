@@ -50,6 +50,6 @@ spec:
 
     gateway.apply(purge('wrong', '{hosts: [other.test]}'));
     await until(() => status('wrong').includes('"completionTime"'), 50, 30_000);
-    expect(status('wrong')).to.contain('no route of namespace shop serves other.test');
+    expect(status('wrong')).to.contain('no route in namespace shop serves other.test');
   });
 });

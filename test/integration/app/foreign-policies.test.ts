@@ -82,7 +82,7 @@ describe('policies of other products in a cluster', () => {
     expect(events).to.have.length(1);
     expect(events[0]).to.deep.include({ type: 'Warning', reason: 'PolicyNotApplied' });
     expect(events[0]?.message).to.match(
-      /^SecurityPolicy ns\/login of gateway\.envoyproxy\.io names this HTTPRoute, but its rules do not apply here/,
+      /^SecurityPolicy ns\/login of gateway\.envoyproxy\.io targets this HTTPRoute but is not enforced/,
     );
     expect(foreignPolicyEvents(found[0] ?? [], [])).to.deep.equal([]);
     api.remove(`${POLICIES}/login`);

@@ -119,9 +119,9 @@ describe('trickster-gateway validate', () => {
     const report = validateCommand(['-'], { standardInput });
     expect(report.text).to.equal(
       [
-        'standard input:7: warning: HTTPRoute team/web: spec.parentRefs[0]: Gateway infra/gw is not in these files (named by 1 more)',
+        'standard input:7: warning: HTTPRoute team/web: spec.parentRefs[0]: Gateway infra/gw is not in these files (referenced by 1 more)',
         'standard input:9: warning: HTTPRoute team/web: spec.rules[0].backendRefs[0]: Service team/web is not in these files',
-        'standard input:18: HTTPRoute team/bad: ResolvedRefs would be False (InvalidKind): spec.rules[0].backendRefs[0]: Widget of group "" is no backend, only a core Service is',
+        'standard input:18: HTTPRoute team/bad: ResolvedRefs would be False (InvalidKind): spec.rules[0].backendRefs[0]: Widget of group "" is not a supported backend; use a core Service',
         '2 objects, 1 problem, 2 warnings',
         '',
       ].join('\n'),
@@ -176,8 +176,8 @@ spec: {targetRefs: [{kind: HTTPRoute, name: a}], authentication: {basic: {usersF
     writeFileSync(join(directory, 'policies.yaml'), `${policy('a')}---\n${policy('elsewhere')}`);
     expect(validateCommand([directory]).text.replaceAll(`${directory}/`, '')).to.equal(
       [
-        'policies.yaml:1: warning: SecurityPolicy team/a: does not apply: trickster-gateway does not read it, HTTPRoute team/a is served without it',
-        'left alone: 3 objects of other kinds (2 SecurityPolicy, 1 Deployment) and 2 documents of other programs',
+        'policies.yaml:1: warning: SecurityPolicy team/a: is not supported by trickster-gateway: HTTPRoute team/a is served without it',
+        'skipped: 3 objects of other kinds (2 SecurityPolicy, 1 Deployment) and 2 documents for other programs',
         '3 objects, no problem, 1 warning',
         '',
       ].join('\n'),

@@ -99,7 +99,7 @@ describe('a connection to the API server that dies without a word', () => {
     const quiet = new Promise<string>((resolve) => setTimeout(resolve, 1_200, 'still open'));
     expect(await Promise.race([ended, quiet])).to.equal('still open');
     firewall.forget();
-    expect(await ended).to.include('no sign of life');
+    expect(await ended).to.include('stopped responding');
     expect(await client.get('/thing')).to.deep.equal({ kind: 'Thing' });
   });
 });

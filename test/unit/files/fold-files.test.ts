@@ -147,7 +147,7 @@ spec: {targetRefs: [{kind: HTTPRoute, name: ${target}}], ipACL: {allow: ${networ
     const next = fold(NO_FILES, { 'b.yaml': route('a', 2), 'a.yaml': route('a', 1) });
     expect(httpRoute(next, 'a')?.spec.rules[0]?.backendRefs?.[0]?.port).to.equal(1);
     expect(next.problems.map(({ file, message }) => [file, message])).to.deep.equal([
-      ['b.yaml', 'is described twice: a.yaml:1 counts, remove one of them'],
+      ['b.yaml', 'is defined twice: the definition at a.yaml:1 applies; remove one of them'],
     ]);
   });
 

@@ -190,7 +190,7 @@ describe('readFiles', () => {
         name: 'an experimental kind that has graduated',
         text: 'apiVersion: gateway.networking.x-k8s.io/v1alpha1\nkind: XListenerSet\nmetadata: {name: a}\n',
         want: [
-          'a.yaml:2: XListenerSet a: kind is ListenerSet of gateway.networking.k8s.io/v1 now: change kind and apiVersion',
+          'a.yaml:2: XListenerSet a: kind is now ListenerSet in gateway.networking.k8s.io/v1: change kind and apiVersion',
         ],
       },
       {
@@ -201,25 +201,23 @@ describe('readFiles', () => {
       {
         name: 'a tab',
         text: 'kind: Service\nmetadata:\n\tname: a\n',
-        want: ['a.yaml:3: is indented with a tab: YAML takes spaces only'],
+        want: ['a.yaml:3: is indented with a tab: YAML allows only spaces'],
       },
       {
         name: 'what was copied along from a page',
         text: `\`\`\`yaml\n${ROUTE}\`\`\`\n`,
-        want: ['a.yaml:1: has a line of Markdown that begins or ends a block of code: remove it'],
+        want: ['a.yaml:1: contains a Markdown code fence: remove that line'],
       },
       {
         name: 'a template, once a file',
         text: '{{ if .a }}\nkind: {{ .b }}\n---\n{{ end }}\nkind: {{ .c }}\n',
-        want: [
-          'a.yaml:1: warning: is a template: fill it in first, with what deploys it (Helm, Kustomize, Flux, envsubst)',
-        ],
+        want: ['a.yaml:1: warning: is a template: render it first with Helm, Kustomize, Flux or envsubst'],
       },
       {
         name: 'a placeholder',
         text: `${ROUTE}  hostnames: ["\${DOMAIN}"]\n`,
         want: [
-          "a.yaml:11: warning: HTTPRoute shop/cart: spec.hostnames[0] is a template's placeholder: fill it in first, with what deploys it (Helm, Kustomize, Flux, envsubst)",
+          'a.yaml:11: warning: HTTPRoute shop/cart: spec.hostnames[0] is a template placeholder: render it first with Helm, Kustomize, Flux or envsubst',
         ],
       },
       {
@@ -260,7 +258,7 @@ describe('readFiles', () => {
         name: 'a group with a slip',
         text: 'apiVersion: gateway.networking.k8.io/v1\nkind: Gateway\n',
         want: [
-          'a.yaml:1: Gateway: apiVersion is of an unknown group, did you mean "gateway.networking.k8s.io/v1"?',
+          'a.yaml:1: Gateway: apiVersion has an unknown group, did you mean "gateway.networking.k8s.io/v1"?',
         ],
       },
       {
@@ -272,7 +270,7 @@ describe('readFiles', () => {
         name: 'a duplicate that says something else, in the order of files',
         text: `${ROUTE}---\n${ROUTE.replace('80', '81')}`,
         want: [
-          'a.yaml:12: warning: HTTPRoute shop/cart: is described twice: a.yaml:1 counts, remove one of them',
+          'a.yaml:12: warning: HTTPRoute shop/cart: is defined twice: the definition at a.yaml:1 applies; remove one of them',
         ],
       },
       {

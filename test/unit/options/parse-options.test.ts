@@ -107,7 +107,7 @@ describe('parseOptions', () => {
     [
       'class parameters that cannot be honoured',
       'kubernetes: {defaults: {timeout: 5, cache_name: big}}',
-      ['kubernetes.defaults.timeout: "5"', 'kubernetes.defaults.cache_name: "big" is not in caches'],
+      ['kubernetes.defaults.timeout: "5"', 'kubernetes.defaults.cache_name: "big" is not defined in caches'],
     ],
     ['every fault at once', 'mgmt: {listen_port: 99999}\nfoo: 1', ['mgmt.listen_port', 'foo: unknown key']],
   ];

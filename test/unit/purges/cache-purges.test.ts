@@ -81,7 +81,7 @@ describe('CachePurges', () => {
     expect(reported[0]).to.have.property('result', 'Refused');
     expect(reported[0])
       .to.have.property('message')
-      .that.contains('no route of namespace shop serves blog.test');
+      .that.contains('no route in namespace shop serves blog.test');
   });
 
   it('are tried again after a failure, as long as they are there', async () => {

@@ -141,7 +141,7 @@ describe('PurgeStatusWriter', () => {
     a.writer.report(PURGE, { result: 'Purged', objects: 1 });
     b.writer.report(PURGE, { result: 'Failed', message: 'Redis is gone' });
     await replicas.clock.advance(1_000);
-    expect(replicas.verdict).to.deep.equal(['False', 'Waiting', 'b tries again: Redis is gone.']);
+    expect(replicas.verdict).to.deep.equal(['False', 'Waiting', 'b is retrying: Redis is gone.']);
     replicas.names = ['a'];
     await replicas.clock.advance(1_000);
     expect(replicas.verdict).to.deep.equal(['True', 'Purged', '1 stored response removed in 1 replica.']);

@@ -50,7 +50,7 @@ describe('ClassSessionKeys', () => {
       keys.update(cluster, 'example.net/ours');
     expect(await keysOf(keys)).to.deep.equal([]);
     expect(JSON.stringify(warned)).to.match(
-      /^\[{"problem":"sticky_secret: Secret infra\/sessions is not there/,
+      /^\[{"problem":"sticky_secret: Secret infra\/sessions is missing/,
     );
     expect(warned).to.have.length(1);
   });

@@ -36,7 +36,9 @@ describe('the key of session persistence', () => {
 
   it('is refused when it is short or not there', () => {
     const short = directory.write('short', 'x'.repeat(31));
-    expect(() => sessionKeyOf(short)).to.throw(/sticky_secret_file: .*short holds 31 bytes, at least 32/);
+    expect(() => sessionKeyOf(short)).to.throw(
+      /sticky_secret_file: .*short contains 31 bytes, but at least 32/,
+    );
     expect(() => sessionKeyOf(directory.at('absent'))).to.throw(
       /sticky_secret_file: .*absent cannot be read/,
     );

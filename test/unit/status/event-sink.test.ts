@@ -61,7 +61,7 @@ describe('status/kube-event-sink', () => {
     sink.publish([], there);
     expect(recorded).to.deep.equal([
       '1 g/v1 edge Warning InvalidCertificate missing',
-      '1 g/v1 edge Normal Resolved InvalidCertificate does not apply any more',
+      '1 g/v1 edge Normal Resolved InvalidCertificate is resolved',
     ]);
   });
 
@@ -75,7 +75,7 @@ describe('status/kube-event-sink', () => {
       'Warning InvalidCertificate one',
       'Warning Rejected x',
       'Warning InvalidCertificate two',
-      'Normal Resolved Rejected does not apply any more',
+      'Normal Resolved Rejected is resolved',
     ]);
   });
 
@@ -117,7 +117,7 @@ describe('status/event-log', () => {
     log.publish([], there);
     expect(logs.map(({ level, reason, detail }) => [level, reason, detail])).to.deep.equal([
       [40, 'InvalidCertificate', 'missing'],
-      [30, 'Resolved', 'InvalidCertificate does not apply any more'],
+      [30, 'Resolved', 'InvalidCertificate is resolved'],
     ]);
     expect(log.list().map(({ at, reason }) => `${at} ${reason}`)).to.deep.equal([
       '1000 InvalidCertificate',

@@ -329,7 +329,7 @@ describe('status/status-writer', () => {
     const before = api.calls.length;
     await publish(plan('x'), bad);
     expect(api.calls.length).to.equal(before);
-    expect(logs.filter(({ msg }) => msg === 'status refused by the API server')).to.have.length(1);
+    expect(logs.filter(({ msg }) => msg === 'status update rejected by the API server')).to.have.length(1);
   });
 
   it('waits as long as the API server asks for', async () => {

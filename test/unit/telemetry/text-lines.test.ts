@@ -14,8 +14,8 @@ describe('textLine', () => {
     ],
     [
       'a problem, and where',
-      { level: 40, problem: 'a.yaml:1: b', msg: 'input problem' },
-      'warning: input problem: a.yaml:1: b',
+      { level: 40, problem: 'a.yaml:1: b', msg: 'invalid input' },
+      'warning: invalid input: a.yaml:1: b',
     ],
     [
       'an Event',

@@ -56,7 +56,7 @@ export function backendFieldProblem(spec: TricksterCachePolicy['spec']): string 
     const text = spec[field];
     const ms = text === undefined ? LEAST_SESSION_MS : parseDuration(text);
     if (ms === undefined) return `spec.${field}: "${text ?? ''}" is not a duration with a unit`;
-    if (ms < LEAST_SESSION_MS) return `spec.${field}: ${text ?? ''} is less than a second`;
+    if (ms < LEAST_SESSION_MS) return `spec.${field}: ${text ?? ''} is below the minimum of 1s`;
   }
   const problem = stickyKeyProblem(spec.sticky, spec.stickyKey);
   return problem === undefined ? undefined : `spec.stickyKey: ${problem}`;
@@ -69,7 +69,7 @@ export function stickyKeyProblem(sticky: string | undefined, key: string | undef
     return isRequestKey(key)
       ? undefined
       : `"${key}" is not client_ip, host, uri, header:NAME, cookie:NAME or query:NAME`;
-  return isToken(key) ? undefined : `"${key}" is no name of a cookie or header`;
+  return isToken(key) ? undefined : `"${key}" is not a valid cookie or header name`;
 }
 
 export function isRequestKey(text: string): boolean {

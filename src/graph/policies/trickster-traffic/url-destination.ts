@@ -38,7 +38,7 @@ function withinCluster(host: string): string {
 function findBareName(host: string, { settings }: Scope): string | undefined {
   const isBare = !host.includes('.') && !host.includes(':') && host !== 'localhost';
   return isBare && settings.allowedLocalNetworks
-    ? `"${host}" has no namespace: write ${host}.NAMESPACE.svc`
+    ? `"${host}" has no namespace: use ${host}.NAMESPACE.svc`
     : undefined;
 }
 
@@ -57,6 +57,6 @@ function findServiceFault(
   }
   // Its name may lead to a Service of any namespace.
   return scope.lookup.find('services', key)?.spec.type === 'ExternalName'
-    ? `Service ${key} is of type ExternalName: write the external name in the URL`
+    ? `Service ${key} is of type ExternalName: use the external name in the URL`
     : undefined;
 }

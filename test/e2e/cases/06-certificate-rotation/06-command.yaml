@@ -5,7 +5,7 @@ commands:
     retry: true
     timeout: 15
   - run: k get gateway secure -o jsonpath='{.status.listeners[0].conditions[?(@.type=="Programmed")].message}'
-    expect: ['last good certificate \(serial [0-9A-F]+, valid until .*, in service since 20']
+    expect: ['last valid certificate \(serial [0-9A-F]+, valid until .*, in use since 20']
   # A new pod does not have it. It gets no traffic while the others can serve what it cannot.
   - run: |
       leader=$(leader)

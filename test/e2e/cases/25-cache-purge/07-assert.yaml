@@ -6,7 +6,7 @@ status:
     - type: Complete
       status: 'False'
       reason: Refused
-      message: '~ no route of namespace .* serves shop.elsewhere.test'
+      message: '~ no route in namespace .* serves shop.elsewhere.test'
 ---
 apiVersion: trickstercache.org/v1alpha1
 kind: CachePurge

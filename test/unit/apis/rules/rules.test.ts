@@ -29,18 +29,18 @@ const httpRoute: readonly Omit<Case, 'kind'>[] = [
     name: 'a parent as a whole and a section of it',
     yaml: 'spec: {parentRefs: [{name: g}, {name: g, sectionName: a}]}',
     want: [
-      'spec.parentRefs[1] refers to the parent of parentRefs[0]: both must give a sectionName or both a port',
+      'spec.parentRefs[1] has the same parent as parentRefs[0]: both must set sectionName, or both port',
     ],
   },
   {
     name: 'rule names',
     yaml: 'spec: {rules: [{name: a}, {name: b}, {}, {}, {name: a}]}',
-    want: ['spec.rules[4].name must be unique within the route: "a" names an earlier rule'],
+    want: ['spec.rules[4].name must be unique within the route: an earlier rule is named "a"'],
   },
   {
     name: 'too many matches in all',
     yaml: `spec: {rules: [{matches: [${many(64, '{}')}]}, {matches: [${many(64, '{}')}]}, {}]}`,
-    want: ['spec.rules must not have more than 128 matches in all, not 129: split the route'],
+    want: ['spec.rules must not have more than 128 matches in total, but has 129: split the route'],
   },
   {
     name: 'a Service without port',
@@ -245,7 +245,7 @@ const others: readonly Case[] = [
     want: [
       'spec.addresses[0].value must be an IP address for type IPAddress, not "a.test"',
       'spec.addresses[1].value must be a host name for type Hostname, not "a_b"',
-      'spec.addresses[3].value must be unique: "192.0.2.1" is listed before',
+      'spec.addresses[3].value must be unique: "192.0.2.1" is already listed',
     ],
   },
   {

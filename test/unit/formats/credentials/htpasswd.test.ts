@@ -22,11 +22,11 @@ describe('lists of users with passwords', () => {
     const { users, problems } = parseHtpasswd(text, HASHES_ONLY);
     expect([...users]).to.deep.equal([]);
     expect(problems).to.deep.equal([
-      'line 1: there is no colon between user and password',
-      'line 2: there is no user before the colon',
-      'line 3: the password cannot be used: it is no hash of the formats bcrypt, apr1, SHA, SHA-256 or SHA-512 crypt',
-      'line 4: the password cannot be used: its bcrypt cost is above 14',
-      'line 5: the password cannot be used: it is no hash of the formats bcrypt, apr1, SHA, SHA-256 or SHA-512 crypt',
+      'line 1: missing colon between user and password',
+      'line 2: missing username before the colon',
+      'line 3: invalid password hash: not a bcrypt, apr1, SHA, SHA-256 crypt or SHA-512 crypt hash',
+      'line 4: invalid password hash: the bcrypt cost exceeds 14',
+      'line 5: invalid password hash: not a bcrypt, apr1, SHA, SHA-256 crypt or SHA-512 crypt hash',
     ]);
     expect(problems.join()).to.not.contain('hunter2');
   });

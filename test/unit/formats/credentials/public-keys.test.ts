@@ -18,9 +18,9 @@ describe('public keys of an issuer', () => {
   });
 
   for (const [text, problem] of [
-    ['secret words', 'it is neither a JSON Web Key Set nor PEM'],
-    ['{"kid":"a"}', 'it has no list "keys"'],
-    ['{"keys":[{"kty":"oct","k":"c2VjcmV0"}]}', 'there is no RSA, EC or OKP key in it'],
+    ['secret words', 'not a JSON Web Key Set or PEM'],
+    ['{"kid":"a"}', 'the key set has no "keys" list'],
+    ['{"keys":[{"kty":"oct","k":"c2VjcmV0"}]}', 'no RSA, EC or OKP key found'],
   ] as const) {
     it(`are none in ${text}`, () => {
       expect(publicKeysOf(text)).to.equal(problem);

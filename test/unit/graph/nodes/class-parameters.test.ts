@@ -78,7 +78,7 @@ describe('class parameters', () => {
       ok: false,
       problems: [
         { key: 'adressing', problem: 'unknown key, did you mean addressing?' },
-        { key: 'ip_acl_name', problem: '"home" is not in ip_acls of the configuration file' },
+        { key: 'ip_acl_name', problem: '"home" is not defined in ip_acls of the configuration file' },
         { key: 'timeout', problem: '"5" is not a duration with a unit, such as 30s' },
       ],
     });

@@ -52,8 +52,8 @@ describe('parseCacheSettings', () => {
   }
 
   for (const [yaml, problem] of [
-    ['cacheKeyHeaders: ["a b"]', 'spec.cacheKeyHeaders: "a b" is no header name'],
-    ['requestHeaders: {A: "x\\ny"}', 'spec.requestHeaders: the value of "A" has a control character'],
+    ['cacheKeyHeaders: ["a b"]', 'spec.cacheKeyHeaders: "a b" is not a valid header name'],
+    ['requestHeaders: {A: "x\\ny"}', 'spec.requestHeaders: the value of "A" contains a control character'],
   ] as const) {
     it(`refuses ${yaml}`, () => {
       expect(() => parse(yaml)).to.throw(problem);

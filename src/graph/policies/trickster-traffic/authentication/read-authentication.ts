@@ -75,7 +75,7 @@ class AuthenticationReader {
     const { users, problems } = Object.hasOwn(data, 'auth')
       ? parseHtpasswd(data['auth'] ?? '', rules)
       : passwordsOf(data, rules);
-    const [problem = 'there is no user in it'] = problems;
+    const [problem = 'contains no users'] = problems;
     const warning = `${field}: Secret ${this.#namespace}/${usersFrom.name}: ${problem}`;
     // Who cannot be let in by a damaged line is not let in; the others are, unless nobody is left.
     if (users.size === 0) throw new Unresolved(warning);
@@ -164,7 +164,7 @@ class AuthenticationReader {
       caFrom.kind === 'Secret' ? this.#secret(caFrom.name, place) : this.#configMap(caFrom.name, place);
     if (crl === undefined) return { ...rest, caBundle };
     if (!revocationListsOf(crl))
-      throw new Unresolved(`${place}: ca.crl of ${caFrom.name} is no revocation list in PEM`);
+      throw new Unresolved(`${place}: ca.crl of ${caFrom.name} is not a PEM-encoded CRL`);
     return { ...rest, caBundle, crl };
   }
 
