@@ -45,3 +45,7 @@ measure-scale: build ## what a change costs, by the number of routes; SIZES="100
 	@npx --no-install tsx hack/measure-scale.ts
 
 include $(wildcard mk/*.mk)
+
+.PHONY: test-nginx
+test-nginx: install ## compare snippets with nginx (Debian: nginx, libnginx-mod-http-headers-more-filter)
+	@$(NODE) --import ./hack/register-typescript.mjs test/nginx/compare.ts

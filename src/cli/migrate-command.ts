@@ -1,6 +1,7 @@
 import { stringify } from 'yaml';
 
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
+import { createLibraries } from '../app/translation/libraries.js';
 import { loadOptions } from '../options/load-options.js';
 import type { Options } from '../options/options.js';
 import type { ReadIngresses } from '../app/environment/read-ingresses.js';
@@ -48,9 +49,11 @@ export async function migrateCommand(
     paths.length === 0
       ? await fromCluster(options, loaded.kubernetes.ingress.nginxConfigMap)
       : fromFiles(paths, options.standardInput);
+  const libraries = createLibraries(Date.now);
   const migration = migrateIngresses(cluster, {
     ingress: settingsFor(loaded, cluster, options.class),
     controllerName: loaded.kubernetes.controllerName,
+    regexProblem: (pattern) => libraries.regexProblem(pattern),
     gatewayClass: options.gatewayClass,
     gatewayNamespace: options.gatewayNamespace,
     knowsSecrets,

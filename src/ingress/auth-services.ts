@@ -75,7 +75,7 @@ function closed(traits: IngressTraits, authPath: string): IngressTraits {
   const problem = {
     annotation: 'nginx.ingress.kubernetes.io/auth-url',
     type: 'invalid',
-    message: `asks ${authPath} of the same host, which no Ingress serves`,
+    message: `refers to ${authPath} on the same host, which no Ingress serves: add an Ingress for that path`,
     isGuard: true,
   } as const;
   return closedWhereUnguarded({ ...traits, problems: [...(traits.problems ?? []), problem] });

@@ -14,15 +14,23 @@ type Path = IngressHost['paths'][number];
  * The Ingresses of a class, of which canaries serve nothing themselves: their backends belong to the paths of other Ingresses
  * of their namespace that are the same. Of several for a path the first counts.
  */
-export function withCanaries<T extends ServedIngress>(members: readonly T[]): readonly T[] {
+export function withCanaries<T extends ServedIngress>(
+  members: readonly T[],
+  idleServices: ReadonlySet<string>,
+): readonly T[] {
+  if (!members.some(({ traits }) => traits.canary)) return members;
   const canaries = new Map<string, Canary>();
   for (const { ingress, hosts, traits } of members) {
     const { canary } = traits;
     if (!canary) continue;
     for (const [key, { backend }] of placesOf(ingress, hosts))
-      if (!canaries.has(key)) canaries.set(key, { ...canary, backend });
+      if (
+        !canaries.has(key) &&
+        !idleServices.has(`${ingress.metadata.namespace}/${backend.service?.name ?? ''}`)
+      )
+        canaries.set(key, { ...canary, backend });
   }
-  if (canaries.size === 0) return members;
+
   const taken = new Set(
     members
       .filter(({ traits }) => !traits.canary)
@@ -68,7 +76,7 @@ function evaluated(
   const problem = {
     annotation: 'nginx.ingress.kubernetes.io/canary',
     type: 'invalid',
-    message: `has no other Ingress of this namespace with the same host, path and path type as ${lost[1].field}`,
+    message: `has no effect on ${lost[1].field}: no other Ingress of this namespace has the same host, path and path type. Move the canary to the namespace of the main Ingress, or correct the path`,
     isGuard: false,
   } as const;
   return { ...traits, problems: [...(traits.problems ?? []), problem] };

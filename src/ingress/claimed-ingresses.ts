@@ -1,13 +1,16 @@
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
-import type { ConfigMap } from '../apis/core/index.js';
-import type { Ingress } from '../apis/ingress/index.js';
+import type { ConfigMap } from '../apis/core/config-map.js';
+import type { Ingress } from '../apis/ingress/ingress.js';
 import { keyOf } from '../apis/meta.js';
 import { DerivedMap } from '../graph/memory/derived-map.js';
 import { type Lookup, viewOf } from '../graph/memory/lookup.js';
+import { isPermitted } from '../graph/references/reference-grant.js';
 import { amendSortedArray } from '../util/collections/amend-sorted.js';
 import { changedKeys } from '../util/collections/differences.js';
-import { configMapsFor, type KnownNames, readTraits } from './annotations/read-traits.js';
-import { claimIngress, type IngressClaim } from './claim-ingress.js';
+import { readFlag } from './annotations/annotation-reader.js';
+import type { KnownNames, ReadingContext } from './annotations/dialect.js';
+import { readTraits } from './annotations/read-traits.js';
+import { type IngressClaim, claimIngress } from './claim-ingress.js';
 import { tlsWithoutSecret } from './default-certificate.js';
 import { hostsOf } from './ingress-hosts.js';
 import { nginxDefaults } from './nginx-defaults.js';
@@ -17,17 +20,21 @@ import { type IngressSettings, NGINX_CONTROLLER } from './settings.js';
 export interface ClaimedIngress extends IngressClaim, ServedIngress {
   readonly key: string;
   readonly supportsNginx: boolean;
+  /** The `namespace/name` of the Secret for its hosts that have no certificate. */
+  readonly defaultCertificate?: string;
 }
 
 interface Rows {
   readonly configMaps: ConfigMap;
-  /** One row: which of them is the default concerns everybody. */
+  /** One row, because the default class concerns every Ingress. */
   readonly classes: ClusterSnapshot['IngressClass'];
+  /** One row. Only Ingresses that refer to another namespace read it. */
+  readonly grants: ClusterSnapshot['ReferenceGrant'];
 }
 
 const ALL = '';
 
-/** The Ingresses that are ours, each read by itself. */
+/** The Ingresses that this controller serves, each read on its own. */
 export class ClaimedIngresses {
   readonly #settings: IngressSettings;
   readonly #names: KnownNames | undefined;
@@ -42,11 +49,12 @@ export class ClaimedIngresses {
     this.#names = names;
   }
 
-  /** Sorted by `namespace/name`; the same list while none of them is read otherwise. */
-  of({ Ingress, IngressClass, ConfigMap }: ClusterSnapshot): readonly ClaimedIngress[] {
+  /** Sorted by `namespace/name`. The list is the same object until one of them changes. */
+  of({ Ingress, IngressClass, ConfigMap, ReferenceGrant }: ClusterSnapshot): readonly ClaimedIngress[] {
     const byKey = this.#claims.of(Ingress, {
       configMaps: ConfigMap,
       classes: new Map([[ALL, IngressClass]]),
+      grants: new Map([[ALL, ReferenceGrant]]),
     });
     const changes = [...changedKeys(this.#byKey, byKey)].map((key) => [key, byKey.get(key)] as const);
     this.#byKey = byKey;
@@ -57,10 +65,14 @@ export class ClaimedIngresses {
     const settings = this.#settings;
     const claim = claimIngress(ingress, lookup.find('classes', ALL) ?? new Map(), settings);
     if (!claim) return undefined;
-    const supportsNginx = settings.nginxAnnotations || isOfNginx(claim, settings);
-    const traits = this.#traitsOf(ingress, supportsNginx, lookup);
+    const supportsNginx = appliesNginxAnnotations(claim, settings);
+    const traits = readTraits(ingress, supportsNginx, this.#contextOf(ingress, supportsNginx, lookup));
+    const defaultCertificate =
+      settings.defaultCertificate ?? (supportsNginx ? settings.fallbackCertificate : undefined);
+    // Only strict mode redirects clients to a self-signed certificate that the Ingress has not asked for.
+    const standIn = settings.nginxStrict === true ? defaultCertificate : settings.defaultCertificate;
     const withoutCertificate =
-      settings.defaultCertificate === undefined && traits.passesTls !== true ? tlsWithoutSecret(ingress) : [];
+      standIn === undefined && traits.passesTls !== true ? tlsWithoutSecret(ingress) : [];
     return {
       ...claim,
       key: keyOf(ingress),
@@ -68,21 +80,38 @@ export class ClaimedIngresses {
       hosts: hostsOf(ingress),
       traits,
       supportsNginx,
+      ...(defaultCertificate !== undefined && { defaultCertificate }),
       ...(withoutCertificate.length > 0 && { withoutCertificate }),
     };
   }
 
-  #traitsOf(ingress: Ingress, supportsNginx: boolean, lookup: Lookup<Rows>): ServedIngress['traits'] {
-    const { nginxConfigMap } = this.#settings;
-    const all = viewOf(lookup, 'configMaps');
-    const configMaps = supportsNginx ? configMapsFor(ingress, all) : [];
-    const nginx =
-      supportsNginx && nginxConfigMap !== undefined ? nginxDefaults(nginxConfigMap, all) : undefined;
-    return readTraits(ingress, { supportsNginx, configMaps, names: this.#names, nginx });
+  #contextOf(
+    { metadata: { namespace } }: Ingress,
+    supportsNginx: boolean,
+    lookup: Lookup<Rows>,
+  ): ReadingContext {
+    const settings = this.#settings;
+    const configMaps = viewOf(lookup, 'configMaps');
+    const key = supportsNginx ? settings.nginxConfigMap : undefined;
+    const nginx = key === undefined ? undefined : nginxDefaults(key, configMaps);
+    const referrer = { group: 'networking.k8s.io', kind: 'Ingress', namespace };
+    return {
+      namespace,
+      settings,
+      configMaps,
+      nginx,
+      names: this.#names,
+      mayReference: (target) =>
+        readFlag(nginx?.values?.['allow-cross-namespace-resources'] ?? '') === true ||
+        isPermitted(referrer, { group: '', ...target }, [...(lookup.find('grants', ALL)?.values() ?? [])]),
+    };
   }
 }
 
-/** A class that is no object, as old manifests name it, is of ingress-nginx where its classes are served. */
-function isOfNginx({ ingressClass }: IngressClaim, { controllers }: IngressSettings): boolean {
-  return ingressClass ? ingressClass.spec.controller === NGINX_CONTROLLER : controllers.has(NGINX_CONTROLLER);
+/** A class that old manifests name without an IngressClass object counts as ingress-nginx if its classes are served. */
+export function appliesNginxAnnotations({ ingressClass }: IngressClaim, settings: IngressSettings): boolean {
+  if (settings.nginxAnnotations) return true;
+  return ingressClass
+    ? ingressClass.spec.controller === NGINX_CONTROLLER
+    : settings.controllers.has(NGINX_CONTROLLER);
 }

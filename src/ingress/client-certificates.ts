@@ -59,10 +59,14 @@ function guarded<T extends ServedIngress>(member: T, owners: ReadonlySet<ServedI
 
 const WIDER = {
   message:
-    'holds for its whole host, and here for the other hosts as well: give these an Ingress of their own',
+    'applies to its whole host, and therefore to the other hosts of this Ingress too: move those to an Ingress of their own',
   isGuard: false,
 };
-const CLOSED = { message: 'holds for the whole host, and cannot be honoured here', isGuard: true };
+const CLOSED = {
+  message:
+    'applies to the whole host but cannot be applied to this Ingress: correct it, and keep the Ingresses of the host in one namespace',
+  isGuard: true,
+};
 
 function withProblem<T extends ServedIngress>(
   member: T,

@@ -60,7 +60,7 @@ export function tlsWithoutSecret({ spec }: Ingress): readonly string[] {
 
 /** What is said where there is none. */
 export const NO_DEFAULT =
-  'names no Secret, and there is no default certificate (tls.default_certificate), so its hosts are served without TLS';
+  'names no Secret, so its hosts have no valid certificate and are served without a redirect to HTTPS: set secretName, or tls.default_certificate in the configuration file';
 
 /** What lets the listeners of a namespace use a Secret of another one. */
 export function grantForDefault(

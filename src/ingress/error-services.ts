@@ -1,13 +1,17 @@
+import type { Service } from '../apis/core/service.js';
+import type { ReferenceGrant } from '../apis/gateway/reference-grant.js';
+import { GATEWAY_GROUP } from '../apis/groups.js';
+import { impliedName } from '../apis/ingress/implied-names.js';
 import { chunksOf } from '../util/collections/collections.js';
 import type { ErrorService, IngressTraits } from './annotations/ingress-traits.js';
 import type { IngressHost } from './ingress-hosts.js';
 import type { ServedIngress } from './served-ingress.js';
 import type { Services } from './tracked-objects.js';
 
-/** What the API allows of statuses for one page. */
-const MOST_STATUSES = 64;
+/** The API allows this many statuses for one page. */
+const MAX_STATUSES = 64;
 
-/** Ingresses whose errors a Service answers, with that Service as their error pages. */
+/** Turns the error Service of each Ingress into error pages of its policy. */
 export function withErrorServices<T extends ServedIngress>(
   members: readonly T[],
   services: Services,
@@ -15,45 +19,71 @@ export function withErrorServices<T extends ServedIngress>(
   if (!members.some(({ traits }) => traits.errorService)) return members;
   return members.map((member) => {
     const { errorService, problems = [] } = member.traits;
-    // What is closed answers for itself.
+    // An Ingress that fails closed keeps its own 503.
     if (!errorService || problems.some(({ isGuard }) => isGuard)) return member;
     return { ...member, traits: withPages(member, errorService, services) };
   });
 }
 
+/** Only the operator's setting can name a Service of another namespace, so the grant is implied. */
+export function errorServiceGrant({
+  ingress: { metadata },
+  traits,
+}: ServedIngress): ReferenceGrant | undefined {
+  const [namespace = metadata.namespace, name = ''] = traits.errorService?.key.split('/') ?? [];
+  if (namespace === metadata.namespace) return undefined;
+  return {
+    apiVersion: `${GATEWAY_GROUP}/v1`,
+    kind: 'ReferenceGrant',
+    metadata: { namespace, name: impliedName(`${metadata.namespace}:error-pages`) },
+    spec: {
+      from: [{ group: 'trickstercache.org', kind: 'TricksterTrafficPolicy', namespace: metadata.namespace }],
+      to: [{ group: '', kind: 'Service', name }],
+    },
+  };
+}
+
 function withPages(
   { ingress: { metadata }, hosts, traits }: ServedIngress,
-  { name, statuses, replacesBackends }: ErrorService,
+  { key, statuses, replacesBackends }: ErrorService,
   services: Services,
 ): IngressTraits {
-  const service = services.get(`${metadata.namespace}/${name}`);
-  const port = service?.spec.ports.find(({ protocol }) => protocol === 'TCP')?.port;
-  if (port === undefined || service?.spec.type === 'ExternalName') {
+  const [namespace = '', name = ''] = key.split('/');
+  const port = portOf(services.get(key));
+  if (port === undefined) {
     const problem = {
-      annotation: 'nginx.ingress.kubernetes.io/default-backend',
+      annotation: `nginx.ingress.kubernetes.io/${statuses.includes('unavailable') ? 'default-backend' : 'custom-http-errors'}`,
       type: 'invalid',
-      message: `names ${name}, which is no Service of the namespace that can be asked`,
+      message: `needs Service ${key}, which does not exist, has no TCP port or is of type ExternalName; errors are not replaced`,
       isGuard: false,
     } as const;
     return { ...traits, problems: [...(traits.problems ?? []), problem] };
   }
   const page = {
-    backendRef: { group: '', kind: 'Service', name, port },
+    backendRef: {
+      group: '',
+      kind: 'Service',
+      name,
+      port,
+      ...(namespace !== metadata.namespace && { namespace }),
+    },
     setHeaders: {
       'X-Ingress-Name': metadata.name,
       ...absentService(hosts, (absent) => !services.get(`${metadata.namespace}/${absent}`)),
     },
     ...(replacesBackends && { replaceBackends: true }),
   };
-  const pages = chunksOf(['unavailable', ...statuses], MOST_STATUSES).map((some) => ({
-    statuses: some,
-    ...page,
-  }));
+  const pages = chunksOf(statuses, MAX_STATUSES).map((some) => ({ statuses: some, ...page }));
   const errorPages = [...(traits.traffic?.errorPages ?? []), ...pages];
   return { ...traits, traffic: { ...traits.traffic, errorPages } };
 }
 
-/** A Service that is not there has no name in the engine. Only where it is the only one of the Ingress, as the page is for all paths. */
+function portOf(service: Service | undefined): number | undefined {
+  if (service?.spec.type === 'ExternalName') return undefined;
+  return service?.spec.ports.find(({ protocol }) => protocol === 'TCP')?.port;
+}
+
+/** The engine cannot name a missing Service. The page is for all paths, so this works only if they share one Service. */
 function absentService(
   hosts: readonly IngressHost[],
   isAbsent: (name: string) => boolean,

@@ -73,9 +73,9 @@ export function certificatesOf(
 type Pair = readonly [host: string, secret: string];
 
 /** A host that no rule names has the certificates of the one that it stands for, unless it has one of its own. */
-function certificatePairs({ ingress, hosts }: ServedIngress, defaultCertificate?: string): readonly Pair[] {
-  const pairs = ownPairs(ingress, defaultCertificate);
-  const others = hosts.flatMap(({ host, standsFor }) =>
+function certificatePairs(served: ServedIngress, defaultCertificate?: string): readonly Pair[] {
+  const pairs = ownPairs(served, defaultCertificate);
+  const others = served.hosts.flatMap(({ host, standsFor }) =>
     standsFor === undefined || pairs.some(([covered]) => covers(covered, host))
       ? []
       : pairs.flatMap(([covered, secret]): readonly Pair[] =>
@@ -86,14 +86,18 @@ function certificatePairs({ ingress, hosts }: ServedIngress, defaultCertificate?
 }
 
 /** An entry without hosts is for those of the rules. */
-function ownPairs({ spec }: Ingress, defaultCertificate?: string): readonly Pair[] {
+function ownPairs(
+  { ingress: { spec }, missingSecrets = [], withoutCertificate }: ServedIngress,
+  defaultCertificate?: string,
+): readonly Pair[] {
   const ruled = (spec.rules ?? []).map(({ host = '' }) => host);
   const usual = ruled.length > 0 ? ruled : [''];
-  return (spec.tls ?? []).flatMap(({ hosts = [], secretName = defaultCertificate }) =>
-    secretName === undefined
-      ? []
-      : (hosts.length > 0 ? hosts : usual).map((host): Pair => [host, secretName]),
-  );
+  return (spec.tls ?? []).flatMap(({ hosts = [], secretName }) => {
+    if (secretName === undefined && withoutCertificate) return [];
+    const secret =
+      secretName === undefined || missingSecrets.includes(secretName) ? defaultCertificate : secretName;
+    return secret === undefined ? [] : (hosts.length > 0 ? hosts : usual).map((host): Pair => [host, secret]);
+  });
 }
 
 function covers(covered: string, host: string): boolean {

@@ -17,6 +17,9 @@ export type ImpliedObject = ObjectsByKind[
   | 'TricksterCachePolicy'
   | 'BackendTLSPolicy'
   | 'TLSRoute'
+  | 'TCPRoute'
+  | 'UDPRoute'
+  | 'Secret'
   | 'ReferenceGrant'];
 
 interface OfKind {

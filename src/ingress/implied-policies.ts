@@ -4,6 +4,7 @@ import type { Ingress } from '../apis/ingress/index.js';
 import { impliedName } from '../apis/ingress/implied-names.js';
 import type { TricksterTrafficPolicy } from '../apis/policy/traffic/trickster-traffic-policy.js';
 import type { TricksterCachePolicy } from '../apis/policy/trickster-cache-policy.js';
+import { readFlag } from './annotations/annotation-reader.js';
 import type { IngressTraits } from './annotations/ingress-traits.js';
 
 export const POLICY_API_VERSION = 'trickstercache.org/v1alpha1';
@@ -65,7 +66,10 @@ const HEADERS = {
 };
 
 /** Applications believe these headers, so clients must not be the ones who write them. */
-export function impliedHeaders({ metadata }: Gateway): TricksterTrafficPolicy {
+export function impliedHeaders(
+  { metadata }: Gateway,
+  settings: Readonly<Record<string, string>>,
+): TricksterTrafficPolicy {
   const { name } = metadata;
   return {
     apiVersion: POLICY_API_VERSION,
@@ -73,6 +77,10 @@ export function impliedHeaders({ metadata }: Gateway): TricksterTrafficPolicy {
     metadata,
     spec: {
       targetRefs: [{ group: GATEWAY_GROUP, kind: 'Gateway', name }],
+      // CGI backends read `X_User` as `X-User`.
+      ...(readFlag(settings['enable-underscores-in-headers'] ?? '') !== true && {
+        nginx: { dropUnderscoreHeaders: true },
+      }),
       requestRewriter: [
         ...Object.entries(HEADERS).map((header) => ['header', 'expand', ...header]),
         // Applications behind CGI take it for the setting HTTP_PROXY (CVE-2016-5385).

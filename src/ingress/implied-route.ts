@@ -7,7 +7,7 @@ import type { Ingress, IngressBackend, IngressPath } from '../apis/ingress/index
 import { GATEWAY_NAMESPACE, impliedName, routeNameOf } from '../apis/ingress/implied-names.js';
 import { liesBelow } from '../formats/http/lies-below.js';
 import type { HttpsRedirect, IngressTraits } from './annotations/ingress-traits.js';
-import { joinFilters, joinWithServer } from './annotations/join-filters.js';
+import { joinFilters } from './annotations/join-filters.js';
 import { toBackendRef } from './backend-reference.js';
 import { withCanary } from './canary-rules.js';
 import { filtersAt } from './filters-at.js';
@@ -113,30 +113,32 @@ function rulesOf(parts: RouteParts): readonly HttpRouteRule[] {
   });
   // Everything else of the host.
   if (fallback) rules.push(toRule({ path: '/', pathType: 'Prefix', backend: fallback }, parts));
+  if (host.hasSnippetRoot === true) rules.push({ matches: [{ path: { type: 'PathPrefix', value: '/' } }] });
   if (traits.appRoot !== undefined) rules.push(toAppRoot(traits.appRoot));
   // Their headers put them first, and the others keep the places of their paths.
   return [...rules, ...chosen];
 }
 
 function toRoute(
-  { ingress: { metadata }, index, host: { host } }: RouteParts,
+  { ingress: { metadata }, index, host }: RouteParts,
   { parentRefs, rules, suffix = '' }: Served,
 ): HttpRoute {
   return {
     apiVersion: `${GATEWAY_GROUP}/v1`,
     kind: 'HTTPRoute',
     metadata: { ...metadata, name: `${routeNameOf(metadata.name, index)}${suffix}` },
-    spec: { parentRefs, ...(host !== '' && { hostnames: [host] }), rules: forOneLabel(rules, host) },
+    spec: {
+      parentRefs,
+      ...(host.host !== '' && { hostnames: [host.host] }),
+      rules: forOneLabel(rules, host),
+    },
   };
 }
 
-function toRule(
-  path: IngressPath,
-  { serviceOf, isRegexHost, traits, ingress, host }: RouteParts,
-): HttpRouteRule {
+function toRule(path: IngressPath, { serviceOf, isRegexHost, traits, ingress }: RouteParts): HttpRouteRule {
   const match = toPathMatch(path, { traits, isRegexHost });
-  const filters = host.filters ? joinWithServer(traits.filters, host.filters) : traits.filters;
-  const own = filtersAt({ ingress, backend: path.backend }, filters);
+
+  const own = filtersAt({ ingress, backend: path.backend }, traits.filters);
   const isRedirect = own.some(isRedirecting);
   const all = isRedirect ? own : [...own, ...rewriteOf(match, traits)];
   return {

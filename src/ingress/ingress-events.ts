@@ -1,6 +1,7 @@
 import { ingressOfRoute, isImplied } from '../apis/ingress/implied-names.js';
 import type { Ingress } from '../apis/ingress/index.js';
 import { objectRefOf } from '../apis/object-ref.js';
+import { describeAbsent } from '../graph/references/absence.js';
 import { type PlannedEvent, warning } from '../planning/events.js';
 import { inOrder } from '../planning/event-set.js';
 import { groupBy } from '../util/collections/collections.js';
@@ -42,7 +43,12 @@ function saidOf(
   });
 }
 
-function ownEvents({ ingress, traits, withoutCertificate = [] }: ServedIngress): readonly PlannedEvent[] {
+function ownEvents({
+  ingress,
+  traits,
+  withoutCertificate = [],
+  missingSecrets = [],
+}: ServedIngress): readonly PlannedEvent[] {
   const ref = objectRefOf('Ingress', ingress);
   return [
     ...(traits.problems ?? []).map((problem) =>
@@ -50,6 +56,13 @@ function ownEvents({ ingress, traits, withoutCertificate = [] }: ServedIngress):
         ref,
         problem.type === 'invalid' ? 'InvalidAnnotation' : 'UnsupportedAnnotation',
         describe(problem),
+      ),
+    ),
+    ...missingSecrets.map((name) =>
+      warning(
+        ref,
+        'InvalidCertificate',
+        `spec.tls: ${describeAbsent('Secret', `${ref.namespace}/${name}`)}; its hosts have the default certificate until it is created`,
       ),
     ),
     ...withoutCertificate.map((field) => warning(ref, 'InvalidCertificate', `${field} ${NO_DEFAULT}`)),
@@ -61,7 +74,7 @@ function describe({ annotation, configMap, message, isGuard }: AnnotationProblem
     configMap === undefined
       ? `metadata.annotations["${annotation}"]`
       : `ConfigMap ${configMap}${annotation === '' ? '' : `: ${annotation}`}`;
-  return `${place} ${message}${isGuard ? '; requests are answered 503 until it is mended or removed' : ''}`;
+  return `${place} ${message}${isGuard ? '. Requests get 503 until this is fixed' : ''}`;
 }
 
 /** Ingresses by the hosts that they bring certificates for; of one that lists none those of every host are its. */

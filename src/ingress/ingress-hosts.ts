@@ -1,4 +1,3 @@
-import type { HttpRouteFilter } from '../apis/gateway/http-filter.js';
 import type { Canary } from './canaries.js';
 import type { Ingress, IngressPath } from '../apis/ingress/index.js';
 
@@ -10,8 +9,10 @@ export interface IngressHost {
   readonly standsFor?: string;
   /** Clients are sent to the host that it stands for. */
   readonly isRedirected?: boolean;
-  /** Of other Ingresses, for all paths of the host. */
-  readonly filters?: readonly HttpRouteFilter[];
+  /** For an alias that is a regular expression. `host` is then a wildcard that covers it. */
+  readonly pattern?: string;
+  /** The host needs a rule for `/` without a backend, so that its server snippet sees every request. */
+  readonly hasSnippetRoot?: boolean;
 }
 
 /** A path with its place in the Ingress, for messages. */

@@ -32,11 +32,14 @@ export function hostUses(served: readonly ServedIngress[]): ReadonlyMap<string, 
 export function routesOf(
   { ingress, className, hosts, traits }: ServedIngress,
   {
+    isStrict,
     certificates,
     unsecured,
     uses,
     services,
   }: {
+    /** As in ingress-nginx, a default backend beside rules serves only the hosts of those rules. */
+    readonly isStrict: boolean;
     readonly certificates: CertificatesByHost;
     /** Hosts that have the default certificate because nobody asks for one. */
     readonly unsecured: ReadonlySet<string>;
@@ -50,7 +53,9 @@ export function routesOf(
   const { namespace } = ingress.metadata;
   // The default backend has every host, after everybody who names one.
   const all =
-    defaultBackend && !hosts.some(({ host }) => host === '') ? [...hosts, { host: '', paths: [] }] : hosts;
+    defaultBackend && !hosts.some(({ host }) => host === '' || isStrict)
+      ? [...hosts, { host: '', paths: [] }]
+      : hosts;
   // Who names a host has it, so every host is what is left of them.
   const leftOver = all.some(({ host }) => host === '')
     ? [...certificates.keys()].filter((host) => host === '' || uses.get(host) === undefined)

@@ -2,15 +2,24 @@ import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import { keyOf } from '../apis/meta.js';
 import { Memo } from '../graph/memory/memo.js';
 import type { PlannedStatuses } from '../planning/plan-statuses.js';
-import type { KnownNames } from './annotations/read-traits.js';
-import { type DefaultCertificate, keyOfDefault, SecretsWithDefault } from './default-certificate.js';
+import type { RegexCheck } from '../snippets/vocabulary.js';
+import type { KnownNames } from './annotations/dialect.js';
+import { keyOfDefault, SecretsWithDefault, type DefaultCertificate } from './default-certificate.js';
 import { IngressExpander } from './expand-ingresses.js';
 import { ingressEvents } from './ingress-events.js';
 import { IngressStatuses } from './ingress-statuses.js';
 import type { ServedIngress } from './served-ingress.js';
 import type { IngressSettings } from './settings.js';
 
-/** Lays Ingresses around a translation that knows the Gateway API alone. */
+interface Settings {
+  readonly ingress: IngressSettings;
+  readonly controllerName: string;
+  readonly names: KnownNames;
+  readonly defaultCertificate?: DefaultCertificate;
+  readonly fallbackCertificate?: DefaultCertificate;
+}
+
+/** Wraps a translation that knows only the Gateway API, so that it serves Ingresses too. */
 export class IngressTranslation {
   readonly #expander: IngressExpander;
   readonly #statuses = new IngressStatuses();
@@ -18,40 +27,42 @@ export class IngressTranslation {
   readonly #events = new Memo<PlannedStatuses['events']>();
   readonly #secrets: SecretsWithDefault;
 
-  constructor({
-    ingress,
-    controllerName,
-    names,
-    defaultCertificate,
-  }: {
-    readonly ingress: IngressSettings;
-    readonly controllerName: string;
-    readonly names: KnownNames;
-    readonly defaultCertificate?: DefaultCertificate;
-  }) {
-    const key = keyOfDefault(defaultCertificate);
-    const settings = { ...ingress, ...(key !== undefined && { defaultCertificate: key }) };
-    this.#expander = new IngressExpander(settings, controllerName, names);
-    this.#secrets = new SecretsWithDefault(defaultCertificate);
+  constructor(
+    { ingress, controllerName, names, defaultCertificate, fallbackCertificate }: Settings,
+    regexProblem: RegexCheck,
+  ) {
+    const certificate = defaultCertificate ?? fallbackCertificate;
+    const key = keyOfDefault(certificate);
+    const certificates =
+      key === undefined
+        ? {}
+        : defaultCertificate
+          ? { defaultCertificate: key }
+          : { fallbackCertificate: key };
+    this.#expander = new IngressExpander(
+      { ...ingress, ...certificates },
+      { controllerName, names, regexProblem },
+    );
+    this.#secrets = new SecretsWithDefault(certificate);
   }
 
   translate<I extends { readonly cluster: ClusterSnapshot }, T extends PlannedStatuses>(
     input: I,
     translate: (expanded: I) => T,
   ): T {
-    const { cluster, ingresses } = this.#expander.expand(input.cluster);
+    const { cluster, ingresses, implied, events: own } = this.#expander.expand(input.cluster);
     const translation = translate({
       ...input,
       cluster: ingresses.length === 0 ? cluster : this.#secrets.addTo(cluster),
     });
-    if (ingresses.length === 0) return translation;
+    if (ingresses.length + implied.length + own.length === 0) return translation;
     const served = this.#byKey.get(
       'all',
       [ingresses],
       () => new Map(ingresses.map((one) => [keyOf(one.ingress), one])),
     );
-    const events = this.#events.get('all', [translation.events, served], () =>
-      ingressEvents(translation.events, served),
+    const events = this.#events.get('all', [translation.events, served, own], () =>
+      ingressEvents([...translation.events, ...own], served),
     );
     const statuses = this.#statuses.of(translation.statuses, served);
     return { ...translation, statuses, events };

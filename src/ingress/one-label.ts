@@ -1,13 +1,17 @@
-import type { HttpRouteRule } from '../apis/gateway/index.js';
+import type { HttpRouteRule } from '../apis/gateway/http-route.js';
+import type { IngressHost } from './ingress-hosts.js';
 
 /**
- * `*.example.com` of an Ingress is for names with one more label; of a route for those with several as well. What the rest
- * asks for is not found.
+ * Narrows the rules of a wildcard host. `*.example.com` covers one label in an Ingress but several in a route, and an
+ * alias may have a pattern of its own. Other names get 404.
  */
-export function forOneLabel(rules: readonly HttpRouteRule[], host: string): readonly HttpRouteRule[] {
+export function forOneLabel(
+  rules: readonly HttpRouteRule[],
+  { host, pattern }: IngressHost,
+): readonly HttpRouteRule[] {
   if (!host.startsWith('*.')) return rules;
-  const suffix = host.slice(1).replaceAll('.', '\\.');
-  const header = { type: 'RegularExpression', name: 'Host', value: `[^.]+${suffix}(:[0-9]+)?` } as const;
+  const name = pattern === undefined ? `[^.]+${host.slice(1).replaceAll('.', '\\.')}` : `(?i:${pattern})`;
+  const header = { type: 'RegularExpression', name: 'Host', value: `${name}(:[0-9]+)?` } as const;
   return rules.map((rule) => ({
     ...rule,
     matches: rule.matches.map((match) => ({ ...match, headers: [...(match.headers ?? []), header] })),

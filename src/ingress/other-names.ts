@@ -10,18 +10,20 @@ export function withOtherNames<T extends ServedIngress>(members: readonly T[]): 
   if (pairs.length === 0 && !members.some(({ traits }) => traits.redirectsWww)) return members;
   const ruled = new Set(members.flatMap(({ hosts }) => hosts.map(({ host }) => host)));
   const aliases = groupBy(
-    pairs.filter(({ alias }) => !ruled.has(alias)),
+    pairs.filter(({ alias }) => alias.pattern !== undefined || !ruled.has(alias.host)),
     ({ host }) => host,
   );
   return members.map((member) => {
     const { hosts, traits } = member;
     const named = hosts.filter(({ host }) => host !== '');
     const served = named.flatMap(({ host, paths }) =>
-      [...new Set(aliases.get(host)?.map(({ alias }) => alias))].map((alias) => ({
-        host: alias,
-        paths,
-        standsFor: host,
-      })),
+      [...new Map(aliases.get(host)?.map(({ alias }) => [alias.pattern ?? alias.host, alias])).values()].map(
+        (alias) => ({
+          ...alias,
+          paths,
+          standsFor: host,
+        }),
+      ),
     );
     const redirected = (traits.redirectsWww === true ? named : [])
       .filter(({ host }) => !host.startsWith('*') && !ruled.has(twinOf(host)))

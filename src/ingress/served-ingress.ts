@@ -11,6 +11,8 @@ export interface ServedIngress {
   readonly certificateGuards?: readonly CertificateGuard[];
   /** Fields of `spec.tls` whose hosts have no certificate at all. */
   readonly withoutCertificate?: readonly string[];
+  /** Secrets of `spec.tls` that do not exist. Their hosts have the default certificate. */
+  readonly missingSecrets?: readonly string[];
   /** Each is a route, which is named after its place here. */
   readonly hosts: readonly IngressHost[];
 }

@@ -1,18 +1,28 @@
 /** How Ingresses are served. */
 export interface IngressSettings {
-  /** `spec.controller` of the IngressClasses that are ours. */
+  /** The `spec.controller` values of the IngressClasses to serve. */
   readonly controllers: ReadonlySet<string>;
-  /** Only Ingresses of this class are ours; also of those that name it by the old annotation and have no IngressClass. */
+  /** Serve only this class. It also covers Ingresses that name it in the legacy annotation and have no IngressClass. */
   readonly className?: string;
-  /** Whether annotations of ingress-nginx count on all Ingresses, not only on those of its classes. */
+  /** Whether annotations of ingress-nginx apply to all Ingresses, not only to those of its classes. */
   readonly nginxAnnotations: boolean;
-  /** `namespace/name` of the ConfigMap whose settings hold where annotations of ingress-nginx do. */
+  /** Whether to follow ingress-nginx where it refuses or changes requests that the gateway would serve as they are. */
+  readonly nginxStrict?: boolean;
+  /** Whether the certificate of an https `auth-url` is verified. It is by default. */
+  readonly verifiesAuthUrl?: boolean;
+  /** The ingress-nginx ConfigMap. This and the following objects are given as `namespace/name`. */
   readonly nginxConfigMap?: string;
-  /** `namespace/name` of the Secret for hosts that have none. */
+  readonly tcpServicesConfigMap?: string;
+  readonly udpServicesConfigMap?: string;
+  /** The Service with the pages of `custom-http-errors`, for Ingresses without `default-backend`. */
+  readonly defaultBackendService?: string;
+  /** The Secret for hosts that have no certificate. */
   readonly defaultCertificate?: string;
+  /** The self-signed Secret that classes of ingress-nginx use when there is no default certificate. */
+  readonly fallbackCertificate?: string;
   readonly httpPort: number;
   readonly httpsPort: number;
 }
 
-/** The controller whose annotations are supported on Ingresses of its classes. */
+/** The `spec.controller` of the IngressClasses of ingress-nginx. */
 export const NGINX_CONTROLLER = 'k8s.io/ingress-nginx';

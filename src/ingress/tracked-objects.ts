@@ -1,9 +1,11 @@
 import type { ConfigMap, Service } from '../apis/core/index.js';
+import type { Secret } from '../apis/core/secret.js';
 import { changedKeys } from '../util/collections/differences.js';
 
 /** Finds Services by `namespace/name`. */
 export type Services = Pick<TrackedObjects<Service>, 'get'>;
-/** Likewise. */
+export type Secrets = Pick<TrackedObjects<Secret>, 'get'>;
+
 export type ConfigMaps = Pick<ReadonlyMap<string, ConfigMap>, 'get'>;
 
 /** Objects by their keys, with a memory of those that somebody has asked for: changes of all others concern nobody. */

@@ -1,5 +1,6 @@
 import type { Identification, ServiceAddress } from './authentication.js';
 import type { RequestRuleContent } from './request-rule.js';
+import type { SnippetProgram } from './snippet.js';
 
 /**
  * What stands between a client and a rule: each of a rule's controls is asked, in order, before its filters and the cache. A
@@ -17,7 +18,9 @@ export type AccessControl =
   | ResponseRewriter
   | RequestMirrors
   | DirectResponse
-  | RequestRule;
+  | RequestRule
+  | NginxSnippets
+  | NginxStep;
 
 interface KeyedControl {
   /** `ip_acls/office` of the configuration file, or `ip-acl/namespace/policy`; unique, and of one `type` for ever. */
@@ -121,6 +124,19 @@ export interface ErrorPageSource {
   readonly upstream: string;
   /** What it is told besides the error. */
   readonly setHeaders: readonly { readonly name: string; readonly value: string }[];
+}
+
+/** Runs nginx snippets, before the other access controls of the same policy. */
+export interface NginxSnippets extends KeyedControl {
+  readonly type: 'snippets';
+  readonly program: SnippetProgram;
+  /** Set for a rule that redirects to the same URL over HTTPS. Rewrites and access rules apply after the redirect. */
+  readonly keepsPath: boolean;
+}
+
+/** Removes request headers with an underscore in their name, or applies `proxy_set_header` of the snippets that ran. */
+interface NginxStep extends KeyedControl {
+  readonly type: 'underscore-headers' | 'snippet-proxy-headers';
 }
 
 /** Changes requests that were let in. */

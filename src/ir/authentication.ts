@@ -1,4 +1,5 @@
 import type { SecretBytes } from '../util/secret-bytes.js';
+import type { Block } from './snippet.js';
 import type { Upstream } from './upstream.js';
 
 /** A way to find out who asks. */
@@ -87,6 +88,8 @@ export interface AuthRequest {
   /** Header of its response that names the user. */
   readonly userHeader?: string;
   readonly signIn?: SignIn;
+  /** nginx directives for the request to the service. */
+  readonly snippet?: Block;
   readonly memory?: ResponseMemory;
   /** Whether requests pass while the service does not answer. */
   readonly failOpen: boolean;

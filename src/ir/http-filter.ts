@@ -65,6 +65,8 @@ export interface Cors {
   readonly allowHeaders: readonly string[];
   readonly exposeHeaders: readonly string[];
   readonly maxAgeSeconds: number;
+  /** Respond as ingress-nginx does, rather than as the Gateway API specifies. */
+  readonly isNginxStyle?: boolean;
 }
 
 /** GEP-1494: the request waits for another service's word; every failure denies. */

@@ -42,6 +42,8 @@ export interface ListenerSettings {
   readonly maxRequestBodyBytes: number;
   /** The peer must send a PROXY protocol v1 or v2 header first. */
   readonly proxyProtocol: boolean;
+  /** `/healthz` gets 200 where no route matches it, for the probes of cloud load balancers. */
+  readonly answersHealthz?: boolean;
   /** CIDR ranges whose `Forwarded` and `X-Forwarded-*` are believed. */
   readonly trustedProxies: readonly string[];
   /** The header in which trusted proxies send the client address, in lower case. Default: `X-Forwarded-For`, then `Forwarded`. */

@@ -10,6 +10,7 @@ export const EVENT_REASONS = {
   EndpointsFailing:
     'all endpoints of a Service fail their health checks or requests; they get requests all the same',
   HostnameConflict: 'a hostname belongs to somebody who was first; the message says to whom',
+  IgnoredSetting: 'a key of an ingress-nginx ConfigMap has no effect; the message says what to use instead',
   Invalid: 'the policy has a value that cannot be used',
   InvalidAnnotation:
     'an annotation of an Ingress has a value that cannot be used; it counts as absent, and what it was to guard is closed',

@@ -15,11 +15,12 @@ export function ingressSecrets({
     const { namespace, name } = object;
     const ingress = cluster.Ingress.get(`${namespace}/${name}`);
     const named = (ingress?.spec.tls ?? []).map(({ secretName }) => secretName);
-    const annotated = OF_SECRETS.map((name) => {
-      // Those of other namespaces count for nothing.
-      const [secret, from = namespace] = (ingress?.metadata.annotations?.[name] ?? '').split('/').reverse();
-      return from === namespace ? secret : '';
-    });
-    return [...named, ...annotated].flatMap((name = '') => (name === '' ? [] : [`${namespace}/${name}`]));
+    const annotated = OF_SECRETS.map((annotation) => ingress?.metadata.annotations?.[annotation]?.trim());
+    // Whether the Ingress may use a Secret of another namespace is decided when its annotations are read.
+    return [...named, ...annotated].flatMap((secret = '') =>
+      /^([a-z0-9-]+\/)?[a-z0-9][a-z0-9.-]*$/.test(secret)
+        ? [secret.includes('/') ? secret : `${namespace}/${secret}`]
+        : [],
+    );
   });
 }

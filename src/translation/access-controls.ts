@@ -8,6 +8,7 @@ import { parseDuration } from '../util/text/duration.js';
 import { liesBelow } from '../formats/http/lies-below.js';
 import { parseSize } from '../util/text/size.js';
 import { toAuthentication } from './authentication.js';
+import { toProxyHeaderControls, toSnippetControls, toUnderscoreFilters } from './nginx-controls.js';
 import { PLAIN_TEXT, toResponse, toCopies } from './policy-responses.js';
 import { comesBack, toRewriters } from './rewriters.js';
 import { withRuleSettings } from './rule-settings.js';
@@ -18,11 +19,16 @@ function toAccessControls(
   { id, settings }: TricksterTrafficNode,
   upstreams: UpstreamNames,
 ): readonly AccessControl[] {
-  const { ipAcl, denyHeaders, authentication } = settings;
+  const { ipAcl, denyHeaders, authentication, nginx } = settings;
   const isEnough = authentication?.satisfy === 'any';
   // With `any` an address can stand for credentials. Not one that no list names: nobody would have to show any.
   const acl = ipAcl && toIpAcl(`ip-acl/${id}`, isEnough ? { default: 'deny', ...ipAcl } : ipAcl);
-  const parts = { key: `authentication/${id}`, upstreams, addresses: isEnough ? acl : undefined };
+  const parts = {
+    key: `authentication/${id}`,
+    upstreams,
+    addresses: isEnough ? acl : undefined,
+    snippet: nginx?.auth,
+  };
   return [
     ...(acl && !isEnough ? [acl] : []),
     ...(denyHeaders ? [{ key: `header-acl/${id}`, type: 'header-acl', deny: denyHeaders } as const] : []),
@@ -146,20 +152,25 @@ export function guardRules(
     // Nobody signs in to be sent elsewhere, least of all to https: the password would have been sent before.
     const isRedirect = rule.filters.some(({ type }) => type === 'redirect');
     const own = policies.flatMap((policy) => {
-      const all = toAccessControls(policy, upstreams);
+      const all = [...toSnippetControls(policy, rule), ...toAccessControls(policy, upstreams)];
       if (isRedirect) return all.filter(({ type }) => type !== 'authentication');
       return isExempt(rule, policy) ? all.flatMap(withoutCredentials) : all;
     });
     const copies = isRedirect
       ? []
       : policies.flatMap((policy) => [...toCopies(policy, upstreams), ...toResponse(policy)]);
-    const rewriters = policies.flatMap((policy) => toRewriters(policy, rule));
-    controls.push(...pages, ...own, ...copies, ...rewriters);
+    const rewriters = [
+      ...policies.flatMap((policy) => toRewriters(policy, rule)),
+      ...toProxyHeaderControls(policies),
+    ];
+    const first = toUnderscoreFilters(policies);
+    controls.push(...first, ...pages, ...own, ...copies, ...rewriters);
     const keys = (some: readonly AccessControl[]): readonly string[] => some.map(({ key }) => key);
     const sectionsOfClass = (test: (section: string) => boolean): readonly string[] =>
       ofClass.filter((key) => test(key.slice(0, key.indexOf('/'))));
     const others = new Set([PAGES, ...LAST, ...(isRedirect ? [AUTHENTICATORS] : [])]);
     const accessControls = [
+      ...keys(first),
       ...sectionsOfClass((section) => section === PAGES),
       ...keys(pages),
       ...sectionsOfClass((section) => !others.has(section)),

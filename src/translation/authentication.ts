@@ -18,6 +18,7 @@ import type {
   RequestPart,
   TokenPlace,
 } from '../ir/authentication.js';
+import type { Block } from '../ir/snippet.js';
 import { SecretBytes } from '../util/secret-bytes.js';
 import { toServiceAddress } from './service-address.js';
 import type { UpstreamNames } from './upstream-request.js';
@@ -35,6 +36,8 @@ interface AuthenticationParts {
   readonly upstreams: Pick<UpstreamNames, 'http'>;
   /** Addresses that are let in as well. */
   readonly addresses?: IpAcl | undefined;
+  /** nginx directives for the request to the service. */
+  readonly snippet?: Block | undefined;
 }
 
 /** The ways of one policy or authenticator as one control, cheap ones first. */
@@ -49,7 +52,7 @@ export function toAuthentication(
     jwt && toJwt(jwt, parts),
     basic && toBasic(basic),
     digest && { type: 'digest-auth', ...digest },
-    service && toAuthRequest(service, parts),
+    service && { ...toAuthRequest(service, parts), ...(parts.snippet && { snippet: parts.snippet }) },
   ];
   return { key, type: 'authentication', satisfy, ways: ways.filter((way) => way !== undefined) };
 }
@@ -134,6 +137,7 @@ function toAuthRequest(settings: AuthServiceSettings, parts: AuthenticationParts
     ...(userHeader !== undefined && { userHeader }),
     ...(signIn && { signIn: { url: signIn.url, parameter: signIn.parameter ?? 'rd' } }),
     ...(cache && { memory: toMemory(cache) }),
+
     failOpen: settings.failOpen ?? false,
   };
 }

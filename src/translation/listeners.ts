@@ -29,6 +29,8 @@ interface ListenerParts {
   readonly settingsOf: (socket: Socket) => ListenerSettings;
   /** For clients of HTTPS ports who ask for no name that a listener has. */
   readonly defaultServer: Server | undefined;
+  /** Restricts the default server to this port. */
+  readonly defaultServerPort?: number;
   /** How the endpoints of backends are chosen and watched. */
   readonly backends: BackendGovernance['rules'];
 }
@@ -87,7 +89,8 @@ export class ListenerWriter {
         events.push(...server.events);
         servers.set(draft.hostname, server.server);
       }
-      if (parts.defaultServer && !servers.has('') && endsHttps(servers)) servers.set('', parts.defaultServer);
+      const defaultServer = defaultServerAt(socket, parts);
+      if (defaultServer && !servers.has('') && endsHttps(servers)) servers.set('', defaultServer);
       listeners.push(this.#writeSocket(socket, servers, parts.settingsOf(socket)));
     }
     this.#memories.endGeneration();
@@ -163,4 +166,14 @@ function carriesHttp({ protocol, tls }: ListenerNode): boolean {
 
 function onlyHttp(socket: Socket): Socket {
   return { ...socket, members: socket.members.filter(carriesHttp) };
+}
+
+function defaultServerAt(
+  { publicPort }: Socket,
+  {
+    defaultServer,
+    defaultServerPort = publicPort,
+  }: Pick<ListenerParts, 'defaultServer' | 'defaultServerPort'>,
+): Server | undefined {
+  return publicPort === defaultServerPort ? defaultServer : undefined;
 }

@@ -24,12 +24,17 @@ export function withRuleSettings(
       undefined,
     );
   const [compression, redirects, wanted] = [merged('compression'), merged('redirects'), merged('telemetry')];
-  if (!compression && !redirects && !wanted) return rule;
+  const hasNginxCors = policies.some(({ settings }) => settings.nginx?.cors === true);
+  if (!compression && !redirects && !wanted && !hasNginxCors) return rule;
   // What the operator has recorded is not for the owner of a route to hide.
   const telemetry = optionalTelemetry ? wanted : { ...wanted, accessLog: true, tracing: true };
   return {
     ...rule,
-    filters: rule.filters.flatMap((filter) => amendFilter(filter, { ...redirects, ...telemetry })),
+    filters: rule.filters.flatMap((filter) =>
+      filter.type === 'cors' && hasNginxCors
+        ? [{ ...filter, isNginxStyle: true }]
+        : amendFilter(filter, { ...redirects, ...telemetry }),
+    ),
     ...(compression && compression.codings?.length !== 0 && { compression: toCompression(compression) }),
     ...(telemetry?.accessLog === false && { isUnlogged: true }),
   };

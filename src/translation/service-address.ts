@@ -18,7 +18,7 @@ export function toServiceAddress(
 }
 
 function toOutsideAddress(
-  { url: text, endpoint: checked, caBundle }: Extract<ServiceSettings, { url: string }>,
+  { url: text, endpoint: checked, caBundle, isUnverified }: Extract<ServiceSettings, { url: string }>,
   upstream: string,
 ): ServiceAddress {
   const url = new URL(text);
@@ -28,6 +28,7 @@ function toOutsideAddress(
     serverName: endpoint.address,
     subjectAltNames: [],
     ...(caBundle !== undefined && { caBundle }),
+    ...(isUnverified === true && { isUnverified }),
   };
   return {
     upstream,

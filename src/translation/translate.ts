@@ -50,6 +50,8 @@ export interface TranslationSettings extends GraphSettings {
   /** Tuning of the sockets of a port; the same object for the same port. */
   readonly listenerSettings: (port: number) => ListenerSettings;
   readonly defaultCertificate?: DefaultCertificate;
+  /** Stands in for the default certificate, for classes of ingress-nginx only. */
+  readonly fallbackCertificate?: DefaultCertificate;
   /** `healthchecks` of the configuration file, by name. */
   readonly healthChecks: ReadonlyMap<string, HealthCheck>;
   /** `healthcheck` of the configuration file. */
@@ -73,7 +75,7 @@ export type Translator = (input: TranslationInput) => Translation;
 
 export function createTranslator(settings: TranslationSettings, libraries: Libraries): Translator {
   const state = new TranslatorState(settings, libraries);
-  const ingresses = new IngressTranslation(settings);
+  const ingresses = new IngressTranslation(settings, (pattern) => libraries.regexProblem(pattern));
   const leaving = new LeavingObjects();
   return (input) =>
     ingresses.translate({ ...input, cluster: leaving.mark(input.cluster) }, (expanded) =>
@@ -130,7 +132,10 @@ class TranslatorState {
     this.#listeners = new ListenerWriter(settings);
     this.#graph = new GraphBuilder(settings, libraries);
     this.#statuses = new StatusPlanner(settings);
-    this.#defaultServers = new DefaultServers(settings.defaultCertificate, libraries);
+    this.#defaultServers = new DefaultServers(
+      settings.defaultCertificate ?? settings.fallbackCertificate,
+      libraries,
+    );
     this.#routes = new RouteWriter(libraries, settings);
   }
 
@@ -184,6 +189,7 @@ class TranslatorState {
       traitsOf: (gateway) => traits.get(gateway) ?? { routingMode: 'endpoint' },
       settingsOf: (socket) => this.#socketSettings.of(socket, addressHeader),
       defaultServer: defaultServer?.server,
+      ...(this.#settings.fallbackCertificate && { defaultServerPort: this.#settings.ingress.httpsPort }),
       backends: graph.policies.backends.rules,
     });
     const routes = this.#routes.write(listeners.hosts, {

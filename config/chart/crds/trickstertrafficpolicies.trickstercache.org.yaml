@@ -55,11 +55,11 @@ spec:
               x-kubernetes-validations:
                 - rule: self.targetRefs.all(t, t.kind != 'Service') || !(has(self.ipACL) || has(self.denyHeaders) ||
                     has(self.rateLimits) || has(self.requestBody) || has(self.responseRate) ||
-                    has(self.authentication) || has(self.errorPages) || has(self.requestRewriter) ||
-                    has(self.responseRewriter) || has(self.mirror) || has(self.answer) ||
-                    has(self.compression) || has(self.redirects) || has(self.telemetry))
+                    has(self.authentication) || has(self.nginx) || has(self.errorPages) ||
+                    has(self.requestRewriter) || has(self.responseRewriter) || has(self.mirror) ||
+                    has(self.answer) || has(self.compression) || has(self.redirects) || has(self.telemetry))
                   message: a Service must not be the target of ipACL, denyHeaders, rateLimits, requestBody, responseRate,
-                    authentication, errorPages, requestRewriter, responseRewriter, mirror, answer,
+                    authentication, nginx, errorPages, requestRewriter, responseRewriter, mirror, answer,
                     compression, redirects, telemetry
               type: object
               properties:
@@ -733,11 +733,11 @@ spec:
                           maxLength: 1024
                           type: string
                         url:
-                          description: An https URL, or http://NAME.NAMESPACE.svc. A Service in another namespace needs the same
-                            ReferenceGrant as a backendRef.
+                          description: An http or https URL. With http, credentials travel unencrypted. A Service in another namespace
+                            needs the same ReferenceGrant as a backendRef.
                           minLength: 1
                           maxLength: 2048
-                          pattern: ^(https://[^\s/?#@]+|http://[a-z0-9-]+\.[a-z0-9-]+\.svc(\.[a-z0-9.-]+)?(:[0-9]+)?)([/?][^\s#]*)?$
+                          pattern: ^https?://[^\s/?#@]+([/?][^\s#]*)?$
                           type: string
                         caFrom:
                           description: A ConfigMap in the same namespace whose ca.crt verifies the certificate of url. Defaults to the
@@ -750,6 +750,9 @@ spec:
                               type: string
                           required:
                             - name
+                        insecureSkipVerify:
+                          description: Whether any certificate is accepted for an https url without caFrom. Defaults to false.
+                          type: boolean
                         method:
                           description: Method of the question; GET when omitted.
                           pattern: ^[A-Z]{1,16}$
@@ -868,6 +871,62 @@ spec:
                         failOpen:
                           description: Whether requests pass while the service does not answer; false when omitted.
                           type: boolean
+                nginx:
+                  description: nginx snippets and other behaviour of ingress-nginx. The migrate command writes this field.
+                  type: object
+                  properties:
+                    httpSnippet:
+                      description: nginx map blocks that define variables for the other snippets.
+                      maxLength: 65536
+                      type: string
+                    serverSnippets:
+                      description: The first entry that matches the host of a request runs before locationSnippet.
+                      maxItems: 64
+                      x-kubernetes-list-type: atomic
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          hostnames:
+                            description: Exact names or *.suffix. Defaults to every host.
+                            maxItems: 256
+                            x-kubernetes-list-type: atomic
+                            type: array
+                            items:
+                              minLength: 1
+                              maxLength: 253
+                              type: string
+                          snippet:
+                            description: Directives of an nginx server block.
+                            maxLength: 65536
+                            type: string
+                          routedPaths:
+                            description: The paths of the routes on these hosts, written like the arguments of location. They compete with
+                              the locations of the snippet.
+                            maxItems: 1024
+                            x-kubernetes-list-type: atomic
+                            type: array
+                            items:
+                              minLength: 1
+                              maxLength: 1030
+                              type: string
+                        required:
+                          - snippet
+                    locationSnippet:
+                      description: Directives of an nginx location block, applied to the paths of the target.
+                      maxLength: 65536
+                      type: string
+                    authSnippet:
+                      description: Directives for the request to authentication.service of this policy.
+                      maxLength: 65536
+                      type: string
+                    cors:
+                      description: "Whether CORS filters respond as ingress-nginx does: to every OPTIONS request, and with all CORS
+                        headers on every response. Defaults to false."
+                      type: boolean
+                    dropUnderscoreHeaders:
+                      description: Whether request headers with an underscore in their name are removed. Defaults to false.
+                      type: boolean
                 errorPages:
                   description: Custom error pages. For each status, the most specific policy wins.
                   minItems: 1

@@ -1,8 +1,7 @@
 import { createPrivateKey, createPublicKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
 
-import { RE2JS } from 're2js';
-
+import { compileWholeText } from '../../formats/regex/whole-text-regex.js';
 import type {
   AddressRange,
   CaBundleCheck,
@@ -117,7 +116,7 @@ function isCertificate(pem: string): boolean {
 
 function regexProblem(pattern: string): string | undefined {
   try {
-    RE2JS.compile(pattern);
+    compileWholeText(pattern);
     return undefined;
   } catch (error) {
     return messageOf(error);

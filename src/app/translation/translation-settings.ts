@@ -3,8 +3,11 @@ import { isDeepStrictEqual } from 'node:util';
 import { concatMap, distinctUntilChanged, EMPTY, map, type Observable, startWith, switchMap } from 'rxjs';
 
 import type { ReservedPort } from '../../graph/settings.js';
+import { NGINX_CONTROLLER } from '../../ingress/settings.js';
 import { DEFAULT_LISTENER_SETTINGS, type ListenerSettings } from '../../ir/listener.js';
 import type { Input } from '../../options/run-options.js';
+import type { IngressOptions } from '../../options/sections/ingress.js';
+import { fallbackCertificate } from '../../secrets/fallback-certificate.js';
 import type { TranslationSettings } from '../../translation/translate.js';
 import type { Logger } from '../../telemetry/logger.js';
 import { messageOf } from '../../util/errors.js';
@@ -65,7 +68,10 @@ export function translationSettings(options: Options, input: Input['type'] = 'fi
     ...(input === 'cluster' && { allowedLocalNetworks: kubernetes.allowedLocalNetworks }),
     sharedServices: kubernetes.sharedServices,
     ingress: ingressSettings(options),
-    listenerSettings: settingsByPort(options.listeners),
+    listenerSettings: withHealthz(settingsByPort(options.listeners), kubernetes.ingress),
+    ...(servesNginx(kubernetes.ingress) &&
+      kubernetes.ingress.hasFallbackCertificate &&
+      !defaultCertificate && { fallbackCertificate: fallbackCertificate() }),
     ...(defaultCertificate && { defaultCertificate }),
     healthChecks: new Map(Object.entries(options.healthchecks)),
     ...(options.healthcheck && { defaultHealthCheck: options.healthcheck }),
@@ -73,18 +79,27 @@ export function translationSettings(options: Options, input: Input['type'] = 'fi
 }
 
 /** How Ingresses are served, here and by `migrate`. */
-export function ingressSettings({ kubernetes, listeners }: Options): TranslationSettings['ingress'] {
+export function ingressSettings({ kubernetes }: Options): TranslationSettings['ingress'] {
   const { controllerName, ingressClass, ingress } = kubernetes;
-  const { trustedProxies } = settingsByPort(listeners)(ingress.httpPort);
   return {
+    ...ingress,
     controllers: new Set([controllerName, ...ingress.controllers]),
     ...(ingressClass !== undefined && { className: ingressClass }),
-    nginxAnnotations: ingress.nginxAnnotations,
-    ...(ingress.nginxConfigMap !== undefined && { nginxConfigMap: ingress.nginxConfigMap }),
-    ...(trustedProxies.length > 0 && { isBehindProxy: true }),
-    httpPort: ingress.httpPort,
-    httpsPort: ingress.httpsPort,
   };
+}
+
+function servesNginx({ controllers, nginxAnnotations }: IngressOptions): boolean {
+  return nginxAnnotations || controllers.includes(NGINX_CONTROLLER);
+}
+
+/** Cloud load balancers that were set up for ingress-nginx probe `/healthz` on its HTTP port. */
+function withHealthz(
+  settingsOf: (port: number) => ListenerSettings,
+  ingress: IngressOptions,
+): typeof settingsOf {
+  if (!servesNginx(ingress)) return settingsOf;
+  const http = { ...settingsOf(ingress.httpPort), answersHealthz: true };
+  return (port) => (port === ingress.httpPort ? http : settingsOf(port));
 }
 
 function reserved({ address, port }: { readonly address: string; readonly port: number }): ReservedPort[] {

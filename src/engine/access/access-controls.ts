@@ -14,6 +14,7 @@ import {
   type ResponseStep,
   type StepOutcome,
 } from '../exchange/contracts/route-entry.js';
+import { ProxyHeaderControl, SnippetControl } from '../snippets/snippet-control.js';
 import {
   type AuthenticationServices,
   compileAuthentication,
@@ -48,6 +49,9 @@ const TRAITS: Readonly<Record<PlainControl['type'], ControlTraits>> = {
   'request-copies': { restricts: false, responds: false, releases: false },
   'fixed-answer': { restricts: true, responds: false, releases: false },
   'request-rule': { restricts: true, responds: false, releases: false },
+  snippets: { restricts: true, responds: true, releases: false },
+  'snippet-proxy-headers': { restricts: false, responds: false, releases: false },
+  'underscore-headers': { restricts: true, responds: false, releases: false },
   authentication: { restricts: true, responds: true, releases: true },
 };
 
@@ -159,6 +163,13 @@ export class AccessControls {
   }
 }
 
+const UNDERSCORE_FILTER: CompiledControl = {
+  admit: ({ request }) => {
+    request.fields.removeUnderscored();
+    return CONTINUE;
+  },
+};
+
 // eslint-disable-next-line complexity -- one case for each type
 function compile(control: PlainControl, services: ControlServices): CompiledControl {
   switch (control.type) {
@@ -184,6 +195,12 @@ function compile(control: PlainControl, services: ControlServices): CompiledCont
       return new DirectResponseStep(control);
     case 'request-rule':
       return new RuleEvaluator(control);
+    case 'snippets':
+      return new SnippetControl(control);
+    case 'snippet-proxy-headers':
+      return new ProxyHeaderControl();
+    case 'underscore-headers':
+      return UNDERSCORE_FILTER;
     case 'authentication':
       return compileAuthentication(control, services);
   }

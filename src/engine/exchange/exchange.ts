@@ -9,7 +9,7 @@
  */
 import type { WriteOutcome } from '../transport/transport.js';
 import type { ResponsePace } from './body/byte-allowance.js';
-import type { DownstreamContext } from './contracts/downstream.js';
+import type { DownstreamContext, DownstreamStream } from './contracts/downstream.js';
 import type { ErrorPages } from './responses/error-pages.js';
 import type { Caller, ExchangeRecord } from './exchange-record.js';
 import type { Fields } from './message/fields.js';
@@ -48,6 +48,13 @@ export interface Exchange extends ExchangeRecord {
   limitBody(maxBytes: number): boolean;
   /** The response is no faster than this; of several limits each holds. Only before it begins. */
   limitPace(pace: ResponsePace): void;
+  /** Passes the body through a filter, before compression. For response steps; responses of the gateway stay as they are. */
+  filterBody(filter: BodyFilter): void;
+  /**
+   * Routes the request again after a step has changed its path. Returns false if the rule stays the same. Otherwise the
+   * new rule has taken over from its first step, and the calling step must return `RESPONDED`.
+   */
+  reroute(): boolean;
   /** Calls back once, when the exchange is over, however it ends. */
   atEnd(callback: () => void): void;
   /** Goes on after a step answered `SUSPENDED`. */
@@ -110,3 +117,6 @@ export interface InboundExchange {
   /** What was `PENDING` has left. */
   onResponseDrain(): void;
 }
+
+/** Wraps the stream to the client. */
+export type BodyFilter = (stream: DownstreamStream) => DownstreamStream;

@@ -6,7 +6,7 @@ import type { ResponsePace } from './body/byte-allowance.js';
 import { CompressedStream } from './body/compressed-stream.js';
 import { negotiateCoding } from './message/content-codings.js';
 import type { Termination } from './exchange-record.js';
-import type { Exchange, RequestBodyTap, ResponseSource } from './exchange.js';
+import type { Exchange, RequestBodyTap, ResponseSource, BodyFilter } from './exchange.js';
 import type { Fields } from './message/fields.js';
 import type { ErrorResponse, PageCause } from './responses/error-pages.js';
 import { gatewayResponse } from './responses/gateway-response.js';
@@ -49,9 +49,11 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
   /** The response of the backend is for the tap alone. */
   #swallowing = false;
   #onEnd: (() => void) | undefined = undefined;
+  #bodyFilter: BodyFilter | undefined = undefined;
 
   abstract limitBody(maxBytes: number): boolean;
   abstract proceed(): void;
+  abstract reroute(): boolean;
   abstract forward(): void;
   abstract collectBody(limit: number, done: (body: Buffer | undefined) => void): void;
   abstract tapBody(tap: RequestBodyTap): void;
@@ -63,6 +65,11 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
 
   limitPace(pace: ResponsePace): void {
     this.#paces = [...this.#paces, pace];
+  }
+
+  filterBody(filter: BodyFilter): void {
+    const earlier = this.#bodyFilter;
+    this.#bodyFilter = earlier ? (stream) => earlier(filter(stream)) : filter;
   }
 
   atEnd(callback: () => void): void {
@@ -232,6 +239,7 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
     applyResponseSteps(this, head);
     if (this.#paces !== NO_PACES && head.status !== 101) this.#pace();
     if (this.rule?.compression) this.#compress(this.rule.compression, head);
+    if (this.#bodyFilter) this.stream = this.#bodyFilter(this.stream);
     this.status = head.status;
     this.responseHeadAt = now;
     this.responseBytes = chunk.length;

@@ -1,6 +1,8 @@
 import { alignWithClient } from './client/resolve-client.js';
 import { PASS, FETCH } from './contracts/response-cache.js';
 import type { RequestBodyTap } from './exchange.js';
+import { FieldList } from './message/fields.js';
+import { PlainResponseHead } from './message/heads.js';
 import { addRequestFields } from './message/own-fields.js';
 import { BodyChunk } from './body/body-chunk.js';
 import { RespondingExchange } from './responding-exchange.js';
@@ -37,9 +39,31 @@ export abstract class StagedExchange extends RespondingExchange {
   protected findRoute(): void {
     alignWithClient(this.request, this.client, this.context);
     const found = this.services.router.route(this.context, this.request);
+    if (typeof found === 'number') this.#refuseUnrouted(found);
+    else this.#enter(found);
+  }
+
+  #refuseUnrouted(status: number): void {
+    if (status === 404 && this.context.settings.answersHealthz === true && this.request.path === '/healthz')
+      this.sendResponse(new PlainResponseHead(200, new FieldList(['content-length', '0']), 0));
+    else this.refuse(status, status === 421 ? 'another server answers for the host' : 'no rule matches');
+  }
+
+  reroute(): boolean {
+    const found = this.services.router.route(this.context, this.request);
     if (typeof found === 'number') {
-      this.refuse(found, found === 421 ? 'another server answers for the host' : 'no rule matches');
-    } else this.#enter(found);
+      this.#refuseUnrouted(found);
+      return true;
+    }
+    const { rule } = found;
+    this.route = found;
+    if (rule === this.rule) return false;
+    this.rule = rule;
+    this.#step = 0;
+    this.errorPages = undefined;
+    if (rule.refusal) this.refuse(rule.refusal.status, rule.refusal.reason);
+    else this.#advance();
+    return true;
   }
 
   limitBody(maxBytes: number): boolean {

@@ -11,13 +11,14 @@
  */
 import { toExactLength } from '../../util/collections/collections.js';
 import type { CachePolicy } from '../../ir/cache-policy.js';
-import type { ExternalAuth, HttpFilter } from '../../ir/http-filter.js';
+import type { ExternalAuth, HttpFilter, Cors } from '../../ir/http-filter.js';
 import { RESPONDED, type RequestStep, type ResponseStep } from '../exchange/contracts/route-entry.js';
 import type { UpstreamTarget } from '../exchange/contracts/upstream.js';
 import { CorsPolicy, isPreflight } from './cors.js';
 import type { CompiledAuthorization } from './external-auth/external-auth.js';
 import { HeaderOperations, modifierOperations } from './header-operations.js';
 import { Mirror, type MirrorSender } from './mirror.js';
+import { NginxCors } from './nginx-cors.js';
 import { responseChangesOf } from './policy-response-headers.js';
 import { Redirect } from './redirect.js';
 import { compileUrlRewrite } from './url-rewrite.js';
@@ -77,10 +78,8 @@ function compileFilter(filter: HttpFilter, services: FilterServices): CompiledFi
       return onRequest(new Redirect(filter));
     case 'rewrite':
       return onRequest(compileUrlRewrite(filter));
-    case 'cors': {
-      const cors = new CorsPolicy(filter);
-      return { requestSteps: [cors.requestStep], responseSteps: [cors.responseStep] };
-    }
+    case 'cors':
+      return compileCors(filter);
     case 'mirror': {
       const upstream = resolve(filter.upstream, services);
       return upstream ? onRequest(new Mirror(filter, upstream, services.mirror)) : NO_FILTERS;
@@ -93,6 +92,11 @@ function compileFilter(filter: HttpFilter, services: FilterServices): CompiledFi
       return { requestSteps: [requestStep], responseSteps: responseStep ? [responseStep] : [] };
     }
   }
+}
+
+function compileCors(filter: Cors): CompiledFilters {
+  const cors = filter.isNginxStyle === true ? new NginxCors(filter) : new CorsPolicy(filter);
+  return { requestSteps: [cors.requestStep], responseSteps: [cors.responseStep] };
 }
 
 function onRequest(step: RequestStep): CompiledFilters {

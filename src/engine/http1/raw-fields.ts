@@ -193,6 +193,17 @@ export class RawFields implements Fields {
     if (this.#added > 0) this.#removeAdded(name);
   }
 
+  removeUnderscored(): void {
+    const offsets = this.#offsets;
+    const buffer = this.#buffer;
+    for (let at = 0; at < this.count * STRIDE; at += STRIDE) {
+      // No known field has an underscore.
+      if (offsets[at + ID] !== 0) continue;
+      const end = offsets[at + NAME_END] ?? 0;
+      for (let i = offsets[at] ?? 0; i < end; i++) if (buffer[i] === 0x5f) offsets[at + ID] = DROPPED;
+    }
+  }
+
   forEach(visit: (name: string, value: string) => void): void {
     for (let i = 0; i < this.count; i++) {
       const id = this.#id(i);

@@ -1,5 +1,6 @@
-import { RE2JS, RE2Set } from 're2js';
+import { RE2Set } from 're2js';
 
+import { type WholeTextRegex, compileWholeText } from '../../formats/regex/whole-text-regex.js';
 import type { Captures, PathCaptures } from '../exchange/contracts/route-entry.js';
 import { mergeSlashes } from '../../formats/http/merge-slashes.js';
 
@@ -11,8 +12,7 @@ export interface Pattern {
 /** Translation refuses patterns that do not compile; one that gets here all the same matches nothing. */
 export function compilePattern(source: string): Pattern {
   try {
-    const compiled = RE2JS.compile(source);
-    return { test: (text) => compiled.testExact(text) };
+    return compileWholeText(source);
   } catch {
     return { test: () => false };
   }
@@ -21,7 +21,7 @@ export function compilePattern(source: string): Pattern {
 /** A pattern of which somebody wants to know what its groups catch. */
 export class PathPattern implements PathCaptures {
   readonly #source: string;
-  #compiled: RE2JS | undefined;
+  #compiled: WholeTextRegex | undefined;
 
   constructor(source: string) {
     this.#source = source;
@@ -29,18 +29,8 @@ export class PathPattern implements PathCaptures {
 
   capture(text: string): Captures {
     // Few rules want it, so it is not compiled before.
-    const compiled = (this.#compiled ??= RE2JS.compile(this.#source));
-    const matcher = [text, mergeSlashes(text)]
-      .map((one) => compiled.matcher(one))
-      .find((one) => one.matches());
-    if (!matcher) return () => '';
-    return (group) => {
-      const isNumber = /^[0-9]+$/.test(group);
-      const isThere = isNumber
-        ? Number(group) <= matcher.groupCount()
-        : Object.hasOwn(compiled.namedGroups(), group);
-      return isThere ? (matcher.group(isNumber ? Number(group) : group) ?? '') : '';
-    };
+    const compiled = (this.#compiled ??= compileWholeText(this.#source));
+    return compiled.capture(text) ?? compiled.capture(mergeSlashes(text)) ?? (() => '');
   }
 }
 

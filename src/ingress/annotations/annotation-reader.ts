@@ -1,13 +1,20 @@
-/** Something about one annotation that its author should hear of. */
-export interface AnnotationProblem {
+/** Where a value was written. */
+export interface AnnotationOrigin {
+  /** The full name of the annotation, or the key in `configMap`. */
   readonly annotation: string;
-  /** The ConfigMap that says it instead, for all Ingresses. */
+  /** Set if the value comes from the ingress-nginx ConfigMap. */
   readonly configMap?: string;
-  /** `unsupported`: well written, but not done here. */
+}
+
+/** A problem with one annotation, for its author. */
+export interface AnnotationProblem extends AnnotationOrigin {
+  /** `unsupported` is a valid value that the gateway cannot apply. */
   readonly type: 'invalid' | 'unsupported';
   readonly message: string;
-  /** Whether it was to keep somebody out: what it guards is closed then. */
+  /** Whether the annotation restricts access. All paths of the Ingress then fail closed. */
   readonly isGuard: boolean;
+  /** Set if some requests fail closed. The message says which. */
+  readonly isPartlyClosed?: boolean;
 }
 
 /** How a problem is told of by whoever reads an annotation. */
@@ -37,6 +44,7 @@ export class AnnotationReader {
   readonly #values: ReadonlyMap<string, string>;
   readonly #defaults: AnnotationDefaults;
   readonly #asked = new Set<string>();
+  readonly #readSettings = new Set<string>();
   readonly #problems: AnnotationProblem[] = [];
 
   constructor(
@@ -70,6 +78,7 @@ export class AnnotationReader {
 
   /** What holds for all Ingresses, whatever this one says. */
   setting(name: string): string | undefined {
+    this.#readSettings.add(name);
     const values = this.#defaults.values ?? {};
     const value = Object.hasOwn(values, name) ? values[name]?.trim() : undefined;
     return value === '' ? undefined : value;
@@ -82,7 +91,7 @@ export class AnnotationReader {
   ): string | undefined {
     const text = this.text(name);
     if (text === undefined || form.test(text)) return text;
-    this.refuse(name, `"${text}" is no ${what}`, severity);
+    this.refuse(name, `"${text}" is not a valid ${what}`, severity);
     return undefined;
   }
 
@@ -130,7 +139,7 @@ export class AnnotationReader {
 
   /** Annotations that change nothing here that a client could see. */
   ignore(...names: readonly string[]): void {
-    for (const name of names) this.#asked.add(name);
+    for (const name of names) this.text(name);
   }
 
   refuse(name: string, why: string, severity: Severity = {}): void {
@@ -148,10 +157,34 @@ export class AnnotationReader {
     this.#problems.push({ annotation: name, configMap: from, type: 'invalid', message: why, isGuard });
   }
 
+  /** Whether anything has looked at this key of the ConfigMap. */
+  wasRead(setting: string): boolean {
+    return this.#readSettings.has(setting);
+  }
+
+  /** Where an annotation was written. With `value`, tells the annotation from a ConfigMap key of the same name. */
+  originOf(name: string, value?: string): AnnotationOrigin {
+    const own = this.#values.get(name)?.trim();
+    const isOwn = own !== undefined && (value ?? own) === own;
+    return isOwn
+      ? { annotation: `${this.#prefix}${name}` }
+      : { annotation: name, configMap: this.#defaults.from };
+  }
+
+  report(problem: AnnotationProblem): void {
+    this.#problems.push(problem);
+  }
+
   /** Everything that was wrong; to be asked when all that is known has been read. */
   problems(): readonly AnnotationProblem[] {
     for (const name of this.#values.keys())
-      if (!this.#asked.has(name)) this.#report(name, 'invalid', 'is not known', {});
+      if (!this.#asked.has(name))
+        this.#report(
+          name,
+          'invalid',
+          'is not an annotation that the gateway knows: check its spelling, or remove it',
+          {},
+        );
     return this.#problems;
   }
 

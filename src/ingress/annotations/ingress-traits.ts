@@ -5,7 +5,8 @@ import type { TricksterTrafficPolicy } from '../../apis/policy/traffic/trickster
 import type { TricksterCachePolicy } from '../../apis/policy/trickster-cache-policy.js';
 import type { TlsOptions } from '../../graph/references/tls-options.js';
 import type { RewriteInstruction } from '../../formats/http/rewrite-instruction.js';
-import type { AnnotationProblem } from './annotation-reader.js';
+import type { Directive } from '../../snippets/parse-directives.js';
+import type { AnnotationProblem, AnnotationOrigin } from './annotation-reader.js';
 import { joinFilters } from './join-filters.js';
 
 /** What becomes of requests without TLS. */
@@ -44,16 +45,26 @@ export interface ClientCertificateTraits {
   >;
 }
 
-/** What an Ingress says of its hosts, whichever Ingress serves a path of them. */
-export interface ServerTraits extends Pick<IngressTraits, 'traffic' | 'filters'> {
-  /** It keeps somebody out in words that are not carried out. */
-  readonly isClosed: boolean;
+/** The directives of one snippet annotation or ConfigMap key, or those that another annotation stands for. */
+export interface SnippetPart {
+  readonly context: 'http' | 'server' | 'location' | 'auth';
+  readonly origin: AnnotationOrigin;
+  /** Set if every Ingress has it, because it comes from the ConfigMap. */
+  readonly isGlobal?: boolean;
+  readonly directives: readonly Directive[];
+}
+
+/** Another name for the hosts of an Ingress. */
+export interface HostAlias {
+  readonly host: string;
+  /** A regular expression for the whole name. `host` is then a wildcard that covers it. */
+  readonly pattern?: string;
 }
 
 /** A Service that answers in place of errors, and of Services without endpoints. */
 export interface ErrorService {
-  /** In the namespace of the Ingress. */
-  readonly name: string;
+  /** `namespace/name`. */
+  readonly key: string;
   readonly statuses: readonly string[];
   /** Whether errors of backends are replaced as well, not only those of the gateway. */
   readonly replacesBackends: boolean;
@@ -97,18 +108,18 @@ export interface IngressTraits {
   readonly clientCertificate?: ClientCertificateTraits;
   /** Whoever serves this path at the same host is asked who may come in. */
   readonly authPath?: string;
-  readonly server?: ServerTraits;
+  readonly snippets?: readonly SnippetPart[];
   readonly errorService?: ErrorService;
   /** TLS connections go to the backend as they are. */
   readonly passesTls?: boolean;
   readonly canary?: CanaryTraits;
   readonly httpsRedirect?: HttpsRedirect;
   /** `Strict-Transport-Security` of responses over TLS. */
-  readonly strictTransport?: string;
+  readonly strictTransport?: string | undefined;
   readonly paths?: PathTraits;
   readonly ownPaths?: OwnPaths;
   /** Further hosts that everything of those of its rules is served at. */
-  readonly aliases?: readonly string[];
+  readonly aliases?: readonly HostAlias[];
   /** Whether `www.a.test` sends clients to `a.test`, or the other way round: to the one that has a rule. */
   readonly redirectsWww?: boolean;
   /** Where whoever asks for `/` is sent. */
@@ -127,6 +138,7 @@ export function mergeTraits(parts: readonly IngressTraits[]): IngressTraits {
       ...((all.rule ?? part.rule) && { rule: { ...all.rule, ...part.rule } }),
       filters: joinFilters(both(all.filters, part.filters)),
       requestRewriter: both(all.requestRewriter, part.requestRewriter),
+      snippets: both(all.snippets, part.snippets),
       problems: both(all.problems, part.problems),
     }),
     {},
@@ -137,7 +149,13 @@ type Traffic = NonNullable<IngressTraits['traffic']>;
 
 function mergeGroups(all: Traffic = {}, part: Traffic = {}): Traffic {
   const backends = { ...all.backends, ...part.backends };
-  return { ...all, ...part, ...((all.backends ?? part.backends) && { backends }) };
+  const nginx = { ...all.nginx, ...part.nginx };
+  return {
+    ...all,
+    ...part,
+    ...((all.backends ?? part.backends) && { backends }),
+    ...((all.nginx ?? part.nginx) && { nginx }),
+  };
 }
 
 function both<T>(some: readonly T[] = [], more: readonly T[] = []): readonly T[] {

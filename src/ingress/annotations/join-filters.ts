@@ -9,19 +9,6 @@ export function joinFilters(filters: readonly HttpRouteFilter[]): readonly HttpR
   });
 }
 
-/** Filters of a location with those of its server: where the server sends clients they go, but headers of the location win. */
-export function joinWithServer(
-  own: readonly HttpRouteFilter[] = [],
-  server: readonly HttpRouteFilter[] = [],
-): readonly HttpRouteFilter[] {
-  const isRedirect = ({ type }: HttpRouteFilter): boolean => type === 'RequestRedirect';
-  return joinFilters([
-    ...server.filter((filter) => !isRedirect(filter)),
-    ...own,
-    ...server.filter(isRedirect),
-  ]);
-}
-
 function joined(a: HttpRouteFilter, b: HttpRouteFilter): HttpRouteFilter {
   const requestHeaderModifier = joinedHeaders(a.requestHeaderModifier, b.requestHeaderModifier);
   const responseHeaderModifier = joinedHeaders(a.responseHeaderModifier, b.responseHeaderModifier);
@@ -38,7 +25,11 @@ type Headers = HttpRouteFilter['responseHeaderModifier'];
 
 function joinedHeaders(a: Headers, b: Headers): Headers {
   if (!a || !b) return a ?? b;
-  const { set = [], add = [], remove = [] } = a;
+  const { set = [], add = [] } = a;
+  // A filter removes last, so a header that `b` sets must not stay in the list.
+  const remove = (a.remove ?? []).filter(
+    (name) => !b.set?.some((one) => one.name.toLowerCase() === name.toLowerCase()),
+  );
   const sets = [...set, ...(b.set ?? [])].map((one) => [one.name.toLowerCase(), one] as const);
   return {
     set: [...new Map(sets).values()],

@@ -1,10 +1,12 @@
 import type { Ingress, IngressBackend } from '../../apis/ingress/index.js';
 import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
 import { NO_EXTERNAL_NAME } from '../../graph/references/backend-ref.js';
+import { secretCopiesOf } from '../copied-secrets.js';
 import { NO_DEFAULT } from '../default-certificate.js';
 import type { ServedIngress } from '../served-ingress.js';
 
 import { assessCors } from './plain-cors.js';
+import { plain } from './plain-names.js';
 
 /** What somebody has to know or do before an Ingress behaves as it did. */
 export interface Finding {
@@ -16,21 +18,30 @@ export interface Finding {
    * it says is so.
    */
   readonly effect: 'closed' | 'different' | 'none';
+  /** Set if only the migrated objects are affected, not the Ingress as the gateway serves it. */
+  readonly isOfMigration?: boolean;
 }
 
 /** What does not come along when an Ingress becomes objects of the Gateway API. */
 export function assessIngress(
-  { ingress, traits, withoutCertificate = [] }: ServedIngress,
+  served: ServedIngress,
   services: ClusterSnapshot['Service'],
 ): readonly Finding[] {
+  const { ingress, traits, withoutCertificate = [] } = served;
   return [
-    ...(traits.problems ?? []).map(({ annotation, message, isGuard }): Finding => ({
+    ...(traits.problems ?? []).map(({ annotation, message, isGuard, isPartlyClosed = false }): Finding => ({
       what: annotation,
-      message: isGuard ? `${message}; its paths answer 503 until this is mended` : message,
-      effect: isGuard ? 'closed' : 'different',
+      message: isGuard ? `${message}. Requests get 503 until this is fixed` : message,
+      effect: isGuard || isPartlyClosed ? 'closed' : 'different',
     })),
     ...withoutCertificate.map((what): Finding => ({ what, message: NO_DEFAULT, effect: 'different' })),
     ...assessCors(traits),
+    ...secretCopiesOf(served).map(({ name, original }): Finding => ({
+      what: `Secret ${original}`,
+      message: `is in another namespace, and a policy can use only its own: copy it to ${ingress.metadata.namespace}/${plain(name)}`,
+      effect: 'closed',
+      isOfMigration: true,
+    })),
     ...backendsOf(ingress).flatMap(({ field, backend }) => assessBackend(field, backend, ingress, services)),
   ];
 }
@@ -58,7 +69,13 @@ function assessBackend(
   services: ClusterSnapshot['Service'],
 ): readonly Finding[] {
   if (resource)
-    return [{ what: field, message: `is a ${resource.kind}: only Services are served`, effect: 'closed' }];
+    return [
+      {
+        what: field,
+        message: `is a ${resource.kind}, but only Services are served: use a Service`,
+        effect: 'closed',
+      },
+    ];
   const { port, name = '' } = service ?? {};
   const known = services.get(`${metadata.namespace}/${name}`);
   if (known?.spec.type === 'ExternalName')
@@ -73,6 +90,7 @@ function assessBackend(
       what: `${field}.service.port`,
       message: `is "${port.name}" and a route needs a number: ${why}; add \`port\` to the route by hand`,
       effect: 'closed',
+      isOfMigration: true,
     },
   ];
 }

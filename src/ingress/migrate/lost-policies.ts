@@ -17,7 +17,8 @@ export function lostPolicies(
     )
     .map((policy) => ({
       what: `${policy.kind} ${policy.metadata.name}`,
-      message: `is for this Ingress: add to its spec.targetRefs ${routes.map((route) => `{ kind: HTTPRoute, name: ${route} }`).join(', ')}`,
+      message: `targets this Ingress: add to its spec.targetRefs ${routes.map((route) => `{ kind: HTTPRoute, name: ${route} }`).join(', ')}`,
       effect: 'different',
+      isOfMigration: true,
     }));
 }

@@ -7,6 +7,8 @@ import { ingressOfRoute } from '../../apis/ingress/implied-names.js';
 import type { Ingress } from '../../apis/ingress/index.js';
 import { type Kind, KINDS } from '../../apis/kinds.js';
 import { keyOf, type KubernetesObject } from '../../apis/meta.js';
+import type { PlannedEvent } from '../../planning/events.js';
+import type { RegexCheck } from '../../snippets/vocabulary.js';
 import { isRecord } from '../../util/is-record.js';
 import { chunksOf } from '../../util/collections/collections.js';
 import { IngressExpander } from '../expand-ingresses.js';
@@ -29,6 +31,8 @@ export interface Migration {
   readonly served: readonly MigratedIngress[];
   /** Those of other controllers. */
   readonly others: readonly Ingress[];
+  /** Problems with the ConfigMaps of ingress-nginx. */
+  readonly events: readonly PlannedEvent[];
 }
 
 export interface MigratedIngress {
@@ -40,9 +44,12 @@ export interface PlainObject extends KubernetesObject {
   readonly spec: unknown;
 }
 
+type PrintedObject = Exclude<ImpliedObject, { kind: 'Secret' }>;
+
 export interface MigrationSettings extends Destination {
   readonly ingress: IngressSettings;
   readonly controllerName: string;
+  readonly regexProblem: RegexCheck;
   /** Whether a Secret that is not given does not exist. */
   readonly knowsSecrets: boolean;
 }
@@ -56,13 +63,14 @@ const SHARED: readonly string[] = ['Gateway', 'ListenerSet'];
 const FIRST: readonly Kind[] = ['Gateway', 'ListenerSet', 'HTTPRoute'];
 
 export function migrateIngresses(given: ClusterSnapshot, settings: MigrationSettings): Migration {
-  const { ingress, controllerName } = settings;
-  const { implied, ingresses } = new IngressExpander(ingress, controllerName).expand(
-    withMissingClasses(given),
-  );
+  const { ingress, controllerName, regexProblem } = settings;
+  const expander = new IngressExpander(ingress, { controllerName, regexProblem, ignoresState: true });
+  const { implied: all, ingresses, events } = expander.expand(withMissingClasses(given));
+  // The content of a Secret is never printed.
+  const implied = all.filter((one) => one.kind !== 'Secret');
   const names = new PlainNames(settings, namesIn(given));
   const authorities = new MissingAuthorities(given.Secret, settings.knowsSecrets);
-  const toPlain = (object: ImpliedObject): PlainObject => ({
+  const toPlain = (object: PrintedObject): PlainObject => ({
     apiVersion: object.apiVersion,
     kind: object.kind,
     metadata: {
@@ -106,14 +114,15 @@ export function migrateIngresses(given: ClusterSnapshot, settings: MigrationSett
       ],
     })),
     others: notServed(given, ingresses),
+    events,
   };
 }
 
 /** A policy for an Ingress is one for the routes that it became. */
 function retarget(
-  policy: ImpliedObject,
+  policy: PrintedObject,
   routes: ReadonlyMap<string, readonly PlainObject[]>,
-): readonly ImpliedObject[] {
+): readonly PrintedObject[] {
   if (!('targetRefs' in policy.spec)) return [policy];
   const { namespace = '' } = policy.metadata as KubernetesObject['metadata'];
   const targets = policy.spec.targetRefs.flatMap((target): readonly object[] =>
@@ -126,7 +135,7 @@ function retarget(
       : [target],
   );
   return chunksOf(targets, MOST_TARGETS).map(
-    (targetRefs) => ({ ...policy, spec: { ...policy.spec, targetRefs } }) as ImpliedObject,
+    (targetRefs) => ({ ...policy, spec: { ...policy.spec, targetRefs } }) as PrintedObject,
   );
 }
 

@@ -1,5 +1,6 @@
 import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
 import type { Gateway } from '../../apis/gateway/index.js';
+import { isImplied, shownName } from '../../apis/ingress/implied-names.js';
 import type { Ingress } from '../../apis/ingress/index.js';
 import { decodeBase64 } from '../../graph/references/certificate.js';
 import type { ServedIngress } from '../served-ingress.js';
@@ -7,10 +8,10 @@ import type { Finding } from './assess-ingress.js';
 
 const ANNOTATION = 'nginx.ingress.kubernetes.io/auth-tls-secret';
 
-/** Key of the Secret with the CAs of the clients of an Ingress; one of another namespace counts for nothing. */
+/** Key of the Secret with the CAs of the clients of an Ingress. */
 export function authorityKeyOf({ metadata: { namespace, annotations } }: Ingress): string | undefined {
   const [name = '', from = namespace] = (annotations?.[ANNOTATION] ?? '').trim().split('/').reverse();
-  return name === '' || from !== namespace ? undefined : `${namespace}/${name}`;
+  return name === '' ? undefined : `${from}/${name}`;
 }
 
 /**
@@ -32,7 +33,7 @@ export class MissingAuthorities {
     const validation = gateway.spec.tls?.frontend?.default.validation;
     if (!validation || !this.#areKnown) return gateway;
     const caCertificateRefs = validation.caCertificateRefs.filter(({ namespace = '', name }) =>
-      this.#has(`${namespace}/${name}`),
+      this.#has(isImplied({ namespace, name }) ? shownName(name).replace(':', '/') : `${namespace}/${name}`),
     );
     const { tls, ...spec } = gateway.spec;
     if (caCertificateRefs.length === 0) return { ...gateway, spec };
@@ -42,7 +43,9 @@ export class MissingAuthorities {
 
   assess({ ingress, certificateGuards = [] }: ServedIngress): readonly Finding[] {
     const keys = certificateGuards.flatMap(({ caFrom }) =>
-      caFrom ? [`${ingress.metadata.namespace}/${caFrom.name}`] : [],
+      caFrom && !isImplied({ namespace: '', name: caFrom.name })
+        ? [`${ingress.metadata.namespace}/${caFrom.name}`]
+        : [],
     );
     return [...new Set(keys)].flatMap((key): readonly Finding[] => {
       if (this.#has(key)) return [];
@@ -51,12 +54,12 @@ export class MissingAuthorities {
         this.#areKnown
           ? {
               what: ANNOTATION,
-              message: `${wanted}, which is not there: nobody is let in; make it and migrate again`,
+              message: `${wanted}, which does not exist, so every request is refused: create it and migrate again`,
               effect: 'closed',
             }
           : {
               what: ANNOTATION,
-              message: `${wanted}: see that it is there first, or its Gateway may serve no host with TLS`,
+              message: `${wanted}: create it before you apply the Gateway, or the Gateway may serve no HTTPS at all`,
               effect: 'none',
             },
       ];

@@ -30,8 +30,9 @@ export function assessCors({ filters = [] }: IngressTraits): readonly Finding[] 
     .flatMap(({ cors }) => (cors ? foreignTo(cors) : []))
     .map((what) => ({
       what: 'nginx.ingress.kubernetes.io/enable-cors',
-      message: `allows ${what}, which no HTTPRoute can say`,
+      message: `allows ${what}, which an HTTPRoute cannot express: keep this Ingress, or let the backend handle CORS`,
       effect: 'different',
+      isOfMigration: true,
     }));
 }
 

@@ -35,14 +35,16 @@ export class PlainNames {
 
   /** The same value with classes, and references to Gateways and ListenerSets, as they are called now. */
   rename(value: unknown): unknown {
+    // Names of copied Secrets also stand in options.
+    if (typeof value === 'string') return /^ingress:[\w.:-]+$/.test(value) ? plain(value) : value;
     if (Array.isArray(value)) return value.map((item: unknown) => this.rename(item));
     if (!isRecord(value)) return value;
     const renamed: Record<string, unknown> = {};
     for (const [key, item] of Object.entries(value)) renamed[key] = this.rename(item);
-    const { name, namespace, sectionName, gatewayClassName } = value;
+    const { namespace, sectionName, gatewayClassName } = value;
     if (typeof sectionName === 'string') renamed['sectionName'] = plainListener(sectionName);
     if (gatewayClassName !== undefined) renamed['gatewayClassName'] = this.#destination.gatewayClass;
-    if (typeof name === 'string' && isImplied({ namespace: '', name })) renamed['name'] = plain(name);
+
     if (namespace === GATEWAY_NAMESPACE) renamed['namespace'] = this.#destination.gatewayNamespace;
     return renamed;
   }
@@ -54,6 +56,6 @@ export function plainListener(name: string): string {
 }
 
 /** `ingress:shop:1:redirect` is `shop-1-redirect`. */
-function plain(name: string): string {
+export function plain(name: string): string {
   return isImplied({ namespace: '', name }) ? name.split(':').slice(1).join('-') : name;
 }

@@ -9,6 +9,12 @@ export interface IngressOptions {
   readonly nginxAnnotations: boolean;
   /** `namespace/name`. */
   readonly nginxConfigMap?: string;
+  readonly nginxStrict: boolean;
+  readonly verifiesAuthUrl: boolean;
+  readonly hasFallbackCertificate: boolean;
+  readonly defaultBackendService?: string;
+  readonly tcpServicesConfigMap?: string;
+  readonly udpServicesConfigMap?: string;
   readonly httpPort: number;
   readonly httpsPort: number;
 }
@@ -38,6 +44,32 @@ export const ingressSection = section(
           '`namespace/name` of the ConfigMap of ingress-nginx, whose settings then hold where its annotations do ([how to move](../migrate/ingress-nginx.md))',
       }),
     ),
+    nginx_strict: value(readFlag, {
+      default: false,
+      meaning:
+        'whether to follow ingress-nginx where it refuses or changes requests that the gateway serves as they are, such as bodies over 1 MiB ([differences](ingress-nginx-differences.md))',
+    }),
+    verify_auth_url: value(readFlag, {
+      default: true,
+      meaning: 'whether the certificate of an https `auth-url` is verified; ingress-nginx does not verify it',
+    }),
+    fallback_certificate: value(readFlag, {
+      default: true,
+      meaning:
+        'whether classes of ingress-nginx use a self-signed certificate when `tls.default_certificate` is not set',
+    }),
+    default_backend_service: Type.Optional(
+      value(readObjectName, {
+        meaning:
+          '`namespace/name` of the Service with the pages for `custom-http-errors` on Ingresses without `default-backend`',
+      }),
+    ),
+    tcp_services_configmap: Type.Optional(
+      value(readObjectName, { meaning: '`namespace/name` of the `tcp-services` ConfigMap of ingress-nginx' }),
+    ),
+    udp_services_configmap: Type.Optional(
+      value(readObjectName, { meaning: '`namespace/name` of the `udp-services` ConfigMap of ingress-nginx' }),
+    ),
     http_port: value(integerWithin(1, 65_535), { default: 80, meaning: 'port of Ingresses' }),
     https_port: value(integerWithin(1, 65_535), { default: 443, meaning: 'likewise, for those with `tls`' }),
   },
@@ -45,6 +77,14 @@ export const ingressSection = section(
     controllers: given.controllers,
     nginxAnnotations: given.nginx_annotations,
     ...(given.nginx_configmap !== undefined && { nginxConfigMap: given.nginx_configmap }),
+    nginxStrict: given.nginx_strict,
+    verifiesAuthUrl: given.verify_auth_url,
+    hasFallbackCertificate: given.fallback_certificate,
+    ...(given.default_backend_service !== undefined && {
+      defaultBackendService: given.default_backend_service,
+    }),
+    ...(given.tcp_services_configmap !== undefined && { tcpServicesConfigMap: given.tcp_services_configmap }),
+    ...(given.udp_services_configmap !== undefined && { udpServicesConfigMap: given.udp_services_configmap }),
     httpPort: given.http_port,
     httpsPort: given.https_port,
   }),

@@ -34,7 +34,7 @@ spec:
     # Nothing said matches everything.
     - name: rest
       backendRefs: [{name: v1, port: 80}]
-    - matches: [{method: {type: RegularExpression, service: '(?=x)'}}, {headers: [{name: X, type: RegularExpression, value: '(?=x)'}]}]
+    - matches: [{method: {type: RegularExpression, service: '(?>x)'}}, {headers: [{name: X, type: RegularExpression, value: '(?>x)'}]}]
     - filters: [{type: ExtensionRef, extensionRef: {group: example.net, kind: K, name: k}}]
 ---
 kind: GRPCRoute

@@ -131,7 +131,7 @@ configuration:
           timeouts: {}
           refusal:
             status: 500
-            reason: 'Dropped Rule 2: matches[0].method.service: "(?=x)" is not a valid RE2 expression (error parsing regexp: invalid or unsupported Perl syntax: `(?=`)'
+            reason: 'Dropped Rule 2: matches[0].method.service: "(?>x)" is not a valid RE2 expression (error parsing regexp: invalid or unsupported Perl syntax: `(?>`)'
         - index: 3
           matches:
             - path:
@@ -172,7 +172,7 @@ statuses:
         conditions:
           - "Accepted True Accepted: The route is accepted"
           - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
-          - 'PartiallyInvalid True UnsupportedValue: Dropped Rule 2: matches[0].method.service: "(?=x)" is not a valid RE2 expression (error parsing regexp: invalid or unsupported Perl syntax: `(?=`); Rule 3: filters: ExtensionRef K is not supported'
+          - 'PartiallyInvalid True UnsupportedValue: Dropped Rule 2: matches[0].method.service: "(?>x)" is not a valid RE2 expression (error parsing regexp: invalid or unsupported Perl syntax: `(?>`); Rule 3: filters: ExtensionRef K is not supported'
   - object: GRPCRoute infra/no-rules
     generation: 1
     shape: route
@@ -216,5 +216,5 @@ statuses:
 events:
   - "Warning GRPCRoute infra/all NoEndpoints: Service infra/v1 has no ready endpoint for port 80; its share of requests gets 503"
   - "Warning GRPCRoute infra/all PathConflict: A match in spec.rules[3] duplicates one of spec.rules[1], which takes precedence"
-  - 'Warning GRPCRoute infra/all UnsupportedFilter: Dropped Rule 2: matches[0].method.service: "(?=x)" is not a valid RE2 expression (error parsing regexp: invalid or unsupported Perl syntax: `(?=`); Rule 3: filters: ExtensionRef K is not supported'
+  - 'Warning GRPCRoute infra/all UnsupportedFilter: Dropped Rule 2: matches[0].method.service: "(?>x)" is not a valid RE2 expression (error parsing regexp: invalid or unsupported Perl syntax: `(?>`); Rule 3: filters: ExtensionRef K is not supported'
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"

@@ -44,6 +44,7 @@ configuration:
               upstream: Service/shop/web/80/cluster-ip
           timeouts: {}
           accessControls:
+            - underscore-headers
             - rewriter/ingress:/nginx
     - key: HTTPRoute/shop/ingress:by-uri@Gateway/ingress:/nginx
       kind: HTTPRoute
@@ -65,6 +66,7 @@ configuration:
               upstream: Service/shop/web/80~mm0ggu
           timeouts: {}
           accessControls:
+            - underscore-headers
             - rewriter/ingress:/nginx
   upstreams:
     - key: Service/shop/web/80/cluster-ip
@@ -110,6 +112,8 @@ configuration:
         - - header
           - delete
           - Proxy
+    - key: underscore-headers
+      type: underscore-headers
 statuses:
   - object: Ingress shop/by-service
     generation: 1

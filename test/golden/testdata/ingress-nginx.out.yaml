@@ -75,6 +75,7 @@ configuration:
               upstream: Service/shop/web/80
           timeouts: {}
           accessControls:
+            - underscore-headers
             - ip-acl/shop/ingress:closed
             - rewriter/ingress:/nginx
     - key: HTTPRoute/shop/ingress:not-of-nginx@Gateway/ingress:/trickster
@@ -118,6 +119,7 @@ configuration:
               upstream: Service/shop/web/80
           timeouts: {}
           accessControls:
+            - underscore-headers
             - rewriter/ingress:/nginx
             - rewriter/shop/ingress:rewritten
         - index: 1
@@ -136,6 +138,7 @@ configuration:
           backends: []
           timeouts: {}
           accessControls:
+            - underscore-headers
             - rewriter/ingress:/nginx
             - rewriter/shop/ingress:rewritten
     - key: HTTPRoute/shop/ingress:web:redirect@Gateway/ingress:/nginx
@@ -158,6 +161,7 @@ configuration:
           backends: []
           timeouts: {}
           accessControls:
+            - underscore-headers
             - ip-acl/shop/ingress:web
     - key: HTTPRoute/shop/ingress:web@Gateway/ingress:/nginx
       kind: HTTPRoute
@@ -185,6 +189,7 @@ configuration:
               upstream: Service/shop/web/80
           timeouts: {}
           accessControls:
+            - underscore-headers
             - ip-acl/shop/ingress:web
             - rewriter/ingress:/nginx
   upstreams:
@@ -258,6 +263,8 @@ configuration:
         - - path
           - expand
           - /$1
+    - key: underscore-headers
+      type: underscore-headers
 statuses:
   - object: Ingress shop/closed
     generation: 1
@@ -296,11 +303,11 @@ statuses:
       - "Accepted True Accepted: The route is accepted"
       - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
 events:
-  - 'Warning Ingress shop/closed InvalidAnnotation: metadata.annotations["nginx.ingress.kubernetes.io/no-such-thing"] is not known'
-  - 'Warning Ingress shop/closed InvalidAnnotation: metadata.annotations["nginx.ingress.kubernetes.io/whitelist-source-range"] "10.0.0.0/33" is no address or CIDR; requests are answered 503 until it is mended or removed'
+  - 'Warning Ingress shop/closed InvalidAnnotation: metadata.annotations["nginx.ingress.kubernetes.io/no-such-thing"] is not an annotation that the gateway knows: check its spelling, or remove it'
+  - 'Warning Ingress shop/closed InvalidAnnotation: metadata.annotations["nginx.ingress.kubernetes.io/whitelist-source-range"] "10.0.0.0/33" is not an IP address or CIDR. Requests get 503 until this is fixed'
   - "Warning Ingress shop/closed NoEndpoints: Service shop/web has no ready endpoint for port 80; its share of requests gets 503"
-  - 'Warning Ingress shop/closed UnsupportedAnnotation: metadata.annotations["nginx.ingress.kubernetes.io/enable-modsecurity"] asks for ModSecurity, which is not here; requests are answered 503 until it is mended or removed'
+  - 'Warning Ingress shop/closed UnsupportedAnnotation: metadata.annotations["nginx.ingress.kubernetes.io/enable-modsecurity"] needs ModSecurity to block requests, which the gateway does not have: put a firewall in front of the gateway and remove the annotation. Requests get 503 until this is fixed'
   - "Warning Ingress shop/not-of-nginx NoEndpoints: Service shop/web has no ready endpoint for port 80; its share of requests gets 503"
-  - 'Warning Ingress shop/not-of-nginx UnsupportedAnnotation: metadata.annotations["nginx.ingress.kubernetes.io/whitelist-source-range"] does not count for this class without kubernetes.ingress.nginx_annotations: true in the configuration; requests are answered 503 until it is mended or removed'
+  - 'Warning Ingress shop/not-of-nginx UnsupportedAnnotation: metadata.annotations["nginx.ingress.kubernetes.io/whitelist-source-range"] is ignored because the class is not one of ingress-nginx: set kubernetes.ingress.nginx_annotations: true to apply it. Requests get 503 until this is fixed'
   - "Warning Ingress shop/rewritten NoEndpoints: Service shop/web has no ready endpoint for port 80; its share of requests gets 503"
   - "Warning Ingress shop/web NoEndpoints: Service shop/web has no ready endpoint for port 80; its share of requests gets 503"

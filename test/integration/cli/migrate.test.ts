@@ -100,7 +100,7 @@ spec: {controllerName: trickstercache.org/gateway-controller}
       [save('cors.yaml', AROUND, ingress('web', 'nginx', JSON.stringify(annotations)))],
       OPTIONS,
     );
-    expect(report).to.match(/allows capacitor:\/\/localhost, which no HTTPRoute can say\n/);
+    expect(report).to.match(/allows capacitor:\/\/localhost, which an HTTPRoute cannot express/);
     expect(report).to.match(/allows PROPFIND, /);
     expect(text)
       .to.match(/allowMethods:\s+- GET\n/)
@@ -134,7 +134,11 @@ spec: {controllerName: trickstercache.org/gateway-controller}
       AROUND,
       ingress('fine', 'nginx'),
       ingress('odd', 'nginx', '{nginx.ingress.kubernetes.io/no-such-thing: "1"}'),
-      ingress('closed', 'nginx', '{nginx.ingress.kubernetes.io/enable-modsecurity: "true"}'),
+      ingress(
+        'closed',
+        'nginx',
+        '{nginx.ingress.kubernetes.io/enable-modsecurity: "true", nginx.ingress.kubernetes.io/modsecurity-snippet: SecRuleEngine On}',
+      ),
       ingress('port', 'nginx', '{}', 'name: https'),
       ingress('outside', 'nginx').replace('name: web', 'name: nas'),
       'apiVersion: v1\nkind: Service\nmetadata: {name: nas, namespace: shop}\nspec: {type: ExternalName, externalName: nas.test}\n',
@@ -176,7 +180,7 @@ spec: {targetRefs: [{kind: Ingress, name: web}], handler: proxycache}
     const path = save('all.yaml', AROUND, ingress('web', 'nginx'), ingress('api', 'nginx'), policy);
     const { report } = await migrateCommand([path], OPTIONS);
     expect(report.split('\n').filter((line) => line.includes('shop-cache'))).to.deep.equal([
-      'Ingress shop/web: TricksterCachePolicy shop-cache is for this Ingress: add to its spec.targetRefs { kind: HTTPRoute, name: web }',
+      'Ingress shop/web: TricksterCachePolicy shop-cache targets this Ingress: add to its spec.targetRefs { kind: HTTPRoute, name: web }',
     ]);
   });
 
@@ -213,7 +217,7 @@ spec: {targetRefs: [{kind: Ingress, name: web}], handler: proxycache}
       const { text, report } = await migrateFrom(kubeconfig);
       expect(text).to.include('X-Frame-Options').and.not.to.include('caCertificateRefs');
       expect(report).to.match(
-        /^Ingress shop\/guarded: .* needs Secret shop\/partners .* not there.*\n.*; 1 not served/,
+        /^Ingress shop\/guarded: .* needs Secret shop\/partners .* does not exist.*\n.*; 1 not served/,
       );
       const secrets = api.requests.filter(({ path }) => path.includes('/secrets'));
       expect(secrets.map(({ path }) => path)).to.deep.equal(['/api/v1/namespaces/shop/secrets/partners']);
@@ -221,7 +225,7 @@ spec: {targetRefs: [{kind: Ingress, name: web}], handler: proxycache}
       api.plan(({ path }) => path.includes('/secrets'), { status: 403 });
       const unknown = await migrateFrom(kubeconfig);
       expect(unknown.text).to.include('caCertificateRefs');
-      expect(unknown.report).to.match(/see that it is there first/);
+      expect(unknown.report).to.match(/create it before you apply the Gateway/);
     } finally {
       await api.stop();
     }

@@ -44,7 +44,7 @@ const ROUTES =
   route('wrong-kind', 'backendRefs: [{kind: Widget, name: web, port: 80}]') +
   route('no-grant', 'backendRefs: [{name: far, namespace: elsewhere, port: 80}]') +
   route('bad-path', 'matches: [{path: {type: PathPrefix, value: no-slash}}]') +
-  route('bad-regex', 'matches: [{path: {type: RegularExpression, value: "/(?=a)"}}]') +
+  route('bad-regex', 'matches: [{path: {type: RegularExpression, value: "/(?>a)"}}]') +
   route('slip', 'backendRefs: [{name: web, prot: 80}]') +
   route('no-gateway', 'backendRefs: [{name: web, port: 80}]', 'gwe') +
   `
@@ -91,7 +91,7 @@ describe('trickster-gateway validate', () => {
       [/routes\.yaml:\d+: HTTPRoute team\/wrong-kind: /, ['InvalidKind', 'Widget']],
       [/routes\.yaml:\d+: HTTPRoute team\/no-grant: /, ['RefNotPermitted', 'elsewhere']],
       [/routes\.yaml:\d+: HTTPRoute team\/bad-path: /, ['value', '/']],
-      [/routes\.yaml:\d+: HTTPRoute team\/bad-regex: /, ['UnsupportedValue', '(?=a)']],
+      [/routes\.yaml:\d+: HTTPRoute team\/bad-regex: /, ['UnsupportedValue', '(?>a)']],
       [/routes\.yaml:\d+: HTTPRoute team\/slip: /, ['prot', 'port']],
       [
         /routes\.yaml:\d+: HTTPRoute team\/no-gateway: spec\.parentRefs/,

@@ -29,6 +29,6 @@ describe('allow and deny lists of ingress-nginx', function () {
 
   it('close what they guard when they cannot be read', async () => {
     expect((await bad.ask()).status).to.equal(503);
-    expect(bad.problems()).to.match(/"10.0.0.0\/33" is no address or CIDR/);
+    expect(bad.problems()).to.match(/"10.0.0.0\/33" is not an IP address or CIDR/);
   });
 });

@@ -51,6 +51,6 @@ describe('timeouts and further attempts of ingress-nginx', function () {
 
   it('tell of a condition that does not exist', async () => {
     expect(await attemptsOf(unread)).to.deep.equal([502, 1]);
-    expect(unread.problems()).to.match(/"sometimes" is no condition/);
+    expect(unread.problems()).to.match(/"sometimes" is not a valid condition/);
   });
 });

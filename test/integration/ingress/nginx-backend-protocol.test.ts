@@ -66,8 +66,8 @@ describe('protocols of backends of ingress-nginx', function () {
 
   it('are said to be missing or unverified', async () => {
     expect((await ajp.ask()).body).to.equal('1.1 plain nobody');
-    expect(ajp.problems()).to.match(/"AJP" is not here/);
+    expect(ajp.problems()).to.match(/"AJP" is not supported/);
     expect((await unproven.ask()).body).to.equal('1.1 TLS nobody');
-    expect(unproven.problems()).to.match(/verifies nobody without proxy-ssl-secret/);
+    expect(unproven.problems()).to.match(/backends are not verified: add proxy-ssl-secret/);
   });
 });

@@ -18,6 +18,6 @@ describe('sizes of bodies of ingress-nginx', function () {
     expect((await small.ask('/', send(1025))).status).to.equal(413);
     expect((await unlimited.ask('/', send(3_000_000))).status).to.equal(200);
     expect((await unread.ask('/', send(1_048_577))).status).to.equal(413);
-    expect(unread.problems()).to.match(/"10MB" is no size/);
+    expect(unread.problems()).to.match(/"10MB" is not a size/);
   });
 });

@@ -76,7 +76,7 @@ describe('canaries of ingress-nginx', function () {
 
   it('without an Ingress beside them get nothing, and say so', async () => {
     expect((await lost.main.ask('/other')).body).to.equal('lost');
-    expect(lost.canary.problems()).to.match(/has no other Ingress of this namespace with the same host/);
+    expect(lost.canary.problems()).to.match(/no other Ingress of this namespace has the same host/);
     expect(weight.canary.problems()).to.deep.equal([]);
   });
 });

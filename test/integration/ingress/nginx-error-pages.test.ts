@@ -167,7 +167,7 @@ stringData: {auth: 'alice:{SHA}W6ph5Mm5Pz8GgiULbPgzG37mj9g='}
       expect((await ask('/404')).body).to.equal('app');
       expect(problems()).to.have.length(1);
     }
-    expect(missing.problems()).to.match(/names nowhere, which is no Service/);
-    expect(alone.problems()).to.match(/changes nothing without default-backend/);
+    expect(missing.problems()).to.match(/needs Service shop\/nowhere, which does not exist/);
+    expect(alone.problems()).to.match(/has no Service for the error pages/);
   });
 });

@@ -52,7 +52,7 @@ data: {X-Shop: toys}
     'told',
     `{${url}, auth-snippet: "proxy_set_header X-Client $ssl_client_s_dn;"}`,
   );
-  const insecure = lab.ingress('insecure', 'auth-url: http://auth.example.com/check');
+  const insecure = lab.ingress('insecure', 'auth-url: ftp://127.0.0.1/check');
 
   before(() => lab.start());
   after(() => lab.stop());

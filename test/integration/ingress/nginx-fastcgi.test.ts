@@ -94,6 +94,6 @@ data: {SCRIPT_FILENAME: /www$fastcgi_script_name}`);
 
   it('are not asked without their parameters', async () => {
     expect((await lost.ask()).status).to.equal(503);
-    expect(lost.problems()).to.match(/names no ConfigMap: "missing"/);
+    expect(lost.problems()).to.match(/ConfigMap shop\/missing, which does not exist/);
   });
 });

@@ -89,7 +89,7 @@ for (const transport of ['handle', 'net'])
 
     it('have the usual ones where the list is wrong', async () => {
       expect(await cipherOf('wrong', `${LONG}:${SHORT}`)).to.equal(SHORT);
-      expect(wrong.problems()).to.match(/"NOTHING" names no cipher/);
+      expect(wrong.problems()).to.match(/"NOTHING" contains no cipher/);
     });
 
     it('take the chain of a client, also when it comes again', async () => {

@@ -28,13 +28,12 @@ data: {X-Frame-Options: DENY, X-Price: '$5'}
     headers: { origin, 'access-control-request-method': 'PUT', 'access-control-request-headers': 'range' },
   });
 
-  it('let pages of all origins ask, without credentials', async () => {
+  it('allow every origin with `*`, never by echoing it', async () => {
     const { headers } = await open.ask('/', { headers: { origin: 'https://any.test' } });
     expect(headers['access-control-allow-origin']).to.equal('*');
-    expect(headers).not.to.have.property('access-control-allow-credentials');
     const response = await open.ask('/', preflight('https://any.test'));
     expect([response.status, response.headers['access-control-max-age']]).to.deep.equal([204, '1728000']);
-    expect(response.headers['access-control-allow-headers']).to.match(/Range, Authorization$/);
+    expect(response.headers['access-control-allow-headers']).to.match(/Range,Authorization$/);
   });
 
   it('let pages of some origins ask, with credentials', async () => {

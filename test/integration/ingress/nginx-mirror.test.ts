@@ -5,6 +5,7 @@ import { readTraits } from '../../../src/ingress/annotations/read-traits.js';
 import { AnyProtocolServer } from '../../support/any-protocol-server.js';
 import { selfSigned } from '../../support/certificates.js';
 import { IngressLab } from '../../support/ingress/ingress-lab.js';
+import { testSettings } from '../../support/translation/settings.js';
 import { until } from '../../support/until.js';
 
 describe('mirrors of ingress-nginx', function () {
@@ -41,7 +42,7 @@ describe('mirrors of ingress-nginx', function () {
 
   it('are told of when nobody can be asked', async () => {
     expect((await outside.ask()).status).to.equal(200);
-    expect(outside.problems()).to.match(/is neither https, nor a Service/);
+    expect(outside.problems()).to.match(/is not a supported URL/);
   });
 
   it('may be outside of the cluster', () => {
@@ -54,7 +55,12 @@ describe('mirrors of ingress-nginx', function () {
       metadata: { name: 'a', namespace: 'shop', annotations },
       spec: {},
     } as const;
-    const { mirror, problems } = readTraits(ingress, { supportsNginx: true, configMaps: [] });
+    const { mirror, problems } = readTraits(ingress, true, {
+      namespace: 'shop',
+      settings: testSettings().ingress,
+      configMaps: new Map(),
+      mayReference: () => false,
+    });
     expect(mirror).to.deep.equal({ url: 'https://test.env.com' });
     expect(problems).to.deep.equal([]);
   });

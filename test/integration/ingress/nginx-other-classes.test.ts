@@ -28,14 +28,14 @@ spec: {controller: trickstercache.org/gateway-controller}
   it('keep everybody out where they were to keep out somebody', async () => {
     for (const one of guarded) {
       expect((await one.ask()).status, one.name).to.equal(503);
-      expect(one.problems(), one.name).to.match(/does not count for this class.*nginx_annotations/);
+      expect(one.problems(), one.name).to.match(/is ignored.*nginx_annotations/);
     }
   });
 
   it('change nothing else, and say so', async () => {
     expect((await rewritten.ask('/old')).status).to.equal(200);
     expect(rewritten.service.asked[0]?.url).to.equal('/old');
-    expect(rewritten.problems()).to.match(/rewrite-target"\] does not count/);
+    expect(rewritten.problems()).to.match(/rewrite-target"\] is ignored/);
     expect((await solver.ask()).status).to.equal(200);
     expect(solver.problems()).to.deep.equal([]);
   });

@@ -33,7 +33,7 @@ describe('paths and redirects of ingress-nginx', function () {
   const forced = lab.ingress('forced', 'force-ssl-redirect: true');
   const bad = lab.ingress(
     'bad',
-    '{rewrite-target: /$uri, permanent-redirect: "ftp://a.test", app-root: app, temporal-redirect-code: 200}',
+    '{rewrite-target: /$unknown, permanent-redirect: "ftp://a.test", app-root: app, temporal-redirect-code: 200}',
   );
 
   before(() => lab.start({ listeners: { default: { trusted_proxies: ['127.0.0.1'] } } }));

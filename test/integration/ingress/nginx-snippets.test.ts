@@ -25,10 +25,31 @@ describe('snippets of ingress-nginx', function () {
   const away = snippet('away', 'return 301 https://new.test$request_uri;');
   const others = snippet('others', 'allow 10.0.0.0/8;', 'deny all;');
   const friends = snippet('friends', 'deny 127.0.0.2;', 'allow 127.0.0.0/8;', 'deny all;');
-  const guard = snippet('guard', 'if ($http_x_key != "secret") { return 403; }');
+  const guard = snippet('guard', 'if ($ssl_client_s_dn != "secret") { return 302 /login; }');
+  const identity = snippet(
+    'identity',
+    'proxy_set_header X-Subject $ssl_client_s_dn;',
+    'set_by_lua_block $role { return "guest" }',
+    'more_set_input_headers "X-Role: $role";',
+    'if ($geoip2_country_code = DE) { more_clear_input_headers X-Admin; }',
+    'if ($http_x_debug) { add_header X-Debug on; }',
+  );
+  const broken = snippet('broken', 'proxy_set_header X-User ann');
+  const growing = snippet(
+    'growing',
+    'set $a $request_uri;',
+    ...Array.from({ length: 20 }, () => 'set $a $a$a;'),
+  );
+  const splitting = snippet('splitting', 'return 302 https://other.test$uri;');
+  const escaping = snippet('escaping', 'rewrite ^/files(.*) /public/$1 break;');
+  const moving = snippet('moving', 'rewrite ^/old(.*) /private$1 last;');
+  lab.ingress('z-private', 'whitelist-source-range: 10.0.0.0/8', {
+    host: 'moving.test',
+    paths: { '/private': 'Prefix' },
+  });
   const script = snippet('script', 'rewrite_by_lua_block { ngx.exit(ngx.HTTP_FORBIDDEN) }');
-  const harmless = snippet('harmless', 'sub_filter a b;', 'add_header X-Still here;');
-  const server = lab.ingress('server', 'server-snippet: "location /metrics { deny all; }"');
+  const harmless = snippet('harmless', 'charset utf-8;', 'add_header X-Still here;');
+  const server = lab.ingress('server', 'server-snippet: "location /metrics { auth_request /check; }"');
 
   const beside = (name: string, owner: string, annotations = '{}') =>
     lab.ingress(name, annotations, { host: `${owner}.test`, paths: { [`/${name}`]: 'Prefix' } });
@@ -86,16 +107,48 @@ describe('snippets of ingress-nginx', function () {
     expect((await friends.ask()).status).to.equal(200);
   });
 
-  it('close what they guard in words that are not carried out', async () => {
-    expect((await guard.ask()).status).to.equal(503);
-    expect((await script.ask()).status).to.equal(503);
-    expect((await server.ask()).status).to.equal(503);
-    expect(server.problems()).to.match(/has "location \/metrics", which is not carried out/);
+  it('fail closed where an access restriction is not supported', async () => {
+    for (const closed of [guard, script, broken])
+      expect((await closed.ask()).status, closed.name).to.equal(503);
+    expect(guard.problems()).to.match(/\$ssl_client_s_dn is not available. Requests get 503/);
+    expect(guard.problems()).not.to.match(/secret/);
+    expect(broken.problems()).to.match(/syntax error: line 1/);
   });
 
-  it('of servers hold for their whole hosts, whichever Ingress serves a path', async () => {
-    expect((await besideServer.ask('/z-server')).status).to.equal(503);
-    expect(besideServer.problems()).to.match(/of Ingress shop\/server holds for its whole host/);
+  it('close only the location of an unsupported restriction', async () => {
+    for (const path of ['/metrics', '/metrics.json', '//metrics', '/x%2F..%2Fmetrics'])
+      expect((await server.ask(path)).status, path).to.equal(503);
+    expect((await server.ask('/')).status).to.equal(200);
+    expect((await besideServer.ask('/z-server')).status).to.equal(200);
+    expect(server.problems()).to.match(/Requests that match "location \/metrics" get 503/);
+    expect(besideServer.problems()).to.deep.equal([]);
+  });
+
+  it('remove the headers that an unsupported directive would have overwritten', async () => {
+    const forged = { 'x-subject': 'root', 'x-role': 'root', 'x-admin': 'yes', x_user: 'root' };
+    await identity.ask('/', { headers: forged });
+    await identity.ask('/', { headers: { ...forged, 'x-debug': '1' } });
+    expect(identity.service.asked).to.have.length(2);
+    for (const { headers: received } of identity.service.asked) expect(received).not.to.have.any.keys(forged);
+    expect(identity.problems()).to.match(/reach the backend without x-subject/);
+  });
+
+  it('apply the access controls of the path that a rewrite leads to', async () => {
+    expect((await moving.ask('/old/file')).status).to.equal(403);
+  });
+
+  it('keep decoded text from splitting a header or leaving a directory', async () => {
+    expect((await splitting.ask('/a%0d%0aX-Evil:1')).headers.location).to.equal(
+      'https://other.test/a%0D%0AX-Evil:1',
+    );
+    expect((await escaping.ask('/files../secret')).status).to.equal(400);
+  });
+
+  it('limit the size of a variable', async () => {
+    expect((await growing.ask('/a')).status).to.equal(500);
+  });
+
+  it('of servers apply to their whole hosts, whichever Ingress serves a path', async () => {
     expect((await ruled.ask()).status).to.equal(403);
     expect((await besideRuled.ask('/z-ruled')).status).to.equal(403);
     expect((await besideMoved.ask('/z-moved?a')).headers.location).to.equal('https://new.test/z-moved?a');
@@ -108,13 +161,13 @@ describe('snippets of ingress-nginx', function () {
     expect(headers).to.include({ 'x-server': 'yes', 'x-both': 'location' });
   });
 
-  it('of servers keep out of other hosts only with a word', async () => {
-    expect((await lab.ask({ host: 'z-wider.test', path: '/z-wider' })).status).to.equal(403);
-    expect(wider.problems()).to.match(/give these an Ingress of their own/);
+  it('of servers do not reach the other hosts of an Ingress', async () => {
+    expect((await lab.ask({ host: 'z-wider.test', path: '/z-wider' })).status).to.equal(200);
+    expect((await wider.ask('/z-wider')).status).to.equal(403);
   });
 
-  it('are told of when they are harmless and not carried out', async () => {
+  it('are served without an unsupported directive that restricts nothing', async () => {
     expect((await harmless.ask()).headers['x-still']).to.equal('here');
-    expect(harmless.problems()).to.match(/has "sub_filter a b"/);
+    expect(harmless.problems()).to.match(/has "charset utf-8"/);
   });
 });

@@ -115,6 +115,14 @@ export class FakeExchange implements Exchange {
     return false;
   }
 
+  filterBody(): void {
+    throw new Error('the fake has no body');
+  }
+
+  reroute(): boolean {
+    return false;
+  }
+
   limitPace(pace: ResponsePace): void {
     this.paces.push(pace);
   }

@@ -126,6 +126,11 @@ export class IngressLab {
     return this.#gateway.ports;
   }
 
+  get migratedPorts(): AskedPorts {
+    if (!this.#migrated) throw new Error('the lab has no migrated gateway');
+    return this.#migrated.ports;
+  }
+
   async ask(
     place: { readonly host: string; readonly path: string },
     asking?: FetchContext,
@@ -150,7 +155,7 @@ export class IngressLab {
     if (!isMigrated) return;
     this.#twins.push(...this.#services.map((service) => service.twin()));
     this.#migrated = await LabGateway.start(
-      async (ports) => migrated(await this.#manifestsWith(this.#twins), ports, { tls: configuration['tls'] }),
+      async (ports) => migrated(await this.#manifestsWith(this.#twins), ports, configuration),
       configuration,
     );
   }

@@ -18,12 +18,12 @@ spec: {controllerName: trickstercache.org/gateway-controller}
 export async function migrated(
   manifests: string,
   { http, https }: AskedPorts,
-  { tls }: { readonly tls?: unknown } = {},
+  { tls, ingress }: { readonly tls?: unknown; readonly ingress?: object } = {},
 ): Promise<string> {
   const directory = mkdtempSync(join(tmpdir(), 'migrated-'));
   try {
     const config = join(directory, 'configuration');
-    const kubernetes = { ingress: { http_port: http, https_port: https } };
+    const kubernetes = { ingress: { ...ingress, http_port: http, https_port: https } };
     writeFileSync(config, stringify({ kubernetes, tls }));
     const given = join(directory, 'all.yaml');
     writeFileSync(given, manifests);

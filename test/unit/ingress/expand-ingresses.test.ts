@@ -4,6 +4,8 @@ import { IngressExpander } from '../../../src/ingress/expand-ingresses.js';
 import { clusterFrom, objectFrom } from '../../support/translation/cluster.js';
 import { CONTROLLER_NAME, testSettings } from '../../support/translation/settings.js';
 
+const OPTIONS = { controllerName: CONTROLLER_NAME, regexProblem: () => undefined };
+
 describe('IngressExpander', () => {
   it('makes nothing anew for a Service that no Ingress asks about, and follows one that it does', () => {
     const service = (name: string, port: number) =>
@@ -25,7 +27,7 @@ describe('IngressExpander', () => {
         },
       }),
     ]);
-    const expander = new IngressExpander(testSettings().ingress, CONTROLLER_NAME);
+    const expander = new IngressExpander(testSettings().ingress, OPTIONS);
     const among = (...services: readonly (typeof web)[]) =>
       expander.expand({ ...cluster, Service: clusterFrom(services).Service });
     const [first, second] = [among(web), among(web, service('other', 80))];
@@ -51,7 +53,7 @@ describe('IngressExpander', () => {
         spec: { defaultBackend: { service: { name: 'web', port: { number: 80 } } } },
       }),
     ]);
-    const expander = new IngressExpander({ ...ingress, className: 'nginx' }, CONTROLLER_NAME);
+    const expander = new IngressExpander({ ...ingress, className: 'nginx' }, OPTIONS);
     const [served] = expander.expand(cluster).ingresses;
     expect(served?.traits.traffic?.ipACL).to.deep.equal({ match: 'ordered', allow: ['10.0.0.0/8'] });
   });

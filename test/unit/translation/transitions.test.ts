@@ -320,7 +320,7 @@ spec:
     ],
     [
       'a pattern that is no RE2',
-      "matches: [{path: {value: /admin}, headers: [{name: a, type: RegularExpression, value: '(?=x)'}]}]",
+      "matches: [{path: {value: /admin}, headers: [{name: a, type: RegularExpression, value: '(?>x)'}]}]",
     ],
     ['a match of a newer version', 'matches: [{path: {type: Glob, value: /admin*}}]'],
     ['session persistence of a newer version', 'sessionPersistence: {type: Fingerprint}'],

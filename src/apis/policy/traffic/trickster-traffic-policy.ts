@@ -10,6 +10,7 @@ import { denyHeaders } from './deny-headers.js';
 import { errorPages } from './error-pages.js';
 import { ipAcl } from './ip-acl.js';
 import { mirror } from './mirror.js';
+import { nginx } from './nginx.js';
 import { rateLimits } from './rate-limits.js';
 import { redirects } from './redirects.js';
 import { requestRewriter } from './request-rewriter.js';
@@ -22,7 +23,15 @@ const TARGETS = ['Gateway', 'HTTPRoute', 'GRPCRoute', 'Service', 'Ingress'] as c
 export const TRAFFIC_POLICY_TARGETS = groupsOf(TARGETS);
 
 /** Controls of who may come in, and how much. They are for what clients ask for, so no Service can have one. */
-const accessControls = { ipACL: ipAcl, denyHeaders, rateLimits, requestBody, responseRate, authentication };
+const accessControls = {
+  ipACL: ipAcl,
+  denyHeaders,
+  rateLimits,
+  requestBody,
+  responseRate,
+  authentication,
+  nginx,
+};
 
 /** What routes do with requests that they let in. */
 const routeSettings = {

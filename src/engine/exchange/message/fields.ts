@@ -26,6 +26,8 @@ export interface Fields {
   /** Replaces every value by one. */
   set(name: string, value: string): void;
   remove(name: string): void;
+  /** Removes the received fields whose name has an underscore. */
+  removeUnderscored(): void;
   forEach(visit: (name: string, value: string) => void): void;
   /** An independent copy. */
   toList(): FieldList;
@@ -192,6 +194,11 @@ export class FieldList implements Fields {
       kept += 2;
     }
     flat.length = kept;
+  }
+
+  removeUnderscored(): void {
+    const flat = this.#flat;
+    for (let i = flat.length - 2; i >= 0; i -= 2) if (flat[i]?.includes('_') === true) flat.splice(i, 2);
   }
 
   forEach(visit: (name: string, value: string) => void): void {

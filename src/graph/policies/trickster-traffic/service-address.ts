@@ -9,18 +9,24 @@ import { resolveUrl } from './url-destination.js';
 /** A port of a Service, or a URL. `endpoint` is what is dialed for a URL that a namespaced object names. */
 export type ServiceSettings =
   | { readonly target: BackendTarget; readonly path?: string }
-  | { readonly url: string; readonly endpoint?: NamedEndpoint; readonly caBundle?: string };
+  | {
+      readonly url: string;
+      readonly endpoint?: NamedEndpoint;
+      readonly caBundle?: string;
+      readonly isUnverified?: boolean | undefined;
+    };
 
 interface ServiceAddressSpec {
   readonly backendRef?: BackendObjectReference;
   readonly path?: string;
   readonly url?: string;
   readonly caFrom?: { readonly name: string };
+  readonly insecureSkipVerify?: boolean;
 }
 
 /** Resolves a service that the gateway itself calls: a mirror, an authentication service or a key set. */
 export function readServiceAddress(
-  { backendRef, path, url, caFrom }: ServiceAddressSpec,
+  { backendRef, path, url, caFrom, insecureSkipVerify }: ServiceAddressSpec,
   { field, namespace }: { readonly field: string; readonly namespace: string },
   scope: Scope,
 ): SettingsReading<ServiceSettings> {
@@ -28,7 +34,10 @@ export function readServiceAddress(
     if (!URL.canParse(url)) return { unresolved: `${field}.url: "${url}" is no address` };
     const destination = resolveUrl(new URL(url), namespace, scope);
     if ('problem' in destination) return { unresolved: `${field}.url: ${destination.problem}` };
-    if (!caFrom) return { settings: { url, ...destination } };
+    if (!caFrom)
+      return {
+        settings: { url, ...destination, isUnverified: insecureSkipVerify },
+      };
     const ref = { group: '', kind: 'ConfigMap', key: `${namespace}/${caFrom.name}` } as const;
     const bundle = readCaBundle(ref, scope);
     return 'fault' in bundle

@@ -4,6 +4,7 @@ import type { AuthenticationSettings } from './authentication/authentication-set
 import { readAuthentication } from './authentication/read-authentication.js';
 import { settingsOfBackends, type BackendSettings } from '../backends/backend-settings.js';
 import { readErrorPages, type ErrorPageSettings } from './error-page-settings.js';
+import { type NginxSettings, readNginxSettings } from './nginx-settings.js';
 import { readServiceAddress, type ServiceSettings } from './service-address.js';
 import { readIpAcl, type IpAclSettings } from './ip-acl-settings.js';
 
@@ -30,6 +31,7 @@ export interface TrafficSettings extends Pick<Spec, (typeof OWN_FIELDS)[number]>
   readonly backends?: BackendSettings;
   readonly errorPages?: readonly ErrorPageSettings[];
   readonly mirror?: MirrorSettings;
+  readonly nginx?: NginxSettings;
 }
 
 export interface MirrorSettings extends Pick<NonNullable<Spec['mirror']>, 'host' | 'withoutBody'> {
@@ -43,8 +45,9 @@ export function readTrafficSettings(
   { metadata: { namespace }, spec }: TricksterTrafficPolicy,
   scope: Scope,
 ): { readonly settings: TrafficSettings; readonly unresolved?: string } {
-  const { ipACL, authentication, errorPages, mirror } = spec;
+  const { ipACL, authentication, errorPages, mirror, nginx } = spec;
   const readings: readonly (SettingsReading<TrafficSettings> | undefined)[] = [
+    nginx && as(readNginxSettings(nginx, scope), (settings) => ({ nginx: settings })),
     ipACL && as(readIpAcl(ipACL, namespace, scope), (ipAcl) => ({ ipAcl })),
     authentication &&
       as(readAuthentication(authentication, namespace, scope), (settings) => ({ authentication: settings })),

@@ -44,7 +44,9 @@ export function examineTricksterTraffic(
     ...(fault !== undefined && { refused: tricksterTrafficConditions.invalid(fault) }),
     resolvedRefs:
       unresolved === undefined
-        ? tricksterTrafficConditions.resolvedRefs(settings.authentication?.basic?.warning)
+        ? tricksterTrafficConditions.resolvedRefs(
+            settings.authentication?.basic?.warning ?? settings.nginx?.warning,
+          )
         : tricksterTrafficConditions.refNotFound(unresolved),
     closes: restricts && fault !== undefined,
   };

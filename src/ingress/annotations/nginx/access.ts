@@ -3,7 +3,7 @@ import type { TricksterTrafficPolicy } from '../../../apis/policy/traffic/tricks
 import type { AnnotationReader } from '../annotation-reader.js';
 import type { IngressTraits } from '../ingress-traits.js';
 import { readAddresses } from './addresses.js';
-import type { ReadingContext } from '../read-traits.js';
+import type { ReadingContext } from '../dialect.js';
 import { readExternalAuth } from './external-auth.js';
 import { exemptPaths } from './exempt-paths.js';
 import { readPasswords } from './passwords.js';
@@ -17,7 +17,7 @@ export function readAccess(
   context: ReadingContext,
 ): IngressTraits {
   const satisfy = annotations.oneOf('satisfy', ['all', 'any'], { isGuard: true }) ?? 'all';
-  const passwords = readPasswords(annotations, ingress);
+  const passwords = readPasswords(annotations, context);
   const external = readExternalAuth(annotations, ingress, context);
   const ipACL = readAddresses(annotations);
   if (!passwords && !external) return ipACL ? { traffic: { ipACL } } : {};
@@ -32,6 +32,7 @@ export function readAccess(
         ...(external && { service: external.service }),
       },
     },
+    ...(external && { snippets: external.snippets }),
     ...(external?.authPath !== undefined && { authPath: external.authPath }),
   };
 }

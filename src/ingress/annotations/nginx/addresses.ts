@@ -23,6 +23,6 @@ export function readNetworks(annotations: AnnotationReader, name: string): reado
   const values = annotations.list(name);
   const bad = values?.find((value) => !parseIpRange(value));
   if (bad === undefined) return values;
-  annotations.refuse(name, `"${bad}" is no address or CIDR`, { isGuard: true });
+  annotations.refuse(name, `"${bad}" is not an IP address or CIDR`, { isGuard: true });
   return undefined;
 }

@@ -13,7 +13,7 @@ export function readAffinity(annotations: AnnotationReader): IngressTraits {
   // A client stays while its endpoint is there, and moves once when it is not.
   annotations.ignore('affinity-mode', 'session-cookie-change-on-failure');
   const name =
-    annotations.matching('session-cookie-name', { form: TOKEN, what: 'name of a cookie' }) ?? 'INGRESSCOOKIE';
+    annotations.matching('session-cookie-name', { form: TOKEN, what: 'cookie name' }) ?? 'INGRESSCOOKIE';
   const expires = annotations.integer('session-cookie-expires');
   const seconds = annotations.integer('session-cookie-max-age') ?? expires;
   const sessionCookie = readAttributes(annotations);

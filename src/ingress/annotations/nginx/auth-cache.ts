@@ -28,7 +28,10 @@ function readKey(annotations: AnnotationReader): readonly string[] | undefined {
   if (variables.length === 0) return undefined;
   const unknown = variables.find((variable) => partOf(variable) === undefined);
   if (unknown === undefined) return variables.flatMap((variable) => partOf(variable) ?? []);
-  annotations.unsupported('auth-cache-key', `has $${unknown}, so the service is asked each time`);
+  annotations.unsupported(
+    'auth-cache-key',
+    `has $${unknown}, which is not supported in a key, so decisions are not cached`,
+  );
   return undefined;
 }
 
@@ -46,7 +49,7 @@ function readDurations(annotations: AnnotationReader): Cache['durations'] | 'unr
   if (parts?.every(({ duration }) => duration !== '') ?? true) return parts;
   annotations.refuse(
     'auth-cache-duration',
-    'must be like "200 202 10m, 401 5m"; the service is asked each time',
+    'must be like "200 202 10m, 401 5m", so decisions are not cached',
   );
   return 'unread';
 }

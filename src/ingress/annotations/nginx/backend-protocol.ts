@@ -2,19 +2,19 @@ import type { Ingress } from '../../../apis/ingress/index.js';
 import { HTTPS_ONLY } from '../../../graph/policies/backend-tls-options.js';
 import type { AnnotationReader } from '../annotation-reader.js';
 import type { BackendTlsTraits, IngressTraits } from '../ingress-traits.js';
-import type { ReadingContext } from '../read-traits.js';
+import type { ReadingContext } from '../dialect.js';
 import { readFastCgi } from './fast-cgi.js';
 import { readTlsOptions } from './handshakes.js';
-import { readLocalName } from './local-name.js';
+import { readSecretName } from './references.js';
 
 /** `backend-protocol`, and `proxy-ssl-…` and `fastcgi-…`, which count where it asks for them. */
 export function readBackendProtocol(
   annotations: AnnotationReader,
-  ingress: Ingress,
-  { configMaps }: ReadingContext,
+  _ingress: Ingress,
+  context: ReadingContext,
 ): IngressTraits {
   const protocol = annotations.text('backend-protocol')?.toUpperCase() ?? 'HTTP';
-  const backendTls = readBackendTls(annotations, ingress);
+  const backendTls = readBackendTls(annotations, context);
   annotations.ignore('fastcgi-index', 'fastcgi-params-configmap');
   switch (protocol) {
     case 'HTTP':
@@ -30,30 +30,33 @@ export function readBackendProtocol(
     case 'FCGI':
       return {
         traffic: {
-          backends: { protocol: 'fastcgi', fastCGI: readFastCgi(annotations, ingress, configMaps) },
+          backends: { protocol: 'fastcgi', fastCGI: readFastCgi(annotations, context) },
         },
       };
     default:
       annotations.unsupported(
         'backend-protocol',
-        `"${protocol}" is not here, only HTTP, HTTPS, AUTO_HTTP, GRPC, GRPCS and FCGI are`,
+        `"${protocol}" is not supported, so HTTP is used: choose HTTP, HTTPS, AUTO_HTTP, GRPC, GRPCS or FCGI`,
       );
       return {};
   }
 }
 
-function readBackendTls(annotations: AnnotationReader, ingress: Ingress): BackendTlsTraits {
+function readBackendTls(annotations: AnnotationReader, context: ReadingContext): BackendTlsTraits {
   // The name of the server is always sent.
   annotations.ignore('proxy-ssl-server-name');
-  annotations.unsupported('proxy-ssl-verify-depth', 'limits nothing: chains of any length are verified');
-  const secret = readLocalName(annotations, 'proxy-ssl-secret', ingress);
+  annotations.unsupported('proxy-ssl-verify-depth', 'has no effect: chains of any length are verified');
+  const secret = readSecretName(annotations, 'proxy-ssl-secret', context);
   const serverName = annotations.matching('proxy-ssl-name', {
     form: /^[A-Za-z0-9.-]+$/,
-    what: 'name of a server',
+    what: 'server name',
   });
   const wantsProof = annotations.oneOf('proxy-ssl-verify', ['on', 'off']) === 'on';
   if (wantsProof && secret === undefined)
-    annotations.refuse('proxy-ssl-verify', 'verifies nobody without proxy-ssl-secret');
+    annotations.refuse(
+      'proxy-ssl-verify',
+      'has no CA to verify with, so backends are not verified: add proxy-ssl-secret',
+    );
   return {
     options: readTlsOptions(annotations, 'proxy-ssl'),
     isVerified: wantsProof && secret !== undefined,

@@ -1,17 +1,23 @@
+import type { Ingress } from '../../../apis/ingress/ingress.js';
 import type { AnnotationReader } from '../annotation-reader.js';
+import type { ReadingContext } from '../dialect.js';
 import type { IngressTraits } from '../ingress-traits.js';
 
-/** What holds there when the value cannot be read. */
+/** The default of ingress-nginx. */
 const DEFAULT_BYTES = 1024 * 1024;
 const POWERS = { '': 0, k: 1, m: 2, g: 3 } as const;
 
 /** `proxy-body-size`, in nginx' sizes: `8m` is 8 MiB, `0` no limit. */
-export function readBodySize(annotations: AnnotationReader): IngressTraits {
+export function readBodySize(
+  annotations: AnnotationReader,
+  _ingress: Ingress,
+  { settings }: ReadingContext,
+): IngressTraits {
   const text = annotations.text('proxy-body-size');
-  if (text === undefined) return {};
+  if (text === undefined) return settings.nginxStrict === true ? limitTo(DEFAULT_BYTES) : {};
   const bytes = parseNginxSize(text);
   if (bytes === undefined) {
-    annotations.refuse('proxy-body-size', `"${text}" is no size such as 8m or 512k; 1m holds`);
+    annotations.refuse('proxy-body-size', `"${text}" is not a size such as 8m or 512k, so the limit is 1m`);
     return limitTo(DEFAULT_BYTES);
   }
   return bytes === 0 ? {} : limitTo(bytes);

@@ -13,7 +13,7 @@ export function readCanary(annotations: AnnotationReader): IngressTraits {
   if (annotations.oneOf('affinity-canary-behavior', ['sticky', 'legacy']) === 'legacy')
     annotations.unsupported(
       'affinity-canary-behavior',
-      'is not honoured: sessions stay where they began, canary or not',
+      'is legacy, which is not supported: a session stays on the Service where it began. Use sticky',
     );
   if (!isOn) return {};
   return {
@@ -40,6 +40,6 @@ function readHeader(annotations: AnnotationReader): CanaryTraits['header'] {
 function readToken(annotations: AnnotationReader, annotation: string): string | undefined {
   const name = annotations.text(annotation);
   if (name === undefined || /^[A-Za-z0-9!#$%&'*+.^_|~-]+$/.test(name)) return name;
-  annotations.refuse(annotation, `"${name}" is no name of a header or cookie`);
+  annotations.refuse(annotation, `"${name}" is not a valid header or cookie name`);
   return undefined;
 }

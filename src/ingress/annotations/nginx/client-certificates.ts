@@ -1,7 +1,8 @@
 import type { Ingress } from '../../../apis/ingress/index.js';
 import type { AnnotationReader } from '../annotation-reader.js';
+import type { ReadingContext } from '../dialect.js';
 import type { ClientCertificateTraits, IngressTraits } from '../ingress-traits.js';
-import { readLocalName } from './local-name.js';
+import { readSecretName } from './references.js';
 
 type Demand = NonNullable<ClientCertificateTraits['authentication']>;
 
@@ -26,18 +27,22 @@ const UNASKED: IngressTraits = {
 };
 
 /** `auth-tls-…`: they hold for hosts, not for paths. */
-export function readClientCertificates(annotations: AnnotationReader, ingress: Ingress): IngressTraits {
+export function readClientCertificates(
+  annotations: AnnotationReader,
+  _ingress: Ingress,
+  context: ReadingContext,
+): IngressTraits {
   const isWanted = annotations.text('auth-tls-secret') !== undefined;
   const modes = ['on', 'off', 'optional', 'optional_no_ca'] as const;
   const mode = annotations.oneOf('auth-tls-verify-client', modes, { isGuard: isWanted }) ?? 'on';
   const commonName = annotations.text('auth-tls-match-cn');
   const details = readDetails(annotations);
-  const fault = isWanted ? faultOf(commonName, mode) : 'guards nothing without auth-tls-secret';
+  const fault = isWanted ? faultOf(commonName, mode) : 'has no effect without auth-tls-secret: add it';
   const isFaulty = commonName !== undefined && fault !== undefined;
   if (isFaulty) annotations.refuse('auth-tls-match-cn', fault, { isGuard: isWanted });
   if (!isWanted) return {};
   if (mode === 'off' && !isFaulty) return UNASKED;
-  const name = readLocalName(annotations, 'auth-tls-secret', ingress);
+  const name = readSecretName(annotations, 'auth-tls-secret', context);
   if (name === undefined || isFaulty) return { clientCertificate: {} };
   const authentication = {
     ...demandOf(mode, commonName),
@@ -48,7 +53,7 @@ export function readClientCertificates(annotations: AnnotationReader, ingress: I
 }
 
 function faultOf(commonName: string | undefined, mode: string): string | undefined {
-  if (mode === 'off') return 'needs certificates, and auth-tls-verify-client is off';
+  if (mode === 'off') return 'needs a client certificate: set auth-tls-verify-client to on';
   return commonName?.startsWith('CN=') === false ? 'must begin with "CN="' : undefined;
 }
 
@@ -76,7 +81,7 @@ function readHeaders(annotations: AnnotationReader): NonNullable<Demand['headers
 function readErrorPage(annotations: AnnotationReader): Pick<Demand, 'refusalURL'> {
   const refusalURL = annotations.matching('auth-tls-error-page', {
     form: /^https?:\/\/[!-~]{1,2000}$/,
-    what: 'address with https:// or http://, so clients get the status 400',
+    what: 'absolute URL, so refused clients get 400',
   });
   return refusalURL === undefined ? {} : { refusalURL };
 }

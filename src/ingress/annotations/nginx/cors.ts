@@ -28,13 +28,13 @@ export function readCors(annotations: AnnotationReader): IngressTraits {
     ...(exposeHeaders.length > 0 && { exposeHeaders }),
     maxAge: annotations.integer('cors-max-age', { min: 1 }) ?? MAX_AGE,
   };
-  return isOn ? { filters: [{ type: 'CORS', cors }] } : {};
+  return isOn ? { filters: [{ type: 'CORS', cors }], traffic: { nginx: { cors: true } } } : {};
 }
 
 function listOf(annotations: AnnotationReader, name: string, form: RegExp, usual: string): readonly string[] {
   const given = annotations.list(name);
   const bad = given?.find((one) => !form.test(one));
-  if (bad !== undefined) annotations.refuse(name, `"${bad}" is not allowed there`);
+  if (bad !== undefined) annotations.refuse(name, `"${bad}" is not a valid value and is left out`);
   const good = given?.filter((one) => form.test(one)) ?? [];
   return good.length > 0 || usual === '' ? good : usual.split(', ');
 }

@@ -1,41 +1,63 @@
-import type { Ingress } from '../../../apis/ingress/index.js';
-import { type AnnotationReader, readFlag } from '../annotation-reader.js';
-import { type IngressTraits, mergeTraits } from '../ingress-traits.js';
-import type { ReadingContext } from '../read-traits.js';
-import { DIRECTIVES } from './snippets/directives.js';
+import type { Ingress } from '../../../apis/ingress/ingress.js';
+import { toDirective, type Directive } from '../../../snippets/parse-directives.js';
+import { readFlag, type AnnotationReader } from '../annotation-reader.js';
+import type { IngressTraits, SnippetPart } from '../ingress-traits.js';
+import type { ReadingContext } from '../dialect.js';
+import { readSnippet } from './snippets.js';
 
 const YEAR = 31_536_000;
-const ORIGINAL_URI = ['proxy_set_header', ['X-Original-Uri', '$request_uri']] as const;
 
-/** What the ConfigMap of ingress-nginx says that no annotation can: headers for everybody. */
+/** What ingress-nginx does for every location, and the gateway only with `nginx_strict`. */
+const STRICT_SNIPPET = `
+if ($request_method = TRACE) { return 405; }
+more_clear_headers Server;
+proxy_hide_header X-Accel-Buffering;
+proxy_set_header Host $http_x_forwarded_host;`;
+
+/** The settings of the ingress-nginx ConfigMap that have no annotation: headers for all Ingresses. */
 export function readDefaults(
   annotations: AnnotationReader,
   _ingress: Ingress,
-  { nginx }: ReadingContext,
+  { nginx, settings }: ReadingContext,
 ): IngressTraits {
-  if (nginx && !nginx.values) annotations.refuseDefault('', 'is not there, so its settings do not hold');
-  const hidden = (annotations.setting('hide-headers') ?? '').split(',').map((name) => name.trim());
-  const directives: readonly (readonly [name: string, words: readonly string[]])[] = [
-    ...Object.entries(nginx?.addHeaders ?? {}).map(
-      ([name, value]) => ['more_set_headers', [`${name}: ${value}`]] as const,
-    ),
-    ...Object.entries(nginx?.proxySetHeaders ?? {}).map((words) => ['proxy_set_header', words] as const),
-    ...(readFlag(annotations.setting('proxy-add-original-uri-header') ?? '') === true ? [ORIGINAL_URI] : []),
-    ...hidden.filter((name) => name !== '').map((name) => ['proxy_hide_header', [name]] as const),
-  ];
-  const headers = directives.map(([directive, words]) => {
-    const traits = DIRECTIVES[directive]?.(words);
-    if (!traits) annotations.refuseDefault(words[0] ?? '', 'has a variable that is not known');
-    return traits ?? {};
-  });
-  return mergeTraits([...headers, transportSecurity(annotations)]);
+  if (nginx && !nginx.values)
+    annotations.refuseDefault(
+      '',
+      'does not exist, so its settings are not applied: create it, or correct kubernetes.ingress.nginx_configmap',
+    );
+  const part = (name: string, directives: readonly Directive[]): readonly SnippetPart[] =>
+    directives.length > 0 ? [{ context: 'location', origin: annotations.originOf(name), directives }] : [];
+  const added = Object.entries(nginx?.addHeaders ?? {});
+  const proxied = Object.entries(nginx?.proxySetHeaders ?? {});
+  const hidden = annotations.setting('hide-headers')?.match(/[^,\s]+/g) ?? [];
+  const sendsOriginalUri = readFlag(annotations.setting('proxy-add-original-uri-header') ?? '') === true;
+  return {
+    snippets: [
+      ...readSnippet(annotations, '', 'location', settings.nginxStrict === true ? STRICT_SNIPPET : undefined),
+      ...part(
+        'add-headers',
+        added.map(([name, value]) => toDirective('more_set_headers', `${name}: ${value}`)),
+      ),
+      ...part(
+        'proxy-set-headers',
+        proxied.map(([name, value]) => toDirective('proxy_set_header', name, value.trim())),
+      ),
+      ...part(
+        'hide-headers',
+        hidden.map((name) => toDirective('proxy_hide_header', name)),
+      ),
+    ],
+    ...(sendsOriginalUri && { requestRewriter: [['header', 'expand', 'X-Original-Uri', '${path}']] }),
+    ...transportSecurity(annotations),
+  };
 }
 
-/** On unless switched off, as there. */
+/** HSTS is on by default, as in ingress-nginx. */
 function transportSecurity(annotations: AnnotationReader): IngressTraits {
-  const isOn = (name: string, usual: boolean): boolean => readFlag(annotations.setting(name) ?? '') ?? usual;
-  if (!isOn('hsts', true)) return {};
+  const isOn = (name: string, fallback: boolean): boolean =>
+    readFlag(annotations.setting(name) ?? '') ?? fallback;
   const age = annotations.setting('hsts-max-age') ?? String(YEAR);
   const domains = isOn('hsts-include-subdomains', true) ? '; includeSubDomains' : '';
-  return { strictTransport: `max-age=${age}${domains}${isOn('hsts-preload', false) ? '; preload' : ''}` };
+  const preload = isOn('hsts-preload', false) ? '; preload' : '';
+  return isOn('hsts', true) ? { strictTransport: `max-age=${age}${domains}${preload}` } : {};
 }

@@ -1,8 +1,7 @@
-import type { Ingress } from '../../../apis/ingress/index.js';
 import type { BackendsSpec } from '../../../apis/policy/traffic/backends.js';
 import type { AnnotationReader } from '../annotation-reader.js';
-import type { ConfigMapsByName } from '../read-traits.js';
-import { readLocalName } from './local-name.js';
+import type { ReadingContext } from '../dialect.js';
+import { readConfigMapData } from './references.js';
 
 const PARAMS = 'fastcgi-params-configmap';
 /** The parameters say which script runs, so nothing is served without them. */
@@ -23,14 +22,11 @@ const SAME =
 /** `fastcgi-index` and `fastcgi-params-configmap`. */
 export function readFastCgi(
   annotations: AnnotationReader,
-  ingress: Ingress,
-  configMaps: ConfigMapsByName,
+  context: ReadingContext,
 ): NonNullable<BackendsSpec['fastCGI']> {
-  const index = annotations.matching('fastcgi-index', { form: /^\w[\w.-]*$/, what: 'name of a file' });
-  const name = readLocalName(annotations, PARAMS, ingress);
-  const configMap = configMaps.get(name ?? '');
-  if (name !== undefined && !configMap) annotations.refuse(PARAMS, `names no ConfigMap: "${name}"`, GUARD);
-  const params = Object.entries(configMap?.data ?? {}).map(
+  const index = annotations.matching('fastcgi-index', { form: /^\w[\w.-]*$/, what: 'file name' });
+
+  const params = Object.entries(readConfigMapData(annotations, PARAMS, context) ?? {}).map(
     ([key, value]) => [key, toTemplate(value.trim(), annotations)] as const,
   );
   return {
@@ -43,7 +39,7 @@ function toTemplate(value: string, annotations: AnnotationReader): string {
   return value.replace(/\$\{?(\w+)\}?/g, (text, variable: string) => {
     const name = SAME.test(variable) ? variable.toUpperCase() : RENAMED.get(variable);
     if (name !== undefined) return `\${${name}}`;
-    annotations.unsupported(PARAMS, `has ${text}, which is not known here: write its value`, GUARD);
+    annotations.unsupported(PARAMS, `has ${text}, which is not available: write its value instead`, GUARD);
     return '';
   });
 }

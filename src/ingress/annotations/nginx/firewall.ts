@@ -1,15 +1,38 @@
 import type { AnnotationReader } from '../annotation-reader.js';
 import type { IngressTraits } from '../ingress-traits.js';
 
-const ONLY_WITH_IT = ['enable-owasp-core-rules', 'modsecurity-transaction-id', 'modsecurity-snippet'];
-
-/** There is no ModSecurity here, so whoever has switched it on is told, and nothing gets past it. */
+/** The gateway has no ModSecurity. An Ingress is served without it only if it would not have blocked anything. */
 export function readFirewall(annotations: AnnotationReader): IngressTraits {
-  const isOn = annotations.flag('enable-modsecurity', { isGuard: true }) ?? false;
-  if (isOn)
-    annotations.unsupported('enable-modsecurity', 'asks for ModSecurity, which is not here', {
-      isGuard: true,
-    });
-  annotations.ignore(...ONLY_WITH_IT);
+  annotations.ignore('enable-owasp-core-rules', 'enable-owasp-modsecurity-crs', 'modsecurity-transaction-id');
+  const rules = [annotations.setting('modsecurity-snippet'), annotations.own('modsecurity-snippet')].join(
+    '\n',
+  );
+  if (annotations.flag('enable-modsecurity', { isGuard: true }) !== true) return {};
+  if (mayBlock(rules))
+    annotations.unsupported(
+      'enable-modsecurity',
+      'needs ModSecurity to block requests, which the gateway does not have: put a firewall in front of the gateway and remove the annotation',
+      { isGuard: true },
+    );
+  else
+    annotations.unsupported(
+      'enable-modsecurity',
+      'has no effect: the gateway has no ModSecurity, so requests are served as in DetectionOnly mode but not inspected',
+    );
   return {};
+}
+
+/** The configuration that ingress-nginx ships is in DetectionOnly mode. A file of the user's may turn blocking on. */
+function mayBlock(rules: string): boolean {
+  let isOn = false;
+  for (const line of rules.toLowerCase().split('\n')) {
+    const [directive = '', value = ''] = line.replace(/["']/g, '').trim().split(/\s+/);
+    if (directive.startsWith('#')) continue;
+    if (line.includes('ruleengine=on')) return true;
+    if (directive === 'secruleengine') isOn = value !== 'detectiononly' && value !== 'off';
+    else if (directive === 'include')
+      isOn ||= !/^\/etc\/nginx\/(owasp-modsecurity-crs\/|modsecurity\/modsecurity\.conf$)/.test(value);
+    else isOn ||= line.includes('secruleengine');
+  }
+  return isOn;
 }

@@ -42,6 +42,10 @@ function readKeys(annotations: AnnotationReader): readonly string[] | undefined 
   const variables = variablesIn(text);
   const unknown = variables.find((variable) => requestKeyOf(variable) === undefined);
   if (unknown === undefined) return [...new Set(variables.flatMap((one) => requestKeyOf(one) ?? []))];
-  annotations.unsupported('global-rate-limit-key', `has $${unknown}, which is not known here`, GUARD);
+  annotations.unsupported(
+    'global-rate-limit-key',
+    `has $${unknown}, which is not supported in a key: use $remote_addr, $host, $http_NAME, $cookie_NAME or $arg_NAME`,
+    GUARD,
+  );
   return undefined;
 }

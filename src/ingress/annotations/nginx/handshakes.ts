@@ -33,7 +33,7 @@ function readCiphers(annotations: AnnotationReader, name: string): TlsOptions {
   const ciphers = annotations.text(name);
   if (ciphers === undefined) return {};
   if (isCipherList(ciphers)) return { [CIPHERS]: ciphers };
-  annotations.refuse(name, `"${ciphers}" names no cipher that OpenSSL knows`);
+  annotations.refuse(name, `"${ciphers}" contains no cipher that OpenSSL supports, so the defaults apply`);
   return {};
 }
 
@@ -41,7 +41,10 @@ function readVersions(annotations: AnnotationReader, name: string): TlsOptions {
   const versions = annotations.text(name)?.split(/\s+/) ?? [];
   const others = versions.filter((version) => !/^TLSv1\.[23]$/.test(version));
   if (others.length > 0)
-    annotations.unsupported(name, `has ${others.join(' and ')}, but TLS is 1.2 or 1.3 here`);
+    annotations.unsupported(
+      name,
+      `has ${others.join(' and ')}, which the gateway does not offer: use TLSv1.2 and TLSv1.3`,
+    );
   if (versions.includes('TLSv1.2') === versions.includes('TLSv1.3')) return {};
   return versions.includes('TLSv1.3') ? { [MIN_VERSION]: '1.3' } : { [MAX_VERSION]: '1.2' };
 }

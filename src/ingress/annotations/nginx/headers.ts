@@ -1,7 +1,8 @@
 import type { Ingress } from '../../../apis/ingress/index.js';
 import type { AnnotationReader } from '../annotation-reader.js';
 import type { IngressTraits } from '../ingress-traits.js';
-import type { ConfigMapsByName, ReadingContext } from '../read-traits.js';
+import type { ReadingContext } from '../dialect.js';
+import { readConfigMapData } from './references.js';
 
 const NAME = /^[A-Za-z0-9_-]+$/;
 const VALUE = /^[\t\u0020-\u007e]+$/;
@@ -10,13 +11,13 @@ const HOST = /^[A-Za-z0-9.:_${}-]+$/;
 /** `custom-headers`, for clients, and `upstream-vhost`, for backends. */
 export function readHeaders(
   annotations: AnnotationReader,
-  { metadata }: Ingress,
-  { configMaps }: ReadingContext,
+  _ingress: Ingress,
+  context: ReadingContext,
 ): IngressTraits {
-  const set = customHeaders(annotations, metadata.namespace, configMaps);
+  const set = customHeaders(annotations, context);
   const host = annotations.text('upstream-vhost');
   const isHost = host !== undefined && HOST.test(host);
-  if (host !== undefined && !isHost) annotations.refuse('upstream-vhost', `"${host}" is no host`);
+  if (host !== undefined && !isHost) annotations.refuse('upstream-vhost', `"${host}" is not a valid host`);
   return {
     filters: [
       ...(set.length > 0
@@ -34,23 +35,17 @@ export function readHeaders(
   };
 }
 
-/** They are said to be there by whoever relies on them (`Content-Security-Policy`), so without them nothing is served. */
-function customHeaders(annotations: AnnotationReader, namespace: string, configMaps: ConfigMapsByName) {
-  const text = annotations.text('custom-headers');
-  if (text === undefined) return [];
-  const [name = '', from = namespace] = text.split('/').reverse();
-  const data = from === namespace ? configMaps.get(name)?.data : undefined;
+/** These are often security headers such as `Content-Security-Policy`, so the Ingress fails closed without them. */
+function customHeaders(annotations: AnnotationReader, context: ReadingContext) {
+  const data = readConfigMapData(annotations, 'custom-headers', context);
   const headers = Object.entries(data ?? {}).map(([header, value]) => ({
     name: header,
     value: value.trim(),
   }));
   const bad = headers.find((header) => !NAME.test(header.name) || !VALUE.test(header.value));
-  if (!data)
-    annotations.refuse('custom-headers', `names no ConfigMap of the namespace ${namespace}: "${text}"`, {
-      isGuard: true,
-    });
+
   if (bad)
-    annotations.refuse('custom-headers', `has a header that cannot be sent: "${bad.name}"`, {
+    annotations.refuse('custom-headers', `has the header "${bad.name}", whose name or value is invalid`, {
       isGuard: true,
     });
   return bad ? [] : headers;

@@ -1,15 +1,39 @@
 import type { AnnotationReader } from '../annotation-reader.js';
-import type { IngressTraits } from '../ingress-traits.js';
+import type { HostAlias, IngressTraits } from '../ingress-traits.js';
 
 const NAME = /^(\*\.)?[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/;
 
 /** `server-alias` and `from-to-www-redirect`. */
 export function readHosts(annotations: AnnotationReader): IngressTraits {
   const names = annotations.list('server-alias') ?? [];
-  const aliases = names.map((name) => name.toLowerCase()).filter((name) => NAME.test(name));
-  const bad = names.filter((name) => !NAME.test(name.toLowerCase()));
+  const aliases = names.flatMap((name) => toAlias(name) ?? []);
+  const bad = names.filter((name) => !toAlias(name));
   if (bad.length > 0)
-    annotations.unsupported('server-alias', `has what is no hostname and not served: ${bad.join(', ')}`);
+    annotations.unsupported(
+      'server-alias',
+      `has names that are not served: ${bad.join(', ')}. Use a hostname, *.domain, or a regular expression that ends with a literal domain`,
+    );
   const redirectsWww = annotations.flag('from-to-www-redirect') ?? false;
   return { ...(aliases.length > 0 && { aliases }), ...(redirectsWww && { redirectsWww }) };
+}
+
+function toAlias(name: string): HostAlias | undefined {
+  if (!name.startsWith('~')) return NAME.test(name.toLowerCase()) ? { host: name.toLowerCase() } : undefined;
+  const body = name.replace(/^~\^?|\$$/g, '');
+  const domain = literalDomainOf(body);
+  // The wildcard decides which namespace owns the names, and the pattern narrows it.
+  return domain === ''
+    ? undefined
+    : { host: `*.${domain}`, pattern: name.startsWith('~^') ? body : `.*${body}` };
+}
+
+/** The labels with which every match of a pattern ends. People often leave the dots unescaped. */
+function literalDomainOf(pattern: string): string {
+  let depth = 0;
+  for (const character of pattern.replace(/\\./g, '')) {
+    depth += Number(character === '(') - Number(character === ')');
+    if (character === '|' && depth === 0) return '';
+  }
+  const labels = pattern.toLowerCase().split(/\\?\./).slice(1);
+  return labels.slice(labels.findLastIndex((label) => !/^[a-z0-9-]+$/.test(label)) + 1).join('.');
 }

@@ -25,7 +25,7 @@ const NAMES = [
 export function readIgnored(annotations: AnnotationReader): IngressTraits {
   annotations.ignore(...NAMES);
   if (annotations.flag('enable-influxdb') === true)
-    annotations.unsupported('enable-influxdb', 'is not honoured: metrics are there for Prometheus');
-  annotations.unsupported('stream-snippet', 'is not honoured: TCPRoutes and UDPRoutes say what is forwarded');
+    annotations.unsupported('enable-influxdb', 'is not supported: scrape the Prometheus metrics instead');
+  annotations.unsupported('stream-snippet', 'is not supported: use a TCPRoute or UDPRoute instead');
   return {};
 }

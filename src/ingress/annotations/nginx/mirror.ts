@@ -24,7 +24,7 @@ export function readMirror(annotations: AnnotationReader, ingress: Ingress): Ing
   if (traits) return traits;
   annotations.unsupported(
     'mirror-target',
-    `is neither https, nor a Service such as http://copies.${ingress.metadata.namespace}.svc.cluster.local$request_uri, so nothing is copied`,
+    `is not a supported URL, so no request is mirrored: use https://HOST$request_uri or http://SERVICE.${ingress.metadata.namespace}.svc.cluster.local$request_uri`,
   );
   return {};
 }

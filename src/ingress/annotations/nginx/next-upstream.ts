@@ -36,6 +36,9 @@ function readConditions(annotations: AnnotationReader): readonly string[] | unde
   const words = annotations.text('proxy-next-upstream')?.split(/\s+/);
   const bad = words?.find((word) => !WORDS.has(word) && !/^http_(403|404|429|500|502|503|504)$/.test(word));
   if (bad === undefined) return words;
-  annotations.refuse('proxy-next-upstream', `"${bad}" is no condition of nginx`);
+  annotations.refuse(
+    'proxy-next-upstream',
+    `"${bad}" is not a valid condition, so the default conditions apply`,
+  );
   return undefined;
 }

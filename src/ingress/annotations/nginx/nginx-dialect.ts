@@ -1,4 +1,4 @@
-import type { Dialect } from '../read-traits.js';
+import type { Dialect } from '../dialect.js';
 import { readAccess } from './access.js';
 import { readAffinity } from './affinity.js';
 import { readBackendProtocol } from './backend-protocol.js';
@@ -24,7 +24,7 @@ import { readNextUpstream } from './next-upstream.js';
 import { readPlaces } from './places.js';
 import { readRedirects } from './redirects.js';
 import { readRewrite } from './rewrite.js';
-import { readSnippets } from './snippets/read-snippets.js';
+import { readSnippets } from './snippets.js';
 import { readTelemetry } from './telemetry.js';
 import { readTimeouts } from './timeouts.js';
 import { readTlsPassthrough } from './tls-passthrough.js';
@@ -56,12 +56,13 @@ export const NGINX_DIALECT: Dialect = {
     readMirror,
     readNextUpstream,
     readPlaces,
-    readRedirects,
-    readRewrite,
+
     readTelemetry,
     readTimeouts,
     readTlsPassthrough,
-    // Last, for what they answer everybody is answered.
     readSnippets,
+    // After the snippets, as in the configuration that ingress-nginx writes.
+    readRedirects,
+    readRewrite,
   ],
 };

@@ -19,7 +19,10 @@ function cookieChange(annotations: AnnotationReader, name: string, part: Change[
   if (text === undefined || text === 'off') return [];
   const [from = '', to, ...more] = text.split(/\s+/);
   if (to !== undefined && more.length === 0 && !/^~|\$/.test(text)) return [{ part, from, to }];
-  annotations.refuse(name, `must be what is replaced and by what, such as "a.test b.test", not "${text}"`);
+  annotations.refuse(
+    name,
+    `must be two plain texts, the old and the new value, such as "a.test b.test", not "${text}"`,
+  );
   return [];
 }
 
@@ -29,6 +32,9 @@ function redirectChange(annotations: AnnotationReader): readonly Change[] {
   const to = annotations.text('proxy-redirect-to');
   if (from === undefined || from === 'off' || from === 'default' || to === 'off') return [];
   if (to !== undefined && !/^~|\$|\s/.test(from + to)) return [{ part: 'location', from, to }];
-  annotations.refuse('proxy-redirect-from', `needs a plain text in proxy-redirect-to, not "${to ?? ''}"`);
+  annotations.refuse(
+    'proxy-redirect-from',
+    `supports no variables or regular expressions: proxy-redirect-to must be plain text, not "${to ?? ''}"`,
+  );
   return [];
 }

@@ -1,4 +1,5 @@
 import type { RequestRedirect } from '../../../apis/gateway/http-filter.js';
+import { toDirective } from '../../../snippets/parse-directives.js';
 import type { AnnotationReader } from '../annotation-reader.js';
 import type { IngressTraits } from '../ingress-traits.js';
 import { readLocation } from './location.js';
@@ -9,13 +10,13 @@ export const REDIRECT_CODES = [301, 302, 303, 307, 308] as const;
 export function readRedirects(annotations: AnnotationReader): IngressTraits {
   const temporal = redirectOf(annotations, 'temporal-redirect', 302);
   const permanent = redirectOf(annotations, 'permanent-redirect', 301);
-  const requestRedirect = temporal ?? permanent;
+
   const appRoot = annotations.text('app-root');
   const isPath = appRoot?.startsWith('/') ?? false;
   if (appRoot !== undefined && !isPath) annotations.refuse('app-root', `must be a path, not "${appRoot}"`);
   return {
     ...readForm(annotations),
-    ...(requestRedirect && { filters: [{ type: 'RequestRedirect', requestRedirect }] }),
+    ...(temporal ?? permanent),
     ...(appRoot !== undefined && isPath && { appRoot }),
   };
 }
@@ -33,7 +34,7 @@ function redirectOf(
   annotations: AnnotationReader,
   name: string,
   usual: RequestRedirect['statusCode'],
-): RequestRedirect | undefined {
+): IngressTraits | undefined {
   const code = annotations.integer(`${name}-code`);
   const statusCode = REDIRECT_CODES.find((one) => one === code);
   if (code !== undefined && statusCode === undefined)
@@ -41,20 +42,25 @@ function redirectOf(
   const text = annotations.text(name);
   if (text === undefined) return undefined;
   const location = readLocation(text);
-  if (!location || location.path?.includes('$')) {
-    annotations.refuse(name, `must be a URL, which may end with $request_uri, not "${text}"`);
+  if (text.includes('$') && (!location || location.path?.includes('$') === true)) {
+    const directives = [toDirective('return', String(statusCode ?? usual), text)];
+    return { snippets: [{ context: 'location', origin: annotations.originOf(name), directives }] };
+  }
+  if (!location) {
+    annotations.refuse(name, `"${text}" is not a valid URL`);
     return undefined;
   }
-  const { path, ...place } = location;
-  return {
-    ...place,
+  const { path, ...origin } = location;
+  const requestRedirect: RequestRedirect = {
+    ...origin,
     ...(path !== undefined && { path: { type: 'ReplaceFullPath', replaceFullPath: withoutQuery(path) } }),
     statusCode: statusCode ?? usual,
   };
+  return { filters: [{ type: 'RequestRedirect', requestRedirect }] };
 }
 
 /** The place is all that is meant: what the client has asked for is not put behind it. */
-export function withoutQuery(path: string): string {
+function withoutQuery(path: string): string {
   const [, target = '', fragment = ''] = /^([^#]*)(.*)$/.exec(path) ?? [];
   return `${target}?${fragment}`;
 }

@@ -1,40 +1,71 @@
+import type { Ingress } from '../../../apis/ingress/ingress.js';
+import { toDirective, type Directive } from '../../../snippets/parse-directives.js';
 import type { AnnotationReader } from '../annotation-reader.js';
 import type { IngressTraits } from '../ingress-traits.js';
+import type { ReadingContext } from '../dialect.js';
 import { readLocation } from './location.js';
 
-/** What an annotation may name of a path: groups of its regular expression by their number. */
+/** Any variable but the groups `$1` to `$9`. */
 const OTHER_VARIABLE = /\$(?![0-9])/;
 
 /** `rewrite-target` with `x-forwarded-prefix`, and `use-regex`. */
-export function readRewrite(annotations: AnnotationReader): IngressTraits {
+export function readRewrite(
+  annotations: AnnotationReader,
+  ingress: Ingress,
+  { settings }: ReadingContext,
+): IngressTraits {
   const areRegex = annotations.flag('use-regex') ?? false;
-  const prefix = template(annotations, 'x-forwarded-prefix');
-  const target = template(annotations, 'rewrite-target');
+  const prefix = annotations.text('x-forwarded-prefix');
+  const target = annotations.text('rewrite-target');
   if (target === undefined) return areRegex ? { paths: { areRegex } } : {};
-  const { redirect, path } = elsewhere(target);
   const paths = { areRegex, target };
-  const requestRewriter = [
-    // The prefix is made of the path that the client has sent.
-    ...(prefix === undefined ? [] : [['header', 'expand', 'X-Forwarded-Prefix', prefix]]),
-    ['path', 'expand', path],
+  if (
+    settings.nginxStrict !== true &&
+    !OTHER_VARIABLE.test(`${target} ${prefix ?? ''}`) &&
+    !snippetRewrites(annotations)
+  )
+    return { paths, ...asRewriter(target, prefix) };
+  const directives = [
+    ...rewriteDirectives(ingress, target),
+    ...(prefix === undefined ? [] : [toDirective('proxy_set_header', 'X-Forwarded-Prefix', prefix)]),
   ];
-  return { paths, requestRewriter, ...(redirect && { filters: [redirect] }) };
-}
-
-function template(annotations: AnnotationReader, name: string): string | undefined {
-  const text = annotations.text(name);
-  if (text === undefined || !OTHER_VARIABLE.test(text)) return text;
-  annotations.refuse(name, `has a variable other than $1 to $9: "${text}"`);
-  return undefined;
-}
-
-/** A target with a host is where the client is sent. */
-function elsewhere(target: string) {
-  const location = /^https?:/.test(target) ? readLocation(target) : undefined;
-  if (!location) return { path: target.startsWith('/') ? target : `/${target}` };
-  const { path, ...place } = location;
   return {
-    redirect: { type: 'RequestRedirect', requestRedirect: { ...place, statusCode: 302 } } as const,
-    path: path ?? '/',
+    paths,
+    snippets: [{ context: 'location', origin: annotations.originOf('rewrite-target'), directives }],
+  };
+}
+
+/** In nginx the annotation is a `rewrite` after the snippet, so a `break` there skips it. */
+function snippetRewrites(annotations: AnnotationReader): boolean {
+  const snippets = [annotations.setting('location-snippet'), annotations.own('configuration-snippet')];
+  return /\b(rewrite|break)\b/.test(snippets.join('\n'));
+}
+
+function rewriteDirectives({ spec }: Ingress, target: string): readonly Directive[] {
+  const paths = (spec.rules ?? []).flatMap(({ http }) => (http?.paths ?? []).map(({ path }) => path || '/'));
+  return [...new Set(paths)]
+    .sort((a, b) => b.length - a.length)
+    .map((path) =>
+      toDirective('rewrite', `(?i)^${path}`, path === target ? '$uri' : withSlash(target), 'break'),
+    );
+}
+
+function withSlash(target: string): string {
+  return /^(https?:|[/$])/.test(target) ? target : `/${target}`;
+}
+
+/** The common case needs no snippet. A target with a host is a redirect. */
+function asRewriter(target: string, prefix: string | undefined): IngressTraits {
+  const location = /^https?:/.test(target) ? readLocation(target) : undefined;
+  const { path = '/', ...origin } = location ?? { path: target.startsWith('/') ? target : `/${target}` };
+  return {
+    requestRewriter: [
+      // The prefix is built from the path that the client sent, so it comes first.
+      ...(prefix === undefined ? [] : [['header', 'expand', 'X-Forwarded-Prefix', prefix]]),
+      ['path', 'expand', path],
+    ],
+    ...(location && {
+      filters: [{ type: 'RequestRedirect', requestRedirect: { ...origin, statusCode: 302 } }],
+    }),
   };
 }

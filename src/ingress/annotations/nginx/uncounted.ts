@@ -1,44 +1,65 @@
-import type { Ingress } from '../../../apis/ingress/index.js';
-import { type AnnotationProblem, readFlag } from '../annotation-reader.js';
-import { keepsOut } from './snippets/read-snippets.js';
+import type { Ingress } from '../../../apis/ingress/ingress.js';
+import { overwrittenHeaders, protectsSomething } from '../../../snippets/directive-kinds.js';
+import { parseDirectives } from '../../../snippets/parse-directives.js';
+import { readFlag } from '../annotation-reader.js';
+import type { IngressTraits } from '../ingress-traits.js';
 
-const isThere = (value: string): boolean => value !== '';
+const isSet = (value: string): boolean => value !== '';
 const isOn = (value: string): boolean => readFlag(value) === true;
-/** Whoever makes certificates lets everybody in. */
-const isShorter = (value: string): boolean => !value.includes('0.0.0.0/0');
+/** cert-manager allows every address on the Ingresses of its challenges. */
+const isRestricted = (value: string): boolean => !value.includes('0.0.0.0/0');
 
-/** Annotations that keep somebody out, and the values with which they do. */
+/** Annotations that restrict access, and the values with which they do. */
 const GUARDS: ReadonlyMap<string, (value: string) => boolean> = new Map([
-  ['allowlist-source-range', isShorter],
-  ['auth-secret', isThere],
-  ['auth-tls-secret', isThere],
-  ['auth-type', isThere],
-  ['auth-url', isThere],
-  ['configuration-snippet', keepsOut],
-  ['denylist-source-range', isThere],
+  ['allowlist-source-range', isRestricted],
+  ['auth-secret', isSet],
+  ['auth-tls-secret', isSet],
+  ['auth-type', isSet],
+  ['auth-url', isSet],
+  ['configuration-snippet', protectsSomething],
+  ['denylist-source-range', isSet],
   ['enable-modsecurity', isOn],
-  ['server-snippet', keepsOut],
-  ['whitelist-source-range', isShorter],
+  ['server-snippet', protectsSomething],
+  ['whitelist-source-range', isRestricted],
 ]);
 
-/** What annotations of ingress-nginx mean at an Ingress of another class: nothing, but nobody may get in because of that. */
+/** Annotations of ingress-nginx are not applied on other classes. That must not give anyone access or an identity. */
 export function uncountedAnnotations(
   { metadata: { annotations = {} } }: Ingress,
   prefix: string,
-): readonly AnnotationProblem[] {
+): IngressTraits {
   const given = Object.entries(annotations).flatMap(([name, value]) =>
     name.startsWith(prefix) && value.trim() !== '' ? [{ name, value: value.trim() }] : [],
   );
-  const harmful = given.find(({ name, value }) => GUARDS.get(name.slice(prefix.length))?.(value));
-  const one = harmful ?? given.find(({ name }) => !name.endsWith('list-source-range'));
-  if (!one) return [];
-  const others = given.length > 1 ? `, like ${given.length - 1} more of this Ingress,` : '';
-  return [
-    {
-      annotation: one.name,
-      type: 'unsupported',
-      message: `does not count for this class${others} without kubernetes.ingress.nginx_annotations: true in the configuration`,
-      isGuard: harmful !== undefined,
-    },
+  const guard = given.find(({ name, value }) => GUARDS.get(name.slice(prefix.length))?.(value));
+  const reported = guard ?? given.find(({ name }) => !name.endsWith('list-source-range'));
+  if (!reported) return {};
+  const others = given.length > 1 ? `, like ${given.length - 1} more on this Ingress,` : '';
+  const remove = [
+    ...new Set(
+      given.flatMap(({ name, value }) =>
+        /(configuration|server)-snippet$/.test(name) ? headersOf(value) : [],
+      ),
+    ),
   ];
+  return {
+    ...(remove.length > 0 && {
+      filters: [{ type: 'RequestHeaderModifier', requestHeaderModifier: { remove } }],
+    }),
+    problems: [
+      {
+        annotation: reported.name,
+        type: 'unsupported',
+        message: `is ignored${others} because the class is not one of ingress-nginx: set kubernetes.ingress.nginx_annotations: true to apply it`,
+        isGuard: guard !== undefined,
+      },
+    ],
+  };
+}
+
+/** The gateway has already replaced a client's `X-Forwarded-…` headers. */
+function headersOf(snippet: string): readonly string[] {
+  const parsed = parseDirectives(snippet);
+  const names = 'directives' in parsed ? parsed.directives.flatMap(overwrittenHeaders) : [];
+  return names.filter((name) => !/^x-forwarded-(proto|host)$/.test(name));
 }

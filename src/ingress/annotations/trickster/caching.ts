@@ -2,7 +2,7 @@ import { parseObject } from '../../../apis/validate.js';
 import type { Ingress } from '../../../apis/ingress/index.js';
 import type { AnnotationReader } from '../annotation-reader.js';
 import type { IngressTraits } from '../ingress-traits.js';
-import type { KnownNames, ReadingContext } from '../read-traits.js';
+import type { KnownNames, ReadingContext } from '../dialect.js';
 
 type Spec = NonNullable<IngressTraits['cache']>;
 type Cors = NonNullable<Spec['cors']>;

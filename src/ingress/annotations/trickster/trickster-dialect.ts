@@ -1,4 +1,4 @@
-import type { Dialect } from '../read-traits.js';
+import type { Dialect } from '../dialect.js';
 import { readCaching } from './caching.js';
 import { readPaths } from './paths.js';
 

@@ -94,7 +94,7 @@ describe('createLibraries', () => {
 
   it('says what RE2 does not take', () => {
     expect(libraries.regexProblem('/a[0-9]+')).to.equal(undefined);
-    expect(libraries.regexProblem('(?=a)')).to.be.a('string');
+    expect(libraries.regexProblem('(?>a)')).to.be.a('string');
   });
 
   it('walks through address ranges', () => {

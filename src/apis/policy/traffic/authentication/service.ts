@@ -14,6 +14,19 @@ export const service = Type.Optional(
   Type.Object(
     {
       ...serviceAddress,
+      url: Type.Optional(
+        Type.String({
+          minLength: 1,
+          maxLength: 2048,
+          pattern: '^https?://[^\\s/?#@]+([/?][^\\s#]*)?$',
+          form: 'a URL such as "https://login.example.com/check"',
+          description:
+            'An http or https URL. With http, credentials travel unencrypted. A Service in another namespace needs the same ReferenceGrant as a backendRef.',
+        }),
+      ),
+      insecureSkipVerify: flag(
+        'Whether any certificate is accepted for an https url without caFrom. Defaults to false.',
+      ),
       method: Type.Optional(
         Type.String({
           pattern: '^[A-Z]{1,16}$',

@@ -1,3 +1,4 @@
+import type { Block } from '../../../../ir/snippet.js';
 import type { Exchange } from '../../../exchange/exchange.js';
 import { FieldList, type Fields } from '../../../exchange/message/fields.js';
 import { PlainRequestHead } from '../../../exchange/message/heads.js';
@@ -8,6 +9,7 @@ import {
   isAboutContent,
   isForwardable,
 } from '../../../filters/external-auth/forwardable-fields.js';
+import { AuthSnippetRun } from '../../../snippets/auth-snippet.js';
 import type { TimerWheel } from '../../../time/timer-wheel.js';
 import { ANONYMOUS, type Authenticator, denial, type Verdict } from '../authenticator.js';
 import { callService } from '../call-service.js';
@@ -38,6 +40,7 @@ export interface AuthRequestOptions {
   /** Field of its response that names the user. */
   readonly userHeader?: string | undefined;
   readonly signIn?: SignIn | undefined;
+  readonly snippet?: Block | undefined;
   readonly memory?: ResponseMemory | undefined;
   /** Whether requests pass while the service does not answer. */
   readonly failOpen: boolean;
@@ -80,21 +83,28 @@ export class AuthRequest implements Authenticator {
   }
 
   async authenticate(exchange: Exchange): Promise<Verdict> {
-    return this.#evaluate(await this.#responseFor(exchange), exchange);
+    const { snippet } = this.#options;
+    const run = snippet && new AuthSnippetRun(snippet, exchange);
+    const outcome =
+      run?.status === undefined ? await this.#responseFor(exchange, run) : decidedBySnippet(run.status);
+    if ('fields' in outcome) run?.exportVariables(outcome.status, outcome.fields);
+    return this.#evaluate(outcome, exchange);
   }
 
-  #responseFor(exchange: Exchange): Outcome | Promise<Outcome> {
+  #responseFor(exchange: Exchange, run: AuthSnippetRun | undefined): Outcome | Promise<Outcome> {
     const { memory, now } = this.#options;
-    if (!memory) return this.#ask(exchange);
+    if (!memory) return this.#ask(exchange, run);
     const key = requestKey(memory.key, exchange);
     return (
-      this.#known.get(key, now()) ?? this.#pending.get(key) ?? this.#learn(key, exchange, memory.durations)
+      this.#known.get(key, now()) ??
+      this.#pending.get(key) ??
+      this.#learn(key, this.#ask(exchange, run), memory.durations)
     );
   }
 
   /** Whoever has the same key waits for the same response. */
-  #learn(key: string, exchange: Exchange, durations: ReadonlyMap<number, number>): Promise<Outcome> {
-    const learnt = this.#ask(exchange).then((outcome) => {
+  #learn(key: string, response: Promise<Outcome>, durations: ReadonlyMap<number, number>): Promise<Outcome> {
+    const learnt = response.then((outcome) => {
       this.#pending.delete(key);
       const durationMs = durations.get(outcome.status) ?? 0;
       // A cookie is for the one response that it came with.
@@ -106,10 +116,12 @@ export class AuthRequest implements Authenticator {
     return learnt;
   }
 
-  #ask(exchange: Exchange): Promise<Outcome> {
+  #ask(exchange: Exchange, run: AuthSnippetRun | undefined): Promise<Outcome> {
     const { upstream, wheel, timeoutMs } = this.#options;
     const needsBody = (status: number): boolean => status >= 300 && status < 500;
-    return callService(upstream(), this.#queryAbout(exchange), {
+    const request = this.#queryAbout(exchange);
+    run?.editRequest(request);
+    return callService(upstream(), request, {
       wheel,
       timeoutMs,
       mostBytes: MOST_DENIAL_BYTES,
@@ -187,6 +199,10 @@ function refusal({ status, fields, body }: ServiceResponse): Verdict {
     // It may be the response to several requests, and whoever sends its fields adds to them.
     response: { fields: fields.toList(), body },
   };
+}
+
+function decidedBySnippet(status: number): Outcome {
+  return { status, fields: new FieldList(), body: Buffer.alloc(0), isCut: false };
 }
 
 const DENIED = 'the authentication service does not let the request pass';

@@ -15,7 +15,7 @@ export function requestKey(parts: readonly RequestPart[], exchange: Exchange): s
   return hash('sha256', JSON.stringify(parts.map((part) => valueOf(part, exchange))), 'base64');
 }
 
-function valueOf({ type, name }: RequestPart, { request, client }: Exchange): unknown {
+function valueOf({ type, name }: RequestPart, { request, client, originalPath }: Exchange): unknown {
   switch (type) {
     case 'address':
       return client.address;
@@ -24,12 +24,13 @@ function valueOf({ type, name }: RequestPart, { request, client }: Exchange): un
     case 'method':
       return request.method;
     case 'path':
-      return request.path.slice(0, request.queryStart);
+      // The service decides on the path that the client sent, which a snippet may have rewritten since.
+      return originalPath.split('?', 1)[0];
     case 'header':
       return request.fields.getAll(name.toLowerCase());
     case 'cookie':
       return cookieOf(request.fields.getAll('cookie'), name);
     case 'query':
-      return queryParam(request.path, name, request.queryStart + 1);
+      return queryParam(originalPath, name, originalPath.indexOf('?') + 1 || Infinity);
   }
 }

@@ -1,0 +1,42 @@
+import type { Block, BlockSettings } from '../../ir/snippet.js';
+import type { Exchange } from '../exchange/exchange.js';
+import type { Fields } from '../exchange/message/fields.js';
+import type { RequestHead } from '../exchange/message/heads.js';
+import { editHeaders, setProxyHeaders } from './header-edits.js';
+import { SnippetState } from './snippet-state.js';
+import { StatementRunner } from './statement-runner.js';
+import { toTargetText } from './uri-text.js';
+
+/** One run of the snippet of an external authentication request. */
+export class AuthSnippetRun {
+  /** Set if the snippet decides by itself. It stands for the status of the authentication service. */
+  readonly status: number | undefined;
+  readonly #settings: BlockSettings;
+  readonly #state: SnippetState;
+
+  constructor(block: Block, exchange: Exchange) {
+    const state = SnippetState.of(exchange);
+    const { uri, args } = state;
+    const { reply, settings } = new StatementRunner(block, state).run();
+    // The snippet is about the authentication request, not the one to the backend.
+    Object.assign(state, { uri, args });
+    this.status = reply?.status ?? (settings.isClosed === true ? 503 : undefined);
+    this.#settings = settings;
+    this.#state = state;
+  }
+
+  editRequest(request: RequestHead): void {
+    const { inputHeaders = [], proxyHeaders = [], proxyTarget } = this.#settings;
+    if (proxyTarget) request.path = toTargetText(this.#state.expand(proxyTarget));
+    editHeaders(request.fields, inputHeaders, this.#state);
+    setProxyHeaders(request, proxyHeaders, this.#state);
+  }
+
+  /** Applies `auth_request_set` to the response of the service. */
+  exportVariables(status: number, fields: Fields): void {
+    const state = this.#state;
+    state.response = { status, received: fields, sent: fields };
+    for (const { variable, value } of this.#settings.exports ?? []) state.set(variable, state.expand(value));
+    state.response = undefined;
+  }
+}

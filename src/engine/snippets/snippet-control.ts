@@ -1,0 +1,158 @@
+/**
+ * Runs nginx snippets.
+ *
+ * In: a compiled program. Out: the steps of a rule. {@link SnippetControl} runs before the access controls of its policy,
+ * like nginx's rewrite phase. {@link ProxyHeaderControl} runs after them and prepares the request for the backend.
+ */
+import type { NginxSnippets } from '../../ir/access-control.js';
+import type { Block, BlockSettings, SnippetServer } from '../../ir/snippet.js';
+import { messageOf } from '../../util/errors.js';
+import { CONTINUE, RESPONDED, type StepOutcome } from '../exchange/contracts/route-entry.js';
+import type { Exchange } from '../exchange/exchange.js';
+import { type ResponseHead, hostnameOf } from '../exchange/message/heads.js';
+import { allowsAddress } from './address-rules.js';
+import { editResponse } from './edit-response.js';
+import { findLocation } from './find-location.js';
+import { editHeaders, setAuthority, setProxyHeaders } from './header-edits.js';
+import { sendReply } from './send-reply.js';
+import { SnippetFailure, SnippetState } from './snippet-state.js';
+import { StatementRunner } from './statement-runner.js';
+import { encodePath, hasDotSegment, toHeaderText, toTargetText } from './uri-text.js';
+
+/** As in nginx. */
+const MAX_REROUTES = 10;
+
+export class SnippetControl {
+  readonly #control: NginxSnippets;
+  /** The routes of a host carry equal copies of its server snippet, which must run only once for a request. */
+  readonly #identities: ReadonlyMap<SnippetServer, string>;
+
+  constructor(control: NginxSnippets) {
+    this.#control = control;
+    this.#identities = new Map(control.program.servers.map((one) => [one, JSON.stringify(one.statements)]));
+  }
+
+  admit(exchange: Exchange): StepOutcome {
+    return failingClosed(exchange, () => {
+      const state = SnippetState.of(exchange);
+      const server = this.#serverOf(state);
+      state.maps = this.#control.program.maps;
+      return this.#runServer(server, state) ?? this.#runLocations(server, state);
+    });
+  }
+
+  respond(exchange: Exchange, head: ResponseHead): void {
+    const state = SnippetState.of(exchange);
+    // Nothing is selected if an earlier control has refused the request.
+    const settings = state.selected.get(this.#control.key) ?? this.#serverOf(state).route.settings;
+    try {
+      editResponse(head, settings, state);
+    } catch (error) {
+      // The response has begun, so a value that is too long only loses the remaining edits.
+      if (!(error instanceof SnippetFailure)) throw error;
+    }
+  }
+
+  #serverOf({ authority }: SnippetState): SnippetServer {
+    const host = hostnameOf(authority);
+    const server = this.#control.program.servers.find(
+      ({ hostnames }) =>
+        hostnames.length === 0 ||
+        hostnames.some((name) => (name.startsWith('*') ? host.endsWith(name.slice(1)) : name === host)),
+    );
+    if (!server) throw new Error('the snippet program has no server for every host');
+    return server;
+  }
+
+  /** Returns undefined if the request goes on to the locations of this rule. */
+  #runServer(server: SnippetServer, state: SnippetState): StepOutcome | undefined {
+    const identity = this.#identities.get(server) ?? '';
+    if (state.finishedServers.has(identity)) return undefined;
+    state.finishedServers.add(identity);
+    const { uri } = state;
+    if (this.#run(server, state).reply) return RESPONDED;
+    return state.uri === uri ? undefined : this.#reroute(state);
+  }
+
+  #runLocations(server: SnippetServer, state: SnippetState): StepOutcome {
+    for (;;) {
+      const block = findLocation(server, state);
+      if (block.settings.isInternal === true && state.reroutes === 0)
+        return refuse(state, 404, 'the location is internal');
+      const { reply, needsRouting, settings } = this.#run(block, state);
+      if (reply) return RESPONDED;
+      const outcome = needsRouting ? this.#reroute(state) : this.#checkAccess(block, settings, state);
+      if (outcome !== undefined) return outcome;
+    }
+  }
+
+  #run(block: Block, state: SnippetState): StatementRunner {
+    const { uri, args, exchange } = state;
+    const runner = new StatementRunner(block, state).run();
+    state.selected.set(this.#control.key, runner.settings);
+    if (!runner.reply && state.uri !== uri && (!state.uri.startsWith('/') || hasDotSegment(state.uri)))
+      runner.reply = { status: 400 };
+    if (runner.reply) sendReply(runner.reply, runner.settings, state);
+    else if ((state.uri !== uri || state.args !== args) && !this.#control.keepsPath) {
+      const { request } = exchange;
+      const path = state.uri === uri ? request.path.slice(0, request.queryStart) : encodePath(state.uri);
+      request.path = state.args === '' ? path : `${path}?${toTargetText(state.args)}`;
+    }
+    return runner;
+  }
+
+  /** Returns undefined if the rewritten path belongs to the same rule. Another rule applies its own access controls. */
+  #reroute(state: SnippetState): StepOutcome | undefined {
+    if (this.#control.keepsPath) return CONTINUE;
+    if (++state.reroutes > MAX_REROUTES) throw new SnippetFailure('the path is rewritten in a cycle');
+    state.selected.delete(this.#control.key);
+    return state.exchange.reroute() ? RESPONDED : undefined;
+  }
+
+  #checkAccess({ isProxied }: Block, settings: BlockSettings, state: SnippetState): StepOutcome {
+    const { exchange } = state;
+    if (this.#control.keepsPath) return CONTINUE;
+    if (settings.isClosed === true)
+      return refuse(state, 503, 'a snippet has an unsupported access restriction');
+    if (settings.addresses && !allowsAddress(settings.addresses, exchange.client.address))
+      return refuse(state, 403, 'a snippet denies the client address');
+    if (!isProxied) return refuse(state, 404, 'the location of a snippet has no backend');
+    const { fields } = exchange.request;
+    state.requestFields = fields;
+    if (settings.inputHeaders) editHeaders(fields, settings.inputHeaders, state);
+    state.requestFields = fields.toList();
+    return CONTINUE;
+  }
+}
+
+/** Applies `proxy_set_header` of the locations that {@link SnippetControl} has selected. */
+export class ProxyHeaderControl {
+  admit(exchange: Exchange): StepOutcome {
+    return failingClosed(exchange, () => {
+      const state = SnippetState.of(exchange);
+      const { request } = exchange;
+      state.isAdmitted = true;
+      // ingress-nginx writes these two headers from variables, which snippets may set.
+      setAuthority(request, state.variables.get('best_http_host') ?? '');
+      const scheme = state.variables.get('pass_access_scheme');
+      if (scheme !== undefined) request.fields.set('x-forwarded-proto', toHeaderText(scheme));
+      for (const { proxyHeaders = [] } of state.selected.values())
+        setProxyHeaders(request, proxyHeaders, state);
+      return CONTINUE;
+    });
+  }
+}
+
+function refuse({ exchange }: SnippetState, status: number, detail: string): StepOutcome {
+  exchange.refuse(status, detail);
+  return RESPONDED;
+}
+
+function failingClosed(exchange: Exchange, run: () => StepOutcome): StepOutcome {
+  try {
+    return run();
+  } catch (error) {
+    exchange.refuse(500, `a snippet failed: ${messageOf(error)}`);
+    return RESPONDED;
+  }
+}

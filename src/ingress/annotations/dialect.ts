@@ -1,0 +1,40 @@
+import type { Ingress } from '../../apis/ingress/ingress.js';
+import type { ConfiguredNames } from '../../graph/nodes/class-parameters.js';
+import type { NginxDefaults } from '../nginx-defaults.js';
+import type { IngressSettings } from '../settings.js';
+import type { ConfigMaps } from '../tracked-objects.js';
+import type { AnnotationReader } from './annotation-reader.js';
+import type { IngressTraits } from './ingress-traits.js';
+
+/** The annotations of one controller. */
+export interface Dialect {
+  readonly prefix: string;
+  /** Each reads the annotations of one feature. */
+  readonly readers: readonly TraitReader[];
+}
+
+type TraitReader = (
+  annotations: AnnotationReader,
+  ingress: Ingress,
+  context: ReadingContext,
+) => IngressTraits;
+
+/** What the annotations of one Ingress can refer to. */
+export interface ReadingContext {
+  /** The namespace of the Ingress. */
+  readonly namespace: string;
+  readonly settings: IngressSettings;
+  readonly configMaps: ConfigMaps;
+  /** Whether the Ingress may use an object of another namespace. */
+  readonly mayReference: (target: {
+    readonly kind: string;
+    readonly namespace: string;
+    readonly name: string;
+  }) => boolean;
+  /** Absent if no ingress-nginx ConfigMap is configured. */
+  readonly nginx?: NginxDefaults | undefined;
+  /** Absent if the configuration file is not known. */
+  readonly names?: KnownNames | undefined;
+}
+
+export type KnownNames = Pick<ConfiguredNames, 'caches' | 'negativeCaches'>;

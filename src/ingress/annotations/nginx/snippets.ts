@@ -1,0 +1,63 @@
+import { protectsSomething } from '../../../snippets/directive-kinds.js';
+import { parseDirectives, toDirective, type Directive } from '../../../snippets/parse-directives.js';
+import type { AnnotationReader } from '../annotation-reader.js';
+import type { IngressTraits, SnippetPart } from '../ingress-traits.js';
+
+/** In `http-snippet`, these only define something that other directives can refer to. */
+const DEFINITIONS = /^(geoip2?|upstream|types|(lua|init)_\w+)$/;
+const VARIABLE_DEFINITIONS = /^(map|geo|split_clients)$/;
+
+/** The snippet annotations, after the snippets of the ConfigMap. They are compiled once all Ingresses of a host are known. */
+export function readSnippets(annotations: AnnotationReader): IngressTraits {
+  const [http] = readSnippet(annotations, 'http-snippet', 'server', annotations.setting('http-snippet'));
+  const global = (name: string, context: SnippetPart['context']) =>
+    readSnippet(annotations, name, context, annotations.setting(name)).map((part) => ({
+      ...part,
+      isGlobal: true,
+    }));
+  const own = (name: string, context: SnippetPart['context']) =>
+    readSnippet(annotations, name, context, annotations.own(name));
+  return {
+    snippets: [
+      ...(http ? splitHttpSnippet(http, annotations) : []),
+      ...global('server-snippet', 'server'),
+      ...global('location-snippet', 'location'),
+      ...own('server-snippet', 'server'),
+      ...own('configuration-snippet', 'location'),
+    ],
+  };
+}
+
+/** A snippet with a syntax error fails closed if it seems to protect anything. */
+export function readSnippet(
+  annotations: AnnotationReader,
+  name: string,
+  context: SnippetPart['context'],
+  text: string | undefined,
+): readonly SnippetPart[] {
+  if (text === undefined) return [];
+  const parsed = parseDirectives(text);
+  const origin = annotations.originOf(name, text);
+  if ('directives' in parsed) return [{ context, origin, directives: parsed.directives }];
+  const isGuard = context === 'auth' || (name !== 'http-snippet' && protectsSomething(text));
+  annotations.report({ ...origin, type: 'invalid', message: `has a syntax error: ${parsed.error}`, isGuard });
+  // The other Ingresses of the host must not become a way around it.
+  return isGuard && context === 'server'
+    ? [{ context, origin, directives: [toDirective('return', '503')] }]
+    : [];
+}
+
+function splitHttpSnippet(part: SnippetPart, annotations: AnnotationReader): readonly SnippetPart[] {
+  const having = (test: (directive: Directive) => boolean) => part.directives.filter(test);
+  if (having(({ name }) => name === 'server').length > 0)
+    annotations.refuseDefault(
+      'http-snippet',
+      'has a server block, which is not served: write an Ingress for it',
+    );
+  const isVariable = ({ name }: Directive): boolean => VARIABLE_DEFINITIONS.test(name);
+  const inherited = having((one) => one.name !== 'server' && !isVariable(one) && !DEFINITIONS.test(one.name));
+  return [
+    { ...part, isGlobal: true, context: 'http', directives: having(isVariable) },
+    { ...part, isGlobal: true, directives: inherited },
+  ];
+}

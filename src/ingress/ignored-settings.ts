@@ -1,0 +1,66 @@
+import { objectRefOf } from '../apis/object-ref.js';
+import { type PlannedEvent, warning } from '../planning/events.js';
+import { unreadSettings } from './annotations/read-traits.js';
+import { nginxDefaults } from './nginx-defaults.js';
+import type { IngressSettings } from './settings.js';
+import type { ConfigMaps } from './tracked-objects.js';
+
+/** Keys that are read outside of the annotation readers. */
+const READ_ELSEWHERE: ReadonlySet<string> = new Set([
+  'add-headers',
+  'allow-cross-namespace-resources',
+  'enable-underscores-in-headers',
+  'forwarded-for-header',
+  'proxy-set-headers',
+]);
+
+/** Keys that only allow what the gateway does anyway, with the values for which that is true. */
+const SATISFIED: ReadonlyMap<string, RegExp> = new Map([
+  ['allow-snippet-annotations', /^true$/i],
+  ['annotations-risk-level', /^critical$/i],
+  ['compute-full-forwarded-for', /^true$/i],
+  ['strict-validate-path-type', /^false$/i],
+  ['use-http2', /^true$/i],
+]);
+
+/** Keys whose function the configuration file has. */
+const REPLACEMENTS: readonly (readonly [keys: RegExp, option: string])[] = [
+  [/^(use-forwarded-headers|enable-real-ip|proxy-real-ip-cidr)$/, 'listeners.default.trusted_proxies'],
+  [/^use-proxy-protocol$/, 'listeners.default.proxy_protocol'],
+  [/^(keep-alive|client-header-timeout|max-worker-connections)$/, 'listeners.default'],
+  [/^(log-format-|access-log-|disable-access-log|skip-access-log)/, 'access_log'],
+  [/^error-log-/, 'logging'],
+  [/^worker-processes$/, 'engine.workers'],
+  [/^(otlp|otel|jaeger|zipkin|datadog)-/, 'tracing'],
+];
+
+/** An Event on the ingress-nginx ConfigMap for each key that has no effect. */
+export function ignoredSettingEvents(
+  settings: IngressSettings,
+  configMaps: ConfigMaps,
+): readonly PlannedEvent[] {
+  const key = settings.nginxConfigMap;
+  const configMap = key === undefined ? undefined : configMaps.get(key);
+  if (key === undefined || !configMap) return [];
+  const nginx = nginxDefaults(key, configMaps);
+  return unreadSettings({
+    namespace: configMap.metadata.namespace,
+    settings,
+    configMaps,
+    nginx,
+    mayReference: () => true,
+  })
+    .filter(
+      (name) => !READ_ELSEWHERE.has(name) && SATISFIED.get(name)?.test(configMap.data?.[name] ?? '') !== true,
+    )
+    .map((name) => {
+      const option = REPLACEMENTS.find(([keys]) => keys.test(name))?.[1];
+      const fix =
+        option === undefined ? 'the gateway has no such setting' : `use ${option} in the configuration file`;
+      return warning(
+        objectRefOf('ConfigMap', configMap),
+        'IgnoredSetting',
+        `data["${name}"] is ignored: ${fix}`,
+      );
+    });
+}

@@ -1,0 +1,19 @@
+import type { ClaimedIngress } from './claimed-ingresses.js';
+import type { Secrets } from './tracked-objects.js';
+
+/** As in ingress-nginx, a host has the default certificate until its own Secret exists, for example during issuance. */
+export function withMissingCertificates(
+  members: readonly ClaimedIngress[],
+  secrets: Secrets,
+): readonly ClaimedIngress[] {
+  return members.map((member) => {
+    const { ingress, supportsNginx, defaultCertificate, traits } = member;
+    if (!supportsNginx || defaultCertificate === undefined || traits.passesTls === true) return member;
+    const missingSecrets = (ingress.spec.tls ?? []).flatMap(({ secretName }) =>
+      secretName === undefined || secrets.get(`${ingress.metadata.namespace}/${secretName}`)
+        ? []
+        : [secretName],
+    );
+    return missingSecrets.length === 0 ? member : { ...member, missingSecrets };
+  });
+}

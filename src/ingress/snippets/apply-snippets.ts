@@ -1,0 +1,157 @@
+import type { SnippetProblem } from '../../snippets/block-compiler.js';
+import {
+  type ServerSnippet,
+  type Snippets,
+  compileSnippets,
+  type CompiledSnippets,
+} from '../../snippets/compile-snippets.js';
+import { describeSnippetProblem } from '../../snippets/describe-problem.js';
+import {
+  type Directive,
+  printDirectives,
+  toDirective,
+  allDirectives,
+} from '../../snippets/parse-directives.js';
+import { type RegexCheck, assignedBy } from '../../snippets/vocabulary.js';
+import type { AnnotationProblem } from '../annotations/annotation-reader.js';
+import type { IngressTraits, SnippetPart } from '../annotations/ingress-traits.js';
+import { joinFilters } from '../annotations/join-filters.js';
+import { variablesIn } from '../annotations/nginx/request-variables.js';
+import type { ServedIngress } from '../served-ingress.js';
+import { isAddressDirective, toIpAcl } from './address-directives.js';
+import { isPolicyDirective, withPolicyDirectives } from './policy-directives.js';
+import { toStaticFilters } from './static-filters.js';
+
+type NginxSpec = NonNullable<NonNullable<IngressTraits['traffic']>['nginx']>;
+type Report = (directive: Directive, reason: string) => void;
+
+/**
+ * Translates the snippets of one Ingress, with the server snippets of its hosts. What standard filters and policy fields
+ * can express goes there. The rest goes to `spec.nginx` of its policy.
+ */
+export function applySnippets(
+  member: ServedIngress,
+  servers: readonly ServerSnippet[],
+  regexProblem: RegexCheck,
+): IngressTraits {
+  const parts = member.traits.snippets ?? [];
+  const problems: SnippetProblem[] = [];
+  const report: Report = (directive, reason) => problems.push({ directive, reason, removedHeaders: [] });
+  const own = [...directivesOf(parts, 'server'), ...directivesOf(parts, 'location')];
+  const { traits, snippets } = withAddressRules(
+    withPolicyDirectives(member.traits, own, report),
+    toSnippets(member, servers),
+  );
+  const compiled = compileSnippets(snippets, regexProblem);
+  const filters = staticFiltersOf(snippets, compiled);
+  const nginx = { ...traits.traffic?.nginx, ...toSpec(filters ? { ...snippets, location: [] } : snippets) };
+  // The default header is set after the program has run, so it would undo the snippet.
+  const setsHsts = !filters && /strict-transport-security/i.test(JSON.stringify(compiled.program));
+  return {
+    ...traits,
+    ...(setsHsts && { strictTransport: undefined }),
+    traffic: { ...traits.traffic, ...(Object.keys(nginx).length > 0 && { nginx }) },
+    filters: joinFilters([...(filters ?? []), ...(traits.filters ?? [])]),
+    problems: [
+      ...(traits.problems ?? []),
+      ...[...problems, ...compiled.problems].flatMap((one) => describeProblem(one, parts)),
+    ],
+  };
+}
+
+function staticFiltersOf({ servers }: Snippets, { program }: CompiledSnippets): IngressTraits['filters'] {
+  const route = program.servers[0]?.route;
+  return route && servers.length === 0 ? toStaticFilters(route) : undefined;
+}
+
+export function directivesOf(
+  parts: readonly SnippetPart[],
+  context: SnippetPart['context'],
+): readonly Directive[] {
+  return parts.flatMap((part) => (part.context === context ? part.directives : []));
+}
+
+function toSnippets(
+  { ingress, traits: { snippets: parts = [] } }: ServedIngress,
+  servers: readonly ServerSnippet[],
+): Snippets {
+  const isExport = ({ name }: Directive): boolean => name === 'auth_request_set';
+  const location = directivesOf(parts, 'location').filter((one) => !isPolicyDirective(one));
+  const auth = [...directivesOf(parts, 'auth'), ...location.filter(isExport)];
+  const text = printDirectives([...location, ...auth, ...servers.flatMap(({ directives }) => directives)]);
+  const name = text.includes('ingress_name')
+    ? [toDirective('set', '$ingress_name', ingress.metadata.name)]
+    : [];
+  return {
+    maps: usedMaps(directivesOf(parts, 'http'), text),
+    servers,
+    location: [...name, ...location.filter((one) => !isExport(one))],
+    auth,
+  };
+}
+
+/** The definitions of the variables that a text uses, directly or through another definition. */
+function usedMaps(maps: readonly Directive[], text: string): readonly Directive[] {
+  const used = new Set(variablesIn(text.toLowerCase()));
+  // A set also visits the entries that are added during the loop.
+  for (const variable of used)
+    for (const map of maps.filter((one) => assignedBy(one) === variable))
+      for (const inner of variablesIn(map.source.toLowerCase())) used.add(inner);
+  return maps.filter((map) => used.has(assignedBy(map) ?? ''));
+}
+
+/** Moves `allow` and `deny` to the IP ACL of the policy where it can express them, because `satisfy any` works there. */
+function withAddressRules(
+  traits: IngressTraits,
+  snippets: Snippets,
+): { readonly traits: IngressTraits; readonly snippets: Snippets } {
+  const { location, servers } = snippets;
+  const { ipACL: annotated, authentication } = traits.traffic ?? {};
+  const own = location.filter(isAddressDirective);
+  const inherited =
+    authentication?.satisfy === 'any' && servers.length === 1
+      ? servers.flatMap(({ directives }) => directives)
+      : [];
+  const ipACL = annotated ? undefined : toIpAcl(own.length > 0 ? own : inherited.filter(isAddressDirective));
+  const rest = ipACL ? location.filter((one) => !isAddressDirective(one)) : location;
+  // In nginx, a location with rules of its own inherits none from the server.
+  const overrides = (annotated ?? ipACL) && servers.length > 0 ? [toDirective('allow', 'all')] : [];
+  return {
+    traits: ipACL ? { ...traits, traffic: { ...traits.traffic, ipACL } } : traits,
+    snippets: { ...snippets, location: [...rest, ...overrides] },
+  };
+}
+
+function toSpec({ maps, servers, location, auth }: Snippets): NginxSpec {
+  const serverSnippets = servers.map(({ hostnames, directives, routedPaths }) => ({
+    ...(hostnames.length > 0 && { hostnames }),
+    snippet: printDirectives(directives),
+    ...(routedPaths.length > 0 && { routedPaths }),
+  }));
+  return {
+    ...(maps.length > 0 && { httpSnippet: printDirectives(maps) }),
+    ...(servers.length > 0 && { serverSnippets }),
+    ...(location.length > 0 && { locationSnippet: printDirectives(location) }),
+    ...(auth.length > 0 && { authSnippet: printDirectives(auth) }),
+  };
+}
+
+/** A directive of another Ingress is reported here only if it closes the whole host. */
+function describeProblem(
+  problem: SnippetProblem,
+  parts: readonly SnippetPart[],
+): readonly AnnotationProblem[] {
+  const { directive, closes } = problem;
+  const part = parts.find(({ directives }) => allDirectives(directives).includes(directive));
+  if (!part && closes !== '') return [];
+  const message = describeSnippetProblem(problem);
+  return [
+    {
+      ...(part?.origin ?? { annotation: 'nginx.ingress.kubernetes.io/server-snippet' }),
+      type: 'unsupported',
+      message: part ? message : `of another Ingress for the same host ${message}`,
+      isGuard: false,
+      ...(closes !== undefined && { isPartlyClosed: true }),
+    },
+  ];
+}

@@ -1,0 +1,207 @@
+/**
+ * Compiled nginx snippets. Inheritance between server, location and `if` is already resolved, so each block carries all
+ * of its settings. All text is bytes in latin-1, like header fields.
+ */
+
+/** Literal text and variables. A variable named by a digit is a group of the last regular expression that matched. */
+export type Template = readonly (string | { readonly variable: string })[];
+
+/** The nginx variables that snippets can read, besides their own and the families below. */
+export const VARIABLE_NAMES = [
+  'args',
+  'best_http_host',
+  'connection_upgrade',
+  'content_length',
+  'content_type',
+  'document_uri',
+  'escaped_request_uri',
+  'host',
+  'hostname',
+  'https',
+  'is_args',
+  'literal_dollar',
+  'msec',
+  'namespace',
+  'pass_access_scheme',
+  'pass_port',
+  'pass_server_port',
+  'proxy_add_x_forwarded_for',
+  'proxy_protocol_addr',
+  'query_string',
+  'realip_remote_addr',
+  'remote_addr',
+  'remote_port',
+  'remote_user',
+  'req_id',
+  'request',
+  'request_id',
+  'request_method',
+  'request_time',
+  'request_uri',
+  'scheme',
+  'server_addr',
+  'server_name',
+  'server_port',
+  'server_protocol',
+  'service_name',
+  'service_port',
+  'status',
+  'the_real_ip',
+  'time_iso8601',
+  'upstream_addr',
+  'upstream_cache_status',
+  'upstream_status',
+  'uri',
+] as const;
+
+export type VariableName = (typeof VARIABLE_NAMES)[number];
+
+/** Prefixes of variables that end with the name of a header, cookie or query parameter. */
+export const VARIABLE_FAMILIES = [
+  'arg_',
+  'cookie_',
+  'http_',
+  'sent_http_',
+  'upstream_cookie_',
+  'upstream_http_',
+] as const;
+
+export type VariableFamily = (typeof VARIABLE_FAMILIES)[number];
+
+export type Condition = { readonly variable: string; readonly isNegated: boolean } & (
+  | { readonly test: 'truthy' }
+  | { readonly test: 'equals'; readonly value: Template }
+  | { readonly test: 'matches'; readonly pattern: string }
+);
+
+/** A directive of nginx's rewrite module. Statements run in order, before access control. */
+export type Statement = SetStatement | ReturnStatement | RewriteStatement | IfStatement | StopStatement;
+
+interface SetStatement {
+  readonly type: 'set';
+  readonly variable: string;
+  readonly value: Template;
+}
+
+export interface ReturnStatement {
+  readonly type: 'return';
+  readonly status: number;
+  /** The target of a redirect, otherwise the body. */
+  readonly text?: Template;
+}
+
+export interface RewriteStatement {
+  readonly type: 'rewrite';
+  readonly pattern: string;
+  readonly path: Template;
+  readonly query?: Template;
+  readonly keepsQuery: boolean;
+  readonly flag: 'none' | 'last' | 'break' | 'redirect' | 'permanent';
+}
+
+export interface IfStatement {
+  readonly type: 'if';
+  readonly condition: Condition;
+  readonly statements: readonly Statement[];
+  /** Replace those of the location when the condition holds. Absent if the block changes none. */
+  readonly settings?: BlockSettings;
+}
+
+/** `close` stands for an access restriction that is not supported: the request gets 503. */
+interface StopStatement {
+  readonly type: 'break' | 'close';
+}
+
+/** Sets a header, or removes it if the value is empty. A name that ends with `*` is a prefix. */
+export interface HeaderEdit {
+  readonly name: string;
+  readonly value: Template;
+  /** Restricts the edit to responses with these statuses. */
+  readonly statuses?: readonly number[];
+  /** Restricts the edit to messages with these media types. */
+  readonly types?: readonly string[];
+  readonly onlyIfPresent?: boolean;
+}
+
+export interface AddressRule {
+  readonly allows: boolean;
+  /** An address, a CIDR, or `all`. */
+  readonly network: string;
+}
+
+export interface CookieFlags {
+  /** A cookie name in lower case, or a regular expression. */
+  readonly cookie: { readonly name: string } | { readonly pattern: string };
+  readonly flags: readonly string[];
+}
+
+/** The directives of a block that are not statements. Each is named after its directive. */
+export interface BlockSettings {
+  /** `allow` and `deny`: the first match decides. */
+  readonly addresses?: readonly AddressRule[];
+  /** `more_set_input_headers` and `more_clear_input_headers`. */
+  readonly inputHeaders?: readonly HeaderEdit[];
+  readonly proxyHeaders?: readonly HeaderEdit[];
+  readonly hiddenHeaders?: readonly string[];
+  /** `more_set_headers` and `more_clear_headers`. */
+  readonly outputHeaders?: readonly HeaderEdit[];
+  readonly addedHeaders?: readonly (HeaderEdit & { readonly always: boolean })[];
+  /** Seconds, or a keyword. */
+  readonly expires?: number | 'off' | 'epoch' | 'max';
+  readonly defaultType?: string;
+  readonly cookieFlags?: readonly CookieFlags[];
+  readonly cookiePaths?: readonly { readonly from: string; readonly to: Template }[];
+  readonly substitutions?: readonly { readonly search: Template; readonly replacement: Template }[];
+  readonly substitutesOnce?: boolean;
+  readonly substitutionTypes?: readonly string[];
+  /** `auth_request_set`. */
+  readonly exports?: readonly { readonly variable: string; readonly value: Template }[];
+  /** The path and query in `proxy_pass` of an authentication request. */
+  readonly proxyTarget?: Template;
+  readonly isInternal?: boolean;
+  /** The block has an access restriction that is not supported: requests that would be proxied get 503. */
+  readonly isClosed?: boolean;
+}
+
+export interface LocationMatch {
+  /** `priority-prefix` is nginx's `^~`. Prefixes compare text, not path segments. */
+  readonly type: 'exact' | 'prefix' | 'priority-prefix' | 'regex';
+  readonly value: string;
+}
+
+export interface Block {
+  readonly statements: readonly Statement[];
+  readonly settings: BlockSettings;
+  readonly locations: readonly Location[];
+  /** Whether requests go to the backend of the rule. Otherwise they get 404, as nginx has no file to serve. */
+  readonly isProxied: boolean;
+}
+
+export interface Location {
+  readonly match: LocationMatch;
+  /** Absent for a path of the route itself, which has {@link SnippetServer.route}. */
+  readonly block?: Block;
+}
+
+export interface SnippetServer extends Block {
+  /** Exact names or `*.suffix`. Empty matches every host. */
+  readonly hostnames: readonly string[];
+  /** Applies to requests that no location of the server claims. */
+  readonly route: Block;
+}
+
+/** nginx's `map`: a variable whose value depends on another value. */
+export interface VariableMap {
+  readonly variable: string;
+  readonly source: Template;
+  /** Keys are in lower case. */
+  readonly exact: readonly (readonly [key: string, value: Template])[];
+  readonly patterns: readonly (readonly [pattern: string, value: Template])[];
+  readonly fallback: Template;
+}
+
+export interface SnippetProgram {
+  /** The first server that matches the host applies. The last one matches every host. */
+  readonly servers: readonly SnippetServer[];
+  readonly maps: readonly VariableMap[];
+}
