@@ -40,6 +40,7 @@ const LANDING = Buffer.allocUnsafeSlow(64 * 1024);
 /** One request to a FastCGI application, on a connection of its own. */
 export class FastCgiStream implements UpstreamStream, ConnectionHandler {
   readonly reused = false;
+  readonly readsAfterWriteFailure = true;
   readonly endpoint: UpstreamEndpoint;
   readonly #options: FastCgiOptions;
   readonly #request: CgiRequest;

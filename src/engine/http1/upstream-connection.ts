@@ -45,6 +45,7 @@ const WARM_MS = 2_000;
 /** An HTTP/1.1 connection to a backend: one request at a time, idle in its pool between two. */
 export class Http1UpstreamConnection extends Timer implements UpstreamStream, TunnelCodec {
   readonly endpoint: UpstreamEndpoint;
+  readonly readsAfterWriteFailure = true;
   reused = false;
   readonly #worker: Http1UpstreamWorker;
   readonly #owner: ConnectionOwner;

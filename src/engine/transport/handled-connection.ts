@@ -5,6 +5,8 @@ import type { ConnectionHandler, FaultReport, TransportError } from './transport
 export abstract class HandledConnection {
   handler: ConnectionHandler;
   readonly #report: FaultReport;
+  /** Why a write failed, while the connection stays open for reading. */
+  protected writeFault: TransportError | undefined = undefined;
 
   protected constructor(handler: ConnectionHandler, report: FaultReport) {
     this.handler = handler;
@@ -37,6 +39,19 @@ export abstract class HandledConnection {
     } catch (fault) {
       this.#report({ code: HANDLER_FAULT, error: fault });
     }
+  }
+
+  /** Returns true if the connection stays open for reading after this failed write; otherwise the caller must fail it. */
+  protected survivesWriteFailure(error: TransportError): boolean {
+    if (this.handler.readsAfterWriteFailure !== true) return false;
+    if (error.code !== 'EPIPE' && error.code !== 'ECONNRESET') return false;
+    this.writeFault ??= error;
+    return true;
+  }
+
+  /** The failed write has consumed the error of the socket, so a reset now looks like an orderly end. */
+  protected get wasReset(): boolean {
+    return this.writeFault?.code === 'ECONNRESET';
   }
 
   #fault(error: unknown): void {

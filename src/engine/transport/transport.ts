@@ -189,6 +189,12 @@ export interface Connection {
 }
 
 export interface ConnectionHandler {
+  /**
+   * For connections made by `connect`. If a write fails because the peer has closed, what the peer sent before is still
+   * delivered, and the connection closes after that. Writes stay `PENDING` meanwhile. A server may reject an upload and
+   * close without reading it (RFC 9112 section 9.5).
+   */
+  readonly readsAfterWriteFailure?: boolean;
   /** Connected (and, with TLS, the handshake has succeeded). Only for connections made by `connect`. */
   onConnect(): void;
   /** The handshake of {@link Connection.secure} has succeeded. */

@@ -237,8 +237,8 @@ export abstract class EpollStream
     this.#readable = 0;
     if (status === 0) {
       this.#hasPeerEnded = true;
-      this.notify('onEnd');
-      if (this.#isShut) this.#close(undefined);
+      if (!this.wasReset) this.notify('onEnd');
+      if (this.#isShut || this.writeFault) this.#close(this.writeFault);
     } else if (status !== WOULD_BLOCK) this.fail(status);
   }
 
@@ -307,15 +307,26 @@ export abstract class EpollStream
   /** After a write that has not sent all of the bytes, or has failed. */
   #keepRest(sent: number, bytes: Buffer, isLent: boolean): void {
     const rest = bytes.subarray(Math.max(sent, 0));
-    if (sent < 0 && sent !== WOULD_BLOCK) this.fail(sent);
+    if (sent < 0 && sent !== WOULD_BLOCK) this.#writeFailed(sent);
     else this.#awaitRoom(this.#queue ?? []).push(isLent ? Buffer.from(rest) : rest);
   }
 
   #sendAll(queue: Buffer[]): void {
     const status = sendQueue(this.reactor.system, this.fd, queue);
     this.#queue = undefined;
-    if (status !== 0) this.fail(status);
+    if (status !== 0) this.#writeFailed(status);
     else if (queue.length > 0) this.#awaitRoom(queue);
+  }
+
+  #writeFailed(status: number): void {
+    if (this.#hasPeerEnded || !this.survivesWriteFailure(toSystemError(status))) {
+      this.fail(status);
+      return;
+    }
+    // This queue never drains.
+    this.#queue = [];
+    this.#readable |= EPOLLIN | EPOLLHUP;
+    this.#defer();
   }
 
   #awaitRoom(queue: Buffer[]): Buffer[] {
@@ -325,6 +336,7 @@ export abstract class EpollStream
   }
 
   #drain(): void {
+    if (this.writeFault) return;
     if (this.#queue !== undefined) this.#sendAll(this.#queue);
     if (this.#queue !== undefined || this.isClosed) return;
     if (this.#owesDrain) {

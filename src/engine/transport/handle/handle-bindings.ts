@@ -13,6 +13,8 @@ export interface HandleOwner {
   readonly closed: boolean;
   connectDone(status: number): void;
   writeDone(status: number): void;
+  /** Fails the connection, unless it stays open for reading: then it returns true and the write never completes. */
+  writeFailed(status: number): boolean;
   shutdownDone(status: number): void;
   /** Nothing of it waits for the end of the turn any more. */
   batchWritten(): void;

@@ -219,9 +219,15 @@ export class HandleConnection extends HandledConnection implements Connection, H
   }
 
   writeDone(status: number): void {
-    const isLast = this.#output.writeDone();
-    if (status < 0) this.fail(status);
-    else if (isLast) this.drained();
+    if (status < 0) this.writeFailed(status);
+    else if (this.#output.writeDone()) this.drained();
+  }
+
+  writeFailed(status: number): boolean {
+    const error = toSystemError(status);
+    if (this.isConnected && !this.#input.isEndReported && this.survivesWriteFailure(error)) return true;
+    this.fail(error);
+    return false;
   }
 
   /** Every buffer that was `PENDING` is free. */
@@ -243,8 +249,8 @@ export class HandleConnection extends HandledConnection implements Connection, H
   }
 
   ended(): void {
-    this.notify('onEnd');
-    if (this.#shut) this.#close(undefined);
+    if (!this.wasReset) this.notify('onEnd');
+    if (this.#shut || this.writeFault) this.#close(this.writeFault);
   }
 
   /** libuv has let go of the handle. */

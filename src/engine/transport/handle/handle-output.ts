@@ -127,10 +127,7 @@ export class HandleOutput implements BatchedWriter {
   #writePlain(bytes: Buffer, more?: Buffer): WriteOutcome {
     const status = startWrite(this.#raw, this.#context, bytes, more);
     if (status === 0) return WRITTEN;
-    if (status < 0) {
-      this.#owner.fail(status);
-      return FAILED;
-    }
+    if (status < 0 && !this.#owner.writeFailed(status)) return FAILED;
     this.#inFlight++;
     return PENDING;
   }
@@ -140,7 +137,6 @@ export class HandleOutput implements BatchedWriter {
     const status = tls.write(bytes, more);
     if (status === 1) return PENDING;
     if (status === 0) return WRITTEN;
-    this.#owner.fail(status);
-    return FAILED;
+    return this.#owner.writeFailed(status) ? PENDING : FAILED;
   }
 }

@@ -186,12 +186,15 @@ export class TlsLayer implements TlsOwner {
   }
 
   written(status: number): void {
+    if (status < 0) {
+      this.#connection.writeFailed(status);
+      return;
+    }
     this.#writing = false;
     const done = this.#request;
     this.#request = this.#spare;
     this.#spare = done;
-    if (status < 0) this.#connection.fail(status);
-    else this.#flush();
+    this.#flush();
   }
 
   #flush(): void {
@@ -203,7 +206,7 @@ export class TlsLayer implements TlsOwner {
           ? this.stream.writeBuffer(this.#freeRequest(), queue[0])
           : this.stream.writev(this.#freeRequest(), queue, true);
       if (this.#started(status) < 0) {
-        this.#connection.fail(status);
+        this.#connection.writeFailed(status);
         return;
       }
     }
@@ -215,7 +218,11 @@ export class TlsLayer implements TlsOwner {
   }
 
   #started(status: number): number {
-    if (status !== 0) return status;
+    if (status !== 0) {
+      // No write may follow one that failed.
+      this.#writing = true;
+      return status;
+    }
     const { state, lastWriteWasAsync } = this.#bindings;
     this.#writing = state[lastWriteWasAsync] !== 0;
     return 0;

@@ -18,6 +18,7 @@ import {
   type TransportError,
   type WriteOutcome,
 } from '../transport.js';
+import { interceptWriteErrors } from './write-errors.js';
 
 /**
  * Where every plain upstream read of this thread lands before it is copied to the handler's buffer. A handler may
@@ -48,6 +49,7 @@ export class NetConnection extends HandledConnection implements Connection, NetI
   #early: Buffer[] = [];
   #pending = false;
   #ending = false;
+  #hasPeerEnded = false;
   #error: TransportError | undefined;
   #timer: NodeJS.Timeout | undefined;
 
@@ -201,13 +203,20 @@ export class NetConnection extends HandledConnection implements Connection, NetI
   }
 
   ended(): void {
-    this.notify('onEnd');
+    this.#hasPeerEnded = true;
+    if (!this.wasReset) this.notify('onEnd');
+    if (this.writeFault) this.fail(this.writeFault);
   }
 
   /** Connected, and with TLS the handshake is done and the peer is who it should be. */
   ready(): void {
     clearTimeout(this.#timer);
     this.handshaking = false;
+    if (this.#isClient)
+      interceptWriteErrors(
+        this.#socket,
+        (error) => !this.#hasPeerEnded && this.survivesWriteFailure(toTransportError(error)),
+      );
     this.#input.ready();
     this.notify(this.#isClient ? 'onConnect' : 'onSecure');
   }
