@@ -74,6 +74,8 @@ export const GENERATED_TABLES: Readonly<Record<string, Readonly<Record<string, (
   },
   'ARCHITECTURE.md': {
     layers: () => boundaries(BOUNDARIES.layers),
+  },
+  'docs/internals/data-plane.md': {
     'engine folders': () => boundaries(BOUNDARIES.engine),
   },
   'docs/reference/conditions.md': {
