@@ -33,7 +33,7 @@ export function compileAccessLogFormat(format: string, withUsers = false): Acces
     parts.push((record, time) => literal + escaped(write(record, time)));
   }
   if (parts.length === 0)
-    throw new Error('must be json, common, combined or a text with tokens such as %h %r %s');
+    throw new Error('must be json, common, combined or a string of tokens such as %h %r %s');
   const tail = text.slice(end);
   return (record, time) => parts.map((part) => part(record, time)).join('') + tail;
 }
@@ -46,7 +46,7 @@ function writerOf(token: string, letter: string, argument: string): AccessLogFor
   const known = ACCESS_LOG_TOKENS.get(letter);
   if (known && (known.argument ?? NO_ARGUMENT).test(argument))
     return (record, time) => known.write(record, time, argument);
-  throw new Error(`${token} is not a token of the access log; known are ${knownTokens().join(' ')}`);
+  throw new Error(`unknown access log token ${token}; use one of ${knownTokens().join(' ')}`);
 }
 
 const NO_ARGUMENT = /^$/;

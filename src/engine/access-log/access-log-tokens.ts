@@ -25,48 +25,57 @@ const TIME_UNITS: Readonly<Record<string, number>> = { '': 1e-3, s: 1e-3, ms: 1,
 /** Letters of Apache's log formats, by letter. */
 export const ACCESS_LOG_TOKENS: ReadonlyMap<string, AccessLogToken> = new Map(
   Object.entries<AccessLogToken>({
-    h: { meaning: 'address of the client', write: ({ client }) => client.address },
-    a: { meaning: 'address of the client', write: ({ client }) => client.address },
-    A: { meaning: 'address that the client connected to', write: ({ context }) => context.localAddress },
-    p: { meaning: 'port that the client connected to', write: ({ client }) => String(client.port) },
-    l: { meaning: 'always `-`: nobody asks identd', write: nothing },
+    h: { meaning: 'The client IP', write: ({ client }) => client.address },
+    a: { meaning: 'The client IP', write: ({ client }) => client.address },
+    A: {
+      meaning: 'The local address that the client connected to',
+      write: ({ context }) => context.localAddress,
+    },
+    p: { meaning: 'The local port that the client connected to', write: ({ client }) => String(client.port) },
+    l: { meaning: 'Always `-` (identd is not supported)', write: nothing },
     u: {
-      meaning: 'who has signed in, `-` for nobody; in `common` and `combined` with `access_log.users` only',
+      meaning: 'The authenticated user, or `-`; `common` and `combined` need `access_log.users` for it',
       write: ({ caller }) => (caller?.user ?? '') || '-',
     },
     t: {
-      meaning: 'time of the end, `[29/Nov/2026:22:12:54 +0000]`',
+      meaning: 'The time at which the request ended: `[29/Nov/2026:22:12:54 +0000]`',
       write: (_record, time) => clfTime(time),
     },
     r: {
-      meaning: 'request line, as the client sent it',
+      meaning: 'The request line as the client sent it',
       write: ({ originalMethod, originalPath, request }) =>
         `${originalMethod} ${originalPath} HTTP/${request.protocol}`,
     },
     m: { meaning: 'method', write: ({ originalMethod }) => originalMethod },
-    U: { meaning: 'path without the query', write: path },
-    q: { meaning: 'query with its `?`', write: (record) => record.originalPath.slice(path(record).length) },
+    U: { meaning: 'The path without the query', write: path },
+    q: {
+      meaning: 'The query string, including `?`',
+      write: (record) => record.originalPath.slice(path(record).length),
+    },
     H: { meaning: 'protocol', write: ({ request }) => `HTTP/${request.protocol}` },
-    v: { meaning: 'host that was asked for', write: ({ client }) => client.authority },
-    V: { meaning: 'host that was asked for', write: ({ client }) => client.authority },
-    s: { meaning: 'status; 0 when the client left before', write: ({ status }) => String(status) },
+    v: { meaning: 'The requested host', write: ({ client }) => client.authority },
+    V: { meaning: 'The requested host', write: ({ client }) => client.authority },
+    s: {
+      meaning: 'The response status; 0 if the client disconnected first',
+      write: ({ status }) => String(status),
+    },
     b: {
-      meaning: 'bytes of the response body, `-` for none',
+      meaning: 'The response body size in bytes, or `-` if empty',
       write: ({ responseBytes }) => String(responseBytes || '-'),
     },
-    B: { meaning: 'bytes of the response body', write: ({ responseBytes }) => String(responseBytes) },
-    I: { meaning: 'bytes of the request body', write: ({ requestBytes }) => String(requestBytes) },
+    B: { meaning: 'The response body size in bytes', write: ({ responseBytes }) => String(responseBytes) },
+    I: { meaning: 'The request body size in bytes', write: ({ requestBytes }) => String(requestBytes) },
     D: {
-      meaning: 'microseconds it took',
+      meaning: 'The duration in microseconds',
       write: (record) => String(Math.round(milliseconds(record) * 1000)),
     },
     T: {
-      meaning: 'seconds it took; `%{ms}T` milliseconds, `%{us}T` microseconds',
+      meaning: 'The duration in seconds; `%{ms}T` in milliseconds, `%{us}T` in microseconds',
       argument: /^(?:s|ms|us|)$/,
       write: (record, _time, unit) => String(Math.floor(milliseconds(record) * (TIME_UNITS[unit] ?? 1e-3))),
     },
     i: {
-      meaning: 'a header field of the request: `%{User-Agent}i`',
+      meaning: 'A request header: `%{User-Agent}i`',
       argument: /./,
       write: ({ request }, _time, name) => request.fields.get(name.toLowerCase()) ?? '-',
     },
@@ -82,32 +91,38 @@ export interface AccessLogExtension {
 export const ACCESS_LOG_EXTENSIONS: ReadonlyMap<string, AccessLogExtension> = new Map(
   Object.entries<AccessLogExtension>({
     'cache-status': {
-      meaning: 'what the cache had to say, such as `hit`',
+      meaning: 'The cache status, such as `hit`',
       write: ({ cacheResult }) => cacheResult || '-',
     },
     engine: {
-      meaning: '`ObjectProxyCache` when the cache was asked, else `HTTPProxy`',
+      meaning: '`ObjectProxyCache` if the cache was consulted, otherwise `HTTPProxy`',
       write: ({ cacheResult }) => (cacheResult === '' ? 'HTTPProxy' : 'ObjectProxyCache'),
     },
     backend: {
-      meaning: 'backend, such as `Service/shop/web/80`',
+      meaning: 'The backend, such as `Service/shop/web/80`',
       write: ({ backend }) => backend?.upstream?.key ?? '-',
     },
     endpoint: {
-      meaning: 'address and port of the last attempt',
+      meaning: 'The endpoint address and port of the last attempt',
       write: ({ endpoint }) => (endpoint ? `${endpoint.address}:${String(endpoint.port)}` : '-'),
     },
     'path-config': {
-      meaning: 'route and number of its rule',
+      meaning: 'The route and the index of its rule',
       write: ({ rule }) => (rule ? `${rule.route}/${String(rule.index)}` : '-'),
     },
-    listener: { meaning: 'socket, such as `tcp/127.0.0.1:80`', write: ({ context }) => context.listener },
+    listener: {
+      meaning: 'The listener socket, such as `tcp/127.0.0.1:80`',
+      write: ({ context }) => context.listener,
+    },
     peer: {
-      meaning: 'address of the connection, which is the last proxy if there is one',
+      meaning: 'The peer address of the connection, which is the last proxy if there is one',
       write: ({ context }) => context.remoteAddress,
     },
-    attempts: { meaning: 'how often a backend was asked', write: ({ attempts }) => String(attempts) },
-    termination: { meaning: 'how it ended, see below', write: ({ termination }) => termination },
-    detail: { meaning: 'what went wrong', write: ({ detail }) => detail || '-' },
+    attempts: { meaning: 'The number of backend attempts', write: ({ attempts }) => String(attempts) },
+    termination: {
+      meaning: 'How the request ended; see [termination values](#termination-values)',
+      write: ({ termination }) => termination,
+    },
+    detail: { meaning: 'The error, if any', write: ({ detail }) => detail || '-' },
   }),
 );

@@ -28,7 +28,7 @@ export class AddressGuard implements CompiledControl {
       acl.match === 'longest' ? LONGEST : DENY_FIRST,
     );
     this.#isAllowedByDefault = acl.default === 'allow';
-    this.#detail = `the address is kept out by ${acl.key}`;
+    this.#detail = `the client IP is denied by ${acl.key}`;
   }
 
   isAllowed(exchange: Exchange): boolean {

@@ -121,7 +121,7 @@ export class ObjectCache implements ResponseCache {
     if (this.#recall(request, stored)) return TAKEN;
     if (request.terms.onlyIfCached) {
       // RFC 9111 §5.2.1.7.
-      exchange.refuse(504, 'only-if-cached, and nothing that is stored may be used');
+      exchange.refuse(504, 'the request has only-if-cached, and no usable response is cached');
       return TAKEN;
     }
     if (exchange.request.method === 'HEAD') return this.#pass(exchange, headTap(request, stored, this.#now));

@@ -114,10 +114,10 @@ export class HttpPlane {
       passwords: this.#passwords,
       mirror: this.#mirror,
       onFault: (control, problem) => {
-        logger.error({ control, problem }, 'access control cannot be used, what it guards is closed');
+        logger.error({ control, problem }, 'access control is invalid, failing closed');
       },
       onTrouble: (control, problem) => {
-        logger.warn({ control, problem }, 'access control has trouble');
+        logger.warn({ control, problem }, 'access control reported a problem');
       },
     });
   }

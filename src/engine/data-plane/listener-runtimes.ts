@@ -86,7 +86,7 @@ export class ListenerRuntimes {
     });
     const validation = tls.clientValidation;
     try {
-      if (keyPairs.length === 0) throw new Error('none of its certificates is there');
+      if (keyPairs.length === 0) throw new Error('all of its certificates are missing');
       // Who accepts every certificate must not verify any.
       const clients = validation?.mode === 'require' ? { clientCa: validation.caBundle } : {};
       const alpn = application.type === 'http' ? ['h2', 'http/1.1'] : [];

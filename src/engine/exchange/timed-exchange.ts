@@ -211,10 +211,11 @@ export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Ca
     else if (isDue(deadlines.retry, now)) {
       deadlines.retry = 0;
       this.retry();
-    } else if (isDue(deadlines.attempt, now)) this.attemptTimedOut('the backend took too long');
-    else if (isDue(deadlines.drain, now)) this.attemptTimedOut('the backend does not take the body');
+    } else if (isDue(deadlines.attempt, now)) this.attemptTimedOut('the backend request timed out');
+    else if (isDue(deadlines.drain, now))
+      this.attemptTimedOut('timed out sending the request body to the backend');
     else if (isDue(deadlines.head, now) && this.body.done)
-      this.attemptTimedOut('the backend does not answer');
+      this.attemptTimedOut("timed out waiting for the backend's response");
     else {
       // The request is still on its way.
       if (isDue(deadlines.head, now)) deadlines.head = now + this.#headMs();

@@ -49,7 +49,7 @@ export class CgiResponse {
     const gap = /\r?\n\r?\n/.exec(all.toString('latin1', 0, MOST_HEAD_BYTES));
     if (!gap) {
       if (isOver || all.length > MOST_HEAD_BYTES)
-        throw new BadResponse('the head of the response does not end');
+        throw new BadResponse('the response headers are incomplete or too large');
       this.#head = all;
       return undefined;
     }
@@ -74,7 +74,7 @@ export class CgiResponse {
     for (const { type, content } of this.#records.read(bytes)) {
       if (type === END_REQUEST) return { output: Buffer.concat(parts), isOver: true };
       if (type === STDOUT) parts.push(content);
-      else if (type !== STDERR) throw new BadResponse(`a record of FastCGI has the type ${type}`);
+      else if (type !== STDERR) throw new BadResponse(`unexpected FastCGI record type ${type}`);
     }
     return { output: Buffer.concat(parts), isOver: false };
   }
@@ -84,7 +84,7 @@ function parseHead(text: string): PlainResponseHead {
   const fields = new FieldList();
   for (const line of text.split(/\r?\n/)) {
     const [, name, value = ''] = FIELD.exec(line) ?? [];
-    if (name === undefined) throw new BadResponse('a line of the head is no field');
+    if (name === undefined) throw new BadResponse('malformed response header line');
     // Not `trim`, for which the byte 0xA0 is white space.
     fields.add(name.toLowerCase(), /[^\t ](?:.*[^\t ])?/.exec(value)?.[0] ?? '');
   }

@@ -32,6 +32,6 @@ export class FastCgiConnector implements EndpointConnector {
 
   close(): void {
     for (const stream of [...this.#streams])
-      stream.fail({ kind: 'truncated', detail: 'the gateway shuts down' });
+      stream.fail({ kind: 'truncated', detail: 'the gateway is shutting down' });
   }
 }

@@ -55,7 +55,7 @@ class ProbeCall implements UpstreamHandler {
   ): Promise<ProbeResponse> {
     const timer = setTimeout(() => {
       this.#stream?.abort();
-      this.#response.reject(new Error(`no answer within ${String(Math.round(timeoutMs))} ms`));
+      this.#response.reject(new Error(`no response within ${String(Math.round(timeoutMs))} ms`));
     }, timeoutMs);
     this.#stream = connector.open(request, this);
     try {

@@ -39,7 +39,8 @@ function check({ status, fields, body }: ProbeResponse, probe: HttpProbe): void 
     if (!fields.getAll(name.toLowerCase()).includes(value)) throw new Error(`header ${name} is not ${value}`);
   }
   const text = probe.answerBody;
-  if (text !== undefined && !body.includes(text)) throw new Error('the body is not as expected');
+  if (text !== undefined && !body.includes(text))
+    throw new Error('the body does not contain the expected text');
 }
 
 /** Flag and length before each message of gRPC. */
@@ -73,7 +74,7 @@ export function grpcProbe(
     const status = response.trailers.get('grpc-status') ?? response.fields.get('grpc-status');
     if (status !== '0') throw new Error(`gRPC status ${status ?? 'missing'}`);
     const serving = readMessage(response.body.subarray(PREFIX_BYTES))?.find(({ field }) => field === 1);
-    if (serving?.number !== SERVING) throw new Error('it says that it is not serving');
+    if (serving?.number !== SERVING) throw new Error('the gRPC health status is not SERVING');
   };
 }
 

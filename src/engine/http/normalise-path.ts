@@ -19,13 +19,13 @@ export function normalisePath(target: string): { readonly path: string } | { rea
   let path = raw;
   if (raw.includes('%')) {
     const decoded = decodeUnreserved(raw);
-    if (decoded === undefined) return { problem: 'the path has a broken or forbidden escape' };
+    if (decoded === undefined) return { problem: 'the path has an invalid or forbidden percent-encoding' };
     path = decoded;
     if (
       /%5c/i.test(path) &&
       path.split(/\/|%5c|%2f/i).some((segment) => segment === '.' || segment === '..')
     ) {
-      return { problem: 'the path has a dot segment behind an escaped backslash' };
+      return { problem: 'the path has a dot segment after an encoded backslash' };
     }
   }
   return { path: (path.includes('/.') ? resolveDotSegments(path) : path) + query };

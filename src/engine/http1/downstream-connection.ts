@@ -127,9 +127,9 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
     const { phase, buffer } = this.#requests;
     const { pending } = this.#response;
     if (phase === SERVING) {
-      this.#lose(pending ? 'the client does not read' : 'the body of the request stalled', 408);
+      this.#lose(pending ? 'the client stopped reading' : 'the request body stalled', 408);
     } else if (phase === AWAITING_HEAD && buffer.ahead && !pending) {
-      this.#refuse(408, 'the head of the request took too long');
+      this.#refuse(408, 'timed out reading the request headers');
     } else if (phase !== CLOSED) this.#transport.destroy();
   }
 

@@ -140,7 +140,8 @@ export class FieldParser {
     switch (id) {
       case known.CONTENT_LENGTH:
         // Twice, even with one value, is once too often (RFC 9112 section 6.3).
-        if (this.contentLength >= 0 || this.chunked) return this.#framing('Content-Length is not alone');
+        if (this.contentLength >= 0 || this.chunked)
+          return this.#framing('Content-Length is repeated or conflicts with Transfer-Encoding');
         this.contentLength = lengthAt(buffer, start, end);
         if (this.contentLength < 0) return this.#framing('Content-Length is not a number');
         if (this.#section === 'trailers') fields.dropLast();
@@ -148,7 +149,8 @@ export class FieldParser {
         return true;
       case known.TRANSFER_ENCODING:
         fields.dropLast();
-        if (this.contentLength >= 0 || this.chunked) return this.#framing('Transfer-Encoding is not alone');
+        if (this.contentLength >= 0 || this.chunked)
+          return this.#framing('Transfer-Encoding is repeated or conflicts with Content-Length');
         if (buffer.toString('latin1', start, end).toLowerCase() !== 'chunked') {
           return this.#framing('Transfer-Encoding is not chunked');
         }

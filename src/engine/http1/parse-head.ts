@@ -65,7 +65,7 @@ export function parseRequestHead(buffer: Buffer, start: number, end: number, hea
   requestFields.trusted = head.trusted;
   const behind = requestFields.parse(buffer, at + 2, end, head.fields);
   if ((behind === INCOMPLETE ? end : behind) - start > MAX_HEAD_BYTES)
-    return refuse(head, 431, 'the head is too large');
+    return refuse(head, 431, 'the request headers are too large');
   if (behind < 0) return refuse(head, requestFields.status, requestFields.problem);
   if (behind === INCOMPLETE) return INCOMPLETE;
   head.end = behind;

@@ -21,7 +21,7 @@ export function resolveTarget(head: RawRequestHead, marks: number, hasHost: bool
       lastGood = authority;
     }
   }
-  if (head.method === 'CONNECT') return fault(head, 'CONNECT is not served');
+  if (head.method === 'CONNECT') return fault(head, 'CONNECT is not supported');
   if (head.buffer[head.targetStart] !== SLASH) return resolveOtherForm(head);
   return (marks & NEEDS_LOOK) === 0 ? 0 : normalise(head, head.path);
 }
@@ -43,7 +43,7 @@ function resolveOtherForm(head: RawRequestHead): number {
   if (!isAuthority(authority)) return fault(head, 'the authority of the target is malformed');
   // RFC 9110 section 7.4: not ours to answer on a connection that was not secured for it.
   if (scheme.toLowerCase() === 'https' && head.scheme !== 'https') {
-    head.problem = 'the target asks for https on a clear connection';
+    head.problem = 'the request target is https on a cleartext connection';
     return 421;
   }
   // RFC 9112 section 3.2.2: it beats Host, and a new Host is made of it.

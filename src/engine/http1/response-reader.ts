@@ -29,7 +29,7 @@ export type Progress = typeof NOTHING | typeof HEAD | typeof BODY | typeof MALFO
 
 /** Interim responses to one request that are borne. */
 const MAX_INTERIM = 32;
-const HEAD_TOO_LARGE = 'the head of the response is too large';
+const HEAD_TOO_LARGE = 'the response headers are too large';
 
 type InterimHandler = Pick<UpstreamHandler, 'onUpstreamInformational'>;
 
@@ -143,7 +143,7 @@ export class ResponseReader {
       this.#filled = 0;
       this.#transport?.readInto(own.wideLanding);
     }
-    if (!this.#beginBody(head)) return this.#malformed('the backend upgraded unasked');
+    if (!this.#beginBody(head)) return this.#malformed('the backend sent an unrequested upgrade');
     return this.#cut(own, at, end) ? HEAD : MALFORMED;
   }
 

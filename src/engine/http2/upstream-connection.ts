@@ -53,7 +53,7 @@ interface Waiting {
 
 const NO_TUNNELS: UpstreamFailure = {
   kind: 'protocol',
-  detail: 'the backend does not take upgrades over HTTP/2',
+  detail: 'the backend does not support upgrades over HTTP/2',
 };
 
 const chunk = new BodyChunk();
@@ -119,7 +119,7 @@ export class Http2UpstreamConnection extends Http2Connection<Http2UpstreamStream
     } else {
       // The handler hears nothing before this call has returned.
       setImmediate(() => {
-        stream.onUnconnected({ kind: 'connect', detail: 'too many requests wait for a stream' });
+        stream.onUnconnected({ kind: 'connect', detail: 'too many requests are waiting for a stream' });
       });
     }
     return stream;
@@ -197,7 +197,7 @@ export class Http2UpstreamConnection extends Http2Connection<Http2UpstreamStream
 
   override onConnect(): void {
     if (this.#secure && this.transport.alpn !== 'h2') {
-      this.#unconnected = { kind: 'tls', detail: 'the backend did not choose h2 by ALPN' };
+      this.#unconnected = { kind: 'tls', detail: 'the backend did not negotiate h2 with ALPN' };
       this.transport.destroy();
       return;
     }

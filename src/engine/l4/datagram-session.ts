@@ -67,7 +67,7 @@ export class DatagramSession extends Timer implements EndpointUser, DatagramHand
   }
 
   #fail(): void {
-    this.#init.endpoint.report?.failed(performance.now() - this.#startedAt, 'no connection');
+    this.#init.endpoint.report?.failed(performance.now() - this.#startedAt, 'connection failed');
     this.end();
   }
 

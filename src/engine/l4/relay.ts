@@ -180,7 +180,7 @@ export class Relay extends Timer implements RelayOwner, EndpointUser, Carrier {
     const failed = this.#endpoint;
     // A client that leaves meanwhile ends the attempt, too.
     if (!this.#client.closed && !(error && isExhaustion(error)))
-      failed?.report?.failed(performance.now() - this.#connectingSince, 'no connection');
+      failed?.report?.failed(performance.now() - this.#connectingSince, 'connection failed');
     this.#leaveEndpoint();
     this.#upstream = undefined;
     if (this.#client.closed) this.#finish();

@@ -30,7 +30,7 @@ const INCOMPLETE: NoProxyHeader = { state: 'incomplete' };
 export function parseProxyHeader(bytes: Buffer): ProxyHeader | NoProxyHeader {
   if (beginsAs(bytes, V1)) return bytes.length < V1.length ? INCOMPLETE : parseV1(bytes);
   if (beginsAs(bytes, SIGNATURE)) return bytes.length < 16 ? INCOMPLETE : parseV2(bytes);
-  return refused('the connection does not begin with a PROXY header');
+  return refused('the connection does not start with a PROXY header');
 }
 
 /** What is there of `bytes` agrees with the start of `prefix`. */

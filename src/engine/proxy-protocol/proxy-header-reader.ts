@@ -72,7 +72,7 @@ export class ProxyHeaderReader extends Timer implements ConnectionHandler {
   }
 
   override expire(): void {
-    this.#refuse('the PROXY header did not come in time');
+    this.#refuse('timed out waiting for the PROXY header');
   }
 
   #refuse(problem: string): void {

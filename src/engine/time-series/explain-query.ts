@@ -33,8 +33,8 @@ export function explainQuery(
   const problem = exceededLimit(reading, policy);
   if (problem !== undefined) return `refused: ${problem}`;
   const reason = reasonToPass(reading, policy, askedAtMs);
-  if (reason !== undefined) return `for the backend alone: ${describeReason(reason)}`;
-  if (reading.type === 'object') return 'stored as a whole';
+  if (reason !== undefined) return `not cached: ${describeReason(reason)}`;
+  if (reading.type === 'object') return 'cached as a whole response';
   return 'stored in parts, and only missing ones are fetched';
 }
 

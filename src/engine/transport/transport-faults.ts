@@ -63,10 +63,10 @@ export const HANDSHAKE_CUT: TransportError = {
 
 export const NO_CLIENT_CERTIFICATE: TransportError = {
   code: 'UNABLE_TO_GET_ISSUER_CERT',
-  message: 'the client has shown no certificate',
+  message: 'the client sent no certificate',
 };
 
 export const CONNECT_TIMEOUT: TransportError = {
   code: 'ETIMEDOUT',
-  message: 'the connection was not made in time',
+  message: 'the connection timed out',
 };

@@ -17,7 +17,13 @@ import {
 } from './endpoint-table.js';
 
 /** Errors that have no status, as the shared table keeps them: smaller than any status. */
-export const ERROR_KINDS = ['', 'no connection', 'no answer in time', 'a broken answer', 'too slow'] as const;
+export const ERROR_KINDS = [
+  '',
+  'connection failed',
+  'response timeout',
+  'invalid response',
+  'too slow',
+] as const;
 export type ErrorKind = Exclude<(typeof ERROR_KINDS)[number], ''>;
 
 /** Statuses of gRPC stand above those of HTTP. */

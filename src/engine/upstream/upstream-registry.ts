@@ -102,7 +102,7 @@ export class UpstreamRegistry<C extends Connector = EndpointConnector> {
     const { tls } = upstream;
     if (!tls) return { upstream, tls: undefined, fault: undefined };
     if (tls.clientCertificate !== undefined && !certificate) {
-      return { upstream, tls: undefined, fault: `the certificate ${tls.clientCertificate} is not there` };
+      return { upstream, tls: undefined, fault: `client certificate ${tls.clientCertificate} is missing` };
     }
     // Endpoints change often, TLS seldom: equal settings keep the connections.
     if (known?.state.tls && known.certificate === certificate && isSameTls(known.upstream, upstream)) {
@@ -114,7 +114,7 @@ export class UpstreamRegistry<C extends Connector = EndpointConnector> {
       return {
         upstream,
         tls: undefined,
-        fault: `TLS to ${upstream.key} cannot be made: ${messageOf(error)}`,
+        fault: `cannot set up TLS to ${upstream.key}: ${messageOf(error)}`,
       };
     }
   }

@@ -47,13 +47,13 @@ export class WatchedConnector implements EndpointConnector {
 
 /** Undefined: no fault of the endpoint. */
 const ERROR_OF: Readonly<Record<UpstreamFailure['kind'], ErrorKind | undefined>> = {
-  connect: 'no connection',
+  connect: 'connection failed',
   exhausted: undefined,
-  tls: 'no connection',
-  early: 'a broken answer',
-  timeout: 'no answer in time',
-  protocol: 'a broken answer',
-  truncated: 'a broken answer',
+  tls: 'connection failed',
+  early: 'invalid response',
+  timeout: 'response timeout',
+  protocol: 'invalid response',
+  truncated: 'invalid response',
 };
 
 /** UNKNOWN, INTERNAL, UNAVAILABLE and DATA_LOSS: what HTTP would call 5xx. */
@@ -113,7 +113,7 @@ class WatchedAttempt implements UpstreamHandler, UpstreamStream {
   }
 
   abort(isLate = false): void {
-    if (isLate) this.#failed('no answer in time');
+    if (isLate) this.#failed('response timeout');
     this.#end();
     this.#inner().abort(isLate);
   }

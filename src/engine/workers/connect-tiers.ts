@@ -29,7 +29,7 @@ export async function connectTiers({
   let timeout: NodeJS.Timeout | undefined;
   const late = new Promise<void>((resolve) => {
     timeout = setTimeout(() => {
-      logger.warn({ caches: [...missing] }, 'what is below memory does not answer, serving without it');
+      logger.warn({ caches: [...missing] }, 'the second cache tier is not responding, serving without it');
       resolve();
     }, patienceMs);
   });

@@ -108,12 +108,16 @@ export class EndpointWatch implements WatchedBackends {
   #healthOf(upstream: string, endpoint: string, state: EndpointState): EndpointHealth {
     const common = { upstream, endpoint, inFlight: state.inFlight, ejections: state.ejections };
     if (state.isProbedOut) {
-      const found = this.#problems.get(`${upstream}|${endpoint}`) ?? 'no good answer';
-      return { ...common, problem: `its health check fails: ${found}` };
+      const found = this.#problems.get(`${upstream}|${endpoint}`) ?? 'no successful response';
+      return { ...common, problem: `health check failed: ${found}` };
     }
     const backInMs = state.ejectedForMs;
     if (backInMs === 0) return { ...common, problem: undefined };
-    return { ...common, problem: `it failed too often, last with ${state.lastError}`, backInMs };
+    return {
+      ...common,
+      problem: `ejected after consecutive errors, most recently ${state.lastError}`,
+      backInMs,
+    };
   }
 
   /** The time that an endpoint is out ends here when nobody asks for it. */

@@ -35,7 +35,7 @@ export class ReplicaCounts {
   #seeds: readonly [number, number] | undefined;
   #agreedAt = -Infinity;
   #connectedAt = 0;
-  #lastError = 'it does not answer';
+  #lastError = 'no response';
   #closed = false;
 
   constructor(options: RedisOptions, logger: Logger) {
@@ -76,7 +76,7 @@ export class ReplicaCounts {
       if (!client) return;
       if (performance.now() - this.#agreedAt > AGREE_MS) await this.#agree(client);
       await Promise.all(this.#limits.map((shared) => this.#exchange(client, shared)));
-      this.#problems.settle('rate limits hold for all replicas again');
+      this.#problems.settle('rate limits are shared between replicas again');
     } catch (error) {
       // Agreeing is what tells whether it answers again, also when there is nothing to exchange.
       this.#agreedAt = -Infinity;
@@ -85,7 +85,7 @@ export class ReplicaCounts {
   }
 
   #report(reason: string): void {
-    this.#problems.report('rate limits hold for each replica alone: Redis cannot be used', reason);
+    this.#problems.report('Redis is unavailable, rate limits apply per replica', reason);
   }
 
   /** Undefined while there is no connection. The client takes a while to load: only who needs it pays. */
@@ -115,7 +115,7 @@ export class ReplicaCounts {
     const own = this.#seeds ?? this.#limits[0]?.counts.seeds ?? [0, 0];
     await client.set(key, own.join(' '), 'NX');
     const [a = NaN, b = NaN] = ((await client.get(key)) ?? '').split(' ').map(Number);
-    if (!Number.isInteger(a) || !Number.isInteger(b)) throw new Error(`${key} holds something else`);
+    if (!Number.isInteger(a) || !Number.isInteger(b)) throw new Error(`${key} contains unexpected data`);
     this.#seeds = [a, b];
     this.#useSeeds();
     this.#agreedAt = performance.now();

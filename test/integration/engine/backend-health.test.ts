@@ -113,7 +113,7 @@ describe('Endpoints that are watched', function () {
     await origins[0]!.become('failing');
     const responses = await askMany(60);
     expect(responses.filter(({ status }) => status === 500)).to.have.length.within(3, 6);
-    expect(pool.endpoints.impaired[0]?.out[0]?.problem).to.match(/last with status 500/);
+    expect(pool.endpoints.impaired[0]?.out[0]?.problem).to.match(/most recently status 500/);
   });
 
   it('tries again later who was taken out', async () => {
@@ -141,7 +141,7 @@ describe('Endpoints that are watched', function () {
     await origins[1]!.become('hanging');
     const responses = await askMany(40);
     expect(responses.filter(({ status }) => status !== 200).length).to.be.at.most(4);
-    expect(pool.endpoints.impaired[0]?.out[0]?.problem).to.match(/no answer in time/);
+    expect(pool.endpoints.impaired[0]?.out[0]?.problem).to.match(/response timeout/);
   });
 
   it('asks with health checks, sends nothing to who fails them, and notices when one is back', async () => {

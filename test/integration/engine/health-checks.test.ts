@@ -71,7 +71,7 @@ describe('Health checks', () => {
     watch.rows.settle(delta);
     watch.apply([upstream], certificates);
     await until(async () => /healthcheck_probe_latency_seconds_count{.*} [1-9]/.test(await metrics.text()));
-    return watch.impaired[0]?.out[0]?.problem?.replace('its health check fails: ', '') ?? 'well';
+    return watch.impaired[0]?.out[0]?.problem?.replace('health check failed: ', '') ?? 'well';
   }
 
   it('ask by HTTP what they are told, and look at status, headers and body', async () => {
@@ -102,7 +102,7 @@ describe('Health checks', () => {
   for (const [what, change, problem] of [
     ['another status', { statuses: [[204, 204]] }, 'status 200'],
     ['a header that is not there', { answerHeaders: [['X-State', 'up']] }, 'header X-State is not up'],
-    ['another body', { answerBody: 'fine' }, 'the body is not as expected'],
+    ['another body', { answerBody: 'fine' }, 'the body does not contain the expected text'],
   ] as const) {
     it(`say so when ${what} is expected`, async () => {
       const port = await listen(createHttp((_request, response) => response.end('well')));
@@ -112,7 +112,7 @@ describe('Health checks', () => {
 
   it('do not wait for who hangs', async () => {
     const port = await listen(createHttp(() => undefined));
-    expect(await verdictOn(port, HTTP)).to.equal('no answer within 300 ms');
+    expect(await verdictOn(port, HTTP)).to.equal('no response within 300 ms');
   });
 
   it('open connections only, for what carries bytes', async () => {
@@ -122,7 +122,7 @@ describe('Health checks', () => {
 
   for (const [status, verdict] of [
     [1, 'well'],
-    [2, 'it says that it is not serving'],
+    [2, 'the gRPC health status is not SERVING'],
   ] as const) {
     it(`ask a gRPC server that says ${status} by its own protocol`, async () => {
       const server = createHttp2();

@@ -160,7 +160,7 @@ labSuite('HTTP/1.1 tunnels', ({ start, startLab }) => {
     backend.socket.write(pattern(8 * LARGE, 5));
     await until(() => backend.closed);
     await isEmpty(lab);
-    expect(lab.records[0]).to.include({ termination: 'client', detail: 'the client does not read' });
+    expect(lab.records[0]).to.include({ termination: 'client', detail: 'the client stopped reading' });
     client.destroy();
   }).timeout(60_000);
 

@@ -50,7 +50,7 @@ for (const { name, make } of TRANSPORTS) {
 
     for (const [title, chunks, want] of [
       ['in pieces', ['PROXY TCP4 1.2.3.4 ', '5.6.7.8 1 2\r\nGET'], '1.2.3.4 GET'],
-      ['none', ['GET / HTTP/1.1\r\n'], 'the connection does not begin with a PROXY header'],
+      ['none', ['GET / HTTP/1.1\r\n'], 'the connection does not start with a PROXY header'],
     ] as const) {
       it(title, async () => {
         const client = await RawClient.open(acceptor.port);
@@ -68,7 +68,7 @@ for (const { name, make } of TRANSPORTS) {
       timeoutMs = 60;
       const client = await RawClient.open(acceptor.port);
       client.send('PROXY TCP4');
-      expect(await heard).to.equal('the PROXY header did not come in time');
+      expect(await heard).to.equal('timed out waiting for the PROXY header');
       await client.closed();
       client.destroy();
     });

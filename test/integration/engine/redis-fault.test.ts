@@ -10,7 +10,7 @@ describeWithRedis('faults of Redis', () => {
     const client = new Redis(server.port, '127.0.0.1', { enableOfflineQueue: false, lazyConnect: true });
     try {
       const early: unknown = await client.get('a').catch((error: unknown) => error);
-      expect(redisFault(early, false).message).to.equal('redis cannot be reached');
+      expect(redisFault(early, false).message).to.equal('Redis is unreachable');
       if (client.status !== 'ready') await new Promise((resolve) => client.once('ready', resolve));
       const full: unknown = await client
         .multi()

@@ -154,7 +154,7 @@ describeWithRedis('a rate limit of several replicas', function () {
     server.signal('SIGSTOP');
     expect(one.ask(2, '192.0.2.1')).to.equal(2);
     await until(() => one.lines.length > 0);
-    expect(one.lines[0]).to.include('rate limits hold for each replica alone');
+    expect(one.lines[0]).to.include('rate limits apply per replica');
     expect(one.ask(2, '192.0.2.1')).to.equal(2);
     server.signal('SIGCONT');
     await published(4);
@@ -162,6 +162,6 @@ describeWithRedis('a rate limit of several replicas', function () {
     await until(() => other.known('192.0.2.1') === 5);
     expect(other.ask(9, '192.0.2.1')).to.equal(5);
     await until(() => one.lines.length === 2);
-    expect(one.lines[1]).to.include('rate limits hold for all replicas again');
+    expect(one.lines[1]).to.include('rate limits are shared between replicas again');
   });
 });

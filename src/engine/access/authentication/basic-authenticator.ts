@@ -53,7 +53,7 @@ export class BasicAuthenticator implements Authenticator {
     this.#stored = [...users.values()];
     this.#isQuick = this.#stored.every(isQuick);
     const challenge = `Basic realm=${quoted(realm)}, charset="UTF-8"`;
-    this.#denial = denial(401, 'no user with this password', ...(prompt ? [challenge] : []));
+    this.#denial = denial(401, 'invalid username or password', ...(prompt ? [challenge] : []));
   }
 
   authenticate({ request }: Exchange): Verdict | Promise<Verdict> {
@@ -81,7 +81,7 @@ export class BasicAuthenticator implements Authenticator {
     if (this.#isQuick) return settle(verifyPassword(password, stored));
     const verdict = this.#options.verifier
       .verify(password, stored)
-      .then(settle, (): Verdict => denial(503, 'passwords cannot be verified now'))
+      .then(settle, (): Verdict => denial(503, 'password verification is temporarily unavailable'))
       .finally(() => this.#pending.delete(key));
     this.#pending.set(key, verdict);
     return verdict;

@@ -64,16 +64,16 @@ export class ClientCertificateAuthenticator implements Authenticator {
     const shown = context.clientCertificate;
     if (!shown) {
       return isRequired
-        ? this.#refusal(unverifiedStatus, 'the client has shown no certificate')
+        ? this.#refusal(unverifiedStatus, 'the client sent no certificate')
         : { allowed: true, user: '', identity: this.#identityOf(undefined, 'NONE') };
     }
     const certificate = new X509Certificate(shown.raw);
     const problem = this.#problemOf(shown, context);
     if ((isRequired || refusesInvalid) && problem !== undefined)
-      return this.#refusal(unverifiedStatus, `the client's certificate: ${problem}`);
+      return this.#refusal(unverifiedStatus, `invalid client certificate: ${problem}`);
     const name = distinguishedName(certificate.subject);
     if (problem === undefined && !this.#isWanted(certificate, name))
-      return this.#refusal(403, "the client's certificate has none of the names that are let in");
+      return this.#refusal(403, 'the client certificate has none of the allowed names');
     const identity = this.#identityOf(certificate, problem === undefined ? 'SUCCESS' : `FAILED:${problem}`);
     return { allowed: true, user: problem === undefined ? name : '', identity };
   }
@@ -89,7 +89,7 @@ export class ClientCertificateAuthenticator implements Authenticator {
   ): string | undefined {
     const { authorities, now } = this.#options;
     if (authorities.length > 0) return chainProblem([raw, ...issuers], this.#options, now());
-    return isClientVerified ? undefined : 'nobody has verified it';
+    return isClientVerified ? undefined : 'the certificate was not verified';
   }
 
   #refusal(status: number, detail: string): Denial {

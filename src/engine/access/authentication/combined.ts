@@ -73,7 +73,7 @@ function refusalOf(denials: readonly Denial[]): Denial {
     denials.find(({ status }) => status === 401) ??
     denials.find(({ status }) => status >= 500) ??
     denials[0] ??
-    denial(403, 'nobody is let in');
+    denial(403, 'no authentication method accepted the request');
   const challenges = denials.filter(({ status }) => status === 401).flatMap((each) => each.challenges);
   return best.status === 401 ? { ...best, challenges } : best;
 }

@@ -111,7 +111,7 @@ function usersOf(json: string): ReadonlyMap<string, string> {
 }
 
 function addressWay(guard: AddressGuard): Authenticator {
-  const refusal = denial(403, 'the address is not let in');
+  const refusal = denial(403, 'the client IP is not allowed');
   return {
     identityFields: new IdentityFields([]),
     authenticate: (exchange) => (guard.isAllowed(exchange) ? ANONYMOUS : refusal),
@@ -124,7 +124,7 @@ const MOST_KEYS_BYTES = 1024 * 1024;
 function keysOf({ keys }: Jwt, control: string, services: AuthenticationServices): SigningKeys {
   if (typeof keys === 'string') {
     const found = publicKeysOf(keys);
-    if (typeof found === 'string') throw new Error(`the keys cannot be used: ${found}`);
+    if (typeof found === 'string') throw new Error(`invalid keys: ${found}`);
     return fixedKeys(found);
   }
   const { upstream, scheme, authority = '', path } = keys;
@@ -138,15 +138,12 @@ function keysOf({ keys }: Jwt, control: string, services: AuthenticationServices
         needsBody: (status) => status === 200,
       });
       if ('detail' in response) throw new Error(response.detail);
-      if (response.status !== 200) throw new Error(`it answered ${String(response.status)}`);
-      if (response.isCut) throw new Error('its answer is longer than 1 MiB');
+      if (response.status !== 200) throw new Error(`returned status ${String(response.status)}`);
+      if (response.isCut) throw new Error('the response exceeds 1 MiB');
       return response.body.toString('utf8');
     },
     onFault: (problem) => {
-      services.onTrouble(
-        control,
-        `the keys of the issuer cannot be fetched from ${authority}${path}: ${problem}`,
-      );
+      services.onTrouble(control, `cannot fetch the issuer's keys from ${authority}${path}: ${problem}`);
     },
     now: () => performance.now(),
   });

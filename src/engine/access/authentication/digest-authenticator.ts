@@ -55,7 +55,7 @@ export class DigestAuthenticator implements Authenticator {
   #challenge(more: string): Denial {
     const { realm, nonces } = this.#options;
     const challenge = `Digest realm=${quoted(realm)}, qop="auth", algorithm=MD5, nonce="${nonces.issue()}"`;
-    return denial(401, 'no user with this password', challenge + more);
+    return denial(401, 'invalid username or password', challenge + more);
   }
 }
 

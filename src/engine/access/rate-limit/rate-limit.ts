@@ -114,7 +114,7 @@ export class RateGuard implements CompiledControl {
     exchange.rateLimit = '';
     if (this.#limit.headers && this.#limit.requests > 0)
       fields.push('ratelimit-policy', this.#policy, 'ratelimit', `${this.#name};r=0;t=${wait}`);
-    exchange.refuse(this.#limit.status, `too many requests for ${this.#limit.key}`, fields);
+    exchange.refuse(this.#limit.status, `rate limit ${this.#limit.key} exceeded`, fields);
     return RESPONDED;
   }
 }

@@ -118,7 +118,7 @@ export class FetchTap implements ResponseTap {
     if (serveOnOriginDown && this.#serveInstead(exchange, stale)) return true;
     // RFC 9111 §5.2.2.2: a disconnected cache answers 504 for what it must not use.
     if (!stale.response.terms.mustRevalidate || status === 504) return false;
-    exchange.refuse(504, 'the stored response must be revalidated, and the backend cannot be asked');
+    exchange.refuse(504, 'the cached response must be revalidated, but the backend is unavailable');
     return true;
   }
 
@@ -206,7 +206,7 @@ export class FetchTap implements ResponseTap {
       const result: CacheResult = { status: 'rhit', cacheStatus: 'fwd=stale; fwd-status=304' };
       const hit = hitOf(request, next, { ...result, conditions, nowMs });
       if (!this.#services.hits.serve(exchange, hit, this.#takeStale())) {
-        exchange.refuse(502, 'the stored response was gone before it was validated');
+        exchange.refuse(502, 'the cached response was evicted during revalidation');
       }
     }
     if (isWithdrawn) {

@@ -159,7 +159,7 @@ function patienceOf(
   if (collapseWaitMs < (headWaitMs || Infinity))
     return { waitMs: Math.max(1, collapseWaitMs), giveUp: fetchAlone };
   const giveUp = (): void => {
-    exchange.refuse(504, 'the backend does not answer the request that asks for all');
+    exchange.refuse(504, 'the backend did not respond to the collapsed request');
   };
   return { waitMs: headWaitMs, giveUp };
 }

@@ -99,7 +99,7 @@ class LiveBodySource implements ResponseSource {
 
   abort(): void {
     this.#live.leave(this);
-    this.#exchange.respondAbort('the backend broke off its answer');
+    this.#exchange.respondAbort('the backend aborted its response');
   }
 
   /** Sends what is there, until the client has to read. */

@@ -88,7 +88,7 @@ export class SliceTap implements ResponseTap {
       else {
         this.#refuse(head.status);
         // The whole of a large body may be on its way: nobody wants it here.
-        exchange.respondAbort('no slice of a response that may be stored');
+        exchange.respondAbort('the response is not a cacheable slice');
       }
     }
     return SWALLOW;

@@ -84,7 +84,7 @@ export class SlicedBodySource implements ResponseSource {
     if (this.#isOver) return;
     this.#isOver = true;
     if (this.#head) this.#source.startOver();
-    else this.#exchange.respondAbort('a part of the response could not be fetched');
+    else this.#exchange.respondAbort('a slice of the response could not be fetched');
   }
 
   /** Whether the client takes more. */

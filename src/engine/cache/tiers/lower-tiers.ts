@@ -94,14 +94,14 @@ export class LowerTiers {
     });
     worker.on('exit', () => {
       memoryBudget.reclaim(budget);
-      thread.channel.close(new Error('the thread of the tier has ended'));
+      thread.channel.close(new Error('the cache tier thread exited'));
       if (!this.#isClosing) void this.#restart(start, fault);
     });
   }
 
   async #restart(start: TierStart, fault: unknown): Promise<void> {
     const { logger, shared, onRestart } = this.#options;
-    logger.error({ err: fault, cache: start.cache }, 'thread of a cache lost, starting another');
+    logger.error({ err: fault, cache: start.cache }, 'cache tier thread crashed, restarting it');
     await shared.forget(start.thread);
     setTimeout(() => {
       if (this.#isClosing) return;

@@ -44,7 +44,7 @@ memoryBudget.join(start.budget);
 const logger = createLogger(start.logLevel).child({ component: 'engine', cache: start.cache });
 // Invariant 10: no input ends the process.
 process.on('uncaughtException', (error) => {
-  logger.error({ err: error }, 'unexpected error in the thread of a cache');
+  logger.error({ err: error }, 'unexpected error in a cache tier thread');
 });
 
 const channel = new ThreadChannel(parentPort);

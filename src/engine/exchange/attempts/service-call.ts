@@ -38,7 +38,7 @@ export abstract class ServiceCall extends Timer implements UpstreamHandler {
 
   override expire(): void {
     this.abandon();
-    this.#fail(504, 'no answer in time');
+    this.#fail(504, 'timed out waiting for a response');
   }
 
   abstract onUpstreamHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome;
@@ -50,7 +50,7 @@ export abstract class ServiceCall extends Timer implements UpstreamHandler {
   onUpstreamInformational(head: ResponseHead): void {
     if (head.status !== 101) return;
     this.abandon();
-    this.#fail(503, 'the service answered with a tunnel');
+    this.#fail(503, 'the service responded with a protocol upgrade');
   }
 
   onUpstreamDrain(): void {

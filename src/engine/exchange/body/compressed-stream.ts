@@ -112,7 +112,7 @@ export class CompressedStream implements DownstreamStream {
     const chunk = new BodyChunk().set(bytes, 0, bytes.length, this.#encoder.writableEnded && !trailers);
     const outcome = head ? this.#stream.sendHead(head, chunk) : this.#stream.sendData(chunk);
     this.#isHeldUp = outcome === PENDING;
-    if (outcome === FAILED) this.#exchange.onRequestAbort('the client is gone');
+    if (outcome === FAILED) this.#exchange.onRequestAbort('the client disconnected');
     else if (trailers) this.#stream.sendTrailers(trailers);
     return outcome === WRITTEN;
   }

@@ -66,7 +66,7 @@ export class PacedStream extends Timer implements DownstreamStream {
 
   override expire(): void {
     const outcome = this.#sendRest();
-    if (outcome === FAILED) this.#exchange.onRequestAbort('the client is gone');
+    if (outcome === FAILED) this.#exchange.onRequestAbort('the client disconnected');
     else if (outcome === WRITTEN) this.#exchange.onResponseDrain();
   }
 

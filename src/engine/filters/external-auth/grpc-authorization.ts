@@ -117,7 +117,7 @@ class GrpcCall extends ServiceCall {
     if (this.isOver) return FAILED;
     const isGrpc = head.fields.get('content-type')?.startsWith('application/grpc') === true;
     if (head.status !== 200 || !isGrpc) {
-      return this.#give('the answer is not gRPC');
+      return this.#give('the response is not gRPC');
     }
     // A response that is trailers only.
     const status = head.fields.get('grpc-status');
@@ -128,9 +128,9 @@ class GrpcCall extends ServiceCall {
   onUpstreamData(chunk: BodyChunk): WriteOutcome {
     if (this.isOver) return FAILED;
     this.#length += chunk.length;
-    if (this.#length > MOST_RESPONSE_BYTES) return this.#give('the answer is too long');
+    if (this.#length > MOST_RESPONSE_BYTES) return this.#give('the response is too large');
     this.#parts.push(chunk.copy());
-    return chunk.last ? this.#give('the answer has no status') : WRITTEN;
+    return chunk.last ? this.#give('the response has no status') : WRITTEN;
   }
 
   onUpstreamTrailers(fields: Fields): void {
@@ -157,7 +157,7 @@ class GrpcCall extends ServiceCall {
     const response = isWhole ? decodeCheckResponse(bytes.subarray(PREFIX_BYTES)) : undefined;
     if (this.#exchange.closed) return;
     if (!response) {
-      this.failed(503, 'the answer is no CheckResponse, or asks for what is not supported');
+      this.failed(503, 'the response is not a valid CheckResponse or uses an unsupported feature');
     } else if (response.allowed) {
       this.#allowed(response);
       this.#exchange.proceed();

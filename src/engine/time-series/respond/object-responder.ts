@@ -106,7 +106,7 @@ export class ObjectResponder {
       if (exchange.closed) return;
       if (outcome.type === 'response') relayResponse(asked, outcome.response, 'proxy-hit');
       else if (outcome.type === 'failed')
-        exchange.refuse(outcome.status, 'the backend gave others no answer');
+        exchange.refuse(outcome.status, 'the backend did not respond to the collapsed request');
       else if (!this.#respondStored(asked)) this.#askAgain(asked, outcome.type === 'too-large');
     });
   }

@@ -31,7 +31,7 @@ import { isUnsettled, settledBefore, storableSteps } from '../store/volatile-win
 /** Of a response that was stored as a whole. */
 const HIT: RangeReport = { fetched: [], failed: [], held: 1, wasShared: false };
 
-const PARTIAL = 'trickster-gateway: the backend gives no answer, this is what was stored';
+const PARTIAL = 'trickster-gateway: the backend is unavailable; this response contains only cached data';
 
 /** A range query that somebody waits for. */
 interface RequestedRange extends ClientQuery, RequestedRangeQuery {
@@ -203,7 +203,7 @@ function fieldsOf(
 function respondOtherwise(asked: RequestedRange, outcome: Exclude<RangeOutcome, SeriesOutcome>): void {
   const { exchange } = asked;
   if (outcome.type === 'failed') {
-    exchange.refuse(outcome.status, 'the backend gave no answer for what is not stored');
+    exchange.refuse(outcome.status, 'the backend did not return the uncached part of the window');
   } else if (outcome.type === 'words') {
     relayResponse(asked, outcome.response);
   } else {

@@ -38,7 +38,7 @@ export function identityRefusal(
   { serverName, verify }: Pick<ClientTlsOptions, 'serverName' | 'verify'>,
 ): TransportError | undefined {
   const check = verify ?? createIdentityCheck({ serverName, subjectAltNames: [] });
-  const reason = certificate === undefined ? 'the server has shown no certificate' : check(certificate);
+  const reason = certificate === undefined ? 'the server sent no certificate' : check(certificate);
   return reason === undefined ? undefined : { code: 'ERR_TLS_CERT_ALTNAME_INVALID', message: reason };
 }
 

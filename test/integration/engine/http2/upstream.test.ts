@@ -386,7 +386,7 @@ describe('HTTP/2 backend connection', () => {
     const early = await new UpstreamRecorder(connector, upgrade).over();
     expect(early.failure).to.include({ kind: 'protocol' });
     const late = await new UpstreamRecorder(connector, upgrade).over();
-    expect(late.failure?.detail).to.match(/does not take upgrades/);
+    expect(late.failure?.detail).to.match(/does not support upgrades/);
     expect(peers[0]?.of(frame.HEADERS)).to.deep.equal([]);
     expect(connector.active).to.equal(0);
   });

@@ -61,16 +61,16 @@ describe('compileAccessLogFormat', () => {
   });
 
   it('names a token that it does not know', () => {
-    expect(() => compileAccessLogFormat('%h %Z')).to.throw('%Z is not a token');
-    expect(() => compileAccessLogFormat('%{colour}x')).to.throw('%{colour}x is not a token');
+    expect(() => compileAccessLogFormat('%h %Z')).to.throw('unknown access log token %Z;');
+    expect(() => compileAccessLogFormat('%{colour}x')).to.throw('unknown access log token %{colour}x;');
     expect(() => compileAccessLogFormat('%{colour}x')).to.throw('%{cache-status}x');
-    expect(() => compileAccessLogFormat('%i')).to.throw('%i is not a token');
-    expect(() => compileAccessLogFormat('%{%Y}t')).to.throw('%{%Y}t is not a token');
-    expect(() => compileAccessLogFormat('100 % of %s')).to.throw('% is not a token');
+    expect(() => compileAccessLogFormat('%i')).to.throw('unknown access log token %i;');
+    expect(() => compileAccessLogFormat('%{%Y}t')).to.throw('unknown access log token %{%Y}t;');
+    expect(() => compileAccessLogFormat('100 % of %s')).to.throw('unknown access log token %;');
   });
 
   it('refuses a name that is none', () => {
-    expect(() => compileAccessLogFormat('combind')).to.throw('must be json, common, combined or a text with');
+    expect(() => compileAccessLogFormat('combind')).to.throw('must be json, common, combined or a string of');
   });
 });
 

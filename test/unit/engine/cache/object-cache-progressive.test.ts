@@ -58,7 +58,7 @@ describe('ObjectCache: progressive collapsed forwarding', () => {
     send(fetch, '01234');
     fetch.tap.onAbort();
     expect([leader, follower].map((each) => each!.aborted)).to.deep.equal(
-      Array(2).fill('the backend broke off its answer'),
+      Array(2).fill('the backend aborted its response'),
     );
     expect(harness.pending.map(({ exchange }) => exchange)).to.deep.equal([other]);
   });

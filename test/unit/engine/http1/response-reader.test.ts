@@ -59,7 +59,7 @@ describe('ResponseReader', () => {
   it('refuses a head beyond 64 KiB that comes in one read', () => {
     const { reader, read } = setUp();
     read(`${OK}x: ${'a'.repeat(70_000)}\r\ncontent-length: 0\r\n\r\n`);
-    expect(reader.problem).to.equal('the head of the response is too large');
+    expect(reader.problem).to.equal('the response headers are too large');
   });
 
   it('reads one response after the other', () => {
@@ -141,7 +141,7 @@ describe('ResponseReader', () => {
     expect(asked.reader.phase).to.equal(TUNNEL);
     const unasked = setUp();
     expect(unasked.read(switching)[0]).to.equal(MALFORMED);
-    expect(unasked.reader.problem).to.equal('the backend upgraded unasked');
+    expect(unasked.reader.problem).to.equal('the backend sent an unrequested upgrade');
   });
 
   it('says what is malformed', () => {

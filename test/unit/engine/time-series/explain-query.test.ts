@@ -27,10 +27,10 @@ describe('an explained query', () => {
   const rows: readonly (readonly [path: string, said: string | undefined, policy?: Partial<CachePolicy>])[] =
     [
       [`/api/v1/query_range?query=up&${WINDOW}`, 'stored in parts, and only missing ones are fetched'],
-      [`/api/v1/query_range?query=up+%40+end()&${WINDOW}`, 'for the backend alone: at-modifier'],
-      [`/api/v1/query_range?query=up+%40+1800000000&${WINDOW}`, 'for the backend alone: at-modifier'],
-      [`/api/v1/query_range?query=novel(up)&${WINDOW}`, 'for the backend alone: function-novel'],
-      ['/api/v1/labels', 'stored as a whole'],
+      [`/api/v1/query_range?query=up+%40+end()&${WINDOW}`, 'not cached: at-modifier'],
+      [`/api/v1/query_range?query=up+%40+1800000000&${WINDOW}`, 'not cached: at-modifier'],
+      [`/api/v1/query_range?query=novel(up)&${WINDOW}`, 'not cached: function-novel'],
+      ['/api/v1/labels', 'cached as a whole response'],
       ['/api/v1/rules', undefined],
       [
         `/api/v1/query_range?query=up&${WINDOW}`,

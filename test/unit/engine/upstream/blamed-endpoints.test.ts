@@ -134,7 +134,7 @@ describe('an endpoint that could not be reached', () => {
       expect(state.lastError).to.equal(before);
       refused();
       await new Promise(setImmediate);
-      expect(state.lastError).to.equal('no connection').and.not.to.equal(before);
+      expect(state.lastError).to.equal('connection failed').and.not.to.equal(before);
     });
   }
 });

@@ -138,10 +138,10 @@ describe('UpstreamRegistry', () => {
     expect(ports(1)).to.deep.equal(['500 policy']);
     const tls = { serverName: 'a.test', subjectAltNames: [], clientCertificate: 'Secret/a/b' };
     apply(upstream([1], { tls }));
-    expect(ports(1)).to.deep.equal(['500 the certificate Secret/a/b is not there']);
+    expect(ports(1)).to.deep.equal(['500 client certificate Secret/a/b is missing']);
     const bad = { key: 'Secret/a/b', chain: 'no PEM', privateKey: new SecretBytes('secret-key-text') };
     apply(upstream([1], { tls }), [bad]);
-    expect(ports(1)[0]).to.match(/^500 TLS to u cannot be made/);
+    expect(ports(1)[0]).to.match(/^500 cannot set up TLS to u/);
     expect(ports(1)[0]).not.to.contain('secret-key-text');
     apply(upstream([1]));
     expect(ports(1)).to.deep.equal([1]);

@@ -84,7 +84,7 @@ export class JwtAuthenticator implements Authenticator {
       return this.#known.get(key, now()) ?? this.#verify(token, key);
     }
     // RFC 6750 section 3.1: who has shown no token is not told of errors.
-    return denial(401, 'there is no token', this.#challenge);
+    return denial(401, 'the token is missing', this.#challenge);
   }
 
   async #verify(token: string, key: string): Promise<Verdict> {
@@ -106,10 +106,10 @@ export class JwtAuthenticator implements Authenticator {
     const { claimHeaders, requiredClaims, scopes, userClaim } = this.#options;
     if (missingScopes(claims, scopes).length > 0) {
       const wanted = `scope=${quoted(scopes.join(' '))}`;
-      return this.#refusal(403, 'insufficient_scope', 'the token lacks a scope', wanted);
+      return this.#refusal(403, 'insufficient_scope', 'the token lacks a required scope', wanted);
     }
     if (!requiredClaims.every((required) => hasClaim(claims, required)))
-      return this.#refusal(403, 'insufficient_scope', 'the token lacks a claim, or it has another value');
+      return this.#refusal(403, 'insufficient_scope', 'a required claim is missing or has the wrong value');
     const identity = claimHeaders.flatMap(({ claim, header }) => {
       const value = fieldValueOf(claimText(claims, claim) ?? '');
       return value === undefined || value === '' ? [] : [header.toLowerCase(), value];
@@ -170,15 +170,15 @@ async function verifiedByAny(
 function reasonOf(error: unknown): string {
   if (error instanceof errors.JWTExpired) return 'the token has expired';
   if (error instanceof errors.JWTClaimValidationFailed)
-    return CLAIM_FAULTS.get(error.claim) ?? 'a claim of the token is wrong';
-  if (error instanceof errors.JOSEAlgNotAllowed) return 'the token is signed in a way that is not accepted';
+    return CLAIM_FAULTS.get(error.claim) ?? 'the token has an invalid claim';
+  if (error instanceof errors.JOSEAlgNotAllowed) return "the token's signature algorithm is not allowed";
   if (error instanceof errors.JWKSNoMatchingKey) return 'the token is signed with an unknown key';
-  if (error instanceof errors.JWSSignatureVerificationFailed) return 'the signature of the token is wrong';
-  return 'the token cannot be read';
+  if (error instanceof errors.JWSSignatureVerificationFailed) return "the token's signature is invalid";
+  return 'the token is malformed';
 }
 
 const CLAIM_FAULTS: ReadonlyMap<string, string> = new Map([
-  ['iss', 'the token is of another issuer'],
+  ['iss', 'the token is from another issuer'],
   ['aud', 'the token is for another audience'],
   ['nbf', 'the token is not valid yet'],
 ]);

@@ -69,7 +69,7 @@ export class RemoteKeys implements SigningKeys {
   }
 
   #finder(): JWTVerifyGetKey {
-    if (!this.#known) throw new KeysUnavailable('the keys of the issuer cannot be had');
+    if (!this.#known) throw new KeysUnavailable("the issuer's keys are unavailable");
     return this.#known;
   }
 

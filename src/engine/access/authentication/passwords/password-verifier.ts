@@ -27,7 +27,7 @@ export class PasswordThread implements PasswordVerifier {
   #idle: NodeJS.Timeout | undefined;
 
   async verify(password: string, stored: string): Promise<boolean> {
-    if (this.#waiting >= MOST_WAITING) throw new Error('too many passwords wait for their verification');
+    if (this.#waiting >= MOST_WAITING) throw new Error('the password verification queue is full');
     clearTimeout(this.#idle);
     this.#waiting++;
     try {
@@ -57,13 +57,13 @@ export class PasswordThread implements PasswordVerifier {
     const worker = new Worker(ENTRY);
     worker.unref();
     const running = { worker, channel: new ThreadChannel(worker) };
-    let reason = 'it ended';
+    let reason = 'the thread exited';
     worker.on('error', (error) => {
       reason = messageOf(error);
     });
     worker.on('exit', () => {
       if (this.#running === running) this.#running = undefined;
-      running.channel.close(new Error(`the thread that verifies passwords is gone: ${reason}`));
+      running.channel.close(new Error(`the password verification thread stopped: ${reason}`));
     });
     return running;
   }

@@ -128,7 +128,10 @@ export class FilesTier implements TierBacking {
   /** An open file that was deleted still works, but nothing in it would survive a restart. */
   #check(): void {
     if (this.#file?.isDeleted === true) {
-      this.#log.report('the cache file was deleted, creating it again', 'it is no longer in the folder');
+      this.#log.report(
+        'the cache file was deleted, creating it again',
+        'the file is no longer in the directory',
+      );
       this.#close();
     }
     if (!this.#file) this.#open();

@@ -70,7 +70,7 @@ describe('certificates of clients', () => {
     const unverified = { ...shown(certificate), isClientVerified: false };
     for (const [context, verification] of [
       [{}, 'NONE'],
-      [unverified, 'FAILED:nobody has verified it'],
+      [unverified, 'FAILED:the certificate was not verified'],
     ] as const) {
       const exchange = new FakeExchange({}, { context });
       expect(authenticator({ headers }).authenticate(exchange)).to.include({ allowed: false, status: 403 });

@@ -99,7 +99,7 @@ describe('identityRefusal', () => {
   });
 
   it('refuses a server without a certificate, whatever the check says', () => {
-    const message = 'the server has shown no certificate';
+    const message = 'the server sent no certificate';
     expect(identityRefusal(undefined, { serverName: 'a.test', verify: () => undefined })).to.deep.equal({
       code,
       message,

@@ -101,7 +101,7 @@ describe('bearer tokens', () => {
   });
 
   for (const [what, claims, reason] of [
-    ['another issuer', { iss: 'https://evil.test' }, 'the token is of another issuer'],
+    ['another issuer', { iss: 'https://evil.test' }, 'the token is from another issuer'],
     ['another audience', { aud: 'bank' }, 'the token is for another audience'],
     ['a later time', { nbf: NOW + 10 }, 'the token is not valid yet'],
   ] as const) {
@@ -145,7 +145,7 @@ describe('bearer tokens', () => {
     expect(await ask(scoped, await first.sign({ scope: 'read other' }))).to.deep.include({
       status: 403,
       challenges: [
-        'Bearer realm="shop", error="insufficient_scope", error_description="the token lacks a scope", scope="read write"',
+        'Bearer realm="shop", error="insufficient_scope", error_description="the token lacks a required scope", scope="read write"',
       ],
     });
     expect(await ask(scoped, await first.sign({ scope: 'write read' }))).to.include({ allowed: true });

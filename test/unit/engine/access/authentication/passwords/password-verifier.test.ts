@@ -28,7 +28,7 @@ describe('the thread that verifies passwords', () => {
     const stored = hashSync('geheim', 12);
     const waiting = thread.verify('geheim', stored).catch((error: unknown) => String(error));
     await thread.close();
-    expect(await waiting).to.contain('the thread that verifies passwords is gone');
+    expect(await waiting).to.contain('the password verification thread stopped');
     expect(await thread.verify('geheim', hashSync('geheim', 4))).to.equal(true);
   });
 });
