@@ -30,7 +30,7 @@ describe('CRDs of our own kinds', () => {
       .to.have.nested.property('spec.versions[0].additionalPrinterColumns')
       .that.satisfies(
         (columns: readonly { name: string }[]) =>
-          columns.map(({ name }) => name).join() === 'Kind,Target,Handler,Cache,Effective,Age',
+          columns.map(({ name }) => name).join() === 'Kind,Target,Handler,Provider,Cache,Effective,Age',
       );
   });
 });

@@ -16,8 +16,8 @@ const STEPS = `
   const of = (part) => loaded.filter((url) => url.includes('/@kubernetes/client-node/' + part)).length;
   await import('${SOURCES}/cli/program.ts');
   const withoutCluster = of('');
-  const { loadClientOf } = await import('${SOURCES}/app/client-library.ts');
-  const { loadKubeConfig } = await loadClientOf(() => import('${SOURCES}/kube/kube-config.ts'));
+  const { loadClientOf } = await import('${SOURCES}/app/environment/client-library.ts');
+  const { loadKubeConfig } = await loadClientOf(() => import('${SOURCES}/kube/client/kube-config.ts'));
   const { server } = loadKubeConfig({ kubeconfig: process.argv[1] }).getCurrentCluster();
   console.log(JSON.stringify({ withoutCluster, server, models: of('dist/gen/models/') }));
 `;
