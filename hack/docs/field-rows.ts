@@ -6,13 +6,16 @@ interface FieldRow {
   readonly meaning: string;
 }
 
-/** Returns a row for each leaf field of a schema, in schema order. Fields of list items are written as `list[].field`. */
-export function fieldRows(node: SchemaNode, path = ''): readonly FieldRow[] {
-  const row = { path, value: valueOf(node), meaning: (node.description ?? '').replaceAll('|', '\\|') };
-  if (node.items?.properties) return [row, ...fieldRows(node.items, `${path}[]`)];
-  const fields = Object.entries(node.properties ?? {});
-  if (fields.length === 0) return [row];
-  return fields.flatMap(([name, child]) => fieldRows(child, path === '' ? name : `${path}.${name}`));
+/** Returns a row for each field of a schema, in schema order. Fields of list items are written as `list[].field`. */
+export function fieldRows(node: SchemaNode, prefix = ''): readonly FieldRow[] {
+  return Object.entries(node.properties ?? {}).flatMap(([name, field]) => rowsOf(field, prefix + name));
+}
+
+function rowsOf(field: SchemaNode, path: string): readonly FieldRow[] {
+  const row = { path, value: valueOf(field), meaning: (field.description ?? '').replaceAll('|', '\\|') };
+  const children = fieldRows(field.items ?? field, field.items ? `${path}[].` : `${path}.`);
+  // The fields of a reference (name, namespace, port) need no rows of their own.
+  return children.some(({ meaning }) => meaning !== '') ? [row, ...children] : [row];
 }
 
 function valueOf(node: SchemaNode): string {
@@ -20,6 +23,9 @@ function valueOf(node: SchemaNode): string {
   if (constants) return constants.map((value) => `\`${value}\``).join(', ');
   const values = valuesOf(node);
   if (values) return `map of ${valueOf(values)}`;
+  const fields = Object.entries(node.properties ?? {});
+  if (fields.length > 0 && fields.every(([, field]) => field.description === undefined))
+    return `\`{${fields.map(([name]) => name).join(', ')}}\``;
   return node.items ? `list of ${valueOf(node.items)}` : plainValueOf(node);
 }
 
