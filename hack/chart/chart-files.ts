@@ -6,8 +6,12 @@ import { readdirSync, readFileSync } from 'node:fs';
 
 import { parseAllDocuments, stringify } from 'yaml';
 
+import { isRecord } from '../../src/util/is-record.js';
+import { BOARDS } from '../monitoring/boards.js';
+import { grafanaJson } from '../monitoring/grafana-json.js';
 import { valuesSchema } from './values-schema.js';
 
+const ALERTS = 'config/components/alerts/prometheus-rule.yaml';
 const CHART = 'config/chart';
 const HEADER = '# Made by `make chart`; change config/ and crds/ instead.\n';
 
@@ -23,7 +27,10 @@ const RULES = {
 export function chartFiles(): ReadonlyMap<string, string> {
   const rules = Object.entries(RULES).map(
     ([name, file]) =>
-      [`${CHART}/generated/${name}-rules.yaml`, HEADER + stringify({ rules: rulesOf(file) })] as const,
+      [
+        `${CHART}/generated/${name}-rules.yaml`,
+        HEADER + stringify({ rules: fieldOf(file, 'rules') }),
+      ] as const,
   );
   const definitions = readdirSync('crds')
     .filter((name) => name !== 'kustomization.yaml')
@@ -32,14 +39,25 @@ export function chartFiles(): ReadonlyMap<string, string> {
   return new Map([
     ...rules,
     ...definitions,
+    ...boardFiles(),
+    [`${CHART}/generated/alert-rules.yaml`, HEADER + stringify(fieldOf(ALERTS, 'spec'), { lineWidth: 0 })],
     [`${CHART}/generated/trickster-gateway.yaml`, configuration],
     [`${CHART}/values.schema.json`, valuesSchema()],
   ]);
 }
 
-function rulesOf(file: string): unknown {
-  const [role] = parseAllDocuments(readFileSync(file, 'utf8'));
-  const parsed: unknown = role?.toJS();
-  if (typeof parsed === 'object' && parsed !== null && 'rules' in parsed) return parsed.rules;
-  throw new Error(`${file}: the first document has no rules`);
+/** Neither kustomize nor Helm reads a file outside its own folder, so each gets a copy. */
+function boardFiles(): readonly (readonly [string, string])[] {
+  return BOARDS.flatMap((board) =>
+    ['config/components/grafana-dashboards', `${CHART}/generated`].map(
+      (folder) => [`${folder}/${board.uid}.json`, grafanaJson(board)] as const,
+    ),
+  );
+}
+
+function fieldOf(file: string, field: string): unknown {
+  const [first] = parseAllDocuments(readFileSync(file, 'utf8'));
+  const parsed: unknown = first?.toJS();
+  if (isRecord(parsed) && field in parsed) return parsed[field];
+  throw new Error(`${file}: the first document has no ${field}`);
 }
