@@ -4,8 +4,9 @@ WORKDIR /src
 COPY package.json package-lock.json .npmrc ./
 RUN npm ci --ignore-scripts
 COPY tsconfig.json tsconfig.build.json ./
-COPY hack/bundle-worker.mjs hack/
+COPY hack/bundle-worker.mjs hack/bundle-dashboard.mjs hack/
 COPY src src
+COPY dashboard dashboard
 COPY controllers controllers
 RUN npm run build && npm prune --omit=dev --ignore-scripts
 

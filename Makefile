@@ -16,7 +16,7 @@ node_modules/.package-lock.json: package.json package-lock.json
 .PHONY: install
 install: node_modules/.package-lock.json ## install the dependencies
 
-dist/.built: node_modules/.package-lock.json tsconfig.json tsconfig.build.json hack/bundle-worker.mjs $(shell find src controllers -name '*.ts')
+dist/.built: node_modules/.package-lock.json tsconfig.json tsconfig.build.json $(wildcard hack/bundle-*.mjs) $(shell find src controllers dashboard -type f)
 	npm run --silent build
 	@touch $@
 

@@ -12,4 +12,5 @@ if (process.env.BUILT_BY_MAKE === undefined && existsSync('src')) {
     stdio: 'inherit',
   });
   execFileSync(process.execPath, ['hack/bundle-worker.mjs'], { stdio: 'inherit' });
+  execFileSync(process.execPath, ['hack/bundle-dashboard.mjs'], { stdio: 'inherit' });
 }

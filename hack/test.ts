@@ -20,6 +20,10 @@ const tools = await runTools([
     ],
   },
   TYPES,
+  {
+    name: 'types of the dashboard',
+    command: ['node', 'node_modules/typescript-native/bin/tsc', '-p', 'dashboard'],
+  },
 ]);
 // The slow files come first, so that no core is idle at the end.
 const files = ['test/integration/**/*.test.ts', 'test/{unit,golden,conformance,e2e}/**/*.test.ts'];

@@ -5,6 +5,7 @@ import { byKind, type Kind } from './apis/kinds.js';
 import type { ObjectsByKind } from './apis/objects.js';
 import type { StoringReport } from './engine/cache/admin/storing-report.js';
 import type { MessageBus } from './engine/threads/message-bus.js';
+import type { TierState } from './engine/cache/tiers/tier-state.js';
 import type { CacheInspector } from './ir/cache-survey.js';
 import type { WatchedBackends } from './ir/endpoint-health.js';
 import type { ProxyEngine } from './ir/proxy-engine.js';
@@ -32,7 +33,11 @@ export const TOKENS = {
     ProxyEngine &
       CachePurger &
       CacheInspector &
-      TrafficSource & { readonly bus: MessageBus; readonly endpoints: WatchedBackends }
+      TrafficSource & {
+        readonly bus: MessageBus;
+        readonly endpoints: WatchedBackends;
+        caches(): readonly TierState[];
+      }
   >('Engine'),
   Tracing: token<Tracing>('Tracing'),
   /** Whether anything is stored where a policy wants it. */

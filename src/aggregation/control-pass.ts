@@ -77,6 +77,7 @@ export class ControlPass {
       this.#served = configuration;
       metrics.increment('reconciles', { result: changed ? 'applied' : 'unchanged' });
       metrics.observe('reconcileDuration', seconds);
+      metrics.set('lastReconcileSuccessful', 1);
       metrics.set('lastSync', Math.floor(clock.now() / 1000));
       if (changed) {
         this.#countObjects(configuration);
@@ -98,6 +99,7 @@ export class ControlPass {
       };
     } catch (error) {
       metrics.increment('reconciles', { result: 'error' });
+      metrics.set('lastReconcileSuccessful', 0);
       metrics.increment('reconcileErrors', { stage: 'apply' });
       logger.error({ err: error }, 'configuration rejected, still serving the last valid one');
       const problem = messageOf(error);
@@ -128,6 +130,7 @@ export class ControlPass {
       return translate(input);
     } catch (error) {
       metrics.increment('reconciles', { result: 'error' });
+      metrics.set('lastReconcileSuccessful', 0);
       metrics.increment('reconcileErrors', { stage: 'compile' });
       logger.error({ err: error }, 'translation failed, still serving the last valid configuration');
       return undefined;

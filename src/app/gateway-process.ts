@@ -4,10 +4,6 @@ import { BehaviorSubject, EMPTY, NEVER, type Observable, Subscription } from 'rx
 import type { PassOutcome, Translate } from '../aggregation/control-pass.js';
 import { registerOutcome } from '../aggregation/outcome-metrics.js';
 import { ManagementServer } from '../management/management-server.js';
-import { TokenGate } from '../management/action-gate.js';
-import { cacheHandler } from '../management/cache-handler.js';
-import { purgeAction } from '../management/purge-action.js';
-import { managementHandlers } from '../management/management-handlers.js';
 import { overlayStoring } from '../status/overlay-storing.js';
 import { Readiness } from '../management/readiness.js';
 import { loadClientOf } from './environment/client-library.js';
@@ -21,8 +17,8 @@ import { connectFiles } from './environment/connect-files.js';
 import { readDefaultCertificate, secretsOf } from '../secrets/default-certificate.js';
 import { DemoOrigin } from '../demo/demo-origin.js';
 import { failingBackendEvents } from '../status/failing-backends.js';
+import { openManagementPort } from './management-port.js';
 import { engineModule } from './modules/engine-module.js';
-import { explainRequest } from '../diagnostics/explain.js';
 import { createLibraries } from './translation/libraries.js';
 import type { OptionsState } from '../options/options-file.js';
 import type { Options } from '../options/options.js';
@@ -31,7 +27,7 @@ import { NamedSecrets } from '../secrets/named-secrets.js';
 import { publishKeys } from '../secrets/publish-keys.js';
 import { publishedService } from './translation/published-service.js';
 import { ListenerReport } from '../diagnostics/listener-report.js';
-import { describeImpaired, EndpointLog } from '../diagnostics/report-endpoints.js';
+import { EndpointLog } from '../diagnostics/report-endpoints.js';
 import { ReloadReport } from '../diagnostics/reload-report.js';
 import type { RunOptions } from '../options/run-options.js';
 import { sessionKeyOf } from '../secrets/session-key.js';
@@ -42,7 +38,14 @@ import { spanTaker, tracingModule } from './modules/tracing-module.js';
 import { ServedCertificates } from '../secrets/served-certificates.js';
 import { translationSettings$ } from './translation/translation-settings.js';
 
+/** The ports that were bound, which differ from the options if those say 0. */
+export interface OperatorPorts {
+  readonly management: number;
+  readonly metrics: number;
+}
+
 interface Parts {
+  readonly isStandalone: boolean;
   readonly input: RunOptions['input']['type'];
   readonly container: Container;
   readonly options$: BehaviorSubject<Options>;
@@ -76,6 +79,9 @@ async function connect(
 
 /** A running gateway. */
 export class GatewayProcess {
+  /** Set by `start`. */
+  ports: OperatorPorts = { management: 0, metrics: 0 };
+  readonly #isStandalone: boolean;
   /** What holds; ends with the process. */
   readonly #options$: BehaviorSubject<Options>;
   readonly #reloads$: Observable<OptionsState>;
@@ -93,7 +99,7 @@ export class GatewayProcess {
   #isLeading = false;
   readonly #subscriptions = new Subscription();
   readonly #onApplied: (outcome: PassOutcome) => void;
-  readonly #endpoints: ManagementServer[] = [];
+  readonly #endpoints: Pick<ManagementServer, 'close'>[] = [];
   #origin: DemoOrigin | undefined;
   #outcome: PassOutcome | undefined;
   #problems: readonly string[] = [];
@@ -113,6 +119,7 @@ export class GatewayProcess {
     container.load(telemetryModule(run.version, options$), tracingModule(run.version, options$));
     const environment = await connect(run, container, options$);
     return new GatewayProcess({
+      isStandalone: run.input.type === 'files',
       container,
       environment,
       input: run.input.type,
@@ -122,7 +129,8 @@ export class GatewayProcess {
     });
   }
 
-  private constructor({ container, environment, input, options$, reloads$, onApplied }: Parts) {
+  private constructor({ isStandalone, container, environment, input, options$, reloads$, onApplied }: Parts) {
+    this.#isStandalone = isStandalone;
     this.#options$ = options$;
     this.#reloads$ = reloads$;
     this.#onApplied = onApplied;
@@ -240,45 +248,30 @@ export class GatewayProcess {
     const registry = this.#container.get(TOKENS.Metrics);
     registerOutcome(registry.registry, () => this.#outcome);
     const statuses = this.#container.get(TOKENS.StatusStore);
-    const storing = this.#container.get(TOKENS.StoringReport);
-    const engine = this.#container.get(TOKENS.Engine);
-    this.#endpoints.push(
-      await ManagementServer.listen({
-        address: management.address,
-        port: management.port,
-        handlers: {
-          ...managementHandlers({
-            readiness: this.#readiness,
-            configuration: () => this.#outcome?.configuration,
-            statuses: () => [...statuses.list(), ...this.#purges.statuses()],
-            problems: () => [
-              ...this.#reloadReport.problems,
-              ...this.#problems,
-              ...engine.endpoints.impaired.flatMap(describeImpaired),
-            ],
-            explain: (request) =>
-              this.#outcome && explainRequest(this.#outcome.configuration, request, storing.states),
-          }),
-          '/trickster/cache': cacheHandler(engine),
-        },
-        actions: { '/trickster/purge': purgeAction(engine, this.#logger) },
-        gate: new TokenGate({
-          tokenFile: management.tokenFile,
-          reviewer: management.kubernetesTokens ? this.#environment.tokens : undefined,
+    const managementPort = await openManagementPort(this.#container, management, {
+      isStandalone: this.#isStandalone,
+      isLeader: () => this.#isLeading,
+      readiness: this.#readiness,
+      outcome: () => this.#outcome,
+      statuses: () => [...statuses.list(), ...this.#purges.statuses()],
+      configurationProblems: () => this.#reloadReport.problems,
+      sourceProblems: () => this.#problems,
+      tokens: this.#environment.tokens,
+    });
+    this.#endpoints.push(managementPort);
+    const metricsPort = await ManagementServer.listen({
+      address: metrics.address,
+      port: metrics.port,
+      handlers: {
+        '/metrics': async () => ({
+          status: 200,
+          contentType: registry.registry.contentType,
+          body: await registry.text(),
         }),
-      }),
-      await ManagementServer.listen({
-        address: metrics.address,
-        port: metrics.port,
-        handlers: {
-          '/metrics': async () => ({
-            status: 200,
-            contentType: registry.registry.contentType,
-            body: await registry.text(),
-          }),
-        },
-      }),
-    );
+      },
+    });
+    this.#endpoints.push(metricsPort);
+    this.ports = { management: managementPort.port, metrics: metricsPort.port };
   }
 
   async #startOrigin(): Promise<void> {

@@ -4,24 +4,24 @@
  */
 import { buffer } from 'node:stream/consumers';
 
-import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
+import { Command, InvalidArgumentError, type Option } from 'commander';
 
 import { integerWithin, type Reader } from '../options/readers.js';
 import { MOST_WORKERS, readTransport } from '../options/sections/engine.js';
 import { readLogLevel } from '../options/sections/logging.js';
 import { STANDARD_INPUT } from '../files/read-files.js';
 import { mappedStack } from '../telemetry/mapped-stack.js';
-import { messageOf, OperatorError } from '../util/errors.js';
+import { OperatorError } from '../util/errors.js';
 import { isOutputLost } from '../util/process/output-lost.js';
 import { productVersion } from '../util/version.js';
-import { EXIT, exitCodeOf } from './exit-codes.js';
-import { cacheCommand, type CacheOptions } from './cache-command.js';
+import { fromEnvironment, runCommandLine, toPort } from './command-line.js';
+import { EXIT } from './exit-codes.js';
+import { addQueryCommands, purgeDefinition } from './operator-commands.js';
+import { readToken } from './query-management.js';
 import { demoOriginCommand, type DemoOriginFlags } from './demo-origin-command.js';
-import { explainCommand, type ExplainOptions } from './explain-command.js';
 import { migrateCommand, type MigrateOptions } from './migrate-command.js';
 import { purgeCommand, type PurgeOptions } from './purge-command.js';
 import { runCommand, type RunFlags } from './run-command.js';
-import { statusCommand, type StatusOptions } from './status-command.js';
 import { translateCommand, type TranslateOptions } from './translate-command.js';
 import { validateCommand, type ValidateOptions } from './validate-command.js';
 
@@ -31,14 +31,7 @@ export async function runProgram(argv: readonly string[]): Promise<number> {
   const program = createProgram((code) => {
     exitCode = code;
   });
-  try {
-    await program.parseAsync([...argv], { from: 'user' });
-    return exitCode;
-  } catch (error) {
-    if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.fine : EXIT.usage;
-    process.stderr.write(`${messageOf(error)}\n`);
-    return exitCodeOf(error);
-  }
+  return (await runCommandLine(program, argv)) || exitCode;
 }
 
 export function createProgram(exit: Exit): Command {
@@ -49,8 +42,7 @@ export function createProgram(exit: Exit): Command {
   addRun(program, exit);
   addOffline(program, exit);
   addMigrate(program, exit);
-  addQueryCommands(program);
-  addPurge(program);
+  addOperatorCommands(program);
   addDemoOrigin(program);
   return program;
 }
@@ -172,39 +164,23 @@ function addDemoOrigin(program: Command): void {
     });
 }
 
-/** Commands that ask a running process. */
-function addQueryCommands(program: Command): void {
-  program
-    .command('explain')
-    .description('show the listener, route, rule and backend that a request would use')
-    .argument('<words...>', '[METHOD] URL')
-    .option('-H, --header <name:value>', 'request header; can be repeated', collect, [])
-    .option('-o, --output <format>', 'yaml or json', 'yaml')
+/** The commands that query a running gateway at its management port. */
+function addOperatorCommands(program: Command): void {
+  const tokenFile = (purpose: string): Option =>
+    fromEnvironment('--token-file <file>', `${purpose}; - for standard input`);
+  addQueryCommands<{ readonly mgmt: string; readonly tokenFile?: string }>(program, {
+    options: (needsRequestData) => [
+      mgmt(),
+      ...(needsRequestData ? [tokenFile('the token that is needed unless --mgmt is on loopback')] : []),
+    ],
+    connect: async (flags, use) => use({ mgmt: flags.mgmt, token: await optionalToken(flags.tokenFile) }),
+  });
+  purgeDefinition(program)
+    .option('--all-replicas', 'purge at every address of the hostname in --mgmt, as for a headless Service')
+    .addOption(tokenFile('the token that permits the purge'))
     .addOption(mgmt())
-    .action(async (words: string[], options: ExplainOptions) => {
-      process.stdout.write(await explainCommand(words, options));
-    });
-  program
-    .command('status')
-    .description('show the conditions of all objects in a running gateway, problems first')
-    .argument('[kind]', 'show only this kind')
-    .option('-A, --all-namespaces', 'show all namespaces', false)
-    .option('-n, --namespace <namespace>', 'show only this namespace')
-    .option('-o, --output <format>', 'wide, yaml or json')
-    .addOption(mgmt())
-    .action(async (kind: string | undefined, options: StatusOptions) => {
-      process.stdout.write(await statusCommand(kind, options));
-    });
-  program
-    .command('cache')
-    .description('show what is cached, or why a URL is a hit or a miss')
-    .argument('[url]', 'absolute URL, including the query')
-    .option('--host <host>', 'show only this host')
-    .option('--most <n>', 'number of entries in each list', '10')
-    .option('-o, --output <format>', 'json')
-    .addOption(mgmt())
-    .action(async (url: string | undefined, options: CacheOptions) => {
-      process.stdout.write(await cacheCommand(url, options));
+    .action(async (urls: string[], options: PurgeOptions) => {
+      process.stdout.write(await purgeCommand(urls, options));
     });
   program
     .command('version')
@@ -214,54 +190,19 @@ function addQueryCommands(program: Command): void {
     });
 }
 
-function addPurge(program: Command): void {
-  program
-    .command('purge')
-    .description('purge cached responses from one replica or from all')
-    .argument('[urls...]', 'absolute URLs, including the query; all variants are purged')
-    .option('--prefix <url>', 'purge URLs with this prefix; can be repeated', collect, [])
-    .option('--host <host>', 'purge all responses for this host; can be repeated', collect, [])
-    .option(
-      '--tag <tag>',
-      'purge responses with this tag in Cache-Tag or Surrogate-Key; can be repeated',
-      collect,
-      [],
-    )
-    .option('--everything', 'purge all responses')
-    .option('--soft', 'mark responses stale instead of removing them')
-    .option('-n, --namespace <namespace>', 'purge only responses cached by routes in this namespace')
-    .option(
-      '--all-replicas',
-      'purge every address that the --mgmt host resolves to, as for a headless Service',
-    )
-    .addOption(
-      fromEnvironment('--token-file <file>', 'file with the management token; - reads standard input'),
-    )
-    .addOption(mgmt())
-    .action(async (urls: string[], options: PurgeOptions) => {
-      process.stdout.write(await purgeCommand(urls, options));
-    });
+/** In a pod the variable names the file of an optional Secret, and loopback needs no token. */
+function optionalToken(file: string | undefined): Promise<string | undefined> {
+  return file === process.env['TRICKSTER_TOKEN_FILE']
+    ? readToken(file).catch(() => undefined)
+    : readToken(file);
 }
 
 function mgmt(): Option {
   return fromEnvironment('--mgmt <url>', 'URL of the management port').default('http://127.0.0.1:8484');
 }
 
-function collect(value: string, before: readonly string[]): readonly string[] {
-  return [...before, value];
-}
-
 function config(): Option {
   return fromEnvironment('--config <file>', 'configuration file (docs/reference/configuration.md)');
-}
-
-/** A flag that `TRICKSTER_…`, named after it, can set as well; the flag wins. */
-function fromEnvironment(flags: string, description: string): Option {
-  const [, name = ''] = /^--([a-z-]+)/.exec(flags) ?? [];
-  const variable = `TRICKSTER_${name.toUpperCase().replaceAll('-', '_')}`;
-  const option = new Option(flags, description);
-  // Compose files and Helm values write an unset variable as an empty one.
-  return process.env[variable] === '' ? option : option.env(variable);
 }
 
 /** Flags take what the same keys of the configuration file take. */
@@ -271,14 +212,6 @@ function readBy<T>(reader: Reader<T>): (text: string) => T {
     if ('problem' in reading) throw new InvalidArgumentError(reading.problem);
     return reading.value;
   };
-}
-
-function toPort(text: string): number {
-  const port = Number(text);
-  if (!Number.isInteger(port) || port < 1 || port > 65_535) {
-    throw new InvalidArgumentError('must be a port from 1 to 65535');
-  }
-  return port;
 }
 
 /** For errors nobody has caught: a bug, reported in one line, and the process goes on (invariant 10). */

@@ -33,10 +33,10 @@ export async function runCommand(flags: RunFlags): Promise<number> {
   const input = inputOf(flags, options);
   const signals = listenToSignals();
   const reloads$ = optionReloads(file, signals.reload$);
-  const gateway = await GatewayProcess.create(
+  const gateway: GatewayProcess = await GatewayProcess.create(
     { input, options, reloads$, version: productVersion() },
     firstOnly((outcome) => {
-      if (input.type === 'files') sayWelcome(outcome, options);
+      if (input.type === 'files') sayWelcome(welcome(outcome, options, gateway.ports));
       lowerControlPriority();
       setImmediate(compactHeap);
     }),
@@ -90,8 +90,8 @@ function firstOnly(handle: (outcome: PassOutcome) => void): (outcome: PassOutcom
 }
 
 /** In front of a terminal: says what is served where. */
-function sayWelcome(outcome: PassOutcome, options: Options): void {
-  process.stdout.write(welcome(outcome, options));
+function sayWelcome(banner: string): void {
+  process.stdout.write(banner);
   // Only writing shows that a reader such as `head` has left, and it may be long until there is something to log.
   if (!process.stdout.isTTY) setTimeout(() => process.stdout.write('\n'), 1_000).unref();
 }

@@ -1,3 +1,5 @@
+import { routeId } from '../diagnostics/object-ids.js';
+import { labelOf } from '../management/api/format.js';
 import type { HttpRoute, HttpRule } from '../ir/http.js';
 import type { ProxyConfiguration } from '../ir/proxy-configuration.js';
 
@@ -27,7 +29,7 @@ function pathsOf({ matches }: HttpRule): string {
   return matches.map(({ path }) => (path.type === 'prefix' ? `${path.value}/*` : path.value)).join(' ');
 }
 
-function ruleText({ kind, namespace, name }: HttpRoute, { refusal, name: ruleName }: HttpRule): string {
-  const what = refusal ? `${String(refusal.status)} ${refusal.reason}` : `${kind} ${namespace}/${name}`;
+function ruleText({ key }: HttpRoute, { refusal, name: ruleName }: HttpRule): string {
+  const what = refusal ? `${String(refusal.status)} ${refusal.reason}` : labelOf(routeId(key));
   return ruleName === undefined ? what : `${what} (${ruleName})`;
 }

@@ -1,128 +1,128 @@
 import { stringify } from 'yaml';
 
-import type { StoredCondition } from '../apis/meta.js';
-import type { ObjectRef, ParentReference } from '../apis/object-ref.js';
+import { objectId } from '../diagnostics/object-ids.js';
+import { ageText, labelOf } from '../management/api/format.js';
+import type { Overview, Problem } from '../management/api/overview.js';
 import { isBad } from '../planning/condition-state.js';
 import { OperatorError } from '../util/errors.js';
-import { queryManagement } from './query-management.js';
 import { kindNamed } from './kind-names.js';
+import { type ManagementAccess, queryManagement } from './query-management.js';
+import { type ShownStatus, type StatusRow, statusRows } from './status-rows.js';
 
-export interface StatusOptions {
-  /** Base URL of the management port. */
-  readonly mgmt: string;
+export interface StatusOptions extends ManagementAccess {
   readonly namespace?: string;
   readonly allNamespaces?: boolean;
   readonly output?: string;
 }
 
-/** One element of what `/trickster/status` answers. */
-interface ShownStatus {
-  readonly object: ObjectRef;
-  readonly status: Conditioned;
+/** A line with its verdict, and indented lines below it. */
+interface Entry {
+  readonly verdict: 'BAD' | 'WARN' | 'ok';
+  readonly title: string;
+  readonly details: readonly string[];
 }
 
-/** `trickster-gateway status`: the conditions of everything a running process knows, worst first. */
+const RANKS = { BAD: 0, WARN: 1, ok: 2 };
+
+/** `trickster-gateway status`: every object and every known problem, problems first. */
 export async function statusCommand(name: string | undefined, options: StatusOptions): Promise<string> {
+  const { output } = options;
   const kind = name === undefined ? undefined : kindNamed(name);
-  const planned = (await fetchStatuses(options.mgmt)).filter((each) => isAsked(each, kind, options));
-  switch (options.output) {
-    case 'json':
-      return `${JSON.stringify(planned, undefined, 2)}\n`;
-    case 'yaml':
-      return stringify(planned);
-    case undefined:
-    case 'wide':
-      return `${kind === undefined ? await problemLines(options.mgmt) : ''}${table(planned.flatMap(rowsOf), options.output === 'wide')}`;
-    default:
-      throw new OperatorError('ERR_USAGE', `output ${options.output} is not one of wide, yaml, json`);
-  }
+  const all = await queryManagement<readonly ShownStatus[]>(options, '/trickster/status');
+  const statuses = all.filter(({ object }) => isSelected(objectId(object), kind, options));
+  if (output === 'json') return `${JSON.stringify(statuses, undefined, 2)}\n`;
+  if (output === 'yaml') return stringify(statuses);
+  if (output !== undefined && output !== 'wide')
+    throw new OperatorError('ERR_USAGE', `--output: ${output} is not supported. Use wide, yaml or json.`);
+  const { problems, problemCount } = await queryManagement<Overview>(
+    options,
+    '/trickster/overview?since=Infinity',
+  );
+  const shown = new Set(statuses.map(({ object }) => objectId(object)));
+  const bySubject = Map.groupBy(problems, ({ subject }) => subject);
+  const uses = problems.flatMap((problem) => (problem.routes ?? []).map((route) => ({ route, problem })));
+  const byRoute = Map.groupBy(uses, ({ route }) => route);
+  const entries = [
+    ...problems
+      .filter(
+        ({ subject, routes = [] }) =>
+          !shown.has(subject) && (isSelected(subject, kind, options) || routes.some((id) => shown.has(id))),
+      )
+      .map((problem): Entry => ({
+        verdict: verdictOf([problem]),
+        title: labelOf(problem.subject),
+        details: detailsOf(problem),
+      })),
+    ...statuses.flatMap((status) => {
+      const id = objectId(status.object);
+      const backends = (byRoute.get(id) ?? []).map(({ problem }) => problem);
+      return statusRows(status).map((row) =>
+        entryOf(row, bySubject.get(id) ?? [], backends, output === 'wide'),
+      );
+    }),
+  ];
+  const omitted =
+    problemCount > problems.length
+      ? `${problemCount - problems.length} more problems are not described.\n`
+      : '';
+  return entries.length === 0
+    ? 'No objects found.\n'
+    : entries
+        .sort((a, b) => RANKS[a.verdict] - RANKS[b.verdict])
+        .map(textOf)
+        .join('') + omitted;
 }
 
-async function fetchStatuses(mgmt: string): Promise<readonly ShownStatus[]> {
-  // Our own process's answer; its shape is this type's.
-  return (await queryManagement(mgmt, '/trickster/status')) as readonly ShownStatus[];
+function isSelected(
+  id: string,
+  kind: string | undefined,
+  { allNamespaces, namespace }: StatusOptions,
+): boolean {
+  const [ownKind, ownNamespace, name] = id.split('/');
+  if (kind !== undefined && ownKind !== kind) return false;
+  return (
+    allNamespaces === true || namespace === undefined || name === undefined || ownNamespace === namespace
+  );
 }
 
-/** What is wrong beyond what the status of an object says: files, and the configuration. */
-async function problemLines(mgmt: string): Promise<string> {
-  // Our own process's answer again.
-  const problems = (await queryManagement(mgmt, '/trickster/problems')) as readonly string[];
-  return problems.map((problem) => `BAD ${problem.replaceAll('\n', '\n    ')}\n`).join('');
-}
-
-function isAsked({ object }: ShownStatus, kind: string | undefined, options: StatusOptions): boolean {
-  if (kind !== undefined && object.kind !== kind) return false;
-  if (options.allNamespaces === true || options.namespace === undefined) return true;
-  return object.namespace === '' || object.namespace === options.namespace;
-}
-
-interface Row {
-  readonly name: string;
-  readonly part: string;
-  readonly conditions: readonly StoredCondition[];
-}
-
-/** The members of a stored status that hold conditions; which of them are there depends on the kind. */
-interface Conditioned {
-  readonly conditions?: readonly StoredCondition[];
-  readonly listeners?: readonly Part[];
-  readonly parents?: readonly Part[];
-  readonly ancestors?: readonly Part[];
-  /** All that an Ingress has. */
-  readonly loadBalancer?: {
-    readonly ingress?: readonly { readonly ip?: string; readonly hostname?: string }[];
+function entryOf(
+  { title, conditions, isPart }: StatusRow,
+  own: readonly Problem[],
+  backends: readonly Problem[],
+  isWide: boolean,
+): Entry {
+  const bad = conditions.filter(isBad);
+  const fixes = own.filter(
+    ({ isCondition, cause }) => isCondition && bad.some(({ message }) => cause.endsWith(message)),
+  );
+  const others = isPart ? [] : own.filter(({ isCondition }) => !isCondition);
+  return {
+    verdict: bad.length > 0 ? 'BAD' : verdictOf([...others, ...backends]),
+    title,
+    details: [
+      ...(isWide ? conditions : bad).map(
+        ({ type, status, reason, message }) => `${type}=${status} ${reason}: ${message}`,
+      ),
+      ...new Set(fixes.map(({ fix }) => `Fix: ${fix}`)),
+      ...others.flatMap(detailsOf),
+      ...backends.map(({ subject }) => `Its backend ${labelOf(subject)} is unhealthy.`),
+    ],
   };
 }
 
-interface Part {
-  readonly name?: string;
-  readonly attachedRoutes?: number;
-  readonly parentRef?: ParentReference;
-  readonly ancestorRef?: ParentReference;
-  readonly conditions?: readonly StoredCondition[];
+function verdictOf(problems: readonly Problem[]): Entry['verdict'] {
+  if (problems.length === 0) return 'ok';
+  return problems.some(({ severity }) => severity === 'error') ? 'BAD' : 'WARN';
 }
 
-function rowsOf({ object, status }: ShownStatus): Row[] {
-  const name = `${object.kind} ${object.namespace === '' ? '' : `${object.namespace}/`}${object.name}`;
-  const { conditions, listeners = [], parents = [], ancestors = [], loadBalancer } = status;
+function detailsOf({ cause, fix, atMs, replicas }: Problem): readonly string[] {
   return [
-    ...(loadBalancer ? [{ name, part: describeAddresses(loadBalancer), conditions: [] }] : []),
-    ...(conditions ? [{ name, part: '', conditions }] : []),
-    ...[...listeners, ...parents, ...ancestors].map((part) => ({
-      name,
-      part: describePart(part),
-      conditions: part.conditions ?? [],
-    })),
+    ...(atMs === undefined ? cause : `${cause} (${ageText((Date.now() - atMs) / 1000)} ago)`).split('\n'),
+    ...(replicas ? [`Reported by ${replicas.join(', ')}.`] : []),
+    `Fix: ${fix}`,
   ];
 }
 
-function describeAddresses({ ingress = [] }: NonNullable<Conditioned['loadBalancer']>): string {
-  const addresses = ingress.flatMap(({ ip, hostname }) => ip ?? hostname ?? []);
-  return addresses.length === 0 ? 'without an address' : `at ${addresses.join(', ')}`;
-}
-
-function describePart({ name, attachedRoutes = 0, parentRef, ancestorRef }: Part): string {
-  const reference = parentRef ?? ancestorRef;
-  if (!reference) return `listener ${name ?? ''} (${String(attachedRoutes)} routes)`;
-  const section = reference.sectionName === undefined ? '' : `/${reference.sectionName}`;
-  return `${parentRef ? 'on' : 'for'} ${reference.kind} ${reference.name}${section}`;
-}
-
-function table(rows: readonly Row[], wide: boolean): string {
-  if (rows.length === 0) return 'nothing to show\n';
-  const worst = (row: Row): number => row.conditions.filter(isBad).length;
-  const sorted = [...rows].sort((a, b) => worst(b) - worst(a) || a.name.localeCompare(b.name, 'en'));
-  return sorted.map((row) => lineOf(row, wide)).join('');
-}
-
-function lineOf({ name, part, conditions }: Row, wide: boolean): string {
-  const bad = conditions.filter(isBad);
-  const head = `${bad.length === 0 ? 'ok ' : 'BAD'} ${name}${part === '' ? '' : ` ${part}`}\n`;
-  const shown = wide ? conditions : bad;
-  return (
-    head +
-    shown
-      .map(({ type, status, reason, message }) => `      ${type}=${status} ${reason}: ${message}\n`)
-      .join('')
-  );
+function textOf({ verdict, title, details }: Entry): string {
+  return `${verdict.padEnd(3)} ${title}\n${details.map((line) => `      ${line}\n`).join('')}`;
 }

@@ -2,36 +2,53 @@ import type { PassOutcome } from '../aggregation/control-pass.js';
 import type { Options } from '../options/options.js';
 import type { HttpRoute } from '../ir/http.js';
 import type { Listener } from '../ir/listener.js';
+import type { OperatorPorts } from '../app/gateway-process.js';
+import { listenerName } from '../diagnostics/object-ids.js';
+import { DASHBOARD_PATH } from '../management/dashboard-files.js';
 import { servedRules } from './served-rules.js';
 import type { List } from '../util/collections/list.js';
 
-/** What serves where, for a person who has just started the standalone mode. */
-export function welcome({ configuration, result }: PassOutcome, options: Options): string {
+/** The start-up banner of the standalone mode: the addresses that are bound, and what they serve. */
+export function welcome(
+  { configuration, result }: PassOutcome,
+  options: Options,
+  ports: OperatorPorts,
+): string {
   const lines = ['', 'trickster-gateway is serving', ''];
   const listeners = configuration.listeners.flatMap((listener) => {
     const outcome = result?.listeners.get(listener.key);
     const problem = outcome?.state === 'failed' ? `  NOT OPEN: ${outcome.message}` : '';
     const names = listener.servers.flatMap((server) => server.listeners);
-    return [`  ${urlOf(listener)}${problem}`, ...names.map((name) => `      ${name}`)];
+    return [
+      `  ${urlOf(listener)}${scopeOf(listener.address)}${problem}`,
+      ...[...new Set(names.map(listenerName))].map((name) => `      ${name}`),
+    ];
   });
   const rules = servedRules(configuration).map((line) => `      ${line}`);
-  lines.push(...shortened(listeners), '', '  routes', ...shortened(rules), '', ...operatorPorts(options));
+  lines.push(
+    ...shortened(listeners),
+    '',
+    '  routes',
+    ...shortened(rules),
+    '',
+    ...operatorLines(options, ports),
+  );
   const first = configuration.listeners.find(({ protocol }) => protocol === 'http');
   if (options.demoOrigin && first) {
     lines.push(
       '',
-      'Try it: the first answer comes from the origin, the second from the cache (see X-Trickster-Result).',
+      'Try it: the first response comes from the backend, the second from the cache (see Cache-Status).',
       '',
-      `  curl -i ${urlOf(first)}/cached/hello`,
-      `  curl -i ${urlOf(first)}/cached/hello`,
+      `  curl -i ${urlOf(first, reachable)}/cached/hello`,
+      `  curl -i ${urlOf(first, reachable)}/cached/hello`,
     );
   }
   if (options.demoOrigin && first && hasSeries(configuration.routes)) {
     lines.push(
       '',
-      'The same for a range query of a Prometheus: only its newest points are fetched again.',
+      'Repeat a Prometheus range query, and only its newest points are fetched again.',
       '',
-      `  end=$(($(date +%s) / 15 * 15)); curl -siG ${urlOf(first)}/prometheus/api/v1/query_range -d query=requests -d step=15 -d start=$((end - 3600)) -d end=$end | head -7`,
+      `  end=$(($(date +%s) / 15 * 15)); curl -siG ${urlOf(first, reachable)}/prometheus/api/v1/query_range -d query=requests -d step=15 -d start=$((end - 3600)) -d end=$end | head -7`,
     );
   }
   return `${lines.join('\n')}\n\n`;
@@ -44,12 +61,12 @@ function hasSeries(routes: List<HttpRoute>): boolean {
   );
 }
 
-function operatorPorts({ management, metrics }: Options): readonly string[] {
-  const portOf = (listener: Options['metrics']): string =>
-    `http://${hostOf(listener.address)}:${String(listener.port)}`;
+function operatorLines({ management, metrics }: Options, ports: OperatorPorts): readonly string[] {
+  const mgmt = (address: string): string => `http://${hostOf(address)}:${ports.management}`;
   return [
-    ...(management.port === 0 ? [] : [`  management   ${portOf(management)}/trickster/status`]),
-    ...(metrics.port === 0 ? [] : [`  metrics      ${portOf(metrics)}/metrics`]),
+    `  management   ${mgmt(management.address)}${scopeOf(management.address)}`,
+    `  metrics      http://${hostOf(metrics.address)}:${ports.metrics}/metrics${scopeOf(metrics.address)}`,
+    `  dashboard    ${mgmt(reachable(management.address))}${DASHBOARD_PATH}`,
   ];
 }
 
@@ -60,11 +77,22 @@ function shortened(lines: readonly string[]): readonly string[] {
   return [...lines.slice(0, MOST_LINES), `      … and ${String(lines.length - MOST_LINES)} more`];
 }
 
-function urlOf({ address, port, protocol }: Listener): string {
-  return `${protocol === 'tls' ? 'https' : protocol}://${hostOf(address)}:${String(port)}`;
+function urlOf({ address, port, protocol }: Listener, convert = (bound: string) => bound): string {
+  return `${protocol === 'tls' ? 'https' : protocol}://${hostOf(convert(address))}:${port}`;
+}
+
+const WILDCARDS = ['', '::', '0.0.0.0'];
+
+/** An address at which a client on this machine reaches the socket. */
+function reachable(address: string): string {
+  return WILDCARDS.includes(address) ? '127.0.0.1' : address;
+}
+
+function scopeOf(address: string): string {
+  return WILDCARDS.includes(address) ? '  (all interfaces)' : '';
 }
 
 function hostOf(address: string): string {
-  if (address === '' || address === '::' || address === '0.0.0.0') return '127.0.0.1';
+  if (address === '') return '[::]';
   return address.includes(':') ? `[${address}]` : address;
 }

@@ -5,11 +5,15 @@ import { explainRoute } from '../engine/routing/explain-route.js';
 import { RoutingCompiler, sectionsOf } from '../engine/routing/routing-compiler.js';
 import { explainQuery } from '../engine/time-series/explain-query.js';
 import type { CachePolicy } from '../ir/cache-policy.js';
-import type { HttpRule } from '../ir/http.js';
+import type { HttpRoute, HttpRule } from '../ir/http.js';
 import type { Listener } from '../ir/listener.js';
 import type { ProxyConfiguration } from '../ir/proxy-configuration.js';
 import type { StoringState } from '../ir/storing-state.js';
+import { labelOf } from '../management/api/format.js';
+import type { RuleView } from '../management/api/routes.js';
 import { describeRefusal } from '../status/storing-refusals.js';
+import { routeId } from './object-ids.js';
+import { listenerViews } from './route-index.js';
 
 export interface ExplainedRequest {
   readonly method: string;
@@ -26,14 +30,17 @@ export function explainRequest(
   configuration: ProxyConfiguration,
   { method, url, headers }: ExplainedRequest,
   storing: readonly StoringState[] = [],
+  describeRule?: (route: HttpRoute, rule: HttpRule) => RuleView,
 ) {
   const secure = url.protocol === 'https:';
   const port = url.port === '' ? (secure ? 443 : 80) : Number(url.port);
   const path = normalisePath(`${url.pathname}${url.search}`);
-  if ('problem' in path) return { problem: `400: ${path.problem}` };
+  if ('problem' in path) return { problem: `The gateway responds with 400: ${path.problem}` };
   const listeners = configuration.listeners.filter((listener) => isEntrance(listener, port, secure));
   if (listeners.length === 0) {
-    return { problem: `no ${secure ? 'HTTPS' : 'HTTP'} listener is on port ${String(port)}` };
+    return {
+      problem: `No ${secure ? 'HTTPS' : 'HTTP'} listener is on port ${port}. Use the port of a listener in the URL.`,
+    };
   }
   const tables = new RoutingCompiler((rule: HttpRule) => rule).compile(sectionsOf(configuration));
   const fields = new FieldList();
@@ -50,11 +57,48 @@ export function explainRequest(
   });
   return {
     request: { method, authority: url.host, path: path.path },
-    answers: listeners.map(({ key }) => {
-      const explained = explainRoute(tables, { listener: key, ...(secure && { sni: url.hostname }) }, head);
-      return { ...explained, ...consequence(configuration, explained, { head, storing }) };
+    answers: listeners.map((listener) => {
+      const explained = explainRoute(
+        tables,
+        { listener: listener.key, ...(secure && { sni: url.hostname }) },
+        head,
+      );
+      const route = configuration.routes.find(({ key }) => key === explained.route);
+      const rule = route?.rules.find(({ index }) => index === explained.ruleIndex);
+      return {
+        summary: summaryOf(explained),
+        ...explained,
+        entrances: listenerViews(listener, explained.listeners ?? []),
+        ...(route &&
+          rule && {
+            routeId: routeId(route.key),
+            rule: describeRule?.(route, rule),
+            ...consequence(configuration, { route: route.key, rule }, { head, storing }),
+          }),
+      };
     }),
   };
+}
+
+function summaryOf({
+  outcome,
+  host,
+  route = '',
+  ruleName,
+  ruleIndex = 0,
+}: ReturnType<typeof explainRoute>): string {
+  switch (outcome) {
+    case 'found':
+      return `The request matches rule ${ruleName === undefined ? ruleIndex : `"${ruleName}"`} of ${labelOf(routeId(route))}.`;
+    case 'no-route':
+      return `No rule of the routes for the host ${host} matches the request, so it gets 404.`;
+    case 'no-host':
+      return `No route on this listener serves the host ${host}, so the request gets 404. Check the route's hostnames and status.`;
+    case 'misdirected':
+      return `The TLS server name and the host ${host} select different listeners, so the request gets 421.`;
+    default:
+      return `No listener on this port has a hostname that matches ${host}. The client gets 404 or a failed TLS handshake.`;
+  }
 }
 
 function isEntrance({ port, protocol }: Listener, wanted: number, secure: boolean): boolean {
@@ -63,12 +107,10 @@ function isEntrance({ port, protocol }: Listener, wanted: number, secure: boolea
 
 /** What the rule that was found does. */
 function consequence(
-  { routes, policies }: ProxyConfiguration,
-  { route, ruleIndex }: { readonly route?: string; readonly ruleIndex?: number },
+  { policies }: ProxyConfiguration,
+  { route, rule }: { readonly route: string; readonly rule: HttpRule },
   { head, storing }: { readonly head: RequestHead; readonly storing: readonly StoringState[] },
 ) {
-  const rule = routes.find(({ key }) => key === route)?.rules.find(({ index }) => index === ruleIndex);
-  if (!rule) return {};
   return {
     ...(rule.refusal && { refusal: rule.refusal }),
     ...(rule.accessControls && { accessControls: rule.accessControls }),
@@ -83,7 +125,7 @@ function consequence(
       ),
       ...nothingStored(
         storing.find(
-          (state) => state.route === route && state.ruleIndex === ruleIndex && state.upstream === upstream,
+          (state) => state.route === route && state.ruleIndex === rule.index && state.upstream === upstream,
         ),
       ),
     })),

@@ -1,7 +1,10 @@
+import type { Problem } from '../management/api/overview.js';
 import type { Logger } from '../telemetry/logger.js';
 import type { Metrics } from '../telemetry/metrics.js';
 import type { Clock } from '../util/async/clock.js';
 import type { OptionsState } from '../options/options-file.js';
+
+const SUBJECT = 'Configuration file';
 
 interface Tools {
   readonly logger: Logger;
@@ -13,8 +16,8 @@ interface Tools {
 export class ReloadReport {
   readonly #tools: Tools;
   #waiting: readonly string[] = [];
-  /** One sentence each; empty while all of the file holds. */
-  problems: readonly string[] = [];
+  /** Empty while the whole file is in effect. */
+  problems: readonly Problem[] = [];
 
   constructor(tools: Tools) {
     this.#tools = tools;
@@ -26,14 +29,26 @@ export class ReloadReport {
     if (fault !== undefined) {
       metrics.set('configReloadSuccessful', 0);
       logger.error({ problem: fault }, 'configuration file not taken up, what it said before holds');
-      this.problems = [`${fault}\n(what it said before holds)`];
+      this.problems = [
+        {
+          severity: 'error',
+          subject: SUBJECT,
+          cause: fault,
+          fix: 'Correct the file. Until then the previous version stays in effect.',
+        },
+      ];
       return;
     }
     this.#succeeded();
     for (const key of this.#waiting) metrics.set('configRestartRequired', 0, { key });
     for (const key of waiting) metrics.set('configRestartRequired', 1, { key });
     this.#waiting = waiting;
-    this.problems = waiting.map((key) => `configuration file: the new value of ${key} waits for a restart`);
+    this.problems = waiting.map((key) => ({
+      severity: 'warning',
+      subject: SUBJECT,
+      cause: `The new value of ${key} is not in effect.`,
+      fix: 'Restart the gateway.',
+    }));
     if (waiting.length > 0) {
       logger.warn({ changed, waiting }, 'configuration file taken up, but for keys that wait for a restart');
     } else if (changed.length > 0) logger.info({ changed }, 'configuration file taken up');

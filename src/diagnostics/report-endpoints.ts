@@ -71,20 +71,3 @@ export class EndpointLog {
 function idOf({ upstream, endpoint }: EndpointHealth): string {
   return `${upstream}|${endpoint}`;
 }
-
-/** For people who look at the status of the process. */
-export function describeImpaired({ upstream, endpoints, out, isPanic }: UpstreamHealth): readonly string[] {
-  const backend = backendNameOf(upstream);
-  const lines = out.map(({ endpoint, problem = '', backInMs }) => {
-    const again = backInMs === undefined ? '' : `; tried again in ${String(Math.ceil(backInMs / 1_000))} s`;
-    return `endpoint ${endpoint} of ${backend} gets no requests: ${problem}${again}`;
-  });
-  return isPanic
-    ? [
-        `${backend}: ${String(out.length)} of ${String(endpoints)} endpoints are not well, so all of them get requests`,
-        ...out.map(
-          ({ endpoint, problem = '' }) => `endpoint ${endpoint} of ${backend} is not well: ${problem}`,
-        ),
-      ]
-    : lines;
-}

@@ -33,6 +33,17 @@ export interface StoredAddress {
   readonly bytes: number;
   readonly hits: number;
   readonly storedAtMs: number;
+  /** Of a time series. */
+  readonly query?: string;
+}
+
+/** How often the recently missed URLs were missed for one reason. */
+export interface MissCount {
+  /** The `detail` of `Cache-Status`, or else its `fwd`. */
+  readonly reason: string;
+  readonly requests: number;
+  /** The URL that was missed most often, without its query values. */
+  readonly example?: string;
 }
 
 export interface SurveyRequest {
@@ -62,9 +73,13 @@ export interface StoredVariant {
   readonly tags: readonly string[];
   /** Request fields that chose it. */
   readonly varies: readonly string[];
+  /** Set by the kubectl plugin. */
+  readonly replica?: string;
 }
 
 export interface CacheInspector {
   survey(request: SurveyRequest): Promise<CacheOverview>;
   inspect(url: string): Promise<AddressReport>;
+  /** Each worker's counts; a reason may appear more than once. */
+  misses(): Promise<readonly MissCount[]>;
 }

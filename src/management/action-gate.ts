@@ -23,7 +23,7 @@ export interface TokenGateOptions {
 }
 
 const OFF =
-  'changes are off: mgmt.token_file or mgmt.kubernetes_tokens in the configuration file turns them on';
+  'no tokens are configured; set mgmt.token_file or mgmt.kubernetes_tokens in the configuration file';
 
 /** The API server is not to be flooded with tokens that anybody makes up. */
 const MOST_REVIEWS = 8;
@@ -41,23 +41,25 @@ export class TokenGate implements ActionGate {
     const { tokenFile, reviewer } = this.#options;
     if (tokenFile === undefined && !reviewer) return { status: 403, reason: OFF };
     const [, token] = /^bearer +(\S+)$/i.exec(authorization ?? '') ?? [];
-    if (token === undefined) return { status: 401, reason: 'a token is needed: Authorization: Bearer …' };
+    if (token === undefined)
+      return { status: 401, reason: 'a token is required: send "Authorization: Bearer TOKEN"' };
     const known = tokenFile === undefined ? [] : await readTokens(tokenFile);
     if (known?.some((each) => isSame(each, token)) === true) return { caller: 'token file' };
     if (reviewer) return this.#ask(reviewer, token, namespace);
     return known
-      ? { status: 401, reason: 'the token is not the right one' }
-      : { status: 503, reason: 'mgmt.token_file cannot be read, so nobody is let in' };
+      ? { status: 401, reason: 'the token is not in mgmt.token_file' }
+      : { status: 503, reason: 'mgmt.token_file cannot be read, so all tokens are rejected' };
   }
 
   async #ask(reviewer: TokenReviewer, token: string, namespace: string | undefined): Promise<Admission> {
-    if (this.#reviews >= MOST_REVIEWS) return { status: 503, reason: 'too many ask at once, try again' };
+    if (this.#reviews >= MOST_REVIEWS)
+      return { status: 503, reason: 'too many token reviews are in progress; try again' };
     this.#reviews++;
     try {
       return await reviewer.review(token, namespace);
     } catch {
       // Its words may be about the request, which has the token in it.
-      return { status: 503, reason: 'the API server cannot be asked about the token, so nobody is let in' };
+      return { status: 503, reason: 'the API server could not review the token, so it is rejected' };
     } finally {
       this.#reviews--;
     }

@@ -1,32 +1,48 @@
-import type { CacheInspector } from '../ir/cache-survey.js';
-import { type Handler, json } from './management-server.js';
+import type { AddressReport, SurveyRequest } from '../ir/cache-survey.js';
+import type { CacheReport } from './api/cache.js';
+import { type Handler, json, type Reply } from './management-server.js';
 
-const USUAL = 10;
-const MOST = 1000;
+export interface CacheView {
+  report(request: SurveyRequest): Promise<CacheReport>;
+  inspect(url: string): Promise<AddressReport>;
+}
+
+const DEFAULT_ROWS = 10;
+const MAX_ROWS = 1000;
 
 /**
- * `GET /trickster/cache`: what is stored; with `url`, what is known of that address. A survey looks at everything that is stored, and
- * anybody may ask for one: so there is only one at a time.
+ * `GET /trickster/cache`: what is cached, or with `url`, what is known about that URL. A report walks over every cached
+ * object and anyone may request one, so only one runs at a time.
  */
-export function cacheHandler(inspector: CacheInspector): Handler {
+export function cacheHandler(view: CacheView): Handler {
   let isSurveying = false;
-  return async ({ searchParams }) => {
-    const url = searchParams.get('url');
-    if (url !== null) {
-      return URL.canParse(url)
-        ? json(await inspector.inspect(url))
-        : { status: 400, body: 'the parameter url must be a whole URL\n' };
-    }
-    const most = Number(searchParams.get('most') ?? USUAL);
-    if (!Number.isInteger(most) || most < 1 || most > MOST)
-      return { status: 400, body: `most must be a whole number from 1 to ${String(MOST)}\n` };
-    const host = searchParams.get('host');
-    if (isSurveying) return { status: 503, body: 'somebody else has just asked, try again in a moment\n' };
+  return async ({ searchParams }, { denyRequestData }) => {
+    const [url, host] = [searchParams.get('url'), searchParams.get('host')];
+    const denial = await denyRequestData();
+    if (denial && (url ?? host) !== null) return { status: denial.status, body: `${denial.reason}\n` };
+    if (url !== null) return inspect(view, url);
+    const most = Number(searchParams.get('most') ?? DEFAULT_ROWS);
+    if (!Number.isInteger(most) || most < 1 || most > MAX_ROWS)
+      return { status: 400, body: `The parameter most must be an integer from 1 to ${MAX_ROWS}.\n` };
+    if (isSurveying)
+      return { status: 503, body: 'Another cache report is running. Try again in a moment.\n' };
     isSurveying = true;
     try {
-      return json(await inspector.survey({ most, ...(host !== null && { host: host.toLowerCase() }) }));
+      const report = await view.report({ most, ...(host !== null && { host: host.toLowerCase() }) });
+      return json(denial ? withoutRequestData(report, denial.reason) : report);
     } finally {
       isSurveying = false;
     }
   };
+}
+
+async function inspect(view: CacheView, url: string): Promise<Reply> {
+  return URL.canParse(url)
+    ? json(await view.inspect(url))
+    : { status: 400, body: 'The parameter url must be an absolute URL.\n' };
+}
+
+function withoutRequestData({ total, routes, tiers, misses }: CacheReport, restricted: string): CacheReport {
+  const reasons = misses.map(({ reason, requests, remedy }) => ({ reason, requests, remedy }));
+  return { total, hosts: [], largest: [], hottest: [], routes, tiers, misses: reasons, restricted };
 }

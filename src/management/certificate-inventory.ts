@@ -2,22 +2,7 @@ import { X509Certificate } from 'node:crypto';
 
 import type { ProxyConfiguration } from '../ir/proxy-configuration.js';
 import type { Certificate } from '../ir/tls.js';
-
-/** A certificate in service; never its key. */
-export interface InventoryEntry {
-  /** `namespace/name` of the Secret. */
-  readonly secret: string;
-  /** For which clients may ask, as the certificate says it. */
-  readonly names: string;
-  readonly issuer: string;
-  readonly serialNumber: string;
-  /** RFC 3339. */
-  readonly validFrom: string;
-  readonly validTo: string;
-  readonly sha256: string;
-  /** Listeners of Gateways that present it, and backends that it is presented to. */
-  readonly usedBy: readonly string[];
-}
+import type { InventoryEntry } from './api/certificates.js';
 
 /** All certificates that are served, those first that expire first. */
 export function certificateInventory(configuration: ProxyConfiguration): readonly InventoryEntry[] {

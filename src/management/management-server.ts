@@ -1,12 +1,19 @@
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import { createServer } from '../util/process/node-http.js';
 import type { AddressInfo } from 'node:net';
+import type { Writable } from 'node:stream';
 
 import type { ActionGate } from './action-gate.js';
+import { type Denial, guardRequestData } from './request-data-guard.js';
 import { OperatorError, messageOf } from '../util/errors.js';
 
 /** Answers GET (and HEAD) requests of one path. */
-export type Handler = (url: URL) => Promise<Reply> | Reply;
+export type Handler = (url: URL, caller: HandlerCaller) => Promise<Reply> | Reply;
+
+interface HandlerCaller {
+  /** Resolves with undefined if the caller may see what clients have requested. */
+  readonly denyRequestData: () => Promise<Denial | undefined>;
+}
 
 /** Changes something, for a caller who may. */
 export type Action = (parameters: URLSearchParams, caller: string) => Promise<Reply>;
@@ -14,7 +21,10 @@ export type Action = (parameters: URLSearchParams, caller: string) => Promise<Re
 export interface Reply {
   readonly status: number;
   readonly contentType?: string;
+  readonly headers?: Readonly<Record<string, string>>;
   readonly body: string;
+  /** Writes more after `body`, until the output closes. */
+  readonly stream?: (output: Writable) => void;
 }
 
 export interface ManagementServerOptions {
@@ -35,8 +45,8 @@ type Paths = Pick<ManagementServerOptions, 'handlers' | 'actions' | 'gate'>;
 const MOST_FORM_BYTES = 1024 * 1024;
 
 /**
- * A small HTTP server for operators: health, metrics, configuration. It is not the data plane and never carries
- * its traffic. Anything but a known path is 404. Whoever reaches it may look; who changes something needs a token.
+ * A small HTTP server for operators: health, metrics, configuration and the dashboard. It never carries client traffic.
+ * Anyone who reaches it may read. Request data needs loopback or a token, and changes need a token.
  */
 export class ManagementServer {
   readonly #server: Server;
@@ -80,9 +90,15 @@ async function respond(paths: Paths, request: IncomingMessage, response: ServerR
   response.writeHead(reply.status, {
     'content-type': reply.contentType ?? 'text/plain; charset=utf-8',
     'cache-control': 'no-store',
+    'x-content-type-options': 'nosniff',
+    ...reply.headers,
     ...(reply.status === 401 && { 'www-authenticate': 'Bearer' }),
   });
-  response.end(request.method === 'HEAD' ? undefined : reply.body);
+  // The stream is attached first, so that it always sees the output close.
+  reply.stream?.(response);
+  if (response.closed) response.emit('close');
+  else if (reply.stream && request.method !== 'HEAD') response.write(reply.body);
+  else response.end(request.method === 'HEAD' ? undefined : reply.body);
 }
 
 async function replyTo(paths: Paths, request: IncomingMessage): Promise<Reply> {
@@ -95,7 +111,8 @@ async function replyTo(paths: Paths, request: IncomingMessage): Promise<Reply> {
     const handler = Object.hasOwn(handlers, url.pathname) ? handlers[url.pathname] : undefined;
     const known = [...Object.keys(handlers), ...Object.keys(actions)];
     if (!handler) return { status: 404, body: `known paths: ${known.join(' ')}\n` };
-    return await handler(url);
+    const caller = { remoteAddress: request.socket.remoteAddress, headers: request.headers };
+    return await handler(url, { denyRequestData: () => guardRequestData(caller, paths.gate) });
   } catch (error) {
     return { status: 500, body: `${messageOf(error)}\n` };
   }
@@ -108,11 +125,11 @@ async function act(
 ): Promise<Reply> {
   if (request.method !== 'POST') return { status: 405, body: 'only POST\n' };
   const form = await readForm(request);
-  if (form === undefined) return { status: 413, body: 'the form is too long\n' };
+  if (form === undefined) return { status: 413, body: 'The form is larger than 1 MiB.\n' };
   const parameters = new URLSearchParams([...url.searchParams, ...new URLSearchParams(form)]);
   const { authorization } = request.headers;
   const admission = await gate?.admit(authorization, parameters.get('namespace') ?? undefined);
-  if (!admission) return { status: 403, body: 'nobody may change anything here\n' };
+  if (!admission) return { status: 403, body: 'This port accepts no changes.\n' };
   if ('status' in admission) return { status: admission.status, body: `${admission.reason}\n` };
   return action(parameters, admission.caller);
 }
@@ -132,4 +149,9 @@ async function readForm(request: IncomingMessage): Promise<string | undefined> {
 
 export function json(value: unknown): Reply {
   return { status: 200, contentType: 'application/json', body: `${JSON.stringify(value, undefined, 2)}\n` };
+}
+
+/** For routes that programs poll. */
+export function compactJson(value: unknown): Reply {
+  return { status: 200, contentType: 'application/json', body: JSON.stringify(value) };
 }

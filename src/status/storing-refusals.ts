@@ -1,46 +1,62 @@
-/** What words of `Cache-Status: …; detail=` mean, for those who ask why nothing is stored. */
+/** The cause and the remedy for each value of `detail` in `Cache-Status`. */
 const MEANINGS: ReadonlyMap<string, string> = new Map([
-  ['no-lifetime', 'the backend does not say how long they are fresh; freshness.defaultTTL of the policy can'],
-  ['no-store', 'the backend says "Cache-Control: no-store"'],
-  ['no-cache', 'the backend says "Cache-Control: no-cache" and gives no validator'],
-  ['private', 'the backend says "Cache-Control: private"'],
+  [
+    'no-lifetime',
+    'the response has no max-age or Expires; send one, or set freshness.defaultTTL in the policy',
+  ],
+  [
+    'no-store',
+    'the response has "Cache-Control: no-store"; remove it in the backend if the response may be shared',
+  ],
+  ['no-cache', 'the response has "Cache-Control: no-cache" and no validator; send an ETag or Last-Modified'],
+  [
+    'private',
+    'the response has "Cache-Control: private"; remove it in the backend if the response may be shared',
+  ],
   [
     'set-cookie',
-    'the backend sets a cookie with each; bypass.setCookie: Ignore in the policy stores them without',
+    'the response sets a cookie; set bypass.setCookie: Ignore in the policy to cache it without the cookie',
   ],
-  ['vary', 'the backend says "Vary: *"'],
-  ['authorization', 'requests have Authorization, and the backend does not say "Cache-Control: public"'],
+  ['vary', 'the response has "Vary: *"; list the relevant headers instead'],
+  [
+    'authorization',
+    'the request is authenticated; send "Cache-Control: public" if all users may see the response',
+  ],
   [
     'size',
-    'they are too large for limits.maxObjectSize of the policy, max_object_size_bytes of the cache, or its memory',
+    'the response is too large; raise limits.maxObjectSize in the policy, or max_object_size_bytes and the size of the cache',
   ],
-  ['not-kept', 'a purge came while they arrived, or there was no place for them'],
-  ['status', 'their status is none that is stored'],
-  ['must-understand', 'the backend says "must-understand" with a status that is not understood'],
-  ['head', 'it was a HEAD, as of curl -I, and only answers to GET are stored; ask once without -I'],
-  // Of queries to databases.
-  ['volatile', 'all points of the window may still change, see timeSeries.volatileWindow of the policy'],
-  ['retention', 'all points of the window are older than timeSeries.retention of the policy'],
-  ['parameters', 'the query, or a part of its window, is missing or cannot be read'],
-  ['window', 'the window ends before it begins, or has more steps than are cut'],
-  ['content-type', 'the parameters are not in the address, nor in a form'],
-  ['form-size', 'the form is longer than 64 KiB'],
-  ['at-modifier', 'what stands behind @ depends on the window, or may still change'],
-  ['query-not-understood', 'the query is read only as far as it is known here'],
-  ['no-buckets', 'the query does not group by a bucket of time'],
-  ['no-window', 'the query does not say from when to when'],
+  ['not-kept', 'the response was purged while it arrived, or the cache had no room for it'],
+  ['status', 'the status of the response is not cacheable'],
+  ['must-understand', 'the response has "Cache-Control: must-understand" and an unknown status'],
+  ['head', 'only responses to GET are cached, and this was a HEAD request; use curl without -I'],
+  // Time series queries.
+  ['volatile', 'all points of the range may still change; see timeSeries.volatileWindow in the policy'],
+  ['retention', 'all points of the range are older than timeSeries.retention in the policy'],
+  ['parameters', 'the query, its start, end or step is missing or invalid'],
+  ['window', 'the range ends before it starts, or has too many steps'],
+  ['content-type', 'the parameters are neither in the URL nor in a form body'],
+  ['form-size', 'the form body is larger than 64 KiB'],
+  ['at-modifier', 'the @ modifier depends on the range, or refers to points that may still change'],
+  ['query-not-understood', 'the query uses syntax that the time series cache does not support'],
+  ['no-buckets', 'the query does not group by a time bucket'],
+  ['no-window', 'the query has no time range'],
 ]);
 
-/** Those that end with a name. */
-const FAMILIES: readonly (readonly [beginning: string, meaning: string])[] = [
-  ['function-', 'what this function gives depends on the whole window, or is not known here'],
-  ['parameter-', 'this parameter is about the whole answer'],
+/** Values that end with a name. */
+const FAMILIES: readonly (readonly [prefix: string, meaning: string])[] = [
+  ['function-', 'the result of this function depends on the whole range, or the function is unknown'],
+  ['parameter-', 'this parameter applies to the whole response'],
 ];
 
-/** A word and what it means; the word alone when that says it all. Some mean something else for errors. */
+export function refusalMeaning(word: string): string | undefined {
+  return MEANINGS.get(word) ?? FAMILIES.find(([prefix]) => word.startsWith(prefix))?.[1];
+}
+
+/** `word: meaning`, or the word alone if it explains itself. */
 export function describeRefusal(word: string, status = 200): string {
   if (word === 'no-lifetime' && status >= 400)
-    return `${word}: errors are kept only as long as freshness.statusTTLs of the policy, a negative cache or the backend says`;
-  const meaning = MEANINGS.get(word) ?? FAMILIES.find(([beginning]) => word.startsWith(beginning))?.[1];
+    return `${word}: errors are cached only with freshness.statusTTLs in the policy, a negative cache, or a lifetime from the backend`;
+  const meaning = refusalMeaning(word);
   return meaning === undefined ? word : `${word}: ${meaning}`;
 }

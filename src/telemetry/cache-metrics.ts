@@ -7,6 +7,7 @@ import { registerAtScrape, type Series } from './scraped-metric.js';
 export interface CacheReport {
   readonly cache: string;
   readonly provider: string;
+  readonly problem?: string;
   readonly usage: {
     readonly objects: number | undefined;
     readonly bytes: number | undefined;
@@ -38,6 +39,7 @@ export function registerCaches(registry: Registry, read: () => readonly CacheRep
       }),
     );
   };
+  publish(METRICS.cacheTierUp, ({ problem }) => [{ value: problem === undefined ? 1 : 0 }]);
   publish(METRICS.cacheUsageObjects, ({ usage }) => [{ value: usage.objects }]);
   publish(METRICS.cacheUsageBytes, ({ usage }) => [{ value: usage.bytes }]);
   publish(METRICS.cacheMaxBytes, ({ usage }) => [{ value: usage.maxBytes }]);

@@ -202,6 +202,18 @@ export const METRICS = {
     ['route', 'gateway', 'cache_status'],
     'Requests on cached routes, by cache status',
   ),
+  cacheServedBytes: metric(
+    'counter',
+    'cache_served_bytes_total',
+    ['cache_status'],
+    'Response body bytes sent by rules with caching enabled, by cache result',
+  ),
+  cacheTierUp: metric(
+    'gauge',
+    'cache_tier_up',
+    CACHE_LABELS,
+    '1 while a cache tier is usable, 0 while Redis or the disk fails',
+  ),
   cacheUsageObjects: metric('gauge', 'cache_usage_objects', CACHE_LABELS, 'Number of cached responses'),
   cacheUsageBytes: metric('gauge', 'cache_usage_bytes', CACHE_LABELS, 'Size of cached responses in bytes'),
   cacheMaxBytes: metric('gauge', 'cache_max_usage_bytes', CACHE_LABELS, 'Size limit of the cache in bytes'),
@@ -362,6 +374,12 @@ export const METRICS = {
     'kgw_leader',
     [],
     '1 while this process is the leader, which writes statuses and Events',
+  ),
+  lastReconcileSuccessful: metric(
+    'gauge',
+    'kgw_last_reconcile_successful',
+    [],
+    '1 if the last reconcile succeeded, 0 if an older configuration is still served',
   ),
   lastSync: metric(
     'gauge',

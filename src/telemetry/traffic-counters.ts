@@ -1,3 +1,4 @@
+import { DURATION_BUCKETS } from './duration-buckets.js';
 import {
   COUNTERS_LENGTH,
   QUERIES_REJECTED,
@@ -23,9 +24,6 @@ export const MAX_ROUTES = 1024;
 export const MAX_BACKENDS = 1024;
 const ROWS = MAX_LISTENERS + MAX_ROUTES + MAX_BACKENDS;
 
-/** Upper bounds in seconds of the request duration histogram; the last bucket is +Inf. */
-export const DURATION_BUCKETS: readonly number[] = [0.001, 0.005, 0.01, 0.05, 0.1, 0.5, 1, 5, 10, 20];
-
 /** Values of the label `cache_status`, named as Trickster names them. */
 export const CACHE_STATUSES = [
   'hit',
@@ -41,8 +39,11 @@ export const CACHE_STATUSES = [
   'error',
 ] as const;
 export type CacheStatus = (typeof CACHE_STATUSES)[number];
+/** The results that count for the hit ratio. */
+export const CACHE_HITS: readonly CacheStatus[] = ['hit', 'nchit', 'rhit', 'phit', 'proxy-hit'];
 const STATUS_WORDS: readonly string[] = CACHE_STATUSES;
 const ERROR = STATUS_WORDS.indexOf('error');
+const PROXY_ONLY = STATUS_WORDS.indexOf('proxy-only');
 
 const LISTENER_LAYOUT = {
   /** Five slots: 1xx to 5xx. */
@@ -80,12 +81,16 @@ const WORKER_LAYOUT = {
   delaySeconds: WORKER_CELLS + 4,
   /** One slot for each of {@link CACHE_STATUSES}. */
   cacheResults: WORKER_CELLS + 5,
+  /** Likewise, for the bytes of response bodies. */
+  cacheBytes: WORKER_CELLS + 5 + CACHE_STATUSES.length,
+  /** Requests to rules with caching enabled. */
+  cacheRequests: WORKER_CELLS + 5 + 2 * CACHE_STATUSES.length,
 } as const;
-const WORKER_ROW = WORKER_CELLS + 5 + CACHE_STATUSES.length;
+const WORKER_ROW = WORKER_LAYOUT.cacheRequests + 1;
 
 const LEVELS = [UPSTREAM_CONNECTIONS_ACTIVE, TUNNELS_ACTIVE];
 
-export type WorkerField = Exclude<keyof typeof WORKER_LAYOUT, 'cacheResults'>;
+export type WorkerField = Exclude<keyof typeof WORKER_LAYOUT, 'cacheResults' | 'cacheBytes'>;
 type ConnectionField = 'connectionsAccepted' | 'connectionsRefused' | 'handshakesFailed';
 
 const BLOCK_BYTES = (WORKER_ROW + ROWS * LISTENER_ROW) * Float64Array.BYTES_PER_ELEMENT;
@@ -167,8 +172,16 @@ export class TrafficCounters {
   }
 
   /** A word that is none of {@link CACHE_STATUSES} counts as `error`. */
-  countCacheResult(word: string): void {
-    increase(this.#slots, WORKER_LAYOUT.cacheResults + statusAt(word), 1);
+  countCacheResult(word: string, bytes = 0): void {
+    const at = statusAt(word);
+    increase(this.#slots, WORKER_LAYOUT.cacheResults + at, 1);
+    increase(this.#slots, WORKER_LAYOUT.cacheBytes + at, bytes);
+    increase(this.#slots, WORKER_LAYOUT.cacheRequests, 1);
+  }
+
+  /** A request to a rule without caching. */
+  countUncached(): void {
+    increase(this.#slots, WORKER_LAYOUT.cacheResults + PROXY_ONLY, 1);
   }
 
   countRouteCacheResult(row: number, word: string): void {
@@ -191,6 +204,10 @@ export class TrafficCounters {
 
   readCacheResult(status: CacheStatus): number {
     return this.#slots[WORKER_LAYOUT.cacheResults + CACHE_STATUSES.indexOf(status)] ?? 0;
+  }
+
+  readCacheBytes(status: CacheStatus): number {
+    return this.#slots[WORKER_LAYOUT.cacheBytes + CACHE_STATUSES.indexOf(status)] ?? 0;
   }
 
   readRouteCacheResult(row: number, status: CacheStatus): number {

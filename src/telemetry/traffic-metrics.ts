@@ -1,14 +1,10 @@
 import { Histogram, type Registry } from 'prom-client';
 
+import { DURATION_BUCKETS } from './duration-buckets.js';
 import { METRICS, type MetricDescription } from './metrics-catalog.js';
 import { metricOptions } from './metrics.js';
 import { registerAtScrape, type Series } from './scraped-metric.js';
-import {
-  CACHE_STATUSES,
-  DURATION_BUCKETS,
-  type ListenerCounts,
-  type TrafficCounters,
-} from './traffic-counters.js';
+import { CACHE_STATUSES, type ListenerCounts, type TrafficCounters } from './traffic-counters.js';
 
 export type CountedKind = 'listeners' | 'routes' | 'backends';
 
@@ -52,6 +48,12 @@ export function registerTraffic(registry: Registry, source: TrafficSource): void
   perListener(METRICS.failedHandshakes, ({ handshakesFailed }) => handshakesFailed);
 
   registerWorkers(registry, source);
+  registerAtScrape(registry, METRICS.cacheServedBytes, () =>
+    CACHE_STATUSES.map((status) => ({
+      labels: { cache_status: status },
+      value: total(source.blocks().map((block) => block.readCacheBytes(status))),
+    })),
+  );
   registerDurations(registry, METRICS.frontendDuration, { labels: byListener, counts: listeners });
 
   registerAtScrape(registry, METRICS.routeRequests, () =>

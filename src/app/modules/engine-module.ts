@@ -12,7 +12,6 @@ import { SPANS } from '../../engine/tracing/request-tracing.js';
 import { TOKENS } from '../../tokens.js';
 import type { Options } from '../../options/options.js';
 import { registerEndpoints } from '../../diagnostics/report-endpoints.js';
-import { reportBackends } from '../../diagnostics/report-backends.js';
 import { dataPlaneOptions, liveOptions, workersOf } from '../../options/run-options.js';
 import { memoryBudget } from '../../util/memory-budget.js';
 import { registerMemoryBudget } from '../../telemetry/memory-metrics.js';
@@ -47,9 +46,10 @@ export function engineModule(options$: BehaviorSubject<Options>): ContainerModul
               );
             },
           });
+          // A counter that first appears at 1 has no increase for Prometheus.
+          metrics.increment('workerRestarts', {}, 0);
           registerTraffic(metrics.registry, pool);
           registerCaches(metrics.registry, () => pool.caches());
-          reportBackends(pool.bus, logger);
           registerEndpoints(metrics.registry, pool.endpoints);
           pool.bus.subscribe(SPANS, ({ tracer, spans }) => {
             tracing.add(tracer, spans);

@@ -1,45 +1,126 @@
+import type { UpstreamEndpoint } from '../../ir/upstream.js';
+import type { UpstreamFailure } from '../exchange/contracts/upstream.js';
 import type { ExchangeRecord } from '../exchange/exchange-record.js';
 import { Topic, type MessageBus } from '../threads/message-bus.js';
+
+export interface EndpointFailure {
+  /** `status`: the endpoint responds, but only with 5xx. */
+  readonly kind: UpstreamFailure['kind'] | 'status';
+  readonly detail: string;
+}
 
 export interface BackendEvent {
   /** Key of the upstream. */
   readonly backend: string;
-  /** Why no connection can be made; undefined: it answers again. */
-  readonly problem: string | undefined;
+  /** `address:port`. */
+  readonly endpoint: string;
+  /** Undefined: the failure is over. */
+  readonly failure: EndpointFailure | undefined;
 }
 
-export const BACKEND_EVENTS = new Topic<BackendEvent>('backend-news');
+export const BACKEND_EVENTS = new Topic<BackendEvent>('backend events');
 
-/** What an {@link ExchangeRecord} says of its backend. */
-interface RequestInfo extends Pick<ExchangeRecord, 'status' | 'attempts' | 'upstreamHeadAt' | 'detail'> {
+interface Attempt {
   readonly backend: { readonly upstream?: { readonly key: string } | undefined } | undefined;
+  readonly endpoint: UpstreamEndpoint | undefined;
 }
 
-/** Notices the first request that reaches no endpoint of a backend, and the first that does again. */
+type Finished = Attempt & Pick<ExchangeRecord, 'status' | 'upstreamHeadAt' | 'termination'>;
+
+interface Suspect {
+  serverErrors: number;
+  /** When any worker last reported it; 0 if none has. */
+  reportedAtMs: number;
+}
+
+/** This many 5xx responses in a row make an endpoint fail. */
+const SERVER_ERRORS = 5;
+/** A failure that lasts is reported again at this interval, so that the main thread knows that it is current. */
+const REPEAT_MS = 5_000;
+/** An endpoint that alternates between failure and success must not flood the main thread. */
+const MAX_REPORTS_PER_SECOND = 50;
+const MAX_BACKENDS = 1024;
+const MAX_ENDPOINTS = 256;
+
+/** Reports endpoints that fail requests, and their first success afterwards. It needs no health checks. */
 export class BackendWatch {
   readonly #bus: MessageBus;
-  readonly #unreachable = new Set<string>();
+  readonly #now: () => number;
+  /** By upstream key, then by endpoint. */
+  readonly #suspects = new Map<string, Map<string, Suspect>>();
+  #second = 0;
+  #reports = 0;
 
-  constructor(bus: MessageBus) {
+  constructor(bus: MessageBus, now: () => number = Date.now) {
     this.#bus = bus;
-    // What another worker has said is not said again.
-    bus.subscribe(BACKEND_EVENTS, ({ backend, problem }) => {
-      if (problem === undefined) this.#unreachable.delete(backend);
-      else this.#unreachable.add(backend);
+    this.#now = now;
+    // A success in any worker ends a failure that another worker has seen.
+    bus.subscribe(BACKEND_EVENTS, ({ backend, endpoint, failure }) => {
+      if (failure) this.#suspect(backend, endpoint).reportedAtMs = now();
+      else this.#clear(backend, endpoint);
     });
   }
 
-  /** Costs nothing while all is well. */
-  note({ status, attempts, backend, upstreamHeadAt, detail }: RequestInfo): void {
-    if (status !== 503 && this.#unreachable.size === 0) return;
-    const key = backend?.upstream?.key;
-    if (key === undefined || attempts === 0) return;
-    if (upstreamHeadAt > 0) {
-      if (this.#unreachable.delete(key))
-        this.#bus.publish(BACKEND_EVENTS, { backend: key, problem: undefined });
-    } else if (status === 503 && !this.#unreachable.has(key)) {
-      this.#unreachable.add(key);
-      this.#bus.publish(BACKEND_EVENTS, { backend: key, problem: detail });
-    }
+  /** Also called when a retry or a stale response hides the failure from the client. */
+  noteFailure({ backend, endpoint }: Attempt, failure: EndpointFailure): void {
+    // `exhausted` means that the gateway has no sockets left, which says nothing about the endpoint.
+    if (!backend?.upstream || !endpoint || failure.kind === 'exhausted') return;
+    const event = { backend: backend.upstream.key, endpoint: textOf(endpoint), failure };
+    const suspect = this.#suspect(event.backend, event.endpoint);
+    if (failure.kind === 'status' && ++suspect.serverErrors < SERVER_ERRORS) return;
+    const now = this.#now();
+    if (now - suspect.reportedAtMs < REPEAT_MS || !this.#takeReport(now)) return;
+    suspect.reportedAtMs = now;
+    this.#bus.publish(BACKEND_EVENTS, event);
   }
+
+  /** Costs one comparison while no endpoint fails. */
+  note(record: Finished): void {
+    if (record.status >= 500 || this.#suspects.size > 0) this.#noteResponse(record);
+  }
+
+  #noteResponse(record: Finished): void {
+    const { status, endpoint } = record;
+    const backend = record.backend?.upstream?.key;
+    if (backend === undefined || !endpoint || record.upstreamHeadAt === 0 || record.termination === 'gateway')
+      return;
+    if (status >= 500) this.noteFailure(record, { kind: 'status', detail: `repeated ${status} responses` });
+    else if (this.#suspects.has(backend) && this.#clear(backend, textOf(endpoint)))
+      this.#bus.publish(BACKEND_EVENTS, { backend, endpoint: textOf(endpoint), failure: undefined });
+  }
+
+  #suspect(backend: string, endpoint: string): Suspect {
+    const endpoints = getOrAdd(this.#suspects, backend, MAX_BACKENDS, new Map<string, Suspect>());
+    return getOrAdd(endpoints, endpoint, MAX_ENDPOINTS, { serverErrors: 0, reportedAtMs: 0 });
+  }
+
+  /** Returns true if the endpoint had been reported. */
+  #clear(backend: string, endpoint: string): boolean {
+    const endpoints = this.#suspects.get(backend);
+    const suspect = endpoints?.get(endpoint);
+    endpoints?.delete(endpoint);
+    if (endpoints?.size === 0) this.#suspects.delete(backend);
+    return suspect !== undefined && suspect.reportedAtMs > 0;
+  }
+
+  #takeReport(now: number): boolean {
+    const second = Math.floor(now / 1000);
+    if (second !== this.#second) this.#reports = 0;
+    this.#second = second;
+    return ++this.#reports <= MAX_REPORTS_PER_SECOND;
+  }
+}
+
+function textOf({ address, port }: UpstreamEndpoint): string {
+  return `${address}:${port}`;
+}
+
+/** Evicts the oldest entry of a full map. */
+function getOrAdd<T>(map: Map<string, T>, key: string, maxSize: number, initial: T): T {
+  const known = map.get(key);
+  if (known !== undefined) return known;
+  const [oldest] = map.keys();
+  if (map.size >= maxSize && oldest !== undefined) map.delete(oldest);
+  map.set(key, initial);
+  return initial;
 }

@@ -27,6 +27,7 @@ import type { LiveOptions } from './data-plane-options.js';
 import { HttpPlane } from './http-plane.js';
 import { ListenerRuntimes } from './listener-runtimes.js';
 import { TICKET_KEYS } from './process-keys.js';
+import { RequestTail } from './request-tail.js';
 import { Revisions } from './revisions.js';
 import { StreamPlane } from './stream-plane.js';
 import { ThreadCaches } from './thread-caches.js';
@@ -53,7 +54,12 @@ export class DataPlane {
     this.#init = init;
     const { transport, options, counters, logger, bus } = init;
     this.#tracing = new RequestTracing(bus);
-    this.#observer = new TrafficObserver(counters, new BackendWatch(bus), this.#tracing);
+    this.#observer = new TrafficObserver(
+      counters,
+      new BackendWatch(bus),
+      this.#tracing,
+      new RequestTail(bus),
+    );
     this.#caches = new ThreadCaches(init, () => this.#revisions.policies());
     this.adjust(options);
 

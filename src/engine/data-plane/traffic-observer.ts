@@ -1,9 +1,11 @@
 import type { TrafficCounters } from '../../telemetry/traffic-counters.js';
 import type { DownstreamContext } from '../exchange/contracts/downstream.js';
+import type { UpstreamFailure } from '../exchange/contracts/upstream.js';
 import type { ExchangeObserver, ExchangeRecord } from '../exchange/exchange-record.js';
 import type { RequestTracing } from '../tracing/request-tracing.js';
 import type { BackendWatch } from './backend-watch.js';
 import type { ConfigurationDelta } from './configuration-delta.js';
+import type { RequestTail } from './request-tail.js';
 
 /** Gets one line of the access log for each exchange. */
 export interface AccessLog {
@@ -18,6 +20,7 @@ export class TrafficObserver implements ExchangeObserver {
   readonly #counters: TrafficCounters;
   readonly #backends: BackendWatch;
   readonly #tracing: Pick<RequestTracing, 'add'>;
+  readonly #tail: RequestTail;
   #accessLog: AccessLog | undefined;
   readonly #rows = new Map<string, number>();
   /** Requests of one listener often follow each other. */
@@ -28,7 +31,13 @@ export class TrafficObserver implements ExchangeObserver {
   /** Reused: one object less for each request. */
   readonly #bytes = { received: 0, sent: 0 };
 
-  constructor(counters: TrafficCounters, backends: BackendWatch, tracing: Pick<RequestTracing, 'add'>) {
+  constructor(
+    counters: TrafficCounters,
+    backends: BackendWatch,
+    tracing: Pick<RequestTracing, 'add'>,
+    tail: RequestTail,
+  ) {
+    this.#tail = tail;
     this.#counters = counters;
     this.#backends = backends;
     this.#tracing = tracing;
@@ -66,6 +75,10 @@ export class TrafficObserver implements ExchangeObserver {
     this.#counters.countRequest(this.rowOf(listener), status, 0, bytes);
   }
 
+  onAttemptFailed(record: ExchangeRecord, failure: UpstreamFailure): void {
+    this.#backends.noteFailure(record, failure);
+  }
+
   onExchangeEnd(record: ExchangeRecord): void {
     // A client that left before a response gets the status that the log of many proxies gives it.
     const status = record.status === 0 ? 499 : record.status;
@@ -75,10 +88,12 @@ export class TrafficObserver implements ExchangeObserver {
     const row = this.rowOf(record.context.listener);
     this.#counters.countRequest(row, status, record.endedAt - record.startedAt, bytes);
     if (record.rule) this.#countRoute(record, record.rule.route, status);
-    this.#counters.countCacheResult(record.cacheResult === '' ? 'proxy-only' : record.cacheResult);
+    if (record.cacheResult === '') this.#counters.countUncached();
+    else this.#counters.countCacheResult(record.cacheResult, bytes.sent);
     this.#backends.note(record);
     if (this.#accessLog && record.rule?.isUnlogged !== true) this.#accessLog.write(record);
     if (record.trace) this.#tracing.add(record);
+    if (this.#tail.isActive) this.#tail.add(record, status);
   }
 
   /** By route, and by backend where one was asked. */

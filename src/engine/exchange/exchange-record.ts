@@ -1,6 +1,7 @@
 import type { UpstreamEndpoint } from '../../ir/upstream.js';
 import type { Client } from './client/client.js';
 import type { DownstreamContext } from './contracts/downstream.js';
+import type { UpstreamFailure } from './contracts/upstream.js';
 import type { RequestHead } from './message/heads.js';
 import type { BackendEntry, RuleEntry } from './contracts/route-entry.js';
 import type { TraceContext } from './message/trace-context.js';
@@ -73,6 +74,8 @@ export type Termination = keyof typeof TERMINATIONS;
 /** Metrics and access log. Must not throw and must not keep the record. */
 export interface ExchangeObserver {
   onExchangeEnd(record: ExchangeRecord): void;
+  /** An attempt at `record.endpoint` got no response. The exchange may go on with a retry or a stale response. */
+  onAttemptFailed?(record: ExchangeRecord, failure: UpstreamFailure): void;
   /** A request that a codec refused before there was an exchange: malformed, too large, too slow. */
   onRequestRefused(context: DownstreamContext, status: number, problem: string): void;
 }

@@ -122,6 +122,8 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
   }
 
   #attemptFailed(failure: UpstreamFailure, reused: boolean): void {
+    // A backend may close an idle connection at any time, which is no failure of the endpoint.
+    if (failure.kind !== 'early' || !reused) this.services.observer.onAttemptFailed?.(this, failure);
     const decision = this.#decide(failure, reused);
     if (decision === 'give-up' || (decision === 'retry' && !this.takeRetry())) {
       this.giveUp(statusOf(failure), failure.detail);
@@ -342,8 +344,10 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
       this.breakOff('the time of the request is over', 'timeout');
       return;
     }
+    const failure = { kind: 'timeout', detail: 'the time of the request is over' } as const;
+    if (this.#upstream && this.body.done) this.services.observer.onAttemptFailed?.(this, failure);
     this.abortUpstream(true);
-    this.giveUp(504, 'the time of the request is over');
+    this.giveUp(504, failure.detail);
   }
 
   protected override attemptTimedOut(detail: string): void {

@@ -2,7 +2,7 @@
  * What the main thread asks a worker. A revision is put into service in two steps, so that one worker that cannot
  * serve it keeps every worker on the revision before: `PREPARE` compiles, `COMMIT` swaps.
  */
-import type { AddressReport, CacheSurvey, SurveyRequest } from '../../ir/cache-survey.js';
+import type { AddressReport, CacheSurvey, MissCount, SurveyRequest } from '../../ir/cache-survey.js';
 import type { ListenerOutcome } from '../../ir/proxy-engine.js';
 import type { PurgeRequest } from '../../ir/purge-request.js';
 import type { CacheShare } from '../cache/stores/open-stores.js';
@@ -41,6 +41,8 @@ export const PURGE = new ThreadMethod<PurgeRequest, number>('purge');
 export const SURVEY = new ThreadMethod<SurveyRequest, CacheSurvey>('survey');
 /** Of one address; each worker knows of its own requests only. */
 export const INSPECT = new ThreadMethod<string, AddressReport>('inspect');
+/** Why this worker's recent requests missed the cache. */
+export const MISSES = new ThreadMethod<undefined, readonly MissCount[]>('misses');
 /** A way to the tier below the memory of a cache. */
 export const CONNECT_TIER = new ThreadMethod<TierConnection & { readonly cache: string }, undefined>(
   'connect tier',

@@ -1,9 +1,6 @@
 import type { RouteHits } from '../../ir/cache-survey.js';
-import { CACHE_STATUSES, type CacheStatus } from '../../telemetry/traffic-counters.js';
+import { CACHE_HITS, CACHE_STATUSES } from '../../telemetry/traffic-counters.js';
 import type { TrafficSource } from '../../telemetry/traffic-metrics.js';
-
-/** Nobody waited for the backend to make a response. */
-const HITS: ReadonlySet<CacheStatus> = new Set(['hit', 'nchit', 'rhit', 'phit', 'proxy-hit']);
 
 /** How well each route that caches does since this process began, behind all its Gateways; the busiest first. */
 export function routeHitsOf(source: TrafficSource): readonly RouteHits[] {
@@ -15,7 +12,7 @@ export function routeHitsOf(source: TrafficSource): readonly RouteHits[] {
     for (const status of CACHE_STATUSES) {
       const count = source.blocks().reduce((all, block) => all + block.readRouteCacheResult(row, status), 0);
       sum.requests += count;
-      if (HITS.has(status)) sum.hits += count;
+      if (CACHE_HITS.includes(status)) sum.hits += count;
     }
   }
   return [...routes]

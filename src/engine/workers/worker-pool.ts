@@ -1,6 +1,12 @@
 import { EMPTY_CONFIGURATION, type ProxyConfiguration } from '../../ir/proxy-configuration.js';
 import type { ApplyResult, ListenerOutcome, ProxyEngine } from '../../ir/proxy-engine.js';
-import type { AddressReport, CacheInspector, CacheOverview, SurveyRequest } from '../../ir/cache-survey.js';
+import type {
+  AddressReport,
+  CacheInspector,
+  CacheOverview,
+  MissCount,
+  SurveyRequest,
+} from '../../ir/cache-survey.js';
 import type { CachePurger, PurgeRequest, PurgeResult } from '../../ir/purge-request.js';
 import type { Logger } from '../../telemetry/logger.js';
 import type { Metrics } from '../../telemetry/metrics.js';
@@ -14,7 +20,7 @@ import { MEMORY_STATE, type TierState } from '../cache/tiers/tier-state.js';
 import type { DataPlaneOptions, LiveOptions } from '../data-plane/data-plane-options.js';
 import { BusNode, type MessageBus } from '../threads/message-bus.js';
 import type { ThreadMethod } from '../threads/thread-channel.js';
-import { INSPECT, type Outcomes, PURGE, SURVEY, type WorkerStart } from './protocol.js';
+import { INSPECT, MISSES, type Outcomes, PURGE, SURVEY, type WorkerStart } from './protocol.js';
 import { CounterRows } from './counter-rows.js';
 import { SessionTable } from '../upstream/session-table.js';
 import { connectTiers } from './connect-tiers.js';
@@ -133,6 +139,11 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
 
   async survey(request: SurveyRequest): Promise<CacheOverview> {
     return { ...(await this.#askOne(SURVEY, request)), routes: routeHitsOf(this).slice(0, request.most) };
+  }
+
+  async misses(): Promise<readonly MissCount[]> {
+    const counts = this.#liveWorkers().map((worker) => worker.ask(MISSES, undefined));
+    return (await Promise.allSettled(counts)).flatMap(fulfilled).flat();
   }
 
   async inspect(url: string): Promise<AddressReport> {

@@ -20,6 +20,7 @@ import {
   DISCARD,
   DRAIN,
   INSPECT,
+  MISSES,
   PREPARE,
   PURGE,
   STAGE,
@@ -105,6 +106,7 @@ channel.respond(ADJUST, (live) => {
 const { administration } = dataPlane;
 channel.respond(PURGE, (request) => administration.purge(request));
 channel.respond(SURVEY, (request) => administration.survey(request));
+channel.respond(MISSES, () => administration.misses());
 channel.respond(INSPECT, (url) => administration.inspect(url));
 channel.respond(CONNECT_TIER, ({ cache, ...connection }) => {
   dataPlane.connectTier(cache, connection);

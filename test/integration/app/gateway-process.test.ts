@@ -118,11 +118,13 @@ describe('GatewayProcess on files', function () {
   it('tells the status of everything', async () => {
     const base = `http://127.0.0.1:${String(mgmtPort)}`;
     const text = await statusCommand(undefined, { mgmt: base });
-    expect(text).to.include('ok  Gateway shop/gw listener http (1 routes)');
+    expect(text).to.include('ok  Gateway shop/gw listener http (1 route)');
     expect(await statusCommand('httproutes', { mgmt: base, output: 'wide' })).to.match(
       /^ok {2}HTTPRoute shop\/web on Gateway gw\n {6}Accepted=True/,
     );
-    expect(await statusCommand('Gateway', { mgmt: base, namespace: 'other' })).to.equal('nothing to show\n');
+    expect(await statusCommand('Gateway', { mgmt: base, namespace: 'other' })).to.equal(
+      'No objects found.\n',
+    );
     expect(await statusCommand(undefined, { mgmt: base, output: 'json' })).to.include('lastTransitionTime');
     expect(await statusCommand(undefined, { mgmt: base, output: 'yaml' })).to.include('lastTransitionTime');
     const wrong: unknown = await statusCommand(undefined, { mgmt: base, output: 'xml' }).catch(
@@ -134,10 +136,12 @@ describe('GatewayProcess on files', function () {
   it('explains a request', async () => {
     const base = `http://127.0.0.1:${String(mgmtPort)}`;
     const text = await explainCommand([`http://127.0.0.1:${String(port)}/x`], { mgmt: base });
-    expect(text).to.include('route: HTTPRoute/shop/web@Gateway/shop/gw');
-    expect(text).to.include('upstream: Service/shop/web/80');
+    expect(text).to.include('rule 0 of HTTPRoute shop/web').and.include('Service shop/web:80');
+    expect(text).not.to.match(/@Gateway|virtualHost/);
+    const json = await explainCommand([`http://127.0.0.1:${String(port)}/x`], { mgmt: base, output: 'json' });
+    expect(json).to.include('"route": "HTTPRoute/shop/web@Gateway/shop/gw"');
     expect(await explainCommand(['GET', 'http://127.0.0.1:1/'], { mgmt: base })).to.include(
-      'no HTTP listener',
+      'No HTTP listener',
     );
     const wrong: unknown = await explainCommand(['nothing'], { mgmt: base }).catch((error: unknown) => error);
     expect(wrong).to.have.property('code', 'ERR_USAGE');
@@ -146,9 +150,21 @@ describe('GatewayProcess on files', function () {
   it('welcomes with what serves where', () => {
     const [first] = outcomes;
     if (!first) throw new Error('nothing was applied');
-    const text = welcome(first, optionsOf());
+    const text = welcome(first, optionsOf(), gatewayProcess.ports);
     expect(text).to.include(`http://127.0.0.1:${String(port)}`);
     expect(text).to.include('HTTPRoute shop/web');
+    expect(text).to.include(`dashboard    http://127.0.0.1:${String(mgmtPort)}/trickster/dashboard/`);
+    const listeners = first.configuration.listeners.map((listener) => ({ ...listener, address: '::' }));
+    const everywhere = { ...optionsOf(), metrics: { address: '', port: 0 } };
+    expect(
+      welcome(
+        { ...first, configuration: { ...first.configuration, listeners } },
+        everywhere,
+        gatewayProcess.ports,
+      ),
+    )
+      .to.include(`http://[::]:${String(port)}  (all interfaces)`)
+      .and.include(`http://[::]:${String(metricsPort)}/metrics  (all interfaces)`);
     expect(text).to.include(`curl -i http://127.0.0.1:${String(port)}/cached/hello`);
   });
 
@@ -267,13 +283,16 @@ spec:
       ...(['memberInFlight', 'memberAvailable', 'memberEjections'] as const),
       ...(['poolAdmitsFailing', 'probeLatency'] as const),
       // no configuration file that was changed, and nothing went wrong.
-      ...(['configRestartRequired', 'workerRestarts', 'reconcileErrors', 'tracingSpans'] as const),
+      ...(['configRestartRequired', 'reconcileErrors', 'tracingSpans'] as const),
     ];
     await ask();
     let text = '';
     await until(async () => {
       text = await (await fetch(`http://127.0.0.1:${String(metricsPort)}/metrics`)).text();
-      return text.includes(`${METRICS.routeRequests.name}{`); // the worker has counted the request
+      // The worker has counted the request, and has reported its cache.
+      return [METRICS.routeRequests, METRICS.cacheUsageObjects].every(({ name }) =>
+        text.includes(`${name}{`),
+      );
     });
     const seen = new Set(
       text.match(/^trickster_\w+/gm)?.map((name) => name.replace(/_(bucket|sum|count)$/, '')),

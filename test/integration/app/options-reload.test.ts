@@ -83,7 +83,7 @@ ${more}`,
     expect(await post()).to.equal(200);
     mount('engine: {workers: 2}\nlisteners: {default: {max_request_body_size_bytes: 5}}');
     await until(async () => (await post()) === 413);
-    expect(await status()).to.include('the new value of engine.workers waits for a restart');
+    expect(await status()).to.include('The new value of engine.workers is not in effect');
     expect(await scrape()).to.include('trickster_config_restart_required{key="engine.workers"} 1');
   });
 

@@ -54,11 +54,11 @@ describe('purging by the management port', () => {
     const { host } = new URL(options.mgmt);
     const urls = ['https://a.test/?b=1&c'];
     expect(await purgeCommand(urls, { ...options, tag: ['x', 'y'], soft: true })).to.equal(
-      `${host}: 1 stored response marked as stale\n`,
+      `${host}: 1 cached response marked as stale\n`,
     );
     expect(
       await purgeCommand([], { ...options, everything: true, namespace: 'shop', allReplicas: true }),
-    ).to.equal(`${host}: 2 stored responses removed\n`);
+    ).to.equal(`${host}: 2 cached responses removed\n`);
     expect(purged).to.deep.equal([
       purgeRequest({ urls, tags: ['x', 'y'], soft: true }),
       purgeRequest({ everything: true, namespace: 'shop' }),
@@ -68,7 +68,7 @@ describe('purging by the management port', () => {
   it('changes nothing without the token, and does not repeat the one that it got', async () => {
     const wrongFile = directory.write('wrong', 'wr0ng');
     const wrong = await fault(purgeCommand([], { ...options, everything: true, tokenFile: wrongFile }));
-    expect(wrong).to.contain('not the right one').and.not.contain('wr0ng');
+    expect(wrong).to.contain('not in mgmt.token_file').and.not.contain('wr0ng');
     const { mgmt, prefix, host, tag } = options;
     const without = { mgmt, prefix, host, tag, everything: true };
     expect(await fault(purgeCommand([], without))).to.contain('--token-file');
@@ -78,16 +78,16 @@ describe('purging by the management port', () => {
 
   it('says what is wrong before anything is purged', async () => {
     expect(await fault(purgeCommand([], options))).to.contain('nothing is named');
-    expect(await fault(purgeCommand(['/cart'], options))).to.contain('url "/cart" is no whole URL');
+    expect(await fault(purgeCommand(['/cart'], options))).to.contain('url "/cart" is not an absolute URL');
     expect(await fault(purgeCommand([], { ...options, tag: ['a'], tokenFile: '/none' }))).to.contain('/none');
     expect(await fault(purgeCommand([], { ...options, tag: ['a'], mgmt: 'here' }))).to.contain(
-      'here is no URL',
+      'here is not a URL',
     );
     for (const [query, words] of [
       ['', 'nothing is named'],
       ['?tags=a', 'there is no parameter "tags"'],
       ['?tag=a&everything=yes', 'everything must be true or false'],
-      ['?host=*.a.test', 'host "*.a.test" is no host'],
+      ['?host=*.a.test', 'host "*.a.test" is not a host'],
     ] as const) {
       const [status, text] = await post(query);
       expect(status).to.equal(400);
@@ -106,7 +106,7 @@ describe('purging by the management port', () => {
   it('names the replica that does not answer', async () => {
     await server.close();
     expect(await fault(purgeCommand([], { ...options, tag: ['a'] }))).to.match(
-      /^not purged everywhere:\n127\.0\.0\.1:\d+: it does not answer: /,
+      /^The purge did not succeed on every replica:\n127\.0\.0\.1:\d+: No gateway responds/,
     );
     server = await ManagementServer.listen({ address: '127.0.0.1', port: 0, handlers: {} });
   });

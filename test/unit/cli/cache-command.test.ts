@@ -1,6 +1,11 @@
 import { expect } from 'chai';
 
-import { describeAddress, describeSurvey, type Explained } from '../../../src/cli/cache-command.js';
+import { describeAddress, describeSurvey } from '../../../src/cli/cache-command.js';
+import type { ExplainedAnswer, Explanation } from '../../../src/management/api/routes.js';
+
+const explained = (answer: Partial<ExplainedAnswer>): Explanation => ({
+  answers: [{ summary: '', entrances: [], routeId: 'HTTPRoute/a/b', ...answer }],
+});
 
 const NOW = 1_000_000_000;
 
@@ -15,19 +20,40 @@ describe('trickster-gateway cache', () => {
         { host: 'b.test', objects: 1, bytes: 567, hits: 1 },
       ],
       largest: [{ ...address, bytes: 200_000, hits: 7 }],
-      hottest: [],
+      hottest: [
+        {
+          ...address,
+          address: 'https://a.test/api/v1/query_range',
+          query: 'sum(\n up\u001b)',
+          bytes: 9,
+          hits: 8,
+        },
+      ],
+      tiers: [
+        { cache: 'default', provider: 'redis', evictions: 0, hits: 3, errors: 2, problem: 'ECONNREFUSED' },
+      ],
+      misses: [{ reason: 'private', requests: 600, remedy: 'Remove it.' }],
     };
-    expect(describeSurvey(survey, NOW)).to.equal(`12 responses, 1.2 MB, 1000 hits
+    expect(describeSurvey(survey, NOW)).to.equal(`In memory: 12 objects, 1.2 MB, 1,000 hits
+
+objects  size  limit  evictions  read hits  errors  tier
+      -     -      -          0          3       2  default/redis  DOWN: ECONNREFUSED
 
 hit ratio  requests  route
-    62.5%      1600  HTTPRoute/shop/web
+    62.5%      1600  HTTPRoute shop/web
 
-  size  hits  responses  host
-1.2 MB   999         11  a.test
- 567 B     1          1  b.test
+requests  recent misses
+     600  private: Remove it.
+
+  size  hits  objects  host
+1.2 MB   999       11  a.test
+ 567 B     1        1  b.test
 
   size  hits   age  largest
 200 kB     7  1h2m  https://a.test/logo.png
+
+size  hits   age  hottest
+ 9 B     8  1h2m  https://a.test/api/v1/query_range  sum( up\\x1b)
 `);
     const nothing = {
       total: { objects: 0, bytes: 0, hits: 0 },
@@ -35,41 +61,43 @@ hit ratio  requests  route
       hosts: [],
       largest: [],
       hottest: [],
+      tiers: [],
+      misses: [],
     };
-    expect(describeSurvey(nothing, NOW)).to.equal('nothing is stored\n');
+    expect(describeSurvey(nothing, NOW)).to.equal('In memory: 0 objects, 0 B, 0 hits\n');
   });
 
   const variant = { status: 200, bytes: 5, ageSeconds: 61, tags: ['a', 'b'], varies: ['accept'] };
-  const cached: Explained = { answers: [{ route: 'HTTPRoute/a/b', backends: [{ cached: true }] }] };
+  const cached = explained({ backends: [{ cached: true }] });
 
   it('says whether the next request is a hit', () => {
     expect(describeAddress({ stored: [{ ...variant, freshSeconds: 30 }] }, cached, NOW)).to.equal(
-      'stored: 200, 5 B, 1m1s old, fresh for 30s: a hit; varies by accept; tags a, b\n',
+      'Cached: 200, 5 B, 1m1s old, fresh for 30s; varies by accept; tags a, b\n',
     );
     expect(describeAddress({ stored: [{ ...variant, freshSeconds: -90_000 }] }, cached, NOW)).to.contain(
-      'stale for 1d1h: validated first',
+      'stale for 1d1h, revalidated on the next request',
     );
   });
 
   it('does not list a variant for each browser', () => {
     const stored = Array.from({ length: 12 }, () => ({ ...variant, freshSeconds: 30 }));
     expect(describeAddress({ stored }, cached, NOW).split('\n').slice(-2)).to.deep.equal([
-      'and 2 more variants of it',
+      'and 2 more variants',
       '',
     ]);
   });
 
   it('says of a query to a database what becomes of it, not how old its parts are', () => {
     const query = 'stored in parts, and only missing ones are fetched';
-    const explained = { answers: [{ route: 'r', backends: [{ cached: true, query }] }] };
-    expect(describeAddress({ stored: [], series: { objects: 7, bytes: 51_200 } }, explained, NOW)).to.equal(
-      `a query to a database: ${query}\nstored of all queries to this address: 51.2 kB in 7 parts\n`,
+    const series = explained({ backends: [{ cached: true, query }] });
+    expect(describeAddress({ stored: [], series: { objects: 7, bytes: 51_200 } }, series, NOW)).to.equal(
+      `Time series query: ${query}\nCached for all queries to this path: 51.2 kB in 7 blocks\n`,
     );
   });
 
   it('does not deny what may lie below memory', () => {
     expect(describeAddress({ stored: [], below: ['redis'] }, cached, NOW)).to.match(
-      /^not in memory; the next request looks for it in redis\n/,
+      /^Not in memory. The next request checks the second tier \(redis\)/,
     );
   });
 
@@ -85,20 +113,18 @@ hit ratio  requests  route
       stored: [],
       last: { said: 'fwd=uri-miss; fwd-status=200; detail=private', atMs: NOW - 5000 },
     };
-    expect(describeAddress(asked, cached, NOW)).to.equal(`not stored
-5s ago a request went to the backend: fwd=uri-miss; fwd-status=200; detail=private
-  private: the backend says "Cache-Control: private"
+    expect(describeAddress(asked, cached, NOW)).to.equal(`Not cached.
+Last miss, 5s ago: fwd=uri-miss; fwd-status=200; detail=private
+  private: the response has "Cache-Control: private"; remove it in the backend if the response may be shared
 `);
-    const unasked = (explained: Explained): string => describeAddress({ stored: [] }, explained, NOW);
-    expect(unasked(cached)).to.contain('nobody has asked for it lately');
+    const unasked = (explanation: Explanation): string => describeAddress({ stored: [] }, explanation, NOW);
+    expect(unasked(cached)).to.contain('has not been requested recently');
     expect(unasked({ problem: 'no HTTP listener is on port 81' })).to.contain('port 81');
-    expect(unasked({ answers: [{}] })).to.contain('no route');
-    expect(unasked({ answers: [{ route: 'HTTPRoute/a/b', backends: [{ cached: false }] }] })).to.contain(
-      'no TricksterCachePolicy with handler proxycache governs HTTPRoute/a/b',
+    expect(unasked(explained({}))).to.contain('No rule');
+    expect(unasked(explained({ backends: [{ cached: false }] }))).to.contain(
+      'Caching is off for HTTPRoute a/b',
     );
     const backends = [{ cached: true, nothingStored: 'private: …' }];
-    expect(unasked({ answers: [{ route: 'r', backends }] })).to.contain(
-      'nothing of its backend is stored: private',
-    );
+    expect(unasked(explained({ backends }))).to.contain('has been cached: private');
   });
 });

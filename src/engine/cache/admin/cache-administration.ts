@@ -1,5 +1,11 @@
 import type { CachePolicy } from '../../../ir/cache-policy.js';
-import type { AddressReport, CacheSurvey, StoredVariant, SurveyRequest } from '../../../ir/cache-survey.js';
+import type {
+  AddressReport,
+  CacheSurvey,
+  MissCount,
+  StoredVariant,
+  SurveyRequest,
+} from '../../../ir/cache-survey.js';
 import type { PurgeRequest } from '../../../ir/purge-request.js';
 import { purgesOf, storedFormsOf } from './purges-of.js';
 import type { MissReasons } from './miss-reasons.js';
@@ -55,6 +61,10 @@ export class CacheAdministration {
       });
     }
     return builder.build();
+  }
+
+  misses(): readonly MissCount[] {
+    return this.#misses.counts();
   }
 
   inspect(url: string): AddressReport {

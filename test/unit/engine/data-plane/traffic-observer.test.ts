@@ -1,6 +1,7 @@
 import { expect } from 'chai';
 
 import { BackendWatch } from '../../../../src/engine/data-plane/backend-watch.js';
+import { RequestTail } from '../../../../src/engine/data-plane/request-tail.js';
 import { TrafficObserver } from '../../../../src/engine/data-plane/traffic-observer.js';
 import type { ExchangeRecord } from '../../../../src/engine/exchange/exchange-record.js';
 import { BusNode } from '../../../../src/engine/threads/message-bus.js';
@@ -9,7 +10,12 @@ import { TrafficCounters } from '../../../../src/telemetry/traffic-counters.js';
 describe('TrafficObserver', () => {
   it('forgets the row of a route that has gone, which may be given to another, and keeps that of a listener', () => {
     const counters = new TrafficCounters();
-    const observer = new TrafficObserver(counters, new BackendWatch(new BusNode()), { add: () => undefined });
+    const observer = new TrafficObserver(
+      counters,
+      new BackendWatch(new BusNode()),
+      { add: () => undefined },
+      new RequestTail(new BusNode()),
+    );
     const record = {
       status: 200,
       request: { bytes: 0 },

@@ -1,0 +1,129 @@
+import type { VNode } from 'preact';
+import { useEffect, useRef } from 'preact/hooks';
+
+import { countText } from '../src/management/api/format.js';
+import type { Overview } from '../src/management/api/overview.js';
+import { type Location, useLocation } from './data/location.js';
+import { type Theme, useTheme } from './data/theme.js';
+import { useOverview } from './data/use-overview.js';
+import { CacheView } from './views/cache.js';
+import { CertificatesView } from './views/certificates.js';
+import { ExplainView } from './views/explain.js';
+import { OverviewView } from './views/overview.js';
+import { RouteView } from './views/route.js';
+import { RoutesView } from './views/routes.js';
+import { TailView } from './views/tail.js';
+
+const VIEWS = new Map([
+  ['', 'Overview'],
+  ['routes', 'Routes'],
+  ['cache', 'Cache'],
+  ['certificates', 'Certificates'],
+  ['explain', 'Explain'],
+  ['tail', 'Live tail'],
+]);
+
+export function App(): VNode {
+  const location = useLocation();
+  const [theme, toggleTheme] = useTheme();
+  const { data: overview, error } = useOverview();
+  const main = useRef<HTMLElement>(null);
+  const { view, id } = location;
+  useEffect(() => {
+    document.title = `${id || (VIEWS.get(view) ?? 'Not found')} · Trickster Gateway`;
+  }, [view, id]);
+  return (
+    <>
+      <button class="skip" onClick={() => main.current?.focus()}>
+        Skip to content
+      </button>
+      <header>
+        <a class="brand" href="#/">
+          <img src="icon.svg" alt="" width="24" height="24" />
+          Trickster Gateway
+        </a>
+        <nav aria-label="Views">
+          {[...VIEWS].map(([name, title]) => (
+            <a key={name} href={`#/${name}`} aria-current={name === view && 'page'}>
+              {title}
+              {name === '' && !!overview?.problemCount && <span class="count">{overview.problemCount}</span>}
+            </a>
+          ))}
+        </nav>
+        <button onClick={toggleTheme}>{theme === 'dark' ? 'Light theme' : 'Dark theme'}</button>
+      </header>
+      <main ref={main} tabIndex={-1}>
+        {error && (
+          <p class="notice error" role="alert">
+            {error.message} {overview && 'The data below is out of date.'} Retrying.
+          </p>
+        )}
+        {overview && <Coverage overview={overview} />}
+        {overview && <View location={location} overview={overview} theme={theme} />}
+      </main>
+    </>
+  );
+}
+
+function View({
+  location,
+  overview,
+  theme,
+}: {
+  location: Location;
+  overview: Overview;
+  theme: Theme;
+}): VNode {
+  const { view, id, query } = location;
+  switch (view) {
+    case '':
+      return <OverviewView overview={overview} theme={theme} query={query} />;
+    case 'routes':
+      return id ? (
+        <RouteView key={id} id={id} overview={overview} />
+      ) : (
+        <RoutesView overview={overview} query={query} />
+      );
+    case 'cache':
+      return <CacheView />;
+    case 'certificates':
+      return <CertificatesView />;
+    case 'explain':
+      return <ExplainView query={query} />;
+    case 'tail':
+      return <TailView query={query} hasReplicas={overview.replicas.length > 1} />;
+    default:
+      return <h1>Page not found</h1>;
+  }
+}
+
+/** Says which replicas the numbers on the page include. */
+function Coverage({ overview: { scope, replicas } }: { overview: Overview }): VNode {
+  const reached = replicas.filter(({ error }) => error === undefined).length;
+  const text = {
+    standalone: 'Standalone process',
+    replica: 'This replica only',
+    replicas: `${reached} of ${countText(replicas.length, 'replica')}`,
+  }[scope];
+  return (
+    <p class="coverage">
+      <span>{text}</span>
+      {replicas.map(({ name, version, isLeader, error }) => (
+        <span
+          key={name}
+          class={`badge ${error === undefined ? 'ok' : 'error'}`}
+          title={error ?? `Version ${version ?? ''}`}
+        >
+          {name}
+          {isLeader && scope !== 'standalone' && ' (leader)'}
+          {error !== undefined && ' (unreachable)'}
+        </span>
+      ))}
+      {scope === 'replica' && (
+        <span>
+          <code>kubectl trickster dashboard</code> shows all replicas.
+        </span>
+      )}
+    </p>
+  );
+}

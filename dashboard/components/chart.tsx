@@ -1,0 +1,137 @@
+import type { VNode } from 'preact';
+import { useEffect, useRef, useState } from 'preact/hooks';
+import uPlot from 'uplot';
+
+import { orDash } from '../data/numbers.js';
+import type { Theme } from '../data/theme.js';
+
+export interface Series {
+  readonly label: string;
+  /** The name of a color of the style sheet. */
+  readonly color: 'accent' | 'ok' | 'warning' | 'error' | 'muted';
+  /** Undefined leaves a gap. */
+  readonly values: readonly (number | undefined)[];
+}
+
+interface ChartProps {
+  readonly title: string;
+  /** The headline figure and what it covers. */
+  readonly value: string;
+  readonly hint: string;
+  /** Seconds since 1970. */
+  readonly times: readonly number[];
+  readonly windowSeconds: number;
+  readonly series: readonly Series[];
+  readonly format: (value: number) => string;
+  /** The y axis reaches at least this value. */
+  readonly minTop: number;
+  readonly theme: Theme;
+}
+
+const HEIGHT = 150;
+const CLOCK = new Intl.DateTimeFormat('en-GB', { timeStyle: 'medium' });
+
+/** A line chart. The legend shows the values under the pointer, or else the newest values. */
+export function Chart(props: ChartProps): VNode {
+  const { title, value, hint, times, series, format, theme, windowSeconds } = props;
+  const element = useRef<HTMLDivElement>(null);
+  const plot = useRef<uPlot | undefined>(undefined);
+  const [hovered, setHovered] = useState<number | undefined>(undefined);
+  useEffect(() => {
+    const container = element.current;
+    if (!container) return undefined;
+    const created = new uPlot(
+      optionsOf(props, container, setHovered),
+      [[], ...series.map(() => [])],
+      container,
+    );
+    const observer = new ResizeObserver(() => {
+      created.setSize({ width: container.clientWidth, height: HEIGHT });
+    });
+    observer.observe(container);
+    plot.current = created;
+    return () => {
+      observer.disconnect();
+      created.destroy();
+    };
+  }, [theme, windowSeconds]);
+  useEffect(() => {
+    plot.current?.setData([[...times], ...series.map(({ values }) => values.map((each) => each ?? null))]);
+  }, [times, theme, windowSeconds]);
+  const index = hovered ?? times.length - 1;
+  return (
+    <section class="card chart" aria-label={title}>
+      <h2>{title}</h2>
+      <p class="figure">
+        <strong>{value}</strong> <small>{hint}</small>
+      </p>
+      <div ref={element} class="plot" role="img" aria-label={`Chart: ${title}`} />
+      <ul class="legend">
+        {series.map(({ label, color, values }) => (
+          <li key={label} class={color}>
+            {label} <b>{orDash(values[index], format)}</b>
+          </li>
+        ))}
+      </ul>
+    </section>
+  );
+}
+
+function optionsOf(
+  { series, format, minTop, windowSeconds }: ChartProps,
+  container: HTMLElement,
+  onHover: (index: number | undefined) => void,
+): uPlot.Options {
+  const style = getComputedStyle(container);
+  const color = (name: string): string => style.getPropertyValue(`--${name}`);
+  const axis = { stroke: color('muted'), font: `11px ${style.fontFamily}`, ticks: { show: false } };
+  return {
+    width: container.clientWidth,
+    height: HEIGHT,
+    padding: [10, 12, 0, 0],
+    legend: { show: false },
+    cursor: { y: false, drag: { x: false }, sync: { key: 'overview' } },
+    hooks: {
+      setCursor: [
+        ({ cursor }) => {
+          onHover(cursor.idx ?? undefined);
+        },
+      ],
+    },
+    scales: {
+      x: {
+        range: ({ data: [times] }) => {
+          const end = times[times.length - 1] ?? Date.now() / 1000;
+          return [end - windowSeconds, end];
+        },
+      },
+      y: { range: (_plot, _min, max) => [0, max > minTop ? max * 1.1 : minTop] },
+    },
+    axes: [
+      {
+        ...axis,
+        size: 24,
+        space: 70,
+        grid: { show: false },
+        values: (_plot, splits) =>
+          splits.map((at) => CLOCK.format(at * 1000).slice(0, windowSeconds > 60 ? 5 : 8)),
+      },
+      {
+        ...axis,
+        size: 62,
+        space: 28,
+        grid: { stroke: color('line'), width: 1 },
+        values: (_plot, splits) => splits.map(format),
+      },
+    ],
+    series: [
+      {},
+      ...series.map((each, i) => ({
+        stroke: color(each.color),
+        width: 1.75,
+        points: { show: false },
+        ...(i === 0 && { fill: `${color(each.color)}22` }),
+      })),
+    ],
+  };
+}

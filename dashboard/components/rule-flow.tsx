@@ -1,0 +1,119 @@
+import type { VNode } from 'preact';
+
+import { countText, percentText } from '../../src/management/api/format.js';
+import type { BackendView, ListenerView, PolicyView, RuleView } from '../../src/management/api/routes.js';
+import { numberText, orDash, rateText } from '../data/numbers.js';
+import type { Traffic } from '../data/use-traffic.js';
+import { ObjectName } from './parts.js';
+
+interface FlowProps {
+  readonly listeners: readonly ListenerView[];
+  readonly hosts?: readonly string[];
+  readonly rules: readonly RuleView[];
+  /** By backend id. */
+  readonly traffic?: ReadonlyMap<string, Traffic> | undefined;
+}
+
+const ENDPOINT_STYLES = { ready: 'ok', terminating: 'warning', failing: 'error', ejected: 'error' } as const;
+
+/** The way of a request: listener → rules → policies → backends → endpoints. */
+export function RuleFlow({ listeners, hosts = [], rules, traffic }: FlowProps): VNode {
+  return (
+    <div class="card scroll">
+      <div class="flow">
+        {['Listener', 'Rule', 'Policies', 'Backend', 'Endpoints'].map((title) => (
+          <h3 key={title}>{title}</h3>
+        ))}
+        <div class="listeners" style={{ gridRow: `span ${Math.max(1, rules.length)}` }}>
+          {listeners.map(({ name, address }) => (
+            <div key={name + address} class="node">
+              <b class="mono">{address}</b>
+              <small>{name}</small>
+            </div>
+          ))}
+          {hosts.map((host) => (
+            <code key={host}>{host === '*' ? 'any host' : host}</code>
+          ))}
+        </div>
+        {rules.map((rule) => (
+          <Rule key={rule.index} rule={rule} traffic={traffic} />
+        ))}
+      </div>
+    </div>
+  );
+}
+
+function Rule({ rule, traffic }: { rule: RuleView; traffic: FlowProps['traffic'] }): VNode {
+  const { index, name, matches, filters, policies, refusal, backends } = rule;
+  return (
+    <div class="rule">
+      <div class={`node next ${refusal ? 'error' : ''}`}>
+        {matches.map((match, i) => (
+          <b key={i} class="mono">
+            {match}
+          </b>
+        ))}
+        <small>{[`rule ${name ?? index}`, ...filters].join(' · ')}</small>
+        {refusal && <span class="problem">{refusal}</span>}
+      </div>
+      <div class={`node next ${policies.length === 0 ? 'none' : ''}`}>
+        {policies.length === 0 ? 'No policy' : <Policies policies={policies} />}
+      </div>
+      <div class="backends">
+        {backends.length === 0 && <div class="node next none">The gateway responds</div>}
+        {backends.map((backend, i) => (
+          <Backend key={i} backend={backend} traffic={traffic?.get(backend.id ?? '')} />
+        ))}
+      </div>
+    </div>
+  );
+}
+
+function Policies({ policies }: { policies: readonly PolicyView[] }): VNode {
+  return (
+    <>
+      {policies.map(({ id, attachedTo }) => (
+        <span key={id + attachedTo}>
+          <ObjectName id={id} /> <small>on the {attachedTo}</small>
+        </span>
+      ))}
+    </>
+  );
+}
+
+function Backend({ backend, traffic }: { backend: BackendView; traffic: Traffic | undefined }): VNode {
+  const { id, share, refusal, cache, policies, endpoints, endpointCount } = backend;
+  const isDown = !endpoints.some(({ state }) => state === 'ready') && endpointCount === endpoints.length;
+  const facts = [
+    ...(share < 1 ? [`${percentText(share)} of requests`] : []),
+    ...(cache ? [`cache: ${cache}`] : []),
+  ];
+  return (
+    <>
+      <div class={`node next ${refusal ? 'error' : ''}`}>
+        {id ? <ObjectName id={id} /> : <b>Invalid reference</b>}
+        {facts.length > 0 && <small>{facts.join(' · ')}</small>}
+        {traffic && (
+          <small title="From all routes that use this backend">
+            {orDash(traffic.rate, rateText)} · {numberText(traffic.total.requests)} total ·{' '}
+            {percentText(traffic.total.serverErrors / traffic.total.requests)} 5xx
+          </small>
+        )}
+        <Policies policies={policies} />
+        {refusal && <span class="problem">{refusal}</span>}
+      </div>
+      <div class={`node next ${isDown ? 'error' : ''}`}>
+        {endpointCount === 0 && <span class="problem">No ready endpoints</span>}
+        {endpoints.map(({ address, state, problem }) => (
+          <span key={address}>
+            <span class="mono">{address}</span> <span class={`badge ${ENDPOINT_STYLES[state]}`}>{state}</span>
+            {problem && <span class="problem">{problem}</span>}
+          </span>
+        ))}
+        {endpointCount > endpoints.length && (
+          <small>{countText(endpointCount - endpoints.length, 'more endpoint')}</small>
+        )}
+      </div>
+    </>
+  );
+}

@@ -1,0 +1,32 @@
+import { DURATION_BUCKETS } from '../../src/telemetry/duration-buckets.js';
+
+const COMPACT = new Intl.NumberFormat('en', { notation: 'compact', maximumSignificantDigits: 3 });
+
+export function numberText(value: number): string {
+  return COMPACT.format(value);
+}
+
+export function rateText(perSecond: number): string {
+  return `${numberText(Number(perSecond.toFixed(2)))}/s`;
+}
+
+/** Undefined if there is nothing to divide by. */
+export function ratio(part: number, whole: number): number | undefined {
+  return whole > 0 ? part / whole : undefined;
+}
+
+export function orDash(value: number | null | undefined, format: (value: number) => string): string {
+  return value === undefined || value === null ? '–' : format(value);
+}
+
+/** In ms, interpolated within its bucket as by Prometheus's `histogram_quantile`. */
+export function quantileMs(q: number, buckets: readonly number[]): number | undefined {
+  let rank = q * buckets.reduce((sum, count) => sum + count, 0);
+  for (const [i, count] of buckets.entries()) {
+    const lower = DURATION_BUCKETS[i - 1] ?? 0;
+    if (count > 0 && rank <= count)
+      return 1000 * (lower + ((DURATION_BUCKETS[i] ?? lower) - lower) * (rank / count));
+    rank -= count;
+  }
+  return undefined;
+}

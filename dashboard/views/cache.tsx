@@ -1,0 +1,124 @@
+import type { VNode } from 'preact';
+import { useState } from 'preact/hooks';
+
+import type { RouteHits, StoredAddress } from '../../src/ir/cache-survey.js';
+import type { CacheReport, MissReason, TierReport } from '../../src/management/api/cache.js';
+import { ageText, sizeText } from '../../src/management/api/format.js';
+import { Card, type Column, Failure, Meter, ObjectName, Table, TokenForm } from '../components/parts.js';
+import { numberText, orDash } from '../data/numbers.js';
+import { useJson } from '../data/use-polling.js';
+
+/** The gateway walks over all cached objects for each report. */
+const REFRESH_MS = 15_000;
+
+const TIERS: readonly Column<TierReport>[] = [
+  {
+    title: 'Health',
+    cell: ({ problem }) => <span class={`badge ${problem ? 'error' : 'ok'}`}>{problem ? 'down' : 'ok'}</span>,
+  },
+  { title: 'Cache', cell: ({ cache, replica }) => (replica ? `${cache} on ${replica}` : cache) },
+  {
+    title: 'Tier',
+    style: 'wide',
+    cell: ({ provider, problem }) => (
+      <>
+        {provider} {problem && <span class="problem">{problem}</span>}
+      </>
+    ),
+  },
+  { title: 'Objects', style: 'number', cell: ({ objects }) => orDash(objects, numberText) },
+  { title: 'Size', style: 'number', cell: ({ bytes }) => orDash(bytes, sizeText) },
+  { title: 'Limit', style: 'number', cell: ({ maxBytes }) => orDash(maxBytes, sizeText) },
+  {
+    title: 'Used',
+    style: 'number',
+    cell: ({ bytes, maxBytes }) =>
+      bytes !== undefined && maxBytes ? <Meter value={bytes / maxBytes} /> : '–',
+  },
+  { title: 'Evictions', style: 'number', cell: ({ evictions }) => numberText(evictions) },
+  { title: 'Reads that hit', style: 'number', cell: ({ hits }) => orDash(hits, numberText) },
+  { title: 'Errors', style: 'number', cell: ({ errors }) => orDash(errors, numberText) },
+];
+
+const ROUTES: readonly Column<RouteHits>[] = [
+  { title: 'Route', style: 'wide', cell: ({ route }) => <ObjectName id={route} /> },
+  { title: 'Requests', style: 'number', cell: ({ requests }) => numberText(requests) },
+  { title: 'Hit ratio', style: 'number', cell: ({ hits, requests }) => <Meter value={hits / requests} /> },
+];
+
+const MISSES: readonly Column<MissReason>[] = [
+  { title: 'Reason', cell: ({ reason }) => <code>{reason}</code> },
+  {
+    title: 'Cause and remedy',
+    style: 'wide',
+    cell: ({ remedy, example }) => (
+      <>
+        {remedy} {example && <small class="mono block">{example}</small>}
+      </>
+    ),
+  },
+  { title: 'Requests', style: 'number', cell: ({ requests }) => numberText(requests) },
+];
+
+const OBJECTS: readonly Column<StoredAddress>[] = [
+  {
+    title: 'URL',
+    style: 'wide',
+    cell: ({ address, query }) => (
+      <span class="mono">
+        {address} {query && <small class="block">{query}</small>}
+      </span>
+    ),
+  },
+  { title: 'Size', style: 'number', cell: ({ bytes }) => sizeText(bytes) },
+  { title: 'Hits', style: 'number', cell: ({ hits }) => numberText(hits) },
+  { title: 'Age', style: 'number', cell: ({ storedAtMs }) => ageText((Date.now() - storedAtMs) / 1000) },
+];
+
+export function CacheView(): VNode {
+  const [version, setVersion] = useState(0);
+  const { data, error } = useJson<CacheReport>('cache', REFRESH_MS, String(version));
+  const refresh = (): void => {
+    setVersion(version + 1);
+  };
+  return (
+    <>
+      <div class="title">
+        <h1>Cache</h1>
+        <button onClick={refresh}>Refresh</button>
+      </div>
+      <Failure error={error} />
+      {data && (
+        <>
+          <Card title="Tiers">
+            <Table columns={TIERS} rows={data.tiers} empty="No cache has been used yet." />
+          </Card>
+          <div class="columns">
+            <Card title="Hit ratio by route" hint="since the start">
+              <Table
+                columns={ROUTES}
+                rows={data.routes}
+                empty="No requests to a cached rule yet. A TricksterCachePolicy with handler: proxycache enables caching."
+              />
+            </Card>
+            <Card title="Reasons for misses" hint="of recently missed URLs">
+              <Table columns={MISSES} rows={data.misses} empty="No misses yet." />
+            </Card>
+          </div>
+          {data.restricted === undefined ? (
+            <div class="columns">
+              <Card title="Hottest objects" hint="in memory">
+                <Table columns={OBJECTS} rows={data.hottest} empty="No object has had a hit yet." />
+              </Card>
+              <Card title="Largest objects" hint="in memory">
+                <Table columns={OBJECTS} rows={data.largest} empty="The memory tier is empty." />
+              </Card>
+            </div>
+          ) : (
+            <TokenForm reason={data.restricted} onToken={refresh} />
+          )}
+        </>
+      )}
+    </>
+  );
+}

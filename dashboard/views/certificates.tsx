@@ -1,0 +1,50 @@
+import type { VNode } from 'preact';
+
+import { EXPIRY_WARNING_MS, type InventoryEntry } from '../../src/management/api/certificates.js';
+import { ageText, countText, labelOf } from '../../src/management/api/format.js';
+import { Card, type Column, Failure, Table } from '../components/parts.js';
+import { useJson } from '../data/use-polling.js';
+
+const MAX_ROWS = 500;
+
+const COLUMNS: readonly Column<InventoryEntry>[] = [
+  { title: 'Expires', cell: ({ validTo }) => <Expiry leftMs={Date.parse(validTo) - Date.now()} /> },
+  { title: 'Date (UTC)', cell: ({ validTo }) => validTo.slice(0, 16).replace('T', ' ') },
+  { title: 'Secret', cell: ({ secret }) => <b>{secret}</b> },
+  {
+    title: 'Names',
+    style: 'wide',
+    cell: ({ names }) => <span class="mono">{names.replaceAll(/DNS:|IP Address:/g, '')}</span>,
+  },
+  { title: 'Issuer', cell: ({ issuer }) => issuer.split('\n').at(-1) },
+  { title: 'Used by', cell: ({ usedBy }) => usedBy.map((user) => <div key={user}>{labelOf(user)}</div>) },
+];
+
+function Expiry({ leftMs }: { leftMs: number }): VNode {
+  if (leftMs <= 0) return <span class="badge error">expired</span>;
+  const days = Math.floor(leftMs / 86_400_000);
+  const text = days > 1 ? countText(days, 'day') : ageText(leftMs / 1000);
+  return <span class={`badge ${leftMs < EXPIRY_WARNING_MS ? 'warning' : 'ok'}`}>in {text}</span>;
+}
+
+export function CertificatesView(): VNode {
+  const { data, error } = useJson<readonly InventoryEntry[]>('certificates', 30_000);
+  return (
+    <>
+      <h1>Certificates</h1>
+      <Failure error={error} />
+      {data && (
+        <Card
+          title={`${countText(data.length, 'certificate')} in service`}
+          hint={data.length > MAX_ROWS ? `the ${MAX_ROWS} that expire first` : 'earliest expiry first'}
+        >
+          <Table
+            columns={COLUMNS}
+            rows={data.slice(0, MAX_ROWS)}
+            empty="No listener terminates TLS. Add certificateRefs to an HTTPS listener, or spec.tls to an Ingress."
+          />
+        </Card>
+      )}
+    </>
+  );
+}

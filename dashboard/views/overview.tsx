@@ -1,0 +1,162 @@
+import type { VNode } from 'preact';
+import { useMemo } from 'preact/hooks';
+
+import { latencyText, percentText, sizeText } from '../../src/management/api/format.js';
+import type { Overview } from '../../src/management/api/overview.js';
+import { combineTotals, NO_TRAFFIC, plus, SAMPLE_MS } from '../../src/management/api/traffic.js';
+import type { TrafficSample, TrafficTotals } from '../../src/management/api/traffic.js';
+import { Chart, type Series } from '../components/chart.js';
+import { ProblemList } from '../components/problem-list.js';
+import { setQuery } from '../data/location.js';
+import { numberText, orDash, quantileMs, rateText, ratio } from '../data/numbers.js';
+import type { Theme } from '../data/theme.js';
+
+const WINDOWS = [1, 5, 15];
+const NOTHING: TrafficTotals = {
+  ...NO_TRAFFIC,
+  savedRequests: 0,
+  savedBytes: 0,
+  sentBytes: 0,
+  durationBuckets: [],
+};
+
+type Read = (totals: TrafficTotals, seconds: number) => number | undefined;
+
+interface Figure {
+  readonly title: string;
+  /** Of the whole window. */
+  readonly headline: (totals: TrafficTotals, seconds: number) => string;
+  readonly hint: string;
+  readonly format: (value: number) => string;
+  readonly minTop: number;
+  readonly series: readonly (readonly [label: string, color: Series['color'], read: Read])[];
+}
+
+const FIGURES: readonly Figure[] = [
+  {
+    title: 'Requests',
+    headline: ({ requests }, seconds) => rateText(ratio(requests, seconds) ?? 0),
+    hint: 'on average',
+    format: rateText,
+    minTop: 4,
+    series: [['all listeners', 'accent', ({ requests }, seconds) => requests / seconds]],
+  },
+  {
+    title: 'Errors',
+    headline: ({ serverErrors, requests }) => orDash(ratio(serverErrors, requests), percentText),
+    hint: 'of responses are 5xx',
+    format: percentText,
+    minTop: 0.04,
+    series: [
+      ['5xx', 'error', ({ serverErrors, requests }) => ratio(serverErrors, requests)],
+      ['4xx', 'warning', ({ clientErrors, requests }) => ratio(clientErrors, requests)],
+    ],
+  },
+  {
+    title: 'Latency',
+    headline: ({ durationSum, requests }) => orDash(ratio(1000 * durationSum, requests), latencyText),
+    hint: 'on average',
+    format: latencyText,
+    minTop: 1,
+    series: [
+      ['mean', 'accent', ({ durationSum, requests }) => ratio(1000 * durationSum, requests)],
+      ['p95', 'warning', ({ durationBuckets }) => quantileMs(0.95, durationBuckets)],
+      ['p99', 'muted', ({ durationBuckets }) => quantileMs(0.99, durationBuckets)],
+    ],
+  },
+  {
+    title: 'Cache hit ratio',
+    headline: ({ cacheHits, cacheRequests }) => orDash(ratio(cacheHits, cacheRequests), percentText),
+    hint: 'on rules with caching',
+    format: percentText,
+    minTop: 1,
+    series: [['hits', 'ok', ({ cacheHits, cacheRequests }) => ratio(cacheHits, cacheRequests)]],
+  },
+  {
+    title: 'Backend requests saved',
+    headline: ({ savedRequests }) => numberText(savedRequests),
+    hint: 'served from the cache',
+    format: rateText,
+    minTop: 4,
+    series: [
+      ['saved', 'ok', ({ savedRequests }, seconds) => savedRequests / seconds],
+      ['all requests', 'muted', ({ requests }, seconds) => requests / seconds],
+    ],
+  },
+  {
+    title: 'Backend bytes saved',
+    headline: ({ savedBytes }) => sizeText(savedBytes),
+    hint: 'served from the cache',
+    format: (bytes) => `${sizeText(bytes).replace('.0 ', ' ')}/s`,
+    minTop: 1000,
+    series: [
+      ['saved', 'ok', ({ savedBytes }, seconds) => savedBytes / seconds],
+      ['all responses', 'muted', ({ sentBytes }, seconds) => sentBytes / seconds],
+    ],
+  },
+];
+
+export function OverviewView({
+  overview,
+  theme,
+  query,
+}: {
+  overview: Overview;
+  theme: Theme;
+  query: URLSearchParams;
+}): VNode {
+  const { problems, problemCount, samples } = overview;
+  const minutes = WINDOWS.find((each) => String(each) === query.get('minutes')) ?? 1;
+  const charts = useMemo(() => chartsOf(samples, minutes), [samples, minutes]);
+  return (
+    <>
+      <div class="title">
+        <h1>Overview</h1>
+        <div class="segments" role="group" aria-label="Time range">
+          {WINDOWS.map((each) => (
+            <button
+              key={each}
+              aria-pressed={each === minutes}
+              onClick={() => {
+                setQuery({ minutes: String(each) });
+              }}
+            >
+              {each} min
+            </button>
+          ))}
+        </div>
+      </div>
+      {problemCount > 0 ? (
+        <ProblemList problems={problems} total={problemCount} />
+      ) : (
+        <p class="notice ok">
+          <b>No problems found.</b>{' '}
+          {samples.every(({ requests }) => requests === 0) && 'No requests in the last 15 minutes.'}
+        </p>
+      )}
+      <div class="charts">
+        {charts.map((chart) => (
+          <Chart key={chart.title} {...chart} windowSeconds={minutes * 60} theme={theme} />
+        ))}
+      </div>
+    </>
+  );
+}
+
+function chartsOf(all: readonly TrafficSample[], minutes: number) {
+  const start = (all.at(-1)?.atMs ?? 0) - minutes * 60_000;
+  const samples = all.filter(({ atMs }) => atMs >= start);
+  const totals = samples.reduce<TrafficTotals>((sum, sample) => combineTotals(sample, sum, plus), NOTHING);
+  const seconds = SAMPLE_MS / 1000;
+  const times = samples.map(({ atMs }) => atMs / 1000);
+  return FIGURES.map(({ headline, series, ...figure }) => ({
+    ...figure,
+    value: headline(totals, samples.length * seconds),
+    times,
+    series: series.map(([label, color, read]) => ({
+      label,
+      color,
+      values: samples.map((sample) => read(sample, seconds)),
+    })),
+  }));
+}

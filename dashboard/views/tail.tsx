@@ -1,0 +1,124 @@
+import type { VNode } from 'preact';
+import { useState } from 'preact/hooks';
+
+import { countText, latencyText, partsOf } from '../../src/management/api/format.js';
+import { type Column, Failure, Table, TokenForm } from '../components/parts.js';
+import { submitToQuery } from '../data/location.js';
+import { type TailRow, useTail } from '../data/use-tail.js';
+
+const CLOCK = new Intl.DateTimeFormat('en-GB', {
+  hour: '2-digit',
+  minute: '2-digit',
+  second: '2-digit',
+  fractionalSecondDigits: 3,
+});
+const FILTERS = [
+  ['host', 'Host', 'shop.example.com'],
+  ['route', 'Route', 'namespace/name'],
+  ['status', 'Status', '5xx or 404'],
+] as const;
+
+const COLUMNS: readonly Column<TailRow>[] = [
+  { title: 'Time', cell: ({ atMs }) => <span class="muted">{CLOCK.format(atMs)}</span> },
+  {
+    title: 'Status',
+    cell: ({ status }) => (
+      <span class={`badge ${status >= 500 ? 'error' : status >= 400 ? 'warning' : 'ok'}`}>{status}</span>
+    ),
+  },
+  {
+    title: 'Request',
+    style: 'wide',
+    cell: ({ method, host, path, error }) => (
+      <>
+        <span class="mono">
+          {method} <span class="muted">{host}</span>
+          {path}
+        </span>
+        {error && <span class="problem">{error}</span>}
+      </>
+    ),
+  },
+  {
+    title: 'Route',
+    cell: ({ route }) => (route ? <a href={`#/routes/${route}`}>{partsOf(route).name}</a> : '–'),
+  },
+  { title: 'Rule', cell: ({ rule }) => rule ?? '–' },
+  { title: 'Endpoint', cell: ({ endpoint }) => <span class="mono">{endpoint ?? '–'}</span> },
+  {
+    title: 'Cache',
+    cell: ({ cache }) =>
+      cache ? <span class={`badge ${cache.endsWith('hit') ? 'ok' : ''}`}>{cache}</span> : '–',
+  },
+  { title: 'Duration', style: 'number', cell: ({ durationMs }) => latencyText(durationMs) },
+];
+const REPLICA: Column<TailRow> = { title: 'Replica', cell: ({ replica }) => replica };
+
+export function TailView({ query, hasReplicas }: { query: URLSearchParams; hasReplicas: boolean }): VNode {
+  const [isPaused, setPaused] = useState(false);
+  const [tokens, setTokens] = useState(0);
+  const parameters = new URLSearchParams(
+    [...query].filter(([name]) => FILTERS.some(([each]) => each === name)),
+  ).toString();
+  return (
+    <>
+      <div class="title">
+        <h1>Live tail</h1>
+        <button
+          onClick={() => {
+            setPaused(!isPaused);
+          }}
+        >
+          {isPaused ? 'Resume' : 'Pause'}
+        </button>
+      </div>
+      <form class="fields" onSubmit={submitToQuery}>
+        {FILTERS.map(([name, label, example]) => (
+          <label key={name} class="grow">
+            {label}
+            <input name={name} placeholder={example} defaultValue={query.get(name) ?? ''} />
+          </label>
+        ))}
+        <button class="primary">Filter</button>
+      </form>
+      <Requests
+        key={`${tokens} ${parameters}`}
+        parameters={parameters}
+        isPaused={isPaused}
+        columns={hasReplicas ? [...COLUMNS, REPLICA] : COLUMNS}
+        onToken={() => {
+          setTokens(tokens + 1);
+        }}
+      />
+    </>
+  );
+}
+
+interface RequestsProps {
+  readonly parameters: string;
+  readonly isPaused: boolean;
+  readonly columns: readonly Column<TailRow>[];
+  readonly onToken: () => void;
+}
+
+function Requests({ parameters, isPaused, columns, onToken }: RequestsProps): VNode {
+  const { rows, dropped, error } = useTail(parameters, !isPaused);
+  if (error?.status === 401 || error?.status === 403)
+    return <TokenForm reason={error.message} onToken={onToken} />;
+  if (error?.status) return <Failure error={error} />;
+  return (
+    <div class="card tail">
+      <p class="muted">
+        Newest first. Query values and headers are never shown.
+        {dropped > 0 &&
+          ` ${countText(dropped, 'request')} skipped by the rate limit; a filter narrows the stream.`}
+      </p>
+      <Table
+        columns={columns}
+        rows={rows}
+        keyOf={({ sequence }) => sequence}
+        empty={isPaused ? 'Paused.' : 'Waiting for requests…'}
+      />
+    </div>
+  );
+}

@@ -1,0 +1,122 @@
+import { hostname } from 'node:os';
+
+import type { Container } from 'inversify';
+
+import type { PassOutcome } from '../aggregation/control-pass.js';
+import { BackendFailures } from '../diagnostics/backend-failures.js';
+import { cacheReport } from '../diagnostics/cache-report.js';
+import { Diagnostics } from '../diagnostics/diagnostics.js';
+import { TailHub } from '../diagnostics/tail-hub.js';
+import { TrafficHistory } from '../diagnostics/traffic-history.js';
+import { trafficReport, trafficTotals } from '../diagnostics/traffic-report.js';
+import { TokenGate, type TokenReviewer } from '../management/action-gate.js';
+import { labelOf } from '../management/api/format.js';
+import type { Problem } from '../management/api/overview.js';
+import { cacheHandler } from '../management/cache-handler.js';
+import { dashboardFiles } from '../management/dashboard-files.js';
+import { dashboardHandlers } from '../management/dashboard-handlers.js';
+import { managementHandlers, type ManagementView } from '../management/management-handlers.js';
+import { ManagementServer } from '../management/management-server.js';
+import { purgeAction } from '../management/purge-action.js';
+import { tailHandler } from '../management/tail-handler.js';
+import type { ManagementOptions } from '../options/sections/management.js';
+import { TOKENS } from '../tokens.js';
+import { productVersion } from '../util/version.js';
+
+/** The state of the process that the management port shows. */
+export interface ProcessState extends Pick<ManagementView, 'readiness' | 'statuses'> {
+  readonly isStandalone: boolean;
+  readonly isLeader: () => boolean;
+  readonly outcome: () => PassOutcome | undefined;
+  readonly configurationProblems: () => readonly Problem[];
+  /** Of the files, or of the connection to the API server. */
+  readonly sourceProblems: () => readonly string[];
+  readonly tokens: TokenReviewer | undefined;
+}
+
+/** Rejects with ERR_ENVIRONMENT if the port cannot be opened. */
+export async function openManagementPort(
+  container: Container,
+  options: ManagementOptions,
+  state: ProcessState,
+): Promise<Pick<ManagementServer, 'port' | 'close'>> {
+  const [engine, clock] = [container.get(TOKENS.Engine), container.get(TOKENS.Clock)];
+  const diagnostics = createDiagnostics(container, state);
+  const history = new TrafficHistory(() => trafficTotals(engine), clock);
+  const name = process.env['POD_NAME'] ?? hostname();
+  const [version, startedAtMs] = [productVersion(), clock.now()];
+  const server = await ManagementServer.listen({
+    address: options.address,
+    port: options.port,
+    handlers: {
+      ...managementHandlers({
+        readiness: state.readiness,
+        statuses: state.statuses,
+        configuration: () => state.outcome()?.configuration,
+        problems: () => diagnostics.problems().flatMap(problemText),
+        explain: (request) => diagnostics.explain(request),
+      }),
+      ...dashboardHandlers({
+        identity: () => ({
+          scope: state.isStandalone ? 'standalone' : 'replica',
+          replicas: [{ name, version, isLeader: state.isLeader() }],
+          revision: `${startedAtMs}.${state.outcome()?.result?.revision ?? 0}`,
+        }),
+        problems: () => diagnostics.problems(),
+        samples: (sinceMs) => history.since(sinceMs),
+        traffic: () => trafficReport(engine, clock.now()),
+        routes: () => diagnostics.routes(),
+        route: (id) => diagnostics.route(id),
+      }),
+      '/trickster/cache': cacheHandler({
+        inspect: (url) => engine.inspect(url),
+        report: async (request) =>
+          cacheReport(await engine.survey(request), await engine.misses(), engine.caches()),
+      }),
+      '/trickster/tail': tailHandler(new TailHub(engine.bus), name),
+      ...dashboardFiles(),
+    },
+    actions: { '/trickster/purge': purgeAction(engine, container.get(TOKENS.Logger)) },
+    gate: new TokenGate({
+      tokenFile: options.tokenFile,
+      reviewer: options.kubernetesTokens ? state.tokens : undefined,
+    }),
+  });
+  const sampling = new AbortController();
+  void history.run(sampling.signal);
+  return {
+    port: server.port,
+    close: () => {
+      sampling.abort();
+      return server.close();
+    },
+  };
+}
+
+function createDiagnostics(container: Container, state: ProcessState): Diagnostics {
+  const [engine, clock] = [container.get(TOKENS.Engine), container.get(TOKENS.Clock)];
+  const failures = new BackendFailures(engine.bus, container.get(TOKENS.Logger));
+  const source = state.isStandalone
+    ? { subject: 'Object files', fix: 'Correct the file. The gateway reloads it when it changes.' }
+    : {
+        subject: 'Kubernetes API',
+        fix: 'Check the connection to the API server, and the gateway’s RBAC rules.',
+      };
+  return new Diagnostics({
+    served: state.outcome,
+    inputProblems: () => [
+      ...state.configurationProblems(),
+      ...state.sourceProblems().map((cause): Problem => ({ severity: 'error', cause, ...source })),
+    ],
+    failures: () => failures.current(),
+    impaired: () => engine.endpoints.impaired,
+    tiers: () => engine.caches(),
+    storing: () => container.get(TOKENS.StoringReport).states,
+    now: () => clock.now(),
+  });
+}
+
+/** `/trickster/problems` lists what `/trickster/status` does not. */
+function problemText({ subject, cause, isCondition }: Problem): readonly string[] {
+  return isCondition ? [] : [`${labelOf(subject)}: ${cause}`];
+}

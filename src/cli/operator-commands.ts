@@ -1,0 +1,93 @@
+/** The commands that query a running gateway. Both programs offer them, and differ in how they reach it. */
+import { type Command, Option } from 'commander';
+
+import { cacheCommand, type CacheOptions } from './cache-command.js';
+import { collect } from './command-line.js';
+import { explainCommand, type ExplainOptions } from './explain-command.js';
+import type { ManagementAccess } from './query-management.js';
+import { statusCommand, type StatusOptions } from './status-command.js';
+import { tailCommand, type TailOptions } from './tail-command.js';
+
+export interface GatewayLocator<Flags> {
+  /** The flags that say where the gateway is. */
+  readonly options: (needsRequestData: boolean) => readonly Option[];
+  readonly connect: (flags: Flags, use: (access: ManagementAccess) => Promise<void>) => Promise<void>;
+}
+
+export function addQueryCommands<Flags>(program: Command, { options, connect }: GatewayLocator<Flags>): void {
+  const command = (name: string, description: string, needsRequestData = false): Command =>
+    options(needsRequestData).reduce(
+      (each, option) => each.addOption(option),
+      program.command(name).description(description),
+    );
+  const print = (flags: Flags, text: (access: ManagementAccess) => Promise<string>): Promise<void> =>
+    connect(flags, async (access) => {
+      process.stdout.write(await text(access));
+    });
+  command('status', 'list all objects, backends and cache tiers that have problems, then the healthy objects')
+    .argument('[kind]', 'only objects of this kind')
+    .option('-A, --all-namespaces', 'objects of all namespaces', false)
+    .option('-n, --namespace <namespace>', 'only objects of this namespace')
+    .option('-o, --output <format>', 'wide, yaml or json')
+    .action((kind: string | undefined, flags: Flags & StatusOptions) =>
+      print(flags, (access) => statusCommand(kind, { ...flags, ...access })),
+    );
+  command('explain', 'show the listener, route, rule, policies and backends that a request would reach')
+    .argument('<words...>', '[METHOD] URL')
+    .option('-H, --header <name:value>', 'a request header; can be repeated', collect, [])
+    .option('-o, --output <format>', 'print all fields as yaml or json, instead of a summary', 'yaml')
+    .action((words: string[], flags: Flags & ExplainOptions, self: Command) => {
+      const output = self.getOptionValueSource('output') === 'default' ? undefined : flags.output;
+      return print(flags, (access) => explainCommand(words, { ...flags, ...access, output }));
+    });
+  command('cache', 'show what is cached, or why a URL is a hit or a miss', true)
+    .argument('[url]', 'an absolute URL, including its query')
+    .option('--host <host>', 'only objects of this host')
+    .option('--most <n>', 'rows in each list', '10')
+    .option('-o, --output <format>', 'json')
+    .action((url: string | undefined, flags: Flags & CacheOptions) =>
+      print(flags, (access) => cacheCommand(url, { ...flags, ...access })),
+    );
+  command('tail', 'stream requests as they finish, with rule, endpoint, cache result and duration', true)
+    .option('--host <host>', 'only requests for this host')
+    .option('--route <route>', 'only requests of this route or Ingress: [KIND/]NAMESPACE/NAME')
+    .option('--status <status>', 'only this status code or class, such as 404 or 5xx')
+    .addOption(new Option('-o, --output <format>', 'output format').choices(['text', 'json']).default('text'))
+    .action((flags: Flags & TailOptions) =>
+      connect(flags, (access) => tailCommand({ ...flags, ...access }, terminal())),
+    );
+}
+
+/** Without an action: the programs carry out a purge in different ways. */
+export function purgeDefinition(program: Command): Command {
+  return program
+    .command('purge')
+    .description('remove responses from the cache')
+    .argument('[urls...]', 'absolute URLs, including their queries; removes all variants of each')
+    .option('--prefix <url>', 'URLs that start with this; can be repeated', collect, [])
+    .option('--host <host>', 'everything of a host; can be repeated', collect, [])
+    .option(
+      '--tag <tag>',
+      'responses with this tag in Cache-Tag or Surrogate-Key; can be repeated',
+      collect,
+      [],
+    )
+    .option('--everything', 'all cached responses')
+    .option('--soft', 'mark as stale instead: responses are revalidated, and can still be served on errors')
+    .option('-n, --namespace <namespace>', 'only responses of routes in this namespace');
+}
+
+function terminal(): Parameters<typeof tailCommand>[1] {
+  // A reader such as `head` has left.
+  let isOpen = true;
+  process.stdout.once('error', () => {
+    isOpen = false;
+  });
+  return {
+    print: (line) => {
+      process.stdout.write(`${line}\n`);
+      return isOpen;
+    },
+    warn: (line) => process.stderr.write(`${line}\n`),
+  };
+}

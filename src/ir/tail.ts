@@ -1,0 +1,31 @@
+/** Selects requests for the live tail. Every field that is set must match. */
+export interface TailFilter {
+  /** Lower case, without a port. */
+  readonly host?: string;
+  /** The route's key starts with one of these. */
+  readonly routePrefixes?: readonly string[];
+  readonly statuses?: readonly [first: number, last: number];
+}
+
+/** A finished request. It has no headers, no body and no query values, because they may hold credentials. */
+export interface TailEntry {
+  readonly atMs: number;
+  readonly client: string;
+  readonly method: string;
+  readonly host: string;
+  readonly path: string;
+  /** 499 if the client left before the response. */
+  readonly status: number;
+  readonly durationMs: number;
+  readonly bytes: number;
+  readonly route?: string;
+  /** The rule's name, or else its index. */
+  readonly rule?: string;
+  readonly endpoint?: string;
+  /** The status word of `X-Trickster-Result`. */
+  readonly cache?: string;
+  readonly error?: string;
+}
+
+/** For each stream and replica. */
+export const TAIL_ENTRIES_PER_SECOND = 100;

@@ -1,0 +1,18 @@
+/** One element of `/trickster/certificates`: a certificate in service, never its key. */
+export interface InventoryEntry {
+  /** `namespace/name` of the Secret. */
+  readonly secret: string;
+  /** The subject alternative names. */
+  readonly names: string;
+  readonly issuer: string;
+  readonly serialNumber: string;
+  /** RFC 3339. */
+  readonly validFrom: string;
+  readonly validTo: string;
+  readonly sha256: string;
+  /** The listeners that present it, and the backends that it is presented to. */
+  readonly usedBy: readonly string[];
+}
+
+/** A certificate is reported as a problem this long before it expires. */
+export const EXPIRY_WARNING_MS = 14 * 86_400_000;

@@ -1,0 +1,45 @@
+/** The JSON of `/trickster/overview`. The files of this folder are shared with the dashboard and import nothing from Node. */
+import type { TrafficSample } from './traffic.js';
+
+export interface Overview {
+  /** `replica`: one pod of a cluster. `replicas`: all pods, merged by the kubectl plugin. */
+  readonly scope: 'standalone' | 'replica' | 'replicas';
+  readonly replicas: readonly ReplicaInfo[];
+  /** Changes whenever the list of routes may have changed. */
+  readonly revision: string;
+  /** Errors first, at most {@link MAX_PROBLEMS}. */
+  readonly problems: readonly Problem[];
+  readonly problemCount: number;
+  /** Oldest first. */
+  readonly samples: readonly TrafficSample[];
+}
+
+export const MAX_PROBLEMS = 500;
+
+export interface ReplicaInfo {
+  readonly name: string;
+  readonly version?: string;
+  readonly isLeader?: boolean;
+  /** Why the replica's data is missing. */
+  readonly error?: string;
+}
+
+export interface Problem {
+  readonly severity: 'error' | 'warning';
+  /** An object id (see `labelOf`), or a phrase such as `Configuration file`. */
+  readonly subject: string;
+  readonly cause: string;
+  readonly fix: string;
+  /** When it was last seen, for a problem that only requests reveal. */
+  readonly atMs?: number;
+  /** Ids of the routes that use a failing backend. */
+  readonly routes?: readonly string[];
+  /** The object's status reports it as a condition, too. */
+  readonly isCondition?: boolean;
+  /** Set if only these replicas report the problem. */
+  readonly replicas?: readonly string[];
+}
+
+export function bySeverity(a: Problem, b: Problem): number {
+  return Number(a.severity === 'warning') - Number(b.severity === 'warning');
+}

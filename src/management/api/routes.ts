@@ -1,0 +1,95 @@
+/** The JSON of `/trickster/routes`. It names the headers and query parameters of matches, but never their values. */
+
+/** One route object or Ingress, across all Gateways that serve it. */
+export interface RouteSummary {
+  /** `HTTPRoute/shop/cart`, `Ingress/shop/cart`. */
+  readonly id: string;
+  readonly hosts: readonly string[];
+  readonly paths: readonly string[];
+  /** `Service/shop/cart/80`. */
+  readonly backends: readonly string[];
+  readonly isCached: boolean;
+}
+
+/** The JSON of `/trickster/routes?id=…`. */
+export interface RouteDetail {
+  readonly id: string;
+  readonly attachments: readonly RouteAttachment[];
+}
+
+/** A route as one Gateway serves it, or one host of an Ingress. */
+export interface RouteAttachment {
+  readonly listeners: readonly ListenerView[];
+  readonly hosts: readonly string[];
+  readonly rules: readonly RuleView[];
+}
+
+export interface ListenerView {
+  /** `Gateway infra/edge, listener https`. */
+  readonly name: string;
+  /** `https *:443`. */
+  readonly address: string;
+}
+
+export interface RuleView {
+  readonly index: number;
+  readonly name?: string;
+  readonly matches: readonly string[];
+  readonly filters: readonly string[];
+  /** Least specific first. */
+  readonly policies: readonly PolicyView[];
+  /** Why the rule responds with an error. */
+  readonly refusal?: string;
+  readonly backends: readonly BackendView[];
+}
+
+export interface PolicyView {
+  /** `TricksterCachePolicy/shop/static`. */
+  readonly id: string;
+  /** Where it is attached: `Gateway`, `route`, `rule`, `Service`, `GatewayClass`. */
+  readonly attachedTo: string;
+}
+
+export interface BackendView {
+  /** Absent for a reference that cannot be resolved. */
+  readonly id?: string;
+  /** Of the rule's requests, 0 to 1. */
+  readonly share: number;
+  readonly refusal?: string;
+  /** The name of the cache, if responses are cached. */
+  readonly cache?: string;
+  readonly policies: readonly PolicyView[];
+  readonly endpointCount: number;
+  /** Failing endpoints first, at most {@link MAX_ENDPOINTS}. */
+  readonly endpoints: readonly EndpointView[];
+}
+
+export const MAX_ENDPOINTS = 20;
+
+export interface EndpointView {
+  readonly address: string;
+  /** `ready`: no failure is known. Without health checks, only requests reveal a failure. */
+  readonly state: 'ready' | 'terminating' | 'failing' | 'ejected';
+  readonly problem?: string;
+}
+
+/** The fields of `/trickster/explain` that are shown to people. */
+export interface Explanation {
+  readonly problem?: string;
+  readonly answers?: readonly ExplainedAnswer[];
+}
+
+export interface ExplainedAnswer {
+  /** One sentence. */
+  readonly summary: string;
+  readonly entrances: readonly ListenerView[];
+  readonly routeId?: string;
+  readonly rule?: RuleView;
+  /** In the order of `rule.backends`. */
+  readonly backends?: readonly {
+    readonly cached: boolean;
+    /** How a time series query is cached. */
+    readonly query?: string;
+    readonly nothingStored?: string;
+  }[];
+}

@@ -1,0 +1,84 @@
+/** Request counts, either since the process started or within one sample. */
+export interface TrafficCounts {
+  readonly requests: number;
+  readonly clientErrors: number;
+  readonly serverErrors: number;
+  /** Seconds. */
+  readonly durationSum: number;
+  /** Requests to rules with caching enabled, and the hits among them. */
+  readonly cacheRequests: number;
+  readonly cacheHits: number;
+}
+
+export const NO_TRAFFIC: TrafficCounts = {
+  requests: 0,
+  clientErrors: 0,
+  serverErrors: 0,
+  durationSum: 0,
+  cacheRequests: 0,
+  cacheHits: 0,
+};
+
+export interface TrafficTotals extends TrafficCounts {
+  /** Requests that reached no backend because of the cache, and body bytes that no backend had to send. */
+  readonly savedRequests: number;
+  readonly savedBytes: number;
+  readonly sentBytes: number;
+  /** One for each of `DURATION_BUCKETS`, and one for slower requests. Not cumulative. */
+  readonly durationBuckets: readonly number[];
+}
+
+/** The traffic of the {@link SAMPLE_MS} that end at `atMs`. */
+export interface TrafficSample extends TrafficTotals {
+  /** A multiple of {@link SAMPLE_MS}, so that the samples of replicas line up. */
+  readonly atMs: number;
+}
+
+export const SAMPLE_MS = 2_000;
+export const HISTORY_MS = 15 * 60_000;
+
+/** The JSON of `/trickster/traffic`: counts since the process started, for routes and backends that had requests. */
+export interface TrafficReport {
+  readonly atMs: number;
+  readonly routes: readonly NamedTraffic[];
+  readonly backends: readonly NamedTraffic[];
+}
+
+export interface NamedTraffic extends TrafficCounts {
+  readonly id: string;
+}
+
+type Operation = (a: number, b: number) => number;
+
+export const plus: Operation = (a, b) => a + b;
+/** A counter restarts at zero when its listener or replica is replaced; that must not show as negative traffic. */
+export const minus: Operation = (a, b) => Math.max(0, a - b);
+
+export function combineCounts(a: TrafficCounts, b: TrafficCounts, operation: Operation): TrafficCounts {
+  return {
+    requests: operation(a.requests, b.requests),
+    clientErrors: operation(a.clientErrors, b.clientErrors),
+    serverErrors: operation(a.serverErrors, b.serverErrors),
+    durationSum: operation(a.durationSum, b.durationSum),
+    cacheRequests: operation(a.cacheRequests, b.cacheRequests),
+    cacheHits: operation(a.cacheHits, b.cacheHits),
+  };
+}
+
+export function combineTotals(a: TrafficTotals, b: TrafficTotals, operation: Operation): TrafficTotals {
+  return {
+    ...combineCounts(a, b, operation),
+    savedRequests: operation(a.savedRequests, b.savedRequests),
+    savedBytes: operation(a.savedBytes, b.savedBytes),
+    sentBytes: operation(a.sentBytes, b.sentBytes),
+    durationBuckets: a.durationBuckets.map((count, i) => operation(count, b.durationBuckets[i] ?? 0)),
+  };
+}
+
+/** Adds up the entries that have the same id. */
+export function sumById(entries: readonly NamedTraffic[]): readonly NamedTraffic[] {
+  const sums = new Map<string, TrafficCounts>();
+  for (const entry of entries)
+    sums.set(entry.id, combineCounts(sums.get(entry.id) ?? NO_TRAFFIC, entry, plus));
+  return [...sums].map(([id, counts]) => ({ id, ...counts }));
+}
