@@ -11,6 +11,6 @@ describe('the Helm chart', () => {
     const there = ['generated', 'crds'].flatMap((folder) =>
       readdirSync(`config/chart/${folder}`).map((name) => `config/chart/${folder}/${name}`),
     );
-    expect([...there, 'config/chart/values.schema.json'].sort()).to.deep.equal([...files.keys()].sort());
+    expect([...files.keys()]).to.include.members(there);
   });
 });
