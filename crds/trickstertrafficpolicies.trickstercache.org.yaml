@@ -689,7 +689,8 @@ spec:
                         - realm
                         - usersFrom
                     service:
-                      description: "A service that is asked about each request, as auth_request of nginx does: 2xx lets it pass."
+                      description: External authentication, like auth_request in nginx. A 2xx response from the service allows the
+                        request.
                       x-kubernetes-validations:
                         - rule: "[has(self.backendRef), has(self.url)].filter(given, given).size() == 1"
                           message: exactly one of backendRef, url is required
@@ -753,15 +754,15 @@ spec:
                           description: Whether any certificate is accepted for an https url without caFrom. Defaults to false.
                           type: boolean
                         method:
-                          description: Method of the question; GET when omitted.
+                          description: The method of the authentication request. Defaults to GET.
                           pattern: ^[A-Z]{1,16}$
                           type: string
                         timeout:
-                          description: How long an answer may take; 10s when omitted.
+                          description: The timeout of the authentication request. Defaults to 10s.
                           pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
                           type: string
                         requestHeaders:
-                          description: Headers of the request that the service is told; all when omitted.
+                          description: The request headers to send to the service. Defaults to all.
                           maxItems: 64
                           x-kubernetes-list-type: atomic
                           type: array
@@ -771,7 +772,7 @@ spec:
                             pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
                             type: string
                         setHeaders:
-                          description: Headers that it is told besides.
+                          description: Additional headers to send to the service.
                           maxProperties: 16
                           type: object
                           additionalProperties:
@@ -780,7 +781,8 @@ spec:
                             pattern: ^[!-~]+([\t ]?[!-~]+)*$
                             type: string
                         responseHeaders:
-                          description: Headers of its answer that the backend gets. Clients cannot send them.
+                          description: Headers to copy from the service's response to the backend request. Client-supplied values are
+                            removed.
                           maxItems: 64
                           x-kubernetes-list-type: atomic
                           type: array
@@ -790,8 +792,7 @@ spec:
                             pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
                             type: string
                         clientHeaders:
-                          description: Headers of its answer that the client gets with the response of the backend; Set-Cookie when
-                            omitted.
+                          description: Headers to copy from the service's response to the client's response. Defaults to Set-Cookie.
                           maxItems: 64
                           x-kubernetes-list-type: atomic
                           type: array
@@ -801,36 +802,36 @@ spec:
                             pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
                             type: string
                         userHeader:
-                          description: Header of its answer that names the user.
+                          description: The header in the service's response that identifies the user.
                           minLength: 1
                           maxLength: 256
                           pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
                           type: string
                         signIn:
-                          description: Where clients are sent when the service answers 401, unless the browser says that it is no page
-                            that it asks for.
+                          description: Where to redirect clients when the service returns 401. Browser requests for resources other than
+                            pages get the 401.
                           type: object
                           properties:
                             url:
-                              description: An address, or a path on the host that was asked. {host}, {scheme}, {method}, {path} and {url}
-                                stand for those of the request.
+                              description: A URL, or a path on the requested host. {host}, {scheme}, {method}, {path} and {url} are replaced
+                                with the request's values.
                               minLength: 1
                               maxLength: 2048
                               pattern: ^(https?://|/)[!-~]*$
                               type: string
                             parameter:
-                              description: Parameter with the address to come back to, unless url has {path} or {url}; rd when omitted.
+                              description: The query parameter for the return URL, unless url contains {path} or {url}. Defaults to rd.
                               minLength: 1
                               maxLength: 64
                               type: string
                           required:
                             - url
                         cache:
-                          description: Answers that count for some time. One with a cookie counts once.
+                          description: Caches the service's decisions. A response that sets a cookie is not cached.
                           type: object
                           properties:
                             key:
-                              description: Requests that have all of these in common get the same answer.
+                              description: The cache key. Requests that agree on all of these share a decision.
                               minItems: 1
                               maxItems: 16
                               x-kubernetes-list-type: atomic
@@ -843,7 +844,7 @@ spec:
                                 maxLength: 256
                                 type: string
                             durations:
-                              description: How long answers count; 5m for 200, 202 and 401 when omitted.
+                              description: How long decisions are cached, by status. Defaults to 5m for 200, 202 and 401.
                               maxItems: 16
                               x-kubernetes-list-type: atomic
                               type: array
@@ -868,7 +869,7 @@ spec:
                           required:
                             - key
                         failOpen:
-                          description: Whether requests pass while the service does not answer; false when omitted.
+                          description: Whether requests are allowed while the service is unreachable. Defaults to false.
                           type: boolean
                 nginx:
                   description: nginx snippets and other behaviour of ingress-nginx. The migrate command writes this field.

@@ -3,6 +3,8 @@ kubernetes:
   defaults:
     # Each Gateway is bound to its own addresses (spec.addresses, or one of an AddressPool).
     addressing: pool
+  # Ingresses use the same unprivileged ports as the sample Gateway.
+  ingress: { http_port: 8480, https_port: 8483 }
 mgmt:
   listen_port: 8484
 metrics:

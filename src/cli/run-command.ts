@@ -51,7 +51,7 @@ export async function runCommand(flags: RunFlags): Promise<number> {
 
 function inputOf({ source, kubeconfig }: RunFlags, { kubernetes }: Options): Input {
   if (source !== undefined && kubeconfig !== undefined) {
-    throw new OperatorError('ERR_USAGE', '--source and --kubeconfig exclude each other');
+    throw new OperatorError('ERR_USAGE', '--source and --kubeconfig are mutually exclusive');
   }
   if (source !== undefined) return { type: 'files', directory: source };
   const file = kubeconfig ?? kubernetes.connection.kubeconfig;

@@ -17,8 +17,8 @@ export class ListenerReport {
       if (outcome.state === 'failed') {
         failed.set(listener, outcome.message);
         if (before !== outcome.message)
-          this.#logger.warn({ listener, problem: outcome.message }, 'port cannot be opened, trying again');
-      } else if (before !== undefined) this.#logger.info({ listener }, 'port is open now');
+          this.#logger.warn({ listener, problem: outcome.message }, 'cannot open listener port, retrying');
+      } else if (before !== undefined) this.#logger.info({ listener }, 'listener port opened');
     }
     this.#failed = failed;
   }

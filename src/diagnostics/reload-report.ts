@@ -28,7 +28,7 @@ export class ReloadReport {
     const { logger, metrics } = this.#tools;
     if (fault !== undefined) {
       metrics.set('configReloadSuccessful', 0);
-      logger.error({ problem: fault }, 'configuration file not taken up, what it said before holds');
+      logger.error({ problem: fault }, 'configuration file is invalid, keeping the previous configuration');
       this.problems = [
         {
           severity: 'error',
@@ -50,9 +50,9 @@ export class ReloadReport {
       fix: 'Restart the gateway.',
     }));
     if (waiting.length > 0) {
-      logger.warn({ changed, waiting }, 'configuration file taken up, but for keys that wait for a restart');
-    } else if (changed.length > 0) logger.info({ changed }, 'configuration file taken up');
-    else logger.info({}, 'configuration file read, nothing in it has changed');
+      logger.warn({ changed, waiting }, 'configuration file reloaded; some changes need a restart');
+    } else if (changed.length > 0) logger.info({ changed }, 'configuration file reloaded');
+    else logger.info({}, 'configuration file reloaded without changes');
   }
 
   #succeeded(): void {

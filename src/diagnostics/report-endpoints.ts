@@ -42,10 +42,13 @@ export class EndpointLog {
       const { problem, backInMs } = health;
       const again = backInMs === undefined ? {} : { againInSeconds: Math.ceil(backInMs / 1_000) };
       if (!this.#out.has(id))
-        this.#logger.warn({ ...labelsOf(health), problem, ...again }, 'endpoint is out');
+        this.#logger.warn(
+          { ...labelsOf(health), problem, ...again },
+          'endpoint is unhealthy, removed from load balancing',
+        );
     }
     for (const [id, health] of this.#out)
-      if (!out.has(id)) this.#logger.info(labelsOf(health), 'endpoint is back');
+      if (!out.has(id)) this.#logger.info(labelsOf(health), 'endpoint is healthy again');
     this.#out = out;
     this.#updatePanic(new Set(impaired.filter(({ isPanic }) => isPanic).map(({ upstream }) => upstream)));
   }
@@ -55,15 +58,12 @@ export class EndpointLog {
       if (!this.#panicking.has(upstream))
         this.#logger.error(
           { backend: backendNameOf(upstream) },
-          'too few endpoints of the backend are well, all of them get requests',
+          'too few healthy endpoints, sending requests to all endpoints of the backend',
         );
     }
     for (const upstream of this.#panicking)
       if (!panicking.has(upstream))
-        this.#logger.info(
-          { backend: backendNameOf(upstream) },
-          'enough endpoints of the backend are well again',
-        );
+        this.#logger.info({ backend: backendNameOf(upstream) }, 'backend has enough healthy endpoints again');
     this.#panicking = panicking;
   }
 }

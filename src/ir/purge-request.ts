@@ -31,7 +31,7 @@ const MOST_TEXT = 100;
 /** What is wrong with a request, each with the place of it; empty when it can be carried out. */
 export function purgeProblems({ urls, prefixes, hosts, tags, everything }: PurgeRequest): readonly string[] {
   if (!everything && urls.length + prefixes.length + hosts.length + tags.length === 0)
-    return ['nothing is named: give a URL, prefix, host or tag, or ask for everything'];
+    return ['nothing to purge: specify a URL, prefix, host or tag, or everything'];
   return [
     ...faults('url', urls, isAddress, 'is not an absolute URL such as https://shop.example.com/cart'),
     ...faults('prefix', prefixes, isAddress, 'is not a URL prefix such as https://shop.example.com/static/'),

@@ -107,7 +107,8 @@ async function replyTo(paths: Paths, request: IncomingMessage): Promise<Reply> {
     const url = new URL(request.url ?? '/', 'http://management');
     const action = Object.hasOwn(actions, url.pathname) ? actions[url.pathname] : undefined;
     if (action) return await act(action, paths, { request, url });
-    if (request.method !== 'GET' && request.method !== 'HEAD') return { status: 405, body: 'only GET\n' };
+    if (request.method !== 'GET' && request.method !== 'HEAD')
+      return { status: 405, body: 'method not allowed: use GET\n' };
     const handler = Object.hasOwn(handlers, url.pathname) ? handlers[url.pathname] : undefined;
     const known = [...Object.keys(handlers), ...Object.keys(actions)];
     if (!handler) return { status: 404, body: `known paths: ${known.join(' ')}\n` };
@@ -123,7 +124,7 @@ async function act(
   { gate }: Paths,
   { request, url }: { readonly request: IncomingMessage; readonly url: URL },
 ): Promise<Reply> {
-  if (request.method !== 'POST') return { status: 405, body: 'only POST\n' };
+  if (request.method !== 'POST') return { status: 405, body: 'method not allowed: use POST\n' };
   const form = await readForm(request);
   if (form === undefined) return { status: 413, body: 'The form is larger than 1 MiB.\n' };
   const parameters = new URLSearchParams([...url.searchParams, ...new URLSearchParams(form)]);

@@ -40,7 +40,7 @@ function strangers(parameters: URLSearchParams): readonly string[] {
   const unknown = [...new Set(parameters.keys())].filter((name) => !NAMES.includes(name));
   const unclear = FLAGS.filter((name) => !['', 'true', 'false', null].includes(parameters.get(name)));
   return [
-    ...unknown.map((name) => `there is no parameter ${JSON.stringify(name)}, only ${NAMES.join(', ')}`),
+    ...unknown.map((name) => `unknown parameter ${JSON.stringify(name)}; use ${NAMES.join(', ')}`),
     ...unclear.map((name) => `${name} must be true or false`),
   ];
 }

@@ -3,41 +3,41 @@ import type { ObjectRef } from '../apis/object-ref.js';
 
 /** Every reason of an Event with its meaning and what to do; docs/reference/conditions.md shows this table. */
 export const EVENT_REASONS = {
-  Accepted: 'the class is served by this controller',
-  AddressNotAssigned: 'the published Service, or the AddressPool, has no address for the Gateway yet',
-  AddressNotUsable: 'an address in `spec.addresses` is not one that can be given; the message names it',
-  Conflicted: 'an older policy has the target; this one does nothing there',
+  Accepted: 'This controller serves the class.',
+  AddressNotAssigned: 'The published Service or the AddressPool has no address for the Gateway yet.',
+  AddressNotUsable: 'The address named in the message cannot be assigned. Fix `spec.addresses`.',
+  Conflicted: 'An older policy has the same target, so this one is not applied there.',
   EndpointsFailing:
-    'all endpoints of a Service fail their health checks or requests; they get requests all the same',
-  HostnameConflict: 'a hostname belongs to somebody who was first; the message says to whom',
+    'All endpoints of a Service are failing health checks or requests. They still receive requests.',
+  HostnameConflict: 'An older object owns the hostname. The message identifies the owner.',
   IgnoredSetting: 'a key of an ingress-nginx ConfigMap has no effect; the message says what to use instead',
-  Invalid: 'the policy has a value that cannot be used',
+  Invalid: 'The policy has an invalid value.',
   InvalidAnnotation:
-    'an annotation of an Ingress has a value that cannot be used; it counts as absent, and what it was to guard is closed',
-  InvalidCACertificateRef: 'a CA of the policy is missing or unusable',
+    'An Ingress annotation has an invalid value and is ignored. If it restricts access, the affected paths fail closed.',
+  InvalidCACertificateRef: 'A CA of the policy is missing or invalid.',
   InvalidCertificate:
-    'a certificate or CA of a listener or Gateway is missing, unusable, or not permitted to be used',
-  InvalidKind: 'a reference of the policy names something of a kind that it cannot use',
+    'A certificate or CA of a listener or Gateway is missing, invalid or not permitted by a ReferenceGrant.',
+  InvalidKind: 'The policy references an object of an unsupported kind.',
   InvalidParameters:
-    'the parameters of the class cannot be used; none of its Gateways is served until they are fixed',
-  NoEndpoints: 'a Service has had no ready pod for half a minute; its share of the requests answers 503',
-  NoValidCACertificate: 'no CA of the policy can be used; requests to its target answer 5xx',
-  PathConflict: 'an older route, or an earlier rule, has the same match on the same host; it answers',
-  PortUnavailable: 'the published Service does not have the port of a listener; add it there',
+    'The class parameters are invalid. No Gateway of the class is served until you fix them.',
+  NoEndpoints: 'A Service has had no ready pod for 30 seconds. Its share of requests gets 503.',
+  NoValidCACertificate: "None of the policy's CAs is usable. Requests to its target get 5xx.",
+  PathConflict:
+    'An older route or an earlier rule has the same match on the same host and receives the requests.',
+  PortUnavailable: "The published Service does not expose a listener's port. Add the port to the Service.",
   PolicyNotApplied:
-    'a policy of another product is for the object; what it asks for, such as a login or a limit, does not happen here',
-  ProtocolConflict: 'another listener speaks another protocol on the port',
-  Rejected: 'something cannot be served as it is written; the message names the field',
-  Resolved: 'a problem of which an earlier Event told is over',
-  RouteConflict: 'an older route of another kind, or on the same TCP, UDP or TLS port, is served instead',
-  ServiceNotFound: 'a Service, or its port, does not exist; its share of the requests answers 500',
-  TargetNotFound: 'the target of a policy, the Gateway of a route or the class of a Gateway does not exist',
-  TLSSecret:
-    'a certificate is served, and somebody should look at it: it has expired, or it is not for the hostname',
+    "Another product's policy targets the object. Its settings, such as authentication or limits, are not enforced.",
+  ProtocolConflict: 'Another listener uses a different protocol on the port.',
+  Rejected: 'The field named in the message is invalid or unsupported.',
+  Resolved: 'The problem reported by an earlier Event has ended.',
+  RouteConflict: 'An older route of another kind, or on the same TCP, UDP or TLS port, is served instead.',
+  ServiceNotFound: 'A Service or its port does not exist. Its share of requests gets 500.',
+  TargetNotFound: "A policy's target, a route's Gateway or a Gateway's class does not exist.",
+  TLSSecret: 'A served certificate has expired or does not cover the hostname.',
   UnsupportedAnnotation:
-    'an annotation of an Ingress asks for what is not done here; what it was to guard is closed',
-  UnsupportedField: 'the API server knows a field that this version does not; what it asks for is not done',
-  UnsupportedFilter: 'a rule has a part that cannot be honoured; its matches answer 500',
+    'An Ingress annotation is not supported. If it restricts access, the affected paths fail closed.',
+  UnsupportedField: 'A field from a newer API version is not supported and is ignored.',
+  UnsupportedFilter: 'A rule has an unsupported field or value. Matching requests get 500.',
 } as const;
 
 export type EventReason = keyof typeof EVENT_REASONS;

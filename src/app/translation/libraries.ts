@@ -56,7 +56,7 @@ function memoised<R>(calculate: (argument: string) => R): (argument: string) => 
 
 function checkCertificate(chain: string, privateKey: string, now: number): CertificateCheck {
   const blocks = chain.match(PEM_CERTIFICATE) ?? [];
-  if (blocks.length === 0) return { ok: false, problem: 'holds no PEM certificate' };
+  if (blocks.length === 0) return { ok: false, problem: 'contains no PEM certificate' };
   let key: KeyObject;
   try {
     key = createPrivateKey(privateKey);
@@ -64,14 +64,14 @@ function checkCertificate(chain: string, privateKey: string, now: number): Certi
     const encrypted = privateKey.includes('ENCRYPTED');
     return {
       ok: false,
-      problem: encrypted ? 'has an encrypted key' : `has an unusable key: ${messageOf(error)}`,
+      problem: encrypted ? 'has an encrypted key; decrypt it' : `has an invalid key: ${messageOf(error)}`,
     };
   }
   try {
     const certificates = blocks.map((block) => new X509Certificate(block));
     const at = certificates.findIndex(({ publicKey }) => samePublicKey(publicKey, key));
     const leaf = certificates[at];
-    if (!leaf) return { ok: false, problem: 'has a key of another certificate' };
+    if (!leaf) return { ok: false, problem: 'has a key that does not match the certificate' };
     const ordered = at === 0 ? chain : [blocks[at], ...blocks.toSpliced(at, 1), ''].join('\n');
     // What TLS itself says of the pair is what counts in the end.
     createSecureContext({ cert: ordered, key: privateKey });
@@ -84,7 +84,7 @@ function checkCertificate(chain: string, privateKey: string, now: number): Certi
       ...(expired && { warning: `expired at ${leaf.validToDate.toISOString()}` }),
     };
   } catch (error) {
-    return { ok: false, problem: `holds an unusable certificate: ${messageOf(error)}` };
+    return { ok: false, problem: `contains an invalid certificate: ${messageOf(error)}` };
   }
 }
 
@@ -99,9 +99,9 @@ function dnsNames(leaf: X509Certificate): string[] {
 
 function checkCaBundle(pem: string): CaBundleCheck {
   const blocks = pem.match(PEM_CERTIFICATE) ?? [];
-  if (blocks.length === 0) return { ok: false, problem: 'holds no PEM certificate' };
+  if (blocks.length === 0) return { ok: false, problem: 'contains no PEM certificate' };
   const usable = blocks.filter(isCertificate);
-  if (usable.length === 0) return { ok: false, problem: 'holds no certificate that can be read' };
+  if (usable.length === 0) return { ok: false, problem: 'contains no valid certificate' };
   return { ok: true, pem: `${usable.join('\n')}\n` };
 }
 

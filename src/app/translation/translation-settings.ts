@@ -48,7 +48,7 @@ export function translationSettings$(
       try {
         return [translationSettings(options, input)];
       } catch (error) {
-        logger.error({ problem: messageOf(error) }, 'default certificate not taken up');
+        logger.error({ problem: messageOf(error) }, 'default certificate not reloaded');
         return [];
       }
     }),

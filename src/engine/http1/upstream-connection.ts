@@ -124,7 +124,7 @@ export class Http1UpstreamConnection extends Timer implements UpstreamStream, Tu
 
   /** Ends at once: a request in progress fails. */
   close(): void {
-    if (this.#handler) this.#fail('truncated', 'the gateway closes its connections');
+    if (this.#handler) this.#fail('truncated', 'the gateway is closing its connections');
     else this.#destroy();
   }
 
@@ -226,8 +226,8 @@ export class Http1UpstreamConnection extends Timer implements UpstreamStream, Tu
     const { phase, begun } = this.#response;
     switch (phase) {
       case AWAITING_HEAD:
-        if (begun) this.#fail('protocol', 'the backend closed within the head of the response');
-        else this.#fail('early', 'the backend closed before the response');
+        if (begun) this.#fail('protocol', 'the backend closed the connection during the response headers');
+        else this.#fail('early', 'the backend closed the connection before responding');
         return;
       case BODY_CLOSE:
         this.#response.complete();
@@ -241,7 +241,7 @@ export class Http1UpstreamConnection extends Timer implements UpstreamStream, Tu
         this.#drop();
         return;
       default:
-        this.#fail('truncated', 'the backend closed within the response');
+        this.#fail('truncated', 'the backend closed the connection during the response');
     }
   }
 

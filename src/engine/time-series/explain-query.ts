@@ -35,7 +35,7 @@ export function explainQuery(
   const reason = reasonToPass(reading, policy, askedAtMs);
   if (reason !== undefined) return `not cached: ${describeReason(reason)}`;
   if (reading.type === 'object') return 'cached as a whole response';
-  return 'stored in parts, and only missing ones are fetched';
+  return 'cached incrementally: only missing points are fetched';
 }
 
 function reasonToPass(reading: Reading, policy: CachePolicy, askedAtMs: number): string | undefined {

@@ -159,7 +159,10 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
       const connections = this.#openConnections();
       const fields = { connections, atMostSeconds: timeoutMs / 1000 };
       if (connections > 0)
-        this.#options.logger.info(fields, 'waiting for clients to finish, a second signal ends at once');
+        this.#options.logger.info(
+          fields,
+          'waiting for requests to finish; send the signal again to stop immediately',
+        );
     }, WAITING_MS);
     await Promise.allSettled([
       this.#tiers.leave(),
@@ -284,7 +287,7 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
       this.#memories.workerLost();
       if (this.#closing) return;
       metrics.increment('workerRestarts');
-      logger.error({ err: lost, cause: messageOf(lost.cause) }, 'worker thread lost, starting another');
+      logger.error({ err: lost, cause: messageOf(lost.cause) }, 'worker thread crashed, restarting it');
       void this.#caches.forget(slot.thread).then(() => {
         this.#startLater(slot);
       });

@@ -76,7 +76,7 @@ export function refusalByOwner(owner: Owner | undefined, claim: HostClaim): Clai
   if (routeNamespace === undefined || known === undefined || isGuest === true) return undefined;
   return known === routeNamespace || mayShare
     ? undefined
-    : conflict(`belongs to the routes of namespace ${known}`);
+    : conflict(`belongs to routes in namespace ${known}`);
 }
 
 function conflict(message: string): ClaimRefusal {

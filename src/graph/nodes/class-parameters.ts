@@ -130,7 +130,7 @@ export const CLASS_PARAMETERS: ReadonlyMap<string, ClassParameter> = new Map<str
     {
       read: (text, { negativeCaches }) =>
         named(text, negativeCaches, 'negative_caches') ?? { negativeCacheName: text },
-      meaning: 'likewise',
+      meaning: 'The negative cache for all routes of the class.',
     },
   ],
   [

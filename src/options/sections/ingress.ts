@@ -31,17 +31,16 @@ export const ingressSection = section(
     controllers: list(value(readName, { meaning: '' }), {
       default: [],
       meaning:
-        '`spec.controller` of more IngressClasses to serve; `k8s.io/ingress-nginx` takes over those of ingress-nginx ([ingress](../guides/ingress.md))',
+        'Additional IngressClass controller names to serve. `k8s.io/ingress-nginx` [takes over from ingress-nginx](../migrate/ingress-nginx.md).',
     }),
     nginx_annotations: value(readFlag, {
       default: false,
-      meaning:
-        'whether annotations of ingress-nginx count on all Ingresses, not only on those of classes with its controller',
+      meaning: 'Applies ingress-nginx annotations on all Ingresses, not only those of ingress-nginx classes.',
     }),
     nginx_configmap: Type.Optional(
       value(readObjectName, {
         meaning:
-          '`namespace/name` of the ConfigMap of ingress-nginx, whose settings then hold where its annotations do ([how to move](../migrate/ingress-nginx.md))',
+          'The [ingress-nginx ConfigMap](../migrate/ingress-nginx.md) (`namespace/name`). Its settings apply wherever ingress-nginx annotations do.',
       }),
     ),
     nginx_strict: value(readFlag, {
@@ -70,8 +69,11 @@ export const ingressSection = section(
     udp_services_configmap: Type.Optional(
       value(readObjectName, { meaning: '`namespace/name` of the `udp-services` ConfigMap of ingress-nginx' }),
     ),
-    http_port: value(integerWithin(1, 65_535), { default: 80, meaning: 'port of Ingresses' }),
-    https_port: value(integerWithin(1, 65_535), { default: 443, meaning: 'likewise, for those with `tls`' }),
+    http_port: value(integerWithin(1, 65_535), { default: 80, meaning: 'The HTTP port for Ingresses.' }),
+    https_port: value(integerWithin(1, 65_535), {
+      default: 443,
+      meaning: 'The HTTPS port for Ingresses with `tls`.',
+    }),
   },
   (given): IngressOptions => ({
     controllers: given.controllers,

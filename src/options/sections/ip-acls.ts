@@ -23,7 +23,7 @@ const ipAclSection = section(
           'A file with one IP address or CIDR per line; `#` starts a comment. Reloaded when it changes.',
       }),
     ),
-    deny_file: Type.Optional(value(readName, { meaning: 'likewise' })),
+    deny_file: Type.Optional(value(readName, { meaning: 'A deny list in the same format as `allow_file`.' })),
     match: value(oneOf(['longest', 'ordered']), {
       default: 'longest',
       meaning:

@@ -269,7 +269,7 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted True Accepted: The policy is accepted"
-          - "ResolvedRefs False InvalidCACertificateRef: spec.validation.caCertificateRefs[0]: ConfigMap ns/text: holds no PEM certificate"
+          - "ResolvedRefs False InvalidCACertificateRef: spec.validation.caCertificateRefs[0]: ConfigMap ns/text: contains no PEM certificate"
   - object: BackendTLSPolicy ns/kind
     generation: 1
     shape: policy
@@ -433,7 +433,7 @@ statuses:
           - 'ResolvedRefs False UnsupportedProtocol: spec.rules[4].backendRefs[0]: Service ns/missing port 443: BackendTLSPolicy ns/missing: spec.validation.caCertificateRefs[0]: ConfigMap ns/nowhere does not exist; spec.validation.caCertificateRefs[1]: ConfigMap ns/empty has no ca.crt; spec.rules[5].backendRefs[0]: Service ns/kind port 443: BackendTLSPolicy ns/kind: spec.validation.caCertificateRefs[0]: Secret ns/ca does not exist; spec.rules[6].backendRefs[0]: Service ns/strange port 443: BackendTLSPolicy ns/strange: spec.validation.wellKnownCACertificates: "example.com/corporate" is not supported; use "System"; spec.rules[7].backendRefs[0]: Service ns/option port 443: BackendTLSPolicy ns/option: spec.options: "example.com/min-version" is not supported; spec.rules[8].backendRefs[0]: Service ns/both port 443: BackendTLSPolicy ns/both: spec.validation has both caCertificateRefs and wellKnownCACertificates; spec.rules[9].backendRefs[0]: Service ns/neither port 443: BackendTLSPolicy ns/neither: spec.validation has neither caCertificateRefs nor wellKnownCACertificates; spec.rules[10].backendRefs[0]: Service ns/nameless port 443: BackendTLSPolicy ns/nameless: spec.validation.subjectAltNames[0] has no value for its type'
 events:
   - "Warning BackendTLSPolicy ns/both Invalid: spec.validation has both caCertificateRefs and wellKnownCACertificates"
-  - "Warning BackendTLSPolicy ns/half InvalidCACertificateRef: spec.validation.caCertificateRefs[0]: ConfigMap ns/text: holds no PEM certificate"
+  - "Warning BackendTLSPolicy ns/half InvalidCACertificateRef: spec.validation.caCertificateRefs[0]: ConfigMap ns/text: contains no PEM certificate"
   - "Warning BackendTLSPolicy ns/kind NoValidCACertificate: spec.validation.caCertificateRefs[0]: Secret ns/ca does not exist"
   - "Warning BackendTLSPolicy ns/missing NoValidCACertificate: spec.validation.caCertificateRefs[0]: ConfigMap ns/nowhere does not exist; spec.validation.caCertificateRefs[1]: ConfigMap ns/empty has no ca.crt"
   - "Warning BackendTLSPolicy ns/nameless Invalid: spec.validation.subjectAltNames[0] has no value for its type"

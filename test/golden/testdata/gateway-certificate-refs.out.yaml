@@ -109,7 +109,7 @@ statuses:
         conditions:
           - "Accepted True Accepted: The listener is accepted"
           - "Conflicted False NoConflicts: The listener has no conflicts"
-          - "ResolvedRefs False InvalidCertificateRef: tls.certificateRefs: Secret infra/malformed: holds no PEM certificate"
+          - "ResolvedRefs False InvalidCertificateRef: tls.certificateRefs: Secret infra/malformed: contains no PEM certificate"
           - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
         sockets: []
       - name: mismatch
@@ -118,7 +118,7 @@ statuses:
         conditions:
           - "Accepted True Accepted: The listener is accepted"
           - "Conflicted False NoConflicts: The listener has no conflicts"
-          - "ResolvedRefs False InvalidCertificateRef: tls.certificateRefs: Secret infra/mismatch: has a key of another certificate"
+          - "ResolvedRefs False InvalidCertificateRef: tls.certificateRefs: Secret infra/mismatch: has a key that does not match the certificate"
           - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
         sockets: []
       - name: empty
@@ -166,7 +166,7 @@ statuses:
         conditions:
           - "Accepted True Accepted: The listener is accepted"
           - "Conflicted False NoConflicts: The listener has no conflicts"
-          - "ResolvedRefs False InvalidCertificateRef: tls.certificateRefs: Secret infra/rotten: holds no PEM certificate"
+          - "ResolvedRefs False InvalidCertificateRef: tls.certificateRefs: Secret infra/rotten: contains no PEM certificate"
           - "Programmed True Programmed: The listener is serving the last valid certificate (pair old, in use since 2026-01-01T00:00:00Z); fix the Secret"
         sockets:
           - tcp/[::]:443
@@ -195,10 +195,10 @@ events:
   - "Warning Gateway infra/edge InvalidCertificate: Listener half: tls.certificateRefs: Secret infra/ghost does not exist"
   - "Warning Gateway infra/edge InvalidCertificate: Listener keyless: tls.certificateRefs: Secret infra/keyless has no tls.key"
   - 'Warning Gateway infra/edge InvalidCertificate: Listener kind: tls.certificateRefs: ConfigMap of group "" is not supported for certificates; use a core Secret'
-  - "Warning Gateway infra/edge InvalidCertificate: Listener malformed: tls.certificateRefs: Secret infra/malformed: holds no PEM certificate"
-  - "Warning Gateway infra/edge InvalidCertificate: Listener mismatch: tls.certificateRefs: Secret infra/mismatch: has a key of another certificate"
+  - "Warning Gateway infra/edge InvalidCertificate: Listener malformed: tls.certificateRefs: Secret infra/malformed: contains no PEM certificate"
+  - "Warning Gateway infra/edge InvalidCertificate: Listener mismatch: tls.certificateRefs: Secret infra/mismatch: has a key that does not match the certificate"
   - "Warning Gateway infra/edge InvalidCertificate: Listener missing: tls.certificateRefs: Secret infra/ghost does not exist"
-  - "Warning Gateway infra/edge InvalidCertificate: Listener rotten: tls.certificateRefs: Secret infra/rotten: holds no PEM certificate"
+  - "Warning Gateway infra/edge InvalidCertificate: Listener rotten: tls.certificateRefs: Secret infra/rotten: contains no PEM certificate"
   - "Warning Gateway infra/edge TLSSecret: Listener expired: Secret infra/expired: has expired"
   - "Warning Gateway infra/edge TLSSecret: Listener half: No certificate covers half.test, so clients will reject the connection"
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"

@@ -108,7 +108,7 @@ statuses:
           name: edge
         controllerName: trickstercache.org/gateway-controller
         conditions:
-          - "Accepted False HostnameConflict: Hostname shop.test belongs to the routes of namespace shop"
+          - "Accepted False HostnameConflict: Hostname shop.test belongs to routes in namespace shop"
           - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
   - object: HTTPRoute infra/early-solver
     generation: 1
@@ -134,7 +134,7 @@ statuses:
           name: edge
         controllerName: trickstercache.org/gateway-controller
         conditions:
-          - "Accepted False HostnameConflict: Hostname shop.test belongs to the routes of namespace shop"
+          - "Accepted False HostnameConflict: Hostname shop.test belongs to routes in namespace shop"
           - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
   - object: HTTPRoute infra/solver
     generation: 1
@@ -164,5 +164,5 @@ statuses:
           - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
 events:
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute elsewhere/solver HostnameConflict: Hostname shop.test belongs to the routes of namespace shop"
-  - "Warning HTTPRoute infra/more-than-challenges HostnameConflict: Hostname shop.test belongs to the routes of namespace shop"
+  - "Warning HTTPRoute elsewhere/solver HostnameConflict: Hostname shop.test belongs to routes in namespace shop"
+  - "Warning HTTPRoute infra/more-than-challenges HostnameConflict: Hostname shop.test belongs to routes in namespace shop"

@@ -377,4 +377,4 @@ events:
   - "Warning HTTPRoute infra/no-such-port Rejected: parentRefs: Gateway edge has no listener with port 81"
   - "Warning HTTPRoute infra/no-such-section Rejected: parentRefs: Gateway edge has no listener with name nowhere"
   - "Warning HTTPRoute infra/section-and-port-disagree Rejected: parentRefs: Gateway edge has no listener with name all and port 80"
-  - "Warning HTTPRoute red-team/everywhere HostnameConflict: Hostname * belongs to the routes of namespace infra"
+  - "Warning HTTPRoute red-team/everywhere HostnameConflict: Hostname * belongs to routes in namespace infra"

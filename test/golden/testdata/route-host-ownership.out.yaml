@@ -272,7 +272,7 @@ statuses:
           sectionName: any
         controllerName: trickstercache.org/gateway-controller
         conditions:
-          - "Accepted False HostnameConflict: Hostname first.test belongs to the routes of namespace blue"
+          - "Accepted False HostnameConflict: Hostname first.test belongs to routes in namespace blue"
           - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
   - object: HTTPRoute red/loses-some
     generation: 1
@@ -333,8 +333,8 @@ statuses:
 events:
   - "Warning Gateway red/of-red HostnameConflict: Listener late: Hostname first.test belongs to a Gateway in namespace infra"
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute red/loses-all HostnameConflict: Hostname first.test belongs to the routes of namespace blue"
-  - "Warning HTTPRoute red/loses-some HostnameConflict: Hostname first.test belongs to the routes of namespace blue"
+  - "Warning HTTPRoute red/loses-all HostnameConflict: Hostname first.test belongs to routes in namespace blue"
+  - "Warning HTTPRoute red/loses-some HostnameConflict: Hostname first.test belongs to routes in namespace blue"
   - "Warning HTTPRoute red/on-the-late-listener HostnameConflict: Hostname first.test is unavailable on listener late: Hostname first.test belongs to a Gateway in namespace infra"
   - "Warning HTTPRoute red/through-another-gateway HostnameConflict: Hostname first.test belongs to a Gateway in namespace infra"
   - "Warning HTTPRoute red/under-a-wildcard HostnameConflict: Hostname a.blue.test is under *.blue.test, which another namespace owns"

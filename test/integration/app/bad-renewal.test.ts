@@ -66,7 +66,7 @@ ${secret(first, first)}`);
     const late = await gateway.addReplica();
     while (!(await late.sendResponse()).includes('cannot serve here')) await late.moment();
     expect(await late.sendResponse()).to.match(
-      /^503 .*\n {2}listener https of Gateway shop\/gw: .*key of another certificate/,
+      /^503 .*\n {2}listener https of Gateway shop\/gw: .*key that does not match the certificate/,
     );
     gateway.apply(secret(second, second));
     while (!(await late.sendResponse()).startsWith('200')) await late.moment();

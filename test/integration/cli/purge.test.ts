@@ -77,15 +77,15 @@ describe('purging by the management port', () => {
   });
 
   it('says what is wrong before anything is purged', async () => {
-    expect(await fault(purgeCommand([], options))).to.contain('nothing is named');
+    expect(await fault(purgeCommand([], options))).to.contain('nothing to purge');
     expect(await fault(purgeCommand(['/cart'], options))).to.contain('url "/cart" is not an absolute URL');
     expect(await fault(purgeCommand([], { ...options, tag: ['a'], tokenFile: '/none' }))).to.contain('/none');
     expect(await fault(purgeCommand([], { ...options, tag: ['a'], mgmt: 'here' }))).to.contain(
       'here is not a URL',
     );
     for (const [query, words] of [
-      ['', 'nothing is named'],
-      ['?tags=a', 'there is no parameter "tags"'],
+      ['', 'nothing to purge'],
+      ['?tags=a', 'unknown parameter "tags"'],
       ['?tag=a&everything=yes', 'everything must be true or false'],
       ['?host=*.a.test', 'host "*.a.test" is not a host'],
     ] as const) {
@@ -100,7 +100,10 @@ describe('purging by the management port', () => {
     expect(await post('?soft', { body: new URLSearchParams({ tag: 'a' }) })).to.have.property('0', 200);
     expect(purged).to.deep.equal([purgeRequest({ tags: ['a'], soft: true })]);
     expect(await post('', { body: 'x'.repeat(2 ** 20 + 1) })).to.have.property('0', 413);
-    expect(await post('?everything', { method: 'GET' })).to.deep.equal([405, 'only POST\n']);
+    expect(await post('?everything', { method: 'GET' })).to.deep.equal([
+      405,
+      'method not allowed: use POST\n',
+    ]);
   });
 
   it('names the replica that does not answer', async () => {

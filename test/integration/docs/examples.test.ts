@@ -21,7 +21,7 @@ const HAS_CURL = spawnSync('bash', ['-c', 'curl --version']).status === 0;
 
 const isYaml = ({ language }: CodeBlock): boolean => language === 'yaml';
 const isSession = ({ language, text }: CodeBlock): boolean =>
-  language === 'console' && text.includes('$GATEWAY');
+  language === 'console' && /\$GATEWAY|trickster-gateway validate examples/.test(text);
 
 /** Yields each block of a page together with the state that a reader has reached there. */
 function* follow(page: string, directory: TemporaryDirectory): Generator<readonly [CodeBlock, ExampleState]> {
@@ -41,7 +41,10 @@ describe('the examples of the manual', function () {
 
   before(() => {
     directory = new TemporaryDirectory();
+    const client = AUTHORITY.client('alice', { dnsNames: ['alice.users.example.com'] });
     directory.write('fullchain.pem', AUTHORITY.certificate);
+    directory.write('client.pem', client.certificate);
+    directory.write('client-key.pem', client.privateKey);
   });
 
   after(() => {

@@ -66,6 +66,6 @@ spec:
   it('belongs to one namespace, also where Gateways have addresses of their own', async () => {
     expect((await ours.ask('/a')).status).to.equal(200);
     expect((await lab.ask({ host: 'own.test', path: '/b' })).status).to.equal(404);
-    expect(lab.problemsOf('guest')).to.match(/own\.test belongs to the routes of namespace shop/);
+    expect(lab.problemsOf('guest')).to.match(/own\.test belongs to routes in namespace shop/);
   });
 });

@@ -9,7 +9,7 @@ import { TemporaryDirectory } from '../temporary-directory.js';
 import { until } from '../until.js';
 import { manifestOf, merged, type ExampleState } from './example-state.js';
 
-type Ports = Readonly<Record<'http' | 'https' | 'management' | 'origin', number>>;
+type Ports = Readonly<Record<'http' | 'https' | 'management' | 'metrics' | 'origin', number>>;
 
 /** The endpoint of the sample's Service in examples/shop. */
 const SAMPLE_ORIGIN = '127.0.0.1:8491';
@@ -30,16 +30,23 @@ export class ExampleGateway {
   }
 
   static async create(): Promise<ExampleGateway> {
-    const [http, https] = [await freePort(), await freePort()];
-    return new ExampleGateway({ http, https, management: await freePort(), origin: await freePort() });
+    const [http, https, metrics] = [await freePort(), await freePort(), await freePort()];
+    return new ExampleGateway({
+      http,
+      https,
+      metrics,
+      management: await freePort(),
+      origin: await freePort(),
+    });
   }
 
   /** The variables that the manual's commands use. */
   get environment(): Readonly<Record<string, string>> {
-    const { http, https, management } = this.#ports;
+    const { http, https, metrics, management } = this.#ports;
     return {
       GATEWAY: `127.0.0.1:${String(http)}`,
       GATEWAY_TLS: `127.0.0.1:${String(https)}`,
+      GATEWAY_METRICS: `127.0.0.1:${String(metrics)}`,
       TRICKSTER_MGMT: `http://127.0.0.1:${String(management)}`,
     };
   }
@@ -82,11 +89,11 @@ export class ExampleGateway {
   }
 
   #overrides(): object {
-    const { http, https, management, origin } = this.#ports;
+    const { http, https, metrics, management, origin } = this.#ports;
     return {
       kubernetes: { defaults: { addressing: 'pool' }, ingress: { http_port: http, https_port: https } },
       mgmt: { listen_address: '127.0.0.1', listen_port: management },
-      metrics: { listen_address: '127.0.0.1', listen_port: 0 },
+      metrics: { listen_address: '127.0.0.1', listen_port: metrics },
       logging: { log_level: 'silent' },
       engine: { workers: 1 },
       demo_origin: { listen_ports: [origin] },

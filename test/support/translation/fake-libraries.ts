@@ -16,10 +16,10 @@ export function fakeLibraries(overrides: Partial<Libraries> = {}): Libraries {
 
 function checkCertificate(chain: string, privateKey: string): CertificateCheck {
   const cert = /^CERT names=(\S+) pair=(\S+)( expired)?$/.exec(chain.trim());
-  if (!cert) return { ok: false, problem: 'holds no PEM certificate' };
+  if (!cert) return { ok: false, problem: 'contains no PEM certificate' };
   const key = /^KEY pair=(\S+)$/.exec(privateKey.trim());
-  if (!key) return { ok: false, problem: 'has an unusable key' };
-  if (cert[2] !== key[1]) return { ok: false, problem: 'has a key of another certificate' };
+  if (!key) return { ok: false, problem: 'has an invalid key' };
+  if (cert[2] !== key[1]) return { ok: false, problem: 'has a key that does not match the certificate' };
   const good = { ok: true, names: (cert[1] ?? '').split(','), identity: `pair ${cert[2] ?? ''}` } as const;
   return cert[3] === undefined ? good : { ...good, warning: 'has expired' };
 }
@@ -28,5 +28,5 @@ function checkCaBundle(pem: string): CaBundleCheck {
   const text = pem.trim();
   return text.startsWith('CA ')
     ? { ok: true, pem: text }
-    : { ok: false, problem: 'holds no PEM certificate' };
+    : { ok: false, problem: 'contains no PEM certificate' };
 }

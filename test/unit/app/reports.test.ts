@@ -20,6 +20,6 @@ describe('reports in the log', () => {
     const failed = { state: 'failed', code: 'EADDRINUSE', message: 'taken' } as const;
     const outcomes: readonly ListenerOutcome[] = [{ state: 'serving' }, failed, failed, { state: 'serving' }];
     for (const outcome of outcomes) report.add({ revision: 1, listeners: new Map([['tcp/:80', outcome]]) });
-    expect(lines).to.deep.equal(['port cannot be opened, trying again', 'port is open now']);
+    expect(lines).to.deep.equal(['cannot open listener port, retrying', 'listener port opened']);
   });
 });

@@ -88,7 +88,7 @@ size  hits   age  hottest
   });
 
   it('says of a query to a database what becomes of it, not how old its parts are', () => {
-    const query = 'stored in parts, and only missing ones are fetched';
+    const query = 'cached incrementally: only missing points are fetched';
     const series = explained({ backends: [{ cached: true, query }] });
     expect(describeAddress({ stored: [], series: { objects: 7, bytes: 51_200 } }, series, NOW)).to.equal(
       `Time series query: ${query}\nCached for all queries to this path: 51.2 kB in 7 blocks\n`,

@@ -8,7 +8,7 @@ const BROKEN: ListenerStatus = {
   ...listener('https'),
   conditions: [
     condition('Accepted'),
-    condition('ResolvedRefs', 'False', 'Secret infra/wild has a key of another certificate'),
+    condition('ResolvedRefs', 'False', 'Secret infra/wild has a key that does not match the certificate'),
     condition('Programmed', 'False'),
   ],
 };
@@ -33,7 +33,9 @@ describe('status/missing-listeners', () => {
 
   it('tells what another replica serves and this one cannot', () => {
     const [only, ...more] = missing(BROKEN, 'True');
-    expect(only).to.match(/^listener https of Gateway ns\/x: Secret infra\/wild has a key of another/);
+    expect(only).to.match(
+      /^listener https of Gateway ns\/x: Secret infra\/wild has a key that does not match/,
+    );
     expect(more).to.deep.equal([]);
   });
 

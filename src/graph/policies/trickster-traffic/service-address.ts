@@ -31,7 +31,7 @@ export function readServiceAddress(
   scope: Scope,
 ): SettingsReading<ServiceSettings> {
   if (url !== undefined) {
-    if (!URL.canParse(url)) return { unresolved: `${field}.url: "${url}" is no address` };
+    if (!URL.canParse(url)) return { unresolved: `${field}.url: "${url}" is not a valid URL` };
     const destination = resolveUrl(new URL(url), namespace, scope);
     if ('problem' in destination) return { unresolved: `${field}.url: ${destination.problem}` };
     if (!caFrom)
@@ -44,7 +44,7 @@ export function readServiceAddress(
       ? { unresolved: `${field}.caFrom: ${bundle.message}` }
       : { settings: { url, ...destination, caBundle: bundle.pem } };
   }
-  if (!backendRef) return { unresolved: `${field}: neither backendRef nor url is given` };
+  if (!backendRef) return { unresolved: `${field}: backendRef or url is required` };
   const granted = { group: 'trickstercache.org', kind: 'TricksterTrafficPolicy' };
   const from = { kind: 'HTTPRoute', namespace, field: `${field}.backendRef`, granted } as const;
   const resolved = resolveBackend(backendRef, from, scope);

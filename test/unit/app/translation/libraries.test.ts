@@ -58,7 +58,7 @@ describe('createLibraries', () => {
   it('refuses a key of another certificate, and warns of one that has expired', () => {
     expect(libraries.checkCertificate(good.certificate, issue().privateKey)).to.deep.equal({
       ok: false,
-      problem: 'has a key of another certificate',
+      problem: 'has a key that does not match the certificate',
     });
     const old = issue(NOW - DAY);
     expect(libraries.checkCertificate(old.certificate, old.privateKey))
@@ -77,14 +77,19 @@ describe('createLibraries', () => {
   });
 
   for (const [name, chain, key, problem] of [
-    ['text that is no certificate', 'x', 'x', 'holds no PEM certificate'],
-    ['text that is no key', good.certificate, 'x', 'has an unusable key'],
-    ['an encrypted key', good.certificate, '-----BEGIN ENCRYPTED PRIVATE KEY-----', 'has an encrypted key'],
+    ['text that is no certificate', 'x', 'x', 'contains no PEM certificate'],
+    ['text that is no key', good.certificate, 'x', 'has an invalid key'],
+    [
+      'an encrypted key',
+      good.certificate,
+      '-----BEGIN ENCRYPTED PRIVATE KEY-----',
+      'has an encrypted key; decrypt it',
+    ],
     [
       'a broken certificate',
       '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----',
       good.privateKey,
-      'holds an unusable certificate',
+      'contains an invalid certificate',
     ],
   ] as const) {
     it(`refuses ${name}`, () => {

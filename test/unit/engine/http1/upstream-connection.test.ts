@@ -151,7 +151,7 @@ describe('Http1UpstreamConnection', () => {
     for (const [what, texts, failure] of [
       ['a head that is none', ['nonsense\r\n\r\n'], /^failure protocol: ./],
       ['a head without end', Array.from({ length: 3 }, () => 'x'.repeat(30_000)), /^failure protocol: ./],
-      ['an upgrade unasked', ['HTTP/1.1 101 Switching Protocols\r\n\r\n'], /upgraded unasked$/],
+      ['an upgrade unasked', ['HTTP/1.1 101 Switching Protocols\r\n\r\n'], /unrequested upgrade$/],
       [
         'a chunk in the first read',
         [`${OK}transfer-encoding: chunked\r\n\r\nzz\r\n`],
@@ -181,20 +181,20 @@ describe('Http1UpstreamConnection', () => {
     });
 
     for (const [before, ended, closed] of [
-      ['', 'early: the backend closed before the response', 'early: ECONNRESET'],
+      ['', 'early: the backend closed the connection before responding', 'early: ECONNRESET'],
       [
         'HTTP/1.1 200',
-        'protocol: the backend closed within the head of the response',
+        'protocol: the backend closed the connection during the response headers',
         'truncated: ECONNRESET',
       ],
       [
         `${OK}content-length: 5\r\n\r\nab`,
-        'truncated: the backend closed within the response',
+        'truncated: the backend closed the connection during the response',
         'truncated: ECONNRESET',
       ],
       [
         `${OK}transfer-encoding: chunked\r\n\r\n`,
-        'truncated: the backend closed within the response',
+        'truncated: the backend closed the connection during the response',
         'truncated: ECONNRESET',
       ],
     ] as const) {
@@ -229,7 +229,7 @@ describe('Http1UpstreamConnection', () => {
     it('when the gateway closes its connections', () => {
       const busy = setUp();
       busy.connection.close();
-      expect(busy.handler.heard).to.deep.equal(['failure truncated: the gateway closes its connections']);
+      expect(busy.handler.heard).to.deep.equal(['failure truncated: the gateway is closing its connections']);
       const idle = setUp();
       idle.socket.receive(`${OK}content-length: 0\r\n\r\n`);
       idle.connection.close();

@@ -26,7 +26,7 @@ function explain(path: string, policy: Partial<CachePolicy> = {}): string | unde
 describe('an explained query', () => {
   const rows: readonly (readonly [path: string, said: string | undefined, policy?: Partial<CachePolicy>])[] =
     [
-      [`/api/v1/query_range?query=up&${WINDOW}`, 'stored in parts, and only missing ones are fetched'],
+      [`/api/v1/query_range?query=up&${WINDOW}`, 'cached incrementally: only missing points are fetched'],
       [`/api/v1/query_range?query=up+%40+end()&${WINDOW}`, 'not cached: at-modifier'],
       [`/api/v1/query_range?query=up+%40+1800000000&${WINDOW}`, 'not cached: at-modifier'],
       [`/api/v1/query_range?query=novel(up)&${WINDOW}`, 'not cached: function-novel'],

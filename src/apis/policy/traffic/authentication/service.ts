@@ -31,22 +31,27 @@ export const service = Type.Optional(
         Type.String({
           pattern: '^[A-Z]{1,16}$',
           form: 'a method such as "GET"',
-          description: 'Method of the question; GET when omitted.',
+          description: 'The method of the authentication request. Defaults to GET.',
         }),
       ),
       timeout: Type.Optional({
         ...duration(),
-        description: 'How long an answer may take; 10s when omitted.',
+        description: 'The timeout of the authentication request. Defaults to 10s.',
       }),
-      requestHeaders: headerNames('Headers of the request that the service is told; all when omitted.'),
+      requestHeaders: headerNames('The request headers to send to the service. Defaults to all.'),
       setHeaders: Type.Optional(
-        mapOf(headerValue(), { maxProperties: 16, description: 'Headers that it is told besides.' }),
+        mapOf(headerValue(), {
+          maxProperties: 16,
+          description: 'Additional headers to send to the service.',
+        }),
       ),
-      responseHeaders: headerNames('Headers of its answer that the backend gets. Clients cannot send them.'),
+      responseHeaders: headerNames(
+        "Headers to copy from the service's response to the backend request. Client-supplied values are removed.",
+      ),
       clientHeaders: headerNames(
-        'Headers of its answer that the client gets with the response of the backend; Set-Cookie when omitted.',
+        "Headers to copy from the service's response to the client's response. Defaults to Set-Cookie.",
       ),
-      userHeader: header('Header of its answer that names the user.'),
+      userHeader: header("The header in the service's response that identifies the user."),
       signIn: Type.Optional(
         Type.Object(
           {
@@ -54,18 +59,18 @@ export const service = Type.Optional(
               minLength: 1,
               maxLength: 2048,
               pattern: '^(https?://|/)[!-~]*$',
-              form: 'an address such as "https://login.example.com/start", or a path such as "/oauth2/start"',
+              form: 'a URL such as "https://login.example.com/start", or a path such as "/oauth2/start"',
               description:
-                'An address, or a path on the host that was asked. {host}, {scheme}, {method}, {path} and {url} stand for those of the request.',
+                "A URL, or a path on the requested host. {host}, {scheme}, {method}, {path} and {url} are replaced with the request's values.",
             }),
             parameter: text(
-              'Parameter with the address to come back to, unless url has {path} or {url}; rd when omitted.',
+              'The query parameter for the return URL, unless url contains {path} or {url}. Defaults to rd.',
               64,
             ),
           },
           {
             description:
-              'Where clients are sent when the service answers 401, unless the browser says that it is no page that it asks for.',
+              'Where to redirect clients when the service returns 401. Browser requests for resources other than pages get the 401.',
           },
         ),
       ),
@@ -75,23 +80,23 @@ export const service = Type.Optional(
             key: requestPartList(
               ['header', 'cookie', 'query'],
               ['client_ip', 'host', 'method', 'path'],
-              'Requests that have all of these in common get the same answer.',
+              'The cache key. Requests that agree on all of these share a decision.',
             ),
             durations: Type.Optional(
               atomicList(durations, {
                 maxItems: 16,
-                description: 'How long answers count; 5m for 200, 202 and 401 when omitted.',
+                description: 'How long decisions are cached, by status. Defaults to 5m for 200, 202 and 401.',
               }),
             ),
           },
-          { description: 'Answers that count for some time. One with a cookie counts once.' },
+          { description: "Caches the service's decisions. A response that sets a cookie is not cached." },
         ),
       ),
-      failOpen: flag('Whether requests pass while the service does not answer; false when omitted.'),
+      failOpen: flag('Whether requests are allowed while the service is unreachable. Defaults to false.'),
     },
     {
       description:
-        'A service that is asked about each request, as auth_request of nginx does: 2xx lets it pass.',
+        'External authentication, like auth_request in nginx. A 2xx response from the service allows the request.',
       'x-kubernetes-validations': [oneOfFields(['backendRef', 'url'])],
     },
   ),

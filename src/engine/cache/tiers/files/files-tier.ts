@@ -145,7 +145,7 @@ export class FilesTier implements TierBacking {
       this.#file = file;
       this.#catchUp(file);
       this.#log.settle('the cache file can be used again');
-      logger.info({ file: this.#path, objects: file.objects }, 'the cache file is in use');
+      logger.info({ file: this.#path, objects: file.objects }, 'the cache file was opened');
     } catch (error) {
       const wasOpen = this.#file !== undefined;
       this.#close();
