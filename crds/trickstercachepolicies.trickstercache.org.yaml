@@ -195,6 +195,15 @@ spec:
                         minLength: 1
                         maxLength: 256
                         type: string
+                    authenticated:
+                      description: "How responses to authenticated requests are cached. Private (the default): only if they say
+                        public or s-maxage. PerUser: separately for each user. Shared: once for all
+                        authenticated users."
+                      type: string
+                      enum:
+                        - Private
+                        - PerUser
+                        - Shared
                     vary:
                       description: Honor (default) creates variants for all headers in Vary. Ignore creates them only for
                         Accept-Encoding.

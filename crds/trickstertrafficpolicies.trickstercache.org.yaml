@@ -234,14 +234,15 @@ spec:
                     type: object
                     properties:
                       keys:
-                        description: "Each combination of these values has its own counter: client_ip, host, route, header:NAME,
-                          cookie:NAME, query:NAME. Defaults to client_ip; an empty list uses one counter."
+                        description: "Each combination of these values has its own counter: client_ip, host, route, user, claim:NAME,
+                          header:NAME, cookie:NAME, query:NAME. Defaults to client_ip; an empty list uses one
+                          counter."
                         maxItems: 8
                         x-kubernetes-list-type: atomic
                         type: array
                         items:
                           maxLength: 256
-                          pattern: ^(client_ip|host|route|(header|cookie|query):[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+)$
+                          pattern: ^(client_ip|host|route|user|claim:[!-~]+|(header|cookie|query):[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+)$
                           type: string
                       limit:
                         description: The maximum number of requests per window.
@@ -448,7 +449,7 @@ spec:
                             type: string
                         algorithms:
                           description: The allowed signature algorithms. Defaults to all of the listed ones.
-                          maxItems: 10
+                          maxItems: 11
                           x-kubernetes-list-type: atomic
                           type: array
                           items:
@@ -464,6 +465,7 @@ spec:
                               - ES384
                               - ES512
                               - EdDSA
+                              - Ed25519
                         keys:
                           description: The issuer's public keys. Remote key sets are refreshed every five minutes.
                           x-kubernetes-validations:
@@ -561,6 +563,127 @@ spec:
                                   type: string
                               required:
                                 - name
+                        additionalIssuers:
+                          description: Further issuers whose tokens are accepted. The claim iss selects the issuer.
+                          maxItems: 8
+                          x-kubernetes-list-type: atomic
+                          type: array
+                          items:
+                            type: object
+                            properties:
+                              issuer:
+                                description: The value of the claim iss.
+                                minLength: 1
+                                maxLength: 1024
+                                type: string
+                              audiences:
+                                description: "The claim aud must contain one of these. Default: jwt.audiences."
+                                maxItems: 64
+                                x-kubernetes-list-type: atomic
+                                type: array
+                                items:
+                                  minLength: 1
+                                  maxLength: 253
+                                  type: string
+                              keys:
+                                description: "The public keys of this issuer. Default: jwt.keys."
+                                x-kubernetes-validations:
+                                  - rule: "[has(self.inline), has(self.configMap), has(self.secret), has(self.backendRef),
+                                      has(self.url)].filter(given, given).size() == 1"
+                                    message: exactly one of inline, configMap, secret, backendRef, url is required
+                                type: object
+                                properties:
+                                  inline:
+                                    description: A JSON Web Key Set, or public keys in PEM.
+                                    minLength: 1
+                                    maxLength: 65536
+                                    type: string
+                                  configMap:
+                                    description: Reads the keys from a ConfigMap in the same namespace.
+                                    type: object
+                                    properties:
+                                      name:
+                                        minLength: 1
+                                        maxLength: 253
+                                        type: string
+                                      key:
+                                        default: jwks.json
+                                        minLength: 1
+                                        maxLength: 253
+                                        type: string
+                                    required:
+                                      - name
+                                  secret:
+                                    description: Reads the keys from a Secret in the same namespace.
+                                    type: object
+                                    properties:
+                                      name:
+                                        minLength: 1
+                                        maxLength: 253
+                                        type: string
+                                      key:
+                                        default: jwks.json
+                                        minLength: 1
+                                        maxLength: 253
+                                        type: string
+                                    required:
+                                      - name
+                                  backendRef:
+                                    description: A Service. One in another namespace needs a ReferenceGrant from TricksterTrafficPolicy. Its
+                                      BackendTLSPolicy applies.
+                                    type: object
+                                    properties:
+                                      group:
+                                        default: ""
+                                        maxLength: 253
+                                        pattern: ^$|^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                                        type: string
+                                      kind:
+                                        default: Service
+                                        minLength: 1
+                                        maxLength: 63
+                                        pattern: ^[a-zA-Z]([-a-zA-Z0-9]*[a-zA-Z0-9])?$
+                                        type: string
+                                      name:
+                                        minLength: 1
+                                        maxLength: 253
+                                        type: string
+                                      namespace:
+                                        minLength: 1
+                                        maxLength: 63
+                                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                                        type: string
+                                      port:
+                                        minimum: 1
+                                        maximum: 65535
+                                        type: integer
+                                    required:
+                                      - name
+                                  path:
+                                    description: The path and query to request from the Service. Defaults to "/".
+                                    minLength: 1
+                                    maxLength: 1024
+                                    type: string
+                                  url:
+                                    description: An https URL, or http://NAME.NAMESPACE.svc. A Service in another namespace needs the same
+                                      ReferenceGrant as a backendRef.
+                                    minLength: 1
+                                    maxLength: 2048
+                                    pattern: ^(https://[^\s/?#@]+|http://[a-z0-9-]+\.[a-z0-9-]+\.svc(\.[a-z0-9.-]+)?(:[0-9]+)?)([/?][^\s#]*)?$
+                                    type: string
+                                  caFrom:
+                                    description: A ConfigMap in the same namespace whose ca.crt verifies the certificate of url. Defaults to the
+                                      system CAs.
+                                    type: object
+                                    properties:
+                                      name:
+                                        minLength: 1
+                                        maxLength: 253
+                                        type: string
+                                    required:
+                                      - name
+                            required:
+                              - issuer
                         leeway:
                           description: The allowed clock skew. Defaults to 30s.
                           pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$

@@ -25,6 +25,8 @@ export interface RouteParts {
   readonly isSecure: boolean;
   /** Whether it is served over TLS although it has no certificate of its own: then nobody is sent there unasked. */
   readonly hasDefault: boolean;
+  /** A trusted proxy may send requests that came by https as plain HTTP. */
+  readonly isBehindProxy: boolean;
   /** The listeners with TLS that are for it, when omitted all. */
   readonly listeners?: readonly string[];
   /** Whether its paths are regular expressions. */
@@ -63,7 +65,9 @@ export function impliedRoutes(parts: RouteParts): readonly HttpRoute[] {
       toRoute(parts, { parentRefs: [plain], rules, suffix: ':plain' }),
     ];
   }
-  const redirects = rules.map((rule) => toRedirect(rule, httpsRedirect));
+  const redirects = parts.isBehindProxy
+    ? onlyFromHttps(rules, httpsRedirect, overTls)
+    : rules.map((rule) => toRedirect(rule, httpsRedirect));
   return [
     toRoute(parts, { parentRefs: secure, rules: overTls }),
     toRoute(parts, { parentRefs: [plain], rules: redirects, suffix: ':redirect' }),
@@ -170,9 +174,13 @@ function toAppRoot(place: string): HttpRouteRule {
 }
 
 /** Something before the gateway has the certificate, and says which requests came by https. */
-function onlyFromHttps(rules: readonly HttpRouteRule[], redirect: HttpsRedirect): readonly HttpRouteRule[] {
+function onlyFromHttps(
+  rules: readonly HttpRouteRule[],
+  redirect: HttpsRedirect,
+  overTls = rules,
+): readonly HttpRouteRule[] {
   const headers = [{ type: 'Exact', name: 'X-Forwarded-Proto', value: 'https' }] as const;
-  const secure = rules.map((rule) => ({
+  const secure = overTls.map((rule) => ({
     ...rule,
     matches: rule.matches.map((match) => ({ ...match, headers: [...(match.headers ?? []), ...headers] })),
   }));

@@ -37,7 +37,9 @@ export function routesOf(
     unsecured,
     uses,
     services,
+    isBehindProxy,
   }: {
+    readonly isBehindProxy: boolean;
     /** As in ingress-nginx, a default backend beside rules serves only the hosts of those rules. */
     readonly isStrict: boolean;
     readonly certificates: CertificatesByHost;
@@ -70,6 +72,7 @@ export function routesOf(
       host,
       isSecure: host.host === '' ? leftOver.length > 0 : hasCertificate(host.host, certificates),
       hasDefault: unsecured.has(host.host),
+      isBehindProxy,
       ...(host.host === '' && { listeners: leftOver.map(listenerNameOf) }),
       isRegexHost: isUsed(host.host, REGEX),
       ...(defaultBackend && !isUsed(host.host, ROOTED) && { fallback: defaultBackend }),

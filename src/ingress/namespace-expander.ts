@@ -42,7 +42,7 @@ export class NamespaceExpander {
   #expand(members: readonly ClaimedIngress[], lookup: Lookup<Environment>): ExpandedNamespace {
     const ordered = [...members].sort((a, b) => compareAge(agedOf(a), agedOf(b)));
     const [oldest] = ordered;
-    const { httpsPort, nginxStrict } = this.#settings;
+    const { httpsPort, nginxStrict, isBehindProxy = false } = this.#settings;
     const defaultCertificate = oldest?.defaultCertificate;
     const certificates = certificatesOf(
       ordered.filter(({ traits }) => !traits.passesTls),
@@ -54,6 +54,7 @@ export class NamespaceExpander {
         ? hostsWithout(certificates, ordered)
         : new Set<string>();
     const around = {
+      isBehindProxy,
       isStrict: nginxStrict === true && oldest?.supportsNginx === true,
       certificates,
       unsecured,

@@ -2,20 +2,22 @@ import type { HttpRouteFilter } from '../apis/gateway/http-filter.js';
 import type { HttpPathMatch } from '../apis/gateway/index.js';
 import type { IngressPath } from '../apis/ingress/index.js';
 import { isUnsupported } from '../apis/unsupported-value.js';
+import { textPrefixPattern } from '../formats/http/text-prefix.js';
 import type { IngressTraits, PathTraits } from './annotations/ingress-traits.js';
 
 /** How the paths of a host are read. */
 export interface PathReading {
-  readonly traits: Pick<IngressTraits, 'paths' | 'ownPaths'>;
+  readonly traits: Pick<IngressTraits, 'paths' | 'ownPaths' | 'hasTextPrefixes'>;
   /** Whether an Ingress of the host has regular expressions: then all have. */
   readonly isRegexHost: boolean;
 }
 
-/** What is left to the implementation is a prefix of whole segments. */
+/** `ImplementationSpecific` is a text prefix for ingress-nginx, and otherwise a prefix of whole segments. */
 export function toPathMatch(
   { path, pathType }: Pick<IngressPath, 'path' | 'pathType'>,
-  { traits: { paths, ownPaths }, isRegexHost }: PathReading,
+  { traits, isRegexHost }: PathReading,
 ): HttpPathMatch {
+  const { paths, ownPaths } = traits;
   if (isUnsupported(pathType)) return { type: pathType, value: path };
   const value = path === '' ? '/' : asSent(path);
   if (ownPaths?.hasRegex === true && pathType === 'ImplementationSpecific')
@@ -23,7 +25,17 @@ export function toPathMatch(
   // `/` alone is every path, after all others; and only what a regular expression matches is rewritten.
   const staysPrefix = isRewritten(value, paths) ? false : value === '/' || paths?.target === value;
   if (isRegexHost && !staysPrefix) return { type: 'RegularExpression', value: `(?i:${value}).*` };
-  return { type: pathType === 'Exact' ? 'Exact' : 'PathPrefix', value };
+  return pathType === 'ImplementationSpecific' ? toPrefix(value, traits) : { type: TYPES[pathType], value };
+}
+
+const TYPES = { Exact: 'Exact', Prefix: 'PathPrefix' } as const;
+
+/** Only a prefix of whole segments can be replaced. */
+function toPrefix(value: string, { hasTextPrefixes, ownPaths }: PathReading['traits']): HttpPathMatch {
+  const isText = hasTextPrefixes === true && !value.endsWith('/') && ownPaths?.replacement === undefined;
+  return isText
+    ? { type: 'RegularExpression', value: textPrefixPattern(value) }
+    : { type: 'PathPrefix', value };
 }
 
 /** Clients send `/caf%C3%A9` for `/café`. */

@@ -20,6 +20,8 @@ export interface IngressSettings {
   readonly defaultCertificate?: string;
   /** The self-signed Secret that classes of ingress-nginx use when there is no default certificate. */
   readonly fallbackCertificate?: string;
+  /** The HTTP port has trusted proxies, which may have terminated TLS. */
+  readonly isBehindProxy?: boolean;
   readonly httpPort: number;
   readonly httpsPort: number;
 }

@@ -13,6 +13,7 @@ export type AccessControl =
   | BodyLimit
   | ResponseRate
   | Authentication
+  | IdentityRemoval
   | ErrorPageSet
   | Rewriter
   | ResponseRewriter
@@ -62,13 +63,19 @@ export interface Authentication extends KeyedControl {
   readonly observeOnly?: boolean;
 }
 
+/** Stands in for an authentication on the paths that it exempts: clients must not set its identity headers there either. */
+export interface IdentityRemoval extends KeyedControl {
+  readonly type: 'identity-removal';
+  readonly headers: readonly string[];
+}
+
 /** Limits how many requests there are. */
 export interface RateLimit extends KeyedControl {
   readonly type: 'rate-limit';
   /** For clients, in `RateLimit`. */
   readonly name: string;
   /**
-   * What tells requests apart that are counted each for itself: `client_ip`, `host`, `route`, `header:NAME`, `cookie:NAME`,
+   * What tells requests apart that are counted each for itself: `client_ip`, `host`, `route`, `user`, `claim:NAME`, `header:NAME`, `cookie:NAME`,
    * `query:NAME`. None: all requests are counted together.
    */
   readonly keys: readonly string[];

@@ -37,12 +37,20 @@ export interface JwtAuth {
   readonly leewayMs: number;
   /** A JSON Web Key Set of public keys, or who has it. */
   readonly keys: string | ServiceAddress;
+  readonly additionalIssuers?: readonly AdditionalIssuer[];
   readonly places: readonly TokenPlace[];
   readonly requiredClaims: readonly RequiredClaim[];
   readonly scopes: readonly string[];
   readonly claimHeaders: readonly { readonly claim: string; readonly header: string }[];
   readonly userClaim: string;
   readonly forwardToken: boolean;
+}
+
+export interface AdditionalIssuer {
+  readonly issuer: string;
+  readonly audiences: readonly string[];
+  /** Absent: the keys of the first issuer. */
+  readonly keys?: string | ServiceAddress;
 }
 
 /** Where a request carries its token. `prefix` is compared without regard to case, as schemes are. */

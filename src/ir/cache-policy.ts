@@ -70,6 +70,8 @@ export interface CachePolicy {
   /** Request fields in the key, lower case. */
   readonly keyHeaders: readonly string[];
   readonly keyCookies?: readonly string[];
+  /** Who shares responses to authenticated requests. Default: `private`. */
+  readonly keyAuthenticated?: 'private' | 'per-user' | 'shared';
   /** `ignore`: of the request fields that Vary names only Accept-Encoding makes variants. */
   readonly vary?: 'honor' | 'ignore';
   readonly requestHeaders: readonly HeaderOperation[];

@@ -51,6 +51,7 @@ export function referencedSecrets(
         basic?.usersFrom,
         digest?.usersFrom,
         jwt?.keys.secret,
+        ...(jwt?.additionalIssuers ?? []).map(({ keys }) => keys?.secret),
         authorities?.kind === 'Secret' ? authorities : undefined,
       );
     }),

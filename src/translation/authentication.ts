@@ -57,6 +57,23 @@ export function toAuthentication(
   return { key, type: 'authentication', satisfy, ways: ways.filter((way) => way !== undefined) };
 }
 
+/** The request headers in which a method tells the backend who the caller is. */
+export function identityHeadersOf(method: Identification | IpAcl): readonly string[] {
+  switch (method.type) {
+    case 'basic-auth':
+      return method.userHeader === undefined ? [] : [method.userHeader];
+    case 'jwt':
+      return method.claimHeaders.map(({ header }) => header);
+    case 'auth-request':
+      return method.responseHeaders;
+    case 'client-certificate':
+      return method.headers.map(({ header }) => header);
+    case 'digest-auth':
+    case 'ip-acl':
+      return [];
+  }
+}
+
 function toBasic(settings: BasicSettings): BasicAuth {
   const { users, userHeader, realm = REALM, prompt = true, forwardCredentials = false } = settings;
   return {
@@ -69,7 +86,7 @@ function toBasic(settings: BasicSettings): BasicAuth {
   };
 }
 
-const JWT_DEFAULTS: Required<Omit<JwtSettings, 'issuer' | 'keys'>> = {
+const JWT_DEFAULTS: Required<Omit<JwtSettings, 'issuer' | 'keys' | 'additionalIssuers'>> = {
   realm: REALM,
   audiences: [],
   algorithms: JWT_ALGORITHMS,
@@ -83,15 +100,33 @@ const JWT_DEFAULTS: Required<Omit<JwtSettings, 'issuer' | 'keys'>> = {
 };
 
 function toJwt(settings: JwtSettings, parts: AuthenticationParts): JwtAuth {
-  const { issuer, keys, tokenFrom, requiredClaims, requiredScopes, claimHeaders, ...rest } = {
+  const {
+    issuer,
+    keys,
+    additionalIssuers,
+    tokenFrom,
+    requiredClaims,
+    requiredScopes,
+    claimHeaders,
+    ...rest
+  } = {
     ...JWT_DEFAULTS,
     ...settings,
   };
+  const toKeys = (given: JwtSettings['keys'], name: string): JwtAuth['keys'] =>
+    typeof given === 'string' ? given : toServiceAddress(given, `${parts.key}/${name}`, parts.upstreams);
   return {
     type: 'jwt',
     ...rest,
     ...(issuer !== undefined && { issuer }),
-    keys: typeof keys === 'string' ? keys : toServiceAddress(keys, `${parts.key}/keys`, parts.upstreams),
+    keys: toKeys(keys, 'keys'),
+    ...(additionalIssuers && {
+      additionalIssuers: additionalIssuers.map((other, index) => ({
+        issuer: other.issuer,
+        audiences: other.audiences ?? rest.audiences,
+        ...(other.keys !== undefined && { keys: toKeys(other.keys, `keys/${index}`) }),
+      })),
+    }),
     places: tokenFrom.map(toTokenPlace),
     requiredClaims: requiredClaims.map(({ claim, values = [] }) => ({ claim, values })),
     scopes: requiredScopes,

@@ -26,6 +26,9 @@ function addressesOf(control: AccessControl): readonly ServiceAddress[] {
   if (control.type !== 'authentication') return [];
   return control.ways.flatMap((way) => {
     if (way.type === 'auth-request') return [way.service];
-    return way.type === 'jwt' && typeof way.keys !== 'string' ? [way.keys] : [];
+    if (way.type !== 'jwt') return [];
+    return [way, ...(way.additionalIssuers ?? [])].flatMap(({ keys }) =>
+      typeof keys === 'object' ? [keys] : [],
+    );
   });
 }

@@ -40,6 +40,10 @@ const key = Type.Optional(
         'Request headers to add to the cache key. Inherited if omitted; an empty list means none.',
       ),
       cookies: names('Cookies to add to the cache key. Inherited if omitted; an empty list means none.'),
+      authenticated: choice(
+        ['Private', 'PerUser', 'Shared'],
+        'How responses to authenticated requests are cached. Private (the default): only if they say public or s-maxage. PerUser: separately for each user. Shared: once for all authenticated users.',
+      ),
       vary: choice(
         ['Honor', 'Ignore'],
         'Honor (default) creates variants for all headers in Vary. Ignore creates them only for Accept-Encoding.',

@@ -17,6 +17,9 @@ export function* authenticationProblems({ spec }: TricksterTrafficPolicy): Gener
   if (jwt) {
     const sources = ['inline', 'configMap', 'secret', 'backendRef', 'url'];
     yield* notExactlyOne(`${path}.jwt.keys`, jwt.keys, sources);
+    for (const [index, { keys }] of (jwt.additionalIssuers ?? []).entries())
+      if (keys)
+        yield* notExactlyOne(`${itemPath(`${path}.jwt.additionalIssuers`, index)}.keys`, keys, sources);
     yield* unknownParts(`${path}.jwt.tokenFrom`, jwt.tokenFrom, TOKEN_PLACE);
   }
   if (service) {

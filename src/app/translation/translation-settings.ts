@@ -79,10 +79,11 @@ export function translationSettings(options: Options, input: Input['type'] = 'fi
 }
 
 /** How Ingresses are served, here and by `migrate`. */
-export function ingressSettings({ kubernetes }: Options): TranslationSettings['ingress'] {
+export function ingressSettings({ kubernetes, listeners }: Options): TranslationSettings['ingress'] {
   const { controllerName, ingressClass, ingress } = kubernetes;
   return {
     ...ingress,
+    isBehindProxy: settingsByPort(listeners)(ingress.httpPort).trustedProxies.length > 0,
     controllers: new Set([controllerName, ...ingress.controllers]),
     ...(ingressClass !== undefined && { className: ingressClass }),
   };

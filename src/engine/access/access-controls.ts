@@ -4,29 +4,25 @@
  * In: the access controls of the configuration. Out: steps that an exchange runs before those of its rule. It must not know
  * where a control comes from; a control that is not there, or cannot be made, refuses everybody.
  */
+import type { HttpFilter } from '../../ir/http-filter.js';
 import { messageOf } from '../../util/errors.js';
-import type { Exchange } from '../exchange/exchange.js';
-import type { ResponseHead } from '../exchange/message/heads.js';
-import {
-  RESPONDED,
-  CONTINUE,
-  type RequestStep,
-  type ResponseStep,
-  type StepOutcome,
-} from '../exchange/contracts/route-entry.js';
+import { CONTINUE, type RequestStep, type ResponseStep } from '../exchange/contracts/route-entry.js';
 import { ProxyHeaderControl, SnippetControl } from '../snippets/snippet-control.js';
 import {
   type AuthenticationServices,
   compileAuthentication,
 } from './authentication/compile-authentication.js';
+import { IdentityRemover } from './authentication/identity-removal.js';
 import { BodyGuard } from './body-limit.js';
 import type { CompiledControl } from './compiled-control.js';
+import { ControlSlot } from './control-slot.js';
 import { DirectResponseStep } from './direct-response.js';
 import { memoryOfControl } from './control-memory.js';
 import { ErrorPageStep } from './error-pages.js';
 import { HeaderGuard } from './header-acl.js';
 import { AddressGuard } from './ip-acl.js';
 import type { PlainControl } from './plain-control.js';
+import { deferLimits } from './rate-limit/defer-limits.js';
 import { type MirrorServices, RequestMirrorStep } from './request-mirrors.js';
 import { RuleEvaluator } from './request-rule/request-rule.js';
 import { ResponsePacer } from './response-rate.js';
@@ -52,6 +48,7 @@ const TRAITS: Readonly<Record<PlainControl['type'], ControlTraits>> = {
   snippets: { restricts: true, responds: true, releases: false },
   'snippet-proxy-headers': { restricts: false, responds: false, releases: false },
   'underscore-headers': { restricts: true, responds: false, releases: false },
+  'identity-removal': { restricts: true, responds: false, releases: true },
   authentication: { restricts: true, responds: true, releases: true },
 };
 
@@ -78,15 +75,17 @@ export interface ControlServices extends AuthenticationServices, MirrorServices 
 export interface ControlSteps {
   readonly requestSteps: readonly RequestStep[];
   readonly responseSteps: readonly ResponseStep[];
+  /** They belong after the rule's ExternalAuth filters. */
+  readonly authorizedSteps?: readonly RequestStep[];
 }
 
 /**
- * The controls of one worker. Rules hold a place for each control that they name, so a control with new content is
+ * The controls of one worker. Rules hold a slot for each control that they name, so a control with new content is
  * replaced there and no rule has to be compiled again.
  */
 export class AccessControls {
   /** None is forgotten: a control may come back while rules still name it. */
-  readonly #places = new Map<string, Place>();
+  readonly #slots = new Map<string, ControlSlot>();
   readonly #services: ControlServices;
   #controls: Controls = new Map();
 
@@ -98,28 +97,38 @@ export class AccessControls {
   apply(controls: Controls): void {
     if (controls === this.#controls) return;
     for (const [key, control] of controls)
-      if (this.#controls.get(key) !== control) this.#placeOf(key).fill(this.#compile(control));
-    for (const key of this.#controls.keys()) if (!controls.has(key)) this.#placeOf(key).fill(undefined);
+      if (this.#controls.get(key) !== control) this.#slotOf(key).fill(this.#compile(control));
+    for (const key of this.#controls.keys()) if (!controls.has(key)) this.#slotOf(key).fill(undefined);
     this.#controls = controls;
   }
 
   /** Steps that ask the controls of these keys. */
-  steps(keys: readonly string[], controls = this.#controls): ControlSteps {
+  steps(
+    keys: readonly string[],
+    controls = this.#controls,
+    filters: readonly HttpFilter[] = [],
+  ): ControlSteps {
     const has = (key: string, trait: keyof ControlTraits): boolean => {
       const control = controls.get(key);
       return control !== undefined && TRAITS[control.type][trait];
     };
-    const places = keys.map((key) => this.#placeOf(key));
-    const releasing = places.filter(({ key }) => has(key, 'releases'));
+    const slots = keys.map((key) => this.#slotOf(key));
+    const releasing = slots.filter(({ key }) => has(key, 'releases'));
     // Those that follow may put something else where the credentials were.
     const after = keys.findLastIndex((key) => has(key, 'releases')) + 1;
+    const authorizations = filters.filter((filter) => filter.type === 'external-auth');
+    const isLimit = ({ key }: ControlSlot): boolean => controls.get(key)?.type === 'rate-limit';
+    const { early, late } = deferLimits(slots, { isLimit, authenticators: releasing, authorizations });
+    const hasFilters = authorizations.length > 0;
     return {
       requestSteps: [
-        ...places.slice(0, after),
+        ...early.slice(0, after),
         ...releasing.map(({ releaseStep }) => releaseStep),
-        ...places.slice(after),
+        ...(hasFilters ? [] : late),
+        ...early.slice(after),
       ],
-      responseSteps: places
+      ...(hasFilters && { authorizedSteps: late }),
+      responseSteps: slots
         .filter(({ key }) => has(key, 'responds'))
         .map(({ key, responseStep }) =>
           controls.get(key)?.type === 'response-rewriter'
@@ -141,16 +150,16 @@ export class AccessControls {
   }
 
   close(): void {
-    for (const place of this.#places.values()) place.fill(undefined);
+    for (const slot of this.#slots.values()) slot.fill(undefined);
   }
 
-  #placeOf(key: string): Place {
-    let place = this.#places.get(key);
-    if (!place) {
-      place = new Place(key);
-      this.#places.set(key, place);
+  #slotOf(key: string): ControlSlot {
+    let slot = this.#slots.get(key);
+    if (!slot) {
+      slot = new ControlSlot(key);
+      this.#slots.set(key, slot);
     }
-    return place;
+    return slot;
   }
 
   #compile(control: PlainControl): CompiledControl | undefined {
@@ -201,39 +210,9 @@ function compile(control: PlainControl, services: ControlServices): CompiledCont
       return new ProxyHeaderControl();
     case 'underscore-headers':
       return UNDERSCORE_FILTER;
+    case 'identity-removal':
+      return new IdentityRemover(control);
     case 'authentication':
       return compileAuthentication(control, services);
-  }
-}
-
-/** Where a control stands in rules. */
-class Place implements RequestStep {
-  readonly responseStep: ResponseStep = {
-    run: (exchange: Exchange, head: ResponseHead) => {
-      this.#control?.respond?.(exchange, head);
-    },
-  };
-  readonly releaseStep: RequestStep = {
-    run: (exchange: Exchange) => {
-      this.#control?.release?.(exchange);
-      return CONTINUE;
-    },
-  };
-  readonly key: string;
-  #control: CompiledControl | undefined = undefined;
-
-  constructor(key: string) {
-    this.key = key;
-  }
-
-  fill(control: CompiledControl | undefined): void {
-    this.#control?.close?.();
-    this.#control = control;
-  }
-
-  run(exchange: Exchange): StepOutcome {
-    if (this.#control) return this.#control.admit(exchange);
-    exchange.refuse(500, `the access control ${this.key} cannot be used`);
-    return RESPONDED;
   }
 }

@@ -131,7 +131,7 @@ export class HttpPlane {
     return {
       upstream: (key) => this.#upstreams.get(key),
       policy: (key) => this.#compiling.policies.get(key),
-      controls: (keys) => this.#controls.steps(keys, this.#compiling.accessControls),
+      controls: (keys, filters) => this.#controls.steps(keys, this.#compiling.accessControls, filters),
       mirror: this.#mirror,
       trace: (tracer, isRoot) => tracing.stepOf(tracer, isRoot),
       authorize: (filter, upstream) => compileExternalAuth(filter, upstream, wheel),

@@ -17,10 +17,8 @@ export function guardMerger(controls: AccessControls, services: FilterServices):
     );
     const authorizations = others.flatMap(authorizationsOf);
     if (keys === own && authorizations.length === 0) return entry;
-    return {
-      ...entry,
-      ...compileFilters([...authorizations, ...rule.filters], services, controls.steps(keys)),
-    };
+    const filters = [...authorizations, ...rule.filters];
+    return { ...entry, ...compileFilters(filters, services, controls.steps(keys, undefined, filters)) };
   };
 }
 

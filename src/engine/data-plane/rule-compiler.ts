@@ -25,7 +25,7 @@ export interface RuleServices extends FilterServices {
   readonly sessions: SessionTokens;
   readonly sessionTable: SessionTable;
   /** Steps that ask the access controls of these keys. */
-  readonly controls: (keys: readonly string[]) => CompiledFilters;
+  readonly controls: (keys: readonly string[], filters: HttpRule['filters']) => CompiledFilters;
 }
 
 /**
@@ -42,7 +42,7 @@ export class RuleCompiler {
 
   compile(rule: HttpRule, route: HttpRoute): RuleEntry {
     const { accessControls, filters } = rule;
-    const controls = accessControls ? this.#services.controls(accessControls) : NO_FILTERS;
+    const controls = accessControls ? this.#services.controls(accessControls, filters) : NO_FILTERS;
     const { requestSteps, responseSteps } = compileFilters(filters, this.#services, controls);
     const policy = rule.policy === undefined ? undefined : this.#services.policy(rule.policy);
     const backends = this.#backends(rule, policy);

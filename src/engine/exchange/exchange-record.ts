@@ -1,4 +1,5 @@
 import type { UpstreamEndpoint } from '../../ir/upstream.js';
+import type { Caller } from './client/caller.js';
 import type { Client } from './client/client.js';
 import type { DownstreamContext } from './contracts/downstream.js';
 import type { UpstreamFailure } from './contracts/upstream.js';
@@ -46,19 +47,6 @@ export interface ExchangeRecord {
   readonly detail: string;
 }
 
-/** Who sent a request, as far as access controls have found out. */
-export interface Caller {
-  /** `''` when it has no name. */
-  readonly user: string;
-  /** name, value, …: what the backend is told. A response may depend on it as on `Authorization`. */
-  readonly identity: readonly string[];
-}
-
-/** Whether the backend is told who asks by more than what the client has sent. */
-export function isIdentified({ caller }: ExchangeRecord): boolean {
-  return caller !== undefined && caller.identity.length > 0;
-}
-
 /** How an exchange ends, and what that means for docs/reference/access-log.md. */
 export const TERMINATIONS = {
   complete: 'the whole response was sent',
@@ -78,4 +66,9 @@ export interface ExchangeObserver {
   onAttemptFailed?(record: ExchangeRecord, failure: UpstreamFailure): void;
   /** A request that a codec refused before there was an exchange: malformed, too large, too slow. */
   onRequestRefused(context: DownstreamContext, status: number, problem: string): void;
+}
+
+/** Whether the gateway has authenticated the request, or tells the backend who sent it. */
+export function isIdentified({ caller }: ExchangeRecord): boolean {
+  return caller !== undefined && (caller.principal !== undefined || caller.identity.length > 0);
 }

@@ -9,9 +9,10 @@
  */
 import type { WriteOutcome } from '../transport/transport.js';
 import type { ResponsePace } from './body/byte-allowance.js';
+import type { Caller } from './client/caller.js';
 import type { DownstreamContext, DownstreamStream } from './contracts/downstream.js';
 import type { ErrorPages } from './responses/error-pages.js';
-import type { Caller, ExchangeRecord } from './exchange-record.js';
+import type { ExchangeRecord } from './exchange-record.js';
 import type { Fields } from './message/fields.js';
 import type { RequestHead, ResponseHead, SharedResponseHead } from './message/heads.js';
 import type { BodyChunk } from './body/body-chunk.js';

@@ -26,6 +26,8 @@ import { compileUrlRewrite } from './url-rewrite.js';
 export interface CompiledFilters {
   readonly requestSteps: readonly RequestStep[];
   readonly responseSteps: readonly ResponseStep[];
+  /** Of guards: steps that belong after the last ExternalAuth filter. */
+  readonly authorizedSteps?: readonly RequestStep[];
 }
 
 /** What filters need from the engine. */
@@ -52,6 +54,11 @@ export function compileFilters(
   const guarded = sorted.findIndex((filter) => precedenceOf(filter) === GUARDED);
   const before = guarded < 0 ? sorted.length : guarded;
   const compiled = [...sorted.slice(0, before).map(compile), guards, ...sorted.slice(before).map(compile)];
+  if (guards.authorizedSteps) {
+    // The guards have shifted the filters by one.
+    const after = sorted.findLastIndex(({ type }) => type === 'external-auth') + 2;
+    compiled.splice(after, 0, { requestSteps: guards.authorizedSteps, responseSteps: [] });
+  }
   return {
     requestSteps: toExactLength(compiled.flatMap(({ requestSteps }) => requestSteps)),
     responseSteps: toExactLength(compiled.flatMap(({ responseSteps }) => responseSteps)),

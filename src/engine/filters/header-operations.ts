@@ -1,6 +1,7 @@
 import type { HeaderOperation } from '../../ir/cache-policy.js';
 import type { HeaderModifier } from '../../ir/http-filter.js';
 import type { Exchange } from '../exchange/exchange.js';
+import { removeEverySpelling } from '../exchange/message/field-spellings.js';
 import { FieldBlock, type Fields } from '../exchange/message/fields.js';
 import type { ResponseHead } from '../exchange/message/heads.js';
 import {
@@ -49,7 +50,8 @@ export class HeaderOperations implements ResponseStep {
     return {
       run: ({ request }): StepOutcome => {
         if (this.#authority !== undefined) request.authority = this.#authority;
-        this.apply(request.fields);
+        for (const name of this.#gone) removeEverySpelling(request.fields, name);
+        if (this.#added) request.fields.addBlock(this.#added);
         return CONTINUE;
       },
     };

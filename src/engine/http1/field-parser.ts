@@ -241,6 +241,7 @@ export class FieldParser {
   #dropDisguised(name: string, fields: RawFields): void {
     const plain = name.toLowerCase().replaceAll('_', '-');
     if (known.RESULT_NAMES.has(plain) || known.FORWARDED_NAMES.has(plain)) fields.dropLast();
+    else fields.noteUnderscored(name.toLowerCase());
   }
 }
 

@@ -37,6 +37,7 @@ export class RawFields implements Fields {
   readonly #addedNames: string[] = [];
   readonly #addedValues: (string | FieldBlock)[] = [];
   #added = 0;
+  #underscored: string[] | undefined = undefined;
 
   constructor(capacity = 100) {
     this.#capacity = capacity;
@@ -48,6 +49,7 @@ export class RawFields implements Fields {
     this.#buffer = buffer;
     this.count = 0;
     this.mask = 0;
+    this.#underscored = undefined;
     this.#added = 0;
     this.#end = 0;
   }
@@ -221,6 +223,15 @@ export class RawFields implements Fields {
     }
   }
 
+  /** The parser reports each received name that contains `_`, in lower case. */
+  noteUnderscored(name: string): void {
+    (this.#underscored ??= []).push(name);
+  }
+
+  underscoredNames(): readonly string[] {
+    return this.#underscored ?? NO_NAMES;
+  }
+
   toList(): FieldList {
     const flat: string[] = [];
     this.forEach((name, value) => {
@@ -317,6 +328,7 @@ export class RawFields implements Fields {
 }
 
 const EMPTY = Buffer.alloc(0);
+const NO_NAMES: readonly string[] = [];
 
 function collectFrom(block: FieldBlock, name: string, values: string[]): void {
   const { flat } = block;

@@ -78,9 +78,15 @@ export class DeltaCache {
     if (!plan.store) return PASS;
     const { isReload, refusal } = clientTermsOf(exchange, plan);
     const tenant = this.#known.tenantOf(plan, exchange);
-    const client = { exchange, plan, store: plan.store, tenant, isReload, provider };
+    const client = { exchange, plan, store: plan.store, tenant: tenant ?? '', isReload, provider };
     if (refusal !== undefined) return passAsAsked(client, refusal);
-    if (request.contentLength === 0) return this.#sendResponse(client, undefined);
+    return this.#readQuery(client, tenant);
+  }
+
+  #readQuery(client: ProviderQuery, tenant: string | undefined): CacheVerdict {
+    if (tenant === undefined) return pass(client, 'authorization');
+    const { exchange } = client;
+    if (exchange.request.contentLength === 0) return this.#sendResponse(client, undefined);
     exchange.collectBody(MOST_FORM_BYTES, (body) => {
       if (exchange.closed) return;
       const verdict = body ? this.#sendResponse(client, body) : pass(client, 'form-size');

@@ -1,10 +1,10 @@
 const TOKEN = "[A-Za-z0-9!#$%&'*+\\-.^_\\x60|~]+";
 
 /** For a schema: the names of what tells requests apart. */
-export const REQUEST_KEY_PATTERN = `^(client_ip|host|route|(header|cookie|query):${TOKEN})$`;
+export const REQUEST_KEY_PATTERN = `^(client_ip|host|route|user|claim:[!-~]+|(header|cookie|query):${TOKEN})$`;
 
 /** For people. */
-export const REQUEST_KEYS = 'client_ip, host, route, header:NAME, cookie:NAME, query:NAME';
+export const REQUEST_KEYS = 'client_ip, host, route, user, claim:NAME, header:NAME, cookie:NAME, query:NAME';
 
 const REQUEST_KEY = new RegExp(REQUEST_KEY_PATTERN);
 

@@ -30,6 +30,8 @@ export interface CacheSettings {
   /** Lower case. */
   readonly keyHeaders?: readonly string[];
   readonly keyCookies?: readonly string[];
+  /** Who shares responses to authenticated requests. Default: `private`. */
+  readonly keyAuthenticated?: 'private' | 'per-user' | 'shared';
   readonly vary?: 'honor' | 'ignore';
   readonly maxTtlMs?: number;
   readonly minTtlMs?: number;

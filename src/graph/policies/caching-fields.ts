@@ -9,6 +9,8 @@ type Spec = TricksterCachePolicy['spec'];
 type Query = NonNullable<NonNullable<Spec['key']>['query']>;
 type Bypass = NonNullable<Spec['bypass']>;
 
+const SHARING = { Private: 'private', PerUser: 'per-user', Shared: 'shared' } as const;
+
 /** Fields of a policy that mean something only where responses are stored. */
 export const CACHING_FIELDS: readonly SettingField[] = [
   field(
@@ -36,6 +38,11 @@ export const CACHING_FIELDS: readonly SettingField[] = [
     'key.cookies',
     ({ key }) => key?.cookies,
     (cookies) => ({ keyCookies: sortedOnce(cookies) }),
+  ),
+  field(
+    'key.authenticated',
+    ({ key }) => key?.authenticated,
+    (sharing) => ({ keyAuthenticated: SHARING[sharing] }),
   ),
   field(
     'key.vary',

@@ -118,6 +118,8 @@ export interface IngressTraits {
   readonly strictTransport?: string | undefined;
   readonly paths?: PathTraits;
   readonly ownPaths?: OwnPaths;
+  /** Paths of type `ImplementationSpecific` are compared as text, as nginx compares a `location`. */
+  readonly hasTextPrefixes?: boolean;
   /** Further hosts that everything of those of its rules is served at. */
   readonly aliases?: readonly HostAlias[];
   /** Whether `www.a.test` sends clients to `a.test`, or the other way round: to the one that has a rule. */

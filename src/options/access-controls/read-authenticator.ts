@@ -93,6 +93,7 @@ function jwtOf({ jwt, proxy_preserve: forwardToken, config }: AuthenticatorOptio
   const { required_scopes: requiredScopes, claim_headers: claimHeaders, user_claim: userClaim } = jwt;
   return {
     keys: keysOf(jwt),
+    ...defined({ additionalIssuers: jwt.additional_issuers?.map((name) => ({ issuer: name })) }),
     ...defined({
       issuer,
       audiences,

@@ -25,7 +25,7 @@ const rateLimiterSection = section(
     keys: list(value(readRequestKey, { meaning: '' }), {
       default: ['client_ip'],
       meaning:
-        'Each combination of these values has its own counter: `client_ip` (the /64 for IPv6), `host`, `route`, `header:NAME`, `cookie:NAME`, `query:NAME`. `[]` uses one counter.',
+        'Each combination of these values has its own counter: `client_ip` (the /64 for IPv6), `host`, `route`, `user`, `claim:NAME`, `header:NAME`, `cookie:NAME`, `query:NAME`. `[]` uses one counter.',
     }),
     limit: count('The maximum number of requests per window.'),
     window: value(readWindow, {

@@ -1,3 +1,4 @@
+import type { Caller } from '../../../src/engine/exchange/client/caller.js';
 import type { Client } from '../../../src/engine/exchange/client/client.js';
 import { alignWithClient, resolveClient } from '../../../src/engine/exchange/client/resolve-client.js';
 import { applyOwnResponseSteps } from '../../../src/engine/exchange/responses/response-steps.js';
@@ -5,7 +6,7 @@ import type { UpstreamEndpoint } from '../../../src/ir/upstream.js';
 import { WRITTEN, type WriteOutcome } from '../../../src/engine/transport/transport.js';
 import type { ResponsePace } from '../../../src/engine/exchange/body/byte-allowance.js';
 import type { DownstreamContext } from '../../../src/engine/exchange/contracts/downstream.js';
-import type { Caller, Termination } from '../../../src/engine/exchange/exchange-record.js';
+import type { Termination } from '../../../src/engine/exchange/exchange-record.js';
 import type { ErrorPages } from '../../../src/engine/exchange/responses/error-pages.js';
 import type { Exchange, RequestBodyTap, ResponseSource } from '../../../src/engine/exchange/exchange.js';
 import { FieldList, type Fields } from '../../../src/engine/exchange/message/fields.js';

@@ -1,4 +1,5 @@
 import { messageOf } from '../../../util/errors.js';
+import { joinCallers } from '../../exchange/client/caller.js';
 import type { Exchange } from '../../exchange/exchange.js';
 import type { FieldList } from '../../exchange/message/fields.js';
 import { isGrpc } from '../../exchange/responses/grpc-response.js';
@@ -6,15 +7,18 @@ import { PlainResponseHead, type ResponseHead } from '../../exchange/message/hea
 import { RESPONDED, CONTINUE, type StepOutcome, SUSPENDED } from '../../exchange/contracts/route-entry.js';
 import type { CompiledControl } from '../compiled-control.js';
 import type { Admission, Authenticator, Denial, Verdict } from './authenticator.js';
+import type { IdentityFields } from './identity-fields.js';
 
 /** Lets a request go on when its authenticator does, with what the backend should know of who asks. */
 export class AuthenticationGuard implements CompiledControl {
+  readonly identityFields: IdentityFields;
   readonly #authenticator: Authenticator;
   readonly #isObserver: boolean;
   readonly #responseFields = new WeakMap<Exchange, readonly string[]>();
 
   /** An observer finds out who asks, and keeps nobody out. */
   constructor(authenticator: Authenticator, isObserver = false) {
+    this.identityFields = authenticator.identityFields;
     this.#authenticator = authenticator;
     this.#isObserver = isObserver;
   }
@@ -47,18 +51,15 @@ export class AuthenticationGuard implements CompiledControl {
       return false;
     }
     // Not before: what the backend is told may replace the credentials themselves.
-    this.#authenticator.identityFields.removeFrom(exchange.request.fields);
+    this.identityFields.removeFrom(exchange.request.fields);
     if (verdict.allowed) this.#introduce(exchange, verdict);
     return true;
   }
 
   #introduce(exchange: Exchange, admission: Admission): void {
-    const { caller } = exchange;
-    const { identity, response = NOTHING, user } = admission;
+    const { identity, response = NOTHING } = admission;
     addAll(exchange.request.fields, identity);
-    exchange.caller = caller
-      ? { user: user === '' ? caller.user : user, identity: [...caller.identity, ...identity] }
-      : admission;
+    exchange.caller = joinCallers(exchange.caller, admission);
     if (response.length > 0) this.#responseFields.set(exchange, response);
   }
 }

@@ -1,3 +1,4 @@
+import type { Caller } from '../../exchange/client/caller.js';
 import type { Exchange } from '../../exchange/exchange.js';
 import type { FieldList } from '../../exchange/message/fields.js';
 import type { RequestHead } from '../../exchange/message/heads.js';
@@ -15,12 +16,8 @@ export interface Authenticator {
 
 export type Verdict = Admission | Denial;
 
-export interface Admission {
+export interface Admission extends Caller {
   readonly allowed: true;
-  /** Name of the user, where there is one. */
-  readonly user: string;
-  /** name, value, …: what the backend is told about who asks. */
-  readonly identity: readonly string[];
   /** name, value, …: what the client is sent with the response. */
   readonly response?: readonly string[];
 }

@@ -110,6 +110,8 @@ export class BasicAuthenticator implements Authenticator {
     return {
       allowed: true,
       user,
+      principal: `password ${user}`,
+      credentialHeader: 'authorization',
       identity: userHeader === undefined || value === undefined ? [] : [userHeader.toLowerCase(), value],
     };
   }

@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 
-/** A distinguished name as RFC 4514 writes it, last part first, out of the lines that Node gives. */
-export function distinguishedName(lines: string): string {
+/** A distinguished name as RFC 4514 writes it, last part first, from the lines that Node gives. Node gives undefined for an empty name. */
+export function distinguishedName(lines = ''): string {
   return lines
     .split('\n')
     .toReversed()

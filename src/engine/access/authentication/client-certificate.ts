@@ -5,7 +5,7 @@ import { FieldList } from '../../exchange/message/fields.js';
 import type { Pattern } from '../../routing/pattern.js';
 import { alternativeNamesOf } from '../../transport/tls/identity.js';
 import type { PeerCertificate } from '../../transport/transport.js';
-import { type Authenticator, type Denial, denial, type Verdict } from './authenticator.js';
+import { type Admission, type Authenticator, type Denial, denial, type Verdict } from './authenticator.js';
 import { distinguishedName } from './certificate-text.js';
 import { fieldValueOf, IdentityFields } from './identity-fields.js';
 import { chainProblem, type Trust } from './verify-chain.js';
@@ -75,7 +75,9 @@ export class ClientCertificateAuthenticator implements Authenticator {
     if (problem === undefined && !this.#isWanted(certificate, name))
       return this.#refusal(403, 'the client certificate has none of the allowed names');
     const identity = this.#identityOf(certificate, problem === undefined ? 'SUCCESS' : `FAILED:${problem}`);
-    return { allowed: true, user: problem === undefined ? name : '', identity };
+    return problem === undefined
+      ? { allowed: true, identity, ...holderOf(certificate, name) }
+      : { allowed: true, user: '', identity };
   }
 
   #isWanted(certificate: X509Certificate, name: string): boolean {
@@ -106,6 +108,18 @@ export class ClientCertificateAuthenticator implements Authenticator {
       return text === undefined || text === '' ? [] : [header.toLowerCase(), text];
     });
   }
+}
+
+/** A workload certificate (SPIFFE) has an empty or shared subject, and its identity in the alternative names. */
+function holderOf(
+  { issuer, subjectAltName = '' }: X509Certificate,
+  subject: string,
+): Pick<Admission, 'user' | 'principal'> {
+  const user = subject === '' ? (alternativeNamesOf(subjectAltName)[0]?.value ?? '') : subject;
+  return {
+    user,
+    principal: user === '' ? '' : JSON.stringify(['certificate', issuer, subject, subjectAltName]),
+  };
 }
 
 function partOf(

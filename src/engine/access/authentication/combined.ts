@@ -1,3 +1,4 @@
+import { type Caller, joinCallers } from '../../exchange/client/caller.js';
 import type { Exchange } from '../../exchange/exchange.js';
 import type { RequestHead } from '../../exchange/message/heads.js';
 import {
@@ -56,9 +57,8 @@ export class Combined implements Authenticator {
 /** Who it is by all of them together; where several name the user, the last one counts. */
 function admissionOf(admissions: readonly Admission[]): Admission {
   return {
-    ...ANONYMOUS,
-    user: admissions.findLast(({ user }) => user !== '')?.user ?? '',
-    identity: admissions.flatMap(({ identity }) => identity),
+    ...admissions.reduce<Caller>(joinCallers, ANONYMOUS),
+    allowed: true,
     response: admissions.flatMap(({ response = [] }) => response),
   };
 }

@@ -1,3 +1,5 @@
+import { FieldList } from '../../exchange/message/fields.js';
+import { PSEUDONYM } from '../../exchange/message/own-fields.js';
 import { compilePattern } from '../../routing/pattern.js';
 import type { UpstreamTarget } from '../../exchange/contracts/upstream.js';
 import { PlainRequestHead } from '../../exchange/message/heads.js';
@@ -70,13 +72,7 @@ function authenticatorOf(
         nonces: new Nonces(services.signer, memoryOfControl(control)),
       });
     case 'jwt':
-      return new JwtAuthenticator({
-        ...way,
-        issuer: way.issuer,
-        leewaySeconds: way.leewayMs / 1000,
-        keys: keysOf(way, control.key, services),
-        now: Date.now,
-      });
+      return jwtAuthenticatorOf(way, control.key, services);
     case 'auth-request': {
       const { service, memory, ...rest } = way;
       return new AuthRequest({
@@ -118,10 +114,25 @@ function addressWay(guard: AddressGuard): Authenticator {
   };
 }
 
+function jwtAuthenticatorOf(jwt: Jwt, control: string, services: AuthenticationServices): JwtAuthenticator {
+  const keys = keysOf(jwt.keys, control, services);
+  return new JwtAuthenticator({
+    ...jwt,
+    issuer: jwt.issuer,
+    leewaySeconds: jwt.leewayMs / 1000,
+    keys,
+    additionalIssuers: jwt.additionalIssuers?.map((other) => ({
+      ...other,
+      keys: other.keys === undefined ? keys : keysOf(other.keys, control, services),
+    })),
+    now: Date.now,
+  });
+}
+
 const KEYS_TIMEOUT_MS = 10_000;
 const MOST_KEYS_BYTES = 1024 * 1024;
 
-function keysOf({ keys }: Jwt, control: string, services: AuthenticationServices): SigningKeys {
+function keysOf(keys: Jwt['keys'], control: string, services: AuthenticationServices): SigningKeys {
   if (typeof keys === 'string') {
     const found = publicKeysOf(keys);
     if (typeof found === 'string') throw new Error(`invalid keys: ${found}`);
@@ -130,7 +141,14 @@ function keysOf({ keys }: Jwt, control: string, services: AuthenticationServices
   const { upstream, scheme, authority = '', path } = keys;
   return new RemoteKeys({
     load: async () => {
-      const head = new PlainRequestHead({ method: 'GET', scheme, authority, path });
+      // Firewalls in front of issuers reject requests without these.
+      const fields = new FieldList([
+        'accept',
+        'application/jwk-set+json, application/json, */*',
+        'user-agent',
+        PSEUDONYM,
+      ]);
+      const head = new PlainRequestHead({ method: 'GET', scheme, authority, path, fields });
       const response = await callService(services.upstream(upstream), head, {
         wheel: services.wheel,
         timeoutMs: KEYS_TIMEOUT_MS,

@@ -49,7 +49,7 @@ export class DigestAuthenticator implements Authenticator {
     if (!isRight || !isSameTarget(given('uri'), originalPath)) return this.#challenge('');
     // Section 3.3: with `stale` a browser asks again without asking its user.
     if (!nonces.use(given('nonce'), given('nc'))) return this.#challenge(', stale=true');
-    return { allowed: true, user, identity: [] };
+    return { allowed: true, user, identity: [], principal: `password ${user}` };
   }
 
   #challenge(more: string): Denial {

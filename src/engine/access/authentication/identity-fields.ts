@@ -1,7 +1,5 @@
+import { removeEverySpelling, withHyphens } from '../../exchange/message/field-spellings.js';
 import type { Fields } from '../../exchange/message/fields.js';
-
-/** With more hyphens only the name itself and the one with underscores throughout are removed. */
-const MOST_HYPHENS = 5;
 
 /**
  * Request fields that only the gateway may fill in. Backends that read fields as CGI has them cannot tell `x_user` from
@@ -11,33 +9,29 @@ export class IdentityFields {
   readonly #names: readonly string[];
 
   constructor(names: readonly string[]) {
-    this.#names = [...new Set(names.flatMap((name) => spellingsOf(name.toLowerCase())))];
+    this.#names = [...new Set(names.map((name) => withHyphens(name.toLowerCase())))];
   }
 
   static joined(all: readonly IdentityFields[]): IdentityFields {
     return new IdentityFields(all.flatMap((fields) => fields.#names));
   }
 
+  /** `name` is in lower case. */
+  has(name: string): boolean {
+    return this.#names.includes(withHyphens(name));
+  }
+
   removeFrom(fields: Fields): void {
-    for (const name of this.#names) fields.remove(name);
+    for (const name of this.#names) removeEverySpelling(fields, name);
   }
 }
 
-function spellingsOf(name: string): readonly string[] {
-  const [first = '', ...rest] = name.split(/[-_]/);
-  if (rest.length > MOST_HYPHENS) return [name, name.replaceAll('-', '_')];
-  return rest.reduce<readonly string[]>(
-    (spellings, part) => spellings.flatMap((before) => [`${before}-${part}`, `${before}_${part}`]),
-    [first],
-  );
-}
-
 /**
- * A text as the value of a field: UTF-8 where it is not ASCII, as most backends read it. Undefined when it cannot be one:
- * with a line break in it, it would be another field.
+ * A text as a header value, in UTF-8. Returns undefined if the backend would read another text: a line break starts another
+ * header, parsers strip surrounding white space, and a lone surrogate has no UTF-8 form.
  */
 export function fieldValueOf(text: string): string | undefined {
-  return /[\u0000-\u0008\u000a-\u001f\u007f]/.test(text)
-    ? undefined
-    : Buffer.from(text.trim(), 'utf8').toString('latin1');
+  const isAltered =
+    /[\u0000-\u0008\u000a-\u001f\u007f]/.test(text) || text !== text.trim() || !text.isWellFormed();
+  return isAltered ? undefined : Buffer.from(text, 'utf8').toString('latin1');
 }

@@ -15,6 +15,8 @@ import { CountTable } from './count-table.js';
 export class RateGuard implements CompiledControl {
   readonly #limit: RateLimit;
   readonly #keys: readonly RequestKey[];
+  readonly #isByCaller: boolean;
+  readonly #keyHeaders: readonly string[];
   readonly #table: CountTable;
   readonly #now: () => number;
   readonly #excepted: NetworkTable | undefined;
@@ -30,6 +32,10 @@ export class RateGuard implements CompiledControl {
   constructor(limit: RateLimit, memory: SharedArrayBuffer, now: () => number = Date.now) {
     this.#limit = limit;
     this.#keys = limit.keys.map(compileRequestKey);
+    this.#isByCaller = limit.keys.some((key) => key === 'user' || key.startsWith('claim:'));
+    this.#keyHeaders = limit.keys
+      .filter((key) => key.startsWith('header:'))
+      .map((key) => key.slice('header:'.length).toLowerCase());
     this.#table = new CountTable(memory);
     this.#now = now;
     const { exceptAddresses = [] } = limit;
@@ -39,6 +45,10 @@ export class RateGuard implements CompiledControl {
     this.#start = `${this.#name};r=`;
     this.#policy = `${this.#name};q=${String(limit.requests)};w=${String(Math.ceil(limit.windowMs / 1000))}`;
     this.#policyField = new FieldBlock(['ratelimit-policy', this.#policy]);
+  }
+
+  needsIdentity(isIdentityHeader: (name: string) => boolean): boolean {
+    return this.#isByCaller || this.#keyHeaders.some(isIdentityHeader);
   }
 
   admit(exchange: Exchange): StepOutcome {

@@ -5,7 +5,7 @@ import { queryParam } from '../../routing/query-string.js';
 /** What of a request tells it apart from others; `''` where it does not say. */
 export type RequestKey = (exchange: Exchange) => string;
 
-/** Makes a key of its name: `client_ip`, `host`, `route`, `header:NAME`, `cookie:NAME` or `query:NAME`. */
+/** Compiles one of `REQUEST_KEYS`. */
 export function compileRequestKey(text: string): RequestKey {
   const colon = text.indexOf(':');
   const kind = colon < 0 ? text : text.slice(0, colon);
@@ -13,6 +13,10 @@ export function compileRequestKey(text: string): RequestKey {
   switch (kind) {
     case 'client_ip':
       return clientNetwork;
+    case 'user':
+      return orAddress(({ caller }) => (caller?.principal ?? '') || caller?.user);
+    case 'claim':
+      return orAddress(({ caller }) => caller?.claim?.(name));
     case 'host':
       return ({ request }) => request.hostname;
     case 'route':
@@ -26,6 +30,14 @@ export function compileRequestKey(text: string): RequestKey {
     default:
       throw new Error(`a request has no "${text}"`);
   }
+}
+
+/** Callers without the value are counted by address: one counter for all of them would let any of them block the rest. */
+function orAddress(valueOf: (exchange: Exchange) => string | undefined): RequestKey {
+  return (exchange) => {
+    const value = valueOf(exchange) ?? '';
+    return value === '' ? clientNetwork(exchange) : `=${value}`;
+  };
 }
 
 function headerKey(name: string): RequestKey {

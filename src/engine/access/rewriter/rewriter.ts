@@ -1,6 +1,7 @@
 import type { Rewriter } from '../../../ir/access-control.js';
 import { instructionProblem, type RewriteInstruction } from '../../../formats/http/rewrite-instruction.js';
 import type { Exchange } from '../../exchange/exchange.js';
+import { removeEverySpelling } from '../../exchange/message/field-spellings.js';
 import type { RequestHead } from '../../exchange/message/heads.js';
 import { type Captures, CONTINUE, type StepOutcome } from '../../exchange/contracts/route-entry.js';
 import { toFieldValue, toPathLiteral, toQueryLiteral } from '../../filters/literal.js';
@@ -76,8 +77,9 @@ function headerEdit(how: string, [header = '', ...words]: readonly string[]): Ed
   if (how === 'expand') return expandHeader(name, first);
   return ({ fields }) => {
     const values = fields.getAll(name);
-    if (how === 'delete') fields.remove(name);
-    else if (how === 'set') fields.set(name, first);
+    if (how === 'delete' || how === 'set') removeEverySpelling(fields, name);
+    if (how === 'delete') return;
+    if (how === 'set') fields.add(name, first);
     else if (how === 'append') fields.set(name, [...values, first].join(', '));
     else if (values.length > 0)
       fields.set(
@@ -91,7 +93,9 @@ function expandHeader(name: string, text: string): Edit {
   const template = new Template(text);
   return ({ fields }, exchange, captures) => {
     const value = template.expand(exchange, captures);
-    if (value !== undefined) fields.set(name, value);
+    if (value === undefined) return;
+    removeEverySpelling(fields, name);
+    fields.add(name, value);
   };
 }
 

@@ -1,4 +1,5 @@
 import type { CacheRequest } from '../cache-request.js';
+import { mayServe } from '../privacy.js';
 import { isSliced } from '../slices/sliced-response.js';
 import type { StoredObject } from '../stores/cache-store.js';
 import { VARIANT_INDEX_STATUS } from '../keys/variants.js';
@@ -6,8 +7,16 @@ import { isSelected } from '../keys/vary.js';
 
 /** Which of the stored responses a request selects (RFC 9111 §4.1); `found` is what lies under its key. */
 export function selectedOf(
-  { store, uriKey, key, exchange }: CacheRequest,
-  found: readonly StoredObject[] = store.lookup(key),
+  request: CacheRequest,
+  found: readonly StoredObject[] = request.store.lookup(request.key),
+): StoredObject | undefined {
+  const stored = variantOf(request, found);
+  return stored && mayServe(stored.response, request.authorized) ? stored : undefined;
+}
+
+function variantOf(
+  { uriKey, key, exchange }: CacheRequest,
+  found: readonly StoredObject[],
 ): StoredObject | undefined {
   // The key of a variant says already what the request has to say.
   if (key !== uriKey) return found[0];

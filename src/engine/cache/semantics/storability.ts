@@ -20,6 +20,9 @@ export interface StoringTerms {
   readonly withheld: readonly string[];
 }
 
+/** Whether the request has `Authorization`; `'identified'` if the gateway has authenticated it. */
+export type Authorization = boolean | 'identified';
+
 export interface StoringRules extends FreshnessRules {
   /** Status → lifetime in ms, for responses that say nothing themselves or otherwise. */
   readonly negativeTtls: ReadonlyMap<number, number>;
@@ -36,8 +39,12 @@ const UNDERSTOOD: ReadonlySet<number> = new Set([
   200, 203, 204, 300, 301, 302, 303, 307, 308, 404, 405, 410, 414, 421, 451, 501,
 ]);
 
-/** RFC 9111 §3, for a shared cache and a request whose method is GET. `authorized`: it has Authorization. */
-export function assess(response: ArrivedResponse, authorized: boolean, rules: StoringRules): Storability {
+/** RFC 9111 §3, for a shared cache and a request whose method is GET. */
+export function assess(
+  response: ArrivedResponse,
+  authorized: Authorization,
+  rules: StoringRules,
+): Storability {
   const { status, fields } = response;
   const control = cacheControlOf(fields);
   const { directives } = control;
@@ -98,10 +105,15 @@ function isBare(directives: Directives, name: string): boolean {
   return directives.has(name) && fieldNamesOf(directives, name).length === 0;
 }
 
-/** RFC 9111 §3.5. */
-function authorizationRefusal(directives: Directives, authorized: boolean): string | undefined {
-  const shared = directives.has('public') || directives.has('s-maxage') || directives.has('must-revalidate');
-  return authorized && !shared ? 'authorization' : undefined;
+/** Whether the backend says explicitly that a response is for all users. */
+export function isShared(directives: Directives): boolean {
+  return directives.has('public') || directives.has('s-maxage');
+}
+
+/** RFC 9111 §3.5. Backends that rely on the gateway for authentication do not mean `must-revalidate` as a mark. */
+function authorizationRefusal(directives: Directives, authorized: Authorization): string | undefined {
+  const shared = isShared(directives) || (authorized !== 'identified' && directives.has('must-revalidate'));
+  return authorized !== false && !shared ? 'authorization' : undefined;
 }
 
 function withheldBy(directives: Directives, { storesWithoutCookies }: StoringRules): readonly string[] {

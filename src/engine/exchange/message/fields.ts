@@ -29,6 +29,8 @@ export interface Fields {
   /** Removes the received fields whose name has an underscore. */
   removeUnderscored(): void;
   forEach(visit: (name: string, value: string) => void): void;
+  /** Names that contain `_`. It may include names that have been removed. */
+  underscoredNames(): readonly string[];
   /** An independent copy. */
   toList(): FieldList;
   /**
@@ -205,6 +207,14 @@ export class FieldList implements Fields {
     if (this.#base) visitAll(this.#base.flat, visit);
     visitAll(this.#flat, visit);
     if (this.#tail) for (const { flat } of this.#tail) visitAll(flat, visit);
+  }
+
+  underscoredNames(): readonly string[] {
+    const names: string[] = [];
+    this.forEach((name) => {
+      if (name.includes('_')) names.push(name);
+    });
+    return names;
   }
 
   toList(): FieldList {

@@ -1,3 +1,4 @@
+import { joinCallers } from '../../exchange/client/caller.js';
 import type { Exchange } from '../../exchange/exchange.js';
 import type { FieldList } from '../../exchange/message/fields.js';
 import { PlainResponseHead } from '../../exchange/message/heads.js';
@@ -9,6 +10,26 @@ export const AUTHORIZATION_TIMEOUT_MS = 10_000;
 export function deny(exchange: Exchange, status: number, fields: FieldList, body: Buffer): void {
   fields.set('content-length', String(body.length));
   exchange.sendResponse(new PlainResponseHead(status, fields, body.length), body, true);
+}
+
+/** These describe the service's response, not the caller. */
+const INCIDENTAL: ReadonlySet<string> = new Set([
+  'cache-control',
+  'date',
+  'etag',
+  'expires',
+  'server',
+  'vary',
+  'via',
+]);
+
+/** Records that the service accepted the caller. The protocol has no user name, only the headers that the service set. */
+export function noteAuthorized(exchange: Exchange, headers: readonly string[]): void {
+  const { fields } = exchange.request;
+  const identity = headers
+    .filter((name) => !INCIDENTAL.has(name))
+    .flatMap((name) => fields.getAll(name).flatMap((value) => [name, value]));
+  exchange.caller = joinCallers(exchange.caller, { user: '', identity, principal: '' });
 }
 
 export function refuse(exchange: Exchange, status: number, detail: string): void {

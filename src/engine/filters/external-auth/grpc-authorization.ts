@@ -1,5 +1,6 @@
 import type { ExternalAuth } from '../../../ir/http-filter.js';
 import type { Exchange } from '../../exchange/exchange.js';
+import { removeEverySpelling } from '../../exchange/message/field-spellings.js';
 import { FieldList, type Fields } from '../../exchange/message/fields.js';
 import { PlainRequestHead, type ResponseHead } from '../../exchange/message/heads.js';
 import { BodyChunk } from '../../exchange/body/body-chunk.js';
@@ -14,7 +15,7 @@ import type { TimerWheel } from '../../time/timer-wheel.js';
 import { CERTAIN, isUnavailable, type UpstreamTarget } from '../../exchange/contracts/upstream.js';
 import { FAILED, WRITTEN, type WriteOutcome } from '../../transport/transport.js';
 import { ServiceCall } from '../../exchange/attempts/service-call.js';
-import { AUTHORIZATION_TIMEOUT_MS, deny, refuse } from './authorization-outcome.js';
+import { AUTHORIZATION_TIMEOUT_MS, deny, noteAuthorized, refuse } from './authorization-outcome.js';
 import {
   decodeCheckResponse,
   encodeCheckRequest,
@@ -169,9 +170,13 @@ class GrpcCall extends ServiceCall {
   }
 }
 
-function apply({ request }: Exchange, { requestHeaders, requestHeadersToRemove }: AuthorizedChanges): void {
-  for (const name of forwardableNames(requestHeadersToRemove)) request.fields.remove(name);
-  change(request.fields, requestHeaders);
+function apply(exchange: Exchange, { requestHeaders, requestHeadersToRemove }: AuthorizedChanges): void {
+  const { fields } = exchange.request;
+  const overwritten = requestHeaders.filter(({ action }) => action === 'overwrite').map(({ name }) => name);
+  for (const name of forwardableNames([...requestHeadersToRemove, ...overwritten]))
+    removeEverySpelling(fields, name);
+  change(fields, requestHeaders);
+  noteAuthorized(exchange, forwardableNames(requestHeaders.map(({ name }) => name)));
 }
 
 function change(fields: Fields, changes: readonly AuthorizedHeader[]): void {

@@ -1,5 +1,6 @@
 import type { ExternalAuth } from '../../../ir/http-filter.js';
 import type { Exchange } from '../../exchange/exchange.js';
+import { removeEverySpelling } from '../../exchange/message/field-spellings.js';
 import { FieldList, type Fields } from '../../exchange/message/fields.js';
 import { PlainRequestHead } from '../../exchange/message/heads.js';
 import { BodyChunk } from '../../exchange/body/body-chunk.js';
@@ -16,7 +17,7 @@ import {
   type ServiceResponse,
   type ServiceFault,
 } from '../../exchange/attempts/service-call.js';
-import { AUTHORIZATION_TIMEOUT_MS, deny, refuse } from './authorization-outcome.js';
+import { AUTHORIZATION_TIMEOUT_MS, deny, noteAuthorized, refuse } from './authorization-outcome.js';
 import { askWithBody } from './forwarded-body.js';
 import { isForwardable, forwardableNames } from './forwardable-fields.js';
 
@@ -59,7 +60,7 @@ export class HttpAuthorization implements RequestStep {
       contentLength: body?.length ?? 0,
     });
     // What the backend takes for the service's word must not come from the client.
-    for (const name of this.#responseHeaders) request.fields.remove(name);
+    for (const name of this.#responseHeaders) removeEverySpelling(request.fields, name);
     // HTTPAuthConfig.AllowedResponseHeaders: an empty list is all of them.
     const isAll = this.#filter.allowedResponseHeaders.length === 0;
     const call = new BufferedCall({
@@ -102,10 +103,12 @@ function settle(
     return;
   }
   const { request } = exchange;
-  for (const name of responseHeaders ?? describing(fields)) {
-    request.fields.remove(name);
+  const names = responseHeaders ?? describing(fields);
+  for (const name of names) {
+    removeEverySpelling(request.fields, name);
     for (const value of fields.getAll(name)) request.fields.add(name, value);
   }
+  noteAuthorized(exchange, names);
   exchange.proceed();
 }
 

@@ -5,6 +5,7 @@ import type { Provider, Reading } from '../provider.js';
 import { TextMemo } from '../text-memo.js';
 import { queryRequestOf } from './query-request.js';
 import { readQuery } from './read-query.js';
+import { Tenants } from './tenant.js';
 
 /** A request that came before, with what was found out about it. */
 export interface KnownQuery {
@@ -16,26 +17,19 @@ export interface KnownQuery {
 }
 
 interface KnownOfPlan {
-  /** Who asks decides what may be seen. */
-  readonly tenantFields: readonly string[];
+  readonly tenants: Tenants;
   readonly queries: TextMemo<KnownQuery>;
 }
 
-const TENANT_FIELDS = `authorization cookie origin x-scope-orgid thanos-tenant
-  x-clickhouse-user x-clickhouse-key x-clickhouse-database x-clickhouse-format`.split(/\s+/);
 const KEPT_QUERIES = 1024;
-const NOBODY: readonly string[] = [];
 
 /** The viewers of a dashboard ask for the same: what they ask is read once. */
 export class KnownQueries {
   readonly #plans = new WeakMap<CachePlan, KnownOfPlan>();
 
-  /** Who asks, as far as it decides what may be seen; '' when the request does not say. */
-  tenantOf(plan: CachePlan, { request: { fields }, caller }: Exchange): string {
-    const { tenantFields } = this.#of(plan);
-    const identity = caller?.identity ?? NOBODY;
-    if (identity.length === 0 && !tenantFields.some((name) => fields.has(name))) return '';
-    return JSON.stringify([tenantFields.map((name) => fields.getAll(name)), identity]);
+  /** See {@link Tenants.of}. */
+  tenantOf(plan: CachePlan, exchange: Exchange): string | undefined {
+    return this.#of(plan).tenants.of(exchange);
   }
 
   find(
@@ -67,8 +61,7 @@ export class KnownQueries {
   #of(plan: CachePlan): KnownOfPlan {
     const known = this.#plans.get(plan);
     if (known) return known;
-    const tenantFields = [...TENANT_FIELDS, ...plan.policy.keyHeaders];
-    const made = { tenantFields, queries: new TextMemo<KnownQuery>(KEPT_QUERIES) };
+    const made = { tenants: new Tenants(plan.policy), queries: new TextMemo<KnownQuery>(KEPT_QUERIES) };
     this.#plans.set(plan, made);
     return made;
   }

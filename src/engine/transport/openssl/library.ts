@@ -26,6 +26,7 @@ const PROTOTYPES = {
   EVP_PKEY_free: 'void EVP_PKEY_free(uintptr_t)',
   X509_free: 'void X509_free(uintptr_t)',
   X509_STORE_add_cert: 'int X509_STORE_add_cert(uintptr_t, uintptr_t)',
+  X509_STORE_set_flags: 'int X509_STORE_set_flags(uintptr_t, unsigned long)',
   i2d_X509_bio: 'int i2d_X509_bio(uintptr_t, uintptr_t)',
   OPENSSL_sk_num: 'int OPENSSL_sk_num(uintptr_t)',
   OPENSSL_sk_value: 'uintptr_t OPENSSL_sk_value(uintptr_t, int)',

@@ -14,6 +14,8 @@ const SET_MIN_VERSION = 123;
 const SET_MAX_VERSION = 124;
 
 const NO_AUTO_CHAIN = 0x8;
+/** An intermediate CA in the bundle is a trust anchor (RFC 5280 section 6.1.1). */
+const PARTIAL_CHAIN = 0x80000;
 /** A connection that is idle has no buffers. */
 const RELEASE_BUFFERS = 0x10;
 const NO_CERTIFICATE_COMPRESSION = (1n << 33n) | (1n << 34n);
@@ -122,6 +124,7 @@ export class OpenSslContext implements ServerContext {
   #trust(authorities: string): void {
     const { c } = this.#openssl;
     const store = c.SSL_CTX_get_cert_store(this.#context);
+    this.#check(c.X509_STORE_set_flags(store, PARTIAL_CHAIN), 'authorities');
     this.#forEachCertificate(
       authorities,
       (certificate) =>

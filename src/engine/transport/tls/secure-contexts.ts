@@ -108,7 +108,7 @@ function createServerContext(options: ServerContextOptions): SecureContext {
     ...COMMON,
     cert: keyPairs.map(({ chain }) => chain),
     key: keyPairs.map(({ privateKey }) => privateKey),
-    ...(clientCa === undefined ? {} : { ca: clientCa }),
+    ...(clientCa === undefined ? {} : { ca: clientCa, allowPartialTrustChain: true }),
     ticketKeys,
     sessionIdContext: sessionIdContext(options),
     honorCipherOrder: true,
@@ -124,6 +124,8 @@ export function createClientContext({ ca, keyPair, parameters }: ClientContextOp
     ...COMMON,
     ...parameters,
     ca: ca ?? [...systemAuthorities()],
+    // An intermediate CA in a configured bundle is a trust anchor (RFC 5280 section 6.1.1).
+    allowPartialTrustChain: ca !== undefined,
     ...(keyPair === undefined ? {} : { cert: keyPair.chain, key: keyPair.privateKey }),
   });
 }

@@ -33,6 +33,7 @@ import { readTlsPassthrough } from './tls-passthrough.js';
 export const NGINX_DIALECT: Dialect = {
   prefix: 'nginx.ingress.kubernetes.io/',
   readers: [
+    () => ({ hasTextPrefixes: true }),
     readAccess,
     readAffinity,
     readBackendProtocol,

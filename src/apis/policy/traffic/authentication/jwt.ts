@@ -15,7 +15,27 @@ export const JWT_ALGORITHMS = [
   'ES384',
   'ES512',
   'EdDSA',
+  'Ed25519',
 ] as const;
+
+const keys = Type.Object(
+  {
+    inline: text('A JSON Web Key Set, or public keys in PEM.', 65_536),
+    configMap: keyOf('Reads the keys from a ConfigMap in the same namespace.', 'jwks.json'),
+    secret: keyOf('Reads the keys from a Secret in the same namespace.', 'jwks.json'),
+    ...serviceAddress,
+  },
+  {
+    description: "The issuer's public keys. Remote key sets are refreshed every five minutes.",
+    'x-kubernetes-validations': [oneOfFields(['inline', 'configMap', 'secret', 'backendRef', 'url'])],
+  },
+);
+
+const additionalIssuer = Type.Object({
+  issuer: Type.String({ minLength: 1, maxLength: 1024, description: 'The value of the claim iss.' }),
+  audiences: texts('The claim aud must contain one of these. Default: jwt.audiences.'),
+  keys: Type.Optional({ ...keys, description: 'The public keys of this issuer. Default: jwt.keys.' }),
+});
 
 const requiredClaim = Type.Object({
   claim: Type.String({ minLength: 1, maxLength: 253 }),
@@ -32,21 +52,16 @@ export const jwt = Type.Optional(
       audiences: texts('The aud claim must contain one of these values.'),
       algorithms: Type.Optional(
         atomicList(oneOf(JWT_ALGORITHMS), {
-          maxItems: 10,
+          maxItems: JWT_ALGORITHMS.length,
           description: 'The allowed signature algorithms. Defaults to all of the listed ones.',
         }),
       ),
-      keys: Type.Object(
-        {
-          inline: text('A JSON Web Key Set, or public keys in PEM.', 65_536),
-          configMap: keyOf('Reads the keys from a ConfigMap in the same namespace.', 'jwks.json'),
-          secret: keyOf('Reads the keys from a Secret in the same namespace.', 'jwks.json'),
-          ...serviceAddress,
-        },
-        {
-          description: "The issuer's public keys. Remote key sets are refreshed every five minutes.",
-          'x-kubernetes-validations': [oneOfFields(['inline', 'configMap', 'secret', 'backendRef', 'url'])],
-        },
+      keys,
+      additionalIssuers: Type.Optional(
+        atomicList(additionalIssuer, {
+          maxItems: 8,
+          description: 'Further issuers whose tokens are accepted. The claim iss selects the issuer.',
+        }),
       ),
       leeway: Type.Optional({
         ...duration(),

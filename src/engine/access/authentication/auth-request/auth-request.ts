@@ -1,5 +1,6 @@
 import type { Block } from '../../../../ir/snippet.js';
 import type { Exchange } from '../../../exchange/exchange.js';
+import { withHyphens } from '../../../exchange/message/field-spellings.js';
 import { FieldList, type Fields } from '../../../exchange/message/fields.js';
 import { PlainRequestHead } from '../../../exchange/message/heads.js';
 import type { ServiceResponse, ServiceFault } from '../../../exchange/attempts/service-call.js';
@@ -159,12 +160,15 @@ export class AuthRequest implements Authenticator {
     fields.set('x-auth-request-redirect', exchange.originalPath);
     fields.set('x-real-ip', client.address);
     for (const { name, value } of setHeaders) fields.set(name.toLowerCase(), value);
+    // A service that reads headers as CGI variables must not find the client's spelling beside the gateway's.
+    for (const name of fields.underscoredNames())
+      if (fields.has(withHyphens(name)) && request.fields.has(name)) fields.remove(name);
     return fields;
   }
 
   /** What only the service may say it must not hear from the client, unless it is what the client is known by. */
   #isClaim(name: string): boolean {
-    return name !== 'authorization' && name !== 'cookie' && this.#responseHeaders.includes(name);
+    return name !== 'authorization' && name !== 'cookie' && this.identityFields.has(name);
   }
 
   #evaluate(outcome: Outcome, exchange: Exchange): Verdict {
@@ -183,9 +187,11 @@ export class AuthRequest implements Authenticator {
 
   #admission(fields: Fields): Verdict {
     const { userHeader } = this.#options;
+    const user = userHeader === undefined ? '' : (fields.get(userHeader.toLowerCase()) ?? '');
     return {
       allowed: true,
-      user: userHeader === undefined ? '' : (fields.get(userHeader.toLowerCase()) ?? ''),
+      user,
+      principal: user === '' ? '' : `service ${user}`,
       identity: chosen(fields, this.#responseHeaders),
       response: chosen(fields, this.#clientHeaders),
     };

@@ -1,4 +1,5 @@
 import type { JWTPayload } from 'jose';
+import { isRecord } from '../../../../util/is-record.js';
 
 /** A claim, or a member of one: `email`, `realm_access.roles`. */
 export type ClaimName = string;
@@ -8,6 +9,21 @@ export interface RequiredClaim {
   readonly claim: ClaimName;
   /** One of them has to be the claim, or in it when it is a list. Empty: any value will do. */
   readonly values: readonly string[];
+}
+
+declare global {
+  interface JSON {
+    rawJSON(text: string): object;
+  }
+}
+
+/** The claims of a verified token, with each number as it is written. As a double, an ID above 2^53 equals its neighbours. */
+export function exactClaimsOf(token: string): JWTPayload {
+  const [, payload = ''] = token.split('.');
+  const keepSource = (_name: string, value: unknown, context?: { readonly source?: string }): unknown =>
+    typeof value === 'number' && context?.source !== undefined ? JSON.rawJSON(context.source) : value;
+  const claims: unknown = JSON.parse(Buffer.from(payload, 'base64url').toString(), keepSource);
+  return isRecord(claims) ? claims : {};
 }
 
 /** Names with dots in them exist as they are: `https://a.test/roles`. */

@@ -1,19 +1,32 @@
 import { hash } from 'node:crypto';
-import { errors, jwtVerify, type JWTPayload, type JWTVerifyOptions, type JWTVerifyResult } from 'jose';
+import { decodeJwt, errors, jwtVerify, type JWTVerifyOptions, type JWTVerifyResult } from 'jose';
 import type { Exchange } from '../../../exchange/exchange.js';
 import type { RequestHead } from '../../../exchange/message/heads.js';
 import { type Authenticator, type Denial, denial, quoted, type Verdict } from '../authenticator.js';
 import { ExpiringMap } from '../expiring-map.js';
 import { fieldValueOf, IdentityFields } from '../identity-fields.js';
-import { claimText, hasClaim, missingScopes, type ClaimName, type RequiredClaim } from './claims.js';
+import {
+  claimText,
+  exactClaimsOf,
+  hasClaim,
+  missingScopes,
+  type ClaimName,
+  type RequiredClaim,
+} from './claims.js';
 import { KeysUnavailable, type SigningKeys } from './signing-keys.js';
-import { removeToken, tokenAt, type TokenPlace, withoutParameter } from './token-places.js';
+import { headerOf, removeToken, tokenAt, type TokenPlace, withoutParameter } from './token-places.js';
 
-export interface JwtOptions {
-  readonly realm: string;
+export interface TrustedIssuer {
+  /** Undefined: any. */
   readonly issuer: string | undefined;
-  /** One of them has to be in the token; empty: any. */
+  /** The token must name one of them; empty: any. */
   readonly audiences: readonly string[];
+  readonly keys: SigningKeys;
+}
+
+export interface JwtOptions extends TrustedIssuer {
+  readonly realm: string;
+  readonly additionalIssuers?: readonly TrustedIssuer[] | undefined;
   readonly algorithms: readonly string[];
   readonly leewaySeconds: number;
   /** The first that has a token counts. */
@@ -23,7 +36,6 @@ export interface JwtOptions {
   readonly claimHeaders: readonly { readonly claim: ClaimName; readonly header: string }[];
   readonly userClaim: ClaimName;
   readonly forwardToken: boolean;
-  readonly keys: SigningKeys;
   /** In ms since 1970. */
   readonly now: () => number;
 }
@@ -41,13 +53,12 @@ export class JwtAuthenticator implements Authenticator {
   readonly strip: ((request: RequestHead) => void) | undefined;
   readonly #options: JwtOptions;
   readonly #challenge: string;
-  readonly #verification: JWTVerifyOptions;
+  readonly #keySets: readonly SigningKeys[];
   readonly #known = new ExpiringMap<Verdict>(MOST_REMEMBERED);
   #revision = 0;
 
   constructor(options: JwtOptions) {
-    const { algorithms, audiences, issuer, leewaySeconds, claimHeaders, forwardToken, now, places, realm } =
-      options;
+    const { additionalIssuers = [], claimHeaders, forwardToken, places, realm } = options;
     this.#options = options;
     this.strip = forwardToken
       ? undefined
@@ -56,7 +67,42 @@ export class JwtAuthenticator implements Authenticator {
         };
     this.#challenge = `Bearer realm=${quoted(realm)}`;
     this.identityFields = new IdentityFields(claimHeaders.map(({ header }) => header));
-    this.#verification = {
+    this.#keySets = [...new Set([options, ...additionalIssuers].map(({ keys }) => keys))];
+  }
+
+  authenticate(exchange: Exchange): Verdict | Promise<Verdict> {
+    const { request } = exchange;
+    const { now, places } = this.#options;
+    this.#refreshKeys();
+    for (const place of places) {
+      const token = tokenAt(place, request);
+      if (token === undefined) continue;
+      // The access log has the path as it came, and a token is a secret.
+      if (place.type === 'query') exchange.originalPath = withoutParameter(exchange.originalPath, place.name);
+      const key = keyOf(token);
+      return this.#known.get(key, now()) ?? this.#verify(token, key, place);
+    }
+    // RFC 6750 section 3.1: who has shown no token is not told of errors.
+    return denial(401, 'the token is missing', this.#challenge);
+  }
+
+  #refreshKeys(): void {
+    let revision = 0;
+    for (const keys of this.#keySets) {
+      keys.refresh();
+      revision += keys.revision;
+    }
+    if (revision === this.#revision) return;
+    this.#revision = revision;
+    this.#known.clear();
+  }
+
+  /** The unverified `iss` only selects the keys, so one issuer cannot sign for another. */
+  #verified(token: string): Promise<JWTVerifyResult> {
+    const { additionalIssuers = [], algorithms, leewaySeconds, now } = this.#options;
+    const { iss } = decodeJwt(token);
+    const { issuer, audiences, keys } = additionalIssuers.find((one) => one.issuer === iss) ?? this.#options;
+    return verified(token, keys, {
       algorithms: [...algorithms],
       clockTolerance: leewaySeconds,
       ...(audiences.length > 0 && { audience: [...audiences] }),
@@ -64,34 +110,14 @@ export class JwtAuthenticator implements Authenticator {
       get currentDate() {
         return new Date(now());
       },
-    };
+    });
   }
 
-  authenticate(exchange: Exchange): Verdict | Promise<Verdict> {
-    const { request } = exchange;
-    const { keys, now, places } = this.#options;
-    keys.refresh();
-    if (keys.revision !== this.#revision) {
-      this.#revision = keys.revision;
-      this.#known.clear();
-    }
-    for (const place of places) {
-      const token = tokenAt(place, request);
-      if (token === undefined) continue;
-      // The access log has the path as it came, and a token is a secret.
-      if (place.type === 'query') exchange.originalPath = withoutParameter(exchange.originalPath, place.name);
-      const key = keyOf(token);
-      return this.#known.get(key, now()) ?? this.#verify(token, key);
-    }
-    // RFC 6750 section 3.1: who has shown no token is not told of errors.
-    return denial(401, 'the token is missing', this.#challenge);
-  }
-
-  async #verify(token: string, key: string): Promise<Verdict> {
-    const { keys, leewaySeconds, now } = this.#options;
+  async #verify(token: string, key: string, place: TokenPlace): Promise<Verdict> {
+    const { leewaySeconds, now } = this.#options;
     try {
-      const { payload } = await verified(token, keys, this.#verification);
-      const verdict = this.#evaluate(payload);
+      const { payload } = await this.#verified(token);
+      const verdict = this.#evaluate(token, place);
       const expiresAt = ((payload.exp ?? Infinity) + leewaySeconds) * 1000;
       // Keys that came meanwhile have vouched for it, or the next request clears what is known.
       this.#known.set(key, verdict, Math.min(expiresAt, now() + LONGEST_MS));
@@ -102,7 +128,8 @@ export class JwtAuthenticator implements Authenticator {
     }
   }
 
-  #evaluate(claims: JWTPayload): Verdict {
+  #evaluate(token: string, place: TokenPlace): Verdict {
+    const claims = exactClaimsOf(token);
     const { claimHeaders, requiredClaims, scopes, userClaim } = this.#options;
     if (missingScopes(claims, scopes).length > 0) {
       const wanted = `scope=${quoted(scopes.join(' '))}`;
@@ -114,10 +141,14 @@ export class JwtAuthenticator implements Authenticator {
       const value = fieldValueOf(claimText(claims, claim) ?? '');
       return value === undefined || value === '' ? [] : [header.toLowerCase(), value];
     });
+    const user = claimText(claims, userClaim) ?? '';
     return {
       allowed: true,
-      user: claimText(claims, userClaim) ?? '',
+      user,
       identity,
+      principal: JSON.stringify(['token', claims.iss, user === '' ? hash('sha256', token) : user]),
+      credentialHeader: headerOf(place),
+      claim: (name) => claimText(claims, name),
     };
   }
 

@@ -1,4 +1,4 @@
-import { createLocalJWKSet, errors, type JSONWebKeySet, type JWTVerifyGetKey } from 'jose';
+import { createLocalJWKSet, errors, type JWTVerifyGetKey } from 'jose';
 import { messageOf } from '../../../../util/errors.js';
 import { publicKeysOf, type PublicKey } from '../../../../formats/credentials/public-keys.js';
 
@@ -19,9 +19,26 @@ export function fixedKeys(keys: readonly PublicKey[]): SigningKeys {
   return { revision: 0, refresh: () => undefined, find: finderOf(keys) };
 }
 
+/** A key without an ID, such as one from PEM, is tried for tokens whose `kid` names no other key. */
 function finderOf(keys: readonly PublicKey[]): JWTVerifyGetKey {
-  // Every key has a `kty`, which is all that the type asks for; the library checks the rest where it uses one.
-  return createLocalJWKSet({ keys } as unknown as JSONWebKeySet);
+  const find = keySetOf(keys);
+  const unnamed = keys.filter(({ kid }) => kid === undefined);
+  if (unnamed.length === 0) return find;
+  const findUnnamed = keySetOf(unnamed);
+  return (header, token) => {
+    const { kid, ...rest } = header;
+    const isUnknown = kid !== undefined && !keys.some((key) => key['kid'] === kid);
+    return isUnknown ? findUnnamed(rest, token) : find(header, token);
+  };
+}
+
+function keySetOf(keys: readonly PublicKey[]): JWTVerifyGetKey {
+  return createLocalJWKSet({ keys: keys.map(forBothNames) });
+}
+
+/** `EdDSA` and `Ed25519` (RFC 9864) are one algorithm on this curve, and a key may carry either name. */
+function forBothNames(key: PublicKey): PublicKey {
+  return key['crv'] === 'Ed25519' ? { ...key, alg: undefined } : key;
 }
 
 export interface RemoteKeysOptions {

@@ -23,6 +23,12 @@ export function tokenAt(place: TokenPlace, request: RequestHead): string | undef
   }
 }
 
+/** The request header that carries a token at this place. */
+export function headerOf({ type, name }: TokenPlace): string | undefined {
+  if (type === 'query') return undefined;
+  return type === 'cookie' ? 'cookie' : name;
+}
+
 function withoutPrefix(value: string | undefined, prefix: string): string | undefined {
   if (value === undefined || value.length <= prefix.length) return undefined;
   const { length } = prefix;

@@ -31,10 +31,15 @@ export interface DigestSettings {
   readonly users: SecretBytes;
 }
 
-export interface JwtSettings extends Omit<Given<'jwt'>, 'keys' | 'leeway'> {
+export interface JwtSettings extends Omit<Given<'jwt'>, 'keys' | 'leeway' | 'additionalIssuers'> {
   /** A key set of public keys, or who publishes it. */
   readonly keys: string | ServiceSettings;
   readonly leewayMs?: number;
+  readonly additionalIssuers?: readonly {
+    readonly issuer: string;
+    readonly audiences?: readonly string[];
+    readonly keys?: string | ServiceSettings;
+  }[];
 }
 
 export interface AuthServiceSettings extends Omit<Given<'service'>, 'timeout' | 'cache'> {

@@ -102,16 +102,25 @@ class AuthenticationReader {
     return { realm, users: new SecretBytes(JSON.stringify(Object.fromEntries(users))) };
   }
 
-  #jwt({ keys, leeway, ...rest }: Given<'jwt'>): JwtSettings {
+  #jwt({ keys, leeway, additionalIssuers, ...rest }: Given<'jwt'>): JwtSettings {
+    const field = 'spec.authentication.jwt';
     return {
       ...rest,
-      keys: this.#keys(keys),
+      keys: this.#keys(keys, `${field}.keys`),
+      ...(additionalIssuers && {
+        additionalIssuers: additionalIssuers.map(({ keys: own, ...issuer }, index) => ({
+          ...issuer,
+          ...(own && { keys: this.#keys(own, `${field}.additionalIssuers[${index}].keys`) }),
+        })),
+      }),
       ...(leeway !== undefined && { leewayMs: parseDuration(leeway) ?? 0 }),
     };
   }
 
-  #keys({ inline, configMap, secret, ...address }: Given<'jwt'>['keys']): string | ServiceSettings {
-    const field = 'spec.authentication.jwt.keys';
+  #keys(
+    { inline, configMap, secret, ...address }: Given<'jwt'>['keys'],
+    field: string,
+  ): string | ServiceSettings {
     if (inline !== undefined) return usableKeys(inline, `${field}.inline`);
     if (configMap) {
       const place = `${field}.configMap: ConfigMap ${this.#namespace}/${configMap.name}`;

@@ -53,7 +53,7 @@ describe('basic authentication', () => {
 
   it('lets a user with the right password in and tells the backend who it is', async () => {
     const verdict = await ask(authenticator({ userHeader: 'X-User' }), 'jürgen:geheim');
-    expect(verdict).to.deep.equal({
+    expect(verdict).to.deep.include({
       allowed: true,
       user: 'jürgen',
       identity: ['x-user', Buffer.from('jürgen').toString('latin1')],

@@ -43,7 +43,7 @@ describe('certificates of clients', () => {
         { part: 'certificate', header: 'Client-Cert' },
       ],
     });
-    expect(tested.authenticate(new FakeExchange({}, { context: shown(certificate) }))).to.deep.equal({
+    expect(tested.authenticate(new FakeExchange({}, { context: shown(certificate) }))).to.deep.include({
       allowed: true,
       user: 'CN=alice',
       identity: [

@@ -61,7 +61,7 @@ describe('several ways in that all have to be open', () => {
       always(ANONYMOUS),
       always({ ...ANONYMOUS, response: ['set-cookie', 'a'] }),
     ];
-    expect(await new Combined('all', ways).authenticate(new FakeExchange())).to.deep.equal({
+    expect(await new Combined('all', ways).authenticate(new FakeExchange())).to.deep.include({
       ...alice,
       response: ['set-cookie', 'a'],
     });

@@ -91,8 +91,8 @@ describe('bearer tokens', () => {
       evil: 'a\r\nx-admin: 1',
     });
     const admission = { allowed: true, user: 'alice', identity: ['x-roles', 'a,b', 'x-team', '7'] };
-    expect(await ask(tested, token)).to.deep.equal(admission);
-    expect(ask(tested, token)).to.deep.equal(admission);
+    expect(await ask(tested, token)).to.deep.include(admission);
+    expect(ask(tested, token)).to.deep.include(admission);
     nowMs += 61_000;
     expect(await ask(tested, token)).to.deep.include({
       status: 401,

@@ -1,0 +1,46 @@
+import {
+  CONTINUE,
+  type RequestStep,
+  RESPONDED,
+  type ResponseStep,
+  type StepOutcome,
+} from '../exchange/contracts/route-entry.js';
+import type { Exchange } from '../exchange/exchange.js';
+import type { ResponseHead } from '../exchange/message/heads.js';
+import type { CompiledControl } from './compiled-control.js';
+
+/** What rules hold instead of a control, so that its content can be replaced. An empty slot fails closed. */
+export class ControlSlot implements RequestStep {
+  readonly responseStep: ResponseStep = {
+    run: (exchange: Exchange, head: ResponseHead) => {
+      this.#control?.respond?.(exchange, head);
+    },
+  };
+  readonly releaseStep: RequestStep = {
+    run: (exchange: Exchange) => {
+      this.#control?.release?.(exchange);
+      return CONTINUE;
+    },
+  };
+  readonly key: string;
+  #control: CompiledControl | undefined = undefined;
+
+  constructor(key: string) {
+    this.key = key;
+  }
+
+  get control(): CompiledControl | undefined {
+    return this.#control;
+  }
+
+  fill(control: CompiledControl | undefined): void {
+    this.#control?.close?.();
+    this.#control = control;
+  }
+
+  run(exchange: Exchange): StepOutcome {
+    if (this.#control) return this.#control.admit(exchange);
+    exchange.refuse(500, `the access control ${this.key} cannot be used`);
+    return RESPONDED;
+  }
+}

@@ -1,0 +1,37 @@
+/** What authentication has found out about the sender of a request. */
+export interface Caller {
+  /** `''` if there is no name. */
+  readonly user: string;
+  /** name, value, …: the identity headers that the backend gets. */
+  readonly identity: readonly string[];
+  /**
+   * Tells this user from all others. Absent if no credentials were accepted, and `''` if they were accepted but nothing says
+   * whose they are.
+   */
+  readonly principal?: string | undefined;
+  /** The request header that carried the credentials, if there is exactly one. */
+  readonly credentialHeader?: string | undefined;
+  /** A claim of the verified token, as text. */
+  readonly claim?: ((name: string) => string | undefined) | undefined;
+}
+
+/** The result of two authenticators that both allowed a request. The later name wins. */
+export function joinCallers(earlier: Caller | undefined, later: Caller): Caller {
+  if (!earlier) return later;
+  const authenticated = [earlier, later].filter(({ principal }) => principal !== undefined);
+  const [only] = authenticated.length === 1 ? authenticated : [];
+  return {
+    user: later.user === '' ? earlier.user : later.user,
+    identity: [...earlier.identity, ...later.identity],
+    principal: jointPrincipal(authenticated),
+    credentialHeader: only?.credentialHeader,
+    claim: later.claim ?? earlier.claim,
+  };
+}
+
+/** Many users may share the credentials that have a name, so one unnamed part leaves the whole unnamed. */
+function jointPrincipal(authenticated: readonly Caller[]): string | undefined {
+  const principals = authenticated.map(({ principal }) => principal);
+  if (principals.length < 2) return principals[0];
+  return principals.includes('') ? '' : JSON.stringify(principals);
+}

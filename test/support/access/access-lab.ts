@@ -1,0 +1,205 @@
+import { createHash, generateKeyPairSync } from 'node:crypto';
+import { type IncomingHttpHeaders, request as plainRequest } from 'node:http';
+import { connect as connectHttp2 } from 'node:http2';
+import { request as tlsRequest } from 'node:https';
+import { connect } from 'node:net';
+import { text } from 'node:stream/consumers';
+
+import { CompactSign } from 'jose';
+import { stringify } from 'yaml';
+
+import { type IssuedCertificate, selfSigned, TestAuthority } from '../certificates.js';
+import { LabGateway } from '../ingress/lab-gateway.js';
+import { LabService } from '../ingress/lab-service.js';
+
+export interface LabRequest {
+  readonly host: string;
+  readonly path?: string;
+  readonly method?: string;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly body?: string;
+  readonly isHttp2?: boolean;
+  /** The request comes from an address that is not a trusted proxy. */
+  readonly isDirect?: boolean;
+  /** The request uses TLS and HTTP/1.1. */
+  readonly certificate?: IssuedCertificate;
+}
+
+export interface LabResponse {
+  readonly status: number;
+  readonly headers: IncomingHttpHeaders;
+  readonly body: string;
+}
+
+const GATEWAY_API = 'gateway.networking.k8s.io';
+const TRICKSTER_API = 'trickstercache.org/v1alpha1';
+const PASSWORD = `{SHA}${createHash('sha1').update('secret').digest('base64')}`;
+
+/** The Secret `users` has ann and bob. */
+export const BASIC = { usersFrom: { name: 'users' } };
+export const passwordOf = (user: string) => ({ authorization: `Basic ${btoa(`${user}:secret`)}` });
+
+/** Signs tokens with a key of its own. */
+export class TestIssuer {
+  readonly #pair = generateKeyPairSync('ed25519');
+  readonly keys = { inline: this.#pair.publicKey.export({ type: 'spki', format: 'pem' }) };
+
+  /** Claims as JSON text can hold numbers that JavaScript cannot. */
+  sign(claims: object | string, header = { alg: 'Ed25519', kid: 'current' }): Promise<string> {
+    const payload = Buffer.from(typeof claims === 'string' ? claims : JSON.stringify(claims));
+    return new CompactSign(payload).setProtectedHeader(header).sign(this.#pair.privateKey);
+  }
+}
+
+/** A running Gateway in the namespace `shop`. 127.0.0.1 is a trusted proxy. Describe everything first, then start it. */
+export class AccessLab {
+  /** Issues the client certificates that `caFrom: { name: 'clients' }` verifies. */
+  readonly authority = new TestAuthority();
+  readonly #objects: object[] = [];
+  readonly #services: LabService[] = [];
+  #gateway: LabGateway | undefined;
+
+  service(name: string, handler: NonNullable<ConstructorParameters<typeof LabService>[1]>[number]): void {
+    this.#services.push(new LabService(name, [handler]));
+  }
+
+  /** Rules without `backendRefs` go to the Service `app`. */
+  route(name: string, rules: readonly object[] = [{}], host = `${name}.test`): void {
+    this.#add(`${GATEWAY_API}/v1`, 'HTTPRoute', name, {
+      spec: {
+        parentRefs: [{ name: 'edge' }],
+        hostnames: [host],
+        rules: rules.map((rule) => ({ backendRefs: [{ name: 'app', port: 80 }], ...rule })),
+      },
+    });
+  }
+
+  /** `target` is `route` or `route/rule`. */
+  traffic(target: string, spec: object): void {
+    this.#policy('TricksterTrafficPolicy', target, spec);
+  }
+
+  cache(target: string, spec: object = {}): void {
+    this.#policy('TricksterCachePolicy', target, { handler: 'proxycache', ...spec });
+  }
+
+  async start(workers = 1): Promise<void> {
+    const services = await Promise.all(this.#services.map((service) => service.start()));
+    const { certificate, privateKey } = selfSigned(['*.test']);
+    const controllerName = 'trickstercache.org/gateway-controller';
+    this.#add('v1', 'Secret', 'users', { stringData: { ann: PASSWORD, bob: PASSWORD } });
+    this.#add('v1', 'ConfigMap', 'clients', { data: { 'ca.crt': this.authority.certificate } });
+    this.#add('v1', 'Secret', 'server', {
+      type: 'kubernetes.io/tls',
+      stringData: { 'tls.crt': certificate, 'tls.key': privateKey },
+    });
+    const clusterWide = [
+      {
+        apiVersion: `${GATEWAY_API}/v1`,
+        kind: 'GatewayClass',
+        metadata: { name: 'edge' },
+        spec: { controllerName },
+      },
+      {
+        apiVersion: TRICKSTER_API,
+        kind: 'AddressPool',
+        metadata: { name: 'pool' },
+        spec: { addresses: ['127.0.0.1'] },
+      },
+    ];
+    this.#gateway = await LabGateway.start(
+      (ports) => {
+        this.#addGateway(ports);
+        return [...clusterWide, ...this.#objects, ...services].map((one) => stringify(one)).join('---\n');
+      },
+      { listeners: { default: { trusted_proxies: ['127.0.0.1'] } }, engine: { workers } },
+    );
+  }
+
+  async stop(): Promise<void> {
+    await this.#gateway?.stop();
+    for (const service of this.#services) service.stop();
+  }
+
+  /** Sends the path exactly as given, over a new connection. */
+  send(request: LabRequest): Promise<LabResponse> {
+    if (!this.#gateway) throw new Error('the lab is not started');
+    const { http, https } = this.#gateway.ports;
+    const place = {
+      host: '127.0.0.1',
+      port: request.certificate ? https : http,
+      localAddress: request.isDirect ? '127.0.0.2' : '127.0.0.1',
+    };
+    return request.isHttp2 && !request.certificate ? sendHttp2(place, request) : sendHttp1(place, request);
+  }
+
+  #addGateway({ http, https }: LabGateway['ports']): void {
+    const caCertificateRefs = [{ group: '', kind: 'ConfigMap', name: 'clients' }];
+    this.#add(`${GATEWAY_API}/v1`, 'Gateway', 'edge', {
+      spec: {
+        gatewayClassName: 'edge',
+        listeners: [
+          { name: 'http', port: http, protocol: 'HTTP' },
+          { name: 'https', port: https, protocol: 'HTTPS', tls: { certificateRefs: [{ name: 'server' }] } },
+        ],
+        tls: { frontend: { default: { validation: { caCertificateRefs, mode: 'AllowInsecureFallback' } } } },
+      },
+    });
+  }
+
+  #policy(kind: string, target: string, spec: object): void {
+    const [name, sectionName] = target.split('/');
+    const targetRefs = [{ group: GATEWAY_API, kind: 'HTTPRoute', name, sectionName }];
+    this.#add(TRICKSTER_API, kind, `policy-${String(this.#objects.length).padStart(3, '0')}`, {
+      spec: { targetRefs, ...spec },
+    });
+  }
+
+  #add(apiVersion: string, kind: string, name: string, content: object): void {
+    this.#objects.push({ apiVersion, kind, metadata: { name, namespace: 'shop' }, ...content });
+  }
+}
+
+interface Place {
+  readonly host: string;
+  readonly port: number;
+  readonly localAddress: string;
+}
+
+function sendHttp1(
+  place: Place,
+  { host, path = '/', method = 'GET', headers, body, certificate }: LabRequest,
+): Promise<LabResponse> {
+  const options = { ...place, path, method, headers: { host, ...headers }, agent: false } as const;
+  const tls = certificate && { cert: certificate.certificate, key: certificate.privateKey, servername: host };
+  return new Promise((resolve, reject) => {
+    const request = tls
+      ? tlsRequest({ ...options, ...tls, rejectUnauthorized: false })
+      : plainRequest(options);
+    request.on('response', (response) => {
+      const { statusCode: status = 0, headers: received } = response;
+      resolve(text(response).then((content) => ({ status, headers: received, body: content })));
+    });
+    request.on('error', reject).end(body);
+  });
+}
+
+async function sendHttp2(
+  place: Place,
+  { host, path = '/', method = 'GET', headers, body }: LabRequest,
+): Promise<LabResponse> {
+  const session = connectHttp2(`http://${host}`, { createConnection: () => connect(place) });
+  try {
+    return await new Promise((resolve, reject) => {
+      session.on('error', reject);
+      const stream = session.request({ ':path': path, ':method': method, ...headers }, { endStream: false });
+      stream.on('response', (received) => {
+        const status = received[':status'] ?? 0;
+        resolve(text(stream).then((content) => ({ status, headers: received, body: content })));
+      });
+      stream.on('error', reject).end(body);
+    });
+  } finally {
+    session.close();
+  }
+}
