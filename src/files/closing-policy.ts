@@ -12,15 +12,22 @@ export function closingPolicy({ kind, apiVersion, metadata, spec }: RawObject): 
   if (kind !== 'TricksterTrafficPolicy' || !isRecord(spec) || !isRecord(metadata)) return undefined;
   if (!ACCESS_CONTROL_FIELDS.some((field) => Object.hasOwn(spec, field))) return undefined;
   const { name, namespace } = metadata;
-  const parsed = parseObject(
-    kind,
-    {
-      apiVersion,
-      kind,
-      metadata: { name, namespace },
-      spec: { targetRefs: spec['targetRefs'], ipACL: { default: 'deny', status: 500 } },
-    },
-    'strict',
-  );
+  const targetRefs = usableTargets(spec['targetRefs'] ?? spec['targetRef']);
+  if (targetRefs.length === 0 || typeof name !== 'string') return undefined;
+  const closing = { targetRefs, ipACL: { default: 'deny', status: 500 } };
+  // Not strict: the graph closes a target that is still invalid.
+  const parsed = parseObject(kind, { apiVersion, kind, metadata: { name, namespace }, spec: closing });
   return 'problems' in parsed ? undefined : parsed.object;
+}
+
+/** Each target that has a kind and a name. The rest of it may be what is wrong with the policy. */
+function usableTargets(given: unknown): readonly object[] {
+  const targets: readonly unknown[] = Array.isArray(given) ? given : [given];
+  return targets
+    .filter(isRecord)
+    .flatMap(({ kind, name, sectionName }) =>
+      typeof kind === 'string' && typeof name === 'string'
+        ? [{ kind, name, ...(typeof sectionName === 'string' && { sectionName }) }]
+        : [],
+    );
 }

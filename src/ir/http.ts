@@ -9,11 +9,21 @@ export interface VirtualHost {
   readonly hostname: string;
   /** Keys into `ProxyConfiguration.routes`, sorted. */
   readonly routes: readonly string[];
+  /** `routes` in groups, if their hostnames differ in specificity. A group is tried only when no earlier one matches. */
+  readonly precedence?: readonly (readonly string[])[];
+  readonly listenerFilters?: ListenerFilters;
+}
+
+/** GEP-5224: they run before route matching, in this order. If several Gateways share a host, those of all run. */
+export interface ListenerFilters {
+  /** `Gateway/ns/name/listener`, for the access log. */
+  readonly listener: string;
+  readonly filters: readonly HttpFilter[];
 }
 
 /** One HTTPRoute or GRPCRoute as one Gateway serves it. */
 export interface HttpRoute {
-  /** `HTTPRoute/ns/name@Gateway/ns/name`; unique. */
+  /** `HTTPRoute/ns/name@Gateway/ns/name`, followed by `/listener` if policies target the listener; unique. */
   readonly key: string;
   readonly kind: 'HTTPRoute' | 'GRPCRoute';
   readonly namespace: string;

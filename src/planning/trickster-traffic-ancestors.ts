@@ -1,15 +1,15 @@
 import type { Condition } from '../apis/meta.js';
 import { tricksterTrafficConditions } from '../graph/conditions/trickster-traffic-policy.js';
-import { describeTarget, type PolicyTarget } from '../graph/policies/policy-target.js';
+import { describeTarget, type PolicyTarget, wholeKeyOf } from '../graph/policies/policy-target.js';
 import type { TricksterTrafficNode } from '../graph/policies/trickster-traffic/trickster-traffic-node.js';
-import type { AttachedPolicy } from '../graph/policies/attached-policies.js';
+import type { AttachedPolicy, Placement } from '../graph/policies/attached-policies.js';
 import type { Lookup } from '../graph/memory/lookup.js';
 import { entryForEach, type ReachRows } from './policy-statuses.js';
 import type { AncestorStatus } from './status-plan.js';
 
 /** An entry for each target, in their order. */
 export function tricksterTrafficAncestors(
-  { node, missing }: AttachedPolicy<TricksterTrafficNode>,
+  { node, missing, placements }: AttachedPolicy<TricksterTrafficNode>,
   reach: Lookup<ReachRows>,
   controllerName: string,
 ): readonly AncestorStatus[] {
@@ -20,19 +20,28 @@ export function tricksterTrafficAncestors(
       (absence === undefined
         ? tricksterTrafficConditions.accepted()
         : tricksterTrafficConditions.targetNotFound(absence));
-    return [verdict, effectiveOf(node, target, verdict, reach), node.resolvedRefs];
+    return [verdict, effectiveOf(placements, target, verdict, reach), node.resolvedRefs];
   });
 }
 
 /** Tells an inert policy from a working one, and from one that nobody gets past. */
 function effectiveOf(
-  { closes }: TricksterTrafficNode,
+  placements: readonly Placement<TricksterTrafficNode>[],
   target: PolicyTarget,
   verdict: Condition,
   reach: Lookup<ReachRows>,
 ): Condition {
   const isReached = reach.find('reached', target.key) ?? reach.find('backends', target.key);
-  if (closes && isReached) return tricksterTrafficConditions.closed(describeTarget(target));
+  const closed = placements.find(
+    ({ key, node }) =>
+      node.closes &&
+      [target.key, wholeKeyOf(target)].includes(key) &&
+      (reach.find('reached', key) ?? reach.find('backends', key)),
+  );
+  if (closed) {
+    const what = closed.key === target.key ? describeTarget(target) : `${target.kind} ${target.id}`;
+    return tricksterTrafficConditions.closed(what);
+  }
   if (verdict.status !== 'True') return tricksterTrafficConditions.notAccepted();
   return isReached
     ? tricksterTrafficConditions.effective()

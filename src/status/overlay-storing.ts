@@ -42,7 +42,7 @@ function isGoverned(
   const [ownRoute, gateway] = route.split('@');
   switch (kind) {
     case 'Gateway':
-      return gateway === object;
+      return `${String(gateway)}/`.startsWith(`${object}/`);
     case 'HTTPRoute':
       return ownRoute === object && (sectionName === undefined || sectionName === ruleName);
     case 'Ingress': {

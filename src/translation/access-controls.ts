@@ -126,6 +126,8 @@ interface Guards {
   readonly ofClass: readonly string[] | undefined;
   readonly ofPolicies: readonly RuleTraffic[];
   readonly optionalTelemetry?: boolean | undefined;
+  /** The route serves nothing but ACME HTTP-01 tokens. */
+  readonly isChallengeSolver?: boolean;
 }
 
 const PAGES = 'error_pages';
@@ -136,7 +138,7 @@ const AUTHENTICATORS = 'authenticators';
 /** Rules with the keys of all that is asked before them: class, Gateway, route, rule. None replaces another. */
 export function guardRules(
   rules: readonly HttpRule[],
-  { ofClass = [], ofPolicies, optionalTelemetry = false }: Guards,
+  { ofClass = [], ofPolicies, optionalTelemetry = false, isChallengeSolver = false }: Guards,
 ): GuardedRules {
   if (ofClass.length === 0 && ofPolicies.length === 0) return { rules, controls: [], requests: [] };
   const controls: AccessControl[] = [];
@@ -151,9 +153,12 @@ export function guardRules(
     const pages = policies.flatMap((policy) => toErrorPages(policy, upstreams));
     // Nobody signs in to be sent elsewhere, least of all to https: the password would have been sent before.
     const isRedirect = rule.filters.some(({ type }) => type === 'redirect');
+    // A certificate authority has no credentials. A policy of the route's own could rewrite the path, so it ends the exemption.
+    const isChallenge = isChallengeSolver && policies.every(targetsOnlyListeners);
     const own = policies.flatMap((policy) => {
       const all = [...toSnippetControls(policy, rule), ...toAccessControls(policy, upstreams)];
       if (isRedirect) return all.filter(({ type }) => type !== 'authentication');
+      if (isChallenge) return all.flatMap(withoutAuthentication);
       return isExempt(rule, policy) ? all.flatMap(withoutCredentials) : all;
     });
     const copies = isRedirect
@@ -168,7 +173,7 @@ export function guardRules(
     const keys = (some: readonly AccessControl[]): readonly string[] => some.map(({ key }) => key);
     const sectionsOfClass = (test: (section: string) => boolean): readonly string[] =>
       ofClass.filter((key) => test(key.slice(0, key.indexOf('/'))));
-    const others = new Set([PAGES, ...LAST, ...(isRedirect ? [AUTHENTICATORS] : [])]);
+    const others = new Set([PAGES, ...LAST, ...(isRedirect || isChallenge ? [AUTHENTICATORS] : [])]);
     const accessControls = [
       ...keys(first),
       ...sectionsOfClass((section) => section === PAGES),
@@ -183,6 +188,17 @@ export function guardRules(
     return accessControls.length === 0 ? set : { ...set, accessControls };
   });
   return { rules: guarded, controls, requests: upstreams.requests };
+}
+
+function targetsOnlyListeners({ targets }: TricksterTrafficNode): boolean {
+  return targets.every(({ kind }) => kind === 'Gateway' || kind === 'ListenerSet');
+}
+
+/** Also drops the addresses that `satisfy: any` accepts instead of credentials. */
+function withoutAuthentication(control: AccessControl): readonly AccessControl[] {
+  return control.type === 'authentication'
+    ? withoutCredentials(control).filter(({ type }) => type !== 'ip-acl')
+    : [control];
 }
 
 function isExempt({ matches }: HttpRule, { settings }: TricksterTrafficNode): boolean {

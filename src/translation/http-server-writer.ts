@@ -6,6 +6,7 @@ import type { ListenerNode } from '../graph/nodes/listener.js';
 import { amendSorted, amendSortedArray } from '../util/collections/amend-sorted.js';
 import { sortedBy, toExactLength } from '../util/collections/collections.js';
 import { changedKeys } from '../util/collections/differences.js';
+import { byHostnamePrecedence } from './hostname-precedence.js';
 import { PathConflicts } from './path-conflicts.js';
 import type { VirtualHost } from '../ir/http.js';
 import type { Server } from '../ir/listener.js';
@@ -72,9 +73,9 @@ export class HttpServerWriter {
     return (
       sameItems(before.listeners, listeners) &&
       before.responding.length === responding.length &&
-      responding.every(({ listener, routes }, index) => {
+      responding.every(({ listener, traits, routes }, index) => {
         const was = before.responding[index];
-        if (was?.listener !== listener) return false;
+        if (was?.listener !== listener || was.traits !== traits) return false;
         if (was.routes === routes) return true;
         const changed = this.#changedHostnames(was.routes, routes);
         return changed.every((one) => intersectHostnames(one, hostname) === undefined);
@@ -116,14 +117,19 @@ export class HttpServerWriter {
     const isSimilar =
       sameItems(before.draft.listeners, listeners) &&
       sameItems(before.draft.responding.map(listenerOf), responding.map(listenerOf)) &&
-      responding.every(({ listener }) => listener.hostname === server);
+      responding.every(
+        ({ listener, traits }, index) =>
+          listener.hostname === server &&
+          !listener.filters &&
+          traits === before.draft.responding[index]?.traits,
+      );
     if (!isSimilar) return undefined;
     const { known } = before;
     const changes = new Map<string, WrittenHost | undefined>();
     for (const hostname of changedHosts(before.draft, draft)) {
-      const asked = responding.flatMap(({ listener: { gateway }, routes }) => {
+      const asked = responding.flatMap(({ listener, traits, routes }) => {
         const own = routes.get(hostname);
-        return own ? [{ gateway, routes: own }] : [];
+        return own ? [{ listener, traits, routes: own }] : [];
       });
       const place = { socket, server, hostname };
       changes.set(
@@ -143,18 +149,42 @@ export class HttpServerWriter {
     const { socket, server, hostname } = place;
     if (before && isSame(before.asked, asked)) return before;
     const key = virtualHostKey(socket, server, hostname);
-    const routes = new Set(
-      asked.flatMap(({ gateway, routes }) => routes.map((route) => servedRouteKey(route, gateway))),
+    const served = asked.flatMap(({ listener, traits, routes }) =>
+      routes.map((route) => ({
+        route,
+        listener,
+        key: servedRouteKey(route, listener.gateway, traits?.section),
+      })),
     );
+    const groups = byHostnamePrecedence(served, hostname);
+    const filtering = asked.filter(({ listener }) => listener.filters);
+    const virtualHost: VirtualHost = {
+      key,
+      hostname,
+      routes: sortedKeys(served),
+      ...(groups.length > 1 && { precedence: groups.map(sortedKeys) }),
+      ...(filtering.length > 0 && {
+        listenerFilters: {
+          listener: filtering.map(({ listener }) => listener.key).join(),
+          filters: filtering.flatMap(({ traits }) => traits?.filters ?? []),
+        },
+      }),
+    };
     return {
-      virtualHost: shareStructure(before?.virtualHost, { key, hostname, routes: [...routes].sort() }),
+      virtualHost: shareStructure(before?.virtualHost, virtualHost),
       asked: toExactLength(asked),
-      events: this.#conflicts.find(
-        printHostname(hostname),
-        asked.flatMap(({ routes }) => routes),
+      events: groups.flatMap((group) =>
+        this.#conflicts.find(
+          printHostname(hostname),
+          group.map(({ route }) => route),
+        ),
       ),
     };
   }
+}
+
+function sortedKeys(routes: readonly { readonly key: string }[]): readonly string[] {
+  return [...new Set(routes.map(({ key }) => key))].sort();
 }
 
 function listenerOf({ listener }: ServerDraft['responding'][number]): ListenerNode {
@@ -185,7 +215,10 @@ interface Place {
 function isSame(a: readonly HostRoutes[], b: readonly HostRoutes[]): boolean {
   return (
     a.length === b.length &&
-    a.every(({ gateway, routes }, index) => b[index]?.gateway === gateway && b[index].routes === routes)
+    a.every(
+      ({ listener, traits, routes }, index) =>
+        b[index]?.listener === listener && b[index].traits === traits && b[index].routes === routes,
+    )
   );
 }
 

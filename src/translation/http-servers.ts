@@ -7,6 +7,7 @@ import {
 import type { ListenerNode } from '../graph/nodes/listener.js';
 import type { RouteNode } from '../graph/nodes/route.js';
 import type { RoutesByHostname } from './attached-routes.js';
+import type { ListenerTraits } from './listener-traits.js';
 import type { Socket } from './sockets.js';
 
 /** A server of a socket before it is written down. */
@@ -19,13 +20,14 @@ export interface ServerDraft {
 }
 
 /** The routes that answer for a host, as one Gateway serves them. */
-export interface HostRoutes {
-  readonly gateway: string;
+export interface HostRoutes extends Omit<RoutesOfListener, 'routes'> {
   readonly routes: readonly RouteNode[];
 }
 
-interface RoutesOfListener {
+export interface RoutesOfListener {
   readonly listener: ListenerNode;
+  /** Undefined for a listener without filters or policies of its own. */
+  readonly traits: ListenerTraits | undefined;
   readonly routes: RoutesByHostname;
 }
 
@@ -36,9 +38,9 @@ interface RoutesOfListener {
  */
 export function draftHttpServers(
   socket: Socket,
-  routesOf: (listener: ListenerNode) => RoutesByHostname,
+  describe: (listener: ListenerNode) => RoutesOfListener,
 ): readonly ServerDraft[] {
-  const members = socket.members.map((listener) => ({ listener, routes: routesOf(listener) }));
+  const members = socket.members.map(describe);
   const byHostname = groupByHostname(members);
   const shares = new Set(members.map(({ listener }) => listener.gateway)).size > 1;
   const extra = shares ? ownServersOfHosts(byHostname.get('') ?? []) : new Map<string, RoutesOfListener>();
@@ -105,10 +107,10 @@ export function mergeVirtualHosts({
   responding,
 }: ServerDraft): ReadonlyMap<string, HostDraft> {
   const hosts = new Map<string, HostDraft>();
-  for (const { listener, routes } of responding) {
+  for (const { listener, traits, routes } of responding) {
     for (const written of hostnamesWithin(server, listener, routes)) {
       const hostname = intersectHostnames(written, server) ?? server;
-      const asked = { gateway: listener.gateway, routes: routes.get(written) ?? [] };
+      const asked = { listener, traits, routes: routes.get(written) ?? [] };
       const known = hosts.get(hostname);
       if (known?.written === written) known.asked.push(asked);
       else if (!known || coversHostname(known.written, written)) {
@@ -116,7 +118,15 @@ export function mergeVirtualHosts({
       }
     }
   }
+  const filtering = soleFilteringListener(responding);
+  if (filtering && !hosts.has(server))
+    hosts.set(server, { written: server, asked: [{ ...filtering, routes: [] }] });
   return hosts;
+}
+
+/** Its filters also see the requests that no route matches. On a shared server, such requests belong to no Gateway. */
+function soleFilteringListener([only, ...others]: readonly RoutesOfListener[]): RoutesOfListener | undefined {
+  return only?.listener.filters && others.length === 0 ? only : undefined;
 }
 
 /** The hostnames of a listener's routes that can meet a host of the server. */

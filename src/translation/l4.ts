@@ -1,3 +1,4 @@
+import { compareAge } from '../graph/conflicts/precedence.js';
 import type { BackendNode } from '../graph/nodes/http-rule.js';
 import type { ListenerNode } from '../graph/nodes/listener.js';
 import type { RuleBackendSettings } from '../graph/policies/backends/backend-settings-resolver.js';
@@ -7,13 +8,14 @@ import { warning, type PlannedEvent } from '../planning/events.js';
 import type { WeightedBackend } from '../ir/http.js';
 import type { StreamApplication } from '../ir/listener.js';
 import type { RoutesByHostname } from './attached-routes.js';
+import { byHostnamePrecedence } from './hostname-precedence.js';
 import type { UpstreamNames } from './upstream-request.js';
 
 /** A hostname of a listener that carries bytes, with the route that gets them. */
 export interface StreamServerDraft {
   readonly hostname: string;
   readonly listener: ListenerNode;
-  /** The oldest of those that want the hostname; all are accepted, one serves (GEP-2644). */
+  /** The most specific, then the oldest, of those that want the hostname; all are accepted, one serves (GEP-2644). */
   readonly route?: RouteNode;
   /** Those that get nothing. */
   readonly losers: readonly RouteNode[];
@@ -26,7 +28,10 @@ export function draftStreamServers(
 ): readonly StreamServerDraft[] {
   const hostnames = new Set([listener.hostname, ...routes.keys()]);
   return [...hostnames].sort().map((hostname) => {
-    const [route, ...losers] = routes.get(hostname) ?? [];
+    const attached = (routes.get(hostname) ?? []).map((route) => ({ route, listener }));
+    const [route, ...losers] = byHostnamePrecedence(attached, hostname).flatMap((group) =>
+      group.map((one) => one.route),
+    );
     return { hostname, listener, ...(route && { route }), losers };
   });
 }
@@ -42,11 +47,11 @@ export function loserEvents({
   const { owner, name } = listener;
   const where = `listener ${name} of ${owner.kind} ${owner.namespace}/${owner.name}`;
   const what = hostname === '' ? 'connections' : `connections to ${hostname}`;
-  return losers.map(({ ref }) =>
+  return losers.map((loser) =>
     warning(
-      ref,
+      loser.ref,
       'RouteConflict',
-      `The older ${route.kind} ${route.id} gets all ${what} of ${where}, this route none`,
+      `The ${compareAge(route, loser) < 0 ? 'older' : 'more specific'} ${route.kind} ${route.id} gets all ${what} of ${where}, this route none`,
     ),
   );
 }

@@ -13,9 +13,10 @@ import { compareText } from '../util/collections/collections.js';
 import { KeptOrder } from '../util/collections/kept-order.js';
 import type { RoutesByHostname } from './attached-routes.js';
 import type { ConfiguredHealthChecks } from './backend-settings.js';
-import { draftHttpServers } from './http-servers.js';
+import { draftHttpServers, type RoutesOfListener } from './http-servers.js';
 import { type HostWithRoutes, HttpServerWriter, type WrittenServer } from './http-server-writer.js';
 import { draftStreamServers, loserEvents, toStreamApplication, type StreamServerDraft } from './l4.js';
+import { type ListenerTraits, toListenerTraits } from './listener-traits.js';
 import type { Socket } from './sockets.js';
 import { toServerTls } from './tls.js';
 import { UpstreamNames, type UpstreamRequest, type UpstreamTraits } from './upstream-request.js';
@@ -25,6 +26,8 @@ import type { List } from '../util/collections/list.js';
 interface ListenerParts {
   readonly sockets: readonly Socket[];
   readonly routesOf: (listener: ListenerNode) => RoutesByHostname;
+  /** Whether policies target the listener or its ListenerSet. */
+  readonly isTargeted: (listener: ListenerNode) => boolean;
   readonly traitsOf: (gateway: string) => UpstreamTraits;
   readonly settingsOf: (socket: Socket) => ListenerSettings;
   /** For clients of HTTPS ports who ask for no name that a listener has. */
@@ -40,7 +43,7 @@ interface WrittenListeners {
   readonly virtualHosts: List<VirtualHost>;
   /** Those that ask routes. */
   readonly hosts: List<HostWithRoutes>;
-  /** Upstreams of stream applications. */
+  /** Upstreams of stream applications and of listener filters. */
   readonly requests: readonly UpstreamRequest[];
   /** About routes whose matches are never reached. */
   readonly events: readonly PlannedEvent[];
@@ -60,6 +63,7 @@ export class ListenerWriter {
   readonly #memories = new Memories();
   readonly #listeners = this.#memories.keep(new Memo<Listener>((_, listener) => listener));
   readonly #httpServers = this.#memories.keep(new HttpServerWriter());
+  readonly #traits = this.#memories.keep(new Memo<ListenerTraits>());
   readonly #streamServers = this.#memories.keep(new Memo<StreamServer>());
   readonly #virtualHosts = new JoinedLists<VirtualHost>();
   readonly #hosts = new JoinedLists<HostWithRoutes>();
@@ -83,7 +87,12 @@ export class ListenerWriter {
         requests.push(...needed);
         events.push(...ofServer);
       }
-      for (const draft of draftHttpServers(onlyHttp(socket), parts.routesOf)) {
+      const describe = (listener: ListenerNode): RoutesOfListener => {
+        const traits = this.#traitsOf(listener, parts);
+        requests.push(...(traits?.requests ?? []));
+        return { listener, traits, routes: parts.routesOf(listener) };
+      };
+      for (const draft of draftHttpServers(onlyHttp(socket), describe)) {
         const server = this.#httpServers.write(socket.key, draft);
         written.push(server);
         events.push(...server.events);
@@ -102,6 +111,15 @@ export class ListenerWriter {
       requests,
       events,
     };
+  }
+
+  #traitsOf(listener: ListenerNode, parts: ListenerParts): ListenerTraits | undefined {
+    const isTargeted = parts.isTargeted(listener);
+    if (!isTargeted && !listener.filters) return undefined;
+    const gateway = parts.traitsOf(listener.gateway);
+    return this.#traits.get(listener.key, [listener, isTargeted, gateway], () =>
+      toListenerTraits(listener, isTargeted, gateway),
+    );
   }
 
   #writeSocket(socket: Socket, servers: ReadonlyMap<string, Server>, settings: ListenerSettings): Listener {

@@ -1,6 +1,8 @@
+import { isChallengeSolver } from '../graph/conflicts/challenge-routes.js';
 import type { Libraries } from '../graph/libraries.js';
 import { amendSorted } from '../util/collections/amend-sorted.js';
 import { changedKeys, listDifference } from '../util/collections/differences.js';
+import { Links } from '../util/collections/links.js';
 import { shareStructure } from '../util/collections/share-structure.js';
 import { Interner } from '../util/collections/interner.js';
 import { sameItems } from '../graph/memory/memo.js';
@@ -64,6 +66,7 @@ interface Governance {
 /** A route at a Gateway that has hosts which ask it. */
 interface ServedRoute {
   readonly gateway: string;
+  readonly section: string | undefined;
   readonly route: HttpCarryingRoute;
   /** By how many hosts. */
   readonly asked: number;
@@ -82,6 +85,8 @@ export class RouteWriter {
   readonly #healthChecks: ConfiguredHealthChecks;
   /** By key of the written route. */
   readonly #served = new Map<string, ServedRoute>();
+  /** Keys of the routes that are written for one listener, by the key of the route at its Gateway. */
+  readonly #ofListeners = new Links();
   readonly #requests = new SharedElements<UpstreamRequest>();
   readonly #policies = new SharedElements<CachePolicy>();
   readonly #controls = new SharedElements<AccessControl>();
@@ -105,7 +110,8 @@ export class RouteWriter {
   /** Everything that virtual hosts ask, sorted by key; requests of one upstream once. */
   write(hosts: List<HostWithRoutes>, governance: Governance): WrittenRoutes {
     const touched = this.#follow(hosts);
-    for (const key of this.#governedAnew(governance)) touched.add(key);
+    for (const key of this.#governedAnew(governance))
+      for (const one of [key, ...this.#ofListeners.of(key)]) touched.add(one);
     this.#governance = governance;
     const changes = new Map<string, HttpRoute | undefined>();
     for (const key of touched) {
@@ -140,11 +146,17 @@ export class RouteWriter {
     this.#hosts = hosts;
     const touched = new Set<string>();
     const count = (host: HostWithRoutes, amount: number): void => {
-      for (const { gateway, routes } of host.asked) {
+      for (const {
+        listener: { gateway },
+        traits,
+        routes,
+      } of host.asked) {
+        const section = traits?.section;
         for (const route of routes) {
           if (route.kind !== 'HTTPRoute' && route.kind !== 'GRPCRoute') continue;
-          const key = servedRouteKey(route, gateway);
-          const known = this.#served.get(key) ?? { gateway, route, asked: 0, inputs: [] };
+          const key = servedRouteKey(route, gateway, section);
+          if (section !== undefined) this.#ofListeners.add(servedRouteKey(route, gateway), key);
+          const known = this.#served.get(key) ?? { gateway, section, route, asked: 0, inputs: [] };
           this.#served.set(key, { ...known, route, asked: known.asked + amount });
           touched.add(key);
         }
@@ -170,9 +182,10 @@ export class RouteWriter {
 
   /** Whether the route is written otherwise than before. */
   #renew(key: string, served: ServedRoute, governance: Governance): boolean {
-    const { written: before, asked, route, gateway } = served;
+    const { written: before, asked, route, gateway, section } = served;
     if (asked === 0) {
       this.#served.delete(key);
+      if (section !== undefined) this.#ofListeners.remove(servedRouteKey(route, gateway), key);
       this.#exchange(key, before, undefined);
       return before !== undefined;
     }
@@ -184,7 +197,12 @@ export class RouteWriter {
     if (sameItems(served.inputs, inputs)) return false;
     const written = shareStructure(
       before,
-      this.#write(route, gateway, { trait, settings, traffic, backends }),
+      this.#write(route, key, {
+        trait,
+        settings,
+        traffic: traffic.filter((one) => one.section === section),
+        backends,
+      }),
     );
     this.#served.set(key, { ...served, inputs, written });
     this.#exchange(key, before, written);
@@ -199,7 +217,7 @@ export class RouteWriter {
     this.#controls.exchange(user, before?.controls, after?.controls);
   }
 
-  #write(route: HttpCarryingRoute, gateway: string, shaping: Shaping): WrittenRoute {
+  #write(route: HttpCarryingRoute, key: string, shaping: Shaping): WrittenRoute {
     const { trait, settings, traffic, backends } = shaping;
     const upstreams = new UpstreamNames(trait, this.#healthChecks);
     const { kind, namespace, name, createdAt } = route;
@@ -212,9 +230,9 @@ export class RouteWriter {
     const { rules, controls, requests } = guardRules(governed.rules, {
       ofClass: trait.accessControls,
       ofPolicies: traffic,
+      isChallengeSolver: isChallengeSolver(route),
       optionalTelemetry: trait.optionalTelemetry,
     });
-    const key = servedRouteKey(route, gateway);
     return {
       ref: route.ref,
       route: { key, kind, namespace, name, createdAt, rules: this.#share(rules) },

@@ -3,6 +3,7 @@ import type { ListenerNode, PortProtocol } from '../graph/nodes/listener.js';
 import { sameItems } from '../graph/memory/memo.js';
 import { compareListeners } from '../graph/conflicts/precedence.js';
 import { socketsOf } from '../graph/addresses/socket.js';
+import { coversHostname } from '../graph/references/hostname.js';
 
 /** One address and port with the listeners that share it. */
 export interface Socket {
@@ -54,6 +55,32 @@ function collectSockets(graph: Graph): readonly Socket[] {
     const parent = gateways.get(set.node.gateway);
     if (parent) place(parent, set.listeners);
   }
+  for (const { gateway, node } of closedListeners(graph, gateways)) {
+    for (const { key } of socketsOf(node, gateway.address)) {
+      const socket = sockets.get(key);
+      if (socket && socket.protocol === node.protocol && wouldFallThrough(node, socket.members))
+        socket.members.push(node);
+    }
+  }
   for (const { members } of sockets.values()) members.sort(compareListeners);
   return [...sockets.keys()].sort().flatMap((key) => sockets.get(key) ?? []);
+}
+
+function closedListeners(graph: Graph, gateways: ReadonlyMap<string, ResolvedGateway>) {
+  const owners = [...graph.gateways, ...graph.listenerSets.filter(({ node }) => node.allowed)];
+  return owners
+    .flatMap(({ listeners }) => listeners)
+    .flatMap(({ node }) => {
+      const gateway = node.isClosed && gateways.get(node.gateway);
+      return gateway ? [{ gateway, node }] : [];
+    });
+}
+
+/** Whether a broader listener of its Gateway would serve the hostname, without the restriction that closed this one. */
+function wouldFallThrough(closed: ListenerNode, members: readonly ListenerNode[]): boolean {
+  const isBroader = ({ gateway, hostname }: ListenerNode): boolean =>
+    gateway === closed.gateway && coversHostname(hostname, closed.hostname);
+  const isRival = ({ gateway, hostname }: ListenerNode): boolean =>
+    hostname === closed.hostname && (gateway === closed.gateway || closed.protocol === 'tls');
+  return members.some(isBroader) && !members.some(isRival);
 }

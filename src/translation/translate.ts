@@ -7,6 +7,7 @@
  */
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import type { Kind } from '../apis/kinds.js';
+import { hasOwnPolicies } from '../graph/policies/trickster-traffic/trickster-traffic-resolver.js';
 import { IngressTranslation } from '../ingress/ingress-translation.js';
 import type { DefaultCertificate } from '../ingress/default-certificate.js';
 import type { IngressSettings } from '../ingress/settings.js';
@@ -185,7 +186,8 @@ class TranslatorState {
     const defaultServer = this.#defaultServers.of(cluster.Secret);
     const listeners = this.#listeners.write({
       sockets: this.#sockets.collect(graph),
-      routesOf: ({ key }) => attached.get(key) ?? NO_ROUTES,
+      routesOf: ({ key, isClosed }) => (isClosed ? undefined : attached.get(key)) ?? NO_ROUTES,
+      isTargeted: (listener) => hasOwnPolicies(listener, graph.policies.tricksterTraffic.byTarget),
       traitsOf: (gateway) => traits.get(gateway) ?? { routingMode: 'endpoint' },
       settingsOf: (socket) => this.#socketSettings.of(socket, addressHeader),
       defaultServer: defaultServer?.server,

@@ -75,13 +75,14 @@ spec:
                   type: array
                   items:
                     x-kubernetes-validations:
-                      - rule: self.kind in ['Gateway', 'HTTPRoute', 'GRPCRoute', 'Service', 'Ingress']
-                        message: kind must be one of Gateway, HTTPRoute, GRPCRoute, Service, Ingress
-                      - rule: "!has(self.group) || self.group == (self.kind in ['Gateway', 'HTTPRoute', 'GRPCRoute'] ?
+                      - rule: self.kind in ['Gateway', 'ListenerSet', 'HTTPRoute', 'GRPCRoute', 'Service', 'Ingress']
+                        message: kind must be one of Gateway, ListenerSet, HTTPRoute, GRPCRoute, Service, Ingress
+                      - rule: "!has(self.group) || self.group == (self.kind in ['Gateway', 'ListenerSet', 'HTTPRoute', 'GRPCRoute'] ?
                           'gateway.networking.k8s.io' : self.kind == 'Ingress' ? 'networking.k8s.io' : '')"
                         message: group must match the kind or be omitted
-                      - rule: "!has(self.sectionName) || self.kind in ['HTTPRoute', 'GRPCRoute', 'Service']"
-                        message: sectionName must only be set for HTTPRoute (a rule) and GRPCRoute (a rule) and Service (a port)
+                      - rule: "!has(self.sectionName) || self.kind in ['Gateway', 'ListenerSet', 'HTTPRoute', 'GRPCRoute', 'Service']"
+                        message: sectionName must only be set for Gateway (a listener) and ListenerSet (a listener) and HTTPRoute (a
+                          rule) and GRPCRoute (a rule) and Service (a port)
                     type: object
                     properties:
                       group:

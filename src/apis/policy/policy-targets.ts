@@ -6,6 +6,7 @@ import { atomicList, group, kindName, objectName, subdomain, type Described } fr
 /** The kinds that a policy of ours may govern, with the group of each. */
 const GROUPS = {
   Gateway: GATEWAY_GROUP,
+  ListenerSet: GATEWAY_GROUP,
   HTTPRoute: GATEWAY_GROUP,
   GRPCRoute: GATEWAY_GROUP,
   Service: '',
@@ -14,6 +15,8 @@ const GROUPS = {
 
 /** What a `sectionName` names in a kind that has sections. */
 const SECTIONS: ReadonlyMap<string, string> = new Map([
+  ['Gateway', 'a listener'],
+  ['ListenerSet', 'a listener'],
   ['HTTPRoute', 'a rule'],
   ['GRPCRoute', 'a rule'],
   ['Service', 'a port'],
@@ -28,8 +31,9 @@ export function groupsOf(kinds: readonly PolicyTargetKind[]): PolicyTargetGroups
   return new Map(kinds.map((kind) => [kind, GROUPS[kind]]));
 }
 
-export function hasSections(kind: string): boolean {
-  return SECTIONS.has(kind);
+/** Only a policy that can target ListenerSets can target single listeners of a Gateway. */
+export function hasSections(kind: string, groups: PolicyTargetGroups): boolean {
+  return SECTIONS.has(kind) && (kind !== 'Gateway' || groups.has('ListenerSet'));
 }
 
 export const PolicyTargetRefSchema = Type.Object({
@@ -42,7 +46,7 @@ export type PolicyTargetRef = Described<typeof PolicyTargetRefSchema>;
 
 /** `spec.targetRefs` of a policy that may govern these kinds. */
 export function policyTargetRefs(kinds: readonly PolicyTargetKind[]) {
-  const sectioned = kinds.filter(hasSections);
+  const sectioned = kinds.filter((kind) => hasSections(kind, groupsOf(kinds)));
   return atomicList(
     Type.Object(PolicyTargetRefSchema.properties, {
       'x-kubernetes-validations': [

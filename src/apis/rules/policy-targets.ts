@@ -41,7 +41,7 @@ export function* targetFault(
     `must be ${JSON.stringify(ownGroup)} for kind ${ref.kind}, or be left out`,
   );
   yield* problemWhen(
-    ref.sectionName !== undefined && !hasSections(ref.kind),
+    ref.sectionName !== undefined && !hasSections(ref.kind, groups),
     `${path}.sectionName`,
     `must not be set for kind ${ref.kind}`,
   );

@@ -12,6 +12,7 @@ import {
   type RequestStep,
   type RouteEntry,
   type StepOutcome,
+  type NO_ROUTE,
 } from './contracts/route-entry.js';
 
 const RULE_STEPS = 0;
@@ -83,7 +84,8 @@ export abstract class StagedExchange extends RespondingExchange {
     this.#stage = ADMITTED;
   }
 
-  #enter(route: RouteEntry): void {
+  /** @param isFiltered the request has passed its listener's filters, which saw its forwarding headers already */
+  #enter(route: RouteEntry, isFiltered = false): void {
     const { rule } = route;
     this.route = route;
     this.rule = rule;
@@ -93,8 +95,14 @@ export abstract class StagedExchange extends RespondingExchange {
     }
     if (this.maxBodyBytes >= 0 && !this.#fits(this.maxBodyBytes)) return;
     this.awaitRequest(rule);
-    addRequestFields(this.request, this.context);
+    if (!isFiltered) addRequestFields(this.request, this.context);
     this.#advance();
+  }
+
+  #routeFiltered(found: RouteEntry | typeof NO_ROUTE): void {
+    this.#step = 0;
+    if (typeof found === 'number') this.refuse(found, 'no rule matches');
+    else this.#enter(found, true);
   }
 
   proceed(): void {
@@ -106,6 +114,10 @@ export abstract class StagedExchange extends RespondingExchange {
   #advance(): void {
     if (this.#stage === RULE_STEPS) {
       if (this.rule && !this.#runSteps(this.rule.requestSteps)) return;
+      if (this.route?.next) {
+        this.#routeFiltered(this.route.next(this.request));
+        return;
+      }
       if (!this.#chooseBackend()) return;
       this.#stage = BACKEND_STEPS;
       this.#step = 0;

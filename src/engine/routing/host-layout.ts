@@ -1,5 +1,5 @@
 import { HostTable } from './host-table.js';
-import type { Leaf, SpecialPaths } from './path-table.js';
+import type { Leaf, PathMatcher } from './path-table.js';
 import type { PrefixSet } from './prefix-set.js';
 import type { VirtualHostTable } from './routing-tables.js';
 
@@ -16,7 +16,7 @@ export interface HostLayout<R> {
   readonly begins: number[];
   readonly leaves: Leaf<R>[];
   /** By row; most have none. */
-  readonly special: Map<number, SpecialPaths<R>>;
+  readonly special: Map<number, PathMatcher<R>>;
   /** Number of rows and leaves that this version finds. */
   readonly used: number;
 }

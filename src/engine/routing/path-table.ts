@@ -11,13 +11,14 @@ import { type PrefixSet, PrefixSets } from './prefix-set.js';
  */
 export class PathTable<R> {
   /** What comes before prefixes; most hosts have none. */
-  readonly special: SpecialPaths<R> | undefined;
+  readonly special: PathMatcher<R> | undefined;
   readonly prefixes: PrefixSet;
   /** By position in the prefixes. */
   readonly leaves: readonly Leaf<R>[];
   readonly hasGuards: boolean;
 
-  constructor(candidates: readonly Candidate<R>[], sets = new PrefixSets()) {
+  /** @param fallback is tried when none of the candidates matches */
+  constructor(candidates: readonly Candidate<R>[], sets = new PrefixSets(), fallback?: PathTable<R>) {
     const exact: Candidate<R>[] = [];
     const regex: Candidate<R>[] = [];
     const prefix: Candidate<R>[] = [];
@@ -27,8 +28,14 @@ export class PathTable<R> {
       const { type, isText } = candidate.source.match.path;
       (isText ? text : byType[type]).push(candidate);
     }
-    this.special = candidates.length > prefix.length ? new SpecialPaths(exact, regex, text) : undefined;
-    this.hasGuards = candidates.some(({ source }) => mayGuard(source.rule));
+    const special = candidates.length > prefix.length ? new SpecialPaths(exact, regex, text) : undefined;
+    this.special = fallback
+      ? {
+          match: (request, found) =>
+            (special ? special.match(request, found) : found) ?? fallback.match(request),
+        }
+      : special;
+    this.hasGuards = fallback?.hasGuards === true || candidates.some(({ source }) => mayGuard(source.rule));
     const sorted = [...byPath(prefix)].sort(longestFirst);
     this.prefixes = sets.of(sorted.map(([path]) => path));
     this.leaves = sorted.map(([, leaf]) => leaf);
@@ -58,8 +65,13 @@ export function matchPrefixes<R>(
   return undefined;
 }
 
+/** Decides the match, given the best prefix of whole segments. */
+export interface PathMatcher<R> {
+  match(request: RequestHead, prefix: Candidate<R> | undefined): Candidate<R> | undefined;
+}
+
 /** Exact paths, patterns and text prefixes. */
-export class SpecialPaths<R> {
+class SpecialPaths<R> implements PathMatcher<R> {
   readonly #exact: ReadonlyMap<string, Leaf<R>>;
   readonly #patterns: PatternSet | undefined;
   /** By position in the pattern set. */

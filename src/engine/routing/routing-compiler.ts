@@ -1,4 +1,4 @@
-import type { HttpRoute, HttpRule, VirtualHost } from '../../ir/http.js';
+import type { HttpRoute, HttpRule, VirtualHost, ListenerFilters } from '../../ir/http.js';
 import type { Listener, Server } from '../../ir/listener.js';
 import type { ProxyConfiguration } from '../../ir/proxy-configuration.js';
 import { toExactLength } from '../../util/collections/collections.js';
@@ -122,8 +122,33 @@ export class RoutingCompiler<R> {
   #compileHost(virtualHost: VirtualHost, routes: readonly HttpRoute[]): CompiledHost<R> {
     const last = this.#hosts.get(virtualHost.key);
     if (last?.table.virtualHost === virtualHost && isSameList(last.compiled.routes, routes)) return last;
-    const compiled = this.#compilePaths(routes);
-    return { table: { virtualHost, paths: compiled.paths }, compiled };
+    const { precedence, listenerFilters } = virtualHost;
+    const compiled = precedence ? this.#compileGroups(precedence, routes) : this.#compilePaths(routes);
+    const filters = listenerFilters && { filters: this.#compileFilters(listenerFilters) };
+    return { table: { virtualHost, paths: compiled.paths, ...filters }, compiled };
+  }
+
+  #compileGroups(groups: readonly (readonly string[])[], routes: readonly HttpRoute[]): CompiledPaths<R> {
+    const tableOf = ([keys = [], ...rest]: typeof groups): PathTable<R> => {
+      const candidates = routes.flatMap((route) =>
+        includesSorted(keys, route.key) ? this.#candidatesOf(route) : [],
+      );
+      return new PathTable(candidates, this.#prefixSets, rest.length > 0 ? tableOf(rest) : undefined);
+    };
+    return { routes, paths: tableOf(groups) };
+  }
+
+  #compileFilters({ listener, filters }: ListenerFilters): R {
+    const rule: HttpRule = { index: 0, matches: [], filters, backends: [], timeouts: {} };
+    const [, namespace = '', name = ''] = listener.split('/');
+    return this.#compileRule(rule, {
+      key: listener,
+      kind: 'HTTPRoute',
+      namespace,
+      name,
+      createdAt: 0,
+      rules: [rule],
+    });
   }
 
   #compilePaths(routes: readonly HttpRoute[]): CompiledPaths<R> {

@@ -9,6 +9,8 @@ import type { VirtualHosts } from './virtual-hosts.js';
 export interface VirtualHostTable<R> {
   readonly virtualHost: VirtualHost;
   readonly paths: PathTable<R>;
+  /** The listener's filters, compiled as a rule without backends. */
+  readonly filters?: R;
 }
 
 /** A server of a listener: the hostname tier chosen by SNI or Host, with its virtual hosts. */

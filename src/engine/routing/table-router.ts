@@ -8,9 +8,9 @@ import {
   type Router,
   type RuleEntry,
 } from '../exchange/contracts/route-entry.js';
-import type { Candidate } from './candidate.js';
 import { type GuardMerger, guardReadings } from './guard-readings.js';
 import type { ListenerTable, RoutingTables } from './routing-tables.js';
+import type { VirtualHosts } from './virtual-hosts.js';
 
 /** Routes requests with the tables of the newest revision. */
 export class TableRouter implements Router {
@@ -30,11 +30,32 @@ export class TableRouter implements Router {
   route(context: DownstreamContext, head: RequestHead): RouteEntry | typeof NO_ROUTE | typeof MISDIRECTED {
     const table = this.#tables.listener(context.listener);
     if (!table) return NO_ROUTE;
-    const found = matchRequest(table, context.sniServer, head);
-    if (typeof found === 'number' || !isAmbiguous(head.path, head.queryStart)) return found;
-    const hosts = table.servers.find(head.hostname)?.hosts;
-    if (!hosts?.find(head.hostname)?.paths.hasGuards) return found;
+    const hosts = findHosts(table, context.sniServer, head);
+    if (typeof hosts === 'number') return hosts;
+    const filters = hosts.mayFilter ? hosts.find(head.hostname)?.filters : undefined;
+    return filters ? this.#afterFilters(filters, hosts) : this.#match(hosts, head);
+  }
+
+  #match(hosts: VirtualHosts<RuleEntry>, head: RequestHead): RouteEntry | typeof NO_ROUTE {
+    const found = hosts.match(head);
+    if (!found) return NO_ROUTE;
+    if (!isAmbiguous(head.path, head.queryStart) || !hosts.find(head.hostname)?.paths.hasGuards) return found;
     return guardReadings(found, hosts.matchReadings(head), { head, mergeGuards: this.#mergeGuards });
+  }
+
+  /** The entry holds the tables, so the request is matched in the revision whose filters it passed. */
+  #afterFilters(filters: RuleEntry, hosts: VirtualHosts<RuleEntry>): RouteEntry {
+    const next = (head: RequestHead): RouteEntry | typeof NO_ROUTE => {
+      const found = this.#match(hosts, head);
+      if (found === NO_ROUTE || filters.responseSteps.length === 0) return found;
+      const { rule, matchedPrefix, pattern } = found;
+      return {
+        rule: { ...rule, responseSteps: [...rule.responseSteps, ...filters.responseSteps] },
+        matchedPrefix,
+        pattern,
+      };
+    };
+    return { rule: filters, matchedPrefix: undefined, next };
   }
 
   /** The listeners of the Gateway API that a host is served by on a socket, in one name. */
@@ -45,13 +66,13 @@ export class TableRouter implements Router {
 }
 
 /** `sniServer` is the hostname of the server that SNI chose, undefined without TLS. */
-export function matchRequest(
+export function findHosts(
   table: ListenerTable<RuleEntry>,
   sniServer: string | undefined,
   head: RequestHead,
-): Candidate<RuleEntry> | typeof NO_ROUTE | typeof MISDIRECTED {
+): VirtualHosts<RuleEntry> | typeof NO_ROUTE | typeof MISDIRECTED {
   const server = table.servers.find(head.hostname);
   // RFC 9110 §15.5.20 and GatewayHTTPListenerIsolation: another server's routes are not for this connection.
   if (sniServer !== undefined && server?.server.hostname !== sniServer) return MISDIRECTED;
-  return server?.hosts.match(head) ?? NO_ROUTE;
+  return server?.hosts ?? NO_ROUTE;
 }

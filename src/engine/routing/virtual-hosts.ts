@@ -12,14 +12,17 @@ import type { VirtualHostTable } from './routing-tables.js';
  * Immutable once built.
  */
 export class VirtualHosts<R> {
+  /** False if no host has listener filters, so that requests need not look for them. */
+  readonly mayFilter: boolean;
   readonly #layout: HostLayout<R>;
 
-  constructor(layout: HostLayout<R>) {
+  constructor(layout: HostLayout<R>, mayFilter: boolean) {
+    this.mayFilter = mayFilter;
     this.#layout = layout;
   }
 
   static of<R>(tables: readonly VirtualHostTable<R>[]): VirtualHosts<R> {
-    return new VirtualHosts(layOut(tables));
+    return new VirtualHosts(layOut(tables), tables.some(hasFilters));
   }
 
   /** The same hosts but for some that have another table, are new, or are gone. */
@@ -27,7 +30,7 @@ export class VirtualHosts<R> {
     const changes = new Map<string, VirtualHostTable<R> | undefined>();
     for (const hostname of left) changes.set(hostname, undefined);
     for (const table of changed) changes.set(table.virtualHost.hostname, table);
-    return new VirtualHosts(amendLayout(this.#layout, changes));
+    return new VirtualHosts(amendLayout(this.#layout, changes), this.mayFilter || changed.some(hasFilters));
   }
 
   /** The table of the hostname itself, `''` or `*.suffix` included. */
@@ -70,6 +73,10 @@ export class VirtualHosts<R> {
     const paths = special.size > 0 ? special.get(row) : undefined;
     return paths ? paths.match(request, prefix) : prefix;
   }
+}
+
+function hasFilters({ filters }: VirtualHostTable<unknown>): boolean {
+  return filters !== undefined;
 }
 
 function withPath(request: RequestHead, path: string): RequestHead {

@@ -34,6 +34,12 @@ function findFault(policy: TricksterTrafficPolicy, targets: readonly PolicyTarge
   const unknown = unknownFields(policy);
   if (unknown.length > 0) return describeUnsupported(unknown);
   for (const { path, message } of trafficPolicyProblems(policy)) return `${path} ${message}`;
+  const listeners = targets.findIndex(
+    ({ kind, sectionName }) => kind === 'ListenerSet' || (kind === 'Gateway' && sectionName !== undefined),
+  );
+  if (policy.spec.backends && listeners >= 0) {
+    return `spec.targetRefs[${listeners}] names listeners, but spec.backends applies only to a whole Gateway, a route or a Service`;
+  }
   return targets.find(({ fault }) => fault !== undefined)?.fault;
 }
 

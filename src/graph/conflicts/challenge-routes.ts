@@ -14,3 +14,20 @@ export function servesChallenges(route: RouteNode): boolean {
     )
   );
 }
+
+/**
+ * Whether a route can serve nothing but challenge tokens, as cert-manager's solver route does. A filter could rewrite
+ * the path to any other.
+ */
+export function isChallengeSolver(route: RouteNode): boolean {
+  return (
+    route.kind === 'HTTPRoute' &&
+    servesChallenges(route) &&
+    route.rules.rules.every(
+      ({ matches, filters, backends }) =>
+        matches.every(({ path }) => /^[\w-]+$/.test(path.value.slice(CHALLENGES.length))) &&
+        filters.length === 0 &&
+        backends.every((backend) => backend.filters.length === 0),
+    )
+  );
+}

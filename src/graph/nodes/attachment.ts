@@ -4,7 +4,7 @@ import type { Condition } from '../../apis/meta.js';
 import { routeConditions } from '../conditions/route.js';
 import type { Scope } from '../context.js';
 import { toExactLength } from '../../util/collections/collections.js';
-import { intersectHostnames, normalizeHostname } from '../references/hostname.js';
+import { intersectHostnames, normalizeHostname, hostnameChain } from '../references/hostname.js';
 import { selects } from '../references/label-selector.js';
 import type { GatewayNode } from './gateway.js';
 import type { ListenerNode } from './listener.js';
@@ -25,6 +25,8 @@ export interface AttachedListener {
   readonly listener: ListenerNode;
   /** What the hostnames of listener and route have in common; `['']` for any. */
   readonly hostnames: readonly string[];
+  /** The route's own hostname, if it gets the listener's hostname only through that broader wildcard. */
+  readonly wildcard?: string;
 }
 
 /** What decides where a route attaches, the same for all kinds of routes. */
@@ -112,7 +114,8 @@ function attach(
     listener.supportedKinds.includes(route.kind) && allowsNamespace(listener, route.namespace, scope);
   const attached = listenersFor(route.hostnames, selected).flatMap((listener) => {
     const hostnames = allows(listener) ? commonHostnames(listener.hostname, route.hostnames) : [];
-    return hostnames.length > 0 ? [{ listener, hostnames }] : [];
+    const wildcard = broaderHostname(listener.hostname, route.hostnames);
+    return hostnames.length > 0 ? [{ listener, hostnames, ...(wildcard !== undefined && { wildcard }) }] : [];
   });
   if (attached.length > 0) return toExactLength(attached);
   return selected.some(allows)
@@ -132,6 +135,16 @@ function commonHostnames(
     if (both !== undefined) common.add(both);
   }
   return [...common].sort();
+}
+
+function broaderHostname(
+  listenerHostname: string,
+  routeHostnames: readonly string[] = [],
+): string | undefined {
+  if (!routeHostnames.some((hostname) => hostname.startsWith('*'))) return undefined;
+  const written = new Set(routeHostnames.map(normalizeHostname));
+  const nearest = hostnameChain(listenerHostname).find((hostname) => written.has(hostname));
+  return nearest === listenerHostname ? undefined : nearest;
 }
 
 function allowsNamespace({ namespaces, owner }: ListenerNode, namespace: string, { lookup }: Scope): boolean {

@@ -161,6 +161,7 @@ function describe(kind: RouteKind, route: AnyRoute) {
     name,
     ref: objectRefOf(kind, route),
     generation,
+    hasHostnames: 'hostnames' in route.spec && (route.spec.hostnames ?? []).length > 0,
     ...ignoredFieldsOf(route),
   };
 }

@@ -8,7 +8,7 @@ import { resolveBackend } from '../references/backend-ref.js';
 import type { FilterNode } from './http-rule.js';
 
 /** The pre-routing filters of a listener (GEP-5224), with their references resolved. */
-export interface ListenerFilters {
+interface ResolvedFilters {
   readonly filters: readonly FilterNode[];
   /** Why the listener is not accepted. */
   readonly refused?: Condition;
@@ -20,7 +20,7 @@ export function resolveListenerFilters(
   { protocol, filters }: Listener,
   { kind, namespace }: { readonly kind: string; readonly namespace: string },
   scope: Scope,
-): ListenerFilters {
+): ResolvedFilters {
   const requests = filters?.requests ?? [];
   const faults = requests.flatMap((filter, index) => {
     const fault = findFault(filter, protocol);

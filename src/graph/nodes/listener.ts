@@ -80,12 +80,9 @@ export function examineListeners(
 ): readonly ListenerNode[] {
   return checks.map((check) => {
     const { filters, refused, unresolved: problem } = resolveListenerFilters(check.listener, owner, scope);
-    const unsupported =
-      check.unsupported ??
-      refused ??
-      (filters.length > 0 ? listenerConditions.unsupportedValue('filters is not supported') : undefined);
+    const unsupported = check.unsupported ?? refused;
     const node = examineListener({ ...check, unsupported }, owner, scope);
-    if (unsupported) return { ...node, isClosed: true, ...unresolved(node.unresolved ?? problem) };
+    if (unsupported) return { ...node, isClosed: true };
     return filters.length === 0 ? node : { ...node, filters, ...unresolved(node.unresolved ?? problem) };
   });
 }

@@ -27,6 +27,7 @@ export interface RouteBase extends Aged, WithIgnoredFields {
   readonly name: string;
   readonly ref: ObjectRef;
   readonly generation: number;
+  readonly hasHostnames: boolean;
   readonly parents: readonly ParentNode[];
 }
 

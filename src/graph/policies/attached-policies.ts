@@ -9,14 +9,21 @@ import { findMissing, type PolicyTarget, type TargetRows } from './policy-target
 interface TargetingNode extends Aged {
   readonly targets: readonly PolicyTarget[];
   readonly refused?: Condition;
-  /** It holds at its targets although it is refused. */
-  readonly closes?: boolean;
+}
+
+/** For each target, in their order: which part of it does not exist. */
+export type Missing = readonly (string | undefined)[];
+
+/** A policy in effect at the key of a target. */
+export interface Placement<Node> {
+  readonly key: string;
+  readonly node: Node;
 }
 
 export interface AttachedPolicy<Node> {
   readonly node: Node;
-  /** Of each target, in their order: what of it is not there. */
-  readonly missing: readonly (string | undefined)[];
+  readonly missing: Missing;
+  readonly placements: readonly Placement<Node>[];
 }
 
 export interface PolicyAttachments<Node> {
@@ -28,11 +35,15 @@ export interface PolicyAttachments<Node> {
 
 /** The policies of one kind at their targets; only those that changed, or whose targets did, are looked at. */
 export class AttachedPolicies<Node extends TargetingNode> {
-  readonly #attached = new DerivedMap<TargetRows, Node, AttachedPolicy<Node>>((node, lookup) => ({
-    node,
-    missing: node.targets.map((target) => findMissing(target, lookup)),
-  }));
+  readonly #attached: DerivedMap<TargetRows, Node, AttachedPolicy<Node>>;
   #last: PolicyAttachments<Node> = { policies: new Map(), byTarget: new Map() };
+
+  constructor(place: (node: Node, missing: Missing) => readonly Placement<Node>[] = validPlacements) {
+    this.#attached = new DerivedMap((node, lookup) => {
+      const missing = node.targets.map((target) => findMissing(target, lookup));
+      return { node, missing, placements: place(node, missing) };
+    });
+  }
 
   of(nodes: ReadonlyMap<string, Node>, targets: Tables<TargetRows>): PolicyAttachments<Node> {
     const before = this.#last;
@@ -46,8 +57,8 @@ export class AttachedPolicies<Node extends TargetingNode> {
     };
     for (const id of changedKeys(before.policies, policies)) {
       const [was, is] = [before.policies.get(id), policies.get(id)];
-      if (was) for (const { key } of heldTargets(was)) nodesAt(key).delete(was.node);
-      if (is) for (const { key } of heldTargets(is)) nodesAt(key).add(is.node);
+      for (const { key, node } of was?.placements ?? []) nodesAt(key).delete(node);
+      for (const { key, node } of is?.placements ?? []) nodesAt(key).add(node);
     }
     const lists = [...changed].map(
       ([key, own]) => [key, own.size > 0 ? [...own].sort((a, b) => compareAge(b, a)) : undefined] as const,
@@ -56,7 +67,11 @@ export class AttachedPolicies<Node extends TargetingNode> {
   }
 }
 
-function heldTargets({ node, missing }: AttachedPolicy<TargetingNode>): readonly PolicyTarget[] {
-  if (node.closes === true) return node.targets;
-  return node.refused ? [] : node.targets.filter((_, index) => missing[index] === undefined);
+function validPlacements<Node extends TargetingNode>(
+  node: Node,
+  missing: Missing,
+): readonly Placement<Node>[] {
+  return node.refused
+    ? []
+    : node.targets.flatMap(({ key }, index) => (missing[index] === undefined ? [{ key, node }] : []));
 }

@@ -47,9 +47,9 @@ interface CachePolicyReach {
 
 export type CacheSettingsByGateway = RulesByGateway<RuleCacheSettings>;
 
-/** A route as one Gateway serves it. */
-export function servedRouteKey(route: RouteNode, gateway: string): string {
-  return servedKey(route.key, gateway);
+/** A route as one Gateway serves it, or as one listener does that has policies of its own. */
+export function servedRouteKey(route: RouteNode, gateway: string, section?: string): string {
+  return servedKey(route.key, section === undefined ? gateway : `${gateway}/${section}`);
 }
 
 export function servedKey(route: string, gateway: string): string {

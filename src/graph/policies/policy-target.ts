@@ -2,6 +2,7 @@ import { ingressOfRoute, isImplied } from '../../apis/ingress/implied-names.js';
 import type { ParentReference } from '../../apis/object-ref.js';
 import type { PolicyTargetGroups, PolicyTargetRef } from '../../apis/policy/policy-targets.js';
 import { targetFault } from '../../apis/rules/policy-targets.js';
+import type { ListenerNode } from '../nodes/listener.js';
 import { describeAbsent } from '../references/absence.js';
 import type { ObjectsByKind } from '../../apis/objects.js';
 import type { Lookup } from '../memory/lookup.js';
@@ -62,29 +63,50 @@ function repeated(index: number): string {
 /** Objects that can be targets. */
 export type TargetRows = Pick<ObjectsByKind, (typeof TARGET_KINDS)[number]>;
 
-const TARGET_KINDS = ['Gateway', 'HTTPRoute', 'GRPCRoute', 'Service', 'Ingress'] as const;
+const TARGET_KINDS = ['Gateway', 'ListenerSet', 'HTTPRoute', 'GRPCRoute', 'Service', 'Ingress'] as const;
 
 /** What of the target is not there. */
 export function findMissing(target: PolicyTarget, targets: Lookup<TargetRows>): string | undefined {
   const { kind, id, sectionName } = target;
   const table = TARGET_KINDS.find((one) => one === kind);
   if (!table || !targets.find(table, id)) return describeAbsent(kind, id, ' in spec.targetRefs');
-  if (sectionName === undefined || kind === 'Gateway' || sectionsOf(target, targets).includes(sectionName))
-    return undefined;
-  const section = kind === 'Service' ? 'port' : 'rule';
-  return `${kind} ${id} in spec.targetRefs has no ${section} named "${sectionName}"`;
+  if (sectionName === undefined || sectionsOf(target, targets).includes(sectionName)) return undefined;
+  return `${kind} ${id} in spec.targetRefs has no ${sectionNoun(kind)} named "${sectionName}"`;
 }
 
 /** Names of the rules of a route or of the ports of a Service. */
 function sectionsOf({ kind, id }: PolicyTarget, targets: Lookup<TargetRows>): readonly string[] {
   if (kind === 'Service') return targets.find('Service', id)?.spec.ports.map(({ name }) => name) ?? [];
+  if (kind === 'Gateway' || kind === 'ListenerSet')
+    return targets.find(kind, id)?.spec.listeners.map(({ name }) => name) ?? [];
+  if (kind === 'Ingress') return [];
   const route = targets.find(kind === 'GRPCRoute' ? kind : 'HTTPRoute', id);
   return (route?.spec.rules ?? []).flatMap(({ name }) => name ?? []);
 }
 
+function sectionNoun(kind: string): string {
+  if (kind === 'Gateway' || kind === 'ListenerSet') return 'listener';
+  return kind === 'Service' ? 'port' : 'rule';
+}
+
+/** The key of the whole object that a faulty target means, even if its kind is written in the wrong case. */
+export function wholeKeyOf({ kind, id }: PolicyTarget): string {
+  return `${TARGET_KINDS.find((one) => one.toLowerCase() === kind.toLowerCase()) ?? kind}/${id}`;
+}
+
+/** The keys by which policies name a listener, besides that of its Gateway; least specific first. */
+export function listenerKeysOf({ key, owner }: ListenerNode): readonly string[] {
+  return owner.kind === 'ListenerSet' ? [`ListenerSet/${owner.namespace}/${owner.name}`, key] : [key];
+}
+
+/** Names a listener within its Gateway. */
+export function sectionOf({ name, owner }: ListenerNode): string {
+  return owner.kind === 'ListenerSet' ? `${owner.namespace}/${owner.name}/${name}` : name;
+}
+
 export function describeTarget({ kind, id, sectionName }: PolicyTarget): string {
   if (sectionName === undefined) return `${kind} ${id}`;
-  return `${kind === 'Service' ? 'port' : 'rule'} ${sectionName} of ${kind} ${id}`;
+  return `${sectionNoun(kind)} ${sectionName} of ${kind} ${id}`;
 }
 
 /**

@@ -25,7 +25,8 @@ export class RoutesByTarget {
   /** By keys of targets. It may be more than those that are governed, and one may be there twice. */
   at(targets: Iterable<string>): List<ResolvedRoute> {
     const objects = [...targets].map(withoutSection);
-    if (objects.some((object) => object.startsWith('Gateway/'))) return this.#routes;
+    if (objects.some((object) => object.startsWith('Gateway/') || object.startsWith('ListenerSet/')))
+      return this.#routes;
     return objects
       .flatMap((object) => [object, ...this.#links.of(object)])
       .flatMap((key) => {

@@ -28,6 +28,12 @@ configuration:
               - tcp/[::]:80|*|a.test
               - tcp/[::]:80|*|b.test
               - tcp/[::]:80|*|c.test
+        - hostname: staff.test
+          listeners:
+            - Gateway/infra/edge/unknown
+          application:
+            type: http
+            virtualHosts: []
     - key: tcp/[::]:8080
       address: "::"
       port: 8080

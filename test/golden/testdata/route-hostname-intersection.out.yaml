@@ -44,6 +44,10 @@ configuration:
         - HTTPRoute/infra/catch-all@Gateway/infra/edge
         - HTTPRoute/infra/several@Gateway/infra/edge
         - HTTPRoute/infra/wider@Gateway/infra/edge
+      precedence:
+        - - HTTPRoute/infra/catch-all@Gateway/infra/edge
+          - HTTPRoute/infra/several@Gateway/infra/edge
+        - - HTTPRoute/infra/wider@Gateway/infra/edge
     - key: tcp/[::]:80|*.example.test|a.example.test
       hostname: a.example.test
       routes:
@@ -192,5 +196,4 @@ events:
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
   - "Warning HTTPRoute infra/apex Rejected: No hostname in spec.hostnames (example.test) matches a listener of the parent"
   - "Warning HTTPRoute infra/several PathConflict: A match in spec.rules[0] duplicates one of the older HTTPRoute infra/catch-all on host *.example.test, which takes precedence"
-  - "Warning HTTPRoute infra/wider PathConflict: A match in spec.rules[0] duplicates one of the older HTTPRoute infra/catch-all on host *.example.test, which takes precedence"
   - "Warning HTTPRoute infra/wider PathConflict: A match in spec.rules[0] duplicates one of the older HTTPRoute infra/catch-all on host app.example.test, which takes precedence"

@@ -19,7 +19,7 @@ import { requestBody } from './request-body.js';
 import { responseRate } from './response-rate.js';
 import { telemetry } from './telemetry.js';
 
-const TARGETS = ['Gateway', 'HTTPRoute', 'GRPCRoute', 'Service', 'Ingress'] as const;
+const TARGETS = ['Gateway', 'ListenerSet', 'HTTPRoute', 'GRPCRoute', 'Service', 'Ingress'] as const;
 export const TRAFFIC_POLICY_TARGETS = groupsOf(TARGETS);
 
 /** Controls of who may come in, and how much. They are for what clients ask for, so no Service can have one. */

@@ -27,6 +27,8 @@ export interface RouteEntry {
   readonly matchedPrefix: string | undefined;
   /** Of a regex match: what its groups have caught. */
   readonly pattern?: PathCaptures | undefined;
+  /** Present if `rule` holds a listener's filters: matches the routes after they have run (GEP-5224). */
+  readonly next?: (head: RequestHead) => RouteEntry | typeof NO_ROUTE;
 }
 
 /** What the group of a number or name has caught; `''` when nothing, or when there is none. */

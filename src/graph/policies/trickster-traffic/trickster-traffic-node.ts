@@ -23,6 +23,8 @@ export interface TricksterTrafficNode extends Aged {
   readonly resolvedRefs: Condition;
   /** It restricts access and cannot be supported: what it governs answers 500 (invariant 6). */
   readonly closes: boolean;
+  /** It has an access control, or an unknown field that may be one. */
+  readonly restricts: boolean;
 }
 
 export function examineTricksterTraffic(
@@ -48,6 +50,7 @@ export function examineTricksterTraffic(
             settings.authentication?.basic?.warning ?? settings.nginx?.warning,
           )
         : tricksterTrafficConditions.refNotFound(unresolved),
+    restricts,
     closes: restricts && fault !== undefined,
   };
 }

@@ -1,12 +1,20 @@
 import type { ClusterSnapshot } from '../../../apis/cluster-snapshot.js';
+import { tricksterTrafficConditions } from '../../conditions/trickster-traffic-policy.js';
 import type { GraphContext } from '../../context.js';
 import { DerivedMap } from '../../memory/derived-map.js';
 import type { Tables } from '../../memory/lookup.js';
 import type { Rows } from '../../memory/rows.js';
+import type { BackendNode } from '../../nodes/http-rule.js';
+import type { ListenerNode } from '../../nodes/listener.js';
 import type { ResolvedRoute, RouteNode } from '../../nodes/route.js';
 import { type Governed, GovernedRoutes, type RulesByGateway } from '../governed-routes.js';
-import { targetKeysOf } from '../policy-target.js';
-import { AttachedPolicies, type PolicyAttachments } from '../attached-policies.js';
+import { targetKeysOf, listenerKeysOf, sectionOf, wholeKeyOf } from '../policy-target.js';
+import {
+  AttachedPolicies,
+  type PolicyAttachments,
+  type Missing,
+  type Placement,
+} from '../attached-policies.js';
 import type { KeySet } from '../counted-keys.js';
 import { examineTricksterTraffic, type TricksterTrafficNode } from './trickster-traffic-node.js';
 import type { List } from '../../../util/collections/list.js';
@@ -15,6 +23,8 @@ import type { TricksterTrafficPolicy } from '../../../apis/policy/traffic/tricks
 /** The policies that hold for one rule of a route as one Gateway serves it, least specific first. */
 export interface RuleTraffic {
   readonly index: number;
+  /** The listener, if it has policies of its own; absent for all the others. */
+  readonly section?: string;
   readonly policies: readonly TricksterTrafficNode[];
 }
 
@@ -37,7 +47,7 @@ type HttpCarryingRoute = Extract<RouteNode, { kind: 'HTTPRoute' | 'GRPCRoute' }>
 /** Examines TricksterTrafficPolicies and finds what each governs; what did not change is the same object as before. */
 export class TricksterTrafficResolver {
   readonly #nodes: DerivedMap<Rows, TricksterTrafficPolicy, TricksterTrafficNode>;
-  readonly #attached = new AttachedPolicies<TricksterTrafficNode>();
+  readonly #attached = new AttachedPolicies(placementsOf);
   readonly #governed = new GovernedRoutes<RuleTraffic, 'reached'>('reached');
 
   constructor(context: GraphContext) {
@@ -56,18 +66,65 @@ export class TricksterTrafficResolver {
   }
 }
 
+/**
+ * An access policy fails closed. If it names a section that does not exist, nobody can tell which one it meant, so it
+ * closes the whole object.
+ */
+function placementsOf(
+  node: TricksterTrafficNode,
+  missing: Missing,
+): readonly Placement<TricksterTrafficNode>[] {
+  if (node.refused && !node.closes) return [];
+  return node.targets.flatMap((target, index) => {
+    const absence = missing[index];
+    if (absence === undefined) return [{ key: target.key, node }];
+    const key = wholeKeyOf(target);
+    if (!node.restricts || key === target.key) return [];
+    const refused = node.refused ?? tricksterTrafficConditions.targetNotFound(absence);
+    return [{ key, node: { ...node, closes: true, refused } }];
+  });
+}
+
 function governRoute(
   route: HttpCarryingRoute,
   gateway: string,
   governing: TricksterTraffic['byTarget'],
 ): Governed<RuleTraffic, 'reached'> | undefined {
   const reached = new Set<string>();
-  const rules = route.rules.rules.flatMap(({ index, name }): readonly RuleTraffic[] => {
-    const own = name === undefined ? [] : [`${route.key}/${name}`];
-    const keys = [`Gateway/${gateway}`, ...targetKeysOf(route), ...own].filter((key) => governing.has(key));
-    for (const key of keys) reached.add(key);
-    const policies = new Set(keys.flatMap((key) => governing.get(key) ?? []));
-    return policies.size === 0 ? [] : [{ index, policies: [...policies] }];
-  });
+  const policiesAt = (key: string): readonly TricksterTrafficNode[] => {
+    // A Service has no access controls. A policy that asks for some closes the rules that send to it.
+    const found = (governing.get(key) ?? []).filter(({ closes }) => closes || !key.startsWith('Service/'));
+    if (found.length > 0) reached.add(key);
+    return found;
+  };
+  const govern = (listener?: ListenerNode): readonly RuleTraffic[] =>
+    route.rules.rules.flatMap(({ index, name, backends }) => {
+      const keys = [
+        `Gateway/${gateway}`,
+        ...(listener ? listenerKeysOf(listener) : []),
+        ...targetKeysOf(route),
+        ...(name === undefined ? [] : [`${route.key}/${name}`]),
+        ...backends.flatMap(serviceKeysOf),
+      ];
+      const policies = [...new Set(keys.flatMap(policiesAt))];
+      return policies.length === 0
+        ? []
+        : [{ index, ...(listener && { section: sectionOf(listener) }), policies }];
+    });
+  const listeners = new Set(
+    route.parents.flatMap(({ attached }) => attached.map(({ listener }) => listener)),
+  );
+  const targeted = [...listeners].filter((one) => one.gateway === gateway && hasOwnPolicies(one, governing));
+  const rules = [...govern(), ...targeted.flatMap(govern)];
   return reached.size === 0 ? undefined : { rules, reached: [...reached] };
+}
+
+export function hasOwnPolicies(listener: ListenerNode, governing: TricksterTraffic['byTarget']): boolean {
+  return governing.size > 0 && listenerKeysOf(listener).some((key) => governing.has(key));
+}
+
+function serviceKeysOf({ backend }: BackendNode): readonly string[] {
+  if (!('target' in backend)) return [];
+  const { namespace, service, portName } = backend.target;
+  return [`Service/${namespace}/${service}`, `Service/${namespace}/${service}/${portName}`];
 }

@@ -3,7 +3,7 @@ import type { HttpRoute, VirtualHost } from '../../../../src/ir/http.js';
 import type { Listener } from '../../../../src/ir/listener.js';
 import { explainRoute } from '../../../../src/engine/routing/explain-route.js';
 import type { RuleEntry } from '../../../../src/engine/exchange/contracts/route-entry.js';
-import { matchRequest, TableRouter } from '../../../../src/engine/routing/table-router.js';
+import { findHosts, TableRouter } from '../../../../src/engine/routing/table-router.js';
 import {
   RoutingCompiler,
   sectionsOf,
@@ -38,6 +38,11 @@ const compile = (configuration: RoutingConfiguration): RoutingTables<RuleEntry> 
 
 function outcomeOf(result: ReturnType<TableRouter['route']>): string | number {
   return typeof result === 'number' ? result : result.rule.route.replace(/^HTTPRoute.ns.|@.*/g, '');
+}
+
+function matchRequest(...[table, sniServer, head]: Parameters<typeof findHosts>) {
+  const hosts = findHosts(table, sniServer, head);
+  return typeof hosts === 'number' ? hosts : (hosts.match(head) ?? 404);
 }
 
 describe('matchRequest', () => {

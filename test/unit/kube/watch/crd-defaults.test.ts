@@ -36,8 +36,10 @@ async function authored(listener: object, get: () => Promise<unknown>, managed?:
   const gateway: KubernetesObject = withUnknownValues(parsed.object, raw);
   const snapshots$ = of(new Map([['infra/edge', gateway]]));
   const options = { served: SERVED, client: { get }, logger: recordingLogger([]) };
-  return (await lastValueFrom(snapshots$.pipe(withoutCrdDefaults(options)))).get('infra/edge')
-    ?.unsupportedFields;
+  const snapshot = await lastValueFrom(snapshots$.pipe(withoutCrdDefaults(options)), {
+    defaultValue: undefined,
+  });
+  return snapshot?.get('infra/edge')?.unsupportedFields;
 }
 
 describe('unknown fields after a CRD upgrade', () => {
