@@ -41,7 +41,7 @@ format: install ## format every file
 	@npm run --silent format
 
 .PHONY: measure-scale
-measure-scale: build ## what a change costs, by the number of routes; SIZES="1000 5000" INPUTS="files cluster kube-apiserver"
+measure-scale: build ## measure the cost of a change by number of routes; SIZES="1000 5000" INPUTS="files cluster kube-apiserver"
 	@npx --no-install tsx hack/measure-scale.ts
 
 include $(wildcard mk/*.mk)

@@ -1,4 +1,4 @@
-# Configuration of the standalone sample: everything on the loopback address, and a small origin to try it with.
+# Configuration of the standalone sample: everything on the loopback address, with a demo backend.
 kubernetes:
   defaults:
     # Each Gateway is bound to its own addresses (spec.addresses, or one of an AddressPool).

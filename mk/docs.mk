@@ -1,5 +1,5 @@
 # Tables of the documentation that come from the code.
 
 .PHONY: docs
-docs: install ## write the tables of docs/ that come from the code
+docs: install ## regenerate the reference tables in docs/
 	@npx --no-install tsx hack/generate-docs.ts

@@ -1,6 +1,6 @@
 apiVersion: v2
 name: trickster-gateway
-description: A Kubernetes Gateway API controller whose data plane is its own embedded, caching proxy engine
+description: A Kubernetes Gateway API and Ingress controller with a built-in caching proxy
 type: application
 version: 0.1.0
 appVersion: 0.1.0

@@ -1,7 +1,7 @@
 # No image is published yet: build one with `make image`, push it, and name it here.
 image:
   repository: trickster-gateway
-  # The version of the chart when empty.
+  # Defaults to the chart's version.
   tag: ''
   pullPolicy: IfNotPresent
 imagePullSecrets: []
@@ -9,7 +9,7 @@ imagePullSecrets: []
 # Deployment, or DaemonSet for one pod on each node.
 kind: Deployment
 replicas: 2
-# The network of the node: its ports 80 and 443 are the gateway's. Goes with kind DaemonSet.
+# Listen on the node's ports 80 and 443. Use with kind: DaemonSet.
 hostNetwork: false
 
 # spec.controllerName of the GatewayClasses that this release serves. Two releases in one cluster need different ones.
@@ -17,21 +17,21 @@ controllerName: trickstercache.org/gateway-controller
 gatewayClass:
   create: true
   name: trickster
-  # Keys of a ConfigMap for parametersRef (docs/reference/class-parameters.md), such as cache_name: default.
+  # Class parameters (docs/reference/class-parameters.md), such as cache_name: default.
   parameters: {}
 
 ingressClass:
   create: true
   name: trickster
 
-# Serve these namespaces only, with a Role in each instead of a ClusterRole. Empty: all of them.
+# Serve only these namespaces, with a Role in each instead of a ClusterRole. Empty means all.
 watchNamespaces: []
-# Routes of several namespaces may share a hostname.
+# Let routes from several namespaces share a hostname.
 crossNamespacePaths: false
-# Namespace/name of the Service whose addresses the Gateways get. Empty: that of this release.
+# The Service (namespace/name) whose addresses Gateways report. Defaults to the release's Service.
 publishService: ''
 
-# Laid over the configuration file (docs/reference/configuration.md).
+# Merged into the configuration file (docs/reference/configuration.md).
 config: {}
 
 service:
@@ -43,7 +43,7 @@ service:
   loadBalancerClass: ''
   loadBalancerSourceRanges: []
   externalTrafficPolicy: ''
-  # For listeners on other ports than 80 and 443: { name: web, port: 8080 }, with protocol: UDP where it is one.
+  # Listener ports other than 80 and 443, such as { name: web, port: 8080 }. Add protocol: UDP for UDP.
   extraPorts: []
 
 # The cache and the buffers are sized from the limit. The request covers a full cache (512Mi) and two workers.
@@ -91,7 +91,7 @@ affinity: {}
 topologySpreadConstraints: []
 
 metrics:
-  # prometheus.io/scrape on the pods, for a Prometheus that looks for it.
+  # Adds the prometheus.io/scrape annotations to the pods.
   annotations: true
   # Needs the Prometheus Operator.
   podMonitor:

@@ -1,4 +1,4 @@
-# What is read.
+# Read permissions.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -46,8 +46,8 @@ rules:
       - referencegrants.gateway.networking.k8s.io
       - backendtlspolicies.gateway.networking.k8s.io
     verbs: [get]
-  # Policies of other products: when one is for a route or Gateway that is served here, an Event warns that it does not
-  # apply. What is listed here is what is looked at; without these rules there is no warning.
+  # Policies of other products: if one targets a route or Gateway that is served here, an Event warns that it is not
+  # enforced. Only the kinds listed here are checked.
   - apiGroups: [gateway.envoyproxy.io]
     resources: [securitypolicies, clienttrafficpolicies, backendtrafficpolicies, envoyextensionpolicies]
     verbs: [list]

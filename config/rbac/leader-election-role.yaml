@@ -1,5 +1,5 @@
-# In the namespace of the pods: what replicas agree by (the Lease of who writes, the keys that all of them sign sessions with,
-# and which of them there are), and the end of Services that were a Gateway's own address.
+# Permissions in the pods' namespace: the leader Lease, the shared session keys, discovery of the other replicas,
+# and deletion of Services that were created for a Gateway.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

@@ -1,5 +1,5 @@
-# What is written: status of what we own, Events, and Services of Gateways (`spec.infrastructure`, `addressing: service`). Left out by
-# overlays/read-only. `get` is for a status that somebody else has changed in between.
+# Write permissions: statuses, Events, and the Services of Gateways (`spec.infrastructure`, `addressing: service`).
+# overlays/read-only omits them. `get` is needed to retry a status update after a conflict.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -41,7 +41,7 @@ rules:
   - apiGroups: [trickstercache.org]
     resources: [trickstercachepolicies/status, trickstertrafficpolicies/status, cachepurges/status]
     verbs: [update]
-  # A CachePurge is deleted when its ttlSecondsAfterFinished is over.
+  # A CachePurge is deleted when its ttlSecondsAfterFinished expires.
   - apiGroups: [trickstercache.org]
     resources: [cachepurges]
     verbs: [get, delete]

@@ -3,7 +3,7 @@ kind: Namespace
 metadata:
   name: shop
 ---
-# An origin that says what it was asked; what is below /cached may be stored for a minute.
+# A demo backend that echoes each request. Responses under /cached are cacheable for a minute.
 apiVersion: apps/v1
 kind: Deployment
 metadata:

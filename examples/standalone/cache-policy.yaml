@@ -1,4 +1,4 @@
-# Responses below /cached are stored for at most a minute; the header X-Trickster-Result says what the cache did.
+# Responses under /cached are cached for up to a minute. The X-Trickster-Result header shows the cache status.
 apiVersion: trickstercache.org/v1alpha1
 kind: TricksterCachePolicy
 metadata:

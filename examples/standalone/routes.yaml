@@ -14,7 +14,7 @@ spec:
       backendRefs:
         - name: demo-v1
           port: 80
-    # A Prometheus below a path: its range queries are answered from stored series (cache-policy.yaml).
+    # Prometheus under a path prefix. Its range queries use the time-series cache (cache-policy.yaml).
     - name: series
       matches:
         - path: { type: PathPrefix, value: /prometheus }

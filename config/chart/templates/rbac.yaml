@@ -33,7 +33,7 @@ subjects: {{- include "trickster-gateway.subject" $ | nindent 2 }}
 {{- end }}
 {{- if .Values.watchNamespaces }}
 ---
-# What belongs to no namespace.
+# Cluster-scoped resources.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -1,4 +1,4 @@
-# One replica that says more.
+# One replica with verbose logging.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -1,4 +1,4 @@
-# What belongs to no namespace, and the Service whose address the Gateways have.
+# Cluster-scoped resources, and the published Service whose address Gateways report.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -1,5 +1,5 @@
-# Serves the namespace `shop` alone, and may read no other: put yours in its place here and in trickster-gateway.yaml.
-# A second one needs the two Roles and their bindings once more.
+# Serves only the namespace `shop` and cannot read any other. Replace the name here and in trickster-gateway.yaml.
+# Each additional namespace needs its own copy of the two Roles and their bindings.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -1,4 +1,4 @@
-# Serves, but writes nothing: no status, no Events, no Lease, and no permission to.
+# Serves traffic without write permissions: it writes no statuses, Events or Lease.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
