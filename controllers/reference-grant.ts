@@ -10,6 +10,8 @@ const REFERRING_GROUPS: ReadonlySet<string> = new Set([
   GATEWAY_GROUP,
   GATEWAY_EXPERIMENTAL_GROUP,
   TRICKSTER_GROUP,
+  // Ingresses, for the Secrets, ConfigMaps and Services that their annotations name.
+  'networking.k8s.io',
 ]);
 
 /** A ReferenceGrant allows references into its namespace. Grants for kinds of other API groups are dropped. */

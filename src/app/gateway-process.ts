@@ -17,6 +17,7 @@ import { connectFiles } from './environment/connect-files.js';
 import { readDefaultCertificate, secretsOf } from '../secrets/default-certificate.js';
 import { DemoOrigin } from '../demo/demo-origin.js';
 import { failingBackendEvents } from '../status/failing-backends.js';
+import { resolvingExternalNames } from './external-names/with-external-names.js';
 import { openManagementPort } from './management-port.js';
 import { engineModule } from './modules/engine-module.js';
 import { createLibraries } from './translation/libraries.js';
@@ -144,7 +145,12 @@ export class GatewayProcess {
         accessControls$: followControls(options$, container.get(TOKENS.Logger)),
         libraries: this.#libraries,
         translate: this.#createTranslate(),
-        sources: environment.sources,
+        sources: resolvingExternalNames(
+          environment.sources,
+          options$.value.kubernetes,
+          input,
+          container.get(TOKENS.Logger),
+        ),
         spanTaker: spanTaker(container, options$),
       }),
     );

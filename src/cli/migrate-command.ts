@@ -2,6 +2,8 @@ import { stringify } from 'yaml';
 
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import { createLibraries } from '../app/translation/libraries.js';
+import { translateSnapshot } from '../app/translation/translate-files.js';
+import { withMissingClasses } from '../ingress/migrate/classes-in-files.js';
 import { loadOptions } from '../options/load-options.js';
 import type { Options } from '../options/options.js';
 import type { ReadIngresses } from '../app/environment/read-ingresses.js';
@@ -11,9 +13,12 @@ import { readFiles } from '../files/read-files.js';
 import { migrateIngresses, type Migration } from '../ingress/migrate/migrate-ingresses.js';
 import { type IngressSettings, NGINX_CONTROLLER } from '../ingress/settings.js';
 import { loadClientOf } from '../app/environment/client-library.js';
+import type { IngressOptions } from '../options/sections/ingress.js';
 import { OperatorError } from '../util/errors.js';
 import { EXIT } from './exit-codes.js';
+import { servingControllers } from './ingress-faults.js';
 import { describeFindings, describeReadiness, summarize } from './migrate-report.js';
+import { readinessTable } from './readiness-table.js';
 
 export interface MigrateOptions {
   readonly config?: string;
@@ -23,6 +28,8 @@ export interface MigrateOptions {
   readonly gatewayNamespace: string;
   /** Only say how ready everything is. */
   readonly check?: boolean;
+  /** Only print a table of how each Ingress is served as it is. */
+  readonly report?: boolean;
   readonly output: string;
   /** What the path `-` stands for. */
   readonly standardInput?: Buffer;
@@ -47,11 +54,13 @@ export async function migrateCommand(
   const { options: loaded } = loadOptions(options.config);
   const { cluster, problems, knowsSecrets, exitCode } =
     paths.length === 0
-      ? await fromCluster(options, loaded.kubernetes.ingress.nginxConfigMap)
+      ? await fromCluster(options, loaded.kubernetes.ingress)
       : fromFiles(paths, options.standardInput);
   const libraries = createLibraries(Date.now);
+  const ingress = settingsFor(loaded, cluster, options.class);
   const migration = migrateIngresses(cluster, {
-    ingress: settingsFor(loaded, cluster, options.class),
+    ingress,
+    allowsExternalNames: loaded.kubernetes.allowsExternalNames,
     controllerName: loaded.kubernetes.controllerName,
     regexProblem: (pattern) => libraries.regexProblem(pattern),
     gatewayClass: options.gatewayClass,
@@ -59,6 +68,13 @@ export async function migrateCommand(
     knowsSecrets,
   });
   const read = problems.map((problem) => `${problem}\n`).join('');
+  if (options.report === true) {
+    const { events } = translateSnapshot(
+      servingControllers(loaded, [...ingress.controllers]),
+      withMissingClasses(cluster),
+    );
+    return { text: readinessTable(migration, events, ingress), report: read, exitCode };
+  }
   if (options.check === true) return { text: describeReadiness(migration), report: read, exitCode };
   return {
     text: print(migration, options.output),
@@ -69,10 +85,13 @@ export async function migrateCommand(
 
 async function fromCluster(
   { kubeconfig }: MigrateOptions,
-  nginxConfigMap: string | undefined,
+  { nginxConfigMap, tcpServicesConfigMap, udpServicesConfigMap }: IngressOptions,
 ): Promise<ReadIngresses & { readonly exitCode: number }> {
   const { readIngresses } = await loadClientOf(() => import('../app/environment/read-ingresses.js'));
-  const read = await readIngresses(kubeconfig === undefined ? {} : { kubeconfig }, nginxConfigMap);
+  const read = await readIngresses(
+    kubeconfig === undefined ? {} : { kubeconfig },
+    [nginxConfigMap, tcpServicesConfigMap, udpServicesConfigMap].filter((key) => key !== undefined),
+  );
   return { ...read, exitCode: read.problems.length === 0 ? EXIT.fine : EXIT.input };
 }
 

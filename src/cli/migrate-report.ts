@@ -4,13 +4,17 @@ import { groupBy } from '../util/collections/collections.js';
 import { count } from './left-alone.js';
 
 /** A line for each thing that somebody has to know or do. */
-export function describeFindings({ served }: Migration): string {
+export function describeFindings({ served, events }: Migration): string {
+  const ofConfigMaps = events.map(
+    ({ object, message }) => `ConfigMap ${object.namespace}/${object.name}: ${message}\n`,
+  );
   return served
     .flatMap(({ ingress: { metadata }, findings }) =>
       findings.map(
         ({ what, message }) => `Ingress ${metadata.namespace}/${metadata.name}: ${what} ${message}\n`,
       ),
     )
+    .concat(ofConfigMaps)
     .join('');
 }
 

@@ -135,6 +135,10 @@ function addMigrate(program: Command, exit: Exit): void {
     )
     .argument('[paths...]', `${PATHS}; by default, the Ingresses of the cluster`)
     .option('--check', 'only print a summary of how many Ingresses convert unchanged')
+    .option(
+      '--report',
+      'print a table instead: which Ingresses work unchanged, which differ, and which need action',
+    )
     .option('--class <name>', 'only convert Ingresses of this class, regardless of its controller')
     .option('--gateway-class <name>', 'GatewayClass of the generated Gateways', 'trickster')
     .option('--gateway-namespace <namespace>', 'namespace of the generated Gateways', 'trickster-gateway')

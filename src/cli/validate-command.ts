@@ -1,3 +1,6 @@
+import { ingressSettings } from '../app/translation/translation-settings.js';
+import { withMissingClasses } from '../ingress/migrate/classes-in-files.js';
+import { NGINX_CONTROLLER } from '../ingress/settings.js';
 import { loadOptions } from '../options/load-options.js';
 import { translateSnapshot } from '../app/translation/translate-files.js';
 import { formatProblem, sortProblems } from '../files/file-problem.js';
@@ -5,6 +8,8 @@ import type { FilesState } from '../files/fold-files.js';
 import { inertPolicies } from '../files/inert-policies.js';
 import { readFiles } from '../files/read-files.js';
 import { EXIT } from './exit-codes.js';
+import { servingControllers } from './ingress-faults.js';
+import { ingressClassProblems, ingressEventProblems } from './ingress-problems.js';
 import { count, leftAlone } from './left-alone.js';
 import { missingParents } from '../files/missing-parents.js';
 import { addMissingParents } from './missing-resources.js';
@@ -31,13 +36,20 @@ export function validateCommand(paths: readonly string[], options: ValidateOptio
   const state = readFiles(paths, options.standardInput);
   const { options: loaded } = loadOptions(options.config);
   // Routes are checked as far as that goes without their Gateway.
-  const cluster = addMissingParents(state.cluster, loaded.kubernetes.controllerName);
-  const { statuses } = translateSnapshot(loaded, cluster);
+  const { controllerName } = loaded.kubernetes;
+  // Likewise, an Ingress is checked as if its class were served.
+  const controllerOf = (name: string): string =>
+    name.includes('trickster') ? controllerName : NGINX_CONTROLLER;
+  const cluster = withMissingClasses(addMissingParents(state.cluster, controllerName), controllerOf);
+  const { statuses, events } = translateSnapshot(servingControllers(loaded, [NGINX_CONTROLLER]), cluster);
+  const ofStatuses = statuses.flatMap((planned) => statusProblems(planned, state));
   const problems = sortProblems([
     ...state.problems,
     ...inertPolicies(state),
     ...missingParents(state),
-    ...statuses.flatMap((planned) => statusProblems(planned, state)),
+    ...ingressClassProblems(state, ingressSettings(loaded)),
+    ...ofStatuses,
+    ...ingressEventProblems(events, state, ofStatuses),
   ]);
   const numberOf = (wanted: string): number => problems.filter(({ severity }) => severity === wanted).length;
   const [errors, warnings] = [numberOf('error'), numberOf('warning')];

@@ -13,6 +13,8 @@ export interface GraphSettings {
   readonly allowedLocalNetworks?: readonly string[];
   /** Services (`namespace/name`) that a `url` of any namespace may name without a ReferenceGrant. */
   readonly sharedServices?: readonly string[];
+  /** Whether Services of type ExternalName can be backends. */
+  readonly allowsExternalNames?: boolean;
 }
 
 export interface ReservedPort {

@@ -1,7 +1,4 @@
 import type { Service } from '../apis/core/service.js';
-import type { ReferenceGrant } from '../apis/gateway/reference-grant.js';
-import { GATEWAY_GROUP } from '../apis/groups.js';
-import { impliedName } from '../apis/ingress/implied-names.js';
 import { chunksOf } from '../util/collections/collections.js';
 import type { ErrorService, IngressTraits } from './annotations/ingress-traits.js';
 import type { IngressHost } from './ingress-hosts.js';
@@ -23,24 +20,6 @@ export function withErrorServices<T extends ServedIngress>(
     if (!errorService || problems.some(({ isGuard }) => isGuard)) return member;
     return { ...member, traits: withPages(member, errorService, services) };
   });
-}
-
-/** Only the operator's setting can name a Service of another namespace, so the grant is implied. */
-export function errorServiceGrant({
-  ingress: { metadata },
-  traits,
-}: ServedIngress): ReferenceGrant | undefined {
-  const [namespace = metadata.namespace, name = ''] = traits.errorService?.key.split('/') ?? [];
-  if (namespace === metadata.namespace) return undefined;
-  return {
-    apiVersion: `${GATEWAY_GROUP}/v1`,
-    kind: 'ReferenceGrant',
-    metadata: { namespace, name: impliedName(`${metadata.namespace}:error-pages`) },
-    spec: {
-      from: [{ group: 'trickstercache.org', kind: 'TricksterTrafficPolicy', namespace: metadata.namespace }],
-      to: [{ group: '', kind: 'Service', name }],
-    },
-  };
 }
 
 function withPages(

@@ -21,7 +21,7 @@ import { type ClaimedIngress, ClaimedIngresses } from './claimed-ingresses.js';
 import { withClientCertificates } from './client-certificates.js';
 import { copiedSecrets } from './copied-secrets.js';
 import { grantForDefault } from './default-certificate.js';
-import { errorServiceGrant, withErrorServices } from './error-services.js';
+import { withErrorServices } from './error-services.js';
 import { IdleCanaries } from './idle-canaries.js';
 import { ignoredSettingEvents } from './ignored-settings.js';
 import { impliedBackendTls } from './implied-backend-tls.js';
@@ -35,6 +35,7 @@ import { withMissingCertificates } from './missing-certificates.js';
 import { NamespaceExpander, type ExpandedNamespace } from './namespace-expander.js';
 import { withOtherNames } from './other-names.js';
 import type { ServedIngress } from './served-ingress.js';
+import { serviceGrants } from './service-grants.js';
 import type { IngressSettings } from './settings.js';
 import { HostSnippets } from './snippets/host-snippets.js';
 import { classForStreams, streamServices } from './stream-services.js';
@@ -131,7 +132,7 @@ export class IngressExpander {
         : []),
       ...streams.objects,
       ...copiedSecrets(ingresses, secrets),
-      ...ingresses.flatMap((one) => errorServiceGrant(one) ?? []),
+      ...ingresses.flatMap(serviceGrants),
       ...impliedBackendTls(ingresses, { BackendTLSPolicy: cluster.BackendTLSPolicy, Service: services }),
       ...ingresses
         .flatMap((one) => impliedPassthrough(one, settings.httpsPort, services))

@@ -1,8 +1,10 @@
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
+import type { Service } from '../apis/core/service.js';
 import type { BackendTlsPolicy } from '../apis/gateway/backend-tls-policy.js';
 import { GATEWAY_GROUP } from '../apis/groups.js';
 import { routeNameOf } from '../apis/ingress/implied-names.js';
 import type { Ingress, IngressBackend } from '../apis/ingress/index.js';
+import { parseIp } from '../formats/network/ip-range.js';
 import { CLIENT_CERTIFICATE, UNVERIFIED } from '../graph/policies/backend-tls-options.js';
 import type { BackendTlsTraits, IngressTraits } from './annotations/ingress-traits.js';
 import type { Services } from './tracked-objects.js';
@@ -35,9 +37,20 @@ export function* impliedBackendTls(
       const key = `${service}/${target.sectionName ?? ''}`;
       if (taken.has(key) || taken.has(service)) continue;
       taken.add(key);
-      yield toPolicy(ingress, { target, index: index++, tls: traits.backendTls });
+      yield toPolicy(ingress, {
+        target,
+        index: index++,
+        tls: withExternalName(traits.backendTls, cluster.Service.get(service)),
+      });
     }
   }
+}
+
+/** A server outside of the cluster expects its own name in the handshake. */
+function withExternalName(tls: BackendTlsTraits, service: Service | undefined): BackendTlsTraits {
+  const serverName =
+    service?.spec.type === 'ExternalName' ? service.spec.externalName?.replace(/\.$/, '') : undefined;
+  return serverName === undefined || parseIp(serverName) ? tls : { serverName, ...tls };
 }
 
 function backendsOf({ spec }: Ingress): readonly IngressBackend[] {

@@ -3,6 +3,7 @@ import type { Service } from '../apis/core/service.js';
 import type { BackendTlsNode } from '../graph/policies/backend-tls-policy.js';
 import type { Upstream } from '../ir/upstream.js';
 import { selectEndpoints } from './endpoints.js';
+import { externalEndpoints } from './external-endpoints.js';
 import type { UpstreamRequest } from './upstream-request.js';
 
 /** Time in ms to open a connection to an endpoint. */
@@ -22,10 +23,7 @@ export function toUpstream(
 ): Upstream {
   const { key, protocol, target } = request;
   const common = { key, protocol, connectTimeoutMs: CONNECT_TIMEOUT_MS, ...request.settings } as const;
-  const endpoints =
-    request.routingMode === 'service'
-      ? toClusterIp(request, service, slices)
-      : selectEndpoints(target, service, slices);
+  const endpoints = endpointsOf(request, service, slices);
   if (!request.allowsTls) return { ...common, endpoints };
   // Where TLS cannot be made as it has to be nothing may be sent, least of all in clear text.
   if (target.fault !== undefined) {
@@ -36,6 +34,17 @@ export function toUpstream(
   const clientCertificate = backendTls.tls.clientCertificate ?? request.clientCertificate;
   const tls = { ...backendTls.tls, ...(clientCertificate !== undefined && { clientCertificate }) };
   return { ...common, endpoints, tls };
+}
+
+function endpointsOf(
+  request: UpstreamRequest,
+  service: Service | undefined,
+  slices: readonly EndpointSlice[],
+): Upstream['endpoints'] {
+  if (service?.spec.type === 'ExternalName') return externalEndpoints(request.target, service, slices);
+  return request.routingMode === 'service'
+    ? toClusterIp(request, service, slices)
+    : selectEndpoints(request.target, service, slices);
 }
 
 /** A headless Service has no address of its own, so its endpoints are dialled in both modes. */

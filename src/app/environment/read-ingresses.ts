@@ -30,28 +30,25 @@ export interface ReadIngresses {
 /**
  * The Ingresses of a cluster at this moment, with what they refer to. Rejects when the API server does not answer.
  *
- * @param nginxConfigMap key of the ConfigMap of ingress-nginx whose settings count
+ * @param nginxConfigMaps the `namespace/name` of the ConfigMaps of ingress-nginx
  */
 export async function readIngresses(
   location: KubeConfigLocation,
-  nginxConfigMap?: string,
+  nginxConfigMaps: readonly string[],
 ): Promise<ReadIngresses> {
   const authentication = new KubeAuthentication(() => loadKubeConfig(location), systemClock);
   const client = new HttpKubeClient(authentication, `trickster-gateway/${productVersion()}`);
   try {
-    const [ingresses, classes, services, cachePolicies, trafficPolicies] = await Promise.all([
+    const [ingresses, classes, services, cachePolicies, trafficPolicies, grants] = await Promise.all([
       readKind(client, 'Ingress'),
       readKind(client, 'IngressClass'),
       readKind(client, 'Service'),
       readKind(client, 'TricksterCachePolicy'),
       readKind(client, 'TricksterTrafficPolicy'),
+      readKind(client, 'ReferenceGrant', [403, 404]),
     ]);
     const all = [...ingresses.objects.values()];
-    const defaults = await readNamed(
-      client,
-      'ConfigMap',
-      nginxConfigMap === undefined ? [] : [nginxConfigMap],
-    );
+    const defaults = await readNamed(client, 'ConfigMap', nginxConfigMaps);
     const named = [
       ...[...defaults.objects.values()].flatMap(({ data }) => configMapKeysIn(data)),
       ...all.flatMap(configMapKeysOf),
@@ -73,6 +70,7 @@ export async function readIngresses(
         Service: services.objects,
         ConfigMap: new Map([...defaults.objects, ...configMaps.objects]),
         Secret: secrets.objects,
+        ReferenceGrant: grants.objects,
         TricksterCachePolicy: cachePolicies.objects,
         TricksterTrafficPolicy: trafficPolicies.objects,
       },
@@ -89,13 +87,17 @@ interface ReadObjects<K extends Kind> {
   readonly problems: readonly string[];
 }
 
-async function readKind<K extends Kind>(client: KubeClient, kind: K): Promise<ReadObjects<K>> {
+async function readKind<K extends Kind>(
+  client: KubeClient,
+  kind: K,
+  emptyOn = [404],
+): Promise<ReadObjects<K>> {
   const path = collectionPath(servedKind(kind));
   const { items } = await firstValueFrom(
     new KubeListWatch(client, { path }).list().pipe(
       // A cluster that we do not serve yet has no definitions of our own kinds.
       catchError((error: unknown) => {
-        if (isStatus(error, 404)) return EMPTY;
+        if (emptyOn.some((status) => isStatus(error, status))) return EMPTY;
         throw error;
       }),
     ),

@@ -67,6 +67,7 @@ export function translationSettings(options: Options, input: Input['type'] = 'fi
     // Files have one author, the operator.
     ...(input === 'cluster' && { allowedLocalNetworks: kubernetes.allowedLocalNetworks }),
     sharedServices: kubernetes.sharedServices,
+    allowsExternalNames: kubernetes.allowsExternalNames,
     ingress: ingressSettings(options),
     listenerSettings: withHealthz(settingsByPort(options.listeners), kubernetes.ingress),
     ...(servesNginx(kubernetes.ingress) &&

@@ -1,3 +1,4 @@
+import { hidesParentSegment } from '../../formats/http/path-readings.js';
 import type { Block, BlockSettings } from '../../ir/snippet.js';
 import type { Exchange } from '../exchange/exchange.js';
 import type { Fields } from '../exchange/message/fields.js';
@@ -20,7 +21,10 @@ export class AuthSnippetRun {
     const { reply, settings } = new StatementRunner(block, state).run();
     // The snippet is about the authentication request, not the one to the backend.
     Object.assign(state, { uri, args });
-    this.status = reply?.status ?? (settings.isClosed === true ? 503 : undefined);
+    // `/public%2F..%2Fadmin` looks exempt, but a decoding backend serves `/admin`. The service decides about such a path.
+    const isExemptionSafe = !hidesParentSegment(exchange.originalPath.split('?', 1)[0] ?? '');
+    const status = reply && (reply.status >= 300 || isExemptionSafe) ? reply.status : undefined;
+    this.status = status ?? (settings.isClosed === true ? 503 : undefined);
     this.#settings = settings;
     this.#state = state;
   }

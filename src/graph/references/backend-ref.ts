@@ -2,12 +2,13 @@ import { describeAbsent } from './absence.js';
 import type { Service, ServicePort } from '../../apis/core/service.js';
 import type { BackendObjectReference } from '../../apis/gateway/references.js';
 import { GATEWAY_GROUP } from '../../apis/groups.js';
-import type { Condition } from '../../apis/meta.js';
+import { type Condition, keyOf } from '../../apis/meta.js';
 import { routeConditions } from '../conditions/route.js';
 import type { Scope } from '../context.js';
 import type { RouteKind } from '../nodes/route-kind.js';
 import { backendTlsOf } from '../policies/resolve-backend-tls.js';
 import { findTransportFault, httpProtocolOf } from './app-protocol.js';
+import { followExternalName } from './external-name.js';
 import { isPermitted } from './reference-grant.js';
 
 /** A port of a Service that a route may send to. */
@@ -38,10 +39,6 @@ interface BackendReferrer {
   readonly granted?: { readonly group: string; readonly kind: string };
 }
 
-/** Why such a Service is no backend, and what is: the end of a sentence that begins with its name. */
-export const NO_EXTERNAL_NAME =
-  'is of type ExternalName, which could bypass ReferenceGrants: use a Service without a selector and an EndpointSlice with the addresses';
-
 /** Follows a reference to a Service: permission first, then kind, then existence. */
 export function resolveBackend(
   ref: BackendObjectReference,
@@ -66,14 +63,29 @@ export function resolveBackend(
   }
   const service = scope.lookup.find('services', key);
   if (!service) return refuse(routeConditions.backendNotFound, [from.field, describeAbsent('Service', key)]);
-  if (service.spec.type === 'ExternalName')
-    return refuse(routeConditions.invalidKind, [from.field, `Service ${key} ${NO_EXTERNAL_NAME}`]);
+  if (service.spec.type === 'ExternalName') return resolveExternalName(service, ref, from, scope);
   const port = findPort(service, ref.port, from.kind);
   if (!port) {
     const missing = ref.port === undefined ? 'needs a port in the reference' : `has no port ${ref.port}`;
     return refuse(routeConditions.backendNotFound, [from.field, `Service ${key} ${missing}`]);
   }
   return examinePort(service, port, from, scope);
+}
+
+function resolveExternalName(
+  service: Service,
+  ref: BackendObjectReference,
+  from: BackendReferrer,
+  scope: Scope,
+): ResolvedBackend {
+  const protocol = from.kind === 'UDPRoute' ? 'UDP' : 'TCP';
+  const destination = followExternalName(service, { port: ref.port, protocol }, scope);
+  if ('service' in destination) return resolveBackend({ ...ref, ...destination.service }, from, scope);
+  if ('port' in destination) return examinePort(service, destination.port, from, scope);
+  return refuse(routeConditions.invalidKind, [
+    from.field,
+    `Service ${keyOf(service)} ${destination.problem}`,
+  ]);
 }
 
 /** Bytes and datagrams of TCPRoutes and UDPRoutes are forwarded as they come, so anything may speak there. */

@@ -108,6 +108,8 @@ export interface IngressTraits {
   readonly clientCertificate?: ClientCertificateTraits;
   /** Whoever serves this path at the same host is asked who may come in. */
   readonly authPath?: string;
+  /** The `namespace/name` of the Service in `auth-url`, if it is in another namespace and the Ingress may call it. */
+  readonly grantedAuthService?: string;
   readonly snippets?: readonly SnippetPart[];
   readonly errorService?: ErrorService;
   /** TLS connections go to the backend as they are. */

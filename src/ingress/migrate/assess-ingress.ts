@@ -1,6 +1,8 @@
+import type { Service } from '../../apis/core/service.js';
 import type { Ingress, IngressBackend } from '../../apis/ingress/index.js';
 import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
-import { NO_EXTERNAL_NAME } from '../../graph/references/backend-ref.js';
+
+import { NO_EXTERNAL_NAME } from '../../graph/references/external-name.js';
 import { secretCopiesOf } from '../copied-secrets.js';
 import { NO_DEFAULT } from '../default-certificate.js';
 import type { ServedIngress } from '../served-ingress.js';
@@ -26,6 +28,7 @@ export interface Finding {
 export function assessIngress(
   served: ServedIngress,
   services: ClusterSnapshot['Service'],
+  allowsExternalNames: boolean,
 ): readonly Finding[] {
   const { ingress, traits, withoutCertificate = [] } = served;
   return [
@@ -42,7 +45,9 @@ export function assessIngress(
       effect: 'closed',
       isOfMigration: true,
     })),
-    ...backendsOf(ingress).flatMap(({ field, backend }) => assessBackend(field, backend, ingress, services)),
+    ...backendsOf(ingress).flatMap(({ field, backend }) =>
+      assessBackend({ field, backend }, ingress, services, allowsExternalNames),
+    ),
   ];
 }
 
@@ -63,10 +68,10 @@ function backendsOf({ spec }: Ingress): readonly PlacedBackend[] {
 }
 
 function assessBackend(
-  field: string,
-  { service, resource }: IngressBackend,
+  { field, backend: { service, resource } }: PlacedBackend,
   { metadata }: Ingress,
   services: ClusterSnapshot['Service'],
+  allowsExternalNames: boolean,
 ): readonly Finding[] {
   if (resource)
     return [
@@ -76,10 +81,19 @@ function assessBackend(
         effect: 'closed',
       },
     ];
-  const { port, name = '' } = service ?? {};
+  const { name = '' } = service ?? {};
   const known = services.get(`${metadata.namespace}/${name}`);
-  if (known?.spec.type === 'ExternalName')
+  if (known?.spec.type === 'ExternalName' && !allowsExternalNames)
     return [{ what: field, message: `is a Service that ${NO_EXTERNAL_NAME}`, effect: 'closed' }];
+  return assessPort(field, service, known);
+}
+
+function assessPort(
+  field: string,
+  service: IngressBackend['service'],
+  known: Service | undefined,
+): readonly Finding[] {
+  const { port, name = '' } = service ?? {};
   if (port?.name === undefined || port.number !== undefined) return [];
   if (known?.spec.ports.some((one) => one.name === port.name)) return [];
   const why = known

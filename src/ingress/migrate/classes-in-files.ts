@@ -7,10 +7,13 @@ const DEFAULT_ANNOTATION = 'ingressclass.kubernetes.io/is-default-class';
 const USUAL_CLASS = 'nginx';
 
 /**
- * The IngressClasses that Ingresses name and that are not there: an application's own files have none. Each counts as
+ * The IngressClasses that Ingresses name and that are not there: an application's own files have none. By default each counts as
  * one of ingress-nginx.
  */
-export function withMissingClasses(cluster: ClusterSnapshot): ClusterSnapshot {
+export function withMissingClasses(
+  cluster: ClusterSnapshot,
+  controllerOf: (className: string) => string = () => NGINX_CONTROLLER,
+): ClusterSnapshot {
   const classes = new Map(cluster.IngressClass);
   const hasDefault = [...classes.values()].some(
     ({ metadata }) => metadata.annotations?.[DEFAULT_ANNOTATION] === 'true',
@@ -20,7 +23,7 @@ export function withMissingClasses(cluster: ClusterSnapshot): ClusterSnapshot {
     if (named === undefined && hasDefault) continue;
     const name = named ?? USUAL_CLASS;
     if (named !== undefined && classes.has(name)) continue;
-    classes.set(name, inventClass(name, classes.get(name), named === undefined));
+    classes.set(name, inventClass(name, classes.get(name), named === undefined, controllerOf(name)));
   }
   return { ...cluster, IngressClass: classes };
 }
@@ -29,11 +32,16 @@ export function classNameOf({ metadata, spec }: Ingress): string | undefined {
   return metadata.annotations?.[LEGACY_ANNOTATION] ?? spec.ingressClassName;
 }
 
-function inventClass(name: string, known: IngressClass | undefined, isDefault: boolean): IngressClass {
+function inventClass(
+  name: string,
+  known: IngressClass | undefined,
+  isDefault: boolean,
+  controller: string,
+): IngressClass {
   return {
     apiVersion: 'networking.k8s.io/v1',
     kind: 'IngressClass',
-    spec: known?.spec ?? { controller: NGINX_CONTROLLER },
+    spec: known?.spec ?? { controller },
     metadata: {
       ...known?.metadata,
       name,

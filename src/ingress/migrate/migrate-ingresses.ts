@@ -50,6 +50,7 @@ export interface MigrationSettings extends Destination {
   readonly ingress: IngressSettings;
   readonly controllerName: string;
   readonly regexProblem: RegexCheck;
+  readonly allowsExternalNames: boolean;
   /** Whether a Secret that is not given does not exist. */
   readonly knowsSecrets: boolean;
 }
@@ -108,7 +109,7 @@ export function migrateIngresses(given: ClusterSnapshot, settings: MigrationSett
     served: ingresses.map((served) => ({
       ingress: served.ingress,
       findings: [
-        ...assessIngress(served, given.Service),
+        ...assessIngress(served, given.Service, settings.allowsExternalNames),
         ...authorities.assess(served),
         ...lostPolicies(served.ingress, namesOf(served.ingress), given),
       ],

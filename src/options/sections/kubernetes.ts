@@ -17,6 +17,7 @@ export interface KubernetesOptions {
   readonly allowedLocalNetworks: readonly string[];
   /** `namespace/name`. */
   readonly sharedServices: readonly string[];
+  readonly allowsExternalNames: boolean;
   /** Overrides the zone that is read from this pod's own endpoint. */
   readonly zone?: string;
   readonly resyncMs: number;
@@ -107,6 +108,10 @@ export const kubernetesSection = section(
           'Loopback and link-local addresses or CIDRs that a `url`, an XBackend or an ExternalName Service in a cluster can point to.',
       }),
     ),
+    external_names: value(readFlag, {
+      default: false,
+      meaning: 'Whether Services of type ExternalName can be backends of routes and Ingresses.',
+    }),
     shared_services: Type.Optional(
       list(value(readServiceKey, { meaning: '' }), {
         otherwise: 'none',
@@ -152,6 +157,7 @@ export const kubernetesSection = section(
     ...(given.namespace_selector && { namespaceSelector: given.namespace_selector }),
     allowedLocalNetworks: given.allowed_local_networks ?? [],
     sharedServices: given.shared_services ?? [],
+    allowsExternalNames: given.external_names,
     ...(given.zone !== undefined && { zone: given.zone }),
     resyncMs: given.resync_interval,
     debounceMs: given.debounce_window,

@@ -253,6 +253,7 @@ configuration:
             - ES384
             - ES512
             - EdDSA
+            - Ed25519
           leewayMs: 30000
           userClaim: sub
           forwardToken: true

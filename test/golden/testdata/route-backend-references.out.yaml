@@ -141,7 +141,7 @@ configuration:
               filters: []
               refusal:
                 status: 500
-                reason: "spec.rules[6].backendRefs[0]: Service infra/external is of type ExternalName, which could bypass ReferenceGrants: use a Service without a selector and an EndpointSlice with the addresses"
+                reason: "spec.rules[6].backendRefs[0]: Service infra/external is of type ExternalName, which is off by default: set kubernetes.external_names: true"
           timeouts: {}
         - index: 7
           matches:
@@ -252,7 +252,7 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted True Accepted: The route is accepted"
-          - 'ResolvedRefs False BackendNotFound: spec.rules[0].backendRefs[1]: Service infra/ghost does not exist; spec.rules[1].backendRefs[0]: Widget of group "example.net" is not a supported backend; use a core Service; spec.rules[2].backendRefs[0]: ServiceImport of group "multicluster.x-k8s.io" is not a supported backend; use a core Service; spec.rules[3].backendRefs[0]: Service infra/v1 has no port 81; spec.rules[4].backendRefs[0]: no ReferenceGrant in namespace web permits Service web/v1; spec.rules[5].backendRefs[0]: no ReferenceGrant in namespace web permits Widget web/ghost; spec.rules[6].backendRefs[0]: Service infra/external is of type ExternalName, which could bypass ReferenceGrants: use a Service without a selector and an EndpointSlice with the addresses'
+          - 'ResolvedRefs False BackendNotFound: spec.rules[0].backendRefs[1]: Service infra/ghost does not exist; spec.rules[1].backendRefs[0]: Widget of group "example.net" is not a supported backend; use a core Service; spec.rules[2].backendRefs[0]: ServiceImport of group "multicluster.x-k8s.io" is not a supported backend; use a core Service; spec.rules[3].backendRefs[0]: Service infra/v1 has no port 81; spec.rules[4].backendRefs[0]: no ReferenceGrant in namespace web permits Service web/v1; spec.rules[5].backendRefs[0]: no ReferenceGrant in namespace web permits Widget web/ghost; spec.rules[6].backendRefs[0]: Service infra/external is of type ExternalName, which is off by default: set kubernetes.external_names: true'
   - object: HTTPRoute infra/grant-only
     generation: 1
     shape: route
@@ -282,6 +282,6 @@ statuses:
 events:
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
   - "Warning HTTPRoute infra/bad-backends NoEndpoints: Service infra/v1 has no ready endpoint for port 80; its share of requests gets 503"
-  - 'Warning HTTPRoute infra/bad-backends ServiceNotFound: spec.rules[0].backendRefs[1]: Service infra/ghost does not exist; spec.rules[1].backendRefs[0]: Widget of group "example.net" is not a supported backend; use a core Service; spec.rules[2].backendRefs[0]: ServiceImport of group "multicluster.x-k8s.io" is not a supported backend; use a core Service; spec.rules[3].backendRefs[0]: Service infra/v1 has no port 81; spec.rules[4].backendRefs[0]: no ReferenceGrant in namespace web permits Service web/v1; spec.rules[5].backendRefs[0]: no ReferenceGrant in namespace web permits Widget web/ghost; spec.rules[6].backendRefs[0]: Service infra/external is of type ExternalName, which could bypass ReferenceGrants: use a Service without a selector and an EndpointSlice with the addresses'
+  - 'Warning HTTPRoute infra/bad-backends ServiceNotFound: spec.rules[0].backendRefs[1]: Service infra/ghost does not exist; spec.rules[1].backendRefs[0]: Widget of group "example.net" is not a supported backend; use a core Service; spec.rules[2].backendRefs[0]: ServiceImport of group "multicluster.x-k8s.io" is not a supported backend; use a core Service; spec.rules[3].backendRefs[0]: Service infra/v1 has no port 81; spec.rules[4].backendRefs[0]: no ReferenceGrant in namespace web permits Service web/v1; spec.rules[5].backendRefs[0]: no ReferenceGrant in namespace web permits Widget web/ghost; spec.rules[6].backendRefs[0]: Service infra/external is of type ExternalName, which is off by default: set kubernetes.external_names: true'
   - "Warning HTTPRoute infra/grant-only Rejected: spec.rules[0].backendRefs[0]: no ReferenceGrant in namespace web permits Service web/v1"
   - 'Warning HTTPRoute infra/kind-only Rejected: spec.rules[0].backendRefs[0]: Widget of group "example.net" is not a supported backend; use a core Service'

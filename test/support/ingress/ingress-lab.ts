@@ -143,9 +143,9 @@ export class IngressLab {
     return response;
   }
 
-  problemsOf(ingress: string): readonly string[] {
+  problemsOf(name: string, kind = 'Ingress'): readonly string[] {
     return (this.#gateway?.events ?? [])
-      .filter(({ object }) => object.kind === 'Ingress' && object.name === ingress)
+      .filter(({ object }) => object.kind === kind && object.name === name)
       .map(({ message }) => message);
   }
 

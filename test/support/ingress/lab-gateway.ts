@@ -33,7 +33,11 @@ export class LabGateway {
   /** Resolves when everything is served; `manifests` gets the ports of which its listeners are to be. */
   static async start(
     manifests: (ports: AskedPorts) => string | Promise<string>,
-    { ingress = {}, ...configuration }: { readonly ingress?: object; readonly [key: string]: unknown },
+    {
+      ingress = {},
+      kubernetes,
+      ...configuration
+    }: { readonly ingress?: object; readonly kubernetes?: object; readonly [key: string]: unknown },
   ): Promise<LabGateway> {
     const [http = 0, https = 0, mgmt = 0, metrics = 0] = await freePorts(4);
     const ports = { http, https };
@@ -42,6 +46,7 @@ export class LabGateway {
     const options = parseOptions(
       stringify({
         kubernetes: {
+          ...kubernetes,
           defaults: { addressing: 'pool' },
           ingress: {
             controllers: ['k8s.io/ingress-nginx'],

@@ -32,8 +32,7 @@ export function readAccess(
         ...(external && { service: external.service }),
       },
     },
-    ...(external && { snippets: external.snippets }),
-    ...(external?.authPath !== undefined && { authPath: external.authPath }),
+    ...external?.traits,
   };
 }
 

@@ -12,6 +12,7 @@ export interface AuthUrl {
   readonly host?: string;
   /** The path and query, if they have variables. */
   readonly target?: string;
+  readonly grantedAuthService?: string;
 }
 
 const PARTS = /^(https?|\$scheme):\/\/(\$(?:best_http_|http_)?host|[^\s/?#$@]+)([/?$]\S*)?$/;
@@ -25,7 +26,8 @@ export function readAuthUrl(annotations: AnnotationReader, context: ReadingConte
   if (host.startsWith('$')) return { address: {}, authPath: path, host: '$host', ...target };
   // `$scheme` counts as https, so that a client cannot make the gateway send credentials unencrypted.
   const url = URL.parse(`${scheme === 'http' ? 'http' : 'https'}://${host}${path}`);
-  if (url && host !== '') return { ...toAddress(url, context), ...target };
+  if (url && host !== '')
+    return { ...toAddress(url, context), ...target, ...grantOf(url, annotations, context) };
   annotations.refuse(
     'auth-url',
     `"${text}" is not a supported URL: use http:// or https:// with a fixed host or $host`,
@@ -39,6 +41,19 @@ function splitTarget(text: string): { readonly path: string; readonly target?: s
   const [literal = ''] = text.split('$', 1);
   const path = literal.startsWith('/') ? literal : `/${literal}`;
   return text.includes('$') ? { path, target: text.startsWith('?') ? `/${text}` : text } : { path };
+}
+
+/** `global-auth-url` is the operator's own choice, so it needs no ReferenceGrant. */
+function grantOf(
+  { hostname }: URL,
+  annotations: AnnotationReader,
+  context: ReadingContext,
+): Pick<AuthUrl, 'grantedAuthService'> {
+  const [name = '', namespace = context.namespace, zone = 'svc'] = hostname.split('.');
+  if (zone !== 'svc' || namespace === context.namespace) return {};
+  const isGranted =
+    annotations.own('auth-url') === undefined || context.mayReference({ kind: 'Service', namespace, name });
+  return isGranted ? { grantedAuthService: `${namespace}/${name}` } : {};
 }
 
 /** A Service of the same namespace is reached through its endpoints, without DNS. */

@@ -3,7 +3,7 @@ import type { TricksterTrafficPolicy } from '../../../apis/policy/traffic/tricks
 import { overwrittenHeaders } from '../../../snippets/directive-kinds.js';
 import { toDirective } from '../../../snippets/parse-directives.js';
 import type { AnnotationReader } from '../annotation-reader.js';
-import type { SnippetPart } from '../ingress-traits.js';
+import type { SnippetPart, IngressTraits } from '../ingress-traits.js';
 import type { ReadingContext } from '../dialect.js';
 import { readAuthCache } from './auth-cache.js';
 import { readAuthUrl, type AuthUrl } from './auth-url.js';
@@ -15,9 +15,8 @@ type Service = NonNullable<NonNullable<TricksterTrafficPolicy['spec']['authentic
 
 export interface ExternalAuth {
   readonly service: Service;
-  /** Set if the URL is on the host of the request. `service` then gets its address from the Ingress that serves the path. */
-  readonly authPath?: string;
-  readonly snippets: readonly SnippetPart[];
+  /** With `authPath`, `service` gets its address from the Ingress that serves that path. */
+  readonly traits: Pick<IngressTraits, 'authPath' | 'grantedAuthService' | 'snippets'>;
 }
 
 const GUARD = { isGuard: true } as const;
@@ -62,8 +61,11 @@ export function readExternalAuth(
       ...(signIn && { signIn }),
       ...(cache && { cache }),
     },
-    ...(url.authPath !== undefined && { authPath: url.authPath }),
-    snippets,
+    traits: {
+      snippets,
+      ...(url.authPath !== undefined && { authPath: url.authPath }),
+      ...(url.grantedAuthService !== undefined && { grantedAuthService: url.grantedAuthService }),
+    },
   };
 }
 

@@ -1,0 +1,100 @@
+import { firstValueFrom, from, timeout } from 'rxjs';
+import { type EndpointSlice, SERVICE_NAME_LABEL } from '../../apis/core/endpoint-slice.js';
+import type { Service } from '../../apis/core/service.js';
+import { impliedName } from '../../apis/ingress/implied-names.js';
+import { keyOf } from '../../apis/meta.js';
+import { isForbiddenLocalAddress } from '../../formats/network/local-address.js';
+import { compareText } from '../../util/collections/collections.js';
+import { messageOf } from '../../util/errors.js';
+import { canonicalAddress, clusterAddresses } from './cluster-addresses.js';
+import type { ResolveName } from './resolve-name.js';
+import type { Logger } from '../../telemetry/logger.js';
+
+/** More addresses of one name are ignored. */
+const MAX_ADDRESSES = 32;
+/** A slower lookup counts as failed. */
+const TIMEOUT_MS = 3000;
+
+export interface ExternalNameOptions {
+  readonly resolve: ResolveName;
+  /** Absent for files: no address is forbidden there. */
+  readonly allowedLocalNetworks: readonly string[] | undefined;
+  readonly logger: Pick<Logger, 'warn'>;
+}
+
+type Slices = ReadonlyMap<string, EndpointSlice>;
+
+/** Resolves ExternalName Services to EndpointSlices, which exist only in the snapshot. */
+export class ExternalSlices {
+  readonly #options: ExternalNameOptions;
+  /** The last addresses of each name. They stay in use while DNS fails. */
+  #known: ReadonlyMap<string, readonly string[]> = new Map();
+  #warnings: ReadonlySet<string> = new Set();
+
+  constructor(options: ExternalNameOptions) {
+    this.#options = options;
+  }
+
+  /** Never rejects. */
+  async resolve(
+    external: readonly Service[],
+    services: ReadonlyMap<string, Service>,
+    slices: Slices,
+  ): Promise<Slices> {
+    const warnings = new Set<string>();
+    const names = [...new Set(external.map(nameOf))];
+    this.#known = new Map(
+      await Promise.all(names.map(async (name) => [name, await this.#lookUp(name, warnings)] as const)),
+    );
+    const owners =
+      external.length > 0 ? clusterAddresses(services.values(), slices.values()) : new Map<string, never>();
+    const resolved = external.map((service) => {
+      const addresses = (this.#known.get(nameOf(service)) ?? []).filter((address) => {
+        const fault = this.#faultOf(address, owners.get(address), service.metadata.namespace);
+        if (fault !== undefined)
+          warnings.add(`Service ${keyOf(service)}: ${nameOf(service)} resolves to ${address}, ${fault}`);
+        return fault === undefined;
+      });
+      return toSlice(service, addresses);
+    });
+    for (const problem of [...warnings].filter((one) => !this.#warnings.has(one)))
+      this.#options.logger.warn({ problem }, 'ExternalName lookup has a problem');
+    this.#warnings = warnings;
+    return new Map(resolved.map((slice) => [keyOf(slice), slice]));
+  }
+
+  async #lookUp(name: string, warnings: Set<string>): Promise<readonly string[]> {
+    try {
+      const addresses = await firstValueFrom(from(this.#options.resolve(name)).pipe(timeout(TIMEOUT_MS)));
+      if (addresses.length === 0) warnings.add(`${name} has no address`);
+      return [...new Set(addresses.map(canonicalAddress))].sort(compareText).slice(0, MAX_ADDRESSES);
+    } catch (error) {
+      warnings.add(`${name} cannot be resolved, so its last addresses stay in use: ${messageOf(error)}`);
+      return this.#known.get(name) ?? [];
+    }
+  }
+
+  #faultOf(address: string, owners: ReadonlySet<string> | undefined, namespace: string): string | undefined {
+    const { allowedLocalNetworks } = this.#options;
+    if (allowedLocalNetworks && isForbiddenLocalAddress(address, allowedLocalNetworks))
+      return 'a loopback or link-local address that kubernetes.allowed_local_networks does not list';
+    return owners && !owners.has(namespace)
+      ? 'which belongs to another namespace: use the cluster name of that Service, with a ReferenceGrant'
+      : undefined;
+  }
+}
+
+function nameOf({ spec }: Service): string {
+  return spec.externalName ?? '';
+}
+
+function toSlice({ metadata: { namespace, name } }: Service, addresses: readonly string[]): EndpointSlice {
+  return {
+    apiVersion: 'discovery.k8s.io/v1',
+    kind: 'EndpointSlice',
+    metadata: { namespace, name: impliedName(name), labels: { [SERVICE_NAME_LABEL]: name } },
+    addressType: addresses[0]?.includes(':') === true ? 'IPv6' : 'IPv4',
+    endpoints: addresses.map((address) => ({ addresses: [address] })),
+    ports: [],
+  };
+}

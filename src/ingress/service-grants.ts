@@ -1,0 +1,25 @@
+import type { ReferenceGrant } from '../apis/gateway/reference-grant.js';
+import { GATEWAY_GROUP } from '../apis/groups.js';
+import { impliedName } from '../apis/ingress/implied-names.js';
+import type { ServedIngress } from './served-ingress.js';
+
+/** ReferenceGrants for the Services of other namespaces that the operator, or a grant for Ingresses, lets an Ingress call. */
+export function serviceGrants({ ingress: { metadata }, traits }: ServedIngress): readonly ReferenceGrant[] {
+  return [traits.errorService?.key, traits.grantedAuthService].flatMap((key): readonly ReferenceGrant[] => {
+    const [namespace = metadata.namespace, name = ''] = key?.split('/') ?? [];
+    if (namespace === metadata.namespace) return [];
+    return [
+      {
+        apiVersion: `${GATEWAY_GROUP}/v1`,
+        kind: 'ReferenceGrant',
+        metadata: { namespace, name: impliedName(`${metadata.namespace}:service:${name}`) },
+        spec: {
+          from: [
+            { group: 'trickstercache.org', kind: 'TricksterTrafficPolicy', namespace: metadata.namespace },
+          ],
+          to: [{ group: '', kind: 'Service', name }],
+        },
+      },
+    ];
+  });
+}

@@ -1,0 +1,103 @@
+import { expect } from 'chai';
+import { stringify } from 'yaml';
+import { migrateCommand } from '../../../src/cli/migrate-command.js';
+import { validateCommand } from '../../../src/cli/validate-command.js';
+
+const CLASS =
+  '{apiVersion: networking.k8s.io/v1, kind: IngressClass, metadata: {name: nginx}, spec: {controller: k8s.io/ingress-nginx}}\n';
+const service = (namespace: string): string =>
+  `{apiVersion: v1, kind: Service, metadata: {name: web, namespace: ${namespace}}, spec: {ports: [{port: 80}]}}\n`;
+
+function ingress(
+  key: string,
+  annotations: Readonly<Record<string, string>> = {},
+  host = `${key.replace('/', '.')}.test`,
+): string {
+  const [namespace, name] = key.split('/');
+  const paths = [
+    { path: '/', pathType: 'Prefix', backend: { service: { name: 'web', port: { number: 80 } } } },
+  ];
+  const prefixed = Object.entries(annotations).map(([short, value]): [string, string] => [
+    `nginx.ingress.kubernetes.io/${short}`,
+    value,
+  ]);
+  return stringify({
+    apiVersion: 'networking.k8s.io/v1',
+    kind: 'Ingress',
+    metadata: { namespace, name, annotations: Object.fromEntries(prefixed) },
+    spec: { ingressClassName: 'nginx', rules: [{ host, http: { paths } }] },
+  });
+}
+
+const input = (...documents: readonly string[]) => ({ standardInput: Buffer.from(documents.join('---\n')) });
+const CLOSED = ingress('shop/closed', { 'server-snippet': 'location /admin { auth_request /check; }' });
+const DIFFERENT = ingress('shop/different', { 'no-such-thing': 'x' });
+
+describe('validate on Ingresses', () => {
+  it('reports what Events would, at the line of the annotation', () => {
+    const { text, exitCode } = validateCommand(['-'], input(CLOSED, DIFFERENT, service('shop')));
+    expect(text).to.match(
+      /:7: Ingress shop\/closed: .*server-snippet"\] has "auth_request \/check".*"location \/admin" get 503/,
+    );
+    expect(text).to.match(/warning: Ingress shop\/different: .*no-such-thing/);
+    expect(exitCode).to.equal(1);
+  });
+
+  it('reports a class that is missing or not served, and fails only with --strict', () => {
+    const files = input(ingress('shop/a'), ingress('shop/b'), service('shop'));
+    expect(validateCommand(['-'], files).text).to.match(
+      /IngressClass nginx is not in these files \(also for 1 more\)\n.*1 warning\n$/,
+    );
+    expect([
+      validateCommand(['-'], files).exitCode,
+      validateCommand(['-'], { ...files, strict: true }).exitCode,
+    ]).to.deep.equal([0, 1]);
+    expect(validateCommand(['-'], input(CLASS, ingress('shop/a'), service('shop'))).text).to.match(
+      /IngressClass nginx is not served/,
+    );
+  });
+
+  it('reports each missing object once, as a warning', () => {
+    const { text, exitCode } = validateCommand(
+      ['-'],
+      input(
+        ingress('shop/a', { 'auth-type': 'basic', 'auth-secret': 'users' }),
+        ingress('shop/b', { 'custom-headers': 'headers' }),
+      ),
+    );
+    expect(text.match(/(Service|Secret|ConfigMap) shop\/\w+ is not in these files/g)).to.have.members(
+      ['Service shop/web', 'Service shop/web', 'Secret shop/users', 'ConfigMap shop/headers'].map(
+        (object) => `${object} is not in these files`,
+      ),
+    );
+    expect(exitCode).to.equal(0);
+  });
+});
+
+describe('migrate --report', () => {
+  it('lists every Ingress with its result, worst first', async () => {
+    const files = input(
+      CLOSED,
+      DIFFERENT,
+      ingress('shop/fine', { 'auth-type': 'basic', 'auth-secret': 'users' }),
+      ingress('team/late', {}, 'shop.fine.test'),
+    );
+    const { text } = await migrateCommand(['-'], {
+      ...files,
+      report: true,
+      gatewayClass: 'a',
+      gatewayNamespace: 'b',
+      output: 'yaml',
+    });
+    const lines = text.split('\n');
+    expect(lines.slice(0, 5).map((line) => line.slice(0, 28).trimEnd())).to.deep.equal([
+      'INGRESS         RESULT',
+      'shop/closed     needs action',
+      'team/late       needs action',
+      'shop/different  differs',
+      'shop/fine       unchanged',
+    ]);
+    expect(lines[2]).to.match(/shop\.fine\.test belongs to/);
+    expect(lines.at(-2)).to.equal('4 Ingresses: 1 unchanged, 1 differs, 2 needs action');
+  });
+});

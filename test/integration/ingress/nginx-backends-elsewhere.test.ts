@@ -1,0 +1,110 @@
+import { expect } from 'chai';
+import { stringify } from 'yaml';
+import { AnyProtocolServer } from '../../support/any-protocol-server.js';
+import { IngressLab } from '../../support/ingress/ingress-lab.js';
+import { CERTIFICATE, LabService } from '../../support/ingress/lab-service.js';
+
+const SHA_OF_SECRET = '{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=';
+const ann = { headers: { authorization: `Basic ${btoa('ann:secret')}` } };
+
+const object = (kind: string, key: string, rest: object, apiVersion = 'v1'): string => {
+  const [namespace, name] = key.split('/');
+  return stringify({ apiVersion, kind, metadata: { namespace, name }, ...rest });
+};
+const users = (key: string): string =>
+  object('Secret', key, { stringData: { auth: `ann:${SHA_OF_SECRET}` } });
+const grant = (namespace: string, from: object, kind: string): string =>
+  object(
+    'ReferenceGrant',
+    `${namespace}/for-${kind.toLowerCase()}`,
+    { spec: { from: [{ namespace: 'shop', ...from }], to: [{ group: '', kind }] } },
+    'gateway.networking.k8s.io/v1',
+  );
+const INGRESSES = { group: 'networking.k8s.io', kind: 'Ingress' };
+
+describe('references of an Ingress beyond its namespace', function () {
+  this.timeout(60_000);
+  const lab = new IngressLab();
+  let outside: AnyProtocolServer;
+  const external = (name: string, externalName: string, ports: readonly object[] = []) => {
+    lab.add(object('Service', `shop/${name}`, { spec: { type: 'ExternalName', externalName, ports } }));
+    return lab.ingress(name, '{}', { service: new LabService(name) });
+  };
+  for (const namespace of ['open', 'closed']) {
+    lab.addService(new LabService('api', [], { namespace }));
+    lab.add(users(`${namespace}/users`));
+  }
+  lab.add(grant('open', { group: 'gateway.networking.k8s.io', kind: 'HTTPRoute' }, 'Service'));
+  lab.add(grant('open', INGRESSES, 'Secret'));
+  lab.addService(new LabService('auth', [], { namespace: 'login' }));
+  lab.add(grant('login', INGRESSES, 'Service'));
+  const granted = external('granted', 'api.open.svc.cluster.local');
+  const forbidden = [external('long', 'api.closed.svc.cluster.local.'), external('short', 'api.closed')];
+  const chained = external('chained', 'granted.shop.svc');
+  const shared = lab.ingress('shared', '{auth-type: basic, auth-secret: open/users}');
+  const foreign = lab.ingress('foreign', '{auth-type: basic, auth-secret: closed/users}');
+  const absent = lab.ingress('absent', '{auth-type: basic, auth-secret: open/nobody}');
+  const ungranted = lab.ingress('ungranted', 'auth-url: http://api.closed.svc/check');
+  const login = lab.ingress('login', 'auth-url: http://auth.login.svc/check');
+
+  before(async () => {
+    outside = await AnyProtocolServer.start((request, response) => {
+      response
+        .writeHead(request.url?.includes('deny') === true ? 401 : 200)
+        .end(`outside ${request.url ?? ''}`);
+    }, CERTIFICATE);
+    const ports = [{ port: 80, targetPort: outside.port }];
+    external('named', 'localhost', ports);
+    external('numbered', '127.0.0.1', ports);
+    lab.ingress('by-address', `auth-url: "http://127.0.0.1:${String(outside.port)}/check?rd=$request_uri"`);
+    lab.ingress('self-signed', `auth-url: https://127.0.0.1:${String(outside.port)}/check`);
+    await lab.start({
+      isMigrated: false,
+      kubernetes: { external_names: true },
+      ingress: { verify_auth_url: false },
+    });
+  });
+  after(async () => {
+    await lab.stop();
+    outside.stop();
+  });
+
+  it('reach the addresses of an ExternalName Service from the first request on', async () => {
+    for (const host of ['named.test', 'numbered.test'])
+      expect((await lab.ask({ host, path: '/a' })).body).to.equal('outside /a');
+  });
+
+  it('need a ReferenceGrant for an ExternalName that names a Service of another namespace', async () => {
+    expect((await granted.ask()).body).to.equal('api');
+    for (const one of forbidden) {
+      expect((await one.ask()).status, one.name).to.equal(500);
+      expect(one.problems(), one.name).to.match(/no ReferenceGrant in namespace closed/);
+    }
+    expect((await chained.ask()).status).to.equal(500);
+  });
+
+  it('use a Secret of another namespace only with a ReferenceGrant', async () => {
+    expect([(await shared.ask()).status, (await shared.ask('/', ann)).status]).to.deep.equal([401, 200]);
+    expect((await foreign.ask('/', ann)).status).to.equal(503);
+    expect(foreign.problems()).to.match(/Secret closed\/users in another namespace: add a ReferenceGrant/);
+    expect((await absent.ask('/', ann)).status).to.equal(500);
+    expect(absent.problems()).to.match(
+      /Secret open\/nobody in metadata.annotations\[".*auth-secret"\] does not exist/,
+    );
+  });
+
+  it('call an authentication Service of another namespace only with a ReferenceGrant', async () => {
+    expect((await ungranted.ask()).status).to.equal(500);
+    expect(ungranted.problems()).to.match(/auth-url"\]: no ReferenceGrant/);
+    expect(login.problems()).to.deep.equal([]);
+  });
+
+  it('call an auth-url by address, with variables, and without verification if the operator says so', async () => {
+    const statusAt = async (host: string, path: string) => (await lab.ask({ host, path })).status;
+    expect([
+      await statusAt('by-address.test', '/a'),
+      await statusAt('by-address.test', '/deny'),
+    ]).to.deep.equal([200, 401]);
+    expect(await statusAt('self-signed.test', '/')).to.equal(200);
+  });
+});

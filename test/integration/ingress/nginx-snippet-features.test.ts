@@ -1,0 +1,122 @@
+import { IngressLab } from '../../support/ingress/ingress-lab.js';
+import type { Response } from '../../support/ingress/lab-service.js';
+import { connect } from 'node:http2';
+import { text } from 'node:stream/consumers';
+import { gunzipSync } from 'node:zlib';
+import { expect } from 'chai';
+import { stringify } from 'yaml';
+
+const LARGE = '<p>old</p>'.repeat(300_000);
+
+describe('snippets together with other features', function () {
+  this.timeout(60_000);
+  const lab = new IngressLab();
+  const auth = lab.service('auth', ({ headers }, response) => {
+    const isKnown = headers.cookie === 'user=ann';
+    response.writeHead(isKnown ? 202 : 401, { 'x-auth-user': 'ann', 'x-auth-token': 'private' }).end();
+  });
+  const page = (body: string) => (_request: unknown, response: Parameters<Response>[1]) =>
+    response.setHeader('content-type', 'text/html').end(body);
+  const ingress = (name: string, annotations: object, body = name) =>
+    lab.ingress(name, stringify(annotations), { service: lab.service(name, page(body)) });
+  const signedIn = ingress('signed-in', {
+    'auth-url': 'http://auth.shop.svc/check?rd=$request_uri',
+    'auth-snippet': 'if ($request_uri ~ ^/public) { return 200; } proxy_set_header X-Asked $ingress_name;',
+    'configuration-snippet':
+      'auth_request_set $user $upstream_http_x_auth_user; proxy_set_header X-User $user; add_header X-Hello $user;',
+  });
+  const either = ingress('either', {
+    'auth-url': 'http://auth.shop.svc/check',
+    'configuration-snippet': 'satisfy any; allow 127.0.0.1; deny all;',
+  });
+  const cached = ingress(
+    'cached',
+    {
+      'configuration-snippet': `proxy_cache static; proxy_cache_valid 200 10m; proxy_cache_valid 404 1m; proxy_cache_lock on;
+        proxy_cache_key $host$request_uri$http_x_tenant; proxy_cache_bypass $http_x_fresh $cookie_fresh;
+        proxy_cache_use_stale error updating http_502; add_header X-Cache $upstream_cache_status;
+        gzip on; sub_filter old $arg_word$http_x_word;`,
+    },
+    `old ${'.'.repeat(2000)}`,
+  );
+  const uncached = ingress('uncached', {
+    'configuration-snippet': 'proxy_cache static; proxy_cache_valid 1h; proxy_cache_key $remote_addr;',
+  });
+  const large = ingress(
+    'large',
+    { 'configuration-snippet': 'sub_filter_once off; sub_filter old newer;' },
+    LARGE,
+  );
+  const bucket = ingress('bucket', { 'rewrite-target': '/bucket$uri' });
+  const moved = ingress('moved', { 'permanent-redirect': 'https://new.test/docs$request_uri' });
+
+  before(() => lab.start());
+  after(() => lab.stop());
+
+  it('pass on what the authentication service returns, and nothing else of it', async () => {
+    const { headers } = await signedIn.ask('/a?b', { headers: { cookie: 'user=ann', 'x-user': 'root' } });
+    expect(headers['x-hello']).to.equal('ann');
+    expect(signedIn.service.asked[0]?.headers)
+      .to.include({ 'x-user': 'ann' })
+      .and.not.to.have.property('x-auth-token');
+    expect(auth.asked[0]?.url).to.equal('/check?rd=/a?b');
+    expect(auth.asked[0]?.headers).to.include({
+      host: 'auth.shop.svc',
+      'x-original-uri': '/a?b',
+      'x-sent-from': 'nginx-ingress-controller',
+      'x-asked': 'signed-in',
+    });
+  });
+
+  it('exempt paths from authentication, without an identity', async () => {
+    expect((await signedIn.ask('/private')).status).to.equal(401);
+    expect((await signedIn.ask('/public', { headers: { 'x-user': 'root' } })).status).to.equal(200);
+    expect(signedIn.service.asked.at(-1)?.headers).not.to.have.property('x-user');
+  });
+
+  it('do not exempt a path that a decoding backend reads as another one', async () => {
+    expect((await signedIn.ask('/public%2F..%2Fprivate')).status).to.equal(401);
+  });
+
+  it('accept an address instead of credentials with satisfy any', async () => {
+    expect((await either.ask()).status).to.equal(200);
+  });
+
+  it('cache by proxy_cache, and substitute in each response after the cache and before compression', async () => {
+    const seen = async (headers: Record<string, string>) => {
+      const response = await cached.ask('/', { headers });
+      const bytes = Buffer.from(response.body, 'latin1');
+      const body =
+        response.headers['content-encoding'] === 'gzip' ? `gzip ${String(gunzipSync(bytes))}` : response.body;
+      return `${String(response.headers['x-cache'])} ${body.replaceAll('.', '').trim()}`;
+    };
+    expect(await seen({ 'x-word': 'one' })).to.equal('MISS one');
+    expect(await seen({ 'x-word': 'two' })).to.equal('HIT two');
+    for (const word of ['three', 'four', 'five'])
+      expect(await seen({ 'x-word': word, 'accept-encoding': 'gzip' })).to.equal(`HIT gzip ${word}`);
+    expect(await seen({ 'x-word': 'six', 'x-tenant': 'other' })).to.equal('MISS six');
+    expect(await seen({ 'x-word': 'seven', 'x-fresh': '1' })).to.equal('BYPASS seven');
+  });
+
+  it('cache nothing if the key cannot be translated', async () => {
+    for (let i = 0; i < 2; i++) await uncached.ask();
+    expect(uncached.service.asked).to.have.length(2);
+    expect(uncached.problems()).to.match(/not \$remote_addr, so nothing is cached/);
+  });
+
+  it('substitute in a body that is larger than the windows of HTTP/1.1 and HTTP/2', async () => {
+    const want = LARGE.replaceAll('old', 'newer');
+    expect((await large.ask()).body === want).to.equal(true);
+    const session = connect(`http://127.0.0.1:${String(lab.ports.http)}`);
+    const body = await text(session.request({ ':authority': 'large.test', ':path': '/' })).finally(() => {
+      session.destroy();
+    });
+    expect(body === want).to.equal(true);
+  });
+
+  it('expand variables in rewrite-target and in redirects', async () => {
+    await bucket.ask('/a.txt?v=1');
+    expect(bucket.service.asked[0]?.url).to.equal('/bucket/a.txt?v=1');
+    expect((await moved.ask('/a?b')).headers.location).to.equal('https://new.test/docs/a?b');
+  });
+});

@@ -1,0 +1,100 @@
+import { expect } from 'chai';
+import { Resolver } from 'node:dns/promises';
+import { EMPTY, firstValueFrom, of, ReplaySubject, skip, Subject } from 'rxjs';
+import type { EndpointSlice } from '../../../../src/apis/core/endpoint-slice.js';
+import type { Service } from '../../../../src/apis/core/service.js';
+import { keyOf } from '../../../../src/apis/meta.js';
+import type { ObjectSources } from '../../../../src/app/environment/environment.js';
+import { ExternalSlices } from '../../../../src/app/external-names/external-slices.js';
+import { type ResolveName, dnsResolver } from '../../../../src/app/external-names/resolve-name.js';
+import { withExternalNames } from '../../../../src/app/external-names/with-external-names.js';
+
+const service = (namespace: string, name: string, spec: Partial<Service['spec']>): Service => ({
+  apiVersion: 'v1',
+  kind: 'Service',
+  metadata: { namespace, name },
+  spec: { type: 'ClusterIP', ports: [], ...spec },
+});
+
+const EXTERNAL = service('shop', 'nas', { type: 'ExternalName', externalName: 'nas.example.test' });
+const SERVICES = new Map(
+  [EXTERNAL, service('bank', 'db', { clusterIP: '10.96.0.5' })].map((one) => [keyOf(one), one]),
+);
+const PODS: EndpointSlice = {
+  apiVersion: 'discovery.k8s.io/v1',
+  kind: 'EndpointSlice',
+  metadata: {
+    namespace: 'bank',
+    name: 'db',
+    labels: { 'endpointslice.kubernetes.io/managed-by': 'endpointslice-controller.k8s.io' },
+  },
+  addressType: 'IPv4',
+  endpoints: [{ addresses: ['10.244.0.7'] }],
+  ports: [],
+};
+
+/** Nothing here connects anywhere: the addresses come from `resolve`. */
+describe('ExternalName Services', () => {
+  const warnings: unknown[] = [];
+  const optionsWith = (resolve: ResolveName) => ({
+    resolve,
+    allowedLocalNetworks: [],
+    logger: { warn: (fields: unknown) => warnings.push(fields) },
+  });
+  const addressesIn = (slices: ReadonlyMap<string, unknown>): string =>
+    JSON.stringify([...slices.values()])
+      .match(/\d+\.\d+\.\d+\.\d+/g)
+      ?.join() ?? '';
+
+  it('never lead to another namespace, or to a loopback or link-local address', async () => {
+    const addresses = ['10.96.0.5', '::ffff:a60:5', '10.244.0.7', '127.0.0.1', '169.254.0.1', '192.0.2.1'];
+    const slices = new ExternalSlices(optionsWith(() => Promise.resolve(addresses)));
+    expect(addressesIn(await slices.resolve([EXTERNAL], SERVICES, new Map([['bank/db', PODS]])))).to.equal(
+      '192.0.2.1',
+    );
+    expect(JSON.stringify(warnings)).to.match(/10\.96\.0\.5, which belongs to another namespace/);
+  });
+
+  it('keep their addresses while DNS fails, and lose them when the name is gone', async () => {
+    const results = [
+      () => Promise.resolve(['192.0.2.1']),
+      () => Promise.reject(new Error('timeout')),
+      () => Promise.resolve([]),
+    ];
+    const slices = new ExternalSlices(optionsWith(() => results.shift()!()));
+    const next = async () => addressesIn(await slices.resolve([EXTERNAL], SERVICES, new Map()));
+    expect([await next(), await next(), await next()]).to.deep.equal(['192.0.2.1', '192.0.2.1', '']);
+  });
+
+  it('follow changes of DNS', async () => {
+    let address = '192.0.2.1';
+    const refresh$ = new Subject<void>();
+    const sources: ObjectSources = {
+      sourceOf: (kind) => ({ kind, snapshots$: of(kind === 'Service' ? SERVICES : new Map()) }),
+      debounceMs: 0,
+      installedKinds$: EMPTY,
+      problems$: EMPTY,
+      requestSecrets: () => undefined,
+    };
+    const seen$ = new ReplaySubject<ReadonlyMap<string, unknown>>();
+    const { snapshots$ } = withExternalNames(
+      sources,
+      optionsWith(() => Promise.resolve([address])),
+      refresh$,
+    ).sourceOf('EndpointSlice');
+    const subscription = snapshots$.subscribe(seen$);
+    expect(addressesIn(await firstValueFrom(seen$))).to.equal('192.0.2.1');
+    address = '192.0.2.2';
+    refresh$.next();
+    expect(addressesIn(await firstValueFrom(seen$.pipe(skip(1))))).to.equal('192.0.2.2');
+    subscription.unsubscribe();
+  });
+
+  it('use IPv6 addresses if the name has no others', async () => {
+    const resolver = Object.assign(new Resolver(), {
+      resolve4: () => Promise.reject(Object.assign(new Error('no data'), { code: 'ENODATA' })),
+      resolve6: () => Promise.resolve(['2001:db8::1']),
+    });
+    expect(await dnsResolver(resolver)('nas.example.test')).to.deep.equal(['2001:db8::1']);
+  });
+});
