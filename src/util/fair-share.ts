@@ -10,3 +10,8 @@ const FACTOR = 3;
 export function isWithinFairShare(held: number, free: number): boolean {
   return held <= FACTOR * free;
 }
+
+/** How much more a holder of `held` may take while `free` is left. */
+export function fairRoom(held: number, free: number): number {
+  return (FACTOR * free - held) / (FACTOR + 1);
+}

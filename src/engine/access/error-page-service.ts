@@ -9,6 +9,7 @@ import type { UpstreamTarget } from '../exchange/contracts/upstream.js';
 import { isAboutContent, isForwardable } from '../filters/external-auth/forwardable-fields.js';
 import type { TimerWheel } from '../time/timer-wheel.js';
 import { callService } from './authentication/call-service.js';
+import { writeCdnLoop } from '../exchange/message/cdn-loop.js';
 
 /** What is needed to ask for pages. */
 export interface PageServices {
@@ -37,6 +38,7 @@ export class ErrorPageService implements PageService {
     const response = await callService(upstream(this.#source.upstream), this.#query(exchange, cause), {
       wheel,
       timeoutMs: TIMEOUT_MS,
+      namespace: exchange.rule?.namespace,
       mostBytes: MOST_BYTES,
       needsBody: () => true,
     });
@@ -53,13 +55,15 @@ export class ErrorPageService implements PageService {
 
   #query(exchange: Exchange, cause: PageCause): PlainRequestHead {
     const { path, queryStart } = exchange.request;
+    const fields = this.#fields(exchange, cause);
+    writeCdnLoop(fields, exchange.cdnLoop);
     return new PlainRequestHead({
       method: 'GET',
       scheme: 'http',
       authority: exchange.originalAuthority,
       // Who stands for the whole backend may have more than one page.
       path: cause.isUnavailable ? path : `/${path.slice(queryStart)}`,
-      fields: this.#fields(exchange, cause),
+      fields,
     });
   }
 

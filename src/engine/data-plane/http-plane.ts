@@ -62,7 +62,7 @@ export class HttpPlane {
     this.#services = services;
     const { transport, counters, logger } = init;
     const { wheel, buffers, contexts, endpoints, counts } = services;
-    this.#mirror = new MirrorClient(counters);
+    this.#mirror = new MirrorClient({ counters, wheel, signer: this.#tokens, descriptors: Infinity });
     this.#controls = this.#createControls(logger);
     this.#upstreams = new UpstreamRegistry(
       contexts,

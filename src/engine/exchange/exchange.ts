@@ -35,6 +35,8 @@ export interface Exchange extends ExchangeRecord {
   readonly closed: boolean;
   /** The client has not taken yet what was sent last. */
   readonly isHeldUp: boolean;
+  /** `CDN-Loop` as it was received; `''` if there was none. See `writeCdnLoop`. */
+  readonly cdnLoop: string;
   /** Set by the cache. */
   cacheResult: string;
   trace: TraceContext | undefined;
@@ -85,7 +87,8 @@ export interface Exchange extends ExchangeRecord {
 
   /**
    * Collects the request body, at most `limit` bytes, then calls back once with it, or with undefined when it is
-   * larger (the first `limit` bytes and the rest are still forwarded) or the client left. Only while suspended.
+   * larger (the first `limit` bytes and the rest are still forwarded) or the client left. It is also undefined when the memory
+   * budget is used up; `requestBytes` is within the limit then. Only while suspended.
    */
   collectBody(limit: number, done: (body: Buffer | undefined) => void): void;
   /** Hears every chunk of the request body from its first byte on; only before the first attempt. */
@@ -109,6 +112,7 @@ export interface RequestBodyTap {
 
 /** What a downstream codec calls on the exchange that it began. */
 export interface InboundExchange {
+  readonly rule?: { readonly namespace: string } | undefined;
   /** More of the request body. `PENDING`: the codec holds back until `resumeBody`. */
   onRequestData(chunk: BodyChunk): WriteOutcome;
   /** The request body ended with trailers. */

@@ -13,6 +13,7 @@ import type { ResponseTap } from './contracts/response-cache.js';
 import {
   DEFAULT_BACKOFF_MS,
   decideRetry,
+  isFairTimeout,
   isIdempotent,
   isRetriedStatus,
   mayReplay,
@@ -23,6 +24,7 @@ import { StagedExchange } from './staged-exchange.js';
 import { Tunnel } from './tunnel.js';
 import { ANY, CERTAIN, FRESH, isUnavailable } from './contracts/upstream.js';
 import type { Unavailable, UpstreamFailure, UpstreamHandler, UpstreamStream } from './contracts/upstream.js';
+import type { Retention } from './body/inbound-body.js';
 
 const NO_UPSTREAM: Unavailable = { status: 500, reason: 'the backend has no upstream' };
 
@@ -161,7 +163,7 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
     if (this.closed || this.awaitsPage) return WRITTEN;
     const upstream = this.#upstream;
     if (this.tunnel) return this.#sendIntoTunnel(chunk);
-    this.body.receive(chunk, upstream && !this.#mayReplay() ? 0 : Infinity);
+    this.body.receive(chunk, this.#retention());
     if (this.maxBodyBytes >= 0 && this.body.bytes > this.maxBodyBytes) {
       this.#tooLarge();
       return WRITTEN;
@@ -172,6 +174,11 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
     }
     if (chunk.last) this.requestSent();
     return this.#sendBody(upstream, chunk);
+  }
+
+  #retention(): Retention {
+    if (!this.#upstream) return 'required';
+    return this.#mayReplay() ? 'for-retry' : 'none';
   }
 
   #sendBody(upstream: UpstreamStream, chunk: BodyChunk): WriteOutcome {
@@ -236,6 +243,7 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
   onUpstreamHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
     if (this.closed) return FAILED;
     this.upstreamHeadAt = performance.now();
+    if (this.trace) this.trace.backendStatus = head.status;
     this.headReceived();
     if (head.status === 408 && this.#isOfIdleness(head, chunk.last)) return FAILED;
     if (this.#asksAgain(head.status, chunk.last)) return FAILED;
@@ -346,7 +354,7 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
     }
     const failure = { kind: 'timeout', detail: 'the time of the request is over' } as const;
     if (this.#upstream && this.body.done) this.services.observer.onAttemptFailed?.(this, failure);
-    this.abortUpstream(true);
+    this.abortUpstream(isFairTimeout(this.rule?.requestMs ?? 0, performance.now() - this.startedAt));
     this.giveUp(504, failure.detail);
   }
 

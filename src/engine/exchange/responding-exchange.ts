@@ -328,6 +328,7 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
     if (this.closed) return;
     this.closed = true;
     this.stopClock();
+    if (this.body.bytes > 0) this.body.forget();
     if (this.tunnel) this.#leaveTunnel(this.tunnel);
     this.#onEnd?.();
     this.record(termination, detail, now === 0 ? performance.now() : now);

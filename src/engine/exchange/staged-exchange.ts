@@ -14,6 +14,7 @@ import {
   type StepOutcome,
   type NO_ROUTE,
 } from './contracts/route-entry.js';
+import { isLooping, LOOP_DETECTED, readCdnLoop, writeCdnLoop } from './message/cdn-loop.js';
 
 const RULE_STEPS = 0;
 const BACKEND_STEPS = 1;
@@ -93,6 +94,11 @@ export abstract class StagedExchange extends RespondingExchange {
       this.refuse(rule.refusal.status, rule.refusal.reason);
       return;
     }
+    this.cdnLoop = readCdnLoop(this.request.fields);
+    if (this.cdnLoop !== '' && isLooping(this.cdnLoop)) {
+      this.refuse(LOOP_DETECTED, 'the route leads back to the gateway');
+      return;
+    }
     if (this.maxBodyBytes >= 0 && !this.#fits(this.maxBodyBytes)) return;
     this.awaitRequest(rule);
     if (!isFiltered) addRequestFields(this.request, this.context);
@@ -125,6 +131,7 @@ export abstract class StagedExchange extends RespondingExchange {
     if (this.#stage === BACKEND_STEPS) {
       if (this.backend && !this.#runSteps(this.backend.requestSteps)) return;
       this.#stage = ADMITTED;
+      writeCdnLoop(this.request.fields, this.cdnLoop);
       if (!this.#admit()) return;
     }
     this.forward();

@@ -39,6 +39,7 @@ export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Ca
   responseHeadAt = 0;
   endedAt = 0;
   cacheResult = '';
+  cdnLoop = '';
   rateLimit = '';
   errorPages: ErrorPages | undefined = undefined;
   trace: TraceContext | undefined = undefined;
@@ -74,7 +75,7 @@ export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Ca
     this.startedAt = performance.now();
     // What follows an upgrade is counted as the body.
     const hasNone = first.last && first.length === 0 && request.upgrade === '';
-    this.body = hasNone ? NO_BODY : new InboundBody(first);
+    this.body = hasNone ? NO_BODY : new InboundBody(first, this);
   }
 
   get requestBytes(): number {

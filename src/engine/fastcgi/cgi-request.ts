@@ -5,6 +5,7 @@ import type { BodyChunk } from '../exchange/body/body-chunk.js';
 import type { OutboundRequest, RequestSender } from '../exchange/contracts/upstream.js';
 import { cgiVariables } from './cgi-variables.js';
 import { encodeBeginning, encodeBody } from './records.js';
+import { MemoryLease } from '../../util/memory-budget.js';
 
 const MOST_HELD_BYTES = 16 * 1024 * 1024;
 
@@ -14,30 +15,46 @@ export class CgiRequest {
   readonly #sender: RequestSender | undefined;
   readonly #settings: FastCgi;
   /** Undefined once the head is written. */
-  #held: BodyStore | undefined = new BodyStore();
+  #held: BodyStore | undefined;
+  /** Counts a held body from when it is encoded until the connection has sent it. */
+  readonly #unsent: MemoryLease;
+  #isOverBudget = false;
 
   constructor({ head, sender }: OutboundRequest, settings: FastCgi) {
     this.#head = PlainRequestHead.of(head);
     this.#sender = sender;
     this.#settings = settings;
+    this.#held = new BodyStore('request-body', sender?.rule?.namespace);
+    this.#unsent = new MemoryLease('request-body', sender?.rule?.namespace);
   }
 
-  /** The body has no length, and no more of it is held. */
-  get isTooLong(): boolean {
-    return (this.#held?.bytes ?? 0) > MOST_HELD_BYTES;
+  /** The status for a body without a length that cannot be held; undefined while it can. */
+  get refusal(): number | undefined {
+    if ((this.#held?.bytes ?? 0) > MOST_HELD_BYTES) return 411;
+    return this.#isOverBudget ? 503 : undefined;
+  }
+
+  /** Returns the memory to the budget. */
+  release(): void {
+    this.#held?.release();
+    this.#unsent.release();
   }
 
   /** What can be sent with this chunk, in memory of its own. */
   encode(chunk: BodyChunk): Buffer {
     const [head, held] = [this.#head, this.#held];
     if (!held) return encodeBody(chunk.view(), chunk.last);
-    held.add(chunk);
+    const isGranted = held.add(chunk);
     if (head.contentLength < 0) {
+      this.#isOverBudget = !isGranted && !chunk.last;
       if (!chunk.last) return Buffer.alloc(0);
+      this.#unsent.force(held.bytes);
       head.contentLength = held.bytes;
     }
     this.#held = undefined;
     const variables = cgiVariables(head, this.#sender, this.#settings);
-    return Buffer.concat([encodeBeginning(variables), encodeBody(held.join(), chunk.last)]);
+    const body = held.join();
+    held.release();
+    return Buffer.concat([encodeBeginning(variables), encodeBody(body, chunk.last)]);
   }
 }

@@ -68,7 +68,7 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler {
   }
 
   sendData(chunk: BodyChunk): WriteOutcome {
-    if (!this.#handler || this.#request.isTooLong) return WRITTEN;
+    if (!this.#handler || this.#request.refusal !== undefined) return WRITTEN;
     const bytes = this.#request.encode(chunk);
     if (bytes.length === 0) {
       this.#refuseWhenTooLong();
@@ -95,6 +95,7 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler {
   abort(): void {
     this.#handler = undefined;
     this.#connection?.destroy();
+    this.#request.release();
     this.#onOver();
   }
 
@@ -131,6 +132,7 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler {
   }
 
   onDrain(): void {
+    this.#request.release();
     this.#handler?.onUpstreamDrain();
   }
 
@@ -146,10 +148,11 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler {
   }
 
   #refuseWhenTooLong(): void {
-    if (!this.#request.isTooLong) return;
+    const { refusal } = this.#request;
+    if (refusal === undefined) return;
     // The handler hears nothing within a call of its own.
     queueMicrotask(() => {
-      this.#deliver({ ...gatewayResponse(411), isLast: true });
+      this.#deliver({ ...gatewayResponse(refusal), isLast: true });
     });
   }
 

@@ -1,45 +1,62 @@
 import type { TrafficCounters } from '../../telemetry/traffic-counters.js';
-import type { Exchange, RequestBodyTap } from '../exchange/exchange.js';
+import { isUnavailable, type UpstreamTarget } from '../exchange/contracts/upstream.js';
+import type { Exchange } from '../exchange/exchange.js';
+import { writeCdnLoop } from '../exchange/message/cdn-loop.js';
 import { PlainRequestHead } from '../exchange/message/heads.js';
-import { BodyChunk } from '../exchange/body/body-chunk.js';
-import {
-  CERTAIN,
-  type EndpointConnector,
-  isUnavailable,
-  type OutboundRequest,
-  type UpstreamHandler,
-  type UpstreamStream,
-  type UpstreamTarget,
-} from '../exchange/contracts/upstream.js';
-import { PENDING, WRITTEN, type WriteOutcome } from '../transport/transport.js';
+import type { TimerWheel } from '../time/timer-wheel.js';
+import { MirrorSlots } from './mirror-slots.js';
 import type { MirrorChange, MirrorSender } from './mirror.js';
+import { MirroredRequest } from './mirrored-request.js';
+import type { Signer } from './signer.js';
 
-/** Copies that may be on their way at a time; more are dropped. */
-const MOST_IN_FLIGHT = 1024;
-/** What of a body waits for a mirror that is slower than the backend; a copy that needs more is given up. */
-const MOST_WAITING_BYTES = 256 * 1024;
+/** The parameter of `CDN-Loop` that marks a mirrored request. It is signed, so a client cannot use it to evade a mirror. */
+const MARK = 'mirror=';
+const PURPOSE = 'mirrored request';
 
-/** Sends copies of requests and throws their responses away. A mirror that is slow or gone costs the request nothing. */
+export interface MirrorClientServices {
+  readonly counters: Pick<TrafficCounters, 'count'>;
+  readonly wheel: TimerWheel;
+  readonly signer: Signer;
+  /** Descriptors that this worker may use. */
+  readonly descriptors: number;
+}
+
+/** Sends mirrored requests and discards their responses. A slow or failing mirror never affects the original request. */
 export class MirrorClient implements MirrorSender {
-  readonly #counters: Pick<TrafficCounters, 'count'>;
-  #inFlight = 0;
+  readonly #services: MirrorClientServices;
+  readonly #slots: MirrorSlots;
 
-  constructor(counters: Pick<TrafficCounters, 'count'>) {
-    this.#counters = counters;
+  constructor(services: MirrorClientServices) {
+    this.#services = services;
+    this.#slots = new MirrorSlots(services.descriptors);
   }
 
   send(exchange: Exchange, upstream: UpstreamTarget, change?: MirrorChange): void {
+    if (this.#isMirrored(exchange.cdnLoop)) return;
+    const { counters, wheel, signer } = this.#services;
+    const namespace = exchange.rule?.namespace ?? '';
     const connector = upstream.choose(undefined, undefined);
-    if (this.#inFlight >= MOST_IN_FLIGHT || isUnavailable(connector)) {
-      this.#counters.count('mirrorsDropped', 1);
+    if (isUnavailable(connector) || !this.#slots.take(namespace, upstream.key)) {
+      counters.count('mirrorsDropped', 1);
       return;
     }
-    this.#inFlight += 1;
-    const copy = new MirrorCopy((completed) => {
-      this.#inFlight -= 1;
-      this.#counters.count(completed ? 'mirrorsSent' : 'mirrorsDropped', 1);
+    const head = PlainRequestHead.of(exchange.request);
+    if (change) apply(change, head);
+    writeCdnLoop(head.fields, exchange.cdnLoop, MARK + signer.sign('1', PURPOSE));
+    const mirrored = new MirroredRequest(wheel, namespace, (isCompleted) => {
+      this.#slots.give(namespace, upstream.key);
+      counters.count(isCompleted ? 'mirrorsSent' : 'mirrorsDropped', 1);
     });
-    copy.open(exchange, connector, change);
+    mirrored.open(connector, head);
+    if (head.contentLength !== 0) exchange.tapBody(mirrored);
+  }
+
+  /** A forged mark can only stand before a real one, so the last mark decides. */
+  #isMirrored(cdnLoop: string): boolean {
+    const at = cdnLoop.lastIndexOf(MARK);
+    if (at < 0) return false;
+    const [token = ''] = cdnLoop.slice(at + MARK.length).split(',', 1);
+    return this.#services.signer.verify(token, PURPOSE) !== undefined;
   }
 }
 
@@ -49,97 +66,4 @@ function apply({ authority, path, hasBody }: MirrorChange, head: PlainRequestHea
   if (hasBody) return;
   head.contentLength = 0;
   head.fields.remove('content-length');
-}
-
-/** One copy of a request. */
-class MirrorCopy implements UpstreamHandler, RequestBodyTap {
-  readonly #onOver: (completed: boolean) => void;
-  #stream: UpstreamStream | undefined;
-  #blocked = false;
-  #waiting: Buffer[] = [];
-  #waitingBytes = 0;
-  #lastWaits = false;
-  #over = false;
-
-  constructor(onOver: (completed: boolean) => void) {
-    this.#onOver = onOver;
-  }
-
-  open(exchange: Exchange, connector: EndpointConnector, change?: MirrorChange): void {
-    const head = PlainRequestHead.of(exchange.request);
-    if (change) apply(change, head);
-    const hasBody = head.contentLength !== 0;
-    const request: OutboundRequest = { head, chunk: new BodyChunk().clear(!hasBody), reuse: CERTAIN };
-    this.#stream = connector.open(request, this);
-    if (hasBody) exchange.tapBody(this);
-  }
-
-  onBody(chunk: BodyChunk): void {
-    if (this.#over) return;
-    const bytes = chunk.copy();
-    if (!this.#blocked) {
-      this.#send(bytes, chunk.last);
-      return;
-    }
-    this.#waiting.push(bytes);
-    this.#waitingBytes += bytes.length;
-    this.#lastWaits = chunk.last;
-    if (this.#waitingBytes > MOST_WAITING_BYTES) this.#giveUp();
-  }
-
-  onBodyAbort(): void {
-    this.#giveUp();
-  }
-
-  onUpstreamDrain(): void {
-    this.#blocked = false;
-    if (this.#waiting.length === 0 && !this.#lastWaits) return;
-    const bytes = Buffer.concat(this.#waiting);
-    this.#waiting = [];
-    this.#waitingBytes = 0;
-    this.#send(bytes, this.#lastWaits);
-  }
-
-  onUpstreamInformational(): void {
-    // Nobody wants to know.
-  }
-
-  onUpstreamHead(_head: unknown, chunk: BodyChunk): WriteOutcome {
-    return this.#discard(chunk);
-  }
-
-  onUpstreamData(chunk: BodyChunk): WriteOutcome {
-    return this.#discard(chunk);
-  }
-
-  onUpstreamTrailers(): void {
-    this.#end(true);
-  }
-
-  onUpstreamFailure(): void {
-    this.#end(false);
-  }
-
-  #send(bytes: Buffer, last: boolean): void {
-    const outcome = this.#stream?.sendData(new BodyChunk().set(bytes, 0, bytes.length, last));
-    this.#blocked = outcome === PENDING;
-  }
-
-  #discard(chunk: BodyChunk): WriteOutcome {
-    if (chunk.last) this.#end(true);
-    return WRITTEN;
-  }
-
-  #giveUp(): void {
-    if (this.#over) return;
-    this.#stream?.abort();
-    this.#end(false);
-  }
-
-  #end(completed: boolean): void {
-    if (this.#over) return;
-    this.#over = true;
-    this.#waiting = [];
-    this.#onOver(completed);
-  }
 }

@@ -33,6 +33,7 @@ export const ACCEPT_ENCODING = 27;
 export const ACCEPT_LANGUAGE = 28;
 export const ACCEPT = 29;
 export const SERVER = 30;
+const CDN_LOOP = 31;
 
 /** Numbers that stand for one name, which the mask and a comparison of numbers answer alone. */
 const SINGLE: readonly (readonly [string, number])[] = [
@@ -64,6 +65,7 @@ const SINGLE: readonly (readonly [string, number])[] = [
   ['accept-language', ACCEPT_LANGUAGE],
   ['accept', ACCEPT],
   ['server', SERVER],
+  ['cdn-loop', CDN_LOOP],
 ];
 
 /**

@@ -246,7 +246,13 @@ export class FieldParser {
 }
 
 /** Fields without which the message means something else, so `Connection` cannot have them removed. */
-const NOT_BY_NOMINATION: ReadonlySet<string> = new Set(['host', 'content-length', 'transfer-encoding', 'te']);
+const NOT_BY_NOMINATION: ReadonlySet<string> = new Set([
+  'host',
+  'content-length',
+  'transfer-encoding',
+  'te',
+  'cdn-loop',
+]);
 
 /** Whether a token is this one of lower-case letters and `-`, in any case. */
 function isToken(buffer: Buffer, start: number, end: number, token: string): boolean {

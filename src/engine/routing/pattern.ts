@@ -20,16 +20,16 @@ export function compilePattern(source: string): Pattern {
 
 /** A pattern of which somebody wants to know what its groups catch. */
 export class PathPattern implements PathCaptures {
-  readonly #source: string;
+  readonly source: string;
   #compiled: WholeTextRegex | undefined;
 
   constructor(source: string) {
-    this.#source = source;
+    this.source = source;
   }
 
   capture(text: string): Captures {
     // Few rules want it, so it is not compiled before.
-    const compiled = (this.#compiled ??= compileWholeText(this.#source));
+    const compiled = (this.#compiled ??= compileWholeText(this.source));
     return compiled.capture(text) ?? compiled.capture(mergeSlashes(text)) ?? (() => '');
   }
 }

@@ -44,17 +44,21 @@ export class RequestTracing {
     return {
       run: (exchange) => {
         const { fields } = exchange.request;
-        if (isRoot) for (const name of ['traceparent', 'tracestate']) fields.remove(name);
-        const given = fields.get('traceparent');
-        const parent = given === undefined ? undefined : parseTraceParent(given);
+        const [given, duplicate] = isRoot ? [] : fields.getAll('traceparent');
+        const parent = given === undefined || duplicate !== undefined ? undefined : parseTraceParent(given);
+        // A new trace must not inherit the state of another one (Trace Context, "Processing model").
+        if (!parent) fields.remove('tracestate');
         if (parent && !parent.isSampled) return CONTINUE; // the backend hears it from the client
         if (!parent && !this.#isChosen(tracer)) {
           fields.set('traceparent', formatTraceParent(newTraceId(), newSpanId(), false));
           return CONTINUE;
         }
-        const trace = beginTrace(tracer, parent);
+        const trace = beginTrace(tracer, parent, exchange);
         exchange.trace = trace;
-        fields.set('traceparent', formatTraceParent(trace.traceId, trace.backendSpanId, true));
+        fields.set(
+          'traceparent',
+          formatTraceParent(trace.traceId, trace.backendSpanId, true, parent?.isRandom),
+        );
         return CONTINUE;
       },
     };

@@ -15,9 +15,10 @@ import type {
   UpstreamHandler,
   UpstreamStream,
 } from '../exchange/contracts/upstream.js';
-import { FAILED, type WriteOutcome } from '../transport/transport.js';
+import { FAILED, PENDING, type WriteOutcome } from '../transport/transport.js';
 import type { EndpointReport } from './endpoint-report.js';
 import { type ErrorKind, GRPC_STATUS } from './endpoint-state.js';
+import { AttemptClock } from './attempt-clock.js';
 
 export class WatchedConnector implements EndpointConnector {
   readonly endpoint: UpstreamEndpoint;
@@ -31,7 +32,7 @@ export class WatchedConnector implements EndpointConnector {
   }
 
   open(request: OutboundRequest, handler: UpstreamHandler): UpstreamStream {
-    const attempt = new WatchedAttempt(this.#report, handler);
+    const attempt = new WatchedAttempt(this.#report, handler, request.chunk.last);
     attempt.begin(this.#connector.open(request, attempt));
     return attempt;
   }
@@ -62,7 +63,7 @@ const GRPC_ERRORS: ReadonlySet<string> = new Set(['2', '13', '14', '15']);
 class WatchedAttempt implements UpstreamHandler, UpstreamStream {
   readonly #report: EndpointReport;
   readonly #handler: UpstreamHandler;
-  readonly #startedAt = performance.now();
+  readonly #clock: AttemptClock;
   #stream: UpstreamStream | undefined;
   #isOver = false;
   /** Until the head of the response; -1: none has come. */
@@ -72,7 +73,8 @@ class WatchedAttempt implements UpstreamHandler, UpstreamStream {
   #isTunnel = false;
   #open = 1;
 
-  constructor(report: EndpointReport, handler: UpstreamHandler) {
+  constructor(report: EndpointReport, handler: UpstreamHandler, isComplete: boolean) {
+    this.#clock = new AttemptClock(performance.now(), isComplete);
     this.#report = report;
     this.#handler = handler;
   }
@@ -95,12 +97,14 @@ class WatchedAttempt implements UpstreamHandler, UpstreamStream {
   sendData(chunk: BodyChunk): WriteOutcome {
     const { last } = chunk;
     const outcome = this.#inner().sendData(chunk);
+    if (this.#headMs < 0) this.#clock.sent(performance.now(), last, outcome === PENDING);
     // Of a plain request the response is still to come.
     if (last && this.#isTunnel) this.#endDirection();
     return outcome;
   }
 
   sendTrailers(fields: Fields): void {
+    if (this.#headMs < 0) this.#clock.sent(performance.now(), true, false);
     this.#inner().sendTrailers(fields);
   }
 
@@ -113,7 +117,7 @@ class WatchedAttempt implements UpstreamHandler, UpstreamStream {
   }
 
   abort(isLate = false): void {
-    if (isLate) this.#failed('response timeout');
+    if (isLate && this.#clock.isEndpointLate(performance.now())) this.#failed('response timeout');
     this.#end();
     this.#inner().abort(isLate);
   }
@@ -125,7 +129,9 @@ class WatchedAttempt implements UpstreamHandler, UpstreamStream {
   }
 
   onUpstreamHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
-    this.#headMs = performance.now() - this.#startedAt;
+    const now = performance.now();
+    this.#headMs = this.#clock.latencyMs(now);
+    if (head.status >= 500 && this.#clock.isClientStalled(now)) this.#isEvaluated = true;
     this.#evaluateHead(head, chunk.last);
     if (head.status === 101) {
       this.#isTunnel = true;
@@ -146,16 +152,21 @@ class WatchedAttempt implements UpstreamHandler, UpstreamStream {
   }
 
   onUpstreamDrain(): void {
+    this.#clock.drained(performance.now());
     this.#handler.onUpstreamDrain();
   }
 
   onUpstreamFailure(failure: UpstreamFailure): void {
-    // The end of a connection that was kept says nothing of the endpoint.
-    const error = failure.kind === 'early' && this.reused ? undefined : ERROR_OF[failure.kind];
+    const error = this.#isExcused(failure) ? undefined : ERROR_OF[failure.kind];
     if (error !== undefined) this.#failed(error);
     this.#isEvaluated = true;
     this.#end();
     this.#handler.onUpstreamFailure(failure);
+  }
+
+  /** A backend may close a connection that was idle, or whose client has stalled. */
+  #isExcused({ kind }: UpstreamFailure): boolean {
+    return kind === 'early' && (this.reused || this.#clock.isClientStalled(performance.now()));
   }
 
   #inner(): UpstreamStream {
@@ -186,7 +197,7 @@ class WatchedAttempt implements UpstreamHandler, UpstreamStream {
   #failed(error: number | ErrorKind): void {
     if (this.#isEvaluated) return;
     this.#isEvaluated = true;
-    this.#report.failed(this.#headMs < 0 ? performance.now() - this.#startedAt : this.#headMs, error);
+    this.#report.failed(this.#headMs < 0 ? this.#clock.latencyMs(performance.now()) : this.#headMs, error);
   }
 
   /** Nobody wants the rest: the codec gives it up without another word. */

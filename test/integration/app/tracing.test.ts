@@ -113,8 +113,8 @@ describe('tracing', function () {
     const seen = await ask(`00-${TRACE}-${PARENT}-01`);
     await until(() => spans.filter(({ trace }) => trace === TRACE).length === 2);
     const [request, backend] = spans.filter(({ trace }) => trace === TRACE);
-    expect(request).to.include({ name: 'request', parent: PARENT });
-    expect(backend).to.include({ name: 'ProxyRequest', parent: request?.id });
+    expect(request).to.include({ name: 'GET /', parent: PARENT });
+    expect(backend).to.include({ name: 'GET', parent: request?.id });
     expect(seen).to.equal(`00-${TRACE}-${String(backend?.id)}-01`);
   });
 

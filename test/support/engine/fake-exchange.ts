@@ -37,6 +37,7 @@ export class FakeExchange implements Exchange {
   closed = false;
   isHeldUp = false;
   cacheResult = '';
+  cdnLoop = '';
   rateLimit = '';
   errorPages: ErrorPages | undefined;
   trace: TraceContext | undefined = undefined;

@@ -30,6 +30,11 @@ export interface BasicOptions {
   readonly now: () => number;
 }
 
+interface PendingVerdict {
+  readonly verdict: Promise<Verdict>;
+  readonly exchanges: Exchange[];
+}
+
 /** User and password (RFC 7617). An unknown user takes as long as a known one with a wrong password. */
 export class BasicAuthenticator implements Authenticator {
   readonly identityFields: IdentityFields;
@@ -43,7 +48,7 @@ export class BasicAuthenticator implements Authenticator {
   readonly #right = new ExpiringMap<Verdict>(MOST_REMEMBERED);
   readonly #wrong = new ExpiringMap<Verdict>(MOST_REMEMBERED);
   /** A page with twenty pictures asks twenty times at once. */
-  readonly #pending = new Map<string, Promise<Verdict>>();
+  readonly #pending = new Map<string, PendingVerdict>();
 
   constructor(options: BasicOptions) {
     const { userHeader, users, prompt, realm } = options;
@@ -56,21 +61,20 @@ export class BasicAuthenticator implements Authenticator {
     this.#denial = denial(401, 'invalid username or password', ...(prompt ? [challenge] : []));
   }
 
-  authenticate({ request }: Exchange): Verdict | Promise<Verdict> {
-    const given = onlyValue(request.fields, 'authorization');
+  authenticate(exchange: Exchange): Verdict | Promise<Verdict> {
+    const given = onlyValue(exchange.request.fields, 'authorization');
     if (given === undefined) return this.#denial;
     // Neither the credentials nor anything that can be tried out on another machine stays in memory.
     const key = hash('sha256', this.#key + given, 'base64');
     const now = this.#options.now();
-    return (
-      this.#right.get(key, now) ??
-      this.#wrong.get(key, now) ??
-      this.#pending.get(key) ??
-      this.#find(given, key)
-    );
+    const known = this.#right.get(key, now) ?? this.#wrong.get(key, now);
+    if (known) return known;
+    const pending = this.#pending.get(key);
+    pending?.exchanges.push(exchange);
+    return pending?.verdict ?? this.#find(given, key, exchange);
   }
 
-  #find(given: string, key: string): Verdict | Promise<Verdict> {
+  #find(given: string, key: string, exchange: Exchange): Verdict | Promise<Verdict> {
     const credentials = credentialsOf(given);
     if (!credentials) return this.#denial;
     const { user, password } = credentials;
@@ -79,11 +83,13 @@ export class BasicAuthenticator implements Authenticator {
     if (stored === undefined) return this.#denial;
     const settle = (isRight: boolean): Verdict => this.#settle(key, isRight && known !== undefined, user);
     if (this.#isQuick) return settle(verifyPassword(password, stored));
+    const exchanges = [exchange];
+    const isWaiting = (): boolean => exchanges.some(({ closed }) => !closed);
     const verdict = this.#options.verifier
-      .verify(password, stored)
+      .verify(password, stored, { namespace: exchange.rule?.namespace ?? '', isWaiting })
       .then(settle, (): Verdict => denial(503, 'password verification is temporarily unavailable'))
       .finally(() => this.#pending.delete(key));
-    this.#pending.set(key, verdict);
+    this.#pending.set(key, { verdict, exchanges });
     return verdict;
   }
 

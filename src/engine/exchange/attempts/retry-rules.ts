@@ -1,5 +1,6 @@
 import type { RetryPolicy } from '../../../ir/http.js';
 import type { UpstreamFailure } from '../contracts/upstream.js';
+import { LOOP_DETECTED } from '../message/cdn-loop.js';
 
 /** Pause before a retry where the policy gives none. */
 export const DEFAULT_BACKOFF_MS = 25;
@@ -83,6 +84,8 @@ export function isRetriedStatus(
   }: { readonly status: number; readonly method: string; readonly attempts: number },
 ): boolean {
   if (!policy || attempts > policy.attempts || !policy.codes.includes(status)) return false;
+  // Retries would multiply at each pass of a loop.
+  if (status === LOOP_DETECTED) return false;
   return !policy.onlyIdempotent || isIdempotent(method);
 }
 
@@ -97,4 +100,12 @@ export function statusOf(failure: UpstreamFailure): number {
     default:
       return 503;
   }
+}
+
+/** A gRPC client sets its own deadline, and could have any endpoint ejected with a shorter one. */
+const MIN_CLIENT_DEADLINE_MS = 1_000;
+
+/** Whether a request that timed out after `elapsedMs` counts against the endpoint. `routeMs` is the route's timeout, or 0. */
+export function isFairTimeout(routeMs: number, elapsedMs: number): boolean {
+  return elapsedMs >= MIN_CLIENT_DEADLINE_MS || (routeMs > 0 && Math.ceil(elapsedMs) >= routeMs);
 }

@@ -10,6 +10,7 @@ import type {
   UpstreamHandler,
   UpstreamStream,
 } from '../contracts/upstream.js';
+import { BodyStore } from '../body/body-store.js';
 
 export interface ServiceCallOptions {
   readonly wheel: TimerWheel;
@@ -84,7 +85,7 @@ export interface ServiceResponse {
   readonly status: number;
   readonly fields: FieldList;
   readonly body: Buffer;
-  /** The body was longer. */
+  /** The body was longer, or the memory budget had no room for it. */
   readonly isCut: boolean;
 }
 
@@ -96,6 +97,8 @@ export interface ServiceFault {
 
 export interface BufferedCallOptions extends ServiceCallOptions {
   readonly mostBytes: number;
+  /** Whose share of the memory budget the response counts towards. */
+  readonly namespace?: string | undefined;
   /** Whether anybody reads the body of a response with this status. */
   readonly needsBody: (status: number) => boolean;
   /** Called once, never within `begin`. */
@@ -106,12 +109,12 @@ export interface BufferedCallOptions extends ServiceCallOptions {
 export class BufferedCall extends ServiceCall {
   readonly #call: BufferedCallOptions;
   #head: Pick<ServiceResponse, 'status' | 'fields'> | undefined;
-  readonly #parts: Buffer[] = [];
-  #length = 0;
+  readonly #body: BodyStore;
 
   constructor(options: BufferedCallOptions) {
     super(options);
     this.#call = options;
+    this.#body = new BodyStore('subrequest', options.namespace);
   }
 
   onUpstreamHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
@@ -125,13 +128,11 @@ export class BufferedCall extends ServiceCall {
 
   onUpstreamData(chunk: BodyChunk): WriteOutcome {
     if (this.isOver) return FAILED;
-    if (this.#length + chunk.length > this.#call.mostBytes) {
+    if (this.#body.bytes + chunk.length > this.#call.mostBytes || !this.#body.add(chunk)) {
       this.abandon();
       this.#finish(true);
       return FAILED;
     }
-    this.#parts.push(chunk.copy());
-    this.#length += chunk.length;
     if (chunk.last) this.#finish(false);
     return WRITTEN;
   }
@@ -141,10 +142,13 @@ export class BufferedCall extends ServiceCall {
   }
 
   protected failed(status: number, detail: string): void {
+    this.#body.release();
     this.#call.done({ status, detail });
   }
 
   #finish(isCut: boolean): void {
-    if (this.#head && this.end()) this.#call.done({ ...this.#head, body: Buffer.concat(this.#parts), isCut });
+    const body = this.#body.join();
+    this.#body.release();
+    if (this.#head && this.end()) this.#call.done({ ...this.#head, body, isCut });
   }
 }

@@ -1,22 +1,54 @@
+import { MemoryLease, type MemoryUse } from '../../../util/memory-budget.js';
 import type { BodyChunk } from './body-chunk.js';
 
-/** The beginning of a request body, copied: what waits for a backend, or may have to be sent again. */
+/** Smaller copies do not draw on the memory budget: they cost less than the buffers of their connection. */
+const FREE_BYTES = 16 * 1024;
+const EMPTY = Buffer.alloc(0);
+
+/** A copy of the beginning of a body. One growing buffer, so that many tiny chunks cost no more than their bytes. */
 export class BodyStore {
   bytes = 0;
-  #chunks: Buffer[] = [];
+  readonly #use: MemoryUse;
+  readonly #namespace: string | undefined;
+  #buffer: Buffer = EMPTY;
+  #lease: MemoryLease | undefined = undefined;
 
-  add(chunk: BodyChunk): void {
-    if (chunk.length === 0) return;
-    this.#chunks.push(chunk.copy());
-    this.bytes += chunk.length;
+  constructor(use: MemoryUse, namespace: string | undefined) {
+    this.#use = use;
+    this.#namespace = namespace;
   }
 
-  /** All of it as one buffer; it stays in the store. */
+  /** Always stores the chunk. Returns false if that exceeded the memory budget: the caller must then stop adding. */
+  add(chunk: BodyChunk): boolean {
+    if (chunk.length === 0) return true;
+    const needed = this.bytes + chunk.length;
+    const isGranted = needed <= this.#buffer.length || this.#grow(Math.max(needed, 2 * this.#buffer.length));
+    chunk.buffer.copy(this.#buffer, this.bytes, chunk.start, chunk.end);
+    this.bytes = needed;
+    return isGranted;
+  }
+
+  /** All bytes so far. The view stays valid when more is added. */
   join(): Buffer {
-    const [only] = this.#chunks;
-    if (only && this.#chunks.length === 1) return only;
-    const joined = Buffer.concat(this.#chunks);
-    this.#chunks = [joined];
-    return joined;
+    return this.bytes === this.#buffer.length ? this.#buffer : this.#buffer.subarray(0, this.bytes);
+  }
+
+  /** Empties the store and returns its memory to the budget. */
+  release(): void {
+    this.#lease?.release();
+    this.#buffer = EMPTY;
+    this.bytes = 0;
+  }
+
+  #grow(capacity: number): boolean {
+    const larger = Buffer.allocUnsafe(capacity);
+    if (this.bytes > 0) this.#buffer.copy(larger, 0, 0, this.bytes);
+    this.#buffer = larger;
+    if (capacity <= FREE_BYTES) return true;
+    const lease = (this.#lease ??= new MemoryLease(this.#use, this.#namespace));
+    const more = capacity - lease.bytes;
+    if (lease.grow(more)) return true;
+    lease.force(more);
+    return false;
   }
 }

@@ -8,6 +8,14 @@ interface Collection {
   readonly done: (body: Buffer | undefined) => void;
 }
 
+/** The rule is known only after routing. */
+interface BodyOwner {
+  readonly rule: { readonly namespace: string } | undefined;
+}
+
+/** Why a chunk is kept: no backend has it yet, it may be needed for a retry, or not at all. */
+export type Retention = 'required' | 'for-retry' | 'none';
+
 /**
  * The body of one request on its way in: what was received while no backend was there to take it, what is kept to be sent
  * again, and who else listens. It never holds more than its limits and what one read brings.
@@ -24,8 +32,10 @@ export class InboundBody {
   #store: BodyStore | undefined = undefined;
   #taps: RequestBodyTap[] | undefined = undefined;
   #collection: Collection | undefined = undefined;
+  readonly #owner: BodyOwner;
 
-  constructor(first: BodyChunk) {
+  constructor(first: BodyChunk, owner: BodyOwner) {
+    this.#owner = owner;
     this.#first = first;
     this.bytes = first.length;
     this.done = first.last;
@@ -46,13 +56,12 @@ export class InboundBody {
   /** Keeps the first part, which is about to be sent, to be sent again. */
   keepFirst(): void {
     if (!this.#first || this.#store) return;
-    this.#store = new BodyStore();
-    this.#store.add(this.#first);
+    this.#keep(this.#first);
   }
 
-  /** Gives up sending it again. */
+  /** Gives up sending it again, and returns its memory to the budget. */
   forget(): void {
-    this.#store = undefined;
+    this.#dropStore();
     this.#first = undefined;
   }
 
@@ -68,15 +77,16 @@ export class InboundBody {
     } else chunk.clear(last);
   }
 
-  /** Notes a part that came after `begin`; keeps it when `limit` allows. */
-  receive(chunk: BodyChunk, limit: number): void {
+  /** Notes a chunk that came after `begin`. Without room in the memory budget, a retry or a collection is given up. */
+  receive(chunk: BodyChunk, retention: Retention): void {
     const wasComplete = this.isComplete;
     this.bytes += chunk.length;
     if (chunk.last) this.done = true;
-    if (wasComplete && this.bytes <= limit) (this.#store ??= new BodyStore()).add(chunk);
-    else this.#store = undefined;
+    const isKept = wasComplete && retention !== 'none';
+    const isGranted = isKept && this.#keep(chunk);
+    if (!isKept || (!isGranted && retention === 'for-retry')) this.#dropStore();
     if (this.#taps) for (const tap of this.#taps) tap.onBody(chunk);
-    this.#checkCollection();
+    this.#checkCollection(!isGranted);
   }
 
   receiveTrailers(trailers: Fields, last: BodyChunk): void {
@@ -114,10 +124,19 @@ export class InboundBody {
     collection?.done(undefined);
   }
 
-  #checkCollection(): void {
+  #keep(chunk: BodyChunk): boolean {
+    return (this.#store ??= new BodyStore('request-body', this.#owner.rule?.namespace)).add(chunk);
+  }
+
+  #dropStore(): void {
+    this.#store?.release();
+    this.#store = undefined;
+  }
+
+  #checkCollection(isOverBudget = false): void {
     const collection = this.#collection;
     if (!collection) return;
-    const isTooLarge = this.bytes > collection.limit;
+    const isTooLarge = this.bytes > collection.limit || isOverBudget;
     if (!isTooLarge && !this.done) return;
     this.#collection = undefined;
     collection.done(isTooLarge ? undefined : (this.#store?.join() ?? EMPTY));
@@ -127,5 +146,5 @@ export class InboundBody {
 const EMPTY = Buffer.alloc(0);
 
 /** The body of every request that has none: it never changes. */
-export const NO_BODY = new InboundBody(new BodyChunk().clear(true));
+export const NO_BODY = new InboundBody(new BodyChunk().clear(true), { rule: undefined });
 NO_BODY.detach();

@@ -35,6 +35,7 @@ export interface RouteEntry {
 export type Captures = (group: string) => string;
 
 export interface PathCaptures {
+  readonly source: string;
   capture(path: string): Captures;
 }
 

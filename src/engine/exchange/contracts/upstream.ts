@@ -32,6 +32,7 @@ export type Reuse = typeof FRESH | typeof CERTAIN | typeof ANY;
 
 /** The client of a forwarded request, and its connection. */
 export interface RequestSender {
+  readonly rule?: { readonly namespace: string } | undefined;
   readonly client: Client;
   readonly context: DownstreamContext;
 }

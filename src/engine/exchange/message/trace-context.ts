@@ -8,4 +8,10 @@ export interface TraceContext {
   readonly spanId: string;
   /** Of what the backend is asked: the parent of the backend's own span. */
   readonly backendSpanId: string;
+  /** The client's `tracestate`, or `''`. */
+  readonly state: string;
+  /** The path of the match that the request met. */
+  readonly route: string;
+  /** Of the last response of a backend. */
+  backendStatus: number | undefined;
 }

@@ -21,7 +21,8 @@ export function askWithBody(
   exchange.collectBody(limit, (body) => {
     if (exchange.closed) return;
     if (body) ask(body);
-    else exchange.refuse(413, TOO_LARGE);
+    else if (exchange.requestBytes > limit) exchange.refuse(413, TOO_LARGE);
+    else exchange.refuse(503, 'external authorization: the memory budget is used up');
   });
   return SUSPENDED;
 }

@@ -24,6 +24,7 @@ import {
 } from './check-messages.js';
 import { askWithBody } from './forwarded-body.js';
 import { isForwardable, forwardableNames } from './forwardable-fields.js';
+import { writeCdnLoop } from '../../exchange/message/cdn-loop.js';
 
 const CHECK = '/envoy.service.auth.v3.Authorization/Check';
 /** Flag and length before each message of gRPC. */
@@ -80,6 +81,7 @@ export class GrpcAuthorization implements RequestStep {
       contentLength: -1,
       acceptsTrailers: true,
     });
+    writeCdnLoop(head.fields, exchange.cdnLoop);
     const call = new GrpcCall(exchange, this.#wheel, (allowance) => {
       apply(exchange, allowance);
       if (allowance.responseHeaders.length > 0)

@@ -20,6 +20,7 @@ import {
 import { AUTHORIZATION_TIMEOUT_MS, deny, noteAuthorized, refuse } from './authorization-outcome.js';
 import { askWithBody } from './forwarded-body.js';
 import { isForwardable, forwardableNames } from './forwardable-fields.js';
+import { writeCdnLoop } from '../../exchange/message/cdn-loop.js';
 
 /** What of a denial's body the client is sent. */
 const MOST_DENIAL_BYTES = 64 * 1024;
@@ -59,6 +60,7 @@ export class HttpAuthorization implements RequestStep {
       fields: this.#fieldsFor(request.fields, body),
       contentLength: body?.length ?? 0,
     });
+    writeCdnLoop(head.fields, exchange.cdnLoop);
     // What the backend takes for the service's word must not come from the client.
     for (const name of this.#responseHeaders) removeEverySpelling(request.fields, name);
     // HTTPAuthConfig.AllowedResponseHeaders: an empty list is all of them.
@@ -66,6 +68,7 @@ export class HttpAuthorization implements RequestStep {
     const call = new BufferedCall({
       wheel: this.#wheel,
       timeoutMs: AUTHORIZATION_TIMEOUT_MS,
+      namespace: exchange.rule?.namespace,
       mostBytes: MOST_DENIAL_BYTES,
       needsBody: (status) => status !== 200,
       done: (outcome) => {

@@ -248,6 +248,7 @@ describe('external authorization over gRPC', () => {
       const exchange = new FakeExchange({ method: 'POST' });
       exchange.request.contentLength = bytes.length;
       exchange.collectBody = (most, done) => {
+        Object.assign(exchange, { requestBytes: bytes.length });
         done(bytes.length > most ? undefined : bytes);
       };
       await run(exchange, { forwardBodyBytes: limit });

@@ -5,7 +5,10 @@ import { BodyChunk } from '../../../../src/engine/exchange/body/body-chunk.js';
 import type { UpstreamHandler, UpstreamTarget } from '../../../../src/engine/exchange/contracts/upstream.js';
 import { MirrorClient } from '../../../../src/engine/filters/mirror-client.js';
 import { PENDING, WRITTEN, type WriteOutcome } from '../../../../src/engine/transport/transport.js';
-import { FakeExchange } from '../../../support/engine/fake-exchange.js';
+import { FakeExchange, routeEntryOf } from '../../../support/engine/fake-exchange.js';
+import { Signer } from '../../../../src/engine/filters/signer.js';
+import { TimerWheel } from '../../../../src/engine/time/timer-wheel.js';
+import { DEFAULT_BUDGET_BYTES, memoryBudget } from '../../../../src/util/memory-budget.js';
 
 interface Copy {
   readonly head: RequestHead;
@@ -21,6 +24,8 @@ describe('MirrorClient', () => {
   let copies: Copy[];
   let unavailable: boolean;
   let client: MirrorClient;
+  let now: number;
+  let wheel: TimerWheel;
 
   const endpoint = { address: '10.0.0.9', port: 80 };
   const upstream: UpstreamTarget = {
@@ -65,12 +70,38 @@ describe('MirrorClient', () => {
     counted = {};
     copies = [];
     unavailable = false;
+    now = 0;
+    wheel = new TimerWheel(20, () => now);
     client = new MirrorClient({
-      count: (name, by) => {
-        counted[name] = (counted[name] ?? 0) + by;
+      wheel,
+      signer: new Signer(),
+      descriptors: Infinity,
+      counters: {
+        count: (name, by) => {
+          counted[name] = (counted[name] ?? 0) + by;
+        },
       },
     });
   });
+
+  afterEach(() => {
+    memoryBudget.setLimit(DEFAULT_BUDGET_BYTES);
+    pass(60_000);
+  });
+
+  function pass(ms: number): void {
+    now += ms;
+    wheel.advance();
+  }
+
+  /** Returns how many of the requests were mirrored. */
+  function flood(namespace: string, key: string, requests: number): number {
+    const before = copies.length;
+    const exchange = new FakeExchange();
+    exchange.rule = routeEntryOf('', { namespace }).rule;
+    for (let i = 0; i < requests; i++) client.send(exchange, { ...upstream, key });
+    return copies.length - before;
+  }
 
   const chunk = (text: string, last: boolean): BodyChunk => {
     const bytes = Buffer.from(text);
@@ -134,12 +165,41 @@ describe('MirrorClient', () => {
     expect(counted).to.deep.equal({ mirrorsDropped: 4 });
   });
 
-  it('bounds the copies on their way', () => {
-    for (let i = 0; i < 1_030; i++) client.send(new FakeExchange(), upstream);
-    expect(copies.length).to.equal(1024);
-    expect(counted).to.deep.equal({ mirrorsDropped: 6 });
-    copies[0]?.handler.onUpstreamTrailers(new FieldList());
-    client.send(new FakeExchange(), upstream);
-    expect(copies.length).to.equal(1025);
+  it('keeps room for other targets and other namespaces beside a silent target', () => {
+    expect(flood('a', 'silent', 3_000)).to.be.within(500, 768);
+    expect(flood('a', 'healthy', 20)).to.equal(20);
+    for (let i = 0; i < 50; i++) flood('a', `silent ${i}`, 200);
+    expect(copies.length).to.be.at.most(768);
+    expect(flood('b', 'silent', 20)).to.equal(20);
+  });
+
+  it('aborts requests that the mirror does not complete in time, and reuses their slots', () => {
+    const held = flood('a', 'silent', 1_000);
+    pass(29_000);
+    expect(copies.some(({ aborted }) => aborted)).to.equal(false);
+    pass(2_000);
+    expect(copies.every(({ aborted }) => aborted)).to.equal(true);
+    expect(flood('a', 'silent', 1_000)).to.equal(held);
+  });
+
+  it('drops a request whose body does not fit the memory budget, and returns the memory', () => {
+    const before = memoryBudget.usedBytes('mirror');
+    memoryBudget.setLimit(memoryBudget.usedBytes() + 100 * 1024);
+    const { exchange, copy } = posted();
+    copy.outcome = PENDING;
+    exchange.bodyTap?.onBody(chunk('x'.repeat(50 * 1024), false));
+    expect(memoryBudget.usedBytes('mirror') - before).to.equal(50 * 1024);
+    exchange.bodyTap?.onBody(chunk('x'.repeat(50 * 1024), false));
+    expect(copy.aborted).to.equal(true);
+    expect(memoryBudget.usedBytes('mirror')).to.equal(before);
+  });
+
+  it('never mirrors a mirrored request, but does not believe a forged mark', () => {
+    const exchange = new FakeExchange();
+    exchange.cdnLoop = 'trickster-gateway; mirror=1.forged';
+    client.send(exchange, upstream);
+    exchange.cdnLoop = `${copies[0]!.head.fields.get('cdn-loop')!}, trickster-gateway`;
+    client.send(exchange, upstream);
+    expect(copies).to.have.length(1);
   });
 });

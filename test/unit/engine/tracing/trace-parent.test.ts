@@ -15,7 +15,12 @@ describe('engine/tracing/trace-parent', () => {
   ];
   for (const [text, isSampled] of good)
     it(`reads ${text}`, () => {
-      expect(parseTraceParent(text)).to.deep.equal({ traceId: TRACE, parentId: SPAN, isSampled });
+      expect(parseTraceParent(text)).to.deep.equal({
+        traceId: TRACE,
+        parentId: SPAN,
+        isSampled,
+        isRandom: text.endsWith('-03'),
+      });
     });
 
   const bad = [
@@ -34,7 +39,12 @@ describe('engine/tracing/trace-parent', () => {
     });
 
   it('writes what it reads', () => {
-    const text = formatTraceParent(TRACE, SPAN, true);
-    expect(parseTraceParent(text)).to.deep.equal({ traceId: TRACE, parentId: SPAN, isSampled: true });
+    const text = formatTraceParent(TRACE, SPAN, true, true);
+    expect(parseTraceParent(text)).to.deep.equal({
+      traceId: TRACE,
+      parentId: SPAN,
+      isSampled: true,
+      isRandom: true,
+    });
   });
 });

@@ -97,7 +97,9 @@ describe('deadlines of calls', () => {
     expect(await deadlines.limit(Promise.resolve(1), 10, () => expect.fail())).to.equal(1);
     const hanging = deadlines.limit(new Promise(() => undefined), 10, late).catch(String);
     deadlines.advance(9);
-    expect(await Promise.race([hanging, new Promise(setImmediate)])).to.equal(undefined);
+    expect(await Promise.race([hanging, new Promise((resolve) => setImmediate(resolve))])).to.equal(
+      undefined,
+    );
     deadlines.advance(1);
     expect(await hanging).to.equal('Error: late');
   });

@@ -18,6 +18,7 @@ import { ExpiringMap } from '../expiring-map.js';
 import { IdentityFields } from '../identity-fields.js';
 import { requestKey, type RequestPart } from './request-key.js';
 import { isNavigation, type SignIn, signInLocation } from './sign-in.js';
+import { writeCdnLoop } from '../../../exchange/message/cdn-loop.js';
 
 export interface AuthRequestOptions {
   readonly upstream: () => UpstreamTarget | undefined;
@@ -125,6 +126,7 @@ export class AuthRequest implements Authenticator {
     return callService(upstream(), request, {
       wheel,
       timeoutMs,
+      namespace: exchange.rule?.namespace,
       mostBytes: MOST_DENIAL_BYTES,
       needsBody,
     });
@@ -133,12 +135,14 @@ export class AuthRequest implements Authenticator {
   #queryAbout(exchange: Exchange): PlainRequestHead {
     const { request } = exchange;
     const { authority, method, path, scheme } = this.#options;
+    const fields = this.#fieldsAbout(exchange);
+    writeCdnLoop(fields, exchange.cdnLoop);
     return new PlainRequestHead({
       method: method ?? request.method,
       scheme,
       authority: authority ?? request.authority,
       path,
-      fields: this.#fieldsAbout(exchange),
+      fields,
     });
   }
 

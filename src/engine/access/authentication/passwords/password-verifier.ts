@@ -1,6 +1,7 @@
 import { Worker } from 'node:worker_threads';
 import { messageOf } from '../../../../util/errors.js';
 import { ThreadMethod, ThreadChannel } from '../../../threads/thread-channel.js';
+import { FairQueue, type Requester } from '../../../../util/async/fair-queue.js';
 
 export const VERIFY = new ThreadMethod<{ readonly password: string; readonly stored: string }, boolean>(
   'verify a password',
@@ -8,38 +9,38 @@ export const VERIFY = new ThreadMethod<{ readonly password: string; readonly sto
 
 /** Who verifies passwords. Rejects when it cannot be found out whether one is right. */
 export interface PasswordVerifier {
-  verify(password: string, stored: string): Promise<boolean>;
+  verify(password: string, stored: string, requester: Requester): Promise<boolean>;
 }
 
 const ENTRY = new URL(
   import.meta.url.endsWith('.ts') ? './password-thread.ts' : './password-thread.js',
   import.meta.url,
 );
-/** More would wait for longer than anybody does. */
-const MOST_WAITING = 200;
+/** A namespace alone may queue three quarters of the capacity. */
+const QUEUE = { capacity: 400, maxWaitMs: 10_000 };
 /** An idle thread costs some megabytes. */
 const IDLE_MS = 60_000;
 
 /** Verifies in a thread of its own, which exists while there is something to verify. */
 export class PasswordThread implements PasswordVerifier {
   #running: { readonly worker: Worker; readonly channel: ThreadChannel } | undefined;
-  #waiting = 0;
+  readonly #queue = new FairQueue(QUEUE);
   #idle: NodeJS.Timeout | undefined;
 
-  async verify(password: string, stored: string): Promise<boolean> {
-    if (this.#waiting >= MOST_WAITING) throw new Error('the password verification queue is full');
-    clearTimeout(this.#idle);
-    this.#waiting++;
-    try {
-      const { channel } = (this.#running ??= this.#start());
-      return await channel.ask(VERIFY, { password, stored });
-    } finally {
-      this.#waiting--;
-      if (this.#waiting === 0) this.#rest();
-    }
+  verify(password: string, stored: string, requester: Requester): Promise<boolean> {
+    return this.#queue.run(requester, async () => {
+      clearTimeout(this.#idle);
+      try {
+        const { channel } = (this.#running ??= this.#start());
+        return await channel.ask(VERIFY, { password, stored });
+      } finally {
+        this.#rest();
+      }
+    });
   }
 
   async close(): Promise<void> {
+    this.#queue.clear();
     clearTimeout(this.#idle);
     const running = this.#running;
     // Whoever comes while it ends gets another one.

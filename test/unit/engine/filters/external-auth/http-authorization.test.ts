@@ -45,7 +45,11 @@ describe('external authorization over HTTP', () => {
       path: '/check/a?b=1',
       contentLength: 0,
     });
-    expect(fieldsOf(service.asked!.fields)).to.deep.equal({ authorization: 'Bearer x', 'x-token': 't' });
+    expect(fieldsOf(service.asked!.fields)).to.deep.equal({
+      authorization: 'Bearer x',
+      'x-token': 't',
+      'cdn-loop': 'trickster-gateway',
+    });
   });
 
   it('lets a request pass at 200, with what the service says and nothing that the client made up', () => {
@@ -135,6 +139,7 @@ describe('external authorization over HTTP', () => {
     exchange.request.contentLength = contentLength;
     exchange.collectBody = (most, done) => {
       const bytes = Buffer.from('hello world');
+      Object.assign(exchange, { requestBytes: bytes.length });
       done(bytes.length > most ? undefined : bytes);
     };
     return exchange;

@@ -2,6 +2,8 @@ import { hashSync } from 'bcryptjs';
 import { expect } from 'chai';
 import { PasswordThread } from '../../../../../../src/engine/access/authentication/passwords/password-verifier.js';
 
+const ANN = { namespace: 'a', isWaiting: () => true };
+
 describe('the thread that verifies passwords', () => {
   let thread: PasswordThread;
 
@@ -16,7 +18,9 @@ describe('the thread that verifies passwords', () => {
     let turns = 0;
     const ticking = setInterval(() => turns++, 1);
     try {
-      const found = await Promise.all(['geheim', 'wrong'].map((password) => thread.verify(password, stored)));
+      const found = await Promise.all(
+        ['geheim', 'wrong'].map((password) => thread.verify(password, stored, ANN)),
+      );
       expect(found).to.deep.equal([true, false]);
       expect(turns).to.be.greaterThan(10);
     } finally {
@@ -26,9 +30,9 @@ describe('the thread that verifies passwords', () => {
 
   it('comes back after it has ended, and who waited for it hears that', async () => {
     const stored = hashSync('geheim', 12);
-    const waiting = thread.verify('geheim', stored).catch((error: unknown) => String(error));
+    const waiting = thread.verify('geheim', stored, ANN).catch((error: unknown) => String(error));
     await thread.close();
     expect(await waiting).to.contain('the password verification thread stopped');
-    expect(await thread.verify('geheim', hashSync('geheim', 4))).to.equal(true);
+    expect(await thread.verify('geheim', hashSync('geheim', 4), ANN)).to.equal(true);
   });
 });

@@ -1,0 +1,51 @@
+/** A backend may give up on a client that sends nothing for this long. */
+const STALL_MS = 1_000;
+
+/** Divides the time of one attempt between the endpoint and the client, who may be slow to send the request body. */
+export class AttemptClock {
+  readonly #startedAt: number;
+  /** When the endpoint was last given bytes of the request. */
+  #sentAt: number;
+  #isComplete: boolean;
+  /** Since when the endpoint has been waiting for the client; undefined while it is not. */
+  #starvedSince: number | undefined;
+  #clientMs = 0;
+
+  constructor(now: number, isComplete: boolean) {
+    this.#startedAt = this.#sentAt = now;
+    this.#isComplete = isComplete;
+    this.#starvedSince = isComplete ? undefined : now;
+  }
+
+  /** The client sent more. `isBlocked`: the endpoint has not taken it yet. */
+  sent(now: number, isLast: boolean, isBlocked: boolean): void {
+    this.#clientMs += this.#starvedMs(now);
+    this.#sentAt = now;
+    this.#isComplete = isLast;
+    this.#starvedSince = isLast || isBlocked ? undefined : now;
+  }
+
+  /** The endpoint has taken everything. */
+  drained(now: number): void {
+    if (!this.#isComplete) this.#starvedSince ??= now;
+  }
+
+  /** The latency of the endpoint: from the last byte of the request, and 0 while the client owes that. */
+  latencyMs(now: number): number {
+    return this.#starvedSince === undefined ? now - this.#sentAt : 0;
+  }
+
+  /** Whether the client has stalled, so that an error of the endpoint may be its own read timeout. */
+  isClientStalled(now: number): boolean {
+    return this.#starvedMs(now) >= STALL_MS;
+  }
+
+  /** Whether a timeout is the fault of the endpoint: it is not waiting for the client, and had at least half the time. */
+  isEndpointLate(now: number): boolean {
+    return this.#starvedSince === undefined && 2 * this.#clientMs <= now - this.#startedAt;
+  }
+
+  #starvedMs(now: number): number {
+    return this.#starvedSince === undefined ? 0 : now - this.#starvedSince;
+  }
+}
