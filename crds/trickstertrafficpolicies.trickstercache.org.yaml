@@ -996,12 +996,12 @@ spec:
                           description: Whether requests are allowed while the service is unreachable. Defaults to false.
                           type: boolean
                 nginx:
-                  description: nginx snippets and other behaviour of ingress-nginx. The migrate command writes this field.
+                  description: nginx snippets and other behavior of ingress-nginx. The migrate command writes this field.
                   type: object
                   properties:
                     httpSnippet:
                       description: nginx map blocks that define variables for the other snippets.
-                      maxLength: 65536
+                      maxLength: 262144
                       type: string
                     serverSnippets:
                       description: The first entry that matches the host of a request runs before locationSnippet.
@@ -1022,7 +1022,7 @@ spec:
                               type: string
                           snippet:
                             description: Directives of an nginx server block.
-                            maxLength: 65536
+                            maxLength: 262144
                             type: string
                           routedPaths:
                             description: The paths of the routes on these hosts, written like the arguments of location. They compete with
@@ -1038,11 +1038,11 @@ spec:
                           - snippet
                     locationSnippet:
                       description: Directives of an nginx location block, applied to the paths of the target.
-                      maxLength: 65536
+                      maxLength: 262144
                       type: string
                     authSnippet:
                       description: Directives for the request to authentication.service of this policy.
-                      maxLength: 65536
+                      maxLength: 262144
                       type: string
                     cors:
                       description: "Whether CORS filters respond as ingress-nginx does: to every OPTIONS request, and with all CORS

@@ -13,6 +13,8 @@ export function redactConfiguration(configuration: unknown): unknown {
 function redactField(key: string, value: unknown): unknown {
   if (Array.isArray(value)) return value.map((item: unknown) => redactItem(key, item));
   if (!isRecord(value)) return value;
+  // nginx snippets have header values in conditions, variables and replacements too.
+  if (key === 'program' || key === 'snippet') return REDACTED;
   // FastCGI parameters reach the application as headers do.
   if (key === 'params') return Object.fromEntries(Object.keys(value).map((name) => [name, REDACTED]));
   return 'name' in value && 'value' in value ? { ...value, value: REDACTED } : value;

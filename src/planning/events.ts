@@ -10,7 +10,8 @@ export const EVENT_REASONS = {
   EndpointsFailing:
     'All endpoints of a Service are failing health checks or requests. They still receive requests.',
   HostnameConflict: 'An older object owns the hostname. The message identifies the owner.',
-  IgnoredSetting: 'a key of an ingress-nginx ConfigMap has no effect; the message says what to use instead',
+  IgnoredSetting:
+    'A key of an ingress-nginx ConfigMap has no effect. The message names the replacement, if there is one.',
   Invalid: 'The policy has an invalid value.',
   InvalidAnnotation:
     'An Ingress annotation has an invalid value and is ignored. If it restricts access, the affected paths fail closed.',

@@ -47,7 +47,9 @@ function compileRewrite(words: readonly string[], vocabulary: Vocabulary): Rewri
 /** The words of `if`, whose parentheses may stand alone or touch their neighbours. */
 export function compileCondition(words: readonly string[], vocabulary: Vocabulary): Condition {
   const [subject = '', operator, operand = '', ...extra] = withoutParentheses(words);
-  if (/^!?-[fdex]$/.test(subject)) throw new Unsupported('the gateway has no files to test');
+  // There are no files, so `-f` never holds. `$uri` is never empty.
+  if (/^!?-[fdex]$/.test(subject))
+    return { variable: 'uri', isNegated: !subject.startsWith('!'), test: 'truthy' };
   const variable = vocabulary.variable(subject);
   if (operator === undefined) return { variable, isNegated: false, test: 'truthy' };
   if (extra.length > 0 || !/^(!?=|!?~\*?)$/.test(operator)) throw new Unsupported('the condition is invalid');

@@ -11,11 +11,15 @@ const RESTRICTING =
 const REQUEST_HEADER_SETTERS = /^((proxy|grpc)_set_header|more_(set|clear)_input_headers)$/;
 
 /** The gateway writes these headers itself and never passes on a client's value. */
-const MANAGED_HEADERS =
-  /^(connection|upgrade|x-forwarded-for|content-length|transfer-encoding|te|keep-alive)$/i;
+const MANAGED_HEADERS = /^(connection|upgrade|content-length|transfer-encoding|te|keep-alive)$/i;
 
 export function hasNoEffect({ name, words: [first] }: Directive): boolean {
-  if (first === 'off' && /^(auth_basic|auth_request|modsecurity|proxy_(redirect|cache)|gzip)$/.test(name))
+  if (
+    first === 'off' &&
+    /^(auth_basic|auth_request|modsecurity|proxy_(redirect|cache|ssl_verify|intercept_errors)|(port|server_name)_in_redirect|autoindex|gzip)$/.test(
+      name,
+    )
+  )
     return true;
   return TUNING.test(name) || (first === 'on' && name.startsWith('proxy_pass_request_'));
 }
@@ -56,5 +60,11 @@ export function overwrittenHeaders(directive: Directive): readonly string[] {
       return value === `$http_${header.toLowerCase().replaceAll('-', '_')}` ? [] : [header];
     })
     .map((name) => name.toLowerCase())
-    .filter((name) => /^\w[\w.-]*\*?$/.test(name) && name !== 'host' && !isManagedHeader(name));
+    .filter(
+      (name) =>
+        /^\w[\w.-]*\*?$/.test(name) &&
+        name !== 'host' &&
+        name !== 'x-forwarded-for' &&
+        !isManagedHeader(name),
+    );
 }

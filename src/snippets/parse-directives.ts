@@ -10,7 +10,11 @@ export interface Directive {
 
 export type ParsedSnippet = { readonly directives: readonly Directive[] } | { readonly error: string };
 
-export const MAX_SNIPPET_LENGTH = 65_536;
+/** Kubernetes allows no more in all annotations of an object. */
+const MAX_SNIPPET_LENGTH = 262_144;
+/** Every block inherits the `more_…` headers around it, so the product of the two is bounded too. */
+const MAX_BLOCKS = 512;
+const MAX_MORE_HEADERS = 512;
 const MAX_DEPTH = 8;
 
 const ESCAPES: Readonly<Record<string, string>> = {
@@ -56,6 +60,8 @@ export function allDirectives(directives: readonly Directive[]): readonly Direct
 class Parser {
   readonly #text: string;
   #at = 0;
+  #blocks = 0;
+  #moreHeaders = 0;
 
   constructor(text: string) {
     this.#text = text;
@@ -80,9 +86,17 @@ class Parser {
     const end = this.#peek();
     if (name === undefined) return this.#fail(`unexpected "${end}"`);
     if (end === '' || end === '}') this.#fail(`a ";" is missing after "${name}"`);
+    this.#count(name, words, end === '{');
     this.#at++;
     const block = end === '{' && (name.endsWith('_by_lua_block') ? this.#skipLua() : this.block(depth + 1));
     return { name, words, ...(block && { block }), source: this.#text.slice(start, this.#at) };
+  }
+
+  #count(name: string, words: readonly string[], hasBlock: boolean): void {
+    if (hasBlock && ++this.#blocks > MAX_BLOCKS) this.#fail(`it has more than ${MAX_BLOCKS} blocks`);
+    if (name.startsWith('more_')) this.#moreHeaders += words.length;
+    if (this.#moreHeaders > MAX_MORE_HEADERS)
+      this.#fail(`its more_… directives have more than ${MAX_MORE_HEADERS} headers`);
   }
 
   /** Skips white space and comments. Returns the next character, or `''` at the end. */

@@ -8,7 +8,12 @@ import { parseDuration } from '../util/text/duration.js';
 import { liesBelow } from '../formats/http/lies-below.js';
 import { parseSize } from '../util/text/size.js';
 import { toAuthentication } from './authentication.js';
-import { toProxyHeaderControls, toSnippetControls, toUnderscoreFilters } from './nginx-controls.js';
+import {
+  toProxyHeaderControls,
+  toSnippetControls,
+  toUnderscoreFilters,
+  withSnippetsLast,
+} from './nginx-controls.js';
 import { PLAIN_TEXT, toResponse, toCopies } from './policy-responses.js';
 import { comesBack, toRewriters } from './rewriters.js';
 import { withRuleSettings } from './rule-settings.js';
@@ -155,7 +160,7 @@ export function guardRules(
     const isRedirect = rule.filters.some(({ type }) => type === 'redirect');
     // A certificate authority has no credentials. A policy of the route's own could rewrite the path, so it ends the exemption.
     const isChallenge = isChallengeSolver && policies.every(targetsOnlyListeners);
-    const own = policies.flatMap((policy) => {
+    const own = withSnippetsLast(policies).flatMap((policy) => {
       const all = [...toSnippetControls(policy, rule), ...toAccessControls(policy, upstreams)];
       if (isRedirect) return all.filter(({ type }) => type !== 'authentication');
       if (isChallenge) return all.flatMap(withoutAuthentication);

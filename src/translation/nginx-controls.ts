@@ -29,3 +29,9 @@ export function toProxyHeaderControls(policies: readonly TricksterTrafficNode[])
 }
 
 const PROXY_HEADERS: AccessControl = { key: 'snippet-proxy-headers', type: 'snippet-proxy-headers' };
+
+/** A snippet can respond by itself, so the access controls of the other policies come before it. */
+export function withSnippetsLast(policies: readonly TricksterTrafficNode[]): readonly TricksterTrafficNode[] {
+  const rank = ({ settings }: TricksterTrafficNode): number => Number(settings.nginx?.program !== undefined);
+  return policies.toSorted((a, b) => rank(a) - rank(b));
+}

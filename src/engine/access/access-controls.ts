@@ -115,7 +115,9 @@ export class AccessControls {
     const slots = keys.map((key) => this.#slotOf(key));
     const releasing = slots.filter(({ key }) => has(key, 'releases'));
     // Those that follow may put something else where the credentials were.
-    const after = keys.findLastIndex((key) => has(key, 'releases')) + 1;
+    // A snippet may send the request to another rule, which needs the credentials again.
+    const after =
+      keys.findLastIndex((key) => has(key, 'releases') || controls.get(key)?.type === 'snippets') + 1;
     const authorizations = filters.filter((filter) => filter.type === 'external-auth');
     const isLimit = ({ key }: ControlSlot): boolean => controls.get(key)?.type === 'rate-limit';
     const { early, late } = deferLimits(slots, { isLimit, authenticators: releasing, authorizations });

@@ -1,5 +1,5 @@
-import { randomUUID } from 'node:crypto';
 import type { ErrorPageSource } from '../../ir/access-control.js';
+import { newRequestId } from '../exchange/message/request-id.js';
 import type { PageCause, PageService } from '../exchange/responses/error-pages.js';
 import type { Exchange } from '../exchange/exchange.js';
 import { FieldList } from '../exchange/message/fields.js';
@@ -81,7 +81,7 @@ export class ErrorPageService implements PageService {
       'x-namespace': rule?.namespace,
       'x-service-name': service,
       'x-service-port': port,
-      'x-request-id': request.fields.get('x-request-id') ?? randomUUID().replaceAll('-', ''),
+      'x-request-id': request.fields.get('x-request-id') ?? newRequestId(),
     };
     for (const [name, value] of Object.entries(published)) {
       // What is not known the client must not say either.

@@ -1,5 +1,4 @@
 import type { Block, Location, SnippetServer } from '../../ir/snippet.js';
-import { search } from './search-pattern.js';
 import type { SnippetState } from './snippet-state.js';
 
 interface Found {
@@ -26,7 +25,7 @@ function findAmong(locations: readonly Location[], route: Block, state: SnippetS
   const found = prefix && descend(prefix);
   if (found?.isFinal === true || prefix?.match.type === 'priority-prefix') return found;
   const regex = locations.find(
-    ({ match }) => match.type === 'regex' && state.capture(search(match, match.value, uri)),
+    ({ match }) => match.type === 'regex' && state.matches(match, match.value, uri),
   );
   return regex ? { block: descend(regex).block, isFinal: true } : found;
 }

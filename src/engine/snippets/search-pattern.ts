@@ -1,7 +1,7 @@
 import { RE2JS } from 're2js';
 import { LookaroundRegex, hasLookaround } from '../../formats/regex/lookaround-regex.js';
 
-export interface PatternMatch {
+interface PatternMatch {
   /** The whole match, then the numbered groups. */
   readonly groups: readonly string[];
   readonly names: Iterable<readonly [name: string, group: number]>;

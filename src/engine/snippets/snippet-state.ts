@@ -1,12 +1,15 @@
 import type { BlockSettings, Template, VariableMap } from '../../ir/snippet.js';
 import type { Exchange } from '../exchange/exchange.js';
 import type { Fields } from '../exchange/message/fields.js';
-import { search, type PatternMatch } from './search-pattern.js';
+import { search } from './search-pattern.js';
 import { decodeUri } from './uri-text.js';
 import { readVariable, type VariableSources } from './variables.js';
 
 /** Longer values are an error, so that repeating `set $a $a$a` cannot exhaust memory. */
 const MAX_VALUE_BYTES = 128 * 1024;
+
+/** The sum of pattern length times text length, over all regular expressions that run for one request. */
+const MAX_MATCHING_WORK = 20_000_000;
 
 /** A snippet cannot finish for this request. The request gets 500. */
 export class SnippetFailure extends Error {}
@@ -31,6 +34,7 @@ export class SnippetState implements VariableSources {
   readonly finishedServers = new Set<string>();
   readonly variables = new Map<string, string>();
   #groups: readonly string[] = [];
+  #matchingWork = 0;
 
   private constructor(exchange: Exchange) {
     const { path, queryStart, fields } = exchange.request;
@@ -74,8 +78,12 @@ export class SnippetState implements VariableSources {
     return text;
   }
 
-  /** Makes the groups of a match available as variables. Returns whether there is a match. */
-  capture(match: PatternMatch | undefined): boolean {
+  /** Searches a text and makes the groups of a match available as variables. `owner` keeps the compiled pattern. */
+  matches(owner: object, pattern: string, text: string): boolean {
+    this.#matchingWork += pattern.length * text.length;
+    if (this.#matchingWork > MAX_MATCHING_WORK)
+      throw new SnippetFailure('its regular expressions take too long');
+    const match = search(owner, pattern, text);
     if (!match) return false;
     this.#groups = match.groups;
     for (const [name, group] of match.names)
@@ -92,9 +100,7 @@ export class SnippetState implements VariableSources {
     const source = this.expand(map.source);
     const entry =
       map.exact.find(([key]) => key === source.toLowerCase()) ??
-      map.patterns.find(
-        (candidate) => source !== '' && this.capture(search(candidate, candidate[0], source)),
-      );
+      map.patterns.find((candidate) => source !== '' && this.matches(candidate, candidate[0], source));
     const value = this.expand(entry?.[1] ?? map.fallback);
     this.variables.set(name, value);
     return value;

@@ -1,5 +1,4 @@
 import type { Block, BlockSettings, Condition, RewriteStatement, Statement } from '../../ir/snippet.js';
-import { search } from './search-pattern.js';
 import type { SnippetState } from './snippet-state.js';
 import { encodeArgument, encodePath } from './uri-text.js';
 
@@ -47,7 +46,7 @@ export class StatementRunner {
         this.settings = statement.settings ?? this.#block.settings;
         return this.#runAll(statement.statements);
       case 'rewrite':
-        return !state.capture(search(statement, statement.pattern, state.uri)) || this.#rewrite(statement);
+        return !state.matches(statement, statement.pattern, state.uri) || this.#rewrite(statement);
       case 'return':
         this.reply = { status: statement.status, text: statement.text && state.expand(statement.text) };
         return false;
@@ -62,7 +61,7 @@ export class StatementRunner {
 
   #holds(condition: Condition): boolean {
     const value = this.#state.get(condition.variable);
-    if (condition.test === 'matches') return this.#state.capture(search(condition, condition.pattern, value));
+    if (condition.test === 'matches') return this.#state.matches(condition, condition.pattern, value);
     return condition.test === 'equals'
       ? value === this.#state.expand(condition.value)
       : value !== '' && value !== '0';

@@ -1,9 +1,10 @@
-import { randomUUID } from 'node:crypto';
+import { X509Certificate } from 'node:crypto';
 import { hostname } from 'node:os';
 import { VARIABLE_FAMILIES, type VariableFamily, type VariableName } from '../../ir/snippet.js';
 import type { Exchange } from '../exchange/exchange.js';
 import type { Fields } from '../exchange/message/fields.js';
 import { hostnameOf } from '../exchange/message/heads.js';
+import { newRequestId } from '../exchange/message/request-id.js';
 
 /** What the variables are read from. */
 export interface VariableSources {
@@ -41,8 +42,7 @@ const clientPort: Read = ({ exchange }) => String(exchange.client.port);
 
 /** Backends get the same ID in `X-Request-ID`. */
 const requestId: Read = ({ exchange: { request } }) => {
-  if (!request.fields.has('x-request-id'))
-    request.fields.set('x-request-id', randomUUID().replaceAll('-', ''));
+  if (!request.fields.has('x-request-id')) request.fields.set('x-request-id', newRequestId());
   return request.fields.get('x-request-id');
 };
 
@@ -89,6 +89,13 @@ const VARIABLES: Readonly<Record<VariableName, Read>> = {
   server_protocol: ({ exchange }) => `HTTP/${exchange.request.protocol}`,
   service_name: ({ exchange }) => serviceOf(exchange)[2],
   service_port: ({ exchange }) => /^\d+/.exec(serviceOf(exchange)[3] ?? '')?.[0],
+  ssl_client_escaped_cert: ({ exchange }) => encodeURIComponent(certificateOf(exchange)?.toString() ?? ''),
+  ssl_client_fingerprint: ({ exchange }) =>
+    certificateOf(exchange)?.fingerprint.replaceAll(':', '').toLowerCase(),
+  ssl_client_i_dn: ({ exchange }) => identityHeader(exchange, 'ssl-client-issuer-dn'),
+  ssl_client_s_dn: ({ exchange }) => identityHeader(exchange, 'ssl-client-subject-dn'),
+  ssl_client_serial: ({ exchange }) => certificateOf(exchange)?.serialNumber,
+  ssl_client_verify: ({ exchange }) => identityHeader(exchange, 'ssl-client-verify') ?? 'NONE',
   status: ({ response }) => response && String(response.status),
   the_real_ip: clientAddress,
   time_iso8601: () => `${new Date().toISOString().slice(0, 19)}+00:00`,
@@ -140,6 +147,19 @@ function cookieIn(lines: readonly string[], name: string): string | undefined {
     .map((pair) => pair.trim())
     .find((pair) => pair.toLowerCase().startsWith(`${name}=`))
     ?.slice(name.length + 1);
+}
+
+/** A header that an authenticator has written, never one that the client has sent. */
+function identityHeader({ caller }: Exchange, name: string): string | undefined {
+  return caller?.identity.find((_, index, flat) => index % 2 === 1 && flat[index - 1] === name);
+}
+
+/** A port asks for certificates on behalf of all its hosts, so one counts only where `auth-tls-secret` has examined it. */
+function certificateOf(exchange: Exchange): X509Certificate | undefined {
+  const raw = exchange.context.clientCertificate?.raw;
+  return raw && identityHeader(exchange, 'ssl-client-verify') !== undefined
+    ? new X509Certificate(raw)
+    : undefined;
 }
 
 function claimedUser({ requestFields }: VariableSources): string | undefined {

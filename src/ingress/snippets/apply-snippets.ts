@@ -46,7 +46,7 @@ export function applySnippets(
   const filters = staticFiltersOf(snippets, compiled);
   const nginx = { ...traits.traffic?.nginx, ...toSpec(filters ? { ...snippets, location: [] } : snippets) };
   // The default header is set after the program has run, so it would undo the snippet.
-  const setsHsts = !filters && /strict-transport-security/i.test(JSON.stringify(compiled.program));
+  const setsHsts = /strict-transport-security/i.test(JSON.stringify(nginx));
   return {
     ...traits,
     ...(setsHsts && { strictTransport: undefined }),

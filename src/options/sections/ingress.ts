@@ -46,28 +46,28 @@ export const ingressSection = section(
     nginx_strict: value(readFlag, {
       default: false,
       meaning:
-        'whether to follow ingress-nginx where it refuses or changes requests that the gateway serves as they are, such as bodies over 1 MiB ([differences](ingress-nginx-differences.md))',
+        'Follows ingress-nginx [where it refuses or changes requests](ingress-nginx-differences.md#with-nginx_strict) that the gateway otherwise serves as they are.',
     }),
     verify_auth_url: value(readFlag, {
       default: true,
-      meaning: 'whether the certificate of an https `auth-url` is verified; ingress-nginx does not verify it',
+      meaning: 'Verifies the certificate of an https `auth-url`. ingress-nginx does not.',
     }),
     fallback_certificate: value(readFlag, {
       default: true,
       meaning:
-        'whether classes of ingress-nginx use a self-signed certificate when `tls.default_certificate` is not set',
+        'Gives ingress-nginx classes a self-signed certificate if `tls.default_certificate` is not set.',
     }),
     default_backend_service: Type.Optional(
       value(readObjectName, {
         meaning:
-          '`namespace/name` of the Service with the pages for `custom-http-errors` on Ingresses without `default-backend`',
+          'The Service (`namespace/name`) that provides the pages for `custom-http-errors` on Ingresses without `default-backend`.',
       }),
     ),
     tcp_services_configmap: Type.Optional(
-      value(readObjectName, { meaning: '`namespace/name` of the `tcp-services` ConfigMap of ingress-nginx' }),
+      value(readObjectName, { meaning: 'The `tcp-services` ConfigMap (`namespace/name`) of ingress-nginx.' }),
     ),
     udp_services_configmap: Type.Optional(
-      value(readObjectName, { meaning: '`namespace/name` of the `udp-services` ConfigMap of ingress-nginx' }),
+      value(readObjectName, { meaning: 'The `udp-services` ConfigMap (`namespace/name`) of ingress-nginx.' }),
     ),
     http_port: value(integerWithin(1, 65_535), { default: 80, meaning: 'The HTTP port for Ingresses.' }),
     https_port: value(integerWithin(1, 65_535), {

@@ -42,6 +42,10 @@ describe('certificates of clients, as ingress-nginx asks for them', function () 
   const ruleOfWider = (host: string): string =>
     `{host: ${host}, http: {paths: [{path: /wider, pathType: Prefix, backend: {service: {name: wider, port: {number: 80}}}}]}}`;
   const on = ingress('on', '{auth-tls-secret: shop/ca, auth-tls-pass-certificate-to-upstream: "true"}');
+  const scripted = ingress(
+    'scripted',
+    `{auth-tls-secret: shop/ca, configuration-snippet: 'return 200 "$ssl_client_verify $ssl_client_s_dn $ssl_client_escaped_cert";'}`,
+  );
   const beside = ingress('beside', '{}', 'on.test', '/beside');
   const relaxed = ingress(
     'relaxed',
@@ -107,6 +111,11 @@ describe('certificates of clients, as ingress-nginx asks for them', function () 
     });
     expect(headers).not.to.have.property('ssl_client_verify');
     expect(headers['ssl-client-cert']).to.match(/^-----BEGIN%20CERTIFICATE-----%0A.*-----%0A$/);
+  });
+
+  it('are verified before a snippet runs, and give it their variables', async () => {
+    expect((await scripted.ask('/', mallory)).status).to.equal(400);
+    expect((await scripted.ask('/', alice)).body).to.match(/^SUCCESS CN=alice -----BEGIN%20CERTIFICATE/);
   });
 
   it('are asked for at the whole host, and at no other', async () => {

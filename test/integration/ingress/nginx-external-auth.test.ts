@@ -48,10 +48,7 @@ data: {X-Shop: toys}
     'authentik',
     `{${url}, auth-signin: "https://login.test/start?rd=$scheme://$http_host$escaped_request_uri", auth-snippet: "proxy_set_header X-Forwarded-Host $http_host;\\r\\nproxy_set_header X-Plain text;"}`,
   );
-  const published = lab.ingress(
-    'told',
-    `{${url}, auth-snippet: "proxy_set_header X-Client $ssl_client_s_dn;"}`,
-  );
+  const published = lab.ingress('told', `{${url}, auth-snippet: "proxy_set_header X-Client $geoip2_city;"}`);
   const insecure = lab.ingress('insecure', 'auth-url: ftp://127.0.0.1/check');
 
   before(() => lab.start());

@@ -47,10 +47,24 @@ describe('snippets together with other features', function () {
     { 'configuration-snippet': 'sub_filter_once off; sub_filter old newer;' },
     LARGE,
   );
+  const rerouted = ingress('rerouted', {
+    'configuration-snippet': 'rewrite ^/old(.*) /new$1 last; if ($uri = /own) { return 200 own; }',
+  });
+  const target = lab.ingress('target', '{}', { host: 'rerouted.test', paths: { '/new': 'Prefix' } });
+  lab.add(`
+{apiVersion: v1, kind: Secret, metadata: {name: users, namespace: shop}, stringData: {auth: "ann:{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ="}}
+---
+apiVersion: trickstercache.org/v1alpha1
+kind: TricksterTrafficPolicy
+metadata: {name: staff, namespace: shop}
+spec:
+  targetRefs: [{kind: Ingress, name: rerouted}, {kind: Ingress, name: target}]
+  authentication: {basic: {usersFrom: {name: users}}}
+`);
   const bucket = ingress('bucket', { 'rewrite-target': '/bucket$uri' });
   const moved = ingress('moved', { 'permanent-redirect': 'https://new.test/docs$request_uri' });
 
-  before(() => lab.start());
+  before(() => lab.start({ isMigrated: false }));
   after(() => lab.stop());
 
   it('pass on what the authentication service returns, and nothing else of it', async () => {
@@ -112,6 +126,15 @@ describe('snippets together with other features', function () {
       session.destroy();
     });
     expect(body === want).to.equal(true);
+  });
+
+  it('run after the access controls of other policies, and keep credentials for the rule of a rewrite', async () => {
+    expect((await rerouted.ask('/own')).status).to.equal(401);
+    const { body } = await rerouted.ask('/old/a', {
+      headers: { authorization: `Basic ${btoa('ann:secret')}` },
+    });
+    expect([body, target.service.asked[0]?.url]).to.deep.equal(['target', '/new/a']);
+    expect(target.service.asked[0]?.headers).not.to.have.property('authorization');
   });
 
   it('expand variables in rewrite-target and in redirects', async () => {

@@ -25,10 +25,10 @@ describe('snippets of ingress-nginx', function () {
   const away = snippet('away', 'return 301 https://new.test$request_uri;');
   const others = snippet('others', 'allow 10.0.0.0/8;', 'deny all;');
   const friends = snippet('friends', 'deny 127.0.0.2;', 'allow 127.0.0.0/8;', 'deny all;');
-  const guard = snippet('guard', 'if ($ssl_client_s_dn != "secret") { return 302 /login; }');
+  const guard = snippet('guard', 'if ($geoip2_city !=  "secret") { return 302 /login; }');
   const identity = snippet(
     'identity',
-    'proxy_set_header X-Subject $ssl_client_s_dn;',
+    'proxy_set_header X-Subject $geoip2_city;',
     'set_by_lua_block $role { return "guest" }',
     'more_set_input_headers "X-Role: $role";',
     'if ($geoip2_country_code = DE) { more_clear_input_headers X-Admin; }',
@@ -40,6 +40,11 @@ describe('snippets of ingress-nginx', function () {
     'set $a $request_uri;',
     ...Array.from({ length: 20 }, () => 'set $a $a$a;'),
   );
+  const costly = snippet(
+    'costly',
+    ...Array.from({ length: 30 }, () => `if ($http_x_long ~ ^${'b'.repeat(100)}) { return 204; }`),
+  );
+  const certified = snippet('certified', 'if ($ssl_client_s_dn != "CN=root") { return 403; }');
   const splitting = snippet('splitting', 'return 302 https://other.test$uri;');
   const escaping = snippet('escaping', 'rewrite ^/files(.*) /public/$1 break;');
   const moving = snippet('moving', 'rewrite ^/old(.*) /private$1 last;');
@@ -110,7 +115,7 @@ describe('snippets of ingress-nginx', function () {
   it('fail closed where an access restriction is not supported', async () => {
     for (const closed of [guard, script, broken])
       expect((await closed.ask()).status, closed.name).to.equal(503);
-    expect(guard.problems()).to.match(/\$ssl_client_s_dn is not available. Requests get 503/);
+    expect(guard.problems()).to.match(/\$geoip2_city is not available. Requests get 503/);
     expect(guard.problems()).not.to.match(/secret/);
     expect(broken.problems()).to.match(/syntax error: line 1/);
   });
@@ -144,7 +149,14 @@ describe('snippets of ingress-nginx', function () {
     expect((await escaping.ask('/files../secret')).status).to.equal(400);
   });
 
-  it('limit the size of a variable', async () => {
+  it('take no client certificate from a header', async () => {
+    expect((await certified.ask('/', { headers: { 'ssl-client-subject-dn': 'CN=root' } })).status).to.equal(
+      403,
+    );
+  });
+
+  it('limit the size of a variable and the work of regular expressions', async () => {
+    expect((await costly.ask('/', { headers: { 'x-long': 'a'.repeat(8000) } })).status).to.equal(500);
     expect((await growing.ask('/a')).status).to.equal(500);
   });
 

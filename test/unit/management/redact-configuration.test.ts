@@ -23,6 +23,12 @@ describe('the configuration on the management port', () => {
     });
   }
 
+  it('shows nothing of nginx snippets', () => {
+    const statements = [{ type: 'set', variable: 'key', value: ['canary'] }];
+    const controls = [{ program: { servers: [{ statements }] } }, { ways: [{ snippet: { statements } }] }];
+    expect(JSON.stringify(redactConfiguration(controls))).not.to.contain('canary');
+  });
+
   it('shows paths as they are', () => {
     const part = {
       matches: [{ path: { type: 'prefix', value: '/a' } }],

@@ -1,7 +1,7 @@
 import { Type } from '@sinclair/typebox';
 import { atomicList } from '../../schema.js';
 
-const MAX_LENGTH = 65_536;
+const MAX_LENGTH = 262_144;
 
 const snippet = (description: string) => Type.Optional(Type.String({ maxLength: MAX_LENGTH, description }));
 
@@ -50,7 +50,7 @@ export const nginx = Type.Optional(
     },
     {
       description:
-        'nginx snippets and other behaviour of ingress-nginx. The migrate command writes this field.',
+        'nginx snippets and other behavior of ingress-nginx. The migrate command writes this field.',
     },
   ),
 );

@@ -1,7 +1,6 @@
-import { randomUUID } from 'node:crypto';
-
 import type { Exchange } from '../../exchange/exchange.js';
 import type { Captures } from '../../exchange/contracts/route-entry.js';
+import { newRequestId } from '../../exchange/message/request-id.js';
 
 /** What a template may name of a request; a group of the same name comes first. */
 const VARIABLES: Readonly<Record<string, (exchange: Exchange) => string>> = {
@@ -10,7 +9,7 @@ const VARIABLES: Readonly<Record<string, (exchange: Exchange) => string>> = {
   method: ({ request }) => request.method,
   path: ({ originalPath }) => originalPath,
   port: ({ client }) => String(client.port),
-  request_id: ({ request }) => request.fields.get('x-request-id') ?? randomUUID().replaceAll('-', ''),
+  request_id: ({ request }) => request.fields.get('x-request-id') ?? newRequestId(),
   scheme: ({ client }) => client.scheme,
 };
 

@@ -96,6 +96,11 @@ export const SNIPPET_CASES: Readonly<Record<string, SnippetCase>> = {
     location: 'if ($uri ~ ^/admin) { set $block "${block}A"; } if ($block = HA) { return 401 "no $block"; }',
     requests: ['/', '/admin'],
   },
+  'file-tests': {
+    location:
+      'if (-f $request_filename) { return 403; } if (!-e $request_filename) { rewrite ^ /index.php break; }',
+    requests: ['/a'],
+  },
   returns: {
     location: `if ($uri = /a) { return https://other.test/docs$request_uri; }
       if ($uri = /b) { return 301 $scheme://www.$host$uri$is_args$args; }
