@@ -16,6 +16,7 @@ import {
   type BackgroundFetcher,
   type CacheVerdict,
 } from '../exchange/contracts/response-cache.js';
+import { FetchDelays } from './fetch/fetch-delays.js';
 import { PreliminaryResponses } from './query/preliminary-responses.js';
 import { type ClientQuery, identityOf, pass, passAsAsked } from './query/client-query.js';
 import { clientTermsOf } from './query/client-terms.js';
@@ -62,9 +63,10 @@ export class DeltaCache {
     this.#counters = counters;
     this.#plans = new CachePlans(options);
     this.#now = now;
-    this.#ranges = new RangeResponder({ background, sharedTable, now, counters });
-    this.#objects = new ObjectResponder({ sharedTable, now });
-    this.#ahead = new PreliminaryResponses(background, now);
+    const services = { sharedTable, now, delays: new FetchDelays() };
+    this.#ranges = new RangeResponder({ ...services, background, counters });
+    this.#objects = new ObjectResponder({ ...services, background });
+    this.#ahead = new PreliminaryResponses(background, services);
   }
 
   /** PASS: no query, so the object cache may have it. */
@@ -96,10 +98,10 @@ export class DeltaCache {
   }
 
   #sendResponse(client: ProviderQuery, body: Buffer | undefined): CacheVerdict {
-    return this.#follow(client, this.#known.find(client, body, this.#now()));
+    return this.#follow(client, this.#known.find(client, body, this.#now()), body);
   }
 
-  #follow(client: ProviderQuery, known: KnownQuery): CacheVerdict {
+  #follow(client: ProviderQuery, known: KnownQuery, body?: Buffer): CacheVerdict {
     const { reading } = known;
     const problem = exceededLimit(reading, client.plan.policy);
     if (problem !== undefined) {
@@ -107,7 +109,7 @@ export class DeltaCache {
       return refuse(client, problem);
     }
     if (reading.type === 'ahead') return this.#sendPreliminary(client, known, reading);
-    if (reading.type === 'object') return this.#objects.sendResponse(client, reading.seriesQuery);
+    if (reading.type === 'object') return this.#objects.sendResponse(client, reading.seriesQuery, body);
     if (reading.type === 'backend') return pass(client, reading.reason);
     return this.#ranges.sendResponse(client, known, reading.seriesQuery);
   }
@@ -121,7 +123,7 @@ export class DeltaCache {
     const asked = queries.map(({ key, query }) => ({ query, identity: identityOf(client, key).key }));
     const remembered = this.#ahead.find(asked);
     if (remembered) return this.#follow(client, { ...known, reading: then(remembered) });
-    this.#ahead.ask(exchange, asked, (responses) => {
+    this.#ahead.ask(client, asked, (responses) => {
       if (exchange.closed) return;
       const verdict = responses
         ? this.#follow(client, { ...known, reading: then(responses) })

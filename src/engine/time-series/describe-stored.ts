@@ -1,36 +1,58 @@
-import type { StoringTerms } from '../cache/semantics/storability.js';
+import { cutText } from '../../util/text/cut-text.js';
 import type { StoredResponse } from '../cache/stored-response.js';
+import { QUERY_FIELD } from '../cache/stores/series-key.js';
 import type { SeriesIdentity } from './query/client-query.js';
 
-/** Who reads it knows how long it holds. */
-const TERMS: StoringTerms = {
-  lifetimeMs: 0,
-  alwaysValidate: false,
-  mustRevalidate: false,
-  staleWhileRevalidateMs: 0,
-  staleIfErrorMs: 0,
-  negative: false,
-  withheld: [],
-};
+/**
+ * The version of what the time series cache stores. It is part of every key, so versions never read each other's records. It covers the
+ * layout of blocks and each provider's names, points and frames: see "Stored data" in CONTRIBUTING.md.
+ */
+export const SERIES_VERSION = 1;
 
-/** What a store is told of something that is no response of a backend. */
+const MAX_QUERY_BYTES = 500;
+
+interface StoredSeriesRecord extends Pick<StoredResponse, 'length' | 'fields'> {
+  /** When its oldest data was requested: purges compare with this. */
+  readonly arrivedAtMs: number;
+  /** When it was written, which tells two versions of it apart. */
+  readonly dateMs: number;
+  /** How long after `arrivedAtMs` the second tier keeps it. */
+  readonly keepMs: number;
+  /** For operators. */
+  readonly query: string;
+}
+
+/** Describes a record of the time series cache to a store. It is never fresh by the rules of HTTP: its reader decides. */
 export function describeStored(
   { uri, namespace }: SeriesIdentity,
-  { length, arrivedAtMs, fields }: Pick<StoredResponse, 'length' | 'arrivedAtMs' | 'fields'>,
+  { length, arrivedAtMs, dateMs, fields, keepMs, query }: StoredSeriesRecord,
 ): StoredResponse {
   return {
     uri,
     status: 200,
-    fields,
+    fields: [QUERY_FIELD, cutText(query, MAX_QUERY_BYTES), ...fields],
     length,
-    terms: TERMS,
+    terms: {
+      lifetimeMs: 0,
+      alwaysValidate: false,
+      mustRevalidate: false,
+      staleWhileRevalidateMs: keepMs,
+      staleIfErrorMs: 0,
+      negative: false,
+      withheld: [],
+    },
     ageAtArrivalMs: 0,
     arrivedAtMs,
-    dateMs: arrivedAtMs,
+    dateMs,
     etag: undefined,
     lastModified: undefined,
     tags: [],
     namespace,
     selectors: [],
   };
+}
+
+/** The header fields of a stored record. */
+export function storedFields({ fields }: StoredResponse): string[] {
+  return fields.slice(2);
 }

@@ -89,7 +89,7 @@ describe('stored data (whoever changes it raises the version, and names the comm
       await server?.stop();
     });
 
-    it('are read, and written: an object and a purge', async () => {
+    it('are read, and written: an object, a series, a purge and a purge by URL', async () => {
       if (!server || !client) throw new Error('there is no Redis');
       expect(REDIS_VERSION).to.equal(1);
       await client.hset(KEY, FIELD, RECORD);
@@ -121,6 +121,22 @@ describe('stored data (whoever changes it raises the version, and names the comm
       const [, last] = await client.xrange(STREAM, '-', '+');
       expect(last?.[1][0]).to.equal('purge');
       expect(JSON.parse(last?.[1][1] ?? '')).to.deep.include({ purge: PURGE });
+
+      const series = { ...ADDRESS, key: 'series:sample' };
+      const seriesKey = 'trickster:1:default:series:niYeSN0mB7moaHrAXskFIo';
+      const value = Buffer.concat([Buffer.from('0123456789abcdef'), RECORD]);
+      await client.hset(KEY, 'series:generation', '0123456789abcdef');
+      await client.set(seriesKey, value);
+      expect(await tier.read(series)).to.deep.equal(RECORD);
+      await client.del(seriesKey);
+      await tier.write(series, { bytes: RECORD, usefulMs: 60_000 });
+      expect(await client.getBuffer(seriesKey)).to.deep.equal(value);
+
+      const byUrl: Purge = { by: 'uri', value: ADDRESS.uri, isSoft: false, atMs: 1 };
+      await tier.purge(byUrl);
+      const [entry] = await client.xrange('trickster:1:default:url-purges', '-', '+');
+      expect(JSON.parse(entry?.[1][1] ?? '')).to.deep.include({ digest: KEY.slice(-22), purge: byUrl });
+      expect(await tier.read(series), 'deleting the hash is enough').to.equal(undefined);
       await tier.close();
     });
   });

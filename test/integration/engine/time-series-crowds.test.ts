@@ -5,6 +5,7 @@ import { expect } from 'chai';
 import { type Response, CachingPool } from '../../support/engine/caching-pool.js';
 import { serveModel } from '../../support/engine/model-databases.js';
 import { MODEL_GRAPHITE } from '../../support/engine/model-graphite.js';
+import { until } from '../../support/until.js';
 
 const THEN = 1_700_000_000;
 const CROWD = 60;
@@ -50,14 +51,30 @@ describe('many who ask a database the same', function () {
   const bodiesOf = (responses: readonly Response[]): number =>
     new Set(responses.map(({ body }) => body)).size;
 
-  it('cause one request, however long it takes', async () => {
-    reply = responseAfter(6_000);
+  it('cause one more request if the first one is late', async () => {
+    reply = responseAfter(3_000);
     const [series, labels] = await Promise.all([
       pool.askAll(CROWD, rangeTo(THEN)),
       pool.askAll(CROWD, '/api/v1/labels'),
     ]);
     expect([bodiesOf(series), bodiesOf(labels)]).to.deep.equal([1, 1]);
-    expect(asked).to.have.length(2);
+    expect(asked.length).to.be.within(2, 4);
+  });
+
+  it('do not wait for a request that hangs', async () => {
+    for (const path of [rangeTo(THEN), '/api/v1/labels']) {
+      const before = asked.length;
+      reply = () => undefined;
+      pool.ask(path).catch(() => undefined);
+      await until(() => asked.length > before);
+    }
+    reply = responseAfter(0);
+    const responses = await Promise.all(
+      [rangeTo(THEN), '/api/v1/labels'].map((path) => pool.askAll(CROWD, path)),
+    );
+    expect(responses.flat().every(({ status }) => status === 200)).to.equal(true);
+    expect(responses.map(bodiesOf)).to.deep.equal([1, 1]);
+    expect(asked.length).to.be.within(4, 6);
   });
 
   it('cause one request of each worker for points that are never stored', async () => {

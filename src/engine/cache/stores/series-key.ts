@@ -1,6 +1,9 @@
 /** Begins every key of the time series cache. No key of an HTTP response begins with it. */
 export const SERIES_KEY_PREFIX = 'series:';
 
+/** The first of the fields of a record of the time series cache: its query, for operators. It is never sent. */
+export const QUERY_FIELD = ':query';
+
 /**
  * Records of time series differ from HTTP responses in a tier: all of a database share one URL, and an older version of one is
  * incomplete, but not wrong.

@@ -4,7 +4,7 @@ import type { ResponseHead } from '../message/heads.js';
 import { BodyChunk } from './body-chunk.js';
 
 /** What is copied and sent at a time: it stays in the processor's cache. */
-const RUN_BYTES = 256 * 1024;
+export const RUN_BYTES = 256 * 1024;
 
 /** Buffers of responses that have been sent; one is enough for responses after each other. */
 let spare: Buffer | undefined;
@@ -12,7 +12,8 @@ let spare: Buffer | undefined;
 /** Sends chunks that lie anywhere as one body, without ever having all of it in one place. */
 export class ChunksSource implements ResponseSource {
   readonly #exchange: Exchange;
-  readonly #chunks: readonly Buffer[];
+  readonly #release: () => void;
+  #chunks: readonly Buffer[];
   readonly #chunk = new BodyChunk();
   #run: Buffer | undefined;
   #left: number;
@@ -20,7 +21,9 @@ export class ChunksSource implements ResponseSource {
   #index = 0;
   #offset = 0;
 
-  constructor(exchange: Exchange, chunks: readonly Buffer[], length: number) {
+  /** `release` is called, perhaps more than once, when the chunks are no longer needed. */
+  constructor(exchange: Exchange, chunks: readonly Buffer[], length: number, release: () => void) {
+    this.#release = release;
     this.#exchange = exchange;
     this.#chunks = chunks;
     this.#left = length;
@@ -29,7 +32,9 @@ export class ChunksSource implements ResponseSource {
   }
 
   begin(head: ResponseHead): void {
-    if (this.#exchange.respondHead(head, this.#next(), this) === WRITTEN) this.resume();
+    const outcome = this.#exchange.respondHead(head, this.#next(), this);
+    if (outcome === WRITTEN) this.resume();
+    else if (outcome !== PENDING) this.cancel();
   }
 
   resume(): void {
@@ -45,11 +50,13 @@ export class ChunksSource implements ResponseSource {
     // What was sent last may still be on its way.
     this.#run = undefined;
     this.#left = 0;
+    this.#chunks = [];
+    this.#release();
   }
 
   #end(): void {
     spare ??= this.#run;
-    this.#run = undefined;
+    this.cancel();
   }
 
   #next(): BodyChunk {

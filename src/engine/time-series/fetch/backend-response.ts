@@ -1,49 +1,45 @@
-import { gunzip, type ZlibOptions, zstdDecompress, type ZstdOptions } from 'node:zlib';
+import type { Transform } from 'node:stream';
+import { constants, createGunzip, createZstdDecompress } from 'node:zlib';
 
 import type { FieldList } from '../../exchange/message/fields.js';
 
-/** What a backend said, whole. */
+/** A complete response of a backend, without content coding. */
 export interface BackendResponse {
   readonly status: number;
   readonly fields: FieldList;
   readonly body: Buffer;
 }
 
-type Decoder = (
-  body: Buffer,
-  options: ZlibOptions & ZstdOptions,
-  done: (error: Error | null, decoded: Buffer) => void,
-) => void;
+const OPTIONS = { chunkSize: 64 * 1024 };
+/** A window of 8 MB (RFC 9659 §3). */
+const ZSTD_OPTIONS = { ...OPTIONS, params: { [constants.ZSTD_d_windowLogMax]: 23 } };
 
-const DECODERS: ReadonlyMap<string, Decoder> = new Map<string, Decoder>([
-  ['gzip', gunzip],
-  ['x-gzip', gunzip],
-  ['zstd', zstdDecompress],
+const DECODERS: ReadonlyMap<string, () => Transform> = new Map<string, () => Transform>([
+  ['gzip', () => createGunzip(OPTIONS)],
+  ['x-gzip', () => createGunzip(OPTIONS)],
+  ['zstd', () => createZstdDecompress(ZSTD_OPTIONS)],
 ]);
 
-/** Calls back with the response as it was before it was compressed; with undefined when it cannot be read. */
-export function decodeResponse(
-  response: BackendResponse,
-  mostBytes: number,
-  done: (decoded: BackendResponse | undefined) => void,
+/** Removes a content coding. Calls back with undefined if it is unknown, the data is invalid, or `mayGrow` refuses the next bytes. */
+export function decodeBody(
+  coding: string,
+  chunks: readonly Buffer[],
+  mayGrow: (bytes: number) => boolean,
+  done: (decoded: readonly Buffer[] | undefined) => void,
 ): void {
-  const coding = (response.fields.get('content-encoding') ?? 'identity').toLowerCase();
-  if (coding === 'identity') {
-    done(plain(response, response.body));
-    return;
-  }
-  const decode = DECODERS.get(coding);
-  if (!decode) {
+  const decoder = DECODERS.get(coding)?.();
+  if (!decoder) {
     done(undefined);
     return;
   }
-  decode(response.body, { maxOutputLength: mostBytes }, (error, decoded) => {
-    done(error ? undefined : plain(response, decoded));
+  const decoded: Buffer[] = [];
+  decoder.on('data', (chunk: Buffer) => {
+    if (mayGrow(chunk.length)) decoded.push(chunk);
+    else decoder.destroy(new Error('the decoded body is too large'));
   });
-}
-
-function plain({ status, fields }: BackendResponse, body: Buffer): BackendResponse {
-  const own = fields.toList();
-  for (const name of ['content-encoding', 'content-length', 'etag', 'vary']) own.remove(name);
-  return { status, fields: own, body };
+  decoder.on('error', () => undefined);
+  decoder.on('close', () => {
+    done(decoder.readableEnded && !decoder.errored ? decoded : undefined);
+  });
+  decoder.end(Buffer.concat(chunks));
 }

@@ -1,18 +1,20 @@
 import type { ResultStatus } from '../../cache/cache-result.js';
 import { applyPolicy } from '../../cache/semantics/received-fields.js';
 import type { BackendResponse } from './backend-response.js';
-import type { ClientQuery } from '../query/client-query.js';
+import { type ClientQuery, forwardUncached } from '../query/client-query.js';
 import { addWordsResult } from '../respond/range-result.js';
 import { sendBody } from '../respond/send-response.js';
 
 /** What the backend said to somebody else, or of a part, is for this client as well. */
 export function relayResponse(
-  { exchange, plan }: ClientQuery,
+  client: ClientQuery,
   { status, fields: said, body }: BackendResponse,
   result?: ResultStatus,
 ): void {
+  const { exchange, plan } = client;
   const fields = said.toList();
   applyPolicy(plan, fields);
   exchange.cacheResult = addWordsResult(plan, fields, status, result);
-  sendBody(exchange, { status, fields }, { bytes: body, coding: undefined });
+  if (!sendBody(client, { status, fields }, { bytes: body, coding: undefined }))
+    forwardUncached(client, 'memory-budget');
 }

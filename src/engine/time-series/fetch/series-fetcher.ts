@@ -1,35 +1,29 @@
 import type { CachePlan } from '../../cache/cache-plan.js';
-import { cacheKeyOf } from '../../cache/stores/cache-key.js';
-import {
-  FAILED,
-  type FlightTable,
-  type FlightClaim,
-  type FlightOutcome as FlightEnd,
-  OWN_CLAIM,
-  STORED,
-  NO_RESPONSE,
-} from '../../cache/flights/flight-table.js';
+import { FAILED, NO_RESPONSE, STORED } from '../../cache/flights/flight-table.js';
+import type { BackgroundFetcher } from '../../exchange/contracts/response-cache.js';
 import type { Exchange } from '../../exchange/exchange.js';
-import type { BackgroundFetcher, ResponseTap } from '../../exchange/contracts/response-cache.js';
-import { type BackendResponse, decodeResponse } from './backend-response.js';
-import type { SeriesIdentity } from '../query/client-query.js';
-import { crossOriginFields } from '../respond/cross-origin-fields.js';
+import { PlainRequestHead } from '../../exchange/message/heads.js';
 import type { RangeQuery } from '../provider.js';
+import type { SeriesIdentity } from '../query/client-query.js';
 import { subRequestHead } from '../query/query-request.js';
-import { type Recorded, RecordingTap } from './recording-tap.js';
-import { UncacheableResponse, type SeriesResponse } from '../series.js';
+import { crossOriginFields } from '../respond/cross-origin-fields.js';
+import { type SeriesResponse, UncacheableResponse } from '../series.js';
+import { commonSteps, lengthOf, overlapOf, type StepRange, timeOf } from '../step-grid.js';
+import { cropPart, type SeriesPart } from '../store/series-part.js';
+import type { StoredSeries } from '../store/stored-series.js';
+import type { BackendResponse } from './backend-response.js';
+import { CollapsedFetch, type FetchServices } from './collapsed-fetch.js';
+import { type Recorded, type RecordingOptions, RecordingTap } from './recording-tap.js';
 import {
   type FlightOutcome,
+  isOutage,
   type SeriesFlight,
   SeriesFlights,
-  THREAD_PATIENCE_MS,
+  windowOf,
 } from './series-flights.js';
-import { cropPart, type SeriesPart } from '../store/series-part.js';
-import { lengthOf, commonSteps, timeOf, type StepRange } from '../step-grid.js';
-import type { StoredSeries } from '../store/stored-series.js';
 
-/** Most bytes of a response that is kept here; a larger one only passes. */
-export const MOST_RESPONSE_BYTES = 64 * 1024 * 1024;
+/** A larger response passes without being stored. */
+const MAX_RESPONSE_BYTES = 64 * 1024 * 1024;
 
 /** So many steps are asked for without compression. */
 const FEW_STEPS = 100;
@@ -49,14 +43,14 @@ export interface RequestedRangeQuery {
 /** What other threads are told. */
 const CLAIM_ENDS = { part: STORED, unfit: FAILED, failed: NO_RESPONSE, lost: FAILED } as const;
 
-interface FetcherOptions {
+interface FetcherOptions extends FetchServices {
   readonly stored: StoredSeries;
   readonly background: BackgroundFetcher;
-  /** Who fetches, over all threads. */
-  readonly sharedTable: FlightTable;
 }
 
-/** Asks backends for steps, tells everybody who waits for them, and stores what is final. */
+type OutcomeCallback = (outcome: FlightOutcome) => void;
+
+/** Fetches steps from backends, for every request that waits for them, and stores those that are final. */
 export class SeriesFetcher {
   readonly flights = new SeriesFlights();
   readonly #options: FetcherOptions;
@@ -65,87 +59,98 @@ export class SeriesFetcher {
     this.#options = options;
   }
 
-  /** @param isAlone what another thread has fetched was not enough, or takes too long. */
+  /** @param isAlone does not wait for other workers, because what they have fetched was not enough. */
   fetch(
     asked: RequestedRangeQuery,
     range: StepRange,
-    { isAlone, done }: { readonly isAlone: boolean; readonly done: (outcome: FlightOutcome) => void },
+    { isAlone, done }: { readonly isAlone: boolean; readonly done: OutcomeCallback },
   ): void {
-    const flight = this.#begin(asked, range);
-    flight.waiting.push(done);
-    const claim = isAlone ? OWN_CLAIM : this.#claim(asked, flight);
-    if (claim) this.#ask(asked, flight, claim);
-  }
-
-  #ask(asked: RequestedRangeQuery, flight: SeriesFlight, claim: FlightClaim): void {
-    const { exchange, seriesQuery } = asked;
-    const query = seriesQuery.ask(flight);
-    const tap = this.#tap(asked, flight, claim);
-    const head = subRequestHead(exchange, query, lengthOf(flight) > FEW_STEPS);
-    this.#options.background.fetch(exchange, head, tap, query.body);
+    const start = this.#requestFor(asked, range);
+    const { fetch } = this.#add(asked, range, start);
+    const settle = fetch.begin(isAlone);
+    if (!settle) {
+      fetch.follow(asked.exchange, done);
+      return;
+    }
+    fetch.await(done);
+    start(asked.exchange, settle);
   }
 
   /**
-   * Has the exchange of the client itself ask for the whole window, so that the response passes while it is kept. Answers the
-   * flight instead when another thread asks for the same.
+   * Lets the client's own request fetch the whole window, so that the response streams while it is recorded. Returns the flight
+   * instead if another worker is fetching the same window.
    */
-  relay(asked: RequestedRangeQuery, onHead: NonNullable<RelayedHead>): SeriesFlight | undefined {
-    const flight = this.#begin(asked, asked.seriesQuery.steps);
-    const claim = this.#claim(asked, flight);
-    if (!claim) return flight;
-    asked.exchange.tap = this.#tap(asked, flight, claim, onHead);
+  relay(asked: RequestedRangeQuery, onHead: RecordingOptions['onHead']): SeriesFlight | undefined {
+    const { steps } = asked.seriesQuery;
+    const flight = this.#add(asked, steps, this.#requestFor(asked, steps));
+    const settle = flight.fetch.begin(false);
+    if (!settle) return flight;
+    asked.exchange.tap = this.#tap(asked, steps, settle, onHead);
     return undefined;
   }
 
-  #begin({ identity, seriesQuery, askedAtMs }: RequestedRangeQuery, range: StepRange): SeriesFlight {
-    return this.flights.begin(identity.key, range, seriesQuery, askedAtMs);
+  /** The request is built at once, because it may be sent again after its client has left. */
+  #requestFor(asked: RequestedRangeQuery, range: StepRange): (like: Exchange, done: OutcomeCallback) => void {
+    const query = asked.seriesQuery.ask(range);
+    const head = subRequestHead(asked.exchange, query, lengthOf(range) > FEW_STEPS);
+    return (like, done) => {
+      this.#options.background.fetch(
+        like,
+        PlainRequestHead.of(head),
+        this.#tap(asked, range, done),
+        query.body,
+      );
+    };
   }
 
-  #claim({ identity }: RequestedRangeQuery, flight: SeriesFlight): FlightClaim | undefined {
-    const key = cacheKeyOf(`${identity.key}:${String(flight.from)}-${String(flight.to)}${flight.window}`);
-    const endWaiting = (outcome: FlightEnd): void => {
-      clearTimeout(patience);
-      const isPending = outcome === NO_RESPONSE;
-      this.flights.end(identity.key, flight, isPending ? { type: 'failed', status: 504 } : { type: 'lost' });
-    };
-    const claim = this.#options.sharedTable.claim(key, endWaiting);
-    const patience = claim ? undefined : setTimeout(endWaiting, THREAD_PATIENCE_MS, FAILED);
-    return claim;
+  #add(
+    { identity: { key, store }, seriesQuery: query }: RequestedRangeQuery,
+    { from, to }: StepRange,
+    start: (like: Exchange, done: OutcomeCallback) => void,
+  ): SeriesFlight {
+    const window = windowOf(query);
+    const fetch = new CollapsedFetch<FlightOutcome>(this.#options, {
+      queryKey: key,
+      fetchKey: `${key}:${String(from)}-${String(to)}${window}`,
+      start,
+      isFailure: (outcome) => outcome.type === 'lost' || isOutage(outcome),
+      toWorkers: ({ type }) => CLAIM_ENDS[type],
+      fromWorker: (outcome) => (outcome === NO_RESPONSE ? { type: 'failed', status: 504 } : { type: 'lost' }),
+      onEnd: () => {
+        this.flights.remove(key, flight);
+      },
+    });
+    const common = overlapOf({ from, to }, query.whole ?? { from, to });
+    const flight = { from, to, common, window, since: store.moment, fetch };
+    this.flights.add(key, flight);
+    return flight;
   }
 
   #tap(
     asked: RequestedRangeQuery,
-    flight: SeriesFlight,
-    claim: FlightClaim,
-    onHead?: RelayedHead,
-  ): ResponseTap {
-    const since = asked.identity.store.moment;
+    range: StepRange,
+    done: OutcomeCallback,
+    onHead?: RecordingOptions['onHead'],
+  ): RecordingTap {
+    const { store, namespace } = asked.identity;
+    const since = store.moment;
     return new RecordingTap({
-      mostBytes: MOST_RESPONSE_BYTES,
-      ...(onHead && { onHead }),
+      maxBytes: MAX_RESPONSE_BYTES,
+      namespace,
+      onHead,
       done: (recorded) => {
-        this.#settle(recorded, { asked, flight, since }, (outcome) => {
-          claim.end(CLAIM_ENDS[outcome.type]);
-          this.flights.end(asked.identity.key, flight, outcome);
-        });
+        done(this.#outcomeOf(recorded, { asked, range, since }));
       },
     });
   }
 
-  #settle(recorded: Recorded, fetched: Fetched, done: (outcome: FlightOutcome) => void): void {
-    if (recorded.type === 'too-large') done({ type: 'unfit', reason: 'size', response: undefined });
-    else if (recorded.type !== 'response') done(recorded);
-    else {
-      decodeResponse(recorded.response, MOST_RESPONSE_BYTES, (response) => {
-        done(response ? this.#read(response, fetched) : { type: 'unfit', reason: 'encoding', response });
-      });
-    }
-  }
-
-  #read(response: BackendResponse, { asked, flight, since }: Fetched): FlightOutcome {
+  #outcomeOf(recorded: Recorded, { asked, range, since }: Fetched): FlightOutcome {
+    if (recorded.type === 'too-large') return { type: 'unfit', reason: recorded.reason, response: undefined };
+    if (recorded.type !== 'response') return recorded;
+    const { response } = recorded;
     const { seriesQuery, identity, askedAtMs, storable, plan } = asked;
     try {
-      const part = partOf(response, flight, seriesQuery, askedAtMs);
+      const part = partOf(response, range, seriesQuery, askedAtMs);
       const final = commonSteps(part, storable);
       if (final) {
         this.#options.stored.keep(identity, seriesQuery, { part: cropPart(part, final, seriesQuery), since });
@@ -153,22 +158,23 @@ export class SeriesFetcher {
       }
       return { type: 'part', part };
     } catch (error) {
-      if (!(error instanceof UncacheableResponse)) throw error;
-      return { type: 'unfit', reason: error.message, response };
+      return {
+        type: 'unfit',
+        reason: error instanceof UncacheableResponse ? error.message : 'not-understood',
+        response,
+      };
     }
   }
 }
 
-type RelayedHead = ConstructorParameters<typeof RecordingTap>[0]['onHead'];
-
 interface Fetched {
   readonly asked: RequestedRangeQuery;
-  readonly flight: SeriesFlight;
-  /** The store's moment when it was asked. */
+  readonly range: StepRange;
+  /** The store's moment when the request was sent. */
   readonly since: number;
 }
 
-/** @throws UnfitAnswer */
+/** @throws UncacheableResponse */
 function partOf(
   { status, fields, body }: BackendResponse,
   { from, to }: StepRange,

@@ -1,79 +1,69 @@
-import type { BackendResponse } from './backend-response.js';
 import type { RangeQuery } from '../provider.js';
+import type { SeriesIdentity } from '../query/client-query.js';
+import { commonSteps, type StepRange } from '../step-grid.js';
 import type { SeriesPart } from '../store/series-part.js';
-import { commonSteps, overlapOf, type StepRange } from '../step-grid.js';
+import type { BackendResponse } from './backend-response.js';
+import type { CollapsedFetch } from './collapsed-fetch.js';
 
-/** What came of a request for some steps. */
+/** The result of a request for some steps. */
 export type FlightOutcome =
   | { readonly type: 'part'; readonly part: SeriesPart }
-  /** An answer that is not for the store; undefined when it was too large to be kept. */
+  /** A response that cannot be stored; undefined if it could not be kept either. */
   | { readonly type: 'unfit'; readonly reason: string; readonly response: BackendResponse | undefined }
-  /** The backend gave none. */
+  /** The backend did not respond. */
   | { readonly type: 'failed'; readonly status: number }
-  /** Nobody knows: whoever waited has to look again. */
+  /** Unknown: the waiting requests look into the store again. */
   | { readonly type: 'lost' };
+
+export function isOutage(outcome: FlightOutcome): boolean {
+  return outcome.type === 'failed' || (outcome.type === 'unfit' && (outcome.response?.status ?? 0) >= 500);
+}
 
 /** A request to the backend that others may wait for. */
 export interface SeriesFlight extends StepRange {
-  /** The steps that are the same for whoever asks. */
+  /** The steps that are the same for every window. */
   readonly common: StepRange;
-  /** Who asks for this gets the others from it as well. */
+  /** A query with the same one gets the other steps too. */
   readonly window: string;
-  readonly startedAtMs: number;
-  readonly waiting: ((outcome: FlightOutcome) => void)[];
+  /** The store's moment when it began. */
+  readonly since: number;
+  readonly fetch: CollapsedFetch<FlightOutcome>;
 }
 
-/** Who asks later than this does not wait for a request that may hang, but makes another one. */
-export const PATIENCE_MS = 5000;
-
-/** Nor does anybody wait longer for another thread: its client may read slowly, and nobody here can see that. */
-export const THREAD_PATIENCE_MS = 15_000;
-
-/** The requests of this thread that are on their way, by whose series they are for. */
+/** This thread's requests in flight, by the key of their series. */
 export class SeriesFlights {
   readonly #flights = new Map<string, readonly SeriesFlight[]>();
 
-  /** Those that are young enough to wait for. */
-  find(key: string, nowMs: number): readonly SeriesFlight[] {
-    return this.#flights.get(key)?.filter(({ startedAtMs }) => nowMs - startedAtMs < PATIENCE_MS) ?? NONE;
+  /** A flight from before a purge may bring what was purged, so later requests do not wait for it. */
+  find({ key, store, uri }: SeriesIdentity): readonly SeriesFlight[] {
+    return this.#flights.get(key)?.filter(({ since }) => !store.hasPurged(uri, since)) ?? NONE;
   }
 
-  begin(key: string, { from, to }: StepRange, query: RangeQuery, startedAtMs: number): SeriesFlight {
-    const flight = {
-      from,
-      to,
-      common: overlapOf({ from, to }, query.whole ?? { from, to }),
-      window: windowOf(query),
-      startedAtMs,
-      waiting: [],
-    };
-    this.#flights.set(key, [...(this.#flights.get(key) ?? []), flight]);
-    return flight;
+  add(key: string, flight: SeriesFlight): void {
+    this.#flights.set(key, [...(this.#flights.get(key) ?? NONE), flight]);
   }
 
-  end(key: string, flight: SeriesFlight, outcome: FlightOutcome): void {
-    const all = this.#flights.get(key) ?? NONE;
-    if (!all.includes(flight)) return;
-    const others = all.filter((each) => each !== flight);
+  remove(key: string, flight: SeriesFlight): void {
+    const others = (this.#flights.get(key) ?? NONE).filter((each) => each !== flight);
     if (others.length > 0) this.#flights.set(key, others);
     else this.#flights.delete(key);
-    for (const notify of flight.waiting) notify(outcome);
   }
 }
 
-/** What a flight brings to a query, of some steps that it lacks. */
+/** Which of the wanted steps a flight brings to a query. */
 export function broughtBy(
   { from, to, common, window }: SeriesFlight,
   query: RangeQuery,
   wanted: StepRange,
 ): StepRange | undefined {
-  if (window === windowOf(query)) return commonSteps({ from, to }, wanted);
+  const overlap = commonSteps({ from, to }, wanted);
+  if (!overlap || window === windowOf(query)) return overlap;
   const shared = commonSteps(common, query.whole ?? common);
   return shared && commonSteps(shared, wanted);
 }
 
-/** Two who want the same steps want other parts of the buckets that their windows cut. */
-function windowOf(query: RangeQuery): string {
+/** Two queries for the same steps may want different parts of the buckets at their ends. */
+export function windowOf(query: RangeQuery): string {
   if (!query.whole) return '';
   const { path, body } = query.ask(query.steps);
   return `${path}\n${body?.toString('latin1') ?? ''}`;

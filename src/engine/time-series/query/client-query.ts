@@ -58,6 +58,12 @@ export function pass(client: ClientQuery, reason: string): CacheVerdict {
   return passAsAsked(client, reason);
 }
 
+/** The same for a request that has been waiting. */
+export function forwardUncached(client: ClientQuery, reason: string): void {
+  pass(client, reason);
+  client.exchange.forward();
+}
+
 /** Likewise, because the client or the policy wants it. */
 export function passAsAsked({ exchange, plan }: ClientQuery, reason: string): CacheVerdict {
   exchange.tap = new BypassTap(plan, `bypass; detail=${reason}`);

@@ -1,17 +1,20 @@
-import type { Exchange } from '../../exchange/exchange.js';
+import { FAILED, OWN_TABLE } from '../../cache/flights/flight-table.js';
 import type { BackgroundFetcher } from '../../exchange/contracts/response-cache.js';
+import { PlainRequestHead } from '../../exchange/message/heads.js';
+import { CollapsedFetch, type FetchServices } from '../fetch/collapsed-fetch.js';
+import { isFailure, type Recorded, RecordingTap } from '../fetch/recording-tap.js';
 import type { PreliminaryQuery } from '../provider.js';
+import type { ClientQuery } from './client-query.js';
 import { subRequestHead } from './query-request.js';
-import { RecordingTap } from '../fetch/recording-tap.js';
 
-/** How long a response holds. */
-const HOLDS_MS = 600_000;
-/** Longest answer that is read, and how many are remembered. */
-const MOST_BYTES = 1024 * 1024;
-const MOST_RESPONSES = 1000;
+const LIFETIME_MS = 600_000;
+/** Of one response, and of all that a thread remembers. */
+const MAX_BYTES = 1024 * 1024;
+const MAX_TOTAL_BYTES = 8 * MAX_BYTES;
+const MAX_RESPONSES = 1000;
 
-interface PreliminaryResult extends Pick<PreliminaryQuery, 'query'> {
-  /** Of the query, and of who asks. */
+interface RequestedPreliminary extends Pick<PreliminaryQuery, 'query'> {
+  /** Of the query and of the caller. */
   readonly identity: string;
 }
 
@@ -20,32 +23,32 @@ interface Remembered {
   readonly endMs: number;
 }
 
-/** Responses to the small queries without whose responses a request cannot be read. */
+/** The responses to the small queries that a provider needs before it can read a request. Each worker has its own. */
 export class PreliminaryResponses {
   readonly #background: BackgroundFetcher;
-  readonly #now: () => number;
+  readonly #services: FetchServices;
   readonly #remembered = new Map<string, Remembered>();
-  /** Who waits for a response that is on its way. */
-  readonly #waiting = new Map<string, (() => void)[]>();
+  readonly #fetches = new Map<string, CollapsedFetch<Recorded>>();
+  #bytes = 0;
 
-  constructor(background: BackgroundFetcher, now: () => number) {
+  constructor(background: BackgroundFetcher, services: FetchServices) {
     this.#background = background;
-    this.#now = now;
+    this.#services = { ...services, sharedTable: OWN_TABLE };
   }
 
-  /** All responses, if they are remembered. */
-  find(queries: readonly PreliminaryResult[]): readonly Buffer[] | undefined {
+  /** All responses, if all are remembered. */
+  find(queries: readonly RequestedPreliminary[]): readonly Buffer[] | undefined {
     const found = queries.flatMap(({ identity }) => {
       const remembered = this.#remembered.get(identity);
-      return remembered && remembered.endMs > this.#now() ? [remembered.response] : [];
+      return remembered && remembered.endMs > this.#services.now() ? [remembered.response] : [];
     });
     return found.length === queries.length ? found : undefined;
   }
 
-  /** Asks in the name of a client. @param done gets nothing when one of them has no response. */
+  /** Sends the queries on behalf of a client. `done` gets undefined if one of them has no response. */
   ask(
-    exchange: Exchange,
-    queries: readonly PreliminaryResult[],
+    client: ClientQuery,
+    queries: readonly RequestedPreliminary[],
     done: (responses: readonly Buffer[] | undefined) => void,
   ): void {
     let open = queries.length;
@@ -53,32 +56,55 @@ export class PreliminaryResponses {
       open -= 1;
       if (open === 0) done(this.find(queries));
     };
-    for (const seriesQuery of queries) {
-      const waiting = this.#waiting.get(seriesQuery.identity);
-      if (waiting) waiting.push(settle);
-      else this.#fetch(exchange, seriesQuery, settle);
+    for (const query of queries) {
+      const known = this.#fetches.get(query.identity);
+      if (known) known.follow(client.exchange, settle);
+      else this.#fetch(client, query, settle);
     }
   }
 
-  #fetch(exchange: Exchange, { query, identity }: PreliminaryResult, settle: () => void): void {
-    const waiting = [settle];
-    this.#waiting.set(identity, waiting);
-    const tap = new RecordingTap({
-      mostBytes: MOST_BYTES,
-      done: (recorded) => {
+  #fetch(
+    { exchange, plan }: ClientQuery,
+    { query, identity }: RequestedPreliminary,
+    settle: () => void,
+  ): void {
+    const head = subRequestHead(exchange, query, false);
+    const start = (like: typeof exchange, done: (outcome: Recorded) => void): void => {
+      const remember = (recorded: Recorded): void => {
         if (recorded.type === 'response' && recorded.response.status === 200)
           this.#remember(identity, recorded.response.body);
-        this.#waiting.delete(identity);
-        for (const notify of waiting) notify();
-      },
+        done(recorded);
+      };
+      const tap = new RecordingTap({ maxBytes: MAX_BYTES, namespace: plan.namespace, done: remember });
+      this.#background.fetch(like, PlainRequestHead.of(head), tap, query.body);
+    };
+    const fetch = new CollapsedFetch<Recorded>(this.#services, {
+      queryKey: identity,
+      fetchKey: identity,
+      start,
+      isFailure,
+      toWorkers: () => FAILED,
+      fromWorker: () => ({ type: 'lost' }),
+      onEnd: () => this.#fetches.delete(identity),
     });
-    this.#background.fetch(exchange, subRequestHead(exchange, query, false), tap, query.body);
+    this.#fetches.set(identity, fetch);
+    fetch.await(settle);
+    const done = fetch.begin(true);
+    if (done) start(exchange, done);
   }
 
   #remember(key: string, response: Buffer): void {
+    this.#forget(key);
+    this.#remembered.set(key, { response, endMs: this.#services.now() + LIFETIME_MS });
+    this.#bytes += response.length;
+    for (const oldest of this.#remembered.keys()) {
+      if (this.#remembered.size <= MAX_RESPONSES && this.#bytes <= MAX_TOTAL_BYTES) break;
+      this.#forget(oldest);
+    }
+  }
+
+  #forget(key: string): void {
+    this.#bytes -= this.#remembered.get(key)?.response.length ?? 0;
     this.#remembered.delete(key);
-    this.#remembered.set(key, { response, endMs: this.#now() + HOLDS_MS });
-    const [oldest] = this.#remembered.keys();
-    if (this.#remembered.size > MOST_RESPONSES && oldest !== undefined) this.#remembered.delete(oldest);
   }
 }

@@ -1,220 +1,195 @@
 import type { ResultStatus } from '../../cache/cache-result.js';
+import { ALONE, FAILED, type FlightOutcome, NO_RESPONSE, STORED } from '../../cache/flights/flight-table.js';
 import { addResult } from '../../cache/semantics/received-fields.js';
-import { cacheKeyOf } from '../../cache/stores/cache-key.js';
-import type { StoredObject } from '../../cache/stores/cache-store.js';
+import { type CacheKey, cacheKeyOf } from '../../cache/stores/cache-key.js';
 import {
-  ALONE,
-  FAILED,
-  type FlightTable,
-  type FlightClaim,
-  type FlightOutcome,
-  STORED,
-  NO_RESPONSE,
-} from '../../cache/flights/flight-table.js';
+  type BackgroundFetcher,
+  type CacheVerdict,
+  FETCH,
+  TAKEN,
+} from '../../exchange/contracts/response-cache.js';
 import { FieldList, type Fields } from '../../exchange/message/fields.js';
-import { type CacheVerdict, FETCH, TAKEN } from '../../exchange/contracts/response-cache.js';
-import { acceptedCodings } from '../query/accepted-codings.js';
-import { type BackendResponse, decodeResponse } from '../fetch/backend-response.js';
-import { type ClientQuery, identityOf, type SeriesIdentity } from '../query/client-query.js';
-import { crossOriginFields } from './cross-origin-fields.js';
-import { describeStored } from '../describe-stored.js';
+import { PlainRequestHead } from '../../exchange/message/heads.js';
+import { describeStored, storedFields } from '../describe-stored.js';
+import type { BackendResponse } from '../fetch/backend-response.js';
+import { CollapsedFetch, type FetchServices } from '../fetch/collapsed-fetch.js';
+import { isFailure, type Recorded, RecordingTap, type RecordingOptions } from '../fetch/recording-tap.js';
 import { relayResponse } from '../fetch/relay-response.js';
 import type { ObjectQuery } from '../provider.js';
-import { askPlainly } from '../query/query-request.js';
-import { type Recorded, RecordingTap } from '../fetch/recording-tap.js';
-import { sendChunks } from './send-response.js';
-import { PATIENCE_MS, THREAD_PATIENCE_MS } from '../fetch/series-flights.js';
+import { acceptedCodings } from '../query/accepted-codings.js';
+import { type ClientQuery, forwardUncached, identityOf, type SeriesIdentity } from '../query/client-query.js';
+import { askPlainly, subRequestHead } from '../query/query-request.js';
+import { blockKey } from '../store/block-store.js';
+import { recall } from '../store/recall.js';
 import { DEFAULT_VOLATILE_MS } from '../store/volatile-window.js';
+import { crossOriginFields } from './cross-origin-fields.js';
+import { sendChunks } from './send-response.js';
 
-/** A query that somebody has now. */
-interface TrackedReference extends ClientQuery {
+interface RequestedObject extends ClientQuery {
   readonly seriesQuery: ObjectQuery;
   readonly identity: SeriesIdentity;
+  readonly key: CacheKey;
+  /** Of the client's request. */
+  readonly body: Buffer | undefined;
 }
 
-type ObjectOutcome =
-  | { readonly type: 'response'; readonly response: BackendResponse }
-  /** The backend gave none. */
-  | { readonly type: 'failed'; readonly status: number }
-  /** Too large to be given to all: each asks for itself. */
-  | { readonly type: 'too-large' }
-  /** Nobody knows: one of those who waited asks again. */
-  | { readonly type: 'lost' };
-
-interface ObjectFlight {
-  readonly startedAtMs: number;
-  readonly waiting: ((outcome: ObjectOutcome) => void)[];
+interface ObjectResponderOptions extends FetchServices {
+  readonly background: BackgroundFetcher;
 }
 
-interface ObjectResponderOptions {
-  readonly sharedTable: FlightTable;
-  readonly now: () => number;
-}
-
-/** Responses that are stored as a whole for a short time, for each who may see them. */
+/** Responds to queries whose responses are stored whole, for a short time. */
 export class ObjectResponder {
-  readonly #sharedTable: FlightTable;
-  readonly #now: () => number;
-  readonly #flights = new Map<string, ObjectFlight>();
+  readonly #options: ObjectResponderOptions;
+  readonly #fetches = new Map<string, CollapsedFetch<Recorded>>();
 
-  constructor({ sharedTable, now }: ObjectResponderOptions) {
-    this.#sharedTable = sharedTable;
-    this.#now = now;
+  constructor(options: ObjectResponderOptions) {
+    this.#options = options;
   }
 
-  sendResponse(client: ClientQuery, query: ObjectQuery): CacheVerdict {
-    const asked = { ...client, seriesQuery: query, identity: identityOf(client, query.key) };
-    if (!client.isReload && this.#respondStored(asked)) return TAKEN;
-    const flight = this.#flights.get(asked.identity.key);
-    if (!flight || this.#now() - flight.startedAtMs > PATIENCE_MS) return this.#ask(asked);
-    this.#await(asked, flight);
+  sendResponse(client: ClientQuery, query: ObjectQuery, body: Buffer | undefined): CacheVerdict {
+    const identity = identityOf(client, query.key);
+    const asked = { ...client, seriesQuery: query, identity, key: blockKey(identity.key, 'object'), body };
+    if (client.isReload) return this.#fetch(asked, false);
+    if (this.#respondStored(asked)) return TAKEN;
+    const { below } = client.store;
+    if (!below || this.#fetches.has(identity.key)) return this.#fetch(asked, false);
+    void recall(identity, asked.key).then((isFound) => {
+      this.#resume(asked, false, isFound ? below.name : undefined);
+    });
     return TAKEN;
   }
 
-  #respondStored(asked: TrackedReference): boolean {
-    const { store, key } = asked.identity;
-    const [stored] = store.lookup(cacheKeyOf(key));
-    const leftMs = stored ? this.#leftMs(asked, stored) : 0;
-    const leased = stored && leftMs > 0 ? store.lease(stored) : undefined;
-    if (!stored || !leased) return false;
-    const { length, fields, arrivedAtMs } = stored.response;
+  /** After waiting for the second tier or for another worker. */
+  #resume(asked: RequestedObject, isAlone: boolean, tier?: string): void {
+    if (asked.exchange.closed || this.#respondStored(asked, tier)) return;
+    if (this.#fetch(asked, isAlone) === FETCH) asked.exchange.forward();
+  }
+
+  #respondStored(asked: RequestedObject, tier?: string): boolean {
+    const { store, key } = asked;
+    const [stored] = store.lookup(key);
+    if (!stored) return false;
+    const { length, arrivedAtMs } = stored.response;
+    const ageMs = this.#options.now() - arrivedAtMs;
+    const leftMs = lifetimeOf(asked, arrivedAtMs) - ageMs;
+    const leased = leftMs > 0 ? store.lease(stored) : undefined;
+    if (!leased) return false;
     const body = Buffer.from(leased.subarray(0, length));
     store.release(stored, leased);
-    const head = new FieldList([...fields]);
-    const ageSeconds = Math.max(0, Math.floor((this.#now() - arrivedAtMs) / 1000));
-    head.set('age', String(ageSeconds));
-    describe(asked, head, 'hit', `hit; ttl=${String(Math.floor(leftMs / 1000))}`);
+    const head = new FieldList(storedFields(stored.response));
+    head.set('age', String(Math.max(0, Math.floor(ageMs / 1000))));
+    const detail = tier === undefined ? '' : `; detail=${tier}`;
+    describe(asked, head, 'hit', `hit${detail}; ttl=${String(Math.floor(leftMs / 1000))}`);
     const [accepted] = acceptedCodings(asked.exchange.request.fields.get('accept-encoding'));
-    sendChunks(asked.exchange, head, [body], { accepted });
-    return true;
+    return sendChunks(asked, head, [body], { accepted });
   }
 
-  /** How long it still holds: for good when it was asked after its data had become final. */
-  #leftMs(
-    { seriesQuery: query, identity, plan }: TrackedReference,
-    { response: { arrivedAtMs } }: StoredObject,
-  ): number {
-    const { volatileMs = DEFAULT_VOLATILE_MS, maxTtlMs = Infinity, defaultTtlMs } = plan.policy;
-    const finalAtMs = (query.settledAtMs ?? Infinity) + volatileMs;
-    const ttlMs = arrivedAtMs >= finalAtMs ? identity.ttlMs : (defaultTtlMs ?? query.ttlMs);
-    return arrivedAtMs + Math.min(ttlMs, maxTtlMs) - this.#now();
-  }
-
-  #await(asked: TrackedReference, { waiting }: ObjectFlight): void {
-    const { exchange } = asked;
-    waiting.push((outcome) => {
-      if (exchange.closed) return;
-      if (outcome.type === 'response') relayResponse(asked, outcome.response, 'proxy-hit');
-      else if (outcome.type === 'failed')
-        exchange.refuse(outcome.status, 'the backend did not respond to the collapsed request');
-      else if (!this.#respondStored(asked)) this.#askAgain(asked, outcome.type === 'too-large');
-    });
-  }
-
-  #askAgain(asked: TrackedReference, isAlone: boolean): void {
-    const { key } = asked.identity;
-    const known = isAlone ? undefined : this.#flights.get(key);
-    if (known) {
-      this.#await(asked, known);
-      return;
-    }
-    const flight = isAlone ? undefined : this.#begin(key);
-    this.#record(asked, flight, undefined);
-    asked.exchange.forward();
-  }
-
-  #begin(key: string): ObjectFlight {
-    const flight = { startedAtMs: this.#now(), waiting: [] };
-    this.#flights.set(key, flight);
-    return flight;
-  }
-
-  #ask(asked: TrackedReference): CacheVerdict {
-    const { key } = asked.identity;
-    const flight = this.#begin(key);
-    const endWaiting = (outcome: FlightOutcome): void => {
-      clearTimeout(patience);
-      this.#end(key, flight, reportedBy(outcome));
-    };
-    const claim = this.#sharedTable.claim(cacheKeyOf(key), endWaiting);
-    const patience = claim ? undefined : setTimeout(endWaiting, THREAD_PATIENCE_MS, FAILED);
-    if (!claim) {
-      this.#await(asked, flight);
+  /** Waits for a fetch in progress. Otherwise the client's own request is sent, and its response is recorded as it passes. */
+  #fetch(asked: RequestedObject, isAlone: boolean): CacheVerdict {
+    const { exchange, identity, plan } = asked;
+    const known = this.#fetches.get(identity.key);
+    const fetch = known ?? this.#create(asked);
+    const done = known ? undefined : fetch.begin(isAlone);
+    if (!done) {
+      fetch.follow(exchange, (outcome) => {
+        this.#receive(asked, outcome);
+      });
       return TAKEN;
     }
-    this.#record(asked, flight, claim);
+    askPlainly(exchange.request);
+    exchange.tap = this.#tap(asked, done, (_exchange, { status, fields }) => {
+      plan.responseOperations?.apply(fields);
+      const result = status === 200 ? 'kmiss' : 'proxy-error';
+      describe(asked, fields, result, `fwd=uri-miss; fwd-status=${String(status)}`);
+    });
     return FETCH;
   }
 
-  /** The client's own exchange asks; what comes is stored, and for all who wait. */
-  #record(asked: TrackedReference, flight: ObjectFlight | undefined, claim: FlightClaim | undefined): void {
-    const { exchange, identity, plan } = asked;
-    const since = identity.store.moment;
-    askPlainly(exchange.request);
-    exchange.tap = new RecordingTap({
-      mostBytes: identity.store.maxObjectBytes,
-      onHead: (_exchange, { status, fields }) => {
-        plan.responseOperations?.apply(fields);
-        const result = status === 200 ? 'kmiss' : 'proxy-error';
-        describe(asked, fields, result, `fwd=uri-miss; fwd-status=${String(status)}`);
+  #create(asked: RequestedObject): CollapsedFetch<Recorded> {
+    const { exchange, body, identity } = asked;
+    const head = subRequestHead(exchange, { path: exchange.request.path, body }, true);
+    const fetch = new CollapsedFetch<Recorded>(this.#options, {
+      queryKey: identity.key,
+      fetchKey: identity.key,
+      start: (like, done) => {
+        this.#options.background.fetch(like, PlainRequestHead.of(head), this.#tap(asked, done), body);
       },
+      isFailure,
+      toWorkers: ({ type }) => CLAIM_ENDS[type],
+      fromWorker,
+      onEnd: () => this.#fetches.delete(identity.key),
+    });
+    this.#fetches.set(identity.key, fetch);
+    return fetch;
+  }
+
+  #receive(asked: RequestedObject, outcome: Recorded): void {
+    const { exchange } = asked;
+    if (exchange.closed) return;
+    if (outcome.type === 'response') relayResponse(asked, outcome.response, 'proxy-hit');
+    else if (outcome.type === 'failed')
+      exchange.refuse(outcome.status, 'the backend did not respond to a collapsed request');
+    else if (outcome.type === 'too-large') forwardUncached(asked, outcome.reason);
+    else this.#resume(asked, true);
+  }
+
+  #tap(
+    asked: RequestedObject,
+    done: (outcome: Recorded) => void,
+    onHead?: RecordingOptions['onHead'],
+  ): RecordingTap {
+    const { store, plan, seriesQuery } = asked;
+    const since = store.moment;
+    return new RecordingTap({
+      maxBytes: store.maxObjectBytes,
+      namespace: plan.namespace,
+      onHead,
       done: (recorded) => {
-        this.#settle(asked, recorded, since, (outcome) => {
-          claim?.end(CLAIM_ENDS[outcome.type]);
-          if (flight) this.#end(identity.key, flight, outcome);
-        });
+        const response = recorded.type === 'response' ? recorded.response : undefined;
+        if (response?.status === 200 && seriesQuery.isWhole(response.body))
+          this.#keep(asked, response, since);
+        done(recorded);
       },
     });
   }
 
-  #settle(
-    asked: TrackedReference,
-    recorded: Recorded,
-    since: number,
-    done: (outcome: ObjectOutcome) => void,
-  ): void {
-    if (recorded.type !== 'response') {
-      done(recorded);
-      return;
-    }
-    decodeResponse(recorded.response, MOST_DECODED_BYTES, (response) => {
-      if (response?.status === 200 && asked.seriesQuery.isWhole(response.body))
-        this.#keep(asked, response, since);
-      done(response ? { type: 'response', response } : { type: 'too-large' });
-    });
-  }
-
-  #keep({ identity, plan }: TrackedReference, { fields, body }: BackendResponse, since: number): void {
-    const writer = identity.store.begin(cacheKeyOf(identity.key), { length: body.length, since });
+  #keep(asked: RequestedObject, { fields, body }: BackendResponse, since: number): void {
+    const { store, key, identity, plan, seriesQuery } = asked;
+    const writer = store.begin(key, { length: body.length, since });
     if (!writer?.write(body)) return;
-    const said = [
-      'content-type',
-      fields.get('content-type') ?? 'application/json',
-      ...crossOriginFields(fields),
-    ];
-    writer.commit(describeStored(identity, { length: body.length, arrivedAtMs: this.#now(), fields: said }));
-    plan.record.noteStored();
-  }
-
-  #end(key: string, flight: ObjectFlight, outcome: ObjectOutcome): void {
-    if (this.#flights.get(key) === flight) this.#flights.delete(key);
-    for (const notify of flight.waiting.splice(0)) notify(outcome);
+    const nowMs = this.#options.now();
+    const description = describeStored(identity, {
+      length: body.length,
+      arrivedAtMs: nowMs,
+      dateMs: nowMs,
+      keepMs: lifetimeOf(asked, nowMs),
+      query: seriesQuery.text,
+      fields: [
+        'content-type',
+        fields.get('content-type') ?? 'application/json',
+        ...crossOriginFields(fields),
+      ],
+    });
+    if (writer.commit(description)) plan.record.noteStored();
   }
 }
 
-/** What another thread says. */
-function reportedBy(outcome: FlightOutcome): ObjectOutcome {
-  if (outcome === NO_RESPONSE) return { type: 'failed', status: 504 };
-  return { type: outcome === ALONE ? 'too-large' : 'lost' };
+/** A response that was fetched after its data had become final lasts as long as stored points. */
+function lifetimeOf({ seriesQuery: query, identity, plan }: RequestedObject, arrivedAtMs: number): number {
+  const { volatileMs = DEFAULT_VOLATILE_MS, maxTtlMs = Infinity, defaultTtlMs } = plan.policy;
+  const finalAtMs = (query.settledAtMs ?? Infinity) + volatileMs;
+  return Math.min(arrivedAtMs >= finalAtMs ? identity.ttlMs : (defaultTtlMs ?? query.ttlMs), maxTtlMs);
 }
 
-/** What other threads are told. */
 const CLAIM_ENDS = { response: STORED, failed: NO_RESPONSE, 'too-large': ALONE, lost: FAILED } as const;
 
-const MOST_DECODED_BYTES = 64 * 1024 * 1024;
+function fromWorker(outcome: FlightOutcome): Recorded {
+  if (outcome === NO_RESPONSE) return { type: 'failed', status: 504 };
+  return outcome === ALONE ? { type: 'too-large', reason: 'size' } : { type: 'lost' };
+}
 
 function describe(
-  { exchange, plan, identity }: TrackedReference,
+  { exchange, plan, identity }: RequestedObject,
   fields: Fields,
   status: ResultStatus,
   cacheStatus: string,

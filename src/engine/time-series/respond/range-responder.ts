@@ -1,5 +1,4 @@
 import { type Counters, STEPS_FETCHED, STEPS_STORED } from '../../../telemetry/engine-counters.js';
-import type { FlightTable } from '../../cache/flights/flight-table.js';
 import { applyPolicy } from '../../cache/semantics/received-fields.js';
 import { FieldList } from '../../exchange/message/fields.js';
 import type { ResponseHead } from '../../exchange/message/heads.js';
@@ -11,7 +10,10 @@ import {
 } from '../../exchange/contracts/response-cache.js';
 import { acceptedCodings, type Coding } from '../query/accepted-codings.js';
 import { BlockStore } from '../store/block-store.js';
-import { type ClientQuery, identityOf, pass } from '../query/client-query.js';
+import { type ClientQuery, forwardUncached, identityOf, pass } from '../query/client-query.js';
+import type { FetchServices } from '../fetch/collapsed-fetch.js';
+import { recallMissing } from './recall-missing.js';
+import type { SeriesFrame } from '../series.js';
 import { relayResponse } from '../fetch/relay-response.js';
 import type { KnownQuery } from '../query/known-queries.js';
 import { mergeSeries } from '../store/merge-series.js';
@@ -39,14 +41,14 @@ interface RequestedRange extends ClientQuery, RequestedRangeQuery {
   /** What the client takes. */
   readonly accepted: Coding | undefined;
   readonly servePartial: boolean;
+  /** The second tier that some steps came from. */
+  readonly tier?: string | undefined;
 }
 
 type RepeatedRange = Pick<RequestedRange, 'known' | 'seriesQuery' | 'identity' | 'accepted' | 'askedAtMs'>;
 
-interface RangeResponderOptions {
+interface RangeResponderOptions extends FetchServices {
   readonly background: BackgroundFetcher;
-  readonly sharedTable: FlightTable;
-  readonly now: () => number;
   readonly counters: Counters;
 }
 
@@ -60,11 +62,12 @@ export class RangeResponder {
   readonly #now: () => number;
   readonly #counters: Counters;
 
-  constructor({ background, sharedTable, now, counters }: RangeResponderOptions) {
+  constructor(options: RangeResponderOptions) {
+    const { now, counters } = options;
     this.#counters = counters;
     const stored = new StoredSeries(new BlockStore(now));
     this.#now = now;
-    this.#services = { stored, fetcher: new SeriesFetcher({ stored, background, sharedTable }) };
+    this.#services = { stored, fetcher: new SeriesFetcher({ ...options, stored }) };
   }
 
   sendResponse(client: ClientQuery, known: KnownQuery, query: RangeQuery): CacheVerdict {
@@ -89,11 +92,24 @@ export class RangeResponder {
       storable: storableSteps(query, policy, { askedAtMs, settledMs }),
       servePartial: policy.servePartial === true && query.warn !== undefined,
     };
-    return this.#ask(asked, isAgain ? this.#services.stored.stampOf(identity, query.steps) : undefined);
+    return client.store.below && !client.isReload ? this.#recallFirst(asked) : this.#ask(asked);
   }
 
-  #ask(asked: RequestedRange, stamp: Stamp | undefined): CacheVerdict {
-    const { exchange, identity, askedAtMs } = asked;
+  #recallFirst(asked: RequestedRange): CacheVerdict {
+    const recalling = recallMissing(this.#services, asked);
+    if (!recalling) return this.#ask(asked);
+    const { exchange, store } = asked;
+    void recalling.then((isFound) => {
+      const tier = isFound ? store.below?.name : undefined;
+      if (!exchange.closed && this.#ask({ ...asked, tier }) === FETCH) exchange.forward();
+    });
+    return TAKEN;
+  }
+
+  #ask(asked: RequestedRange): CacheVerdict {
+    const { exchange, identity, askedAtMs, known, seriesQuery } = asked;
+    const isAgain = known.times > 1 && !asked.isReload;
+    const stamp = isAgain ? this.#services.stored.stampOf(identity, seriesQuery.steps) : undefined;
     const respond = (outcome: RangeOutcome): boolean => {
       if (outcome.type === 'response') this.#unfit.remove(identity.key);
       if (outcome.type === 'whole' && outcome.isLasting)
@@ -145,39 +161,51 @@ export class RangeResponder {
   ): boolean {
     const recent = this.#recent.find(known, identity, accepted, askedAtMs);
     if (!recent) return false;
-    this.#count({ held: lengthOf(query.steps), fetched: [] });
     const fields = fieldsOf(client, { seriesQuery: query, identity, said: recent.fields }, HIT);
-    sendBody(client.exchange, { status: 200, fields }, recent.body);
+    if (!sendBody(client, { status: 200, fields }, recent.body)) return false;
+    this.#count({ held: lengthOf(query.steps), fetched: [] });
     return true;
   }
 
   /** False when the parts do not say what the whole is. */
   #respond(asked: RequestedRange, { parts, report }: SeriesOutcome, stamp: Stamp | undefined): boolean {
-    const { exchange, seriesQuery: query, accepted, known, identity, storable } = asked;
-    const whole = frameOf(parts, query);
-    const frame = report.failed.length > 0 ? (query.warn?.(whole, PARTIAL) ?? whole) : whole;
-    const series = mergeSeries(
-      parts.map((part) => part.series),
-      query,
-    );
-    const chunks = query.write(frame, series);
-    if (!chunks) return false;
-    this.#count(report);
-    const said = whole.fields ?? [];
-    const keep = (body: SentBody, made: Stamp): void => {
-      const bestBeforeMs = Math.min(...parts.map(({ fetchedAtMs }) => fetchedAtMs)) + identity.ttlMs;
-      this.#recent.keep(known, made, { accepted, body, bestBeforeMs, fields: said });
-    };
-    sendChunks(exchange, fieldsOf(asked, { seriesQuery: query, identity, said, storable }, report), chunks, {
-      accepted,
-      onBody:
-        stamp && statusOf(report) === 'hit'
-          ? (body) => {
-              keep(body, stamp);
-            }
-          : undefined,
-    });
+    const { seriesQuery: query, accepted, known, identity, storable, tier } = asked;
+    const written = writeParts(query, parts, report.failed.length > 0);
+    if (!written) return false;
+    const said = written.frame.fields ?? [];
+    const bestBeforeMs = Math.min(...parts.map(({ fetchedAtMs }) => fetchedAtMs)) + identity.ttlMs;
+    const onBody =
+      stamp && statusOf(report) === 'hit'
+        ? (body: SentBody): void => {
+            this.#recent.keep(known, stamp, { accepted, body, bestBeforeMs, fields: said });
+          }
+        : undefined;
+    const fields = fieldsOf(asked, { seriesQuery: query, identity, said, storable }, { ...report, tier });
+    if (sendChunks(asked, fields, written.chunks, { accepted, onBody })) this.#count(report);
+    else forwardUncached(asked, 'memory-budget');
     return true;
+  }
+}
+
+/** Returns undefined if the parts do not fit together, or the provider fails on them. */
+function writeParts(
+  query: RangeQuery,
+  parts: SeriesOutcome['parts'],
+  isPartial: boolean,
+): { readonly frame: SeriesFrame; readonly chunks: readonly Buffer[] } | undefined {
+  try {
+    const whole = frameOf(parts, query);
+    const frame = isPartial ? (query.warn?.(whole, PARTIAL) ?? whole) : whole;
+    const chunks = query.write(
+      frame,
+      mergeSeries(
+        parts.map(({ series }) => series),
+        query,
+      ),
+    );
+    return chunks && { frame, chunks };
+  } catch {
+    return undefined;
   }
 }
 
@@ -207,8 +235,7 @@ function respondOtherwise(asked: RequestedRange, outcome: Exclude<RangeOutcome, 
   } else if (outcome.type === 'words') {
     relayResponse(asked, outcome.response);
   } else {
-    pass(asked, outcome.reason);
-    exchange.forward();
+    forwardUncached(asked, outcome.reason);
   }
 }
 

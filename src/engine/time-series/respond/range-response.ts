@@ -1,6 +1,7 @@
 import type { BackendResponse } from '../fetch/backend-response.js';
 import type { SeriesFetcher, RequestedRangeQuery } from '../fetch/series-fetcher.js';
-import { broughtBy, type FlightOutcome, type SeriesFlight } from '../fetch/series-flights.js';
+import { broughtBy, type FlightOutcome, isOutage, type SeriesFlight } from '../fetch/series-flights.js';
+import { pinBuffers } from '../store/pinned-buffers.js';
 import { cropPart, type SeriesPart } from '../store/series-part.js';
 import { fewerRanges, lengthOf, missingRanges, commonSteps, type StepRange } from '../step-grid.js';
 import type { RangeQuery } from '../provider.js';
@@ -27,6 +28,8 @@ export interface RangeReport {
   readonly held: number;
   /** Some of it came with somebody else's request. */
   readonly wasShared: boolean;
+  /** The second tier that some of it came from. */
+  readonly tier?: string | undefined;
 }
 
 /** What became of a query. */
@@ -53,6 +56,8 @@ export class RangeResponse {
   readonly #failed: StepRange[] = [];
   /** What the client is told when there is nothing else. */
   #refusal: RangeOutcome | undefined;
+  /** End the pins of the stored parts, which count towards the memory budget while the rest is fetched. */
+  readonly #releases: (() => void)[] = [];
   #held = 0;
   #open = 0;
   #wasShared = false;
@@ -70,10 +75,10 @@ export class RangeResponse {
 
   /** False: nothing is known and nobody asks, so nothing was done. */
   begin(): boolean {
-    const { seriesQuery: query, identity, askedAtMs } = this.#asked;
+    const { seriesQuery: query, identity } = this.#asked;
     const { steps } = query;
     const stored = this.#findStored(steps);
-    const flights = this.#services.fetcher.flights.find(identity.key, askedAtMs);
+    const flights = this.#services.fetcher.flights.find(identity);
     if (stored.length === 0 && !flights.some((flight) => broughtBy(flight, query, steps))) return false;
     this.#cover(steps, stored, 'threads');
     return true;
@@ -98,6 +103,10 @@ export class RangeResponse {
   #cover(steps: StepRange, stored: readonly SeriesPart[], collapseScope: CollapseScope): void {
     const { seriesQuery: query } = this.#asked;
     const missing = fewerRanges(missingRanges(steps, stored), MOST_FETCHES);
+    if (missing.length > 0 && !this.#pin(stored)) {
+      this.#end({ type: 'whole', reason: 'memory-budget', isLasting: false });
+      return;
+    }
     // Where holes were joined, something between them is fetched again.
     for (const part of stored) {
       for (const range of missingRanges(part, missing)) {
@@ -107,16 +116,28 @@ export class RangeResponse {
     }
     // What is there at once must not end it before all was asked for.
     this.#open += 1;
-    for (const range of missing) this.#request(range, collapseScope);
+    try {
+      for (const range of missing) this.#request(range, collapseScope);
+    } catch {
+      this.#end({ type: 'whole', reason: 'query-not-understood', isLasting: false });
+    }
     this.#close();
+  }
+
+  #pin(parts: readonly SeriesPart[]): boolean {
+    // All series of a part are views of one block.
+    const buffers = parts.flatMap(({ series }) => series[0]?.points ?? []);
+    const release = pinBuffers(buffers, this.#asked.identity.namespace);
+    if (release) this.#releases.push(release);
+    return release !== undefined;
   }
 
   /** Waits for those who ask for some of it already, and asks for the rest. */
   #request(range: StepRange, collapseScope: CollapseScope): void {
     const { fetcher } = this.#services;
-    const { identity, seriesQuery: query, askedAtMs } = this.#asked;
+    const { identity, seriesQuery: query } = this.#asked;
     let rest: readonly StepRange[] = [range];
-    for (const flight of collapseScope === 'none' ? [] : fetcher.flights.find(identity.key, askedAtMs)) {
+    for (const flight of collapseScope === 'none' ? [] : fetcher.flights.find(identity)) {
       rest = rest.flatMap((open) => {
         const brought = broughtBy(flight, query, open);
         if (!brought) return [open];
@@ -138,7 +159,7 @@ export class RangeResponse {
     const { steps } = this.#asked.seriesQuery;
     this.#wasShared = true;
     this.#open += 1;
-    flight.waiting.push((outcome) => {
+    flight.fetch.follow(this.#asked.exchange, (outcome) => {
       this.#receive(range, outcome, flight.from === steps.from && flight.to === steps.to);
     });
   }
@@ -149,7 +170,7 @@ export class RangeResponse {
     if (outcome.type === 'part') this.#parts.push(cropPart(outcome.part, range, this.#asked.seriesQuery));
     // All who waited look again now: one of them asks for the others.
     else if (outcome.type === 'lost') this.#lookAgain(range, 'thread');
-    else if (outcome.type === 'unfit' && !isMeant) this.#lookAgain(range, 'none');
+    else if (outcome.type === 'unfit' && outcome.response && !isMeant) this.#lookAgain(range, 'none');
     else {
       this.#refusal ??= endOf(outcome, range, this.#asked.seriesQuery);
       if (this.#asked.servePartial && isOutage(outcome)) this.#failed.push(range);
@@ -186,12 +207,11 @@ export class RangeResponse {
   #end(outcome: RangeOutcome): void {
     if (this.#isOver) return;
     this.#isOver = true;
+    for (const release of this.#releases) release();
     this.#done(outcome);
+    // A fetch that is still running keeps this object alive.
+    this.#parts.length = 0;
   }
-}
-
-function isOutage(outcome: FlightOutcome): boolean {
-  return outcome.type === 'failed' || (outcome.type === 'unfit' && (outcome.response?.status ?? 0) >= 500);
 }
 
 function endOf(
@@ -201,7 +221,8 @@ function endOf(
 ): Exclude<RangeOutcome, { type: 'response' }> {
   if (outcome.type === 'failed') return outcome;
   const { response, reason } = outcome;
-  if (isRewritten === true) return { type: 'whole', reason, isLasting: !isOutage(outcome) };
+  if (isRewritten === true)
+    return { type: 'whole', reason, isLasting: !isOutage(outcome) && reason !== 'memory-budget' };
   const isWhole = lengthOf(range) === lengthOf(steps);
   // An error for some of it is one for all; what was said of some of it besides series may be more for all of it.
   return response && (isWhole || response.status >= 400)

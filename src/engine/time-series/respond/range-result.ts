@@ -48,7 +48,8 @@ export function addRangeResult(
   } = hasResponse;
   const { policy } = plan;
   const status = statusOf(report);
-  const cacheStatus = (CACHE_STATUS[status] ?? 'fwd=uri-miss') + storingText(report, hasResponse);
+  const detail = status === 'hit' && report.tier !== undefined ? `; detail=${report.tier}` : '';
+  const cacheStatus = (CACHE_STATUS[status] ?? 'fwd=uri-miss') + detail + storingText(report, hasResponse);
   fields.add('cache-status', `trickster-gateway; ${cacheStatus}`);
   if (policy.resultHeader !== 'expose') return;
   const { fetched, failed } = report;

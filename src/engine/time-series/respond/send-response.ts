@@ -1,75 +1,110 @@
-import type { Exchange, ResponseSource } from '../../exchange/exchange.js';
+import { MemoryLease } from '../../../util/memory-budget.js';
+import { BodyChunk } from '../../exchange/body/body-chunk.js';
+import { ChunksSource, RUN_BYTES } from '../../exchange/body/chunks-source.js';
+import type { ResponseSource } from '../../exchange/exchange.js';
 import type { FieldList } from '../../exchange/message/fields.js';
 import { PlainResponseHead } from '../../exchange/message/heads.js';
-import { BodyChunk } from '../../exchange/body/body-chunk.js';
-import { ChunksSource } from '../../exchange/body/chunks-source.js';
+import { PENDING } from '../../transport/transport.js';
 import type { Coding } from '../query/accepted-codings.js';
+import type { ClientQuery } from '../query/client-query.js';
+import { MIN_PINNED_BYTES, pinBuffers } from '../store/pinned-buffers.js';
 import { compress } from './compress.js';
 
-/** Shorter answers fit into one packet as they are. */
-const LEAST_COMPRESSED_BYTES = 1400;
-/** Longer ones are sent in runs. */
-const MOST_AT_ONCE_BYTES = 64 * 1024;
+/** A shorter response fits into one packet as it is. */
+const MIN_COMPRESSED_BYTES = 1400;
+/** A longer one is sent in runs, and counts towards the memory budget. */
+const MAX_AT_ONCE_BYTES = 64 * 1024;
+/** The JavaScript object of a chunk. */
+const BYTES_PER_CHUNK = 100;
 
 const chunk = new BodyChunk();
+
+type Recipient = Pick<ClientQuery, 'exchange' | 'plan'>;
 
 /** The body of a response in the form in which it is sent. */
 export interface SentBody {
   readonly bytes: Buffer;
-  /** What it is compressed with. */
   readonly coding: Coding | undefined;
 }
 
+interface SentHead {
+  readonly status: number;
+  readonly fields: FieldList;
+}
+
 interface SendingOptions {
-  /** What the client takes. */
+  /** The coding that the client prefers. */
   readonly accepted: Coding | undefined;
-  /** Wants the body in one chunk, to keep it. */
+  /** Wants the body in one buffer, to keep it. */
   readonly onBody?: ((body: SentBody) => void) | undefined;
 }
 
-/** Sends 200 with a body that lies in chunks, compressed where that is worth it. */
+/**
+ * Sends 200 with a body that lies in chunks, compressed where that is worth it and the memory budget allows. Returns false, and sends
+ * nothing, if the budget does not even cover the chunks.
+ */
 export function sendChunks(
-  exchange: Exchange,
+  recipient: Recipient,
   fields: FieldList,
   chunks: readonly Buffer[],
   { accepted, onBody }: SendingOptions,
-): void {
+): boolean {
   let length = 0;
   for (const { length: bytes } of chunks) length += bytes;
-  const coding = length >= LEAST_COMPRESSED_BYTES ? accepted : undefined;
-  if (!coding && !onBody && length > MOST_AT_ONCE_BYTES) {
-    fields.add('vary', 'accept-encoding');
-    fields.set('content-length', String(length));
-    new ChunksSource(exchange, chunks, length).begin(new PlainResponseHead(200, fields, length));
-    return;
-  }
+  const coding = length >= MIN_COMPRESSED_BYTES ? accepted : undefined;
+  const lease = new MemoryLease('time-series', recipient.plan.namespace);
+  if (length > MAX_AT_ONCE_BYTES && !((coding ?? onBody) && lease.grow(length)))
+    return sendInRuns(recipient, fields, chunks, length);
   const send = (bytes: Buffer): void => {
     const body = { bytes, coding };
     onBody?.(body);
-    sendBody(exchange, { status: 200, fields }, body);
+    lease.shrink(Math.max(0, length - bytes.length));
+    respond(recipient, { status: 200, fields }, body, () => {
+      lease.release();
+    });
   };
   const plain = Buffer.concat(chunks, length);
   if (coding) compress(plain, coding, send);
   else send(plain);
+  return true;
 }
 
-export function sendBody(
-  exchange: Exchange,
-  { status, fields }: { readonly status: number; readonly fields: FieldList },
+/** Sends a body that other requests may share. Returns false, and sends nothing, if the memory budget is used up. */
+export function sendBody(recipient: Recipient, head: SentHead, body: SentBody): boolean {
+  const { bytes } = body;
+  const release = bytes.length < MIN_PINNED_BYTES ? nothing : pinBuffers([bytes], recipient.plan.namespace);
+  if (release) respond(recipient, head, body, release);
+  return release !== undefined;
+}
+
+function sendInRuns(
+  { exchange, plan }: Recipient,
+  fields: FieldList,
+  chunks: readonly Buffer[],
+  length: number,
+): boolean {
+  const release = pinBuffers(chunks, plan.namespace, RUN_BYTES + BYTES_PER_CHUNK * chunks.length);
+  if (!release) return false;
+  fields.add('vary', 'accept-encoding');
+  fields.set('content-length', String(length));
+  new ChunksSource(exchange, chunks, length, release).begin(new PlainResponseHead(200, fields, length));
+  return true;
+}
+
+function respond(
+  { exchange }: Recipient,
+  { status, fields }: SentHead,
   { bytes, coding }: SentBody,
+  release: () => void,
 ): void {
   fields.add('vary', 'accept-encoding');
   if (coding) fields.set('content-encoding', coding);
   fields.set('content-length', String(bytes.length));
   const head = new PlainResponseHead(status, fields, bytes.length);
-  exchange.respondHead(head, chunk.set(bytes, 0, bytes.length, true), NOTHING_MORE);
+  const source: ResponseSource = { resume: release, cancel: release };
+  if (exchange.respondHead(head, chunk.set(bytes, 0, bytes.length, true), source) !== PENDING) release();
 }
 
-const NOTHING_MORE: ResponseSource = {
-  resume(): void {
-    // The whole answer was one piece.
-  },
-  cancel(): void {
-    // Nothing is held for it.
-  },
-};
+function nothing(): void {
+  // A small body is not counted.
+}

@@ -1,7 +1,8 @@
 import { cacheKeyOf, type CacheKey } from '../../cache/stores/cache-key.js';
 import type { CacheStore, StoredObject } from '../../cache/stores/cache-store.js';
 import type { SeriesIdentity } from '../query/client-query.js';
-import { describeStored } from '../describe-stored.js';
+import { describeStored, SERIES_VERSION } from '../describe-stored.js';
+import { recall } from './recall.js';
 import { decodeBlock, encodeBlock, type SeriesBlock } from './series-block.js';
 import type { JoinedPart } from './series-part.js';
 
@@ -16,6 +17,8 @@ interface WrittenBlock {
   readonly parts: readonly JoinedPart[];
   /** What stands between two points. */
   readonly separator: Buffer;
+  /** For operators. */
+  readonly query: string;
   /** The store's moment when the fetch of it began. */
   readonly since: number;
 }
@@ -51,12 +54,24 @@ export class BlockStore {
       : block.filter(({ fetchedAtMs }) => fetchedAtMs >= oldestMs);
   }
 
+  /** Brings a block from the second tier into memory, with all its chunks. Resolves with whether anything has changed. */
+  async recall(identity: SeriesIdentity, name: string): Promise<boolean> {
+    const { store, key } = identity;
+    const isNew = await recall(identity, blockKey(key, name));
+    const [first] = store.lookup(blockKey(key, name));
+    const others = first && !this.#near.has(first) ? Math.min(chunkCount(store, first), MOST_CHUNKS) - 1 : 0;
+    const recalls = Array.from({ length: others }, (_, index) =>
+      recall(identity, chunkKey(key, name, index + 1)),
+    );
+    return (await Promise.all(recalls)).includes(true) || isNew;
+  }
+
   remove({ store, key }: SeriesIdentity, name: string): void {
     const [stored] = store.lookup(blockKey(key, name));
     if (stored) store.remove(stored);
   }
 
-  keep(identity: SeriesIdentity, name: string, { parts, separator, since }: WrittenBlock): void {
+  keep(identity: SeriesIdentity, name: string, { parts, separator, query, since }: WrittenBlock): void {
     const { store, key } = identity;
     const bytes = encodeBlock(parts, separator);
     const room = store.maxObjectBytes - CHUNK_HEAD_BYTES;
@@ -66,13 +81,16 @@ export class BlockStore {
     head.writeUInt32LE(count);
     head.writeUInt32LE((Math.random() * 2 ** 31 + ++this.#writes) >>> 0, 4);
     const arrivedAtMs = Math.min(...parts.map(({ fetchedAtMs }) => fetchedAtMs));
+    // Two writes within one ms differ as well.
+    const dateMs = this.#now() + Math.random();
+    const record = { arrivedAtMs, dateMs, keepMs: identity.ttlMs, query, fields: [] };
     // The first one comes last: who finds it finds the others.
     for (let chunk = count - 1; chunk >= 0; chunk--) {
       const body = bytes.subarray(chunk * room, (chunk + 1) * room);
       const length = CHUNK_HEAD_BYTES + body.length;
-      const writer = store.begin(chunkKey(key, name, chunk), { length, since, isPart: true });
+      const writer = store.begin(chunkKey(key, name, chunk), { length, since });
       if (!writer?.write(head) || !writer.write(body)) return;
-      const stored = writer.commit(describeStored(identity, { length, arrivedAtMs, fields: [] }));
+      const stored = writer.commit(describeStored(identity, { ...record, length }));
       if (!stored) return;
       if (chunk === 0) this.#keepNear(stored, decodeBlock(bytes), bytes.length);
     }
@@ -124,11 +142,19 @@ const NOTHING: SeriesBlock = [];
 
 /** Of a block, and of its first chunk. */
 export function blockKey(key: string, name: string): CacheKey {
-  return cacheKeyOf(`${key}#${name}`);
+  return cacheKeyOf(`${key}#v${String(SERIES_VERSION)}:${name}`);
 }
 
 function chunkKey(key: string, name: string, chunk: number): CacheKey {
-  return chunk === 0 ? blockKey(key, name) : cacheKeyOf(`${key}#${name}.${String(chunk)}`);
+  return blockKey(key, chunk === 0 ? name : `${name}.${String(chunk)}`);
+}
+
+function chunkCount(store: CacheStore, first: StoredObject): number {
+  const leased = store.lease(first);
+  if (!leased) return 1;
+  const count = leased.readUInt32LE();
+  store.release(first, leased);
+  return count;
 }
 
 function copyOf(store: CacheStore, stored: StoredObject): Buffer | undefined {

@@ -28,9 +28,13 @@ const LENGTH_BYTES = 4;
 /** As it is stored: length of the description, description, points. */
 export function encodeBlock(parts: readonly JoinedPart[], separator: Buffer): Buffer {
   let length = 0;
-  const description: Description = parts.map((part) => ({
-    ...part,
-    series: part.series.map(({ metric, chunks }) => {
+  // Field by field: this is a stored format, see `SERIES_VERSION`.
+  const description: Description = parts.map(({ from, to, fetchedAtMs, frame, series }) => ({
+    from,
+    to,
+    fetchedAtMs,
+    frame,
+    series: series.map(({ metric, chunks }) => {
       let bytes = separator.length * (chunks.length - 1);
       for (const chunk of chunks) bytes += chunk.length;
       length += bytes;
@@ -62,7 +66,7 @@ function joinInto(
 /** @param bytes as `encodeBlock` made them; the points of the result are views of them. */
 export function decodeBlock(bytes: Buffer): SeriesBlock {
   const textEnd = LENGTH_BYTES + bytes.readUInt32LE();
-  // Nobody else writes under these keys.
+  // The key has the version of the format, and the second tier has verified its checksum.
   const description = JSON.parse(bytes.toString('utf8', LENGTH_BYTES, textEnd)) as Description;
   let at = textEnd;
   return description.map((part) => ({

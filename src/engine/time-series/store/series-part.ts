@@ -42,6 +42,20 @@ export function withoutSteps(
   return parts.flatMap((part) => missingRanges(part, steps).map((range) => cropPart(part, range, query)));
 }
 
+/** Two sorted lists of parts as one. Where they overlap, `top` wins unless `base` was fetched later. */
+export function overlay(
+  base: readonly SeriesPart[],
+  top: readonly SeriesPart[],
+  query: Pick<RangeQuery, 'grid' | 'points'>,
+): readonly SeriesPart[] {
+  if (top.length === 0) return base;
+  const kept = top.flatMap((part) => {
+    const newer = base.filter(({ fetchedAtMs }) => fetchedAtMs > part.fetchedAtMs);
+    return withoutSteps([part], newer, query);
+  });
+  return [...withoutSteps(base, kept, query), ...kept].sort((a, b) => a.from - b.from);
+}
+
 /** What stands around the series of neighbours when they are one response. */
 export function frameOf(
   parts: readonly Pick<SeriesPart, 'frame'>[],

@@ -4,7 +4,7 @@ import { blockKey, type BlockStore } from './block-store.js';
 import type { SeriesIdentity } from '../query/client-query.js';
 import type { RangeQuery } from '../provider.js';
 import { BLOCK_STEPS, blocksOf, type SeriesBlock, stepsOf } from './series-block.js';
-import { cropPart, joinNeighbours, type SeriesPart, withoutSteps } from './series-part.js';
+import { cropPart, joinNeighbours, overlay, type SeriesPart, withoutSteps } from './series-part.js';
 import { commonSteps, lengthOf, type StepRange } from '../step-grid.js';
 
 /** What was fetched of a block since it was written, until it is so much: a refresh does not write all of it anew. */
@@ -21,9 +21,23 @@ export function holds({ keys, objects }: Stamp, store: CacheStore): boolean {
   return keys.every((key, index) => store.lookup(key)[0] === objects[index]);
 }
 
-/** The points of queries in the store, by their steps. */
+interface BlockChange {
+  readonly name: string;
+  readonly parts: readonly SeriesPart[];
+  /** The store's moment when the parts were requested or read. */
+  readonly since: number;
+}
+
+/**
+ * The points of queries in the store, by their steps.
+ *
+ * Workers and replicas overwrite each other's blocks without coordination. Each version of a block names the steps that it holds, and
+ * those are final, so a lost write costs a fetch and never changes a response.
+ */
 export class StoredSeries {
   readonly #blocks: BlockStore;
+  /** Lookups in the second tier that are in progress, by block. */
+  readonly #recalls = new Map<string, Promise<boolean>>();
 
   constructor(blocks: BlockStore) {
     this.#blocks = blocks;
@@ -39,6 +53,26 @@ export class StoredSeries {
       }
     }
     return found;
+  }
+
+  /** The steps of a window that memory holds, the earliest first. */
+  held(identity: SeriesIdentity, query: RangeQuery, steps: StepRange): readonly StepRange[] {
+    return blocksOf(steps).flatMap((number) =>
+      this.#blockOf(identity, query, number).flatMap((part) => commonSteps(part, steps) ?? []),
+    );
+  }
+
+  /** Brings the blocks of some steps from the second tier into memory. Resolves with whether any was found. */
+  async recall(identity: SeriesIdentity, query: RangeQuery, ranges: readonly StepRange[]): Promise<boolean> {
+    const recalls = [...new Set(ranges.flatMap(blocksOf))].map((number) => {
+      const name = `${identity.key}#${String(number)}`;
+      const recall =
+        this.#recalls.get(name) ??
+        this.#recallBlock(identity, query, number).finally(() => this.#recalls.delete(name));
+      this.#recalls.set(name, recall);
+      return recall;
+    });
+    return (await Promise.all(recalls)).includes(true);
   }
 
   /** @param since the store's moment when the part was asked for. */
@@ -62,10 +96,9 @@ export class StoredSeries {
     const added = isWhole(written) ? [] : this.#blocks.find(identity, addedTo(number));
     const steps = added.reduce((sum, each) => sum + lengthOf(each), lengthOf(part));
     const isFew = written.length > 0 && !isWhole(written) && steps <= MOST_ADDED_STEPS;
-    const others = isFew ? added : [...withoutSteps(written, added, query), ...added];
+    const others = isFew ? added : overlay(written, added, query);
     const parts = [...withoutSteps(others, [part], query), part].sort((a, b) => a.from - b.from);
-    const block = { parts: joinNeighbours(parts, query), separator: query.points.separator, since };
-    this.#blocks.keep(identity, isFew ? addedTo(number) : String(number), block);
+    this.#write(identity, query, { name: isFew ? addedTo(number) : String(number), parts, since });
     if (!isFew && added.length > 0) this.#blocks.remove(identity, addedTo(number));
   }
 
@@ -78,11 +111,34 @@ export class StoredSeries {
     return { keys, objects: keys.map((each) => store.lookup(each)[0]) };
   }
 
+  /** A recalled block replaces the one in memory. Steps that only the replaced one had are written back, for all replicas. */
+  async #recallBlock(identity: SeriesIdentity, query: RangeQuery, number: number): Promise<boolean> {
+    const name = String(number);
+    const since = identity.store.moment;
+    const before = this.#blockOf(identity, query, number);
+    const hasBlock = await this.#blocks.recall(identity, name);
+    const written = this.#blocks.find(identity, name);
+    const hasAdded =
+      written.length > 0 && !isWhole(written) && (await this.#blocks.recall(identity, addedTo(number)));
+    if (!hasBlock && !hasAdded) return false;
+    const after = this.#blockOf(identity, query, number);
+    const parts = overlay(before, after, query);
+    if (parts.some((part) => !after.includes(part))) {
+      this.#write(identity, query, { name, parts, since });
+      this.#blocks.remove(identity, addedTo(number));
+    }
+    return true;
+  }
+
+  #write(identity: SeriesIdentity, query: RangeQuery, { name, parts, since }: BlockChange): void {
+    const { points, text } = query;
+    const block = { parts: joinNeighbours(parts, query), separator: points.separator, query: text, since };
+    this.#blocks.keep(identity, name, block);
+  }
+
   #blockOf(identity: SeriesIdentity, query: RangeQuery, number: number): SeriesBlock {
     const written = this.#blocks.find(identity, String(number));
-    const added = isWhole(written) ? [] : this.#blocks.find(identity, addedTo(number));
-    if (added.length === 0) return written;
-    return [...withoutSteps(written, added, query), ...added].sort((a, b) => a.from - b.from);
+    return isWhole(written) ? written : overlay(written, this.#blocks.find(identity, addedTo(number)), query);
   }
 }
 

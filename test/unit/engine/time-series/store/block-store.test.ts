@@ -22,7 +22,7 @@ describe('BlockStore', () => {
     const blocks = new BlockStore(() => nowMs);
     const identity = { store, key: 'a', uri: 'http://a.test/', namespace: 'a', ttlMs: 500 };
     const parts = joinNeighbours([partOf(0, 4, 1000), partOf(5, 5, 1400)], { compare: compareLabels });
-    blocks.keep(identity, '0', { parts, separator, since: store.moment });
+    blocks.keep(identity, '0', { parts, separator, query: 'up', since: store.moment });
 
     nowMs = 1500;
     expect(blocks.find(identity, '0').map(({ from, to }) => [from, to])).to.deep.equal([[0, 5]]);
@@ -37,11 +37,11 @@ describe('BlockStore', () => {
     const parts = joinNeighbours([{ ...partOf(0, 399, 0), series: [{ metric: '{}', points }] }], {
       compare: compareLabels,
     });
-    new BlockStore(() => 0).keep(identity, '0', { parts, separator, since: store.moment });
+    new BlockStore(() => 0).keep(identity, '0', { parts, separator, query: 'up', since: store.moment });
     const found = new BlockStore(() => 0).find(identity, '0');
     expect(found[0]?.series[0]?.points.toString()).to.equal(points.toString());
 
-    const [second] = store.lookup(cacheKeyOf('a#0.1'));
+    const [second] = store.lookup(cacheKeyOf('a#v1:0.1'));
     if (second) store.remove(second);
     expect(second).to.not.equal(undefined);
     expect(new BlockStore(() => 0).find(identity, '0')).to.deep.equal([]);

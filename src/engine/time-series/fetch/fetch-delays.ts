@@ -1,0 +1,31 @@
+/** How long a fetch may take before a second one starts, in ms: without a history, at least, and at most. */
+const DEFAULT_DELAY_MS = 2_000;
+const MIN_DELAY_MS = 1_000;
+const MAX_DELAY_MS = 30_000;
+/** A fetch is late after this many times its usual duration. Each further fetch waits this many times as long. */
+const FACTOR = 3;
+/** Most fetches of a query are short extensions, so a long one is remembered for a while. */
+const DECAY = 0.9;
+const MAX_QUERIES = 4096;
+
+/** Learns how long the fetches of each query take, so that a query that is always slow is not sent twice. */
+export class FetchDelays {
+  /** The most recently used comes last. */
+  readonly #usualMs = new Map<string, number>();
+
+  /** @param fetches how many have been started. */
+  delayMs(key: string, fetches: number): number {
+    const usualMs = this.#usualMs.get(key);
+    const firstMs = usualMs === undefined ? DEFAULT_DELAY_MS : Math.max(MIN_DELAY_MS, FACTOR * usualMs);
+    return Math.min(MAX_DELAY_MS, firstMs * FACTOR ** (fetches - 1));
+  }
+
+  note(key: string, durationMs: number): void {
+    const beforeMs = this.#usualMs.get(key) ?? 0;
+    this.#usualMs.delete(key);
+    this.#usualMs.set(key, Math.max(durationMs, DECAY * beforeMs));
+    if (this.#usualMs.size <= MAX_QUERIES) return;
+    const [oldest = ''] = this.#usualMs.keys();
+    this.#usualMs.delete(oldest);
+  }
+}

@@ -1,0 +1,134 @@
+import { mock } from 'node:test';
+
+import { expect } from 'chai';
+
+import {
+  FAILED,
+  type FlightOutcome,
+  type FlightTable,
+  NO_RESPONSE,
+  STORED,
+} from '../../../../../src/engine/cache/flights/flight-table.js';
+import type { Exchange } from '../../../../../src/engine/exchange/exchange.js';
+import { CollapsedFetch } from '../../../../../src/engine/time-series/fetch/collapsed-fetch.js';
+import { FetchDelays } from '../../../../../src/engine/time-series/fetch/fetch-delays.js';
+
+type Outcome = 'ok' | 'failed' | 'look again';
+
+/** Workers that share a table, and a backend whose responses the test gives. */
+class Bench {
+  readonly requests: { readonly atMs: number; readonly respond: (outcome: Outcome) => void }[] = [];
+  readonly outcomes: Outcome[] = [];
+  readonly claims = new Map<string, ((outcome: FlightOutcome) => void)[]>();
+  readonly #delays = new FetchDelays();
+  readonly #sharedTable: FlightTable = {
+    claim: ({ text }, ended) => {
+      const waiting = this.claims.get(text);
+      if (waiting) return void waiting.push(ended);
+      this.claims.set(text, []);
+      const end = (outcome: FlightOutcome): void => {
+        const all = this.claims.get(text) ?? [];
+        this.claims.delete(text);
+        for (const notify of all) notify(outcome);
+      };
+      return { isAwaited: false, end };
+    },
+  };
+
+  /** Begins the fetch of one worker. */
+  begin(): CollapsedFetch<Outcome> {
+    const services = { sharedTable: this.#sharedTable, delays: this.#delays, now: () => Date.now() };
+    const fetch = new CollapsedFetch<Outcome>(services, {
+      queryKey: 'query',
+      fetchKey: 'fetch',
+      start: (_like, respond) => this.requests.push({ atMs: Date.now(), respond }),
+      isFailure: (outcome) => outcome === 'failed',
+      toWorkers: (outcome) =>
+        ({ ok: STORED, failed: NO_RESPONSE, 'look again': FAILED })[outcome] as FlightOutcome,
+      fromWorker: (outcome) => (outcome === NO_RESPONSE ? 'failed' : 'look again'),
+      onEnd: () => undefined,
+    });
+    const respond = fetch.begin(false);
+    if (respond) this.requests.push({ atMs: Date.now(), respond });
+    return fetch;
+  }
+
+  follow(fetch: CollapsedFetch<Outcome>, { count = 1, closed = false } = {}): void {
+    for (let i = 0; i < count; i++)
+      fetch.follow({ closed } as Exchange, (outcome) => this.outcomes.push(outcome));
+  }
+
+  get times(): readonly number[] {
+    return this.requests.map(({ atMs }) => atMs);
+  }
+}
+
+function advance(ms: number): void {
+  for (let passed = 0; passed < ms; passed += 100) mock.timers.tick(100);
+}
+
+describe('CollapsedFetch', () => {
+  let bench: Bench;
+
+  beforeEach(() => {
+    mock.timers.enable({ apis: ['setTimeout', 'Date'] });
+    bench = new Bench();
+  });
+
+  afterEach(() => {
+    mock.timers.reset();
+  });
+
+  it('serves those behind a fetch that hangs with a second one, in all workers', () => {
+    for (const fetch of [bench.begin(), bench.begin()]) bench.follow(fetch);
+    advance(2_000);
+    expect(bench.times).to.deep.equal([0, 2_000]);
+    bench.requests[1]?.respond('ok');
+    expect(bench.outcomes).to.have.members(['ok', 'look again']);
+    expect(bench.claims.size, 'nobody waits for the first one any more').to.equal(0);
+    bench.requests[0]?.respond('failed');
+    expect(bench.outcomes).to.have.length(2);
+  });
+
+  it('sends a slow backend a few requests for 1,000 clients in four workers, and takes the first response', () => {
+    for (let worker = 0; worker < 4; worker++) bench.follow(bench.begin(), { count: 250 });
+    advance(30_000);
+    expect(bench.times).to.deep.equal([0, 2_000, 8_000, 26_000]);
+    bench.requests[0]?.respond('ok');
+    advance(60_000);
+    expect([bench.outcomes.length, bench.requests.length]).to.deep.equal([1_000, 4]);
+  });
+
+  it('never repeats a request that nobody else waits for, until somebody comes', () => {
+    const fetch = bench.begin();
+    bench.follow(fetch, { closed: true });
+    advance(20_000);
+    expect(bench.times).to.deep.equal([0]);
+    bench.follow(fetch);
+    advance(100);
+    expect(bench.requests).to.have.length(2);
+  });
+
+  for (const [usualMs, delayMs] of [
+    [100, 1_000],
+    [5_000, 15_000],
+  ] as const) {
+    it(`waits ${delayMs} ms for a query that usually takes ${usualMs} ms`, () => {
+      bench.begin();
+      advance(usualMs);
+      bench.requests[0]?.respond('ok');
+      bench.follow(bench.begin());
+      advance(delayMs);
+      expect(bench.times).to.deep.equal([0, usualMs, usualMs + delayMs]);
+    });
+  }
+
+  it('fails only when no fetch is left', () => {
+    for (const fetch of [bench.begin(), bench.begin()]) bench.follow(fetch);
+    advance(2_000);
+    bench.requests[1]?.respond('failed');
+    expect(bench.outcomes).to.deep.equal([]);
+    bench.requests[0]?.respond('failed');
+    expect(bench.outcomes).to.deep.equal(['failed', 'failed']);
+  });
+});
