@@ -1,4 +1,4 @@
-import { isBad } from '../planning/condition-state.js';
+import { isBad, isWarning } from '../planning/condition-state.js';
 import type { Condition } from '../apis/meta.js';
 import type { FileProblem } from '../files/file-problem.js';
 import type { FilesState } from '../files/fold-files.js';
@@ -41,6 +41,7 @@ function describe(
   { part, condition, message }: ReportedFault,
   state: FilesState,
 ): Pick<FileProblem, 'severity' | 'message'> {
+  if (isWarning(condition)) return { severity: 'warning', message };
   if (NOTES.has(condition.type)) return { severity: 'note', message: `${part}${message}` };
   const absent = absentObjectOf(message);
   if (absent) {
@@ -71,10 +72,11 @@ const CONSEQUENCES: ReadonlySet<string> = new Set([
 
 function faultsOf(status: DesiredStatus): readonly Fault[] {
   const parts = partsOf(status).flatMap(({ part, conditions }) =>
-    conditions.filter(isBad).map((condition) => ({ part, condition })),
+    conditions.filter((one) => isBad(one) || isWarning(one)).map((condition) => ({ part, condition })),
   );
   const causes = parts.filter(({ condition }) => !CONSEQUENCES.has(condition.reason));
-  return causes.length > 0 ? causes : parts.filter(({ condition }) => condition.type === 'Accepted');
+  if (causes.some(({ condition }) => !isWarning(condition))) return causes;
+  return parts.filter(({ condition }) => condition.type === 'Accepted' || isWarning(condition));
 }
 
 function partsOf(

@@ -7,6 +7,7 @@ import { formatProblem, sortProblems } from '../files/file-problem.js';
 import type { FilesState } from '../files/fold-files.js';
 import { inertPolicies } from '../files/inert-policies.js';
 import { readFiles } from '../files/read-files.js';
+import { authenticatorWarnings } from './authenticator-warnings.js';
 import { EXIT } from './exit-codes.js';
 import { servingControllers } from './ingress-faults.js';
 import { ingressClassProblems, ingressEventProblems } from './ingress-problems.js';
@@ -45,6 +46,7 @@ export function validateCommand(paths: readonly string[], options: ValidateOptio
   const ofStatuses = statuses.flatMap((planned) => statusProblems(planned, state));
   const problems = sortProblems([
     ...state.problems,
+    ...authenticatorWarnings(loaded, options.config),
     ...inertPolicies(state),
     ...missingParents(state),
     ...ingressClassProblems(state, ingressSettings(loaded)),

@@ -8,6 +8,11 @@ const NEGATIVE: ReadonlySet<string> = new Set([
   'InsecureFrontendValidationMode',
 ]);
 
+/** A warning is no fault: the object is served as written. */
+export function isWarning({ type }: Condition): boolean {
+  return type === 'UnrestrictedAudience';
+}
+
 export function isBad({ type, status }: Condition): boolean {
   return status !== (NEGATIVE.has(type) ? 'False' : 'True');
 }

@@ -20,7 +20,7 @@ export function tricksterTrafficAncestors(
       (absence === undefined
         ? tricksterTrafficConditions.accepted()
         : tricksterTrafficConditions.targetNotFound(absence));
-    return [verdict, effectiveOf(placements, target, verdict, reach), node.resolvedRefs];
+    return [verdict, effectiveOf(placements, target, verdict, reach), node.resolvedRefs, ...node.warnings];
   });
 }
 

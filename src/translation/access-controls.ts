@@ -7,7 +7,7 @@ import type { HttpRule } from '../ir/http.js';
 import { parseDuration } from '../util/text/duration.js';
 import { liesBelow } from '../formats/http/lies-below.js';
 import { parseSize } from '../util/text/size.js';
-import { toAuthentication } from './authentication.js';
+import { identityHeadersOf, toAuthentication } from './authentication.js';
 import {
   toProxyHeaderControls,
   toSnippetControls,
@@ -213,7 +213,11 @@ function isExempt({ matches }: HttpRule, { settings }: TricksterTrafficNode): bo
 
 /** Addresses that stand for credentials still count where none are asked for. */
 function withoutCredentials(control: AccessControl): readonly AccessControl[] {
-  return control.type === 'authentication' ? control.ways.filter((way) => way.type === 'ip-acl') : [control];
+  if (control.type !== 'authentication') return [control];
+  const addresses = control.ways.filter((way) => way.type === 'ip-acl');
+  const headers = control.ways.flatMap(identityHeadersOf);
+  const key = control.key.replace('authentication/', 'identity-removal/');
+  return headers.length === 0 ? addresses : [...addresses, { key, type: 'identity-removal', headers }];
 }
 
 /** Invariant 6: who would have been kept out must not get in because nobody can tell any more. */

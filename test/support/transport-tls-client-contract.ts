@@ -8,9 +8,9 @@ import {
   type FaultReport,
   type Transport,
 } from '../../src/engine/transport/transport.js';
-import { expired } from './certificates.js';
+import { expired, TestAuthority } from './certificates.js';
 import { pattern } from './transport-probe.js';
-import { authority, clientAuthority, pairOf, TlsBench, trusting } from './transport-tls-bench.js';
+import { authority, clientAuthority, pairOf, siteA, TlsBench, trusting } from './transport-tls-bench.js';
 
 const MEGABYTE = 1024 * 1024;
 
@@ -40,6 +40,29 @@ export function transportTlsClientContract(name: string, create: (report: FaultR
       expect(client.connection.alpn).to.equal('h2');
       expect(client.connection.peerCertificate()?.subjectAltName).to.equal('DNS:a.test');
       expect(client.connection.tlsSession()?.protocol).to.equal('TLSv1.3');
+    });
+
+    it('accepts an intermediate CA as the trust anchor in both directions, but not its sibling', async () => {
+      const [issuing, sibling] = [
+        new TestAuthority('Issuing', {}, authority),
+        new TestAuthority('Sibling', {}, authority),
+      ];
+      const ca = issuing.certificate;
+      const site = { ...siteA, keyPairs: [pairOf(issuing.server(['a.test']))], clientCa: ca };
+      const { acceptor, next } = await bench.secureServer(
+        { clientCertificate: 'require' },
+        undefined,
+        () => site,
+      );
+      const outcomes = [];
+      for (const issuer of [issuing, sibling]) {
+        const context = createClientContext({ ca, keyPair: pairOf(issuer.client('cart')) });
+        bench.secureClient(acceptor.port, { context, sessionKey: issuer.certificate });
+        const server = await next();
+        await server.until(() => server.events.length > 0, 'the end of the handshake');
+        outcomes.push(server.events.includes('secure'));
+      }
+      expect(outcomes).to.deep.equal([true, false]);
     });
 
     it('sends no SNI for an address, which the certificate may have', async () => {

@@ -138,6 +138,8 @@ function extension(oid: string, critical: boolean, value: Buffer): Buffer {
 }
 
 function name(commonName: string): Buffer {
+  // RFC 5280 section 4.1.2.6: the subject may be empty if there are alternative names.
+  if (commonName === '') return sequence();
   const attribute = sequence(objectIdentifier('550403'), der(0x0c, Buffer.from(commonName, 'utf8')));
   return sequence(der(0x31, attribute));
 }

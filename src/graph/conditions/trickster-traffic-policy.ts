@@ -16,6 +16,14 @@ export const tricksterTrafficConditions = {
     ),
   refNotFound: (problem: string): Condition => condition('ResolvedRefs', 'False', 'RefNotFound', problem),
 
+  /** A warning: issuers sign the tokens of all their applications with the same keys. */
+  unrestrictedAudience: (field: string): Condition =>
+    condition(
+      'UnrestrictedAudience',
+      'True',
+      'NoAudienceOrClaim',
+      `${field} checks neither audiences nor requiredClaims, so it accepts tokens that were issued for other applications`,
+    ),
   effective: (): Condition => condition('Effective', 'True', 'Effective', 'The policy is in effect'),
   closed: (target: string): Condition =>
     condition(

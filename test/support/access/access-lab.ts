@@ -33,7 +33,8 @@ export interface LabResponse {
 
 const GATEWAY_API = 'gateway.networking.k8s.io';
 const TRICKSTER_API = 'trickstercache.org/v1alpha1';
-const PASSWORD = `{SHA}${createHash('sha1').update('secret').digest('base64')}`;
+/** The hash of `secret`. */
+export const PASSWORD = `{SHA}${createHash('sha1').update('secret').digest('base64')}`;
 
 /** The Secret `users` has ann and bob. */
 export const BASIC = { usersFrom: { name: 'users' } };

@@ -18,13 +18,17 @@ spec: {controllerName: trickstercache.org/gateway-controller}
 export async function migrated(
   manifests: string,
   { http, https }: AskedPorts,
-  { tls, ingress }: { readonly tls?: unknown; readonly ingress?: object } = {},
+  {
+    tls,
+    listeners,
+    ingress,
+  }: { readonly tls?: unknown; readonly listeners?: unknown; readonly ingress?: object } = {},
 ): Promise<string> {
   const directory = mkdtempSync(join(tmpdir(), 'migrated-'));
   try {
     const config = join(directory, 'configuration');
     const kubernetes = { ingress: { ...ingress, http_port: http, https_port: https } };
-    writeFileSync(config, stringify({ kubernetes, tls }));
+    writeFileSync(config, stringify({ kubernetes, tls, listeners }));
     const given = join(directory, 'all.yaml');
     writeFileSync(given, manifests);
     const { text } = await migrateCommand([given], {

@@ -10,6 +10,8 @@ export interface FieldRow {
   readonly instead?: string;
   /** Responses of each backend; when omitted, 200 that may be stored for a minute. */
   readonly backend?: (request: IncomingMessage, response: ServerResponse) => void;
+  /** Both sides require a password: `secret`, for the users `ann` and `bob`. */
+  readonly isAuthenticated?: boolean;
   /** Endpoints of the Service, each a server of its own; one when omitted. */
   readonly endpoints?: number;
   /** Sends requests and says what came of them, once under the policy and once under what it is compared with. */

@@ -8,6 +8,7 @@ import { parse, stringify } from 'yaml';
 import { GatewayProcess } from '../../../src/app/gateway-process.js';
 import { parseOptions } from '../../../src/options/parse-options.js';
 import type { PlannedStatus } from '../../../src/planning/status-plan.js';
+import { PASSWORD } from '../access/access-lab.js';
 import { BASICS } from '../basic-objects.js';
 import { freePort } from '../free-port.js';
 import { until } from '../until.js';
@@ -48,6 +49,8 @@ export class PolicyLab {
     const objects: object[] = [gatewayOn(http)];
     for (const [index, row] of rows.entries())
       objects.push(...(await this.#add(row, `row-${String(index)}`)));
+    for (const [row, sides] of this.#sides)
+      if (row.isAuthenticated) objects.push(...sides.flatMap(passwordsFor));
     writeFileSync(join(this.#directory, 'basics.yaml'), BASICS);
     writeFileSync(join(this.#directory, 'rows.yaml'), objects.map((one) => stringify(one)).join('---\n'));
     const options = parseOptions(
@@ -119,6 +122,19 @@ function gatewayOn(port: number): object {
     metadata: { name: 'gw', namespace: 'shop' },
     spec: { gatewayClassName: 'trickster', listeners: [{ name: 'http', port, protocol: 'HTTP' }] },
   };
+}
+
+function passwordsFor({ host }: Side): readonly object[] {
+  const metadata = { name: host.replace('.test', ''), namespace: 'shop' };
+  const { name } = metadata;
+  const spec = {
+    targetRefs: [{ kind: 'HTTPRoute', name }],
+    authentication: { basic: { usersFrom: { name } } },
+  };
+  return [
+    { apiVersion: 'v1', kind: 'Secret', metadata, stringData: { ann: PASSWORD, bob: PASSWORD } },
+    { apiVersion: 'trickstercache.org/v1alpha1', kind: 'TricksterTrafficPolicy', metadata, spec },
+  ];
 }
 
 function objectsOf({ host, backends }: Side, policy: string): readonly object[] {

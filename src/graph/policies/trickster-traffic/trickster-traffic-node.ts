@@ -5,6 +5,7 @@ import { tricksterTrafficConditions } from '../../conditions/trickster-traffic-p
 import { createdAtOf, type Aged } from '../../conflicts/precedence.js';
 import type { Scope } from '../../context.js';
 import type { PolicyTarget } from '../policy-target.js';
+import { audienceWarnings } from './authentication/audience-warnings.js';
 import { readTrafficSettings, type TrafficSettings } from './traffic-settings.js';
 import type { Checked } from '../../checks/checked.js';
 import {
@@ -21,6 +22,8 @@ export interface TricksterTrafficNode extends Aged {
   /** Why it cannot be supported, whatever its targets are. */
   readonly refused?: Condition;
   readonly resolvedRefs: Condition;
+  /** The policy is valid, but probably allows more than its author intends. */
+  readonly warnings: readonly Condition[];
   /** It restricts access and cannot be supported: what it governs answers 500 (invariant 6). */
   readonly closes: boolean;
   /** It has an access control, or an unknown field that may be one. */
@@ -51,6 +54,7 @@ export function examineTricksterTraffic(
           )
         : tricksterTrafficConditions.refNotFound(unresolved),
     restricts,
+    warnings: audienceWarnings(policy.spec),
     closes: restricts && fault !== undefined,
   };
 }

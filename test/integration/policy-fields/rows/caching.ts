@@ -1,5 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 
+import { passwordOf } from '../../../support/access/access-lab.js';
 import type { FieldRows } from '../../../support/policy-fields/field-row.js';
 import type { Visitor } from '../../../support/policy-fields/visitor.js';
 import { respondWith, askTwice, FRESH } from './responses.js';
@@ -126,6 +127,14 @@ export const CACHING_FIELDS: FieldRows = {
       ),
     sees: 'kmiss kmiss hit',
     otherwise: 'kmiss hit hit',
+  },
+  'key.authenticated': {
+    policy: 'key: {authenticated: PerUser}',
+    isAuthenticated: true,
+    look: (visitor) =>
+      visitor.results(['/', passwordOf('ann')], ['/', passwordOf('bob')], ['/', passwordOf('ann')]),
+    sees: 'kmiss kmiss hit',
+    otherwise: 'kmiss kmiss kmiss',
   },
   'key.vary': {
     policy: 'key: {vary: Ignore}',

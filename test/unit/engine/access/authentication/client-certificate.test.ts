@@ -31,6 +31,19 @@ function authenticator(options: Partial<ClientCertificateOptions> = {}): ClientC
 }
 
 describe('certificates of clients', () => {
+  it('may have an empty subject, and then name their holder by an alternative name', () => {
+    const workload = new X509Certificate(authority.client('', { uris: ['spiffe://test/cart'] }).certificate);
+    const tested = authenticator({
+      names: ['spiffe://test/cart'],
+      headers: [{ part: 'subject', header: 'X-Subject' }],
+    });
+    expect(tested.authenticate(new FakeExchange({}, { context: shown(workload) }))).to.deep.include({
+      allowed: true,
+      user: 'spiffe://test/cart',
+      identity: [],
+    });
+  });
+
   it('are told to the backend as they are wanted', () => {
     const tested = authenticator({
       headers: [

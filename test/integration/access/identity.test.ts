@@ -1,0 +1,256 @@
+import { expect } from 'chai';
+
+import {
+  AccessLab,
+  BASIC,
+  type LabRequest,
+  passwordOf,
+  TestIssuer,
+} from '../../support/access/access-lab.js';
+
+const ORIGIN = 'https://app.test';
+
+describe('identity and the responses of the gateway', function () {
+  this.timeout(60_000);
+  const lab = new AccessLab();
+  const [issuer, partner] = [new TestIssuer(), new TestIssuer()];
+  const { keys } = issuer;
+  const auth = { name: 'auth', port: 80 };
+  const bearer = async (claims: object | string, by = issuer) => ({
+    authorization: `Bearer ${await by.sign(claims)}`,
+  });
+  const guarded = (name: string, policy: object, rules?: readonly object[]): void => {
+    lab.route(name, rules);
+    lab.traffic(name, policy);
+  };
+  const statusesOf = async (
+    host: string,
+    all: readonly NonNullable<LabRequest['headers']>[],
+  ): Promise<string> => {
+    const statuses = [];
+    for (const headers of all) statuses.push((await lab.send({ host, headers })).status);
+    return statuses.join(' ');
+  };
+  const forwarded = async (request: LabRequest): Promise<unknown> =>
+    JSON.parse((await lab.send(request)).body);
+
+  lab.service('app', ({ headers }, response) => response.end(JSON.stringify(headers)));
+  lab.service('silent', () => undefined);
+  lab.service('auth', ({ headers }, response) => {
+    const user = headers.authorization ?? (headers['x-real-ip'] === '192.0.2.10' ? 'office' : undefined);
+    response
+      .writeHead(user === undefined ? 401 : 200, { 'x-user': user ?? '', 'set-cookie': 'session=renewed' })
+      .end();
+  });
+  lab.service('by-address', ({ headers }, response) =>
+    response.writeHead(headers['x-real-ip'] === '192.0.2.10' ? 200 : 401).end(),
+  );
+  before(() => lab.start());
+  after(() => lab.stop());
+
+  guarded('remembered', {
+    authentication: {
+      service: { backendRef: { name: 'by-address', port: 80 }, cache: { key: ['client_ip'] } },
+    },
+  });
+  it('a decision that is cached by address does not let in the next client of the same proxy', async () => {
+    const clients = ['192.0.2.10', '203.0.113.7', '::ffff:c000:20a'].map((address) => ({
+      'x-forwarded-for': address,
+    }));
+    expect(await statusesOf('remembered.test', clients)).to.equal('200 401 200');
+  });
+
+  lab.route('moved', [
+    {
+      backendRefs: [],
+      filters: [
+        {
+          type: 'RequestRedirect',
+          requestRedirect: { path: { type: 'ReplaceFullPath', replaceFullPath: '/new' } },
+        },
+      ],
+    },
+  ]);
+  it('a redirect keeps the origin that a trusted proxy reports', async () => {
+    const headers = { 'x-forwarded-proto': 'https', 'x-forwarded-host': 'www.test' };
+    expect((await lab.send({ host: 'moved.test', headers })).headers.location).to.equal(
+      'https://www.test/new',
+    );
+    const direct = await lab.send({ host: 'moved.test', headers, isDirect: true });
+    expect(direct.headers.location).to.match(/^http:\/\/moved\.test:\d+\/new$/);
+  });
+
+  const externalAuth = { protocol: 'HTTP', backendRef: auth, http: { allowedResponseHeaders: ['X-User'] } };
+  const authorized = [{ filters: [{ type: 'ExternalAuth', externalAuth }] }];
+  guarded(
+    'excepted',
+    { authentication: { basic: { ...BASIC, userHeader: 'X-User' }, exceptPaths: ['/public'] } },
+    [{ matches: [{ path: { value: '/public' } }] }, {}],
+  );
+  lab.route('filtered', authorized);
+  lab.route('modified', [
+    { filters: [{ type: 'RequestHeaderModifier', requestHeaderModifier: { remove: ['X-User'] } }] },
+  ]);
+  guarded('rewritten', { requestRewriter: [['header', 'set', 'X-User', 'nobody']] });
+  for (const name of ['excepted', 'filtered', 'modified', 'rewritten'])
+    for (const isHttp2 of [false, true])
+      it(`no spelling of a client's identity header passes a rule that is ${name}, over HTTP/${isHttp2 ? 2 : 1}`, async () => {
+        const headers = {
+          authorization: 'ann',
+          'x-user': 'root',
+          x_user: 'root',
+          x_real_ip: 'root',
+          x_other: 'kept',
+        };
+        const received = await forwarded({ host: `${name}.test`, path: '/public', headers, isHttp2 });
+        expect(received).to.include({ x_other: 'kept' });
+        expect(JSON.stringify(received)).to.not.include('root');
+      });
+
+  guarded('claims', {
+    authentication: {
+      jwt: {
+        keys,
+        requiredClaims: [{ claim: 'id', values: ['9007199254740993'] }],
+        claimHeaders: { id: 'X-Id', sub: 'X-User' },
+      },
+    },
+  });
+  it('claims are compared and forwarded as the token has them', async () => {
+    const headers = await bearer('{"id":9007199254740993,"sub":"admin "}');
+    expect(await forwarded({ host: 'claims.test', headers }))
+      .to.include({ 'x-id': '9007199254740993' })
+      .and.not.have.property('x-user');
+    expect(await statusesOf('claims.test', [await bearer('{"id":9007199254740992}')])).to.equal('403');
+  });
+
+  const jwt = { keys, claimHeaders: { sub: 'X-User' } };
+  const limit = (key: string) => [{ keys: [key], limit: 1, window: '24h' }];
+  for (const [name, key] of [
+    ['user', 'user'],
+    ['claim', 'claim:sub'],
+    ['header', 'header:X-User'],
+  ] as const) {
+    guarded(`by-${name}`, { authentication: { jwt }, rateLimits: limit(key) });
+    it(`a limit by ${key} counts each authenticated user`, async () => {
+      const [ann, bob] = [await bearer({ sub: 'ann' }), await bearer({ sub: 'bob' })];
+      const requests = [
+        { 'x-user': 'bob' },
+        ann,
+        { ...(await bearer({ sub: 'ann', jti: '2' })), 'x-user': 'other' },
+        bob,
+      ];
+      expect(await statusesOf(`by-${name}.test`, requests)).to.equal('401 200 429 200');
+    });
+  }
+
+  guarded('by-filter', { rateLimits: limit('header:X-User') }, authorized);
+  it('a limit by a header of ExternalAuth counts after that filter', async () => {
+    const requests = [
+      { authorization: 'ann' },
+      { authorization: 'ann', 'x-user': 'other' },
+      { authorization: 'bob' },
+    ];
+    expect(await statusesOf('by-filter.test', requests)).to.equal('200 429 200');
+  });
+
+  guarded('by-ip', { authentication: { jwt }, rateLimits: limit('client_ip') });
+  it('a limit by address counts before authentication', async () => {
+    expect(await statusesOf('by-ip.test', [{}, {}])).to.equal('401 429');
+  });
+
+  guarded('issuers', {
+    authentication: {
+      jwt: {
+        keys,
+        issuer: 'one',
+        additionalIssuers: [
+          { issuer: 'alias' },
+          { issuer: 'partner', keys: partner.keys, audiences: ['shop'] },
+        ],
+      },
+    },
+  });
+  it('each of several issuers is accepted with its own keys and audiences only', async () => {
+    const good = [
+      bearer({ iss: 'one' }),
+      bearer({ iss: 'alias' }),
+      bearer({ iss: 'partner', aud: 'shop' }, partner),
+    ];
+    const bad = [
+      bearer({ iss: 'other' }),
+      bearer({ iss: 'one' }, partner),
+      bearer({ iss: 'partner', aud: 'shop' }),
+      bearer({ iss: 'partner' }, partner),
+    ];
+    expect(await statusesOf('issuers.test', await Promise.all([...good, ...bad]))).to.equal(
+      '200 200 200 401 401 401 401',
+    );
+  });
+
+  guarded('series', { authentication: { jwt: { keys, tokenFrom: ['header:X-Token'] } } }, [
+    { backendRefs: [{ name: 'prometheus', port: 80 }] },
+  ]);
+  lab.cache('series', { provider: 'prometheus' });
+  lab.service('prometheus', ({ headers }, response) => {
+    response.writeHead(200, { 'content-type': 'application/json' });
+    response.end(JSON.stringify({ status: 'success', data: [headers['x-token']] }));
+  });
+  it('the time series cache keeps users apart wherever their token is', async () => {
+    const results = [];
+    for (const sub of ['ann', 'bob', 'ann']) {
+      const token = await issuer.sign({ sub });
+      const { headers, body } = await lab.send({
+        host: 'series.test',
+        path: '/api/v1/labels',
+        headers: { 'x-token': token },
+      });
+      expect(body).to.include(token);
+      results.push(/status=(\w+)/.exec(String(headers['x-trickster-result']))?.[1]);
+    }
+    expect(results).to.deep.equal(['kmiss', 'kmiss', 'hit']);
+  });
+
+  const set = [
+    { name: 'X-Frame-Options', value: 'DENY' },
+    { name: 'Cache-Control', value: 'max-age=600' },
+  ];
+  const filters = [
+    { type: 'CORS', cors: { allowOrigins: [ORIGIN] } },
+    { type: 'ResponseHeaderModifier', responseHeaderModifier: { set } },
+  ];
+  guarded('own-401', { authentication: { basic: BASIC } }, [{ filters }]);
+  guarded('own-413', { requestBody: { maxSize: '1' } }, [{ filters }]);
+  guarded('own-429', { rateLimits: limit('route') }, [{ filters }]);
+  guarded('own-500', { authentication: { service: { backendRef: auth } } }, [
+    { filters, backendRefs: [{ name: 'missing', port: 80 }] },
+  ]);
+  guarded('own-504', { authentication: { service: { backendRef: auth } } }, [
+    { filters, backendRefs: [{ name: 'silent', port: 80 }], timeouts: { backendRequest: '20ms' } },
+  ]);
+  for (const status of [401, 413, 429, 500, 504])
+    it(`the gateway's ${status} has the rule's CORS and modified headers, and stays uncacheable`, async () => {
+      const request = {
+        host: `own-${status}.test`,
+        method: 'POST',
+        body: 'large',
+        headers: { origin: ORIGIN, ...passwordOf('eve') },
+      };
+      await lab.send(request);
+      const { status: received, headers } = await lab.send(request);
+      expect(received).to.equal(status);
+      expect(headers).to.include({
+        'access-control-allow-origin': ORIGIN,
+        'x-frame-options': 'DENY',
+        'cache-control': 'no-store',
+      });
+      expect(headers['set-cookie']).to.deep.equal(status >= 500 ? ['session=renewed'] : undefined);
+    });
+
+  guarded('policy-cors', { authentication: { basic: BASIC } });
+  lab.cache('policy-cors', { cors: { headers: { 'Access-Control-Allow-Origin': ORIGIN } } });
+  it("the gateway's 401 has the CORS headers of a cache policy", async () => {
+    const { status, headers } = await lab.send({ host: 'policy-cors.test' });
+    expect([status, headers['access-control-allow-origin']]).to.deep.equal([401, ORIGIN]);
+  });
+});
