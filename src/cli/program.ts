@@ -24,6 +24,8 @@ import { purgeCommand, type PurgeOptions } from './purge-command.js';
 import { runCommand, type RunFlags } from './run-command.js';
 import { translateCommand, type TranslateOptions } from './translate-command.js';
 import { validateCommand, type ValidateOptions } from './validate-command.js';
+import type { DiffOptions } from './diff-command.js';
+import { withDiffFlags } from './diff-flags.js';
 
 /** Runs one command; resolves with the exit status. Never rejects. */
 export async function runProgram(argv: readonly string[]): Promise<number> {
@@ -41,6 +43,7 @@ export function createProgram(exit: Exit): Command {
     .showHelpAfterError();
   addRun(program, exit);
   addOffline(program, exit);
+  addDiff(program, exit);
   addMigrate(program, exit);
   addOperatorCommands(program);
   addDemoOrigin(program);
@@ -123,6 +126,30 @@ function addOffline(program: Command, exit: Exit): void {
       });
       process.stdout.write(text);
       for (const problem of problems) process.stderr.write(`${problem}\n`);
+      exit(exitCode);
+    });
+}
+
+function addDiff(program: Command, exit: Exit): void {
+  withDiffFlags(program.command('diff'))
+    .description('report what a change of manifests does to traffic')
+    .argument('<old>', 'a file or directory; - reads standard input')
+    .argument('<new>', 'the same, after the change')
+    .option(
+      '--common <path>',
+      'manifests that belong to both sides; can be repeated',
+      (path: string, before: readonly string[] | undefined) => [...(before ?? []), path],
+    )
+    .option(
+      '--add-missing-resources',
+      'generate the Gateways, GatewayClasses and Services that routes reference',
+    )
+    .addOption(config())
+    .action(async (before: string, after: string, options: DiffOptions) => {
+      const { diffCommand } = await import('./diff-command.js');
+      const input = await standardInputFor([before, after, ...(options.common ?? [])]);
+      const { text, exitCode } = diffCommand(before, after, { ...options, ...input });
+      process.stdout.write(text);
       exit(exitCode);
     });
 }

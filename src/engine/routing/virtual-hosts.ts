@@ -39,6 +39,11 @@ export class VirtualHosts<R> {
     return row === undefined ? undefined : this.#layout.tables[row];
   }
 
+  hostnames(): readonly string[] {
+    const { rows, tables } = this.#layout;
+    return [...rows.values()].flatMap((row) => tables[row]?.virtualHost.hostname ?? []);
+  }
+
   find(hostname: string): VirtualHostTable<R> | undefined {
     const row = this.#layout.rows.find(hostname);
     return row === undefined ? undefined : this.#layout.tables[row];

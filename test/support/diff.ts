@@ -1,0 +1,26 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { stringify } from 'yaml';
+
+import { diffCommand, type DiffOptions, type DiffReport } from '../../src/cli/diff-command.js';
+import type { Diff } from '../../src/diff/finding.js';
+
+export function yamlOf(objects: readonly object[]): string {
+  return objects.map((object) => stringify(JSON.parse(JSON.stringify(object)))).join('---\n');
+}
+
+export function runDiff(before: string, after: string, options: DiffOptions = {}): DiffReport {
+  const directory = mkdtempSync(join(tmpdir(), 'diff-'));
+  try {
+    writeFileSync(join(directory, 'old.yaml'), before);
+    return diffCommand(join(directory, 'old.yaml'), '-', { ...options, standardInput: Buffer.from(after) });
+  } finally {
+    rmSync(directory, { recursive: true });
+  }
+}
+
+export function diffOf(before: string, after: string, options: DiffOptions = {}): Diff {
+  return JSON.parse(runDiff(before, after, { ...options, output: 'json' }).text) as Diff;
+}
