@@ -75,11 +75,13 @@ export class Behaviors {
     return { ...targetOf(used), guards: [], isCached: false, caching: '', settings };
   }
 
-  /** Keys name objects, and a refusal's reason quotes them. */
+  /** Keys and session scopes name objects, and a refusal's reason quotes them. */
   readonly #withoutNames: Resolver = (field, value) => {
     if (typeof value !== 'string') return value;
     if (field === 'upstream') return backendName(value) + this.#upstreamSettings(value);
-    return field === 'reason' || (field === 'key' && value.includes('/')) ? undefined : value;
+    return field === 'reason' || field === 'scope' || (field === 'key' && value.includes('/'))
+      ? undefined
+      : value;
   };
 
   #describe(rule: HttpRule): Behavior {

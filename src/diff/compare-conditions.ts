@@ -50,9 +50,17 @@ function badConditions(plan: StatusPlan): readonly BadCondition[] {
   });
 }
 
+/** Conditions that only inform. */
+const NOTES: ReadonlySet<string> = new Set(['OverlappingTLSConfig', 'InsecureFrontendValidationMode']);
+
 /** Only a cluster assigns addresses, so no manifest is at fault for a missing one. */
 function isReportable(condition: Condition): boolean {
-  return isBad(condition) && condition.reason !== 'AddressNotAssigned' && condition.reason !== 'Pending';
+  return (
+    isBad(condition) &&
+    !NOTES.has(condition.type) &&
+    condition.reason !== 'AddressNotAssigned' &&
+    condition.reason !== 'Pending'
+  );
 }
 
 function partsOf(

@@ -4,7 +4,6 @@ import { samplesOf } from '../../../src/diff/regex-samples.js';
 import { compilePattern } from '../../../src/engine/routing/pattern.js';
 import { selfSigned } from '../../support/certificates.js';
 import { diffOf, runDiff, yamlOf } from '../../support/diff.js';
-import { migrated } from '../../support/ingress/migrated.js';
 
 const API = 'gateway.networking.k8s.io/v1';
 const OURS = 'trickstercache.org/v1alpha1';
@@ -100,7 +99,7 @@ describe('diff', () => {
       WEB,
       object('v1', 'Secret', 'shop/users', { stringData: { auth: `ann:{SHA}${hash.repeat(27)}=` } }),
       policy('TricksterTrafficPolicy', 'login', 'web', {
-        authentication: { basic: { users: { name: 'users' } } },
+        authentication: { basic: { usersFrom: { name: 'users' } } },
       }),
     ];
     expect(summary(login('A'), login('E'))).to.deep.equal(['access /,/*: changes authentication']);
@@ -140,7 +139,7 @@ describe('diff', () => {
 
   it('reports another certificate, but not another name for the same one', () => {
     const [first, second] = [selfSigned(['shop.test']), selfSigned(['shop.test'])];
-    const withCertificate = (name: string, { certificate, key }: typeof first) =>
+    const withCertificate = (name: string, { certificate, privateKey: key }: typeof first) =>
       manifests(
         [
           WEB,
@@ -231,59 +230,5 @@ describe('diff', () => {
       { output: 'markdown' },
     );
     expect(text).to.contain("  * example: `` curl -H 'x-a: `<b>it'\\''s @all' 'http://shop.test/other' ``\n");
-  });
-
-  it('finds nothing between Ingresses and their migrate output', async () => {
-    const annotations = {
-      'rewrite-target': '/$2',
-      'use-regex': 'true',
-      'whitelist-source-range': '10.0.0.0/8',
-      'proxy-body-size': '1m',
-      'limit-rps': '5',
-    };
-    const ingress = (name: string, path: string, given: object) => ({
-      apiVersion: 'networking.k8s.io/v1',
-      kind: 'Ingress',
-      metadata: {
-        namespace: 'shop',
-        name,
-        annotations: Object.fromEntries(
-          Object.entries(given).map(([key, value]) => [`nginx.ingress.kubernetes.io/${key}`, String(value)]),
-        ),
-      },
-      spec: {
-        ingressClassName: 'nginx',
-        rules: [
-          {
-            host: `${name}.test`,
-            http: {
-              paths: [
-                {
-                  path,
-                  pathType: 'ImplementationSpecific',
-                  backend: { service: { name: 'a', port: { number: 80 } } },
-                },
-              ],
-            },
-          },
-        ],
-      },
-    });
-    const ingressClass = {
-      apiVersion: 'networking.k8s.io/v1',
-      kind: 'IngressClass',
-      metadata: { name: 'nginx' },
-      spec: { controller: 'trickstercache.org/gateway-controller' },
-    };
-    const before = yamlOf([
-      ingressClass,
-      ...SERVICES,
-      ingress('plain', '/', {}),
-      ingress('api', '/api(/|$)(.*)', annotations),
-    ]);
-    expect(diffOf(before, await migrated(before, { http: 80, https: 443 }))).to.deep.equal({
-      findings: [],
-      inconclusive: [],
-    });
   });
 });

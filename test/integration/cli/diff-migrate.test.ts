@@ -1,0 +1,42 @@
+import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { expect } from 'chai';
+
+import { diffOf, yamlOf } from '../../support/diff.js';
+import { surroundingsOf } from '../../support/ingress/manifest-environment.js';
+import { migrated } from '../../support/ingress/migrated.js';
+
+const CLASS = {
+  apiVersion: 'networking.k8s.io/v1',
+  kind: 'IngressClass',
+  metadata: { name: 'nginx' },
+  spec: { controller: 'k8s.io/ingress-nginx' },
+};
+
+describe('diff of Ingresses and their migrate output', () => {
+  it('is empty for all sample manifests', async () => {
+    const manifests = globSync('test/integration/ingress/manifests/**/*.yaml')
+      .map((file) => readFileSync(file, 'utf8'))
+      .join('\n---\n');
+    const { services, secrets } = surroundingsOf(manifests);
+    const directory = mkdtempSync(join(tmpdir(), 'diff-'));
+    try {
+      const config = join(directory, 'config.yaml');
+      // The Gateway API has no self-signed fallback certificate, and diff rightly reports its loss.
+      writeFileSync(
+        config,
+        'kubernetes: { ingress: { controllers: [k8s.io/ingress-nginx], fallback_certificate: false } }',
+      );
+      const backends = await Promise.all(services.map((service) => service.start()));
+      const before = `${manifests}\n---\n${yamlOf([CLASS, ...backends, ...secrets])}`;
+      const after = await migrated(before, { http: 80, https: 443 });
+      expect(diffOf(before, after, { config })).to.deep.equal({ findings: [], inconclusive: [] });
+      expect(diffOf(before, '', { config }).findings.length, 'the Ingresses are served').to.be.above(40);
+    } finally {
+      for (const service of services) service.stop();
+      rmSync(directory, { recursive: true });
+    }
+  });
+});
