@@ -5,6 +5,8 @@ import type { ResourceSource } from '../src/kube/watch/resource-source.js';
 import { AddressPoolReconciler } from './address-pool.js';
 import { BackendTlsPolicyReconciler } from './backend-tls-policy.js';
 import { BackendTrafficPolicyReconciler } from './backend-traffic-policy.js';
+import { BackendReconciler } from './backend.js';
+import { ClusterTrustBundleReconciler } from './cluster-trust-bundle.js';
 import { ConfigMapReconciler } from './config-map.js';
 import { CachePurgeReconciler } from './cache-purge.js';
 import { EndpointSliceReconciler } from './endpoint-slice.js';
@@ -20,6 +22,7 @@ import { ReferenceGrantReconciler } from './reference-grant.js';
 import { SecretReconciler } from './secret.js';
 import { ServiceReconciler } from './service.js';
 import { TcpRouteReconciler } from './tcp-route.js';
+import { TelemetryPolicyReconciler } from './telemetry-policy.js';
 import { TlsRouteReconciler } from './tls-route.js';
 import { TricksterCachePolicyReconciler } from './trickster-cache-policy.js';
 import { TricksterTrafficPolicyReconciler } from './trickster-traffic-policy.js';
@@ -38,6 +41,8 @@ export const RECONCILERS = {
   ReferenceGrant: ReferenceGrantReconciler,
   BackendTLSPolicy: BackendTlsPolicyReconciler,
   XBackendTrafficPolicy: BackendTrafficPolicyReconciler,
+  XBackend: BackendReconciler,
+  XTelemetryPolicy: TelemetryPolicyReconciler,
   TricksterCachePolicy: TricksterCachePolicyReconciler,
   TricksterTrafficPolicy: TricksterTrafficPolicyReconciler,
   AddressPool: AddressPoolReconciler,
@@ -48,5 +53,6 @@ export const RECONCILERS = {
   EndpointSlice: EndpointSliceReconciler,
   Secret: SecretReconciler,
   ConfigMap: ConfigMapReconciler,
+  ClusterTrustBundle: ClusterTrustBundleReconciler,
   Namespace: NamespaceReconciler,
 } as const satisfies Readonly<Record<Kind, Newable<ResourceSource>>>;

@@ -18,13 +18,16 @@ rules:
       - backendtlspolicies
     verbs: [list, watch]
   - apiGroups: [gateway.networking.x-k8s.io]
-    resources: [xbackendtrafficpolicies]
+    resources: [xbackends, xbackendtrafficpolicies, xtelemetrypolicies]
     verbs: [list, watch]
   - apiGroups: [trickstercache.org]
     resources: [trickstercachepolicies, trickstertrafficpolicies, addresspools, cachepurges]
     verbs: [list, watch]
   - apiGroups: ['']
     resources: [services, secrets, configmaps, namespaces]
+    verbs: [list, watch]
+  - apiGroups: [certificates.k8s.io]
+    resources: [clustertrustbundles]
     verbs: [list, watch]
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices]
@@ -45,6 +48,7 @@ rules:
       - udproutes.gateway.networking.k8s.io
       - referencegrants.gateway.networking.k8s.io
       - backendtlspolicies.gateway.networking.k8s.io
+      - xbackends.gateway.networking.x-k8s.io
     verbs: [get]
   # Policies of other products: if one targets a route or Gateway that is served here, an Event warns that it is not
   # enforced. Only the kinds listed here are checked.

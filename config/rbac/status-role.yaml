@@ -30,10 +30,10 @@ rules:
       - backendtlspolicies/status
     verbs: [update]
   - apiGroups: [gateway.networking.x-k8s.io]
-    resources: [xbackendtrafficpolicies]
+    resources: [xbackends, xbackendtrafficpolicies, xtelemetrypolicies]
     verbs: [get]
   - apiGroups: [gateway.networking.x-k8s.io]
-    resources: [xbackendtrafficpolicies/status]
+    resources: [xbackends/status, xbackendtrafficpolicies/status, xtelemetrypolicies/status]
     verbs: [update]
   - apiGroups: [trickstercache.org]
     resources: [trickstercachepolicies, trickstertrafficpolicies]

@@ -12,7 +12,7 @@ import type { Metrics } from '../telemetry/metrics.js';
 import type { TranslationInput, TranslationSettings } from '../translation/translate.js';
 import type { Translation } from '../translation/translation.js';
 import { warning, type PlannedEvent } from '../planning/events.js';
-import type { StatusPlan, PlannedInfrastructure } from '../planning/status-plan.js';
+import type { StatusPlan, PlannedService } from '../planning/status-plan.js';
 import { messageOf } from '../util/errors.js';
 import type { Clock } from '../util/async/clock.js';
 
@@ -35,7 +35,7 @@ export interface PassOutcome {
   readonly configuration: ProxyConfiguration;
   readonly statuses: StatusPlan;
   readonly events: readonly PlannedEvent[];
-  readonly infrastructure: readonly PlannedInfrastructure[];
+  readonly infrastructure: readonly PlannedService[];
   readonly obsoleteServices: readonly string[];
   /** Undefined when the engine refused the configuration: the last good one stays in service. */
   readonly result: ApplyResult | undefined;

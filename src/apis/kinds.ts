@@ -2,7 +2,13 @@ import type { TSchema } from '@sinclair/typebox';
 
 import * as core from './core/index.js';
 import * as api from './gateway/index.js';
-import { GATEWAY_EXPERIMENTAL_GROUP, GATEWAY_GROUP, INGRESS_GROUP, TRICKSTER_GROUP } from './groups.js';
+import {
+  GATEWAY_EXPERIMENTAL_GROUP,
+  GATEWAY_GROUP,
+  INGRESS_GROUP,
+  TRICKSTER_GROUP,
+  CERTIFICATES_GROUP,
+} from './groups.js';
 import * as ingress from './ingress/index.js';
 import { AddressPoolSchema } from './infra/address-pool.js';
 import { CachePurgeSchema } from './infra/cache-purge.js';
@@ -97,6 +103,16 @@ export const DEFINITIONS = {
     versions: ['v1alpha1'],
     rules: [retryIntervals, trafficSession],
   }),
+  XBackend: define('xbackends', api.BackendSchema, {
+    group: GATEWAY_EXPERIMENTAL_GROUP,
+    versions: ['v1alpha1'],
+    mayBeForbidden: true,
+  }),
+  XTelemetryPolicy: define('xtelemetrypolicies', api.TelemetryPolicySchema, {
+    group: GATEWAY_EXPERIMENTAL_GROUP,
+    versions: ['v1alpha1'],
+    mayBeForbidden: true,
+  }),
   TricksterCachePolicy: define('trickstercachepolicies', TricksterCachePolicySchema, {
     group: TRICKSTER_GROUP,
     versions: ['v1alpha1'],
@@ -148,6 +164,12 @@ export const DEFINITIONS = {
   }),
   Secret: builtIn('secrets', core.SecretSchema, { rules: [coreRules.secretData], shown: 'no-values' }),
   ConfigMap: builtIn('configmaps', core.ConfigMapSchema, { rules: [coreRules.configMapData] }),
+  ClusterTrustBundle: define('clustertrustbundles', core.ClusterTrustBundleSchema, {
+    group: CERTIFICATES_GROUP,
+    versions: ['v1', 'v1beta1', 'v1alpha1'],
+    namespaced: false,
+    mayBeForbidden: true,
+  }),
   Namespace: builtIn('namespaces', core.NamespaceSchema, {
     namespaced: false,
     rules: [coreRules.nameIsLabel],

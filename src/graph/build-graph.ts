@@ -6,6 +6,7 @@
  * is wrong with an object, never how it is served. What did not change is the same object as in the pass before.
  */
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
+import type { Kind } from '../apis/kinds.js';
 import { shareStructure } from '../util/collections/share-structure.js';
 import { AddressAssigner } from './addresses/address-assigner.js';
 import {
@@ -40,6 +41,8 @@ interface GraphInput {
   readonly cluster: ClusterSnapshot;
   readonly publishedAddresses: PublishedAddresses;
   readonly publishedPorts?: PublishedPorts | undefined;
+  /** Absent: all. */
+  readonly installedKinds?: ReadonlySet<Kind>;
 }
 
 /** Builds graphs one after the other and remembers what it can use again. */
@@ -79,7 +82,7 @@ export class GraphBuilder {
 
   #build(input: GraphInput): Graph {
     const { cluster } = input;
-    const { tables, backendTls } = this.#tables.fill(cluster);
+    const { tables, backendTls } = this.#tables.fill(cluster, input.installedKinds);
     const gateways = sortedValues(tables.gateways);
     const listenerSets = sortedValues(tables.listenerSets);
     const addresses = this.#addresses.assign(gateways, { ...input, tables });
@@ -105,6 +108,7 @@ export class GraphBuilder {
       routes: routes.routes,
       attachedRoutes: routes.attachedRoutes,
       attachedListenerSets: countAccepted(resolvedSets),
+      backends: sortedValues(tables.backends),
       policies,
       nearMisses,
     };
@@ -151,9 +155,19 @@ export class GraphBuilder {
 }
 
 /** Endpoints shape upstreams only. */
-function inputsOf({ cluster, publishedAddresses, publishedPorts }: GraphInput): readonly unknown[] {
+function inputsOf({
+  cluster,
+  publishedAddresses,
+  publishedPorts,
+  installedKinds,
+}: GraphInput): readonly unknown[] {
   const shaping = Object.entries(cluster).filter(([kind]) => kind !== 'EndpointSlice');
-  return [publishedAddresses, publishedPorts, ...shaping.map(([, objects]) => objects)];
+  return [
+    publishedAddresses,
+    publishedPorts,
+    installedKinds?.has('ClusterTrustBundle'),
+    ...shaping.map(([, objects]) => objects),
+  ];
 }
 
 const NO_ADDRESS: AddressOutcome = { bind: [], addresses: [] };

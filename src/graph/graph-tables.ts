@@ -1,6 +1,7 @@
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import type { BackendTrafficPolicy } from '../apis/gateway/backend-traffic-policy.js';
 import type { ReferenceGrant } from '../apis/gateway/reference-grant.js';
+import type { Kind } from '../apis/kinds.js';
 import type { GraphContext } from './context.js';
 import { keepMap } from './memory/keep-map.js';
 import { RecordedMemo, type Tables } from './memory/lookup.js';
@@ -8,6 +9,7 @@ import { Memories } from './memory/memories.js';
 import { sameItems } from './memory/memo.js';
 import { ObjectIndex } from './memory/object-index.js';
 import type { Rows } from './memory/rows.js';
+import { type XBackendNode, examineBackend } from './nodes/backend.js';
 import { examineGatewayClass, type ClassNode } from './nodes/gateway-class.js';
 import { examineGateway, type GatewayNode } from './nodes/gateway.js';
 import { examineListenerSet, parentOf, type ListenerSetNode } from './nodes/listener-set.js';
@@ -16,6 +18,9 @@ import {
   type BackendTlsResolution,
   type ServiceTls,
 } from './policies/resolve-backend-tls.js';
+
+const NONE_MISSING: ReadonlyMap<string, true> = new Map();
+const WITHOUT_TRUST_BUNDLES: ReadonlyMap<string, true> = new Map([['ClusterTrustBundle', true]]);
 
 interface FilledTables {
   readonly tables: Tables<Rows>;
@@ -29,6 +34,7 @@ export class GraphTables {
   readonly #classes = this.#memories.keep(new RecordedMemo<Rows, ClassNode>());
   readonly #gateways = this.#memories.keep(new RecordedMemo<Rows, GatewayNode | undefined>());
   readonly #listenerSets = this.#memories.keep(new RecordedMemo<Rows, ListenerSetNode>());
+  readonly #backends = this.#memories.keep(new RecordedMemo<Rows, XBackendNode>());
   readonly #grants = new ObjectIndex<ReferenceGrant>(({ metadata }) => [metadata.namespace]);
   readonly #trafficPolicies = new ObjectIndex<BackendTrafficPolicy>(servicesOf);
   readonly #backendTls: BackendTlsResolver;
@@ -39,7 +45,8 @@ export class GraphTables {
     this.#backendTls = this.#memories.keep(new BackendTlsResolver(context));
   }
 
-  fill(cluster: ClusterSnapshot): FilledTables {
+  fill(cluster: ClusterSnapshot, installedKinds?: ReadonlySet<Kind>): FilledTables {
+    const backends = new Map<string, XBackendNode>();
     const tlsOfServices = new Map<string, ServiceTls>();
     const classes = new Map<string, ClassNode>();
     const gateways = new Map<string, GatewayNode>();
@@ -52,6 +59,10 @@ export class GraphTables {
       grants: this.#grants.of(cluster.ReferenceGrant),
       trafficPolicies: this.#trafficPolicies.of(cluster.XBackendTrafficPolicy),
       backendTls: tlsOfServices,
+      trustBundles: cluster.ClusterTrustBundle,
+      missingKinds:
+        installedKinds?.has('ClusterTrustBundle') === false ? WITHOUT_TRUST_BUNDLES : NONE_MISSING,
+      backends,
       classes,
       gateways,
       listenerSets,
@@ -59,6 +70,14 @@ export class GraphTables {
     const backendTls = this.#backendTls.resolve(cluster.BackendTLSPolicy, tables);
     for (const [service, policies] of backendTls.winners) tlsOfServices.set(service, policies);
     // Each looks into the table before it.
+    for (const [key, backend] of cluster.XBackend) {
+      backends.set(
+        key,
+        this.#backends.get(key, [backend], tables, (lookup) =>
+          examineBackend(backend, { ...this.#context, lookup }),
+        ),
+      );
+    }
     this.#examineClasses(cluster, tables, classes);
     this.#examineGateways(cluster, tables, gateways);
     this.#examineListenerSets(cluster, tables, listenerSets);
@@ -113,6 +132,7 @@ function keepTables(before: Tables<Rows> | undefined, after: Tables<Rows>): Tabl
   const kept: Tables<Rows> = {
     ...after,
     backendTls: keepMap(before.backendTls, after.backendTls),
+    backends: keepMap(before.backends, after.backends),
     classes: keepMap(before.classes, after.classes),
     gateways: keepMap(before.gateways, after.gateways),
     listenerSets: keepMap(before.listenerSets, after.listenerSets),

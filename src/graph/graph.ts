@@ -1,5 +1,6 @@
 import type { Condition } from '../apis/meta.js';
 import type { AddressOutcome } from './addresses/gateway-address.js';
+import type { XBackendNode } from './nodes/backend.js';
 import type { ClassNode } from './nodes/gateway-class.js';
 import type { GatewayNode } from './nodes/gateway.js';
 import type { Verdict } from './conflicts/listener-conflicts.js';
@@ -22,6 +23,7 @@ export interface Graph {
   readonly attachedRoutes: ReadonlyMap<string, number>;
   /** Number of accepted ListenerSets by Gateway. */
   readonly attachedListenerSets: ReadonlyMap<string, number>;
+  readonly backends: readonly XBackendNode[];
   readonly policies: Policies;
   readonly nearMisses: readonly NearMiss[];
 }

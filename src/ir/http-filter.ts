@@ -8,6 +8,31 @@ export interface RequestTrace {
   readonly tracer: string;
   /** Each request begins a trace, whatever its client says. */
   readonly isRoot?: boolean;
+  /** Present if `tracer` is an XTelemetryPolicy. */
+  readonly policy?: TracePolicy;
+}
+
+/** GEP-4768. */
+export interface TracePolicy {
+  /** Key into `ProxyConfiguration.upstreams`: the OTLP collector. */
+  readonly upstream: string;
+  readonly isGrpc: boolean;
+  readonly authority: string;
+  readonly headers: readonly HeaderValue[];
+  readonly serviceName: string;
+  /** The share of new traces that is recorded, from 0 to 1. */
+  readonly sampleRate: number;
+  /** The share of requests with a sampled parent that is recorded. Absent: the parent's decision is ignored. */
+  readonly parentSampleRate?: number;
+  readonly spanName?: string;
+  readonly attributes: readonly SpanAttribute[];
+}
+
+export interface SpanAttribute {
+  readonly name: string;
+  readonly source: 'literal' | 'header' | 'attribute';
+  /** The value, the name of a request header, or the key of a standard attribute. */
+  readonly from: string;
 }
 
 /** `set` replaces every value, `add` appends one, `remove` is by name without regard to case. */

@@ -23,6 +23,8 @@ export interface UpstreamEndpoint {
   readonly port: number;
   /** It is about to end: only sessions and connections that it has already stay with it. */
   readonly isLeaving?: true;
+  /** Zone-aware routing: it is used only when no endpoint at a smaller distance is healthy. Absent: 0. */
+  readonly distance?: number;
   /** Present when `address` must not resolve to a loopback or link-local address outside of these networks. */
   readonly allowedLocalNetworks?: readonly string[];
 }

@@ -1,9 +1,9 @@
-import { GATEWAY_GROUP } from '../apis/groups.js';
 import type { Condition } from '../apis/meta.js';
 import { backendTlsConditions } from '../graph/conditions/backend-tls-policy.js';
 import type { BackendTlsNode, BackendTlsTarget } from '../graph/policies/backend-tls-policy.js';
 import type { BackendUse } from '../graph/policies/backend-use.js';
 import { winnerOfTarget, type BackendTlsResolution } from '../graph/policies/resolve-backend-tls.js';
+import { gatewayAncestor } from './gateway-ancestor.js';
 import type { AncestorStatus } from './status-plan.js';
 
 /** An entry for each Gateway whose routes send to what the policy targets, sorted. */
@@ -36,12 +36,7 @@ export function backendTlsAncestors(
         : [];
     });
     const accepted = evaluate(node, lost, targets.length);
-    const [namespace = '', name = ''] = gateway.split('/');
-    return {
-      ancestorRef: { group: GATEWAY_GROUP, kind: 'Gateway', namespace, name },
-      controllerName,
-      conditions: [accepted, node.resolvedRefs],
-    };
+    return gatewayAncestor(gateway, controllerName, [accepted, node.resolvedRefs]);
   });
 }
 

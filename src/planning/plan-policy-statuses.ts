@@ -1,5 +1,11 @@
+import type { ObjectRef } from '../apis/object-ref.js';
+import type { Graph } from '../graph/graph.js';
 import { StableValues } from '../graph/memory/memo.js';
+import type { XBackendNode } from '../graph/nodes/backend.js';
+import type { WithIgnoredFields } from '../graph/nodes/unsupported-fields.js';
 import type { Policies } from '../graph/policies/policies.js';
+import type { TelemetryNode } from '../graph/policies/telemetry-policy.js';
+import { gatewayAncestor } from './gateway-ancestor.js';
 import {
   cachePolicyAncestors,
   type CacheReachRows,
@@ -36,7 +42,7 @@ interface PlannedPolicies {
 /** Says what the status of every policy should be; the same object while nothing of it changed. */
 export class PolicyStatusPlanner {
   readonly #controllerName: string;
-  readonly #tls = new StableValues<PlannedPolicy>();
+  readonly #stable = new StableValues<PlannedPolicy>();
   readonly #cache = new DerivedMap<CacheReachRows, AttachedPolicy<CachePolicyNode>, PlannedPolicy>(
     (policy, reach) => planPolicy(policy.node, cachePolicyAncestors(policy, reach, this.#controllerName)),
   );
@@ -44,37 +50,80 @@ export class PolicyStatusPlanner {
     (policy, reach) =>
       planPolicy(policy.node, tricksterTrafficAncestors(policy, reach, this.#controllerName)),
   );
-  readonly #lists = { tls: new PolicyList(), cache: new PolicyList(), traffic: new PolicyList() };
+  readonly #lists = {
+    tls: new PolicyList(),
+    cache: new PolicyList(),
+    traffic: new PolicyList(),
+    backends: new PolicyList(),
+    telemetry: new PolicyList(),
+  };
 
   constructor(controllerName: string) {
     this.#controllerName = controllerName;
   }
 
   /** One for each kind. */
-  plan(policies: Policies): readonly PlannedPolicies[] {
+  plan({ policies, backends: xbackends }: Graph): readonly PlannedPolicies[] {
     const { cache, cacheReach, tricksterTraffic: traffic } = policies;
     const backends = policies.backends.reached;
-    return [
+    const planned = [
       this.#lists.tls.of(this.#planTls(policies)),
       this.#lists.cache.of(
         this.#cache.of(cache.policies, { ...cacheReach, backends, byTarget: cache.byTarget }),
       ),
       this.#lists.traffic.of(this.#traffic.of(traffic.policies, { reached: traffic.reached, backends })),
+      this.#lists.backends.of(this.#planBackends(xbackends, policies)),
+      this.#lists.telemetry.of(this.#planTelemetry(policies)),
     ];
+    this.#stable.endGeneration();
+    return planned;
   }
 
   #planTls({ backendTls, backendUse }: Policies): ReadonlyMap<string, PlannedPolicy> {
     const planned = backendTls.policies.map((node) => {
       const ancestors = backendTlsAncestors(node, backendTls, backendUse, this.#controllerName);
-      return [node.id, this.#tls.keep(node.id, planPolicy(node, ancestors))] as const;
+      return this.#entry(node, ancestors);
     });
-    this.#tls.endGeneration();
     return new Map(planned);
+  }
+
+  /** An XBackend has ancestors as a policy does. */
+  #planBackends(
+    nodes: readonly XBackendNode[],
+    { backendUse }: Policies,
+  ): ReadonlyMap<string, PlannedPolicy> {
+    const planned = nodes.map((node) => {
+      const gateways = [...backendUse.gatewaysOf(`${node.target.namespace}/${node.target.service}`)].sort();
+      return this.#entry(
+        node,
+        gateways.map((gateway) => gatewayAncestor(gateway, this.#controllerName, [node.accepted])),
+      );
+    });
+    return new Map(planned);
+  }
+
+  #planTelemetry({ telemetry }: Policies): ReadonlyMap<string, PlannedPolicy> {
+    const planned = telemetry.policies.map(({ node, accepted }) =>
+      this.#entry(
+        node,
+        [...accepted].map(([gateway, verdict]) =>
+          gatewayAncestor(gateway, this.#controllerName, [verdict, node.resolvedRefs]),
+        ),
+      ),
+    );
+    return new Map(planned);
+  }
+
+  #entry(
+    node: BackendTlsNode | XBackendNode | TelemetryNode,
+    ancestors: readonly AncestorStatus[],
+  ): readonly [string, PlannedPolicy] {
+    return [node.id, this.#stable.keep(`${node.ref.kind}/${node.id}`, planPolicy(node, ancestors))];
   }
 }
 
 function planPolicy(
-  node: BackendTlsNode | CachePolicyNode | TricksterTrafficNode,
+  node: WithIgnoredFields & { readonly ref: ObjectRef; readonly generation: number },
   ancestors: readonly AncestorStatus[],
 ): PlannedPolicy {
   const status = { shape: 'policy', ancestors: ancestors.slice(0, MAX_ANCESTORS) } as const;

@@ -79,7 +79,7 @@ export class StatusPlanner {
         });
       },
     };
-    const policies = this.#policies.plan(graph.policies);
+    const policies = this.#policies.plan(graph);
     const ofRoutes = this.#routes.plan(graph.routes);
     const others = [
       ...graph.classes.map((node) => this.#planClass(node, features)),

@@ -1,16 +1,16 @@
-import { GATEWAY_GROUP } from '../apis/groups.js';
+import type { ObjectRef } from '../apis/object-ref.js';
 import type { Lookup } from '../graph/memory/lookup.js';
+import type { WithIgnoredFields } from '../graph/nodes/unsupported-fields.js';
 import type { TrafficPolicyNode } from '../graph/policies/traffic-policy.js';
 import { type CachePolicyNode, winnerOf } from '../graph/policies/cache-policy.js';
 import { cachePolicyConditions } from '../graph/conditions/cache-policy.js';
 import type { Condition } from '../apis/meta.js';
 import { describeTarget, type PolicyTarget } from '../graph/policies/policy-target.js';
 import type { AttachedPolicy } from '../graph/policies/attached-policies.js';
-import type { TricksterTrafficNode } from '../graph/policies/trickster-traffic/trickster-traffic-node.js';
+import { gatewayAncestor } from './gateway-ancestor.js';
 import { ignoredFieldEvents } from './plan-events.js';
 import { warningOf, type PlannedEvent } from './events.js';
 import type { AncestorStatus } from './status-plan.js';
-import type { BackendTlsNode } from '../graph/policies/backend-tls-policy.js';
 
 /** By key of the target. */
 export interface ReachRows {
@@ -86,19 +86,12 @@ export function trafficPolicyAncestors(
   { accepted, gateways }: TrafficPolicyNode,
   controllerName: string,
 ): readonly AncestorStatus[] {
-  return gateways.map((gateway) => {
-    const [namespace = '', name = ''] = gateway.split('/');
-    return {
-      ancestorRef: { group: GATEWAY_GROUP, kind: 'Gateway', namespace, name },
-      controllerName,
-      conditions: [accepted],
-    };
-  });
+  return gateways.map((gateway) => gatewayAncestor(gateway, controllerName, [accepted]));
 }
 
 /** A Warning for each ancestor at which the policy is not accepted or has a bad reference. */
 export function policyEvents(
-  node: CachePolicyNode | TricksterTrafficNode | BackendTlsNode,
+  node: WithIgnoredFields & { readonly ref: ObjectRef },
   ancestors: readonly AncestorStatus[],
 ): readonly PlannedEvent[] {
   if (ancestors.length === 0) return [];

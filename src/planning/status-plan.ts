@@ -2,6 +2,7 @@ import type { Condition } from '../apis/meta.js';
 import type { ObjectRef, ParentReference } from '../apis/object-ref.js';
 import type { StatusAddress } from '../graph/addresses/gateway-address.js';
 import type { OwnService } from '../graph/addresses/own-services.js';
+import type { PodSelection } from '../graph/nodes/backend.js';
 import type { List } from '../util/collections/list.js';
 
 /**
@@ -94,3 +95,10 @@ export interface PlannedInfrastructure {
   readonly annotations: Readonly<Record<string, string>>;
   readonly service?: OwnService;
 }
+
+/** The Service that lists the pods of an XBackend. */
+export interface PlannedSelection extends PodSelection {
+  readonly backend: ObjectRef;
+}
+
+export type PlannedService = PlannedInfrastructure | PlannedSelection;

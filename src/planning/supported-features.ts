@@ -51,6 +51,7 @@ const HTTP: readonly string[] = [
 /** Features that need a kind whose CRD may be missing. */
 const BY_KIND: ReadonlyMap<Kind, readonly string[]> = new Map<Kind, readonly string[]>([
   ['BackendTLSPolicy', ['BackendTLSPolicy', 'BackendTLSPolicySANValidation']],
+  ['ClusterTrustBundle', ['ClusterTrustBundle']],
   ['GRPCRoute', ['GRPCRoute', 'GRPCRouteNamedRouteRule', 'GRPCRouteRequestHeaderModifier']],
   ['ListenerSet', ['ListenerSet']],
   ['ReferenceGrant', ['ReferenceGrant']],

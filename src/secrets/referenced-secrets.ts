@@ -9,6 +9,7 @@ export const NAMING_KINDS = [
   'Gateway',
   'ListenerSet',
   'BackendTLSPolicy',
+  'XBackend',
   'TricksterTrafficPolicy',
 ] as const;
 
@@ -43,6 +44,10 @@ export function referencedSecrets(
     ...[...cluster.BackendTLSPolicy.values()].flatMap(({ metadata, spec }) =>
       caSecrets(metadata.namespace, spec.validation.caCertificateRefs),
     ),
+    ...[...cluster.XBackend.values()].flatMap(({ metadata: { namespace }, spec: { tls } }) => [
+      ...keysOf(namespace, tls.clientCertificateRef),
+      ...caSecrets(namespace, tls.validation?.caCertificateRefs),
+    ]),
     ...[...cluster.TricksterTrafficPolicy.values()].flatMap(({ metadata, spec }) => {
       const { basic, digest, jwt, clientCertificate } = spec.authentication ?? {};
       const authorities = clientCertificate?.caFrom;

@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto';
 
+import { GATEWAY_EXPERIMENTAL_GROUP } from '../apis/groups.js';
 import { GATEWAY_ANNOTATION, type OwnService } from '../graph/addresses/own-services.js';
-import type { PlannedInfrastructure } from '../planning/status-plan.js';
+import type { PlannedInfrastructure, PlannedSelection } from '../planning/status-plan.js';
 
 const GATEWAY_NAME_LABEL = 'gateway.networking.k8s.io/gateway-name';
 
@@ -53,6 +54,25 @@ export function addressService(
       ...spec,
       selector,
       ports: ports.map((one) => ({ ...one, name: `${one.protocol.toLowerCase()}-${String(one.port)}` })),
+    },
+  };
+}
+
+/** Exists only so that Kubernetes writes EndpointSlices for the pods of an XBackend, and is deleted with it. */
+export function selectionService({ backend, service, portName, port, selector }: PlannedSelection) {
+  const { kind, namespace, name, uid } = backend;
+  return {
+    apiVersion: 'v1',
+    kind: 'Service',
+    metadata: {
+      name: service,
+      namespace,
+      ownerReferences: [{ apiVersion: `${GATEWAY_EXPERIMENTAL_GROUP}/v1alpha1`, kind, name, uid }],
+    },
+    spec: {
+      clusterIP: 'None',
+      selector,
+      ports: [{ name: portName, protocol: 'TCP', port, targetPort: port }],
     },
   };
 }

@@ -1,6 +1,6 @@
 import type { Observable, Subscription } from 'rxjs';
 
-import type { PlannedInfrastructure } from '../planning/status-plan.js';
+import type { PlannedService } from '../planning/status-plan.js';
 import { backoffMs } from '../kube/queue/backoff.js';
 import { isStatus } from '../kube/client/kube-api-error.js';
 import type { KubeClient } from '../kube/client/kube-client.js';
@@ -10,7 +10,7 @@ import { WorkQueue } from '../kube/queue/work-queue.js';
 import type { Logger } from '../telemetry/logger.js';
 import type { Clock } from '../util/async/clock.js';
 import { messageOf } from '../util/errors.js';
-import { addressService, infrastructureService, serviceName } from './infrastructure-service.js';
+import { addressService, infrastructureService, selectionService } from './infrastructure-service.js';
 
 export interface InfrastructureWriterOptions {
   readonly client: Pick<KubeClient, 'patch' | 'delete' | 'recovered$'>;
@@ -23,13 +23,13 @@ export interface InfrastructureWriterOptions {
 
 /** What is to be there, and which Services are not. */
 export interface InfrastructurePlan {
-  readonly infrastructure: readonly PlannedInfrastructure[];
+  readonly infrastructure: readonly PlannedService[];
   readonly obsoleteServices: readonly string[];
 }
 
 /** Without a plan: the Service that is the key is to go. */
 interface InfrastructureWork {
-  readonly planned: PlannedInfrastructure | undefined;
+  readonly planned: PlannedService | undefined;
   attempts: number;
 }
 
@@ -44,7 +44,7 @@ const RETRY = { initialMs: 500, maxMs: 30_000 };
 export class InfrastructureWriter {
   readonly #options: InfrastructureWriterOptions;
   readonly #queue: WorkQueue<InfrastructureWork>;
-  #applied = new Map<string, PlannedInfrastructure>();
+  #applied = new Map<string, PlannedService>();
   #plan: InfrastructurePlan = { infrastructure: [], obsoleteServices: [] };
   #term: LeadershipTerm | undefined;
   #subscription: Subscription | undefined;
@@ -83,7 +83,10 @@ export class InfrastructureWriter {
     this.#plan = plan;
     if (!this.#term) return;
     for (const planned of plan.infrastructure) {
-      const key = `${planned.gateway.namespace}/${planned.gateway.name}`;
+      const key =
+        'backend' in planned
+          ? `XBackend ${planned.backend.namespace}/${planned.backend.name}`
+          : `${planned.gateway.namespace}/${planned.gateway.name}`;
       if (this.#applied.get(key) !== planned) this.#queue.add(key, { planned, attempts: 0 });
     }
     for (const service of plan.obsoleteServices)
@@ -111,15 +114,11 @@ export class InfrastructureWriter {
     }
   }
 
-  async #apply(planned: PlannedInfrastructure, term: LeadershipTerm): Promise<void> {
+  async #apply(planned: PlannedService, term: LeadershipTerm): Promise<void> {
     const { client, gatewayApiVersion } = this.#options;
-    const { gateway, service } = planned;
-    const name = service ?? { namespace: gateway.namespace, name: serviceName(gateway) };
-    const body = service
-      ? addressService(planned, service)
-      : infrastructureService(planned, gatewayApiVersion());
+    const body = serviceOf(planned, gatewayApiVersion);
     await client.patch(
-      objectPath(SERVICES, name),
+      objectPath(SERVICES, body.metadata),
       { type: 'apply', body, fieldManager: FIELD_MANAGER, force: true },
       term.signal,
     );
@@ -137,4 +136,11 @@ export class InfrastructureWriter {
       if (!isStatus(error, 404)) throw error;
     }
   }
+}
+
+function serviceOf(planned: PlannedService, gatewayApiVersion: () => string) {
+  if ('backend' in planned) return selectionService(planned);
+  return planned.service
+    ? addressService(planned, planned.service)
+    : infrastructureService(planned, gatewayApiVersion());
 }

@@ -1,14 +1,22 @@
-import type { EndpointSlice } from '../apis/core/endpoint-slice.js';
+import type { EndpointSlice, Endpoint } from '../apis/core/endpoint-slice.js';
 import type { Service } from '../apis/core/service.js';
 import type { BackendTarget } from '../graph/references/backend-ref.js';
 import type { UpstreamEndpoint } from '../ir/upstream.js';
 import { compareText } from '../util/collections/collections.js';
+import { type Locality, distancesOf } from './locality.js';
 
 /** A dual-stack Service lists every pod once in each family; counting both would weigh it twice. */
 type Family = 'IPv4' | 'IPv6';
 
+export interface EndpointSources {
+  readonly service: Service | undefined;
+  readonly slices: readonly EndpointSlice[];
+  readonly locality: Locality;
+}
+
 interface RankedEndpoint extends Pick<UpstreamEndpoint, 'address' | 'port'> {
   readonly family: Family;
+  readonly source: Endpoint;
   readonly isReady: boolean;
   /** Still answers while it ends. */
   readonly isLeaving: boolean;
@@ -20,8 +28,7 @@ interface RankedEndpoint extends Pick<UpstreamEndpoint, 'address' | 'port'> {
  */
 export function selectEndpoints(
   target: BackendTarget,
-  service: Service | undefined,
-  slices: readonly EndpointSlice[],
+  { service, slices, locality }: EndpointSources,
 ): readonly UpstreamEndpoint[] {
   const candidates = slices.flatMap((slice) => candidatesOf(slice, target));
   const ready = candidates.filter(({ isReady }) => isReady);
@@ -34,6 +41,11 @@ export function selectEndpoints(
       ...(ready.length > 0 ? leaving.map((one) => ({ ...one, isOnlyForSessions: true })) : []),
       ...usable,
     ].filter((one) => one.family === family),
+    distancesOf(
+      usable.flatMap((one) => (one.family === family ? [one.source] : [])),
+      service,
+      locality,
+    ),
   );
 }
 
@@ -45,13 +57,18 @@ function candidatesOf(slice: EndpointSlice, target: BackendTarget): readonly Ran
   const port = ports.find(({ name, protocol }) => name === target.portName && protocol === target.transport);
   if (port?.port === undefined) return [];
   const number = port.port;
-  return endpoints.flatMap(({ addresses: [address], conditions = {} }) => {
+  return endpoints.flatMap((source) => {
+    const {
+      addresses: [address],
+      conditions = {},
+    } = source;
     if (address === undefined) return [];
     const { ready = true, serving = ready, terminating = false } = conditions;
     return [
       {
         address,
         port: number,
+        source,
         family: addressType,
         isReady: ready,
         isLeaving: serving && terminating,
@@ -68,12 +85,21 @@ function preferredFamily(service: Service | undefined): Family {
 /** Sorted by address, then port; the same endpoint may stand in two slices while they are rebalanced. */
 function distinct(
   candidates: readonly (RankedEndpoint & { readonly isOnlyForSessions?: boolean })[],
+  distanceOf: (endpoint: Endpoint) => number,
 ): readonly UpstreamEndpoint[] {
   const byKey = new Map(
-    candidates.map(({ address, port, isOnlyForSessions = false }) => [
-      `${address}|${port}`,
-      { address, port, ...(isOnlyForSessions && { isLeaving: true as const }) },
-    ]),
+    candidates.map(({ address, port, source, isOnlyForSessions = false }) => {
+      const distance = isOnlyForSessions ? 0 : distanceOf(source);
+      return [
+        `${address}|${port}`,
+        {
+          address,
+          port,
+          ...(isOnlyForSessions && { isLeaving: true as const }),
+          ...(distance > 0 && { distance }),
+        },
+      ];
+    }),
   );
   return [...byKey.values()].sort((a, b) => compareText(a.address, b.address) || a.port - b.port);
 }

@@ -3,6 +3,8 @@ import { DEFAULT_CLASS_PARAMETERS } from '../graph/nodes/class-parameters.js';
 import type { Graph } from '../graph/graph.js';
 import { keepMap } from '../graph/memory/keep-map.js';
 import { StableValues } from '../graph/memory/memo.js';
+import type { TelemetryNode } from '../graph/policies/telemetry-policy.js';
+import type { PolicyTracing } from './policy-tracing.js';
 import type { UpstreamTraits } from './upstream-request.js';
 
 /** What of a Gateway shapes its routes and upstreams. Small on purpose: a Gateway's other changes leave routes alone. */
@@ -11,6 +13,8 @@ export interface GatewayTrait extends UpstreamTraits {
   readonly answerMs?: number;
   /** Name of a tracer of the configuration file. */
   readonly tracer?: string;
+  /** The XTelemetryPolicy that replaces that tracer. */
+  readonly tracing?: PolicyTracing;
   readonly optionalTelemetry?: boolean;
   /** Keys of the controls that the class puts before every rule; absent: none. */
   readonly accessControls?: readonly string[];
@@ -32,11 +36,21 @@ export class GatewayTraits {
         ...(accessControls.length > 0 && { accessControls }),
         ...(timeoutMs !== DEFAULT_CLASS_PARAMETERS.timeoutMs && { answerMs: timeoutMs }),
         ...(optionalTelemetry && { optionalTelemetry }),
-        ...(tracingName !== undefined && { tracer: tracingName }),
+        ...tracingOf(tracingName, graph.policies.telemetry.winners.get(node.id)),
       };
       traits.set(node.id, this.#stable.keep(node.id, trait));
     }
     this.#stable.endGeneration();
     return (this.#traits = keepMap(this.#traits, traits));
   }
+}
+
+function tracingOf(
+  tracer: string | undefined,
+  policy: TelemetryNode | undefined,
+): Pick<GatewayTrait, 'tracer' | 'tracing'> {
+  if (!policy?.tracing || policy.tracing.mode === 'ImplementationDefault')
+    return tracer === undefined ? {} : { tracer };
+  const { id, tracing: spec, collector } = policy;
+  return collector ? { tracing: { id, spec, collector } } : {};
 }

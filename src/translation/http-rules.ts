@@ -4,11 +4,13 @@ import type { HttpRuleNode } from '../graph/nodes/http-route.js';
 import type { RouteNode } from '../graph/nodes/route.js';
 import type { BackendSettings } from '../graph/policies/backends/backend-settings.js';
 import type { RuleBackendSettings } from '../graph/policies/backends/backend-settings-resolver.js';
+import type { RequestTrace } from '../ir/http-filter.js';
 import type * as ir from '../ir/http.js';
 import { parseDuration } from '../util/text/duration.js';
 import { balancingOf, toRequestKey } from './backend-settings.js';
 import { toFilters } from './filters.js';
 import { toGrpcMatches, toHttpMatches, withoutBadRegex } from './matches.js';
+import { type PolicyTracing, toTraceFilter } from './policy-tracing.js';
 import { toRetries } from './retries.js';
 import { toSession } from './sessions.js';
 import type { UpstreamNames } from './upstream-request.js';
@@ -23,6 +25,7 @@ interface RuleTraits {
   /** Time in ms that a backend has to begin its response when the rule says nothing. */
   readonly answerMs?: number;
   readonly tracer?: string;
+  readonly tracing?: PolicyTracing;
   /** Undefined when RE2 takes the pattern. */
   readonly regexProblem: (pattern: string) => string | undefined;
 }
@@ -36,11 +39,13 @@ export function toRules(
     route.kind === 'HTTPRoute'
       ? route.rules.rules.map((rule) => toHttpRule(rule, route.key, traits, upstreams))
       : route.rules.rules.map((rule) => toGrpcRule(rule, route.key, traits, upstreams));
-  return traits.tracer === undefined ? rules : rules.map((rule) => traced(rule, traits.tracer ?? ''));
+  const { tracer, tracing } = traits;
+  if (tracing) return traced(rules, toTraceFilter(tracing, upstreams));
+  return tracer === undefined ? rules : traced(rules, { type: 'trace', tracer });
 }
 
-function traced(rule: ir.HttpRule, tracer: string): ir.HttpRule {
-  return rule.refusal ? rule : { ...rule, filters: [{ type: 'trace', tracer }, ...rule.filters] };
+function traced(rules: readonly ir.HttpRule[], trace: RequestTrace): readonly ir.HttpRule[] {
+  return rules.map((rule) => (rule.refusal ? rule : { ...rule, filters: [trace, ...rule.filters] }));
 }
 
 function toHttpRule(

@@ -34,9 +34,9 @@ export class NoEndpointsEvents {
 }
 
 function eventsOf({ ref, requests }: WrittenRoute, upstream: string): readonly PlannedEvent[] {
-  return requests.flatMap(({ key, target: { namespace, service, port } }): PlannedEvent[] => {
+  return requests.flatMap(({ key, target: { namespace, service, port, backend } }): PlannedEvent[] => {
     if (key !== upstream) return [];
-    const message = `Service ${namespace}/${service} has no ready endpoint for port ${port}; its share of requests gets 503`;
+    const message = `${backend ? 'XBackend' : 'Service'} ${namespace}/${backend?.name ?? service} has no ready endpoint for port ${port}; its share of requests gets 503`;
     return [warning(ref, 'NoEndpoints', message)];
   });
 }

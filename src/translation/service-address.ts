@@ -1,7 +1,7 @@
 import type { ServiceSettings } from '../graph/policies/trickster-traffic/service-address.js';
 import { namedEndpoint } from '../graph/references/destination.js';
 import type { ServiceAddress } from '../ir/authentication.js';
-import type { UpstreamNames } from './upstream-request.js';
+import { type UpstreamNames, authorityOf } from './upstream-request.js';
 
 /** @param outside key of the upstream, when it is no Service */
 export function toServiceAddress(
@@ -11,7 +11,7 @@ export function toServiceAddress(
 ): ServiceAddress {
   if ('target' in settings) {
     const { target, path = '/' } = settings;
-    const authority = `${target.service}.${target.namespace}:${target.port}`;
+    const authority = authorityOf(target);
     return { upstream: upstreams.http(target), scheme: 'http', authority, path };
   }
   return toOutsideAddress(settings, outside);

@@ -21,7 +21,7 @@ import { InfrastructurePlanner } from '../planning/plan-infrastructure.js';
 import type { Libraries } from '../graph/libraries.js';
 import { Memo } from '../graph/memory/memo.js';
 import { StatusPlanner, type PlannedStatuses } from '../planning/plan-statuses.js';
-import type { PlannedInfrastructure } from '../planning/status-plan.js';
+import type { PlannedService } from '../planning/status-plan.js';
 import type { GraphSettings } from '../graph/settings.js';
 import { controlsOfClass } from '../graph/nodes/class-controls.js';
 import type { AccessControl } from '../ir/access-control.js';
@@ -34,6 +34,7 @@ import { AttachedRoutes, type RoutesByHostname } from './attached-routes.js';
 import { DefaultServers } from './default-certificate.js';
 import { GatewayTraits } from './gateway-traits.js';
 import { ListenerWriter } from './listeners.js';
+import type { ReplicaIdentity } from './locality.js';
 import { NoEndpointsEvents } from './no-endpoints-events.js';
 import { OutsideUpstreams } from './outside-upstreams.js';
 import { RouteWriter } from './routes.js';
@@ -58,6 +59,8 @@ export interface TranslationSettings extends GraphSettings {
   /** `healthcheck` of the configuration file. */
   readonly defaultHealthCheck?: HealthCheck;
   readonly ingress: IngressSettings;
+  /** For zone-aware routing; absent: all endpoints are equally near. */
+  readonly replica?: ReplicaIdentity;
 }
 
 export interface TranslationInput {
@@ -103,7 +106,7 @@ interface Written {
   readonly planned: PlannedStatuses;
   readonly configuration: Omit<ProxyConfiguration, 'upstreams'>;
   readonly requests: List<UpstreamRequest>;
-  readonly infrastructure: readonly PlannedInfrastructure[];
+  readonly infrastructure: readonly PlannedService[];
   readonly obsoleteServices: readonly string[];
 }
 
@@ -119,7 +122,7 @@ class TranslatorState {
   readonly #sockets = new SocketCollector();
   readonly #socketSettings: SocketSettings;
   readonly #listeners: ListenerWriter;
-  readonly #upstreams = new UpstreamWriter();
+  readonly #upstreams: UpstreamWriter;
   readonly #outside = new OutsideUpstreams();
   readonly #events = new EventSet();
   readonly #noEndpoints = new NoEndpointsEvents();
@@ -131,6 +134,7 @@ class TranslatorState {
     this.#settings = settings;
     this.#socketSettings = new SocketSettings(settings.listenerSettings);
     this.#listeners = new ListenerWriter(settings);
+    this.#upstreams = new UpstreamWriter(settings.replica);
     this.#graph = new GraphBuilder(settings, libraries);
     this.#statuses = new StatusPlanner(settings);
     this.#defaultServers = new DefaultServers(
@@ -244,6 +248,7 @@ class TranslatorState {
     }
     for (const { node } of graph.gateways) if (node.clientCertificate) add(node.clientCertificate);
     for (const { certificate } of graph.policies.backendTls.policies) if (certificate) add(certificate);
+    for (const { certificate } of graph.backends) if (certificate) add(certificate);
     if (another) add(another);
     return sortedBy(nodes.values(), ({ key }) => key).flatMap(
       (node) => this.#certificates.get(node.key, [node], () => toCertificate(node)) ?? [],

@@ -1,5 +1,5 @@
 import type { PlannedEvent } from '../planning/events.js';
-import type { PlannedInfrastructure, StatusPlan } from '../planning/status-plan.js';
+import type { PlannedService, StatusPlan } from '../planning/status-plan.js';
 import type { ProxyConfiguration } from '../ir/proxy-configuration.js';
 
 /** The result of one pass: what to serve and what to say about it. */
@@ -9,7 +9,7 @@ export interface Translation {
   /** Sorted by object, then reason, then message. */
   readonly events: readonly PlannedEvent[];
   /** Of Gateways that are served and have `spec.infrastructure`; sorted by namespace and name. */
-  readonly infrastructure: readonly PlannedInfrastructure[];
+  readonly infrastructure: readonly PlannedService[];
   /** Services, `namespace/name`, that are to go. */
   readonly obsoleteServices: readonly string[];
 }

@@ -79,11 +79,11 @@ export class UpstreamNames {
     { suffix, allowsTls, settings: merged }: Naming,
   ): string {
     const routingMode = merged?.routingMode ?? this.#traits.routingMode;
-    const clientCertificate = allowsTls ? this.#traits.clientCertificate : undefined;
+    const clientCertificate = allowsTls && !target.backend ? this.#traits.clientCertificate : undefined;
     const isUdp = target.transport === 'UDP';
     const settings = merged && toBackendSettings(merged, { protocol, isUdp }, this.#healthChecks);
     const key = [
-      `Service/${target.namespace}/${target.service}/${target.port}`,
+      baseKeyOf(target),
       suffix,
       isUdp ? '/udp' : '',
       routingMode === 'service' ? '/cluster-ip' : '',
@@ -101,4 +101,14 @@ export class UpstreamNames {
     });
     return key;
   }
+}
+
+/** Without the suffixes that tell the users of a backend apart. */
+function baseKeyOf({ namespace, service, port, backend }: BackendTarget): string {
+  return backend ? `XBackend/${namespace}/${backend.name}` : `Service/${namespace}/${service}/${port}`;
+}
+
+/** The `Host` of a request that the gateway itself sends to a backend. */
+export function authorityOf({ namespace, service, port, backend }: BackendTarget): string {
+  return backend?.endpoint?.address ?? `${service}.${namespace}:${port}`;
 }

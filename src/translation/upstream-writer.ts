@@ -8,6 +8,7 @@ import { amendSorted } from '../util/collections/amend-sorted.js';
 import { changedKeys, listDifference } from '../util/collections/differences.js';
 import { Links } from '../util/collections/links.js';
 import { shareStructure } from '../util/collections/share-structure.js';
+import { type Locality, type ReplicaIdentity, findLocality } from './locality.js';
 import { toUpstream } from './upstreams.js';
 import type { UpstreamRequest } from './upstream-request.js';
 import type { List } from '../util/collections/list.js';
@@ -17,9 +18,10 @@ interface Parts {
   readonly services: ReadonlyMap<string, Service>;
   readonly slices: ReadonlyMap<string, readonly EndpointSlice[]>;
   readonly winners: BackendTlsResolution['winners'];
+  readonly locality: Locality;
 }
 
-const NOTHING: Parts = { services: new Map(), slices: new Map(), winners: new Map() };
+const NOTHING: Omit<Parts, 'locality'> = { services: new Map(), slices: new Map(), winners: new Map() };
 
 /** Writes upstreams: those that are asked for anew, and those of Services of which something changed. */
 export class UpstreamWriter {
@@ -30,8 +32,14 @@ export class UpstreamWriter {
   /** Keys of upstreams by Service. */
   readonly #ofServices = new Links();
   #requests: List<UpstreamRequest> = [];
-  #parts = NOTHING;
+  #parts: Parts;
   #upstreams: List<Upstream> = [];
+  readonly #replica: ReplicaIdentity;
+
+  constructor(replica: ReplicaIdentity = {}) {
+    this.#replica = replica;
+    this.#parts = { ...NOTHING, locality: findLocality(replica, NOTHING.slices) };
+  }
 
   /** Sorted by key, as the requests are. */
   write(
@@ -39,8 +47,10 @@ export class UpstreamWriter {
     { Service: services, EndpointSlice: slices }: Pick<ClusterSnapshot, 'Service' | 'EndpointSlice'>,
     winners: BackendTlsResolution['winners'],
   ): List<Upstream> {
-    const parts = { services, slices: this.#slices.of(slices), winners };
+    const byService = this.#slices.of(slices);
+    const parts = { services, slices: byService, winners, locality: this.#locate(byService) };
     const outdated = this.#follow(requests);
+    if (parts.locality !== this.#parts.locality) for (const key of this.#requested.keys()) outdated.add(key);
     for (const name of ['services', 'slices', 'winners'] as const)
       for (const service of changedKeys<unknown>(this.#parts[name], parts[name]))
         for (const key of this.#ofServices.of(service)) outdated.add(key);
@@ -56,6 +66,14 @@ export class UpstreamWriter {
       else this.#written.delete(key);
     }
     return (this.#upstreams = amendSorted(this.#upstreams, changes, ({ key }) => key));
+  }
+
+  /** The same object while this replica's zone and node stay the same. */
+  #locate(slices: Parts['slices']): Locality {
+    const { slices: before, locality } = this.#parts;
+    const prefix = `${this.#replica.pod?.namespace ?? ''}/`;
+    const mayDiffer = [...changedKeys(before, slices)].some((service) => service.startsWith(prefix));
+    return mayDiffer ? shareStructure(locality, findLocality(this.#replica, slices)) : locality;
   }
 
   /** Keys of what is asked for otherwise than before. */
@@ -74,11 +92,12 @@ export class UpstreamWriter {
   }
 }
 
-function write(request: UpstreamRequest, { services, slices, winners }: Parts): Upstream {
+function write(request: UpstreamRequest, { services, slices, winners, locality }: Parts): Upstream {
   const id = serviceIdOf(request);
   return toUpstream(request, {
     service: services.get(id),
     slices: slices.get(id) ?? [],
+    locality,
     backendTls: request.allowsTls ? backendTlsOf(winners.get(id), request.target.portName) : undefined,
   });
 }

@@ -1,8 +1,7 @@
-import type { EndpointSlice } from '../apis/core/endpoint-slice.js';
-import type { Service } from '../apis/core/service.js';
 import type { BackendTlsNode } from '../graph/policies/backend-tls-policy.js';
+import type { BackendTarget } from '../graph/references/backend-ref.js';
 import type { Upstream } from '../ir/upstream.js';
-import { selectEndpoints } from './endpoints.js';
+import { selectEndpoints, type EndpointSources } from './endpoints.js';
 import { externalEndpoints } from './external-endpoints.js';
 import type { UpstreamRequest } from './upstream-request.js';
 
@@ -10,20 +9,16 @@ import type { UpstreamRequest } from './upstream-request.js';
 const CONNECT_TIMEOUT_MS = 5_000;
 
 /** What an upstream is made from. */
-interface UpstreamParts {
-  readonly service: Service | undefined;
-  readonly slices: readonly EndpointSlice[];
+interface UpstreamParts extends EndpointSources {
   /** The BackendTLSPolicy that governs the port. */
   readonly backendTls: BackendTlsNode | undefined;
 }
 
-export function toUpstream(
-  request: UpstreamRequest,
-  { service, slices, backendTls }: UpstreamParts,
-): Upstream {
+export function toUpstream(request: UpstreamRequest, { backendTls, ...sources }: UpstreamParts): Upstream {
   const { key, protocol, target } = request;
   const common = { key, protocol, connectTimeoutMs: CONNECT_TIMEOUT_MS, ...request.settings } as const;
-  const endpoints = endpointsOf(request, service, slices);
+  if (target.backend) return { ...common, ...ofBackend(target, sources) };
+  const endpoints = endpointsOf(request, sources);
   if (!request.allowsTls) return { ...common, endpoints };
   // Where TLS cannot be made as it has to be nothing may be sent, least of all in clear text.
   if (target.fault !== undefined) {
@@ -36,25 +31,29 @@ export function toUpstream(
   return { ...common, endpoints, tls };
 }
 
-function endpointsOf(
-  request: UpstreamRequest,
-  service: Service | undefined,
-  slices: readonly EndpointSlice[],
-): Upstream['endpoints'] {
+function endpointsOf(request: UpstreamRequest, sources: EndpointSources): Upstream['endpoints'] {
+  const { service, slices } = sources;
   if (service?.spec.type === 'ExternalName') return externalEndpoints(request.target, service, slices);
   return request.routingMode === 'service'
-    ? toClusterIp(request, service, slices)
-    : selectEndpoints(request.target, service, slices);
+    ? toClusterIp(request, sources)
+    : selectEndpoints(request.target, sources);
 }
 
 /** A headless Service has no address of its own, so its endpoints are dialled in both modes. */
-function toClusterIp(
-  { target }: UpstreamRequest,
-  service: Service | undefined,
-  slices: readonly EndpointSlice[],
-): Upstream['endpoints'] {
-  const address = service?.spec.clusterIP;
+function toClusterIp({ target }: UpstreamRequest, sources: EndpointSources): Upstream['endpoints'] {
+  const address = sources.service?.spec.clusterIP;
   return address === undefined || address === '' || address === 'None'
-    ? selectEndpoints(target, service, slices)
+    ? selectEndpoints(target, sources)
     : [{ address, port: target.port }];
+}
+
+/** An XBackend has its own TLS settings, which also apply to relayed bytes. */
+function ofBackend(
+  target: BackendTarget,
+  sources: EndpointSources,
+): Pick<Upstream, 'endpoints' | 'tls' | 'refusal'> {
+  const { namespace, fault, backend: { name = '', endpoint, tls } = {} } = target;
+  if (fault !== undefined)
+    return { endpoints: [], refusal: { status: 500, reason: `XBackend ${namespace}/${name}: ${fault}` } };
+  return { endpoints: endpoint ? [endpoint] : selectEndpoints(target, sources), ...(tls && { tls }) };
 }

@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { expect } from 'chai';
 
 import { backendTlsConditions } from '../../src/graph/conditions/backend-tls-policy.js';
+import { backendConditions } from '../../src/graph/conditions/backend.js';
 import { cachePolicyConditions } from '../../src/graph/conditions/cache-policy.js';
 import { gatewayClassConditions } from '../../src/graph/conditions/gateway-class.js';
 import { gatewayConditions } from '../../src/graph/conditions/gateway.js';
@@ -10,6 +11,7 @@ import { listenerSetConditions } from '../../src/graph/conditions/listener-set.j
 import { listenerConditions } from '../../src/graph/conditions/listener.js';
 import { trafficPolicyConditions } from '../../src/graph/conditions/policy.js';
 import { routeConditions } from '../../src/graph/conditions/route.js';
+import { telemetryPolicyConditions } from '../../src/graph/conditions/telemetry-policy.js';
 import { tricksterTrafficConditions } from '../../src/graph/conditions/trickster-traffic-policy.js';
 import { EVENT_REASONS } from '../../src/planning/events.js';
 import { readCase, runCase } from './golden-case.js';
@@ -23,6 +25,8 @@ const GROUPS = {
   listenerSetConditions,
   routeConditions,
   backendTlsConditions,
+  backendConditions,
+  telemetryPolicyConditions,
   cachePolicyConditions,
   trafficPolicyConditions,
   tricksterTrafficConditions,

@@ -19,7 +19,9 @@ rules:
   - apiGroups:
       - gateway.networking.x-k8s.io
     resources:
+      - xbackends
       - xbackendtrafficpolicies
+      - xtelemetrypolicies
     verbs:
       - list
       - watch
@@ -40,6 +42,13 @@ rules:
       - secrets
       - configmaps
       - namespaces
+    verbs:
+      - list
+      - watch
+  - apiGroups:
+      - certificates.k8s.io
+    resources:
+      - clustertrustbundles
     verbs:
       - list
       - watch
@@ -72,6 +81,7 @@ rules:
       - udproutes.gateway.networking.k8s.io
       - referencegrants.gateway.networking.k8s.io
       - backendtlspolicies.gateway.networking.k8s.io
+      - xbackends.gateway.networking.x-k8s.io
     verbs:
       - get
   - apiGroups:

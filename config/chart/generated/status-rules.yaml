@@ -31,13 +31,17 @@ rules:
   - apiGroups:
       - gateway.networking.x-k8s.io
     resources:
+      - xbackends
       - xbackendtrafficpolicies
+      - xtelemetrypolicies
     verbs:
       - get
   - apiGroups:
       - gateway.networking.x-k8s.io
     resources:
+      - xbackends/status
       - xbackendtrafficpolicies/status
+      - xtelemetrypolicies/status
     verbs:
       - update
   - apiGroups:

@@ -4,6 +4,8 @@ import { namespaced, openOneOf, portNumber, type Described } from '../schema.js'
 
 export const SERVICE_NAME_LABEL = 'kubernetes.io/service-name';
 
+const names = () => Type.Optional(Type.Array(Type.Object({ name: Type.String() })));
+
 /** Absent `ready` counts as true, absent `serving` as `ready`, absent `terminating` as false. */
 export const EndpointSchema = Type.Object(
   {
@@ -15,8 +17,19 @@ export const EndpointSchema = Type.Object(
         terminating: Type.Optional(Type.Boolean()),
       }),
     ),
+    zone: Type.Optional(Type.String()),
+    nodeName: Type.Optional(Type.String()),
+    /** The zones and nodes whose clients should prefer this endpoint. */
+    hints: Type.Optional(Type.Object({ forZones: names(), forNodes: names() })),
+    /** By this, a replica of the gateway finds its own endpoint, and so its zone. */
+    targetRef: Type.Optional(
+      Type.Object(
+        { name: Type.Optional(Type.String()) },
+        { unread: ['apiVersion', 'kind', 'namespace', 'uid', 'resourceVersion', 'fieldPath'] },
+      ),
+    ),
   },
-  { unread: ['hostname', 'targetRef', 'deprecatedTopology', 'nodeName', 'zone', 'hints'] },
+  { unread: ['hostname', 'deprecatedTopology'] },
 );
 export type Endpoint = Described<typeof EndpointSchema>;
 

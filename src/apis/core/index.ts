@@ -1,3 +1,4 @@
+export * from './cluster-trust-bundle.js';
 export * from './config-map.js';
 export * from './endpoint-slice.js';
 export * from './namespace.js';

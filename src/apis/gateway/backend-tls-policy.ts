@@ -27,6 +27,21 @@ export const SubjectAltNameSchema = Type.Object({
   ),
 });
 
+export const BackendTlsValidationSchema = Type.Object({
+  caCertificateRefs: Type.Optional(atomicList(LocalObjectReferenceSchema, { maxItems: 8 })),
+  wellKnownCACertificates: Type.Optional(
+    Type.String({
+      minLength: 1,
+      maxLength: 253,
+      pattern:
+        '^(System|([a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*/([A-Za-z0-9][-A-Za-z0-9_.]{0,61})?[A-Za-z0-9]))$',
+      form: '"System" or a domain-prefixed name',
+    }),
+  ),
+  hostname: subdomain(),
+  subjectAltNames: Type.Optional(atomicList(SubjectAltNameSchema, { maxItems: 5 })),
+});
+
 export const BackendTlsPolicySchema = namespaced('BackendTLSPolicy', 'gateway.networking.k8s.io/v1', {
   spec: Type.Object({
     targetRefs: atomicList(
@@ -38,20 +53,7 @@ export const BackendTlsPolicySchema = namespaced('BackendTLSPolicy', 'gateway.ne
       }),
       { minItems: 1, maxItems: 16 },
     ),
-    validation: Type.Object({
-      caCertificateRefs: Type.Optional(atomicList(LocalObjectReferenceSchema, { maxItems: 8 })),
-      wellKnownCACertificates: Type.Optional(
-        Type.String({
-          minLength: 1,
-          maxLength: 253,
-          pattern:
-            '^(System|([a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*/([A-Za-z0-9][-A-Za-z0-9_.]{0,61})?[A-Za-z0-9]))$',
-          form: '"System" or a domain-prefixed name',
-        }),
-      ),
-      hostname: subdomain(),
-      subjectAltNames: Type.Optional(atomicList(SubjectAltNameSchema, { maxItems: 5 })),
-    }),
+    validation: BackendTlsValidationSchema,
     options: Type.Optional(annotationMap(16)),
   }),
 });

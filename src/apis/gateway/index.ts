@@ -1,5 +1,6 @@
 export * from './backend-tls-policy.js';
 export * from './backend-traffic-policy.js';
+export * from './backend.js';
 export * from './gateway-class.js';
 export * from './gateway.js';
 export * from './grpc-route.js';
@@ -13,5 +14,6 @@ export * from './route-filter.js';
 export * from './session-persistence.js';
 export * from './stream-route.js';
 export * from './tcp-route.js';
+export * from './telemetry-policy.js';
 export * from './tls-route.js';
 export * from './udp-route.js';

@@ -8,6 +8,7 @@ import { DEFAULT_LISTENER_SETTINGS, type ListenerSettings } from '../../ir/liste
 import type { Input } from '../../options/run-options.js';
 import type { IngressOptions } from '../../options/sections/ingress.js';
 import { fallbackCertificate } from '../../secrets/fallback-certificate.js';
+import type { ReplicaIdentity } from '../../translation/locality.js';
 import type { TranslationSettings } from '../../translation/translate.js';
 import type { Logger } from '../../telemetry/logger.js';
 import { messageOf } from '../../util/errors.js';
@@ -66,6 +67,7 @@ export function translationSettings(options: Options, input: Input['type'] = 'fi
     names: configuredNames(options),
     // Files have one author, the operator.
     ...(input === 'cluster' && { allowedLocalNetworks: kubernetes.allowedLocalNetworks }),
+    replica: replicaOf(kubernetes),
     sharedServices: kubernetes.sharedServices,
     allowsExternalNames: kubernetes.allowsExternalNames,
     ingress: ingressSettings(options),
@@ -102,6 +104,11 @@ function withHealthz(
   if (!servesNginx(ingress)) return settingsOf;
   const http = { ...settingsOf(ingress.httpPort), answersHealthz: true };
   return (port) => (port === ingress.httpPort ? http : settingsOf(port));
+}
+
+function replicaOf({ zone }: Options['kubernetes']): ReplicaIdentity {
+  const { POD_NAMESPACE: namespace, POD_NAME: name } = process.env;
+  return { ...(zone !== undefined && { zone }), ...(namespace && name ? { pod: { namespace, name } } : {}) };
 }
 
 function reserved({ address, port }: { readonly address: string; readonly port: number }): ReservedPort[] {

@@ -16,6 +16,7 @@ import { RoutingTables } from '../routing/routing-tables.js';
 import { TableRouter } from '../routing/table-router.js';
 import { DeadlinePool } from '../time/deadlines.js';
 import type { TimerWheel } from '../time/timer-wheel.js';
+import type { CollectorServices } from '../tracing/policy-collector.js';
 import type { RequestTracing } from '../tracing/request-tracing.js';
 import type { EndpointStates } from '../upstream/endpoint-states.js';
 import { SessionTable } from '../upstream/session-table.js';
@@ -122,18 +123,28 @@ export class HttpPlane {
     });
   }
 
-  #ruleServices({ sessions, bus }: DataPlaneInit): RuleServices {
+  #ruleServices({ sessions, bus, logger }: DataPlaneInit): RuleServices {
     const { tracing, wheel } = this.#services;
     const tokens = this.#tokens;
     bus.subscribe(SESSION_KEYS, ([current, ...earlier]) => {
       tokens.setKeys([fromHex(current), ...earlier.map(fromHex)]);
     });
+    const collectors: CollectorServices = {
+      upstream: (key) => this.#upstreams.get(key),
+      wheel,
+      onFailure: (tracer, problem) => {
+        logger.warn({ tracer, problem }, 'cannot export spans');
+      },
+    };
     return {
       upstream: (key) => this.#upstreams.get(key),
       policy: (key) => this.#compiling.policies.get(key),
       controls: (keys, filters) => this.#controls.steps(keys, this.#compiling.accessControls, filters),
       mirror: this.#mirror,
-      trace: (tracer, isRoot) => tracing.stepOf(tracer, isRoot),
+      trace: (filter) =>
+        filter.policy
+          ? tracing.policyStepOf(filter, filter.policy, collectors)
+          : tracing.stepOf(filter.tracer, filter.isRoot),
       authorize: (filter, upstream) => compileExternalAuth(filter, upstream, wheel),
       sessions: tokens,
       sessionTable: new SessionTable(sessions),

@@ -11,7 +11,7 @@
  */
 import { toExactLength } from '../../util/collections/collections.js';
 import type { CachePolicy } from '../../ir/cache-policy.js';
-import type { ExternalAuth, HttpFilter, Cors } from '../../ir/http-filter.js';
+import type { ExternalAuth, HttpFilter, Cors, RequestTrace } from '../../ir/http-filter.js';
 import { RESPONDED, type RequestStep, type ResponseStep } from '../exchange/contracts/route-entry.js';
 import type { UpstreamTarget } from '../exchange/contracts/upstream.js';
 import { CorsPolicy, isPreflight } from './cors.js';
@@ -36,7 +36,7 @@ export interface FilterServices {
   readonly upstream: (key: string) => UpstreamTarget | undefined;
   readonly mirror: MirrorSender;
   /** Begins the trace of a request, for a tracer. */
-  readonly trace: (tracer: string, isRoot?: boolean) => RequestStep;
+  readonly trace: (filter: RequestTrace) => RequestStep;
   /** Makes the steps that ask another service; the filter's own `upstream` is given resolved. */
   readonly authorize: (filter: ExternalAuth, upstream: UpstreamTarget) => CompiledAuthorization;
 }
@@ -80,7 +80,7 @@ function compileFilter(filter: HttpFilter, services: FilterServices): CompiledFi
     case 'response-headers':
       return { requestSteps: [], responseSteps: [modifierOperations(filter)] };
     case 'trace':
-      return onRequest(services.trace(filter.tracer, filter.isRoot));
+      return onRequest(services.trace(filter));
     case 'redirect':
       return onRequest(new Redirect(filter));
     case 'rewrite':

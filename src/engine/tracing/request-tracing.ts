@@ -1,10 +1,12 @@
+import type { RequestTrace, TracePolicy } from '../../ir/http-filter.js';
 import type { Span } from '../../telemetry/tracing/span.js';
 import { newSpanId, newTraceId } from '../../telemetry/tracing/trace-ids.js';
 import type { ExchangeRecord } from '../exchange/exchange-record.js';
 import { CONTINUE, type RequestStep } from '../exchange/contracts/route-entry.js';
 import { Topic, type MessageBus } from '../threads/message-bus.js';
+import { type CollectorServices, PolicyCollector } from './policy-collector.js';
 import { spansOf } from './spans-of-record.js';
-import { beginTrace, formatTraceParent, parseTraceParent } from './trace-parent.js';
+import { beginTrace, formatTraceParent, parseTraceParent, type TraceParent } from './trace-parent.js';
 
 export interface SpanBatch {
   readonly tracer: string;
@@ -28,6 +30,8 @@ export class RequestTracing {
   readonly #random: () => number;
   #tracers: Readonly<Record<string, Sampling>> = {};
   readonly #finished = new Map<string, Span[]>();
+  /** By tracer. An entry is small, and stays for requests that are still in flight when its policy is deleted. */
+  readonly #collectors = new Map<string, PolicyCollector>();
   #timer: NodeJS.Timeout | undefined;
 
   constructor(bus: MessageBus, random: () => number = Math.random) {
@@ -41,6 +45,30 @@ export class RequestTracing {
 
   /** Decides with the first request that it sees of a trace; a client's decision holds (parent-based sampling), unless `isRoot`. */
   stepOf(tracer: string, isRoot = false): RequestStep {
+    return this.#step(tracer, isRoot, (parent) => parent?.isSampled ?? this.#isChosen(tracer));
+  }
+
+  /** The same for an XTelemetryPolicy, which may ignore the parent's decision or record only a share of it. */
+  policyStepOf(
+    { tracer, isRoot }: RequestTrace,
+    policy: TracePolicy,
+    services: CollectorServices,
+  ): RequestStep {
+    const collector = this.#collectors.get(tracer) ?? new PolicyCollector(tracer, policy, services);
+    collector.policy = policy;
+    this.#collectors.set(tracer, collector);
+    const { sampleRate, parentSampleRate } = policy;
+    return this.#step(tracer, isRoot, (parent) => {
+      if (!parent || parentSampleRate === undefined) return this.#random() < sampleRate;
+      return parent.isSampled && this.#random() < parentSampleRate;
+    });
+  }
+
+  #step(
+    tracer: string,
+    isRoot: boolean | undefined,
+    isRecorded: (parent: TraceParent | undefined) => boolean,
+  ): RequestStep {
     return {
       run: (exchange) => {
         const { fields } = exchange.request;
@@ -48,9 +76,9 @@ export class RequestTracing {
         const parent = given === undefined || duplicate !== undefined ? undefined : parseTraceParent(given);
         // A new trace must not inherit the state of another one (Trace Context, "Processing model").
         if (!parent) fields.remove('tracestate');
-        if (parent && !parent.isSampled) return CONTINUE; // the backend hears it from the client
-        if (!parent && !this.#isChosen(tracer)) {
-          fields.set('traceparent', formatTraceParent(newTraceId(), newSpanId(), false));
+        if (!isRecorded(parent)) {
+          // With a parent, the backend gets the client's header as it is.
+          if (!parent) fields.set('traceparent', formatTraceParent(newTraceId(), newSpanId(), false));
           return CONTINUE;
         }
         const trace = beginTrace(tracer, parent, exchange);
@@ -73,7 +101,8 @@ export class RequestTracing {
     if (!record.trace) return;
     const { tracer } = record.trace;
     const spans = this.#finished.get(tracer) ?? [];
-    spans.push(...spansOf(record, record.trace));
+    const own = spansOf(record, record.trace);
+    spans.push(...(this.#collectors.get(tracer)?.decorate(own, record) ?? own));
     this.#finished.set(tracer, spans);
     if (spans.length >= BATCH) this.flush();
     else
@@ -85,7 +114,11 @@ export class RequestTracing {
   flush(): void {
     clearTimeout(this.#timer);
     this.#timer = undefined;
-    for (const [tracer, spans] of this.#finished) this.#bus.publish(SPANS, { tracer, spans });
+    for (const [tracer, spans] of this.#finished) {
+      const collector = this.#collectors.get(tracer);
+      if (collector) collector.export(spans);
+      else this.#bus.publish(SPANS, { tracer, spans });
+    }
     this.#finished.clear();
   }
 }

@@ -42,6 +42,9 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> {
   readonly #watched: WatchedEndpoints<C> | undefined;
   readonly #stateOf = new Map<C, EndpointState>();
   #connectors: readonly C[] = [];
+  /** Endpoints in other zones, while there are nearer ones. */
+  #remote: readonly C[] = NO_CONNECTORS;
+  #remoteTurn = 0;
   readonly #byAddress = new Map<string, C>();
   #unavailable: Unavailable | undefined;
   #turn = 0;
@@ -87,12 +90,22 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> {
       const connector = this.#byAddress.get(preferred);
       if (connector) return connector;
     }
+    return avoided ? this.#chooseOther(avoided) : this.#next();
+  }
+
+  #next(): C | Unavailable {
     const { length } = this.#connectors;
     const connector = this.#connectors[this.#turn % length];
     this.#turn = (this.#turn + 1) % length;
-    if (connector && avoided && connector.endpoint === avoided && length > 1)
-      return this.choose(undefined, undefined);
     return connector ?? NO_ENDPOINT;
+  }
+
+  #chooseOther(avoided: UpstreamEndpoint): C | Unavailable {
+    // What made one near endpoint fail may affect its whole zone.
+    if (this.#remote.length > 0 && this.#remote.every(({ endpoint }) => endpoint !== avoided))
+      return this.#nextRemote();
+    const next = this.#next();
+    return 'endpoint' in next && next.endpoint === avoided ? this.#next() : next;
   }
 
   /** The upstream is no longer of the configuration. */
@@ -122,16 +135,36 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> {
         this.#byAddress.set(address, connector);
         if (!endpoint.isLeaving) connectors.push(connector);
         const state = this.#stateOf.get(connector);
-        if (state) watched.push({ name: address, connector, state, isLeaving: endpoint.isLeaving ?? false });
+        if (state)
+          watched.push({
+            name: address,
+            connector,
+            state,
+            isLeaving: endpoint.isLeaving ?? false,
+            distance: endpoint.distance,
+          });
       }
     }
     for (const [address, connector] of gone) {
       if (this.#byAddress.get(address) === connector) this.#byAddress.delete(address);
       this.#giveUp(connector);
     }
-    this.#connectors = toExactLength(connectors);
+    this.#divide(connectors, upstream);
     this.#watched?.replace(watched);
-    this.#turn %= Math.max(connectors.length, 1);
+    this.#turn %= Math.max(this.#connectors.length, 1);
+  }
+
+  /** A connector keeps the endpoint that it was made for, so distances are read from the new list. */
+  #divide(connectors: readonly C[], { endpoints }: Upstream): void {
+    const far = new Set(endpoints.flatMap((endpoint) => (endpoint.distance ? [addressOf(endpoint)] : [])));
+    const isFar = ({ endpoint }: C): boolean => far.size > 0 && far.has(addressOf(endpoint));
+    this.#connectors = toExactLength(connectors.filter((one) => !isFar(one)));
+    this.#remote = far.size > 0 ? connectors.filter(isFar) : NO_CONNECTORS;
+  }
+
+  #nextRemote(): C | Unavailable {
+    this.#remoteTurn = (this.#remoteTurn + 1) % this.#remote.length;
+    return this.#remote[this.#remoteTurn] ?? NO_ENDPOINT;
   }
 
   #connectorOf(
@@ -161,6 +194,7 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> {
     for (const connector of this.#byAddress.values()) this.#giveUp(connector);
     this.#byAddress.clear();
     this.#connectors = [];
+    this.#remote = NO_CONNECTORS;
   }
 }
 
@@ -173,6 +207,7 @@ function stillGood<C extends Connector>(
   return protocol === 'stream' || known?.endpoint.isLeaving === endpoint.isLeaving ? known : undefined;
 }
 
+const NO_CONNECTORS: readonly never[] = [];
 const NO_ENDPOINT: Unavailable = { status: 503, reason: 'the upstream has no endpoint' };
 
 /** `address:port`: the name of an endpoint in session persistence. */

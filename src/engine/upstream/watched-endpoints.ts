@@ -24,6 +24,8 @@ export interface Watched<C> {
   readonly state: EndpointState;
   /** Chosen for its own sessions only. */
   readonly isLeaving: boolean;
+  /** See `UpstreamEndpoint`. */
+  readonly distance?: number | undefined;
 }
 
 interface WatchedMember<C> extends Watched<C>, Member {}
@@ -38,6 +40,8 @@ export class WatchedEndpoints<C extends { readonly endpoint: UpstreamEndpoint }>
   #byName: ReadonlyMap<string, WatchedMember<C>> = new Map();
   #usable: ReadonlySet<WatchedMember<C>> = new Set();
   #picker: Picker<WatchedMember<C>> | undefined;
+  /** For retries, while `#picker` is limited to the nearest endpoints. */
+  #remotePicker: Picker<WatchedMember<C>> | undefined;
   #version = -1;
   /** When the next one that is out comes back. */
   #dueAt = Infinity;
@@ -66,7 +70,8 @@ export class WatchedEndpoints<C extends { readonly endpoint: UpstreamEndpoint }>
       if (kept && this.#usable.has(kept)) return kept.connector;
     }
     const failed = avoided && this.#members.find(({ connector }) => connector.endpoint === avoided);
-    return this.#picker?.pick(failed, subject)?.connector;
+    const picker = (failed && this.#remotePicker) ?? this.#picker;
+    return picker?.pick(failed, subject)?.connector;
   }
 
   /** An endpoint has failed once more than it may. */
@@ -89,14 +94,12 @@ export class WatchedEndpoints<C extends { readonly endpoint: UpstreamEndpoint }>
     this.#dueAt = waits.length > 0 ? this.#now() + Math.min(...waits) : Infinity;
     const usable = usableOf(this.#members, settings.panicPercent);
     this.#usable = new Set([...usable, ...this.#leaving.filter(isHealthy)]);
-    this.#picker =
-      usable.length === 0
-        ? undefined
-        : createPicker(usable, settings.balancing ?? IN_TURN, {
-            slowStartMs: settings.slowStartMs ?? 0,
-            usesTable,
-            random,
-          });
+    const options = { slowStartMs: settings.slowStartMs ?? 0, usesTable, random };
+    const pickerOf = (members: readonly WatchedMember<C>[]): Picker<WatchedMember<C>> | undefined =>
+      members.length === 0 ? undefined : createPicker(members, settings.balancing ?? IN_TURN, options);
+    const nearest = usable.reduce((least, { distance = 0 }) => Math.min(least, distance), Infinity);
+    this.#picker = pickerOf(usable.filter(({ distance = 0 }) => distance === nearest));
+    this.#remotePicker = pickerOf(usable.filter(({ distance = 0 }) => distance > nearest));
   }
 }
 

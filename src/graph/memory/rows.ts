@@ -1,9 +1,11 @@
+import type { ClusterTrustBundle } from '../../apis/core/cluster-trust-bundle.js';
 import type { ConfigMap } from '../../apis/core/config-map.js';
 import type { Namespace } from '../../apis/core/namespace.js';
 import type { Secret } from '../../apis/core/secret.js';
 import type { Service } from '../../apis/core/service.js';
 import type { BackendTrafficPolicy } from '../../apis/gateway/backend-traffic-policy.js';
 import type { ReferenceGrant } from '../../apis/gateway/reference-grant.js';
+import type { XBackendNode } from '../nodes/backend.js';
 import type { ClassNode } from '../nodes/gateway-class.js';
 import type { GatewayNode } from '../nodes/gateway.js';
 import type { ListenerSetNode } from '../nodes/listener-set.js';
@@ -22,6 +24,11 @@ export interface Rows {
   readonly trafficPolicies: readonly BackendTrafficPolicy[];
   /** Who governs TLS to a Service, by its `namespace/name`. */
   readonly backendTls: ServiceTls;
+  /** By name. */
+  readonly trustBundles: ClusterTrustBundle;
+  /** Kinds that the API server does not serve. */
+  readonly missingKinds: true;
+  readonly backends: XBackendNode;
   /** Classes that are ours, by name. */
   readonly classes: ClassNode;
   /** Gateways of our classes, by `namespace/name`. */

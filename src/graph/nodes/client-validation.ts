@@ -1,4 +1,4 @@
-import { readCaBundle } from '../references/ca-bundle.js';
+import { readCaBundle, isTrustBundle } from '../references/ca-bundle.js';
 import type { Condition } from '../../apis/meta.js';
 import type { FrontendTlsConfig, Gateway } from '../../apis/gateway/gateway.js';
 import { isUnsupported, writtenValue } from '../../apis/unsupported-value.js';
@@ -90,6 +90,11 @@ function resolveCaBundle(
   gateway: Gateway,
   scope: Scope,
 ): string | Condition {
+  if (isTrustBundle(ref) && ref.namespace !== undefined) {
+    return listenerConditions.invalidCaCertificateRef(
+      `${field}: a reference to a ClusterTrustBundle must not have a namespace`,
+    );
+  }
   const namespace = ref.namespace ?? gateway.metadata.namespace;
   const key = `${namespace}/${ref.name}`;
   const from = { group: GATEWAY_GROUP, kind: 'Gateway', namespace: gateway.metadata.namespace };

@@ -28,7 +28,8 @@ export function trafficSettingsOf(backends: readonly BackendNode[], { lookup }: 
   let found: TrafficSettings = {};
   for (const { backend } of backends) {
     if (!('target' in backend)) continue;
-    const { namespace, service } = backend.target;
+    const { namespace, service, backend: own } = backend.target;
+    if (own?.sessionPersistence) found = { sessionPersistence: own.sessionPersistence, ...found };
     const winner = winnerOf(lookup.find('trafficPolicies', `${namespace}/${service}`) ?? []);
     if (winner && faultOf(winner) === undefined) found = { ...settingsOf(winner), ...found };
   }

@@ -1,4 +1,5 @@
 import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
+import type { TelemetryPolicy } from '../../apis/gateway/telemetry-policy.js';
 import { BackendUseFinder, type BackendUse } from './backend-use.js';
 import { examineCachePolicy, type CachePolicyNode } from './cache-policy.js';
 import type { GraphContext } from '../context.js';
@@ -11,6 +12,12 @@ import { routeCacheSettings, type RuleCacheSettings } from './route-cache-settin
 import { Interner } from '../../util/collections/interner.js';
 import type { Rows } from '../memory/rows.js';
 import type { BackendTlsResolution } from './resolve-backend-tls.js';
+import {
+  type Telemetry,
+  type TelemetryNode,
+  examineTelemetryPolicy,
+  resolveTelemetry,
+} from './telemetry-policy.js';
 import { examineTrafficPolicy, type TrafficPolicyNode } from './traffic-policy.js';
 import {
   TricksterTrafficResolver,
@@ -35,6 +42,7 @@ export interface Policies {
   readonly cacheSettings: CacheSettingsByGateway;
   readonly tricksterTraffic: TricksterTraffic;
   readonly backends: BackendGovernance;
+  readonly telemetry: Telemetry;
 }
 
 /** Keys of targets, over all routes. */
@@ -78,6 +86,7 @@ export class PolicyResolver {
   );
   readonly #traffic = new StableValues<TrafficPolicyNode>();
   readonly #tricksterTraffic: TricksterTrafficResolver;
+  readonly #telemetry: DerivedMap<Rows, TelemetryPolicy, TelemetryNode>;
   readonly #backends = new BackendSettingsResolver();
   readonly #interner = new Interner();
   readonly #use = new BackendUseFinder();
@@ -86,6 +95,9 @@ export class PolicyResolver {
 
   constructor(context: GraphContext) {
     this.#cacheNodes = new DerivedMap((policy) => examineCachePolicy(policy, context.settings.names));
+    this.#telemetry = new DerivedMap((policy, lookup) =>
+      examineTelemetryPolicy(policy, { ...context, lookup }),
+    );
     this.#tricksterTraffic = new TricksterTrafficResolver(context);
   }
 
@@ -94,7 +106,8 @@ export class PolicyResolver {
     const ofGateways = new Map([...tables.gateways].map(([id, { parameters }]) => [id, parameters]));
     const parameters = (this.#parameters = keepMap(this.#parameters, ofGateways));
     const cache = this.#cache.of(this.#cacheNodes.of(cluster.TricksterCachePolicy, tables), cluster);
-    const isAsked = backendTls.policies.length > 0 || cluster.XBackendTrafficPolicy.size > 0;
+    const isAsked =
+      backendTls.policies.length > 0 || cluster.XBackendTrafficPolicy.size + cluster.XBackend.size > 0;
     const backendUse = isAsked ? this.#use.find(routes) : UNUSED;
     const tricksterTraffic = this.#tricksterTraffic.resolve(input);
     return {
@@ -104,6 +117,10 @@ export class PolicyResolver {
       cache,
       ...this.#mergeSettings(routes, cache),
       tricksterTraffic,
+      telemetry: resolveTelemetry(
+        [...this.#telemetry.of(cluster.XTelemetryPolicy, tables).values()],
+        tables.gateways,
+      ),
       backends: this.#backends.resolve({
         parameters,
         routes,

@@ -1,13 +1,16 @@
+import type { SessionPersistence } from '../../apis/gateway/session-persistence.js';
+import type { BackendTlsSettings } from '../policies/backend-tls-policy.js';
 import { describeAbsent } from './absence.js';
 import type { Service, ServicePort } from '../../apis/core/service.js';
 import type { BackendObjectReference } from '../../apis/gateway/references.js';
-import { GATEWAY_GROUP } from '../../apis/groups.js';
+import { GATEWAY_GROUP, GATEWAY_EXPERIMENTAL_GROUP, TRICKSTER_GROUP } from '../../apis/groups.js';
 import { type Condition, keyOf } from '../../apis/meta.js';
 import { routeConditions } from '../conditions/route.js';
 import type { Scope } from '../context.js';
 import type { RouteKind } from '../nodes/route-kind.js';
 import { backendTlsOf } from '../policies/resolve-backend-tls.js';
 import { findTransportFault, httpProtocolOf } from './app-protocol.js';
+import type { NamedEndpoint } from './destination.js';
 import { followExternalName } from './external-name.js';
 import { isPermitted } from './reference-grant.js';
 
@@ -23,6 +26,17 @@ export interface BackendTarget {
   readonly protocol: 'http' | 'h2c';
   /** Why nothing may be sent to it, except bytes whose TLS does not end at the gateway. */
   readonly fault?: string;
+  /** Present for an XBackend. `service` is then the generated Service that lists its pods. */
+  readonly backend?: BackendTraits;
+}
+
+/** What an XBackend says itself, and no policy of a Service can change. */
+interface BackendTraits {
+  readonly name: string;
+  /** Of type ExternalHostname. */
+  readonly endpoint?: NamedEndpoint;
+  readonly tls?: BackendTlsSettings;
+  readonly sessionPersistence?: SessionPersistence;
 }
 
 /** What is sent to a target with a problem is refused. */
@@ -47,6 +61,8 @@ export function resolveBackend(
 ): ResolvedBackend {
   const namespace = ref.namespace ?? from.namespace;
   const key = `${namespace}/${ref.name}`;
+  if (ref.group === GATEWAY_EXPERIMENTAL_GROUP && ref.kind === 'XBackend')
+    return resolveXBackend(key, from, scope);
   const referrer = { group: GATEWAY_GROUP, kind: from.kind, ...from.granted, namespace: from.namespace };
   const referent = { group: ref.group, kind: ref.kind, namespace, name: ref.name };
   if (!isPermitted(referrer, referent, scope.lookup.find('grants', namespace) ?? [])) {
@@ -58,7 +74,7 @@ export function resolveBackend(
   if (ref.group !== '' || ref.kind !== 'Service') {
     return refuse(routeConditions.invalidKind, [
       from.field,
-      `${ref.kind} of group "${ref.group}" is not a supported backend; use a core Service`,
+      `${ref.kind} of group "${ref.group}" is not a supported backend; use a core Service or an XBackend`,
     ]);
   }
   const service = scope.lookup.find('services', key);
@@ -109,6 +125,34 @@ function examinePort(
   if (fault === undefined) return { target };
   const problem = `${field}: Service ${namespace}/${name} port ${port.port}: ${fault}`;
   return { target: { ...target, fault }, problem: routeConditions.unsupportedProtocol(problem) };
+}
+
+function resolveXBackend(
+  key: string,
+  { kind, namespace, field, granted }: BackendReferrer,
+  { lookup }: Scope,
+): ResolvedBackend {
+  // GEP-4894: it holds its namespace's credentials, so no ReferenceGrant opens it to another.
+  if (!key.startsWith(`${namespace}/`))
+    return refuse(routeConditions.refNotPermitted, [
+      field,
+      `XBackend ${key} is not in namespace ${namespace}`,
+    ]);
+  const target = lookup.find('backends', key)?.target;
+  if (!target) return refuse(routeConditions.backendNotFound, [field, describeAbsent('XBackend', key)]);
+  if (granted?.group === TRICKSTER_GROUP && !target.backend?.endpoint) {
+    return refuse(routeConditions.invalidKind, [
+      field,
+      `XBackend ${key} selects pods, which only Gateway API objects can refer to; use a Service`,
+    ]);
+  }
+  if (kind === 'UDPRoute')
+    return refuse(routeConditions.unsupportedProtocol, [field, `XBackend ${key} does not support UDP`]);
+  if (target.fault === undefined) return { target };
+  return {
+    target,
+    ...refuse(routeConditions.unsupportedProtocol, [field, `XBackend ${key}: ${target.fault}`]),
+  };
 }
 
 function refuse(

@@ -1,3 +1,4 @@
+import { CERTIFICATES_GROUP } from '../../apis/groups.js';
 import type { Scope } from '../context.js';
 import { describeAbsent } from './absence.js';
 import { decodeBase64 } from './certificate.js';
@@ -9,10 +10,12 @@ export type CaBundle =
 /** Reads `ca.crt` of a ConfigMap, or of a Secret: there cert-manager writes the CA beside each certificate. */
 export function readCaBundle(
   { group, kind, key }: { readonly group: string; readonly kind: string; readonly key: string },
-  { lookup, libraries }: Scope,
+  scope: Scope,
 ): CaBundle {
+  if (isTrustBundle({ group, kind })) return readTrustBundle(key.slice(key.indexOf('/') + 1), scope);
+  const { lookup, libraries } = scope;
   if (group !== '' || (kind !== 'ConfigMap' && kind !== 'Secret')) {
-    const message = `${kind} of group "${group}" is not supported for CA certificates; use a core ConfigMap or Secret`;
+    const message = `${kind} of group "${group}" is not supported for CA certificates; use a core ConfigMap or Secret, or a ClusterTrustBundle`;
     return { fault: 'kind', message };
   }
   const object = lookup.find(kind === 'Secret' ? 'secrets' : 'configMaps', key);
@@ -22,4 +25,18 @@ export function readCaBundle(
   if (text === undefined) return { fault: 'reference', message: `${kind} ${key} has no ca.crt` };
   const check = libraries.checkCaBundle(text);
   return check.ok ? check : { fault: 'reference', message: `${kind} ${key}: ${check.problem}` };
+}
+
+export function isTrustBundle({ group, kind }: { readonly group: string; readonly kind: string }): boolean {
+  return group === CERTIFICATES_GROUP && kind === 'ClusterTrustBundle';
+}
+
+/** GEP-5075. A bundle belongs to no namespace, so every namespace may use it. */
+function readTrustBundle(name: string, { lookup, libraries }: Scope): CaBundle {
+  if (lookup.find('missingKinds', 'ClusterTrustBundle'))
+    return { fault: 'kind', message: 'this cluster does not serve ClusterTrustBundles' };
+  const bundle = lookup.find('trustBundles', name);
+  if (!bundle) return { fault: 'reference', message: describeAbsent('ClusterTrustBundle', name) };
+  const check = libraries.checkCaBundle(bundle.spec.trustBundle);
+  return check.ok ? check : { fault: 'reference', message: `ClusterTrustBundle ${name}: ${check.problem}` };
 }

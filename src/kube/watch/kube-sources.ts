@@ -76,6 +76,8 @@ const WITH_STATUS: ReadonlySet<Kind> = new Set<Kind>([
   'UDPRoute',
   'BackendTLSPolicy',
   'XBackendTrafficPolicy',
+  'XBackend',
+  'XTelemetryPolicy',
   'TricksterCachePolicy',
   'Ingress',
   'TricksterTrafficPolicy',

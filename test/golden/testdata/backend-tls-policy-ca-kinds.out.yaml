@@ -101,7 +101,7 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted True Accepted: The policy is accepted"
-          - 'ResolvedRefs False InvalidKind: spec.validation.caCertificateRefs[1]: Certificate of group "cert-manager.io" is not supported for CA certificates; use a core ConfigMap or Secret'
+          - 'ResolvedRefs False InvalidKind: spec.validation.caCertificateRefs[1]: Certificate of group "cert-manager.io" is not supported for CA certificates; use a core ConfigMap or Secret, or a ClusterTrustBundle'
   - object: Gateway ns/edge
     generation: 1
     shape: gateway
@@ -156,6 +156,6 @@ statuses:
           - "Accepted True Accepted: The route is accepted"
           - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
 events:
-  - 'Warning BackendTLSPolicy ns/web InvalidKind: spec.validation.caCertificateRefs[1]: Certificate of group "cert-manager.io" is not supported for CA certificates; use a core ConfigMap or Secret'
+  - 'Warning BackendTLSPolicy ns/web InvalidKind: spec.validation.caCertificateRefs[1]: Certificate of group "cert-manager.io" is not supported for CA certificates; use a core ConfigMap or Secret, or a ClusterTrustBundle'
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
   - "Warning HTTPRoute ns/from-secret NoEndpoints: Service ns/from-secret has no ready endpoint for port 443; its share of requests gets 503"

@@ -183,7 +183,7 @@ statuses:
         conditions:
           - "Accepted False NoValidCACertificate: spec.tls.frontend of the Gateway has no usable CA certificate for the port"
           - "Conflicted False NoConflicts: The listener has no conflicts"
-          - 'ResolvedRefs False InvalidCACertificateKind: spec.tls.frontend of the Gateway: Service of group "" is not supported for CA certificates; use a core ConfigMap or Secret'
+          - 'ResolvedRefs False InvalidCACertificateKind: spec.tls.frontend of the Gateway: Service of group "" is not supported for CA certificates; use a core ConfigMap or Secret, or a ClusterTrustBundle'
           - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
         sockets: []
       - name: no-grant
@@ -267,7 +267,7 @@ events:
   - "Warning Gateway infra/a-invalid-default Rejected: Listener https: spec.tls.frontend of the Gateway has no usable CA certificate for the port"
   - "Warning Gateway infra/b-per-port InvalidCertificate: Listener half: spec.tls.frontend of the Gateway: ConfigMap infra/ghost does not exist"
   - "Warning Gateway infra/b-per-port InvalidCertificate: Listener keyless: spec.tls.frontend of the Gateway: ConfigMap infra/keyless has no ca.crt"
-  - 'Warning Gateway infra/b-per-port InvalidCertificate: Listener kind: spec.tls.frontend of the Gateway: Service of group "" is not supported for CA certificates; use a core ConfigMap or Secret'
+  - 'Warning Gateway infra/b-per-port InvalidCertificate: Listener kind: spec.tls.frontend of the Gateway: Service of group "" is not supported for CA certificates; use a core ConfigMap or Secret, or a ClusterTrustBundle'
   - "Warning Gateway infra/b-per-port InvalidCertificate: Listener malformed: spec.tls.frontend of the Gateway: ConfigMap infra/malformed: contains no PEM certificate"
   - "Warning Gateway infra/b-per-port InvalidCertificate: Listener missing: spec.tls.frontend of the Gateway: ConfigMap infra/ghost does not exist"
   - "Warning Gateway infra/b-per-port InvalidCertificate: Listener no-grant: spec.tls.frontend of the Gateway: no ReferenceGrant in namespace web permits ConfigMap web/ca"

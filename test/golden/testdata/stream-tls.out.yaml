@@ -78,7 +78,7 @@ configuration:
                 filters: []
                 refusal:
                   status: 500
-                  reason: 'spec.rules[0].backendRefs[0]: Widget of group "example.net" is not a supported backend; use a core Service'
+                  reason: 'spec.rules[0].backendRefs[0]: Widget of group "example.net" is not a supported backend; use a core Service or an XBackend'
   virtualHosts:
     - key: tcp/[::]:443|web.test|web.test
       hostname: web.test
@@ -239,7 +239,7 @@ statuses:
         controllerName: trickstercache.org/gateway-controller
         conditions:
           - "Accepted True Accepted: The route is accepted"
-          - 'ResolvedRefs False InvalidKind: spec.rules[0].backendRefs[0]: Widget of group "example.net" is not a supported backend; use a core Service'
+          - 'ResolvedRefs False InvalidKind: spec.rules[0].backendRefs[0]: Widget of group "example.net" is not a supported backend; use a core Service or an XBackend'
   - object: TLSRoute infra/newer
     generation: 1
     shape: route
@@ -302,6 +302,6 @@ events:
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
   - "Warning HTTPRoute infra/http-to-tls Rejected: parentRefs: listeners pass take TLSRoutes by protocol and allowedRoutes.kinds, not HTTPRoutes"
   - "Warning HTTPRoute infra/web NoEndpoints: Service infra/v1 has no ready endpoint for port 443; its share of requests gets 503"
-  - 'Warning TLSRoute infra/bad-backend Rejected: spec.rules[0].backendRefs[0]: Widget of group "example.net" is not a supported backend; use a core Service'
+  - 'Warning TLSRoute infra/bad-backend Rejected: spec.rules[0].backendRefs[0]: Widget of group "example.net" is not a supported backend; use a core Service or an XBackend'
   - "Warning TLSRoute infra/newer RouteConflict: The older TLSRoute infra/older gets all connections to a.pass.test of listener pass of Gateway infra/edge, this route none"
   - "Warning TLSRoute infra/no-common-hostname Rejected: No hostname in spec.hostnames (x.test) matches a listener of the parent"

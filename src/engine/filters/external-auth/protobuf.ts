@@ -17,6 +17,21 @@ export class ProtoWriter {
     return this;
   }
 
+  /** Eight bytes in little-endian order: a `fixed64` or, from a number, a `double`. */
+  fixed64(field: number, value: bigint | number): this {
+    const bytes = Buffer.alloc(8);
+    if (typeof value === 'bigint') bytes.writeBigUInt64LE(value);
+    else bytes.writeDoubleLE(value);
+    this.#parts.push(varint(field * 8 + FIXED64), bytes);
+    return this;
+  }
+
+  /** Written even when it is 0, as a member of a `oneof` must be. */
+  choice(field: number, value: number): this {
+    if (value === 0) this.#parts.push(varint(field * 8 + VARINT), varint(0));
+    return this.number(field, value);
+  }
+
   text(field: number, value: string): this {
     return value === '' ? this : this.bytes(field, Buffer.from(value, 'utf8'));
   }

@@ -1,0 +1,136 @@
+import type { TracePolicy } from '../../ir/http-filter.js';
+import { toOtlpJson } from '../../telemetry/tracing/otlp-json.js';
+import type { Span } from '../../telemetry/tracing/span.js';
+import { BufferedCall, type ServiceFault, type ServiceResponse } from '../exchange/attempts/service-call.js';
+import { BodyChunk } from '../exchange/body/body-chunk.js';
+import {
+  CERTAIN,
+  type EndpointConnector,
+  type UpstreamTarget,
+  isUnavailable,
+} from '../exchange/contracts/upstream.js';
+import type { ExchangeRecord } from '../exchange/exchange-record.js';
+import { FieldList } from '../exchange/message/fields.js';
+import { PlainRequestHead, type RequestHead } from '../exchange/message/heads.js';
+import type { TimerWheel } from '../time/timer-wheel.js';
+import { toOtlpGrpc } from './otlp-grpc.js';
+
+export interface CollectorServices {
+  readonly upstream: (key: string) => UpstreamTarget | undefined;
+  readonly wheel: TimerWheel;
+  /** Called when exports begin to fail, not for each failure. */
+  readonly onFailure: (tracer: string, problem: string) => void;
+}
+
+const TIMEOUT_MS = 10_000;
+/** Further batches are dropped, so a collector that hangs costs a bounded amount of memory. */
+const MAX_EXPORTS = 4;
+const HTTP_EXPORT = { path: '/v1/traces', type: 'application/json' };
+const GRPC_EXPORT = {
+  path: '/opentelemetry.proto.collector.trace.v1.TraceService/Export',
+  type: 'application/grpc',
+};
+
+/** Exports the spans of one XTelemetryPolicy. The collector is an upstream, so BackendTLSPolicy and XBackend apply to it. */
+export class PolicyCollector {
+  policy: TracePolicy;
+  readonly #tracer: string;
+  readonly #services: CollectorServices;
+  #exports = 0;
+  #isFailing = false;
+
+  constructor(tracer: string, policy: TracePolicy, services: CollectorServices) {
+    this.#tracer = tracer;
+    this.policy = policy;
+    this.#services = services;
+  }
+
+  /** Gives the spans of a request the policy's name and attributes. The first span is the request's own. */
+  decorate(spans: readonly Span[], { request: { fields } }: ExchangeRecord): readonly Span[] {
+    const { spanName, attributes } = this.policy;
+    const standard = spans[0]?.attributes ?? {};
+    const entries = attributes.flatMap(({ name, source, from }) => {
+      const value =
+        source === 'literal'
+          ? from
+          : source === 'header'
+            ? fields.get(from)
+            : Object.hasOwn(standard, from)
+              ? standard[from]
+              : undefined;
+      return value === undefined ? [] : [[name, value] as const];
+    });
+    const added = Object.fromEntries(entries);
+    return spans.map((span, index) => ({
+      ...span,
+      name: index === 0 ? (spanName ?? span.name) : span.name,
+      attributes: { ...span.attributes, ...added },
+    }));
+  }
+
+  export(spans: readonly Span[]): void {
+    const connector = this.#services.upstream(this.policy.upstream)?.choose(undefined, undefined);
+    if (!connector) return;
+    if (isUnavailable(connector)) this.#report(connector.reason);
+    else if (this.#exports >= MAX_EXPORTS) this.#report('the collector is too slow');
+    else this.#send(connector, spans);
+  }
+
+  #send(connector: EndpointConnector, spans: readonly Span[]): void {
+    const { isGrpc, serviceName } = this.policy;
+    const resource = { 'service.name': serviceName };
+    const body = isGrpc ? toOtlpGrpc(spans, resource) : Buffer.from(toOtlpJson(spans, resource));
+    this.#exports++;
+    const call = new BufferedCall({
+      wheel: this.#services.wheel,
+      timeoutMs: TIMEOUT_MS,
+      mostBytes: 4096,
+      needsBody: () => true,
+      done: (outcome) => {
+        this.#exports--;
+        this.#report(problemOf(outcome));
+      },
+    });
+    const chunk = new BodyChunk().set(body, 0, body.length, true);
+    call.begin(connector, { head: headOf(this.policy, body.length), chunk, reuse: CERTAIN });
+  }
+
+  #report(problem: string | undefined): void {
+    if (problem !== undefined && !this.#isFailing) this.#services.onFailure(this.#tracer, problem);
+    this.#isFailing = problem !== undefined;
+  }
+}
+
+function headOf({ isGrpc, authority, headers }: TracePolicy, length: number): RequestHead {
+  const { path, type } = isGrpc ? GRPC_EXPORT : HTTP_EXPORT;
+  const fields = new FieldList(['content-type', type, ...(isGrpc ? [] : ['content-length', String(length)])]);
+  for (const { name, value } of headers)
+    if (!OWN_HEADERS.has(name.toLowerCase())) fields.add(name.toLowerCase(), value);
+  return new PlainRequestHead({
+    method: 'POST',
+    scheme: 'http',
+    authority,
+    path,
+    fields,
+    contentLength: isGrpc ? -1 : length,
+    acceptsTrailers: isGrpc,
+  });
+}
+
+/** They frame the request, so a policy cannot set them. */
+const OWN_HEADERS: ReadonlySet<string> = new Set([
+  'connection',
+  'content-length',
+  'content-type',
+  'host',
+  'te',
+  'transfer-encoding',
+  'upgrade',
+]);
+
+function problemOf(outcome: ServiceResponse | ServiceFault): string | undefined {
+  if ('detail' in outcome) return outcome.detail;
+  const grpcStatus = outcome.fields.get('grpc-status') ?? '0';
+  if (grpcStatus !== '0') return `gRPC status ${grpcStatus}`;
+  return outcome.status < 300 ? undefined : `status ${outcome.status}`;
+}

@@ -1,0 +1,8 @@
+import type { Condition } from '../../apis/meta.js';
+import { condition } from './condition.js';
+
+/** One constructor per outcome of an XBackend at a Gateway that sends to it. */
+export const backendConditions = {
+  accepted: (): Condition => condition('Accepted', 'True', 'Accepted', 'The backend is accepted'),
+  invalid: (problem: string): Condition => condition('Accepted', 'False', 'Invalid', problem),
+} as const;

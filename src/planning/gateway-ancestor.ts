@@ -1,0 +1,17 @@
+import { GATEWAY_GROUP } from '../apis/groups.js';
+import type { Condition } from '../apis/meta.js';
+import type { AncestorStatus } from './status-plan.js';
+
+/** A status entry whose ancestor is the Gateway `namespace/name`. */
+export function gatewayAncestor(
+  gateway: string,
+  controllerName: string,
+  conditions: readonly Condition[],
+): AncestorStatus {
+  const [namespace = '', name = ''] = gateway.split('/');
+  return {
+    ancestorRef: { group: GATEWAY_GROUP, kind: 'Gateway', namespace, name },
+    controllerName,
+    conditions,
+  };
+}

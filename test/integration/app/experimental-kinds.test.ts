@@ -1,0 +1,204 @@
+import { expect } from 'chai';
+
+import { stringify } from 'yaml';
+
+import { readMessage } from '../../../src/engine/filters/external-auth/protobuf.js';
+import { AnyProtocolServer } from '../../support/any-protocol-server.js';
+import { freePorts } from '../../support/free-ports.js';
+import { LabGateway } from '../../support/ingress/lab-gateway.js';
+import { CERTIFICATE, LabService } from '../../support/ingress/lab-service.js';
+import { CONTROLLER_NAME } from '../../support/translation/settings.js';
+import { until } from '../../support/until.js';
+
+const API = 'gateway.networking.k8s.io/v1';
+const EXPERIMENTAL = 'gateway.networking.x-k8s.io';
+
+function object(kind: string, name: string, spec: object, apiVersion = API): object {
+  return { apiVersion, kind, metadata: { name, namespace: 'shop' }, spec };
+}
+
+const SITES = ['external', 'healthy', 'down', 'probed', 'json', 'grpc'];
+const addressOf = (name: string): string => `127.0.0.${SITES.indexOf(name) + 1}`;
+
+function site(name: string, port: number, backendRef: object): readonly object[] {
+  return [
+    object('Gateway', name, {
+      gatewayClassName: 'lab',
+      addresses: [{ value: addressOf(name) }],
+      listeners: [{ name: 'http', port, protocol: 'HTTP' }],
+    }),
+    object('HTTPRoute', name, { parentRefs: [{ name }], rules: [{ backendRefs: [backendRef] }] }),
+  ];
+}
+
+function telemetry(gateway: string, port: number, more: object = {}): object {
+  const provider = {
+    backendRef: { name: 'collector', port },
+    headers: [{ name: 'X-Token', value: 'secret' }],
+  };
+  const attributes = [
+    { name: 'tenant', sourceType: 'Header', headerName: 'X-Tenant' },
+    { name: 'verb', sourceType: 'Attribute', attributeKey: 'http.request.method' },
+  ];
+  const tracing = {
+    mode: 'Enabled',
+    provider,
+    serviceName: gateway,
+    spanName: 'checkout',
+    attributes,
+    ...more,
+  };
+  const targetRefs = [{ group: 'gateway.networking.k8s.io', kind: 'Gateway', name: gateway }];
+  return object('XTelemetryPolicy', gateway, { targetRefs, tracing }, `${EXPERIMENTAL}/v1alpha1`);
+}
+
+/** A Service whose first endpoint is in the gateway's zone. */
+function zoned(name: string, ports: readonly number[]): readonly object[] {
+  const slices = ports.map((port, index) => ({
+    apiVersion: 'discovery.k8s.io/v1',
+    kind: 'EndpointSlice',
+    metadata: { name: `${name}-${index}`, namespace: 'shop', labels: { 'kubernetes.io/service-name': name } },
+    addressType: 'IPv4',
+    ports: [{ port }],
+    endpoints: [{ addresses: ['127.0.0.1'], zone: index === 0 ? 'here' : 'there' }],
+  }));
+  return [
+    object('Service', name, { ports: [{ port: 80 }], trafficDistribution: 'PreferSameZone' }, 'v1'),
+    ...slices,
+  ];
+}
+
+describe('XBackend, XTelemetryPolicy and zones', function () {
+  this.timeout(60_000);
+  const exported = new Map<string, Buffer>();
+  const collector = new LabService(
+    'collector',
+    [
+      (request, response) => {
+        const parts: Buffer[] = [];
+        request.on('data', (part: Buffer) => parts.push(part));
+        request.on('end', () => {
+          exported.set(`${request.url ?? ''} ${String(request.headers['x-token'])}`, Buffer.concat(parts));
+          response.end();
+        });
+      },
+    ],
+    {
+      ports: [
+        { name: 'http', port: 4318 },
+        { name: 'grpc', port: 4317 },
+      ],
+    },
+  );
+  let servers: readonly AnyProtocolServer[] = [];
+  let gateway: LabGateway;
+  const get = (name: string, headers = {}) =>
+    fetch(`http://${addressOf(name)}:${gateway.ports.http}/`, { headers }).then((response) =>
+      response.text(),
+    );
+  const bodies = async (name: string): Promise<string> =>
+    (await Promise.all([1, 2, 3, 4].map(() => get(name)))).join();
+
+  before(async () => {
+    servers = await Promise.all(
+      ['near', 'far'].map((name) =>
+        AnyProtocolServer.start((_request, response) => response.end(name), CERTIFICATE),
+      ),
+    );
+    const [near = 0, far = 0] = servers.map(({ port }) => port);
+    const [closed = 0] = await freePorts(1);
+    const validation = {
+      hostname: 'backend.test',
+      caCertificateRefs: [{ group: 'certificates.k8s.io', kind: 'ClusterTrustBundle', name: 'lab' }],
+    };
+    const external = {
+      type: 'ExternalHostname',
+      externalHostname: { hostname: 'localhost' },
+      port: { number: near },
+      tls: { mode: 'ServerOnly', validation },
+    };
+    const probed = {
+      targetRefs: [{ kind: 'Service', name: 'probed' }],
+      backends: { healthCheck: { tcp: {} } },
+    };
+    gateway = await LabGateway.start(
+      async ({ http }) =>
+        [
+          await collector.start(),
+          {
+            apiVersion: 'trickstercache.org/v1alpha1',
+            kind: 'AddressPool',
+            metadata: { name: 'lab' },
+            spec: { addresses: SITES.map(addressOf) },
+          },
+          {
+            apiVersion: API,
+            kind: 'GatewayClass',
+            metadata: { name: 'lab' },
+            spec: { controllerName: CONTROLLER_NAME },
+          },
+          {
+            apiVersion: 'certificates.k8s.io/v1',
+            kind: 'ClusterTrustBundle',
+            metadata: { name: 'lab' },
+            spec: { trustBundle: CERTIFICATE.certificate },
+          },
+          object('XBackend', 'external', external, `${EXPERIMENTAL}/v1alpha1`),
+          ...site('external', http, { group: EXPERIMENTAL, kind: 'XBackend', name: 'external' }),
+          ...['healthy', 'down', 'probed'].flatMap((name) => [
+            ...zoned(name, [name === 'healthy' ? near : closed, far]),
+            ...site(name, http, { name, port: 80 }),
+          ]),
+          object('TricksterTrafficPolicy', 'probed', probed, 'trickstercache.org/v1alpha1'),
+          ...site('json', http, { name: 'healthy', port: 80 }),
+          telemetry('json', 4318),
+          ...site('grpc', http, { name: 'healthy', port: 80 }),
+          telemetry('grpc', 4317, { parentBasedSampling: { mode: 'Disabled' } }),
+        ]
+          .map((one) => stringify(one))
+          .join('---\n'),
+      { kubernetes: { zone: 'here', defaults: { addressing: 'pool' } } },
+    );
+  });
+
+  after(async () => {
+    await gateway.stop();
+    for (const server of [collector, ...servers]) server.stop();
+  });
+
+  it('an XBackend is reached by its hostname, with TLS that a ClusterTrustBundle validates', async () => {
+    expect(await get('external')).to.equal('near');
+  });
+
+  it('requests stay in the zone while its endpoint is healthy, and leave it when it is not', async () => {
+    expect(await bodies('healthy')).to.equal('near,near,near,near');
+    expect(await bodies('down')).to.equal('far,far,far,far');
+    expect(await bodies('probed')).to.equal('far,far,far,far');
+  });
+
+  it('spans go to the provider over OTLP/HTTP with the names and attributes of the policy', async () => {
+    await get('json', { 'x-tenant': 'acme' });
+    await until(() => exported.has('/v1/traces secret'));
+    const text = String(exported.get('/v1/traces secret'));
+    for (const part of [
+      '"name":"checkout"',
+      '"tenant","value":{"stringValue":"acme"}',
+      '"verb","value":{"stringValue":"GET"}',
+    ])
+      expect(text).to.contain(part);
+  });
+
+  it('spans go over OTLP/gRPC to port 4317, also for an unsampled parent if the policy ignores parents', async () => {
+    const traceId = 'ab'.repeat(16);
+    await get('grpc', { traceparent: `00-${traceId}-${'cd'.repeat(8)}-00` });
+    const key = '/opentelemetry.proto.collector.trace.v1.TraceService/Export secret';
+    await until(() => exported.has(key));
+    const field = (bytes: Buffer | undefined, number: number): Buffer | undefined =>
+      readMessage(bytes ?? Buffer.alloc(0))?.find((one) => one.field === number)?.bytes;
+    const span = [1, 2, 2].reduce(field, exported.get(key)?.subarray(5));
+    expect([field(span, 1)?.toString('hex'), field(span, 5)?.toString()]).to.deep.equal([
+      traceId,
+      'checkout',
+    ]);
+  });
+});
