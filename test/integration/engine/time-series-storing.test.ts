@@ -46,5 +46,7 @@ describe('what is known of storing where a policy names a provider', function ()
     );
     expect(stored).to.deep.equal([]);
     expect(series?.objects).to.be.greaterThan(0);
+    const { largest } = await pool.pool.survey({ most: 100 });
+    expect(largest.map(({ query }) => query)).to.include('shown');
   });
 });

@@ -72,12 +72,13 @@ class TopList {
   }
 
   list(): readonly StoredAddress[] {
-    return this.#entries.map(({ uri, namespace, bytes, hits, arrivedAtMs }) => ({
+    return this.#entries.map(({ uri, namespace, bytes, hits, arrivedAtMs, query }) => ({
       address: withoutValues(uri),
       namespace,
       bytes,
       hits,
       storedAtMs: arrivedAtMs,
+      ...(query !== undefined && { query }),
     }));
   }
 }

@@ -65,6 +65,8 @@ export interface StoredEntry {
   readonly bytes: number;
   /** How often it was leased; threads that count at the same moment may count as one. */
   readonly hits: number;
+  /** Of a record of the time series cache. */
+  readonly query?: string;
 }
 
 export interface ExpectedBody {

@@ -9,6 +9,7 @@
 import type { Selector, StoredResponse } from '../../stored-response.js';
 import { type CacheKey, hashOf } from '../cache-key.js';
 import { expiredAt, type Purgeable } from '../purge.js';
+import { QUERY_FIELD } from '../series-key.js';
 import { type StoreMemory, UNIT } from './store-memory.js';
 import { NODE_CELLS } from './tag-chains.js';
 
@@ -147,6 +148,12 @@ export class DescriptionReader {
       arrivedAtMs,
       freshUntilMs: arrivedAtMs + this.#number(LIFETIME) - this.#number(AGE),
     };
+  }
+
+  /** Call after {@link facts}. Returns undefined unless the slot holds a record of the time series cache. */
+  seriesQuery(): string | undefined {
+    const [, , , name, value] = this.#strings(Math.min(5, this.#lengthsEnd - this.#lengthAt));
+    return name === QUERY_FIELD ? value : undefined;
   }
 
   /** With a `key`, returns undefined if the slot belongs to another key with the same hash. */

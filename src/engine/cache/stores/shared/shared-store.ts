@@ -198,8 +198,10 @@ export class SharedStore implements CacheStore {
   #entryAt(slot: number): StoredEntry {
     const { bodyUnits, textUnits, hits } = this.#memory;
     const bytes = (bodyUnits.get(slot) + textUnits.get(slot)) * UNIT;
-    const { uri, arrivedAtMs, namespace } = new DescriptionReader(this.#memory, slot).facts();
-    return { uri, arrivedAtMs, namespace, bytes, hits: hits.get(slot) };
+    const description = new DescriptionReader(this.#memory, slot);
+    const { uri, arrivedAtMs, namespace } = description.facts();
+    const query = description.seriesQuery();
+    return { uri, arrivedAtMs, namespace, bytes, hits: hits.get(slot), ...(query && { query }) };
   }
 
   *#usedSlots(): Generator<number> {
