@@ -61,6 +61,7 @@ export async function migrateCommand(
   const migration = migrateIngresses(cluster, {
     ingress,
     allowsExternalNames: loaded.kubernetes.allowsExternalNames,
+    hasFallbackCertificate: loaded.kubernetes.ingress.hasFallbackCertificate,
     controllerName: loaded.kubernetes.controllerName,
     regexProblem: (pattern) => libraries.regexProblem(pattern),
     gatewayClass: options.gatewayClass,

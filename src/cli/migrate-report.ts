@@ -4,7 +4,7 @@ import { groupBy } from '../util/collections/collections.js';
 import { count } from './left-alone.js';
 
 /** A line for each thing that somebody has to know or do. */
-export function describeFindings({ served, events }: Migration): string {
+export function describeFindings({ served, events, hostsLosingHttps }: Migration): string {
   const ofConfigMaps = events.map(
     ({ object, message }) => `ConfigMap ${object.namespace}/${object.name}: ${message}\n`,
   );
@@ -14,8 +14,14 @@ export function describeFindings({ served, events }: Migration): string {
         ({ what, message }) => `Ingress ${metadata.namespace}/${metadata.name}: ${what} ${message}\n`,
       ),
     )
-    .concat(ofConfigMaps)
+    .concat(ofConfigMaps, describeLostHttps(hostsLosingHttps))
     .join('');
+}
+
+function describeLostHttps(hosts: readonly string[]): string {
+  if (hosts.length === 0) return '';
+  const listed = `${hosts.slice(0, 3).join(', ')}${hosts.length > 3 ? ` and ${String(hosts.length - 3)} more` : ''}`;
+  return `No certificate for ${listed}: the routes serve HTTP only, without the self-signed fallback certificate. To keep HTTPS, add spec.tls or set tls.default_certificate to a Secret\n`;
 }
 
 /** One line: what came of what. */
@@ -27,9 +33,9 @@ export function summarize(migration: Migration): string {
   const { closed, different } = readinessOf(migration);
   const parts = [
     `${count(served.length, 'Ingress', 'Ingresses')} became ${kinds.length > 0 ? kinds.join(', ') : 'nothing'}`,
-    ...(closed > 0 ? [`${String(closed)} not served until mended`] : []),
-    ...(different > 0 ? [`${String(different)} not quite as before`] : []),
-    ...(others.length > 0 ? [`${String(others.length)} of other controllers left alone`] : []),
+    ...(closed > 0 ? [`${String(closed)} not served until fixed`] : []),
+    ...(different > 0 ? [`${String(different)} with differences`] : []),
+    ...(others.length > 0 ? [`${String(others.length)} of other controllers skipped`] : []),
   ];
   return `${parts.join('; ')}\n`;
 }
@@ -50,8 +56,8 @@ export function describeReadiness(migration: Migration): string {
   return [
     `${count(served.length, 'Ingress', 'Ingresses')} with ${count(hosts.size, 'host')} in ${count(namespaces.size, 'namespace')}\n`,
     row(ready, 'behave as before'),
-    row(different, 'are served, but not quite as before'),
-    row(closed, 'are not served until something is mended'),
+    row(different, 'are served, with differences'),
+    row(closed, 'are not served until something is fixed'),
     ...(others.length > 0
       ? [`${String(others.length).padStart(6)}         of other controllers, not counted\n`]
       : []),

@@ -34,7 +34,6 @@ import { hostUses } from './ingress-routes.js';
 import { withMissingCertificates } from './missing-certificates.js';
 import { NamespaceExpander, type ExpandedNamespace } from './namespace-expander.js';
 import { withOtherNames } from './other-names.js';
-import type { ServedIngress } from './served-ingress.js';
 import { serviceGrants } from './service-grants.js';
 import type { IngressSettings } from './settings.js';
 import { HostSnippets } from './snippets/host-snippets.js';
@@ -44,7 +43,7 @@ import { TrackedObjects, type Services } from './tracked-objects.js';
 export interface ExpandedCluster {
   readonly cluster: ClusterSnapshot;
   /** The Ingresses that this controller serves, sorted by `namespace/name`. */
-  readonly ingresses: readonly ServedIngress[];
+  readonly ingresses: readonly ClaimedIngress[];
   /** The objects that were added to `cluster`. */
   readonly implied: List<ImpliedObject>;
   /** Events about the ConfigMaps of ingress-nginx. */

@@ -145,6 +145,8 @@ export interface CookieFlags {
 export interface BlockSettings {
   /** `allow` and `deny`: the first match decides. */
   readonly addresses?: readonly AddressRule[];
+  /** `limit_except`: the rules for requests with any other method. */
+  readonly methodLimit?: { readonly methods: readonly string[]; readonly addresses: readonly AddressRule[] };
   /** `more_set_input_headers` and `more_clear_input_headers`. */
   readonly inputHeaders?: readonly HeaderEdit[];
   readonly proxyHeaders?: readonly HeaderEdit[];

@@ -1,5 +1,5 @@
 import type { Block, BlockSettings, IfStatement, Location, Statement } from '../ir/snippet.js';
-import { addSettings, inheritSettings, pairOf, SETTINGS } from './compile-settings.js';
+import { addSettings, inheritSettings, pairOf, SETTINGS, compileMethodLimit } from './compile-settings.js';
 import { compileCondition, compileLocationMatch, STATEMENTS } from './compile-statements.js';
 import { hasNoEffect, overwrittenHeaders, restrictsAccess } from './directive-kinds.js';
 import type { Directive } from './parse-directives.js';
@@ -101,6 +101,7 @@ export class BlockCompiler {
     const ofAuth = kind === 'auth' ? this.#authSetting(directive) : undefined;
     if (ofAuth) return ofAuth;
     if (passesToOwnBackend(directive)) return {};
+    if (name === 'limit_except' && kind !== 'auth') return compileMethodLimit(directive);
     const compile = block ? undefined : SETTINGS.get(name);
     if (!compile) throw new Unsupported('the directive is not supported');
     return compile(words, this.#vocabulary);

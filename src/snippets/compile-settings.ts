@@ -2,6 +2,7 @@ import { parseIpRange } from '../formats/network/ip-range.js';
 import type { BlockSettings, HeaderEdit } from '../ir/snippet.js';
 import { isManagedHeader } from './directive-kinds.js';
 import { parseNginxTime, toBytes } from './nginx-values.js';
+import type { Directive } from './parse-directives.js';
 import { Unsupported, type Vocabulary } from './vocabulary.js';
 
 type Compile = (words: readonly string[], vocabulary: Vocabulary) => BlockSettings;
@@ -71,6 +72,18 @@ export const SETTINGS: ReadonlyMap<string, Compile> = new Map(
     sub_filter_types: (words) => ({ substitutionTypes: words.map((type) => type.toLowerCase()) }),
   }),
 );
+
+/** `limit_except` with `allow` and `deny` in its block. */
+export function compileMethodLimit({ words, block = [] }: Directive): BlockSettings {
+  const addresses = block.flatMap(({ name, words: given }) => {
+    if (name !== 'allow' && name !== 'deny') throw new Unsupported('its block can have only allow and deny');
+    return addressRule(name === 'allow', onlyOf(given)).addresses ?? [];
+  });
+  const methods = words.map((method) => method.toUpperCase());
+  return addresses.length === 0
+    ? {}
+    : { methodLimit: { methods: methods.includes('GET') ? [...methods, 'HEAD'] : methods, addresses } };
+}
 
 /** Combines two directives of one block: lists grow, and a single value is replaced. */
 export function addSettings(settings: BlockSettings, more: BlockSettings): BlockSettings {

@@ -114,8 +114,7 @@ export class SnippetControl {
     if (this.#control.keepsPath) return CONTINUE;
     if (settings.isClosed === true)
       return refuse(state, 503, 'a snippet has an unsupported access restriction');
-    if (settings.addresses && !allowsAddress(settings.addresses, exchange.client.address))
-      return refuse(state, 403, 'a snippet denies the client address');
+    if (!isAllowed(settings, exchange)) return refuse(state, 403, 'a snippet denies the client address');
     if (!isProxied) return refuse(state, 404, 'the location of a snippet has no backend');
     const { fields } = exchange.request;
     state.requestFields = fields;
@@ -141,6 +140,12 @@ export class ProxyHeaderControl {
       return CONTINUE;
     });
   }
+}
+
+function isAllowed({ addresses, methodLimit }: BlockSettings, { request, client }: Exchange): boolean {
+  const rules =
+    methodLimit && !methodLimit.methods.includes(request.method) ? methodLimit.addresses : addresses;
+  return !rules || allowsAddress(rules, client.address);
 }
 
 function refuse({ exchange }: SnippetState, status: number, detail: string): StepOutcome {

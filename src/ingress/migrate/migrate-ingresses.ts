@@ -10,8 +10,10 @@ import { keyOf, type KubernetesObject } from '../../apis/meta.js';
 import type { PlannedEvent } from '../../planning/events.js';
 import type { RegexCheck } from '../../snippets/vocabulary.js';
 import { isRecord } from '../../util/is-record.js';
-import { chunksOf } from '../../util/collections/collections.js';
+import { chunksOf, groupBy } from '../../util/collections/collections.js';
+import type { ClaimedIngress } from '../claimed-ingresses.js';
 import { IngressExpander } from '../expand-ingresses.js';
+import { certificatesOf, hostsWithout } from '../implied-listeners.js';
 import type { ImpliedObject } from '../implied-objects.js';
 import type { ServedIngress } from '../served-ingress.js';
 import type { IngressSettings } from '../settings.js';
@@ -22,6 +24,7 @@ import { lostPolicies } from './lost-policies.js';
 import { MissingAuthorities } from './missing-authorities.js';
 import { withPlainCors } from './plain-cors.js';
 import { PlainNames, type Destination } from './plain-names.js';
+import { withPlainPaths } from './plain-paths.js';
 import { atParts, joinHosts, partListeners } from './within-bounds.js';
 
 export interface Migration {
@@ -31,6 +34,8 @@ export interface Migration {
   readonly served: readonly MigratedIngress[];
   /** Those of other controllers. */
   readonly others: readonly Ingress[];
+  /** Hosts that only the self-signed fallback certificate serves over HTTPS. No object can refer to it. */
+  readonly hostsLosingHttps: readonly string[];
   /** Problems with the ConfigMaps of ingress-nginx. */
   readonly events: readonly PlannedEvent[];
 }
@@ -51,6 +56,7 @@ export interface MigrationSettings extends Destination {
   readonly controllerName: string;
   readonly regexProblem: RegexCheck;
   readonly allowsExternalNames: boolean;
+  readonly hasFallbackCertificate: boolean;
   /** Whether a Secret that is not given does not exist. */
   readonly knowsSecrets: boolean;
 }
@@ -87,7 +93,9 @@ export function migrateIngresses(given: ClusterSnapshot, settings: MigrationSett
   );
   const routes = new Map<string, PlainObject[]>();
   for (const route of joinHosts(
-    implied.filter((one) => one.kind === 'HTTPRoute').map((one) => withPlainCors(atParts(one, listenerSets))),
+    implied
+      .filter((one) => one.kind === 'HTTPRoute')
+      .map((one) => withPlainPaths(withPlainCors(atParts(one, listenerSets)))),
   )) {
     const key = `${route.metadata.namespace}/${ingressOfRoute(route.metadata.name)?.name ?? ''}`;
     routes.set(key, [...(routes.get(key) ?? []), toPlain(route)]);
@@ -115,6 +123,10 @@ export function migrateIngresses(given: ClusterSnapshot, settings: MigrationSett
       ],
     })),
     others: notServed(given, ingresses),
+    hostsLosingHttps:
+      ingress.defaultCertificate === undefined && settings.hasFallbackCertificate
+        ? hostsOnFallback(ingresses)
+        : [],
     events,
   };
 }
@@ -138,6 +150,17 @@ function retarget(
   return chunksOf(targets, MOST_TARGETS).map(
     (targetRefs) => ({ ...policy, spec: { ...policy.spec, targetRefs } }) as PrintedObject,
   );
+}
+
+function hostsOnFallback(ingresses: readonly ClaimedIngress[]): readonly string[] {
+  const byNamespace = groupBy(
+    ingresses.filter(({ supportsNginx }) => supportsNginx),
+    ({ ingress }) => ingress.metadata.namespace,
+  );
+  const hosts = [...byNamespace.values()].flatMap((members) => [
+    ...hostsWithout(certificatesOf(members), members),
+  ]);
+  return [...new Set(hosts.map((host) => host || '*'))].sort();
 }
 
 function labelsOf({ metadata: { labels } }: ImpliedObject): Pick<KubernetesObject['metadata'], 'labels'> {

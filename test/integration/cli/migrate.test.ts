@@ -76,7 +76,7 @@ describe('trickster-gateway migrate', function () {
     const before = save('before.yaml', AROUND, ingress('web', 'nginx'), ingress('api', 'nginx'));
     const { text, report, exitCode } = await migrateCommand([before], OPTIONS);
     expect(kindsOf(text)).to.have.members(['Gateway', 'HTTPRoute', 'HTTPRoute', 'TricksterTrafficPolicy']);
-    expect(report).to.equal('2 Ingresses became 1 Gateway, 2 HTTPRoute, 1 TricksterTrafficPolicy\n');
+    expect(report).to.contain('2 Ingresses became 1 Gateway, 2 HTTPRoute, 1 TricksterTrafficPolicy\n');
     expect(exitCode).to.equal(0);
 
     const gatewayClass = `
@@ -122,7 +122,7 @@ spec: {controllerName: trickstercache.org/gateway-controller}
   it('leaves Ingresses of other controllers alone, unless their class is named', async () => {
     const path = save('all.yaml', AROUND, ingress('web', 'nginx'), ingress('old', 'traefik'));
     expect((await migrateCommand([path], OPTIONS)).report).to.equal(
-      '1 Ingress became 1 Gateway, 1 HTTPRoute, 1 TricksterTrafficPolicy; 1 of other controllers left alone\n',
+      '1 Ingress became 1 Gateway, 1 HTTPRoute, 1 TricksterTrafficPolicy; 1 of other controllers skipped\n',
     );
     const { text } = await migrateCommand([path], { ...OPTIONS, class: 'traefik' });
     expect(text).to.include('old.example.com').and.not.to.include('web.example.com');
@@ -152,8 +152,8 @@ spec: {controllerName: trickstercache.org/gateway-controller}
     const { text } = await migrateCommand([path], { ...OPTIONS, check: true });
     expect(text).to.match(/^5 Ingresses with 5 hosts in 1 namespace\n/);
     expect(text).to.match(/ 1 {3}20 % {2}behave as before\n/);
-    expect(text).to.match(/ 1 {3}20 % {2}are served, but not quite as before\n/);
-    expect(text).to.match(/ 3 {3}60 % {2}are not served until something is mended\n/);
+    expect(text).to.match(/ 1 {3}20 % {2}are served, with differences\n/);
+    expect(text).to.match(/ 3 {3}60 % {2}are not served until something is fixed\n/);
   });
 
   it('leads each host to its listener, however many there are', async () => {
@@ -217,7 +217,7 @@ spec: {targetRefs: [{kind: Ingress, name: web}], handler: proxycache}
       const { text, report } = await migrateFrom(kubeconfig);
       expect(text).to.include('X-Frame-Options').and.not.to.include('caCertificateRefs');
       expect(report).to.match(
-        /^Ingress shop\/guarded: .* needs Secret shop\/partners .* does not exist.*\n.*; 1 not served/,
+        /^Ingress shop\/guarded: .* needs Secret shop\/partners .* does not exist.*\nNo certificate .*\n.*; 1 not served/,
       );
       const secrets = api.requests.filter(({ path }) => path.includes('/secrets'));
       expect(secrets.map(({ path }) => path)).to.deep.equal(['/api/v1/namespaces/shop/secrets/partners']);

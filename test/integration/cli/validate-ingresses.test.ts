@@ -74,8 +74,18 @@ describe('validate on Ingresses', () => {
   });
 });
 
-describe('migrate --report', () => {
-  it('lists every Ingress with its result, worst first', async () => {
+describe('migrate', () => {
+  const options = { gatewayClass: 'a', gatewayNamespace: 'b', output: 'yaml' };
+
+  it('prints a path that an HTTPRoute cannot have as a regular expression, and names the hosts that lose HTTPS', async () => {
+    const given = ingress('shop/a').replace('path: /', 'path: /a|b');
+    const { text, report } = await migrateCommand(['-'], { ...input(given), ...options });
+    expect(text).to.contain('value: /a\\|b(/.*)?');
+    expect(report).to.contain('No certificate for shop.a.test');
+    expect(validateCommand(['-'], input(text)).exitCode).to.equal(0);
+  });
+
+  it('--report lists every Ingress with its result, worst first', async () => {
     const files = input(
       CLOSED,
       DIFFERENT,
@@ -84,10 +94,8 @@ describe('migrate --report', () => {
     );
     const { text } = await migrateCommand(['-'], {
       ...files,
+      ...options,
       report: true,
-      gatewayClass: 'a',
-      gatewayNamespace: 'b',
-      output: 'yaml',
     });
     const lines = text.split('\n');
     expect(lines.slice(0, 5).map((line) => line.slice(0, 28).trimEnd())).to.deep.equal([

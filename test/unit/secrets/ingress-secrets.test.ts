@@ -14,7 +14,7 @@ function ingress(name: string, annotations: object) {
 }
 
 describe('ingressSecrets', () => {
-  it('has what Ingresses that are served name in their own namespace', () => {
+  it('has what Ingresses that are served  name', () => {
     const nginx = 'nginx.ingress.kubernetes.io/';
     const cluster = clusterFrom([
       ingress('ours', {
@@ -38,6 +38,7 @@ describe('ingressSecrets', () => {
       'shop/ours-tls',
       'shop/users',
       'shop/ca',
+      'other/backends',
     ]);
   });
 });

@@ -101,6 +101,10 @@ export const SNIPPET_CASES: Readonly<Record<string, SnippetCase>> = {
       'if (-f $request_filename) { return 403; } if (!-e $request_filename) { rewrite ^ /index.php break; }',
     requests: ['/a'],
   },
+  'limit-except': {
+    location: 'limit_except GET { deny all; } proxy_set_header X-Forwarded-For $remote_addr;',
+    requests: ['/', 'HEAD /', 'POST /'],
+  },
   returns: {
     location: `if ($uri = /a) { return https://other.test/docs$request_uri; }
       if ($uri = /b) { return 301 $scheme://www.$host$uri$is_args$args; }
