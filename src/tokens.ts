@@ -34,6 +34,7 @@ export const TOKENS = {
       CachePurger &
       CacheInspector &
       TrafficSource & {
+        readonly livenessProblem: string | undefined;
         readonly bus: MessageBus;
         readonly endpoints: WatchedBackends;
         caches(): readonly TierState[];

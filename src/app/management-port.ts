@@ -51,6 +51,7 @@ export async function openManagementPort(
     handlers: {
       ...managementHandlers({
         readiness: state.readiness,
+        livenessProblem: () => engine.livenessProblem,
         statuses: state.statuses,
         configuration: () => state.outcome()?.configuration,
         problems: () => diagnostics.problems().flatMap(problemText),

@@ -9,6 +9,8 @@ import { printedConfiguration } from '../ir/printed-configuration.js';
 /** What the management port shows; asked at each request. */
 export interface ManagementView {
   readonly readiness: Readiness;
+  /** Why the process should be restarted; undefined while it is alive. */
+  livenessProblem(): string | undefined;
   configuration(): ProxyConfiguration | undefined;
   statuses(): readonly HeldStatus[];
   /** What is wrong with the input beyond what a status says, for example files that cannot be read. */
@@ -20,7 +22,10 @@ export interface ManagementView {
 /** Paths of the management port; names are Trickster's where it has them. */
 export function managementHandlers(view: ManagementView): Record<string, Handler> {
   return {
-    '/trickster/ping': () => ({ status: 200, body: 'pong\n' }),
+    '/trickster/ping': () => {
+      const problem = view.livenessProblem();
+      return problem === undefined ? { status: 200, body: 'pong\n' } : { status: 503, body: `${problem}\n` };
+    },
     '/trickster/ready': () => ({
       status: view.readiness.ready ? 200 : 503,
       body: `${view.readiness.state}\n`,

@@ -260,6 +260,12 @@ export const METRICS = {
     ['use'],
     'Allocations that the memory budget refused',
   ),
+  descriptorClosures: metric(
+    'counter',
+    'engine_descriptor_limit_closed_total',
+    ['connection'],
+    'Connections closed to stay below the limit of open files, by connection: idle or new',
+  ),
   workerRestarts: metric(
     'counter',
     'engine_worker_restarts_total',
@@ -367,7 +373,7 @@ export const METRICS = {
     'counter',
     'tracing_spans_total',
     ['result'],
-    'Tracing spans, by result: sent or dropped',
+    'Spans, by result: sent, rejected (by the collector) or dropped',
   ),
   leader: metric(
     'gauge',

@@ -79,10 +79,12 @@ const WORKER_LAYOUT = {
   heapBytes: WORKER_CELLS + 3,
   /** Longest since it was taken. */
   delaySeconds: WORKER_CELLS + 4,
+  connectionsEvicted: WORKER_CELLS + 5,
+  connectionsShed: WORKER_CELLS + 6,
   /** One slot for each of {@link CACHE_STATUSES}. */
-  cacheResults: WORKER_CELLS + 5,
+  cacheResults: WORKER_CELLS + 7,
   /** Likewise, for the bytes of response bodies. */
-  cacheBytes: WORKER_CELLS + 5 + CACHE_STATUSES.length,
+  cacheBytes: WORKER_CELLS + 7 + CACHE_STATUSES.length,
   /** Requests to rules with caching enabled. */
   cacheRequests: WORKER_CELLS + 5 + 2 * CACHE_STATUSES.length,
 } as const;

@@ -77,6 +77,15 @@ export function registerTraffic(registry: Registry, source: TrafficSource): void
   });
 }
 
+const MIRRORS = [
+  ['mirrorsSent', 'sent'],
+  ['mirrorsDropped', 'dropped'],
+] as const;
+const CLOSURES = [
+  ['connectionsEvicted', 'idle'],
+  ['connectionsShed', 'new'],
+] as const;
+
 function registerWorkers(registry: Registry, source: TrafficSource): void {
   const publish = (description: MetricDescription, read: () => readonly Series[]): void => {
     registerAtScrape(registry, description, read);
@@ -100,16 +109,15 @@ function registerWorkers(registry: Registry, source: TrafficSource): void {
   publish(METRICS.activeTunnels, () => [one(workers((block) => block.read('tunnelsActive')))]);
   publish(METRICS.upstreamActive, () => [one(workers((block) => block.read('upstreamConnectionsActive')))]);
   publish(METRICS.upstreamRetries, () => [one(workers((block) => block.read('upstreamRetries')))]);
-  publish(METRICS.mirrorRequests, () => [
-    one(
-      workers((block) => block.read('mirrorsSent')),
-      { result: 'sent' },
-    ),
-    one(
-      workers((block) => block.read('mirrorsDropped')),
-      { result: 'dropped' },
-    ),
-  ]);
+  const labelled = (label: string, fields: typeof MIRRORS | typeof CLOSURES): Series[] =>
+    fields.map(([field, value]) =>
+      one(
+        workers((block) => block.read(field)),
+        { [label]: value },
+      ),
+    );
+  publish(METRICS.mirrorRequests, () => labelled('result', MIRRORS));
+  publish(METRICS.descriptorClosures, () => labelled('connection', CLOSURES));
   publish(METRICS.proxyRequests, () =>
     CACHE_STATUSES.map((status) =>
       one(

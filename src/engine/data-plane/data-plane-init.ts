@@ -20,6 +20,8 @@ export interface DataPlaneInit {
   readonly share?: CacheShare;
   /** What all of them know of endpoints. */
   readonly endpoints?: EndpointTable;
+  /** Of the process; absent: unlimited. */
+  readonly descriptorLimit?: number;
   /** See `SessionTable`. */
   readonly sessions?: SharedArrayBuffer;
 }

@@ -32,6 +32,9 @@ import { Revisions } from './revisions.js';
 import { StreamPlane } from './stream-plane.js';
 import { ThreadCaches } from './thread-caches.js';
 import { TrafficObserver } from './traffic-observer.js';
+import { DescriptorGuard } from './descriptor-guard.js';
+import { evictIdle } from '../time/idle-connections.js';
+import { GuardedTransport } from '../transport/guarded-transport.js';
 
 /** How often a draining worker looks whether everybody has left, in ms. */
 const DRAIN_CHECK_MS = 20;
@@ -49,8 +52,10 @@ export class DataPlane {
   readonly #listeners: ListenerManager;
   readonly #revisions: Revisions;
   readonly #levels: NodeJS.Timeout;
+  #guard: DescriptorGuard | undefined;
 
-  constructor(init: DataPlaneInit) {
+  constructor(given: DataPlaneInit) {
+    const init = this.#guardDescriptors(given);
     this.#init = init;
     const { transport, options, counters, logger, bus } = init;
     this.#tracing = new RequestTracing(bus);
@@ -79,6 +84,7 @@ export class DataPlane {
       caches: this.#caches,
       observer: this.#observer,
       tracing: this.#tracing,
+      descriptors: (init.descriptorLimit ?? Infinity) / workersOf(init),
     });
     this.#streams = new StreamPlane({
       ...shared,
@@ -162,10 +168,33 @@ export class DataPlane {
 
   async close(): Promise<void> {
     clearInterval(this.#levels);
+    this.#guard?.close();
     await this.#listeners.close();
     this.#streams.close();
     await this.#http.close();
     this.#wheel.stop();
+  }
+
+  /** Returns `init` with a transport that stays below the descriptor limit. */
+  #guardDescriptors(init: DataPlaneInit): DataPlaneInit {
+    const { descriptorLimit: limit = Infinity, transport, counters, bus, logger } = init;
+    if (limit === Infinity) return init;
+    const guard = new DescriptorGuard({
+      limit,
+      workers: workersOf(init),
+      bus,
+      logger,
+      counters,
+      holders: {
+        closeIdle: (count) => evictIdle(this.#wheel, count),
+        heldByNamespace: () => this.#http.protocols.descriptorsByNamespace(),
+        throttle: (namespaces) => {
+          this.#http.throttle(namespaces);
+        },
+      },
+    });
+    this.#guard = guard;
+    return { ...init, transport: new GuardedTransport(transport, (descriptor) => guard.admits(descriptor)) };
   }
 
   #createListeners(counts: ConnectionCounts): ListenerManager {
@@ -197,4 +226,8 @@ export class DataPlane {
     const delay = this.#wheel.takeDelayMs() / 1_000;
     if (delay > counters.read('delaySeconds')) counters.set('delaySeconds', delay);
   }
+}
+
+function workersOf({ peers = [] }: DataPlaneInit): number {
+  return peers.length + 1;
 }

@@ -33,6 +33,8 @@ import { ProtocolServer } from './protocol-server.js';
 import { RuleCompiler, type RuleServices } from './rule-compiler.js';
 import type { ThreadCaches } from './thread-caches.js';
 import type { TrafficObserver } from './traffic-observer.js';
+import { throttlingRouter } from './throttling-router.js';
+import type { ExchangeServices } from '../exchange/exchange-services.js';
 
 interface HttpPlaneServices {
   readonly wheel: TimerWheel;
@@ -43,6 +45,8 @@ interface HttpPlaneServices {
   readonly observer: TrafficObserver;
   readonly tracing: RequestTracing;
   readonly counts: ConnectionCounts;
+  /** This worker's part of the descriptor limit. */
+  readonly descriptors: number;
 }
 
 /** HTTP from its connections to its upstreams, with the rules between them. */
@@ -52,6 +56,7 @@ export class HttpPlane {
   readonly #router: TableRouter;
   readonly #passwords = new PasswordThread();
   readonly #tokens = new SessionTokens();
+  #exchangeServices: ExchangeServices | undefined;
   readonly #mirror: MirrorClient;
   readonly #controls: AccessControls;
   readonly #upstreams: UpstreamRegistry;
@@ -63,7 +68,12 @@ export class HttpPlane {
     this.#services = services;
     const { transport, counters, logger } = init;
     const { wheel, buffers, contexts, endpoints, counts } = services;
-    this.#mirror = new MirrorClient({ counters, wheel, signer: this.#tokens, descriptors: Infinity });
+    this.#mirror = new MirrorClient({
+      counters,
+      wheel,
+      signer: this.#tokens,
+      descriptors: services.descriptors,
+    });
     this.#controls = this.#createControls(logger);
     this.#upstreams = new UpstreamRegistry(
       contexts,
@@ -97,6 +107,11 @@ export class HttpPlane {
   /** Likewise; all others stay as they are. */
   amend({ upserts, removals }: UpstreamChanges, certificates: ReadonlyMap<string, Certificate>): void {
     this.#upstreams.amend({ upserts: upserts.filter(isHttp), removals }, certificates);
+  }
+
+  /** New requests of these namespaces get 503, until the next call. */
+  throttle(namespaces: ReadonlySet<string>): void {
+    if (this.#exchangeServices) this.#exchangeServices.router = throttlingRouter(this.#router, namespaces);
   }
 
   async close(): Promise<void> {
@@ -165,6 +180,7 @@ export class HttpPlane {
     services.cache = caches.responses(runner, wheel, ({ context, originalAuthority }) =>
       this.#router.entranceOf(context, hostnameOf(originalAuthority)),
     );
+    this.#exchangeServices = services;
     return runner;
   }
 }

@@ -59,6 +59,17 @@ export class ProtocolServer implements ProtocolServers {
     return this.#http1.size + this.#http2.size;
   }
 
+  /** An estimate: each request has a backend connection, and over HTTP/1.1 a client connection of its own as well. */
+  descriptorsByNamespace(): Map<string, number> {
+    const held = new Map<string, number>();
+    const add = (namespace: string | undefined, descriptors: number): void => {
+      if (namespace !== undefined) held.set(namespace, (held.get(namespace) ?? 0) + descriptors);
+    };
+    for (const namespace of this.#http1.namespaces()) add(namespace, 2);
+    for (const { streams } of this.#http2) for (const { namespace } of streams.values()) add(namespace, 1);
+    return held;
+  }
+
   /** Idle connections close now, the others when what they carry has ended. */
   drain(): void {
     this.#draining = true;

@@ -26,13 +26,14 @@ import {
 } from './request-reader.js';
 import { FRAMING_CLOSE } from './response-encoder.js';
 import { ResponseWriter } from './response-writer.js';
+import { type Evictable, IDLE_GRACE_MS, OPENING_GRACE_MS } from '../time/idle-connections.js';
 
 /**
  * A client's HTTP/1.1 connection: requests one after the other (RFC 9112 section 9.3.2), each handed to the runner.
  *
  * In: bytes. Out: exchanges, and their responses in order. It must not know routes, filters or backends.
  */
-export class Http1DownstreamConnection extends Timer implements StreamConnection, TunnelCodec {
+export class Http1DownstreamConnection extends Timer implements StreamConnection, TunnelCodec, Evictable {
   rosterPlace = -1;
   readonly context: DownstreamContext;
   readonly #worker: Http1Worker;
@@ -78,6 +79,21 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
   /** Ends at once. */
   destroy(): void {
     if (this.#requests.phase !== CLOSED) this.#transport.destroy();
+  }
+
+  get evictableAfterMs(): number {
+    const { phase, buffer } = this.#requests;
+    if (phase !== AWAITING_HEAD || this.#response.pending) return Infinity;
+    return buffer.ahead ? OPENING_GRACE_MS : IDLE_GRACE_MS;
+  }
+
+  evict(): void {
+    this.destroy();
+  }
+
+  /** Of the request in progress. */
+  get namespace(): string | undefined {
+    return this.#stream.namespace;
   }
 
   // — the client —

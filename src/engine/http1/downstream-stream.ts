@@ -53,6 +53,11 @@ export class Http1DownstreamStream implements DownstreamStream {
     this.#response = response;
   }
 
+  /** Of the request in progress. */
+  get namespace(): string | undefined {
+    return this.#exchange?.rule?.namespace;
+  }
+
   get context(): DownstreamContext {
     return this.#connection.context;
   }

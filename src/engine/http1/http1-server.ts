@@ -48,6 +48,11 @@ export class Http1Server {
     return this.#connections.size;
   }
 
+  /** The namespace of each request in progress. */
+  namespaces(): string[] {
+    return this.#connections.list().flatMap(({ namespace }) => namespace ?? []);
+  }
+
   /** Serves a connection from now on; `received` are bytes that were read from it already. */
   serve(transport: Connection, context: DownstreamContext, received: Buffer = EMPTY): void {
     const connection = new Http1DownstreamConnection(this.#worker, transport, context);

@@ -31,6 +31,7 @@ import {
   ResponseReader,
   TUNNEL,
 } from './response-reader.js';
+import { type Evictable, IDLE_GRACE_MS } from '../time/idle-connections.js';
 
 const CONNECTING = 0;
 const CONNECTED = 1;
@@ -43,7 +44,7 @@ const CLOSED = 2;
 const WARM_MS = 2_000;
 
 /** An HTTP/1.1 connection to a backend: one request at a time, idle in its pool between two. */
-export class Http1UpstreamConnection extends Timer implements UpstreamStream, TunnelCodec {
+export class Http1UpstreamConnection extends Timer implements UpstreamStream, TunnelCodec, Evictable {
   readonly endpoint: UpstreamEndpoint;
   readonly readsAfterWriteFailure = true;
   reused = false;
@@ -84,6 +85,14 @@ export class Http1UpstreamConnection extends Timer implements UpstreamStream, Tu
   /** How long it has been idle. */
   get idleMs(): number {
     return this.#worker.wheel.elapsedMs - this.#parkedAt;
+  }
+
+  get evictableAfterMs(): number {
+    return this.#isIdle() ? IDLE_GRACE_MS : Infinity;
+  }
+
+  evict(): void {
+    this.#destroy();
   }
 
   #isIdle(): boolean {

@@ -1,4 +1,5 @@
 import { Timer, type TimerWheel } from '../time/timer-wheel.js';
+import { type Evictable, IDLE_GRACE_MS } from '../time/idle-connections.js';
 
 /** A connection as its watch sees it. */
 export interface WatchedConnection {
@@ -37,7 +38,7 @@ const PONG_MS = 60_000;
  * Looks at a connection now and then, so that its timeouts cost nothing while frames flow: a limit is met at most one
  * period late.
  */
-export class ConnectionWatch extends Timer {
+export class ConnectionWatch extends Timer implements Evictable {
   readonly #connection: WatchedConnection;
   readonly #wheel: TimerWheel;
   readonly #limits: WatchLimits;
@@ -65,6 +66,17 @@ export class ConnectionWatch extends Timer {
 
   stop(): void {
     this.#wheel.remove(this);
+  }
+
+  get evictableAfterMs(): number {
+    const { streams, hasBacklog, activity } = this.#connection;
+    return streams.size === 0 && !hasBacklog && activity === this.#activity ? IDLE_GRACE_MS : Infinity;
+  }
+
+  /** GOAWAY tells the client which requests it may send again. */
+  evict(): void {
+    this.#connection.finish();
+    this.#connection.destroy();
   }
 
   override expire(): void {

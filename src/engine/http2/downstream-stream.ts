@@ -31,6 +31,11 @@ export class Http2DownstreamStream extends Http2Stream implements DownstreamStre
     this.#awaitsContinue = head.expectContinue;
   }
 
+  /** Of the request in progress. */
+  get namespace(): string | undefined {
+    return this.#exchange?.rule?.namespace;
+  }
+
   get begun(): boolean {
     return this.#begun;
   }

@@ -13,6 +13,7 @@ import { CLIENT_HELLO_LIMIT, readClientHello } from '../transport/tls/client-hel
 import type { CertificateChoice } from '../transport/tls/certificate-choice.js';
 import type { HandshakeGate } from '../transport/tls/handshake-gate.js';
 import type { Connection, ConnectionHandler, ServerTlsOptions } from '../transport/transport.js';
+import { type Evictable, OPENING_GRACE_MS } from '../time/idle-connections.js';
 
 /** A server of a TLS socket with what its handshakes need; undefined `tls` when its certificates cannot be used. */
 export interface TlsServer {
@@ -192,7 +193,8 @@ function contextOf(
 }
 
 /** A TLS connection until its handshake has ended. */
-class TlsGreeting extends Timer implements ConnectionHandler {
+class TlsGreeting extends Timer implements ConnectionHandler, Evictable {
+  readonly evictableAfterMs = OPENING_GRACE_MS;
   readonly #connection: Connection;
   readonly #runtime: ListenerRuntime;
   readonly #peer: Peer;
@@ -275,6 +277,10 @@ class TlsGreeting extends Timer implements ConnectionHandler {
 
   onConnect(): void {
     // Accepted connections are connected.
+  }
+
+  evict(): void {
+    this.#fail();
   }
 
   override expire(): void {

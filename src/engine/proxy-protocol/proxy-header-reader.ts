@@ -1,6 +1,7 @@
 import { Timer, type TimerWheel } from '../time/timer-wheel.js';
 import type { Connection, ConnectionHandler } from '../transport/transport.js';
 import { parseProxyHeader, type ProxyHeader } from './parse-proxy-header.js';
+import { type Evictable, OPENING_GRACE_MS } from '../time/idle-connections.js';
 
 /** A header is read in one go nearly always; this is more than the largest. */
 const LANDING_BYTES = 8 * 1024;
@@ -19,7 +20,8 @@ export interface ProxyHeaderOptions {
  * Reads the PROXY header that a load balancer puts before everything else, TLS included. In: an accepted connection.
  * Out: what the header says and the bytes behind it; or the connection is ended.
  */
-export class ProxyHeaderReader extends Timer implements ConnectionHandler {
+export class ProxyHeaderReader extends Timer implements ConnectionHandler, Evictable {
+  readonly evictableAfterMs = OPENING_GRACE_MS;
   readonly #connection: Connection;
   readonly #options: ProxyHeaderOptions;
   #received: Buffer = Buffer.alloc(0);
@@ -69,6 +71,10 @@ export class ProxyHeaderReader extends Timer implements ConnectionHandler {
 
   onClose(): void {
     this.#refuse('the connection ended before its PROXY header');
+  }
+
+  evict(): void {
+    this.expire();
   }
 
   override expire(): void {

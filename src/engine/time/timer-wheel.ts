@@ -171,6 +171,18 @@ export class TimerWheel {
     if (timer.slotTick !== 0) unlink(timer);
   }
 
+  /** Every timer that is armed. The caller must not arm or remove any until the iteration has ended. */
+  *armed(): Generator<Timer> {
+    for (const ring of this.#rings)
+      for (let timer = ring.nextTimer; timer && timer !== ring; timer = timer.nextTimer)
+        if (timer.dueTick !== 0) yield timer;
+  }
+
+  /** Time since the timer was armed. */
+  ageMs(timer: Timer): number {
+    return this.elapsedMs - timer.armedTick * this.#tickMs;
+  }
+
   /** Expires everything that is due by now. */
   advance(): void {
     const target = this.#currentTick();

@@ -143,6 +143,8 @@ export interface TlsSession {
 
 export interface Connection {
   handler: ConnectionHandler;
+  /** The descriptor, where the transport knows it; negative while there is none. */
+  readonly fd?: number;
   readonly remoteAddress: string;
   readonly remotePort: number;
   readonly localAddress: string;
@@ -177,6 +179,8 @@ export interface Connection {
   close(): void;
   /** Ends at once, without waiting for what was `PENDING`. The peer may take it for an orderly end: see `reset`. */
   destroy(): void;
+  /** As `destroy`, and `onClose` gets the error. */
+  fail?(error: TransportError): void;
   /** Ends with RST: the peer cannot take what it has for the whole. */
   reset(): void;
   /**

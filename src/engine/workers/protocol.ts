@@ -71,5 +71,6 @@ export interface WorkerData extends WorkerStart {
   readonly lock: SharedArrayBuffer;
   /** The memory of its `Heartbeat`. */
   readonly heartbeat: SharedArrayBuffer;
+  readonly descriptorLimit: number;
   readonly budget: BudgetShare;
 }

@@ -26,6 +26,7 @@ import { memoryBudget } from '../../util/memory-budget.js';
 import { CallDeadlines } from '../threads/call-deadlines.js';
 import { Heartbeat } from '../threads/heartbeat.js';
 import type { WatchedWorker } from './watchdog.js';
+import { descriptorLimit } from '../../util/process/process-limits.js';
 
 // The entry is TypeScript when the sources run as they are, all its modules in one when they were built.
 const ENTRY = new URL(
@@ -62,6 +63,7 @@ export class WorkerHandle implements WatchedWorker {
         descriptors: descriptors.memory,
         lock: this.#lock.memory,
         heartbeat: this.#heartbeat.memory,
+        descriptorLimit: descriptorLimit(),
         budget,
       } satisfies WorkerData,
     });

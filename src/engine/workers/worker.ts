@@ -58,6 +58,7 @@ const dataPlane = new DataPlane({
   share,
   endpoints: new EndpointTable(endpoints, share.thread),
   sessions,
+  descriptorLimit: data.descriptorLimit,
 });
 
 // Invariant 10: no input ends the process. A fault that got here is a bug: it is logged, and the thread keeps serving.

@@ -27,3 +27,13 @@ export function quotaOf(directory: string): number {
     return Infinity;
   }
 }
+
+/** `RLIMIT_NOFILE`, which Node raises to the hard limit at its start. `Infinity` where it is unknown, as outside Linux. */
+export function descriptorLimit(file = '/proc/self/limits'): number {
+  try {
+    const [, limit] = /^Max open files +(\d+)/m.exec(readFileSync(file, 'utf8')) ?? [];
+    return limit === undefined ? Infinity : Number(limit);
+  } catch {
+    return Infinity;
+  }
+}

@@ -12,11 +12,14 @@ describe('management port', () => {
   let readiness: Readiness;
   let configuration: ProxyConfiguration | undefined;
   let missing: readonly string[];
+  let livenessProblem: string | undefined;
+
   const get = (path: string, init?: RequestInit): Promise<Response> =>
     fetch(`http://127.0.0.1:${String(endpoint.port)}${path}`, init);
 
   beforeEach(async () => {
     missing = [];
+    livenessProblem = undefined;
     readiness = new Readiness(() => missing);
     configuration = undefined;
     endpoint = await ManagementServer.listen({
@@ -25,6 +28,7 @@ describe('management port', () => {
       handlers: {
         ...managementHandlers({
           readiness,
+          livenessProblem: () => livenessProblem,
           configuration: () => configuration,
           statuses: () => [],
           problems: () => ['a.yaml:1: bad'],
@@ -38,6 +42,12 @@ describe('management port', () => {
   });
 
   afterEach(() => endpoint.close());
+
+  it('fails the liveness probe with the reason when a worker cannot be replaced', async () => {
+    livenessProblem = 'worker 0 is blocked';
+    const response = await get('/trickster/ping');
+    expect([response.status, await response.text()]).to.deep.equal([503, 'worker 0 is blocked\n']);
+  });
 
   it('is alive before it is ready', async () => {
     expect((await get('/trickster/ping')).status).to.equal(200);

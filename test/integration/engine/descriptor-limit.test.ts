@@ -1,0 +1,100 @@
+import { readdirSync } from 'node:fs';
+
+import { expect } from 'chai';
+
+import { configurationDelta } from '../../../src/engine/data-plane/configuration-delta.js';
+import { DataPlane } from '../../../src/engine/data-plane/data-plane.js';
+import { BusNode } from '../../../src/engine/threads/message-bus.js';
+import { transportFactories } from '../../../src/engine/transport/select-transport.js';
+import { EMPTY_CONFIGURATION, type ProxyConfiguration } from '../../../src/ir/proxy-configuration.js';
+import { createLogger } from '../../../src/telemetry/logger.js';
+import { TrafficCounters } from '../../../src/telemetry/traffic-counters.js';
+import { descriptorLimit } from '../../../src/util/process/process-limits.js';
+import { RawClient } from '../../support/engine/raw-client.js';
+import { ok, RawOrigin } from '../../support/engine/raw-origin.js';
+import { simpleConfiguration } from '../../support/engine/simple-configuration.js';
+import { STREAM_OPTIONS } from '../../support/engine/stream-lab.js';
+import { freePort } from '../../support/free-port.js';
+import { TRANSPORT_NAMES } from '../../support/transports.js';
+import { until } from '../../support/until.js';
+
+/** `/silent` belongs to another namespace. */
+function twoNamespaces(simple: ProxyConfiguration): ProxyConfiguration {
+  const [route] = simple.routes;
+  const matches = [{ path: { type: 'prefix', value: '/silent' }, headers: [], queryParams: [] }] as const;
+  const other = { ...route!, key: 'other', namespace: 'other', rules: [{ ...route!.rules[0]!, matches }] };
+  const virtualHosts = simple.virtualHosts.map((host) => ({ ...host, routes: [...host.routes, other.key] }));
+  return { ...simple, virtualHosts, routes: [route!, other] };
+}
+
+for (const name of TRANSPORT_NAMES) {
+  describe(`near the descriptor limit, over the ${name} transport`, function () {
+    this.timeout(30_000);
+
+    const clients: RawClient[] = [];
+    let counters: TrafficCounters;
+    let plane: DataPlane;
+    let origin: RawOrigin;
+    let port: number;
+
+    async function open(): Promise<RawClient> {
+      clients.push(await RawClient.open(port));
+      return clients.at(-1)!;
+    }
+
+    before(function () {
+      if (descriptorLimit() === Infinity) this.skip();
+    });
+
+    beforeEach(async () => {
+      origin = await RawOrigin.start((connection) => {
+        connection.onRequest((head) => {
+          if (!head.includes('/silent')) connection.send(ok('fine'));
+        });
+      });
+      port = await freePort();
+      counters = new TrafficCounters();
+      plane = new DataPlane({
+        transport: transportFactories()[name](() => undefined),
+        options: STREAM_OPTIONS,
+        counters,
+        logger: createLogger('silent'),
+        bus: new BusNode(),
+        descriptorLimit: readdirSync('/proc/self/fd').length + 300,
+      });
+      const configuration = twoNamespaces(
+        simpleConfiguration({ port, origins: [{ address: '127.0.0.1', port: origin.port }] }),
+      );
+      await plane.prepare(1, [configurationDelta(EMPTY_CONFIGURATION, configuration)], []);
+      await plane.commit(1);
+    });
+
+    afterEach(async () => {
+      for (const client of clients.splice(0)) client.destroy();
+      await plane.close();
+      await origin.stop();
+    });
+
+    it('closes the longest idle connections and serves new clients', async () => {
+      const first = await open();
+      await first.get('/');
+      await new Promise((resolve) => setTimeout(resolve, 400));
+      while (counters.read('connectionsEvicted') === 0)
+        expect((await (await open()).get('/')).status).to.equal(200);
+      await first.closed();
+      expect(clients.at(-1)?.ended).to.equal(false);
+    });
+
+    it('rejects new requests of the namespace that holds the descriptors, and serves the other', async () => {
+      // The clients and the origin are in this process, and take half of its descriptors.
+      let last: RawClient;
+      do {
+        const seen = origin.requests;
+        const client = (last = (await open()).send('GET /silent HTTP/1.1\r\nHost: app.test\r\n\r\n'));
+        await until(() => origin.requests > seen || client.text !== '', 1);
+      } while (last.text === '');
+      expect((await last.response()).status).to.equal(503);
+      expect((await (await open()).get('/')).status).to.equal(200);
+    });
+  });
+}
