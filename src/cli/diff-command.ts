@@ -2,7 +2,7 @@ import { type ClusterSnapshot, EMPTY_CLUSTER } from '../apis/cluster-snapshot.js
 import { translateSnapshot } from '../app/translation/translate-files.js';
 import { overlay, withAges } from '../diff/apply-objects.js';
 import { diffTranslations } from '../diff/diff-translations.js';
-import type { Diff } from '../diff/finding.js';
+import type { Diff, Inconclusive } from '../diff/finding.js';
 import { type DiffFormat, printDiff } from '../diff/print-diff.js';
 import { formatProblem } from '../files/file-problem.js';
 import { readFiles, STANDARD_INPUT } from '../files/read-files.js';
@@ -11,6 +11,8 @@ import type { Options } from '../options/options.js';
 import { OperatorError } from '../util/errors.js';
 import { EXIT } from './exit-codes.js';
 import { addMissingResources } from './missing-resources.js';
+import { memoized } from '../diff/canonical.js';
+import { readDocument } from '../files/read-document.js';
 
 export interface DiffOptions {
   readonly output?: DiffFormat;
@@ -20,6 +22,8 @@ export interface DiffOptions {
   readonly common?: readonly string[];
   readonly addMissingResources?: boolean;
   readonly config?: string;
+  /** What the caller knows to be missing from the inputs. */
+  readonly notes?: readonly Inconclusive[];
   /** What the path `-` stands for. */
   readonly standardInput?: Buffer;
 }
@@ -35,9 +39,11 @@ export function diffCommand(oldPath: string, newPath: string, options: DiffOptio
   if ([oldPath, newPath, ...common].filter((path) => path === STANDARD_INPUT).length > 1) {
     throw new OperatorError('ERR_USAGE', 'Only one input can be standard input (-)');
   }
-  const shared = common.length > 0 ? readObjects(common, standardInput) : EMPTY_CLUSTER;
-  const before = overlay(shared, readObjects([oldPath], standardInput));
-  const after = overlay(shared, readObjects([newPath], standardInput));
+  // Most documents are the same on both sides, and parsing is most of the work.
+  const read = memoized(readDocument);
+  const shared = common.length > 0 ? readObjects(common, standardInput, read) : EMPTY_CLUSTER;
+  const before = overlay(shared, readObjects([oldPath], standardInput, read));
+  const after = overlay(shared, readObjects([newPath], standardInput, read));
   return diffClusters([before, after], loadOptions(options.config).options, options);
 }
 
@@ -56,7 +62,8 @@ export function diffClusters(
   const [old, changed] = [translate(before), translate(withAges(after, before, new Date().toISOString()))];
   const diff = diffTranslations(old, changed);
   const isNothingServed = old.configuration.listeners.length + changed.configuration.listeners.length === 0;
-  const reported = isNothingServed ? { ...diff, inconclusive: [NOTHING_SERVED, ...diff.inconclusive] } : diff;
+  const notes = [...(options.notes ?? []), ...(isNothingServed ? [NOTHING_SERVED] : [])];
+  const reported = { ...diff, inconclusive: [...notes, ...diff.inconclusive] };
   return {
     text: printDiff(reported, options.output ?? 'text'),
     exitCode: fails(reported, options.failOn ?? []) ? EXIT.input : EXIT.fine,
@@ -70,8 +77,12 @@ const NOTHING_SERVED = {
 };
 
 /** A manifest that cannot be read would show as lost traffic, or hide a change. So it ends the comparison. */
-export function readObjects(paths: readonly string[], standardInput: Buffer | undefined): ClusterSnapshot {
-  const { cluster, problems } = readFiles(paths, standardInput);
+export function readObjects(
+  paths: readonly string[],
+  standardInput: Buffer | undefined,
+  read = readDocument,
+): ClusterSnapshot {
+  const { cluster, problems } = readFiles(paths, standardInput, read);
   const errors = problems.filter(({ severity }) => severity === 'error');
   if (errors.length > 0) throw new OperatorError('ERR_CONFIG_INVALID', errors.map(formatProblem).join('\n'));
   return cluster;

@@ -26,7 +26,7 @@ export function compareConditions(before: StatusPlan, after: StatusPlan, finding
         paths: [],
         message: `${part}${type}=${status} (${reason}): ${message}`,
       });
-    } else if (type === 'ResolvedRefs') unresolved.add(subject);
+    } else if (type === 'ResolvedRefs' || reason === 'InvalidParameters') unresolved.add(subject);
   }
   if (unresolved.size === 0) return;
   const names = [...unresolved].slice(0, MAX_NAMED).join(', ');

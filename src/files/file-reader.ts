@@ -25,6 +25,7 @@ export interface ReaderOptions {
   readonly now?: () => number;
   /** For how long an emptied or vanished file is believed to be in the middle of being written. */
   readonly graceMs?: number;
+  readonly readDocument?: typeof readDocument;
 }
 
 export type Hints = readonly (string | undefined)[];
@@ -77,7 +78,7 @@ export class FileReader {
 
   constructor(roots: readonly string[], options: ReaderOptions = {}) {
     this.#roots = roots.map((root) => normalize(root));
-    this.#options = { onDirectory: () => undefined, now: Date.now, graceMs: 250, ...options };
+    this.#options = { onDirectory: () => undefined, now: Date.now, graceMs: 250, readDocument, ...options };
   }
 
   /** `hints` are paths that may have changed; with one that may be more than a file, everything is looked at. */
@@ -266,7 +267,7 @@ export class FileReader {
     for (const { text: part, firstLine } of splitDocuments(text)) {
       const before = byText.get(part) ?? known?.byText.get(part);
       if (!before && this.#isPauseDue(EFFORT.document)) yield;
-      const reading = before ?? readDocument(part);
+      const reading = before ?? this.#options.readDocument(part);
       byText.set(part, reading);
       documents.push({ firstLine, reading });
     }

@@ -17,13 +17,20 @@ const EPOCH = '1970-01-01T00:00:00Z';
  * What a client of `validate` and `translate` needs: everything under some paths, once. The same for any order.
  * `standardInput` is what the path `-` stands for.
  */
-export function readFiles(paths: readonly string[], standardInput: Buffer = Buffer.alloc(0)): FilesState {
+export function readFiles(
+  paths: readonly string[],
+  standardInput: Buffer = Buffer.alloc(0),
+  read = readDocument,
+): FilesState {
   const streams = paths.filter((path) => path === STANDARD_INPUT || isStream(path));
-  const { files } = new FileReader(paths.filter((path) => !streams.includes(path))).read();
+  const { files } = new FileReader(
+    paths.filter((path) => !streams.includes(path)),
+    { readDocument: read },
+  ).read();
   const all = new Map(files);
   for (const path of streams)
-    if (path === STANDARD_INPUT) all.set('standard input', readBytes('standard input', standardInput));
-    else all.set(path, readStream(path));
+    if (path === STANDARD_INPUT) all.set('standard input', readBytes('standard input', standardInput, read));
+    else all.set(path, readStream(path, read));
   return foldFiles(NO_FILES, all, EPOCH);
 }
 
@@ -33,18 +40,18 @@ function isStream(path: string): boolean {
   return stats !== undefined && (stats.isFIFO() || stats.isCharacterDevice() || stats.isSocket());
 }
 
-function readStream(path: string): FileReading {
+function readStream(path: string, read: typeof readDocument): FileReading {
   try {
-    return readBytes(path, readFileSync(path));
+    return readBytes(path, readFileSync(path), read);
   } catch (error) {
     return unreadableFile(path, `cannot be read: ${messageOf(error)}`);
   }
 }
 
-function readBytes(name: string, bytes: Buffer): FileReading {
+function readBytes(name: string, bytes: Buffer, read: typeof readDocument): FileReading {
   const documents = splitDocuments(decodeText(bytes));
   return joinDocuments(
     name,
-    documents.map(({ text, firstLine }) => ({ firstLine, reading: readDocument(text) })),
+    documents.map(({ text, firstLine }) => ({ firstLine, reading: read(text) })),
   );
 }

@@ -1,6 +1,7 @@
 /** `kubectl trickster`: the operator commands, for all replicas in a cluster. */
 import { once } from 'node:events';
 import { constants } from 'node:os';
+import { buffer } from 'node:stream/consumers';
 
 import { Command, Option } from 'commander';
 
@@ -8,6 +9,8 @@ import { DASHBOARD_PATH } from '../../management/dashboard-files.js';
 import { tolerateLostOutput } from '../../telemetry/standard-output.js';
 import { productVersion } from '../../util/version.js';
 import { fromEnvironment, runCommandLine, toPort } from '../command-line.js';
+import type { DiffOptions } from '../diff-command.js';
+import { withDiffFlags } from '../diff-flags.js';
 import { addQueryCommands, purgeDefinition } from '../operator-commands.js';
 import { describePurges, purgeAt, type PurgeFlags, purgeRequestOf } from '../purge-command.js';
 import { readToken } from '../query-management.js';
@@ -19,15 +22,22 @@ import { purgeByResource } from './purge-by-resource.js';
 type ClusterFlags = KubectlFlags & PodFlags;
 
 /** Resolves with the exit status. Never rejects. */
-export function runPlugin(argv: readonly string[]): Promise<number> {
+export async function runPlugin(argv: readonly string[]): Promise<number> {
   tolerateLostOutput();
   // Node runs no exit handlers on these signals by default, and the handlers end the port forwards.
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
     process.once(signal, () => process.exit(128 + constants.signals[signal]));
-  return runCommandLine(createPlugin(), argv);
+  let exitCode = 0;
+  const failure = await runCommandLine(
+    createPlugin((code) => {
+      exitCode = code;
+    }),
+    argv,
+  );
+  return failure || exitCode;
 }
 
-export function createPlugin(): Command {
+export function createPlugin(exit: (code: number) => void = () => undefined): Command {
   const program = new Command('kubectl trickster')
     .description('Inspect all replicas of trickster-gateway through the Kubernetes API server')
     .version(productVersion())
@@ -54,7 +64,22 @@ export function createPlugin(): Command {
         await once(process, 'SIGINT');
       }),
     );
+  addDiff(program, exit);
   return program;
+}
+
+function addDiff(program: Command, exit: (code: number) => void): void {
+  withClusterOptions(withDiffFlags(program.command('diff')))
+    .description('report what applying manifests would do to the traffic of the live cluster')
+    .argument('<paths...>', 'files or directories; - reads standard input')
+    .option('--config <file>', "the gateway's configuration file (default: the one that its pods mount)")
+    .action(async (paths: string[], flags: ClusterFlags & DiffOptions) => {
+      const { diffLive } = await import('./diff-live.js');
+      const input = paths.includes('-') && { standardInput: await buffer(process.stdin) };
+      const { text, exitCode } = await diffLive(new Kubectl(flags), paths, { ...flags, ...input });
+      process.stdout.write(text);
+      exit(exitCode);
+    });
 }
 
 function clusterOptions(): readonly Option[] {
