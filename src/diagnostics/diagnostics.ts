@@ -57,11 +57,13 @@ export class Diagnostics {
     const served = this.#sources.served();
     const general = [...inputProblems(), ...tiers().map(tierReport).flatMap(tierProblems)];
     if (!served) return general;
+    const ofObjects = objectProblems(overlayStoring(served.statuses, storing()), served.events);
     return [
       ...general,
       ...this.#backendProblems(served),
       ...this.#expiring(served.configuration).flatMap((entry) => expiryProblems(entry, now())),
-      ...objectProblems(overlayStoring(served.statuses, storing()), served.events),
+      ...ofObjects,
+      ...this.#refusalProblems(served, ofObjects),
     ].sort(bySeverity);
   }
 
@@ -101,6 +103,18 @@ export class Diagnostics {
         routes: (users.get(problem.subject) ?? []).slice(0, MAX_AFFECTED_ROUTES).map(({ id }) => id),
       }),
     );
+  }
+
+  /** An invalid policy closes the routes that it guards, while their own conditions stay true. */
+  #refusalProblems(served: Served, known: readonly Problem[]): readonly Problem[] {
+    const reported = new Set(
+      known.filter(({ severity }) => severity === 'error').map(({ subject }) => subject),
+    );
+    const fix = 'Correct the policy or reference that the message names. Until then the rule fails closed.';
+    return this.#index(served)
+      .refusals()
+      .filter(({ id }) => !reported.has(id))
+      .map(({ id, text }) => ({ severity: 'error', subject: id, cause: text, fix }));
   }
 
   #expiring(configuration: ProxyConfiguration): readonly InventoryEntry[] {

@@ -1,7 +1,8 @@
+import type { AccessControl } from '../ir/access-control.js';
 import type { HttpMatch, HttpRoute, HttpRule, WeightedBackend } from '../ir/http.js';
 import type { Listener, Server } from '../ir/listener.js';
 import type { ProxyConfiguration } from '../ir/proxy-configuration.js';
-import type { Upstream } from '../ir/upstream.js';
+import type { Refusal, Upstream } from '../ir/upstream.js';
 import { MAX_ENDPOINTS } from '../management/api/routes.js';
 import type {
   BackendView,
@@ -36,11 +37,14 @@ export class RouteIndex {
   readonly #upstreams: ReadonlyMap<string, Upstream>;
   /** Cache names by policy key. */
   readonly #caches: ReadonlyMap<string, string>;
+  readonly #closedControls: ReadonlySet<string>;
+  #refusals: readonly { readonly id: string; readonly text: string }[] | undefined;
   #summaries: readonly RouteSummary[] | undefined;
 
   constructor(configuration: ProxyConfiguration, policies: PolicyIndex) {
     const { routes, virtualHosts, upstreams } = configuration;
     this.#policies = policies;
+    this.#closedControls = new Set(configuration.accessControls.filter(isClosed).map(({ key }) => key));
     this.#configuration = configuration;
     this.#routes = Map.groupBy(routes, ({ key }) => routeId(key));
     const streams = this.#places().filter(({ server }) => streamRouteOf(server) !== '');
@@ -61,6 +65,17 @@ export class RouteIndex {
       .map((id) => this.#summary(id)));
   }
 
+  /** The first rule of each route that fails closed. */
+  refusals(): readonly { readonly id: string; readonly text: string }[] {
+    return (this.#refusals ??= [...this.#routes].flatMap(([id, routes]) => {
+      const rule = routes.flatMap(({ rules }) => rules).find((each) => this.#refusalOf(each));
+      const refusal = rule && this.#refusalOf(rule);
+      return refusal
+        ? { id, text: `Rule ${rule.name ?? rule.index} responds with ${refusal.status}: ${refusal.reason}` }
+        : [];
+    }));
+  }
+
   detail(id: string, states: EndpointStates): RouteDetail | undefined {
     const attachments = [
       ...(this.#routes.get(id) ?? []).map((route) => this.#attachment(route, states)),
@@ -70,7 +85,8 @@ export class RouteIndex {
   }
 
   rule(route: HttpRoute, rule: HttpRule, states: EndpointStates): RuleView {
-    const { index, name, matches, filters, refusal, backends, policy } = rule;
+    const { index, name, matches, filters, backends, policy } = rule;
+    const refusal = this.#refusalOf(rule);
     return {
       index,
       ...(name !== undefined && { name }),
@@ -79,6 +95,15 @@ export class RouteIndex {
       policies: this.#rulePolicies(route, rule),
       ...(refusal && { refusal: `Responds with ${refusal.status}: ${refusal.reason}` }),
       backends: this.#backends(backends, policy, states),
+    };
+  }
+
+  #refusalOf({ refusal, accessControls = [] }: HttpRule): Refusal | undefined {
+    const closed = accessControls.find((key) => this.#closedControls.has(key));
+    if (refusal || closed === undefined) return refusal;
+    return {
+      status: 500,
+      reason: `the policy ${closed.slice(closed.indexOf('/') + 1)} denies every request, as an invalid policy file does`,
     };
   }
 
@@ -186,6 +211,16 @@ export function listenerViews(
 function boundHost(address: string): string {
   if (address === '' || address === '::') return '*';
   return address.includes(':') ? `[${address}]` : address;
+}
+
+/** In standalone mode, an ACL that responds to everyone with 500 stands in for a policy that cannot be read. */
+function isClosed(control: AccessControl): boolean {
+  return (
+    control.type === 'ip-acl' &&
+    control.status === 500 &&
+    control.default === 'deny' &&
+    control.allow.length === 0
+  );
 }
 
 /** Header and query values may be secrets, so only their names appear. */

@@ -85,7 +85,17 @@ export class BackendWatch {
     if (backend === undefined || !endpoint || record.upstreamHeadAt === 0 || record.termination === 'gateway')
       return;
     if (status >= 500) this.noteFailure(record, { kind: 'status', detail: `repeated ${status} responses` });
-    else if (this.#suspects.has(backend) && this.#clear(backend, textOf(endpoint)))
+    else this.#noteSuccess(backend, endpoint);
+  }
+
+  /** For TCP and TLS routes. */
+  noteConnection(key: string, endpoint: UpstreamEndpoint, problem: string | undefined): void {
+    if (problem === undefined) this.#noteSuccess(key, endpoint);
+    else this.noteFailure({ backend: { upstream: { key } }, endpoint }, { kind: 'connect', detail: problem });
+  }
+
+  #noteSuccess(backend: string, endpoint: UpstreamEndpoint): void {
+    if (this.#suspects.has(backend) && this.#clear(backend, textOf(endpoint)))
       this.#bus.publish(BACKEND_EVENTS, { backend, endpoint: textOf(endpoint), failure: undefined });
   }
 

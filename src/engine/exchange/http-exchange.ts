@@ -128,7 +128,7 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
     if (failure.kind !== 'early' || !reused) this.services.observer.onAttemptFailed?.(this, failure);
     const decision = this.#decide(failure, reused);
     if (decision === 'give-up' || (decision === 'retry' && !this.takeRetry())) {
-      this.giveUp(statusOf(failure), failure.detail);
+      this.giveUp(statusOf(failure), failure.detail, failure);
       return;
     }
     this.count(counter.UPSTREAM_RETRIES_TOTAL, 1);
@@ -147,7 +147,7 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
     this.preferred = undefined;
     const choice = this.backend?.upstream?.choose(undefined, failed, this);
     if (!choice || isUnavailable(choice) || choice.endpoint === failed)
-      this.giveUp(statusOf(failure), failure.detail);
+      this.giveUp(statusOf(failure), failure.detail, failure);
     else this.#attempt(failed);
   }
 
@@ -355,7 +355,7 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
     const failure = { kind: 'timeout', detail: 'the time of the request is over' } as const;
     if (this.#upstream && this.body.done) this.services.observer.onAttemptFailed?.(this, failure);
     this.abortUpstream(isFairTimeout(this.rule?.requestMs ?? 0, performance.now() - this.startedAt));
-    this.giveUp(504, failure.detail);
+    this.giveUp(504, failure.detail, failure);
   }
 
   protected override attemptTimedOut(detail: string): void {

@@ -17,6 +17,8 @@ import { PacedStream } from './body/paced-stream.js';
 import { BodyChunk } from './body/body-chunk.js';
 import { SWALLOW, type ResponseTap } from './contracts/response-cache.js';
 import { applyOwnResponseSteps, applyResponseSteps, changesResponses } from './responses/response-steps.js';
+import type { UpstreamFailure } from './contracts/upstream.js';
+import { failureStatus, PROXY_STATUS, type RefusalCause, refusalStatus } from './responses/proxy-status.js';
 import { TimedExchange } from './timed-exchange.js';
 import type { Tunnel } from './tunnel.js';
 
@@ -97,11 +99,19 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
       : (this.errorPages?.sendResponse(cause) ?? gatewayResponse(status));
     const send = ({ head, body }: ErrorResponse): void => {
       for (let i = 0; i + 1 < fields.length; i += 2) head.fields.add(fields[i] ?? '', fields[i + 1] ?? '');
+      if (status >= 400 && !fields.includes(PROXY_STATUS))
+        head.fields.add(PROXY_STATUS, refusalStatus(status, this.#refusalCause()));
       applyOwnResponseSteps(this, head, true);
       this.#respondWith(head, body, 'gateway', detail);
     };
     if (page.service) this.#awaitPage(page, cause, send);
     else send(page);
+  }
+
+  #refusalCause(): RefusalCause {
+    if (!this.rule) return 'no-route';
+    if (this.rule.refusal ?? this.backend?.refusal) return 'configuration';
+    return this.isUnavailable ? 'no-endpoint' : 'request';
   }
 
   /** The page is sent when its service has given it. It is never asked about its own response. */
@@ -209,12 +219,13 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
   }
 
   /** No attempt gave a response. */
-  protected giveUp(status: number, detail: string): void {
+  protected giveUp(status: number, detail: string, failure?: UpstreamFailure): void {
     const { tap } = this;
     this.tap = undefined;
     const isResponded = tap?.onFailure(this, status) ?? false;
     tap?.onAbort();
-    if (!isResponded && !this.responded) this.refuse(status, detail);
+    if (!isResponded && !this.responded)
+      this.refuse(status, detail, failure && [PROXY_STATUS, failureStatus(failure)]);
   }
 
   #endTap(trailers: Fields | undefined): void {

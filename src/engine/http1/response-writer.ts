@@ -1,4 +1,5 @@
 import type { Fields } from '../exchange/message/fields.js';
+import { PROXY_STATUS, refusalStatus } from '../exchange/responses/proxy-status.js';
 import { gatewayResponse } from '../exchange/responses/gateway-response.js';
 import type { ResponseHead } from '../exchange/message/heads.js';
 import type { BodyChunk } from '../exchange/body/body-chunk.js';
@@ -90,6 +91,7 @@ export class ResponseWriter {
     this.done = false;
     this.close = true;
     const { head, body } = gatewayResponse(status);
+    head.fields.add(PROXY_STATUS, refusalStatus(status));
     return this.head(head, this.#worker.chunk.set(body, 0, body.length, true));
   }
 

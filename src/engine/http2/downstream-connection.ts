@@ -1,4 +1,5 @@
 import type { DownstreamContext } from '../exchange/contracts/downstream.js';
+import { PROXY_STATUS, refusalStatus } from '../exchange/responses/proxy-status.js';
 import type { ExchangeRunner } from '../exchange/exchange-runner.js';
 import { FieldList } from '../exchange/message/fields.js';
 import { PlainRequestHead } from '../exchange/message/heads.js';
@@ -235,6 +236,7 @@ export class Http2DownstreamConnection extends Http2Connection<
     this.encoder.begin();
     this.encoder.status(status);
     this.encoder.field('content-length', '0');
+    this.encoder.field(PROXY_STATUS, refusalStatus(status));
     this.writer.headers(id, this.encoder.bytes, this.encoder.length, true);
     // Also when the client has ended the stream: what else comes on it is then known to be stray.
     if (!ends) this.refuse(id, NO_ERROR);

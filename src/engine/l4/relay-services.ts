@@ -1,3 +1,4 @@
+import type { UpstreamEndpoint } from '../../ir/upstream.js';
 import type { Counters } from '../../telemetry/engine-counters.js';
 import type { TimerWheel } from '../time/timer-wheel.js';
 import type { UpstreamRegistry } from '../upstream/upstream-registry.js';
@@ -13,6 +14,11 @@ export interface StreamCounts {
   bytes(listener: string): ForwardedBytes;
 }
 
+export interface ConnectionWatch {
+  /** `problem` is undefined if the connection was established. */
+  noteConnection(upstream: string, endpoint: UpstreamEndpoint, problem: string | undefined): void;
+}
+
 /** What all relays and sessions of a worker share. */
 export interface RelayServices {
   readonly transport: Transport;
@@ -20,5 +26,7 @@ export interface RelayServices {
   readonly buffers: BufferPool;
   readonly counters: Counters;
   readonly counts: StreamCounts;
+  /** Hears how each attempt to connect has ended. */
+  readonly backends?: ConnectionWatch;
   readonly upstreams: UpstreamRegistry<StreamEndpoint>;
 }

@@ -88,6 +88,7 @@ export class Relay extends Timer implements RelayOwner, EndpointUser, Carrier {
   sideConnected(upstream: RelaySide): void {
     const { buffers, counters } = this.#services;
     this.#established = true;
+    this.#noteConnection(undefined);
     this.#endpoint?.report?.succeeded(performance.now() - this.#connectingSince);
     count(counters, counter.UPSTREAM_CONNECTIONS_ACTIVE, 1);
     count(counters, counter.UPSTREAM_CONNECTIONS_TOTAL, 1);
@@ -179,12 +180,20 @@ export class Relay extends Timer implements RelayOwner, EndpointUser, Carrier {
     count(this.#services.counters, counter.UPSTREAM_CONNECT_FAILURES, 1);
     const failed = this.#endpoint;
     // A client that leaves meanwhile ends the attempt, too.
-    if (!this.#client.closed && !(error && isExhaustion(error)))
+    if (!this.#client.closed && !(error && isExhaustion(error))) {
       failed?.report?.failed(performance.now() - this.#connectingSince, 'connection failed');
+      this.#noteConnection(error?.message ?? 'connection failed');
+    }
     this.#leaveEndpoint();
     this.#upstream = undefined;
     if (this.#client.closed) this.#finish();
     else this.#connect(failed?.endpoint);
+  }
+
+  #noteConnection(problem: string | undefined): void {
+    const { upstream } = this.#init;
+    if (upstream && this.#endpoint)
+      this.#services.backends?.noteConnection(upstream.key, this.#endpoint.endpoint, problem);
   }
 
   #finish(): void {
