@@ -63,7 +63,7 @@ export function Chart(props: ChartProps): VNode {
     <section class="card chart" aria-label={title}>
       <h2>{title}</h2>
       <p class="figure">
-        <strong>{value}</strong> <small>{hint}</small>
+        <strong>{value}</strong> <small>{value === '–' ? 'no requests' : hint}</small>
       </p>
       <div ref={element} class="plot" role="img" aria-label={`Chart: ${title}`} />
       <ul class="legend">
@@ -112,6 +112,7 @@ function optionsOf(
         ...axis,
         size: 24,
         space: 70,
+        incrs: windowSeconds > 60 ? [60, 120, 300, 600] : [10, 15, 30, 60],
         grid: { show: false },
         values: (_plot, splits) =>
           splits.map((at) => CLOCK.format(at * 1000).slice(0, windowSeconds > 60 ? 5 : 8)),
@@ -129,9 +130,16 @@ function optionsOf(
       ...series.map((each, i) => ({
         stroke: color(each.color),
         width: 1.75,
-        points: { show: false },
+        points: { show: false, filter: isolatedPoints, size: 5, fill: color(each.color) },
         ...(i === 0 && { fill: `${color(each.color)}22` }),
       })),
     ],
   };
+}
+
+/** A value between two gaps has no line, so it gets a dot. */
+function isolatedPoints({ data }: uPlot, series: number): number[] {
+  const values = Array.from(data[series] ?? []);
+  const isSet = (i: number): boolean => typeof values[i] === 'number';
+  return [...values.keys()].filter((i) => isSet(i) && !isSet(i - 1) && !isSet(i + 1));
 }

@@ -74,7 +74,7 @@ function Policies({ policies }: { policies: readonly PolicyView[] }): VNode {
     <>
       {policies.map(({ id, attachedTo }) => (
         <span key={id + attachedTo}>
-          <ObjectName id={id} /> <small>on the {attachedTo}</small>
+          <ObjectName id={id} /> <small class="block">attached to the {attachedTo}</small>
         </span>
       ))}
     </>

@@ -17,8 +17,16 @@ const COLUMNS: readonly Column<InventoryEntry>[] = [
     cell: ({ names }) => <span class="mono">{names.replaceAll(/DNS:|IP Address:/g, '')}</span>,
   },
   { title: 'Issuer', cell: ({ issuer }) => issuer.split('\n').at(-1) },
-  { title: 'Used by', cell: ({ usedBy }) => usedBy.map((user) => <div key={user}>{labelOf(user)}</div>) },
+  { title: 'Used by', cell: ({ usedBy }) => usedBy.map((user) => <div key={user}>{userText(user)}</div>) },
 ];
+
+/** A listener is `Gateway/namespace/name/listener`; anything else is a backend. */
+function userText(user: string): string {
+  const [kind = '', namespace = '', name = '', listener] = user.split('/');
+  if (listener === undefined || kind === 'Service') return labelOf(user);
+  const [, ingressClass] = name.split('ingress:');
+  return ingressClass ? `IngressClass ${ingressClass}` : `${kind} ${namespace}/${name}, listener ${listener}`;
+}
 
 function Expiry({ leftMs }: { leftMs: number }): VNode {
   if (leftMs <= 0) return <span class="badge error">expired</span>;

@@ -1,0 +1,215 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { createServer, get, request } from 'node:http';
+
+import type { Page } from 'playwright-core';
+
+import { freePort } from '../../test/support/free-port.js';
+import { until } from '../../test/support/until.js';
+import type { DemoGateway } from '../demo/demo-gateway.js';
+import { httpRoute, rule, toYaml } from '../demo/shop-objects.js';
+
+export interface Session {
+  readonly page: Page;
+  readonly gateway: DemoGateway;
+  readonly check: (name: string, run: () => Promise<void>) => Promise<void>;
+  readonly open: (view: string) => Promise<unknown>;
+  readonly screenshot: (name: string) => Promise<unknown>;
+}
+
+/** Waits until the element shows all of the texts. */
+async function shows(page: Page, selector: string, ...texts: readonly (string | RegExp)[]): Promise<void> {
+  await texts
+    .reduce((found, hasText) => found.filter({ hasText }), page.locator(selector))
+    .first()
+    .waitFor();
+}
+
+export async function checkEmptyViews({ page, gateway, check, open, screenshot }: Session): Promise<void> {
+  const views = {
+    '': 'No problems found',
+    routes: 'No routes yet',
+    cache: 'The memory tier is empty',
+    certificates: 'No listener terminates TLS',
+    explain: 'No request is sent',
+    tail: 'Waiting for requests',
+  };
+  for (const [view, text] of Object.entries(views)) {
+    await check(`without objects, /${view} says "${text}"`, async () => {
+      await open(view);
+      await shows(page, 'main', text, 'Standalone process');
+      await screenshot(`empty-${view || 'overview'}`);
+    });
+  }
+  await check('the page says when the gateway stops responding', async () => {
+    await gateway.stop();
+    await shows(page, '[role=alert]', 'does not respond', 'out of date');
+  });
+}
+
+export async function checkViews(session: Session): Promise<void> {
+  const { page, gateway, check, open, screenshot } = session;
+  await check('the overview puts a failing backend first, and its charts are live', async () => {
+    await page.goto(new URL('/', gateway.dashboardUrl).href);
+    await shows(page, '.problems li', 'down-on-purpose', 'refused', 'Fix:');
+    assert.equal(await page.locator('.chart canvas').count(), 6);
+    const saved = page.getByRole('region', { name: 'Backend bytes saved' });
+    await saved.filter({ hasText: /[\d.] MB served/ }).waitFor();
+    const before = await saved.innerText();
+    await until(async () => (await saved.innerText()) !== before, 200, 30_000);
+    await screenshot('overview');
+  });
+  await check('a route shows listener, rules, policies, backends and endpoints', async () => {
+    await open('routes');
+    await shows(page, 'tbody tr:first-child', 'error', 'default/storefront', /\d\/s/);
+    await screenshot('routes');
+    await page.getByRole('link', { name: 'default/storefront' }).click();
+    await shows(page, '.flow', 'listener https', 'shop.localhost', '10% of requests', /\d\/s/);
+    await shows(page, '.rule', '/reviews/*', 'default/shop-content', 'down-on-purpose', 'failing');
+    await screenshot('route');
+  });
+  await check('the cache view shows hit ratios, remedies, objects and tiers', async () => {
+    await open('cache');
+    await shows(page, '[aria-label="Hit ratio by route"] tr', 'default/assets', /\d%/);
+    await shows(page, '[aria-label="Reasons for misses"] tr', 'set-cookie', 'bypass.setCookie');
+    await shows(page, '[aria-label="Largest objects"]', 'static.localhost/app.');
+    await shows(page, '[aria-label="Tiers"] tr', 'memory', 'ok');
+    await screenshot('cache');
+  });
+  await check('certificates are listed with their listeners', async () => {
+    await open('certificates');
+    await shows(page, 'tr', 'default/localhost', 'listener https');
+    await screenshot('certificates');
+  });
+  await checkForms(session);
+  await checkKeyboardAndThemes(session);
+}
+
+async function checkForms({ page, gateway, check, open, screenshot }: Session): Promise<void> {
+  await check('explain names the policy, and its result has a URL', async () => {
+    await open('explain');
+    await page.getByLabel('URL').fill(`http://api.localhost:${gateway.ports.http}/orders`);
+    await page.keyboard.press('Enter');
+    await shows(page, '[role=status]', 'rule "orders"', 'default/order-limit');
+    await page.reload();
+    await shows(page, '[role=status]', 'default/order-limit');
+    await screenshot('explain');
+  });
+  await check('the tail streams requests, and filters them', async () => {
+    await open('tail');
+    await shows(page, 'tbody', '/search?q=…', 'hit', 'refused');
+    await screenshot('tail');
+    await page.getByLabel('Status').fill('5xx');
+    await page.keyboard.press('Enter');
+    await shows(page, 'tbody tr:first-child', '503', '/reviews');
+    assert.equal(await page.locator('tbody tr', { hasNotText: '503' }).count(), 0);
+  });
+  await check('markup in a request path stays text', async () => {
+    const path = '/cached/<b>bold</b><img/src=x>';
+    await open('tail?host=markup.localhost');
+    const row = page.locator('tbody tr', { hasText: path });
+    const isShown = async (): Promise<boolean> => {
+      get(
+        { host: '127.0.0.1', port: gateway.ports.http, path, headers: { host: 'markup.localhost' } },
+        (response) => response.resume(),
+      );
+      return (await row.count()) > 0;
+    };
+    await until(isShown, 300, 30_000);
+    assert.equal(await page.locator('tbody b, tbody img').count(), 0);
+  });
+}
+
+async function checkKeyboardAndThemes({ page, check, open, screenshot }: Session): Promise<void> {
+  await check('a route can be found and opened with the keyboard alone', async () => {
+    await open('');
+    await page.reload();
+    await shows(page, 'h1', 'Overview');
+    for (const key of ['Tab', 'Tab', 'Tab', 'Tab', 'Enter']) await page.keyboard.press(key);
+    await shows(page, 'tbody', 'default/assets');
+    await page.keyboard.press('/');
+    await page.keyboard.type('static');
+    await shows(page, '[role=status]', '1 route.');
+    for (const key of ['Tab', 'Tab', 'Enter']) await page.keyboard.press(key);
+    await shows(page, 'h1', 'HTTPRoute default/assets');
+    await page.goBack();
+    assert.equal(await page.getByLabel('Search').inputValue(), 'static');
+  });
+  await check('the dark theme is kept over a reload', async () => {
+    await open('');
+    await page.getByRole('button', { name: 'Dark theme' }).click();
+    await page.reload();
+    await shows(page, 'html[data-theme=dark] .chart', 'Requests');
+    await screenshot('overview-dark');
+    await page.getByRole('button', { name: 'Light theme' }).click();
+  });
+  await check('a phone screen needs no horizontal scrolling', async () => {
+    const size = page.viewportSize() ?? { width: 0, height: 0 };
+    await page.setViewportSize({ width: 390, height: 800 });
+    await page.waitForFunction('document.documentElement.scrollWidth <= 390').catch(async () => {
+      assert.equal(await page.evaluate('document.documentElement.scrollWidth'), 390);
+    });
+    await screenshot('overview-phone');
+    await page.setViewportSize(size);
+  });
+}
+
+/** A proxy on loopback sends the `Host` that a browser on another machine would send. */
+export async function checkRemoteAccess(
+  { page, gateway, check, screenshot }: Session,
+  token: string,
+): Promise<void> {
+  const port = await freePort();
+  const proxy = createServer(({ url: path, headers }, response) => {
+    const target = {
+      host: '127.0.0.1',
+      port: gateway.ports.management,
+      path,
+      headers: { ...headers, host: 'gateway.example' },
+    };
+    const upstream = request(target, (reply) =>
+      reply.pipe(response.writeHead(reply.statusCode ?? 502, reply.headers)),
+    );
+    upstream.on('error', () => response.destroy()).end();
+    response.on('close', () => upstream.destroy());
+  }).listen(port, '127.0.0.1');
+  await once(proxy, 'listening');
+  await check('under another hostname, URLs and the tail need the token', async () => {
+    await page.goto(`http://127.0.0.1:${port}/trickster/dashboard/#/cache`);
+    await shows(page, 'main', 'default/assets', 'Management token');
+    assert.doesNotMatch(await page.locator('main').innerText(), /\.localhost/);
+    await screenshot('cache-locked');
+    await page.getByRole('link', { name: 'Live tail' }).click();
+    await shows(page, 'main', 'Live tail', 'Filter', 'Management token');
+    await page.getByLabel('Management token').fill(token);
+    await page.keyboard.press('Enter');
+    await shows(page, 'tbody', 'static.localhost');
+  });
+  proxy.closeAllConnections();
+  proxy.close();
+}
+
+export async function checkLargeConfiguration({
+  page,
+  gateway,
+  check,
+  open,
+  screenshot,
+}: Session): Promise<void> {
+  await check('5,000 routes appear without a reload, in pages, and can be searched', async () => {
+    await open('routes');
+    const routes = Array.from({ length: 4_995 }, (_, i) =>
+      httpRoute(`team-${i}`, `team-${i}.localhost`, [rule('all', '/', [i === 7 ? 'absent' : 'web'])]),
+    );
+    gateway.writeObjects('many.yaml', toYaml(routes));
+    await page.getByText('5,000 routes').waitFor({ timeout: 120_000 });
+    assert.equal(await page.locator('tbody tr').count(), 50);
+    await screenshot('routes-5000');
+    await page.getByRole('button', { name: 'Next' }).click();
+    await shows(page, '.pages', 'Page 2 of 100');
+    await page.getByLabel('Search').fill('team-4321.');
+    await shows(page, '[role=status]', '1 route.');
+    await page.getByRole('link', { name: 'default/team-4321' }).click();
+    await shows(page, '.flow', 'team-4321.localhost', 'default/web:80');
+  });
+}

@@ -1,0 +1,89 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { cpSync, readFileSync, renameSync } from 'node:fs';
+import type { Server } from 'node:http';
+
+import { parse, stringify } from 'yaml';
+
+import { freePort } from '../../test/support/free-port.js';
+import { TemporaryDirectory } from '../../test/support/temporary-directory.js';
+import { until } from '../../test/support/until.js';
+import { shopObjects, toYaml } from './shop-objects.js';
+import { shopOrigin } from './shop-origin.js';
+
+/** The ports of the standalone sample. */
+const SAMPLE_PORTS = { http: 8480, metrics: 8481, https: 8483, management: 8484, v1: 8491, v2: 8492 };
+const START_MS = 60_000;
+
+/** The built gateway on a temporary copy of the standalone sample. */
+export class DemoGateway {
+  readonly ports = { ...SAMPLE_PORTS };
+  readonly directory = new TemporaryDirectory();
+  #process: ChildProcess | undefined;
+  #origin: Server | undefined;
+
+  get dashboardUrl(): string {
+    return `http://127.0.0.1:${this.ports.management}/trickster/dashboard/`;
+  }
+
+  async useFreePorts(): Promise<void> {
+    for (const name of Object.keys(this.ports)) Object.assign(this.ports, { [name]: await freePort() });
+  }
+
+  /** Copies the sample's objects, and adds the demo shop. */
+  async addShop(): Promise<void> {
+    cpSync('examples/standalone', this.directory.at('objects'), { recursive: true });
+    for (const file of ['gateway.yaml', 'routes.yaml'])
+      this.writeObjects(file, this.#withOwnPorts(`examples/standalone/${file}`));
+    const port = await freePort();
+    this.#origin = shopOrigin().listen(port, '127.0.0.1');
+    await once(this.#origin, 'listening');
+    this.writeObjects('shop.yaml', toYaml(shopObjects(port, await freePort())));
+  }
+
+  /** The gateway never sees a file that is half written. */
+  writeObjects(file: string, yaml: string): void {
+    this.directory.write(`objects/${file}`, '');
+    renameSync(this.directory.write('partial', yaml), this.directory.at(`objects/${file}`));
+  }
+
+  /** Resolves when the gateway is ready. `options` replace sections of the sample's configuration file. */
+  async start(options: object = {}, input = ['--source', this.directory.at('objects')]): Promise<void> {
+    const sample: unknown = parse(this.#withOwnPorts('examples/standalone.yaml'));
+    const config = this.directory.write(
+      'config.yaml',
+      stringify(Object.assign({}, sample, { logging: { log_level: 'error' } }, options)),
+    );
+    const child = spawn(process.execPath, ['dist/src/main.js', 'run', '--config', config, ...input], {
+      stdio: ['ignore', 'ignore', 'inherit'],
+      env: { ...process.env, POD_NAME: 'demo' },
+    });
+    this.#process = child;
+    const isReady = async (): Promise<boolean> => {
+      if (child.exitCode !== null) throw new Error(`The gateway exited with status ${child.exitCode}.`);
+      const response = await fetch(`http://127.0.0.1:${this.ports.management}/trickster/ready`).catch(
+        () => undefined,
+      );
+      return response?.ok === true;
+    };
+    await until(isReady, 100, START_MS);
+  }
+
+  async stop(): Promise<void> {
+    const child = this.#process;
+    if (child?.exitCode === null && child.signalCode === null) {
+      child.kill('SIGKILL');
+      await once(child, 'exit');
+    }
+    this.#origin?.closeAllConnections();
+    this.#origin?.close();
+    this.directory.remove();
+  }
+
+  #withOwnPorts(file: string): string {
+    const own = new Map(
+      Object.values(SAMPLE_PORTS).map((port, i) => [String(port), String(Object.values(this.ports)[i])]),
+    );
+    return readFileSync(file, 'utf8').replaceAll(/\b84\d\d\b/g, (port) => own.get(port) ?? port);
+  }
+}

@@ -1,0 +1,69 @@
+/** The objects that `make demo` adds to the standalone sample: a shop with four routes, served by `shop-origin.ts`. */
+import { stringify } from 'yaml';
+
+const PARENT = [{ name: 'demo', namespace: 'default' }];
+
+export function object(apiVersion: string, kind: string, name: string, rest: object): object {
+  return { apiVersion, kind, metadata: { name, namespace: 'default' }, ...rest };
+}
+
+export function httpRoute(name: string, host: string, rules: readonly object[]): object {
+  return object('gateway.networking.k8s.io/v1', 'HTTPRoute', name, {
+    spec: { parentRefs: PARENT, hostnames: [host], rules },
+  });
+}
+
+export function rule(
+  name: string,
+  prefix: string,
+  ...backends: readonly (readonly [name: string, weight?: number])[]
+): object {
+  return {
+    name,
+    matches: [{ path: { type: 'PathPrefix', value: prefix } }],
+    backendRefs: backends.map(([backend, weight = 1]) => ({ name: backend, port: 80, weight })),
+  };
+}
+
+export function service(name: string, port: number): object {
+  const metadata = {
+    name,
+    namespace: 'default',
+    annotations: { 'trickstercache.org/endpoint': `127.0.0.1:${port}` },
+  };
+  return { apiVersion: 'v1', kind: 'Service', metadata, spec: { ports: [{ port: 80 }] } };
+}
+
+function policy(kind: string, name: string, routes: readonly string[], spec: object): object {
+  const targetRefs = routes.map((route) => ({ kind: 'HTTPRoute', name: route }));
+  return object('trickstercache.org/v1alpha1', kind, name, { spec: { targetRefs, ...spec } });
+}
+
+/** `closedPort` has no listener, so that the dashboard has a problem to show. */
+export function shopObjects(originPort: number, closedPort: number): readonly object[] {
+  return [
+    httpRoute('storefront', 'shop.localhost', [
+      rule('account', '/account', ['web']),
+      rule('reviews', '/reviews', ['down-on-purpose']),
+      rule('pages', '/', ['web', 9], ['web-canary', 1]),
+    ]),
+    httpRoute('assets', 'static.localhost', [rule('files', '/', ['assets'])]),
+    httpRoute('catalog', 'api.localhost', [
+      rule('search', '/search', ['catalog']),
+      rule('products', '/products', ['catalog']),
+    ]),
+    httpRoute('checkout', 'api.localhost', [rule('orders', '/orders', ['checkout'])]),
+    policy('TricksterCachePolicy', 'shop-content', ['storefront', 'assets', 'catalog'], {
+      handler: 'proxycache',
+    }),
+    policy('TricksterTrafficPolicy', 'order-limit', ['checkout'], {
+      rateLimits: [{ limit: 4, window: '1s' }],
+    }),
+    ...['web', 'web-canary', 'assets', 'catalog', 'checkout'].map((name) => service(name, originPort)),
+    service('down-on-purpose', closedPort),
+  ];
+}
+
+export function toYaml(objects: readonly object[]): string {
+  return objects.map((each) => stringify(each, { aliasDuplicateObjects: false })).join('---\n');
+}
