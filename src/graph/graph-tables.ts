@@ -18,6 +18,7 @@ import {
   type BackendTlsResolution,
   type ServiceTls,
 } from './policies/resolve-backend-tls.js';
+import { NamespacePatterns } from './conflicts/namespace-patterns.js';
 
 const NONE_MISSING: ReadonlyMap<string, true> = new Map();
 const WITHOUT_TRUST_BUNDLES: ReadonlyMap<string, true> = new Map([['ClusterTrustBundle', true]]);
@@ -38,10 +39,12 @@ export class GraphTables {
   readonly #grants = new ObjectIndex<ReferenceGrant>(({ metadata }) => [metadata.namespace]);
   readonly #trafficPolicies = new ObjectIndex<BackendTrafficPolicy>(servicesOf);
   readonly #backendTls: BackendTlsResolver;
+  readonly #patterns: NamespacePatterns;
   #tables: Tables<Rows> | undefined;
 
   constructor(context: GraphContext) {
     this.#context = context;
+    this.#patterns = new NamespacePatterns(context);
     this.#backendTls = this.#memories.keep(new BackendTlsResolver(context));
   }
 
@@ -58,6 +61,7 @@ export class GraphTables {
       configMaps: cluster.ConfigMap,
       grants: this.#grants.of(cluster.ReferenceGrant),
       trafficPolicies: this.#trafficPolicies.of(cluster.XBackendTrafficPolicy),
+      patternOverflows: this.#patterns.overflows(cluster),
       backendTls: tlsOfServices,
       trustBundles: cluster.ClusterTrustBundle,
       missingKinds:

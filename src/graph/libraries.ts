@@ -9,6 +9,10 @@ export interface Libraries {
   checkCaBundle(pem: string): CaBundleCheck;
   /** Undefined when RE2 (linear time) takes the pattern, else what is wrong with it. */
   regexProblem(pattern: string): string | undefined;
+  /** Instructions that the pattern compiles to; 0 if it has a problem. */
+  regexSize(pattern: string): number;
+  /** If the problem of a pattern is its size: the phrase that says so, which does not quote the pattern. */
+  regexSizeProblem(pattern: string): string | undefined;
   /** A CIDR, a range `first-last` or one address; undefined when the text is none of them. */
   parseAddressRange(text: string): AddressRange | undefined;
   /** The one spelling of an IP address that is compared; undefined when it is none. */

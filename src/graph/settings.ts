@@ -8,6 +8,8 @@ export interface GraphSettings {
   readonly reservedPorts: readonly ReservedPort[];
   /** `kubernetes.defaults` of the configuration file over the built-in defaults. */
   readonly defaults: ClassParameters;
+  /** Instructions that the regular expressions of one namespace may compile to. */
+  readonly maxNamespacePatternSize?: number;
   readonly names: ConfiguredNames;
   /** The loopback and link-local networks that objects may point at. Absent when objects come from files: all. */
   readonly allowedLocalNetworks?: readonly string[];

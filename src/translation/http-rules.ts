@@ -102,7 +102,8 @@ function describe(rule: HttpRuleNode | GrpcRuleNode, matches: readonly ir.HttpMa
 
 /** A rule that cannot be supported is not dropped: a broader rule would serve its requests without what it asked for. */
 function refuse(rule: RuleBase, fault: RuleFault, { regexProblem }: RuleTraits): ir.HttpRule {
-  const isBad = (pattern: string): boolean => regexProblem(pattern) !== undefined;
+  const isBad = (pattern: string): boolean =>
+    fault.dropsPatterns === true || regexProblem(pattern) !== undefined;
   return {
     ...rule,
     matches: rule.matches.map((match) => withoutBadRegex(match, isBad)),

@@ -11,6 +11,7 @@ import type {
 } from '../../graph/libraries.js';
 import { messageOf } from '../../util/errors.js';
 import { formatIp, type IpRange, parseIp, parseIpRange } from '../../formats/network/ip-range.js';
+import { MAX_PATTERN_SIZE, PatternTooLarge, rejectHugePattern } from '../../formats/regex/pattern-size.js';
 
 const PEM_CERTIFICATE = /-----BEGIN CERTIFICATE-----[\s\S]+?-----END CERTIFICATE-----/g;
 
@@ -26,10 +27,13 @@ export function createLibraries(
     const [chain = '', key = ''] = pair.split(SEPARATOR);
     return checkCertificate(chain, key, now());
   });
+  const regexes = memoised(checkRegex);
   return {
     checkCertificate: (chain, privateKey) => certificates(`${chain}${SEPARATOR}${privateKey}`),
     checkCaBundle: memoised(checkCaBundle),
-    regexProblem: memoised(regexProblem),
+    regexProblem: (pattern) => regexes(pattern).problem,
+    regexSize: (pattern) => regexes(pattern).size,
+    regexSizeProblem: (pattern) => regexes(pattern).sizeProblem,
     parseAddressRange: memoised(parseAddressRange),
     canonicalAddress: memoised(canonicalAddress),
     ...(lastGood && { lastGoodCertificate: lastGood }),
@@ -114,12 +118,21 @@ function isCertificate(pem: string): boolean {
   }
 }
 
-function regexProblem(pattern: string): string | undefined {
+interface RegexCheck {
+  readonly size: number;
+  readonly problem?: string;
+  readonly sizeProblem?: string;
+}
+
+function checkRegex(pattern: string): RegexCheck {
   try {
-    compileWholeText(pattern);
-    return undefined;
+    rejectHugePattern(pattern);
+    const { size } = compileWholeText(pattern);
+    if (size > MAX_PATTERN_SIZE) throw new PatternTooLarge(String(size));
+    return { size };
   } catch (error) {
-    return messageOf(error);
+    const problem = messageOf(error);
+    return { size: 0, problem, ...(error instanceof PatternTooLarge && { sizeProblem: problem }) };
   }
 }
 

@@ -65,6 +65,7 @@ export function translationSettings(options: Options, input: Input['type'] = 'fi
     reservedPorts: [...reserved(management), ...reserved(metrics)],
     defaults: options.classDefaults,
     names: configuredNames(options),
+    maxNamespacePatternSize: kubernetes.maxNamespacePatternSize,
     // Files have one author, the operator.
     ...(input === 'cluster' && { allowedLocalNetworks: kubernetes.allowedLocalNetworks }),
     replica: replicaOf(kubernetes),

@@ -15,6 +15,7 @@ import {
   type NO_ROUTE,
 } from './contracts/route-entry.js';
 import { isLooping, LOOP_DETECTED, readCdnLoop, writeCdnLoop } from './message/cdn-loop.js';
+import { matchMeter, MatchTimeout } from '../../formats/regex/match-meter.js';
 
 const RULE_STEPS = 0;
 const BACKEND_STEPS = 1;
@@ -39,6 +40,24 @@ export abstract class StagedExchange extends RespondingExchange {
   }
 
   protected findRoute(): void {
+    matchMeter.start();
+    try {
+      this.#route();
+    } catch (error) {
+      this.#refuseSlowMatch(error);
+    } finally {
+      matchMeter.stop();
+    }
+  }
+
+  /** Fails closed: the pattern that was cut short may be the one that guards the request. */
+  #refuseSlowMatch(error: unknown): void {
+    if (!(error instanceof MatchTimeout)) throw error;
+    this.#stepping = false;
+    this.refuse(503, error.message);
+  }
+
+  #route(): void {
     alignWithClient(this.request, this.client, this.context);
     const found = this.services.router.route(this.context, this.request);
     if (typeof found === 'number') this.#refuseUnrouted(found);
@@ -113,7 +132,18 @@ export abstract class StagedExchange extends RespondingExchange {
 
   proceed(): void {
     if (this.#stepping) this.#proceeded = true;
-    else if (!this.closed && !this.responded) this.#advance();
+    else if (!this.closed && !this.responded) this.#resume();
+  }
+
+  #resume(): void {
+    matchMeter.start();
+    try {
+      this.#advance();
+    } catch (error) {
+      this.#refuseSlowMatch(error);
+    } finally {
+      matchMeter.stop();
+    }
   }
 
   /** Runs steps from where it stands; then the cache; then the backend. */

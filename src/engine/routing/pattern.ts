@@ -3,6 +3,7 @@ import { RE2Set } from 're2js';
 import { type WholeTextRegex, compileWholeText } from '../../formats/regex/whole-text-regex.js';
 import type { Captures, PathCaptures } from '../exchange/contracts/route-entry.js';
 import { mergeSlashes } from '../../formats/http/merge-slashes.js';
+import { matchMeter } from '../../formats/regex/match-meter.js';
 
 /** A pattern of the Gateway API (RE2, linear time) that has to match the whole text. */
 export interface Pattern {
@@ -60,9 +61,10 @@ function combined(sources: readonly string[]): PatternSet {
   const set = new RE2Set(RE2Set.ANCHOR_BOTH);
   for (const source of sources) set.add(source);
   set.compile();
+  const size = set.prog.numInst();
   return {
     matching: (text) => {
-      const found = set.match(text);
+      const found = set.match(matchMeter.metered(text, size));
       return found.length === 0 ? NONE : found.sort((a, b) => a - b);
     },
   };

@@ -1,5 +1,6 @@
 import { RE2JS } from 're2js';
 import { LookaroundRegex, hasLookaround } from '../../formats/regex/lookaround-regex.js';
+import { matchMeter } from '../../formats/regex/match-meter.js';
 
 interface PatternMatch {
   /** The whole match, then the numbered groups. */
@@ -34,6 +35,7 @@ function withRe2(pattern: string): Search {
   const names = Object.entries<number>(regex.namedGroups());
   const length = regex.groupCount() + 1;
   return (text) => {
+    matchMeter.charge(regex.programSize() * text.length);
     const matcher = regex.matcher(text);
     if (!matcher.find()) return undefined;
     return { groups: Array.from({ length }, (_, group) => matcher.group(group) ?? ''), names };

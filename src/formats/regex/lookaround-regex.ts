@@ -1,5 +1,6 @@
 import { parseRegex } from './parse-regex.js';
 import { RegexProgram, type Instruction } from './regex-program.js';
+import { matchMeter } from './match-meter.js';
 
 const MAX_SOURCE_LENGTH = 1024;
 const START = { type: 'anchor', kind: 'start' } as const;
@@ -36,6 +37,10 @@ export class LookaroundRegex {
     this.groupNames = groupNames;
     this.#groupCount = groupCount;
     this.#program = new RegexProgram(isAnchored ? { type: 'sequence', items: [START, root, END] } : root);
+  }
+
+  get size(): number {
+    return this.#program.instructions.length;
   }
 
   /** The groups of the leftmost match, the whole match first. */
@@ -120,6 +125,7 @@ class Machine {
 
   #take(): readonly Thread[] {
     const threads = this.#threads;
+    matchMeter.charge(threads.length);
     this.#threads = [];
     return threads;
   }

@@ -1,11 +1,14 @@
 import { RE2JS } from 're2js';
 import { hasLookaround, LookaroundRegex } from './lookaround-regex.js';
+import { matchMeter } from './match-meter.js';
 
 /** Returns the value of a group by number or name, or `''`. */
 type Groups = (group: string) => string;
 
 /** A user's pattern that has to match a whole text. Matching takes linear time. */
 export interface WholeTextRegex {
+  /** Instructions of the compiled program. */
+  readonly size: number;
   test(text: string): boolean;
   capture(text: string): Groups | undefined;
 }
@@ -16,9 +19,12 @@ export function compileWholeText(source: string): WholeTextRegex {
 }
 
 function withRe2(regex: RE2JS): WholeTextRegex {
+  const size = regex.programSize();
   return {
-    test: (text) => regex.testExact(text),
+    size,
+    test: (text) => regex.testExact(matchMeter.metered(text, size)),
     capture: (text) => {
+      matchMeter.charge(size * text.length);
       const matcher = regex.matcher(text);
       if (!matcher.matches()) return undefined;
       return (group) => {
@@ -35,6 +41,7 @@ function withRe2(regex: RE2JS): WholeTextRegex {
 function withLookarounds(source: string): WholeTextRegex {
   const regex = new LookaroundRegex(source, { isAnchored: true });
   return {
+    size: regex.size,
     test: (text) => regex.exec(text) !== undefined,
     capture: (text) => {
       const groups = regex.exec(text);

@@ -46,7 +46,9 @@ function findFault(policy: TricksterTrafficPolicy, targets: readonly PolicyTarge
 function findBadPattern({ spec }: TricksterTrafficPolicy, libraries: Libraries): string | undefined {
   for (const [index, { patterns }] of (spec.denyHeaders ?? []).entries()) {
     const bad = patterns.findIndex((pattern) => libraries.regexProblem(pattern) !== undefined);
-    if (bad >= 0) return `spec.denyHeaders[${index}].patterns[${bad}] is not a valid RE2 expression`;
+    if (bad < 0) continue;
+    const problem = libraries.regexSizeProblem(patterns[bad] ?? '') ?? 'is not a valid RE2 expression';
+    return `spec.denyHeaders[${index}].patterns[${bad}] ${problem}`;
   }
   return undefined;
 }

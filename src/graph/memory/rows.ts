@@ -29,6 +29,8 @@ export interface Rows {
   /** Kinds that the API server does not serve. */
   readonly missingKinds: true;
   readonly backends: XBackendNode;
+  /** Why the patterns of an object exceed the limit of its namespace, by `kind/namespace/name`. */
+  readonly patternOverflows: string;
   /** Classes that are ours, by name. */
   readonly classes: ClassNode;
   /** Gateways of our classes, by `namespace/name`. */

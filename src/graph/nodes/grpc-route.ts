@@ -6,6 +6,7 @@ import { evaluateRules, resolveBackends, resolveFilters } from './rule.js';
 import type { Checked } from '../checks/checked.js';
 import { checkGrpcRoute } from '../checks/grpc-route.js';
 import type { RuleFaults } from '../checks/rule-faults.js';
+import { findPatternOverflow } from './pattern-faults.js';
 
 export type GrpcRuleNode = RuleNode<GrpcRouteMatch, NoOptions>;
 
@@ -20,7 +21,7 @@ export function examineGrpcRules(route: Checked<GrpcRoute, RuleFaults>, scope: S
   const faults = route.check ?? checkGrpcRoute(route, scope.libraries);
   const rules = (route.spec.rules ?? []).map((rule, index) => {
     const node = examineRule(rule, index, route, scope);
-    const fault = faults[index];
+    const fault = findPatternOverflow('GRPCRoute', route, rule, scope) ?? faults[index];
     return fault ? { ...node, fault } : node;
   });
   return { rules, ...evaluateRules(rules) };

@@ -12,6 +12,7 @@ import { evaluateRules, resolveBackends, resolveFilters } from './rule.js';
 import type { Checked } from '../checks/checked.js';
 import { checkHttpRoute } from '../checks/http-route.js';
 import type { RuleFaults } from '../checks/rule-faults.js';
+import { findPatternOverflow } from './pattern-faults.js';
 
 export type HttpRuleNode = RuleNode<HttpRouteMatch, HttpRuleOptions>;
 
@@ -29,7 +30,7 @@ export function examineHttpRules(route: Checked<HttpRoute, RuleFaults>, scope: S
   const faults = route.check ?? checkHttpRoute(route, scope.libraries);
   const rules = route.spec.rules.map((rule, index) => {
     const node = examineRule(rule, index, route, scope);
-    const fault = faults[index];
+    const fault = findPatternOverflow('HTTPRoute', route, rule, scope) ?? faults[index];
     return fault ? { ...node, fault } : node;
   });
   return { rules, ...evaluateRules(rules) };

@@ -36,6 +36,8 @@ export interface RuleFault {
   readonly reason: 'UnsupportedValue' | 'IncompatibleFilters';
   /** Names the field. */
   readonly cause: string;
+  /** The patterns of the rule are valid, but must not be compiled. */
+  readonly dropsPatterns?: boolean;
 }
 
 /** What the rules of a route say about it as a whole, whatever its parents. */

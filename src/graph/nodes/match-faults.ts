@@ -73,10 +73,13 @@ function valuesProblem(
 
 /** Quotes neither the pattern nor the parser's message, which repeats it: the value of a header may be a credential. */
 function valuePatternProblem(field: string, pattern: string, libraries: Libraries): string | undefined {
-  return libraries.regexProblem(pattern) === undefined ? undefined : `${field} is not a valid RE2 expression`;
+  if (libraries.regexProblem(pattern) === undefined) return undefined;
+  return `${field} ${libraries.regexSizeProblem(pattern) ?? 'is not a valid RE2 expression'}`;
 }
 
 function regexProblem(field: string, pattern: string, libraries: Libraries): string | undefined {
+  const tooLarge = libraries.regexSizeProblem(pattern);
+  if (tooLarge !== undefined) return `${field}: "${pattern}" ${tooLarge}`;
   const problem = libraries.regexProblem(pattern);
   return problem === undefined
     ? undefined

@@ -1,9 +1,17 @@
 import { Type } from '@sinclair/typebox';
 
 import { list, named, section, value } from '../fields.js';
-import { readDuration, readFlag, readName, type Reader, readAddressRange } from '../readers.js';
+import {
+  integerWithin,
+  readDuration,
+  readFlag,
+  readName,
+  type Reader,
+  readAddressRange,
+} from '../readers.js';
 import { type IngressOptions, ingressSection } from './ingress.js';
 import { leaderElectionSection, type LeaderElectionOptions } from './leader-election.js';
+import { DEFAULT_NAMESPACE_PATTERN_SIZE } from '../../graph/conflicts/namespace-patterns.js';
 
 export interface KubernetesOptions {
   readonly connection: { readonly inCluster?: boolean; readonly kubeconfig?: string };
@@ -22,6 +30,7 @@ export interface KubernetesOptions {
   readonly zone?: string;
   readonly resyncMs: number;
   readonly debounceMs: number;
+  readonly maxNamespacePatternSize: number;
   readonly isReadOnly: boolean;
   readonly leaderElection: LeaderElectionOptions;
   readonly publishedService?: { readonly namespace: string; readonly name: string };
@@ -129,6 +138,11 @@ export const kubernetesSection = section(
       default: '10m',
       meaning: 'The interval between full relists of all objects.',
     }),
+    max_namespace_pattern_size: value(integerWithin(0, Number.MAX_SAFE_INTEGER), {
+      default: DEFAULT_NAMESPACE_PATTERN_SIZE,
+      meaning:
+        'Instructions that all regular expressions of one namespace may compile to. A character or a class is about one instruction.',
+    }),
     debounce_window: value(readDuration, {
       default: '5ms',
       meaning:
@@ -161,6 +175,7 @@ export const kubernetesSection = section(
     ...(given.zone !== undefined && { zone: given.zone }),
     resyncMs: given.resync_interval,
     debounceMs: given.debounce_window,
+    maxNamespacePatternSize: given.max_namespace_pattern_size,
     isReadOnly: given.read_only,
     leaderElection: given.leader_election,
     ...(given.published_service && { publishedService: given.published_service }),

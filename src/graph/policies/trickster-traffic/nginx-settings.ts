@@ -17,7 +17,10 @@ export interface NginxSettings extends Pick<NginxSpec, 'cors' | 'dropUnderscoreH
   readonly warning?: string;
 }
 
-export function readNginxSettings(spec: NginxSpec, { libraries }: Scope): SettingsReading<NginxSettings> {
+export function readNginxSettings(
+  spec: NginxSpec,
+  { libraries }: Pick<Scope, 'libraries'>,
+): SettingsReading<NginxSettings> {
   const { httpSnippet, serverSnippets, locationSnippet, authSnippet, ...flags } = spec;
   const errors: string[] = [];
   const parse = (field: string, text = ''): readonly Directive[] => {

@@ -12,6 +12,7 @@ import {
   checkTricksterTrafficPolicy,
   type TricksterTrafficCheck,
 } from '../../checks/trickster-traffic-policy.js';
+import { patternKeyOf } from '../../conflicts/namespace-patterns.js';
 
 /** A TricksterTrafficPolicy on its own, its references followed. */
 export interface TricksterTrafficNode extends Aged {
@@ -38,7 +39,10 @@ export function examineTricksterTraffic(
   const check = policy.check ?? checkTricksterTrafficPolicy(policy, scope.libraries);
   const { targets, restricts } = check;
   const { settings, unresolved } = readTrafficSettings(policy, scope);
-  const fault = unresolved ?? check.fault;
+  const fault =
+    unresolved ??
+    check.fault ??
+    scope.lookup.find('patternOverflows', patternKeyOf('TricksterTrafficPolicy', policy));
   return {
     id: `${metadata.namespace}/${metadata.name}`,
     createdAt: createdAtOf(policy),
