@@ -4,8 +4,8 @@ import type { ServedIngress } from './served-ingress.js';
 import type { Services } from './tracked-objects.js';
 
 /**
- * The Ingresses of a class, of which some are guarded by whoever serves a path of their own host (`https://$host/oauth2/auth`):
- * it is asked directly, not through the gateway.
+ * Resolves an `auth-url` on the host of the request, such as `https://$host/oauth2/auth`. The Service of that path is
+ * called directly, not through the gateway.
  */
 export function withAuthServices<T extends ServedIngress>(
   members: readonly T[],
@@ -27,7 +27,7 @@ interface Found {
   readonly service: NonNullable<IngressBackend['service']>;
 }
 
-/** Whoever has the longest path that the query is below, at the first host of the Ingress. */
+/** The Service with the longest matching path on the first host of the Ingress. */
 function findService(
   { hosts: [first] }: ServedIngress,
   authPath: string,
@@ -52,7 +52,7 @@ function guarded(
   { authPath, services }: { readonly authPath: string; readonly services: Services },
 ): IngressTraits {
   const authentication = traits.traffic?.authentication;
-  // Closed already.
+  // The Ingress already fails closed.
   if (!authentication) return traits;
   const port = found && portOf(found, services);
   if (!found || port === undefined) return closed(traits, authPath);

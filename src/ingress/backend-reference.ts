@@ -2,7 +2,7 @@ import type { Service } from '../apis/core/index.js';
 import type { HttpBackendRef } from '../apis/gateway/index.js';
 import type { IngressBackend } from '../apis/ingress/index.js';
 
-/** An object that is no Service stays what it is: nothing here serves it, and the route says so. */
+/** A backend that is not a Service keeps its kind, so that the route reports it as unsupported. */
 export function toBackendRef(
   { service, resource }: IngressBackend,
   serviceOf: (name: string) => Service | undefined,

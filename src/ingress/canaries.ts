@@ -11,8 +11,8 @@ export interface Canary extends CanaryTraits {
 type Path = IngressHost['paths'][number];
 
 /**
- * The Ingresses of a class, of which canaries serve nothing themselves: their backends belong to the paths of other Ingresses
- * of their namespace that are the same. Of several for a path the first counts.
+ * Attaches the backend of each canary to the same path of another Ingress in its namespace. A canary serves nothing by
+ * itself. The first canary of a path wins.
  */
 export function withCanaries<T extends ServedIngress>(
   members: readonly T[],
@@ -37,7 +37,7 @@ export function withCanaries<T extends ServedIngress>(
       .flatMap(({ ingress, hosts }) => placesOf(ingress, hosts).map(([key]) => key)),
   );
   return members.map((member) => {
-    if (member.traits.canary) return { ...member, hosts: [], traits: evaluated(member, taken) };
+    if (member.traits.canary) return { ...member, hosts: [], traits: withLostPathReported(member, taken) };
     const hasCanary = placesOf(member.ingress, member.hosts).some(([key]) => canaries.has(key));
     return hasCanary
       ? { ...member, hosts: member.hosts.map((host) => joined(member, host, canaries)) }
@@ -66,8 +66,8 @@ function joined(
   return { ...host, paths };
 }
 
-/** Whoever waits for the requests of a canary should hear that there are none. */
-function evaluated(
+/** Reports a canary that has no main Ingress, because it gets no requests. */
+function withLostPathReported(
   { ingress, hosts, traits }: ServedIngress,
   taken: ReadonlySet<string>,
 ): ServedIngress['traits'] {

@@ -7,7 +7,7 @@ interface Choice {
   readonly isCanary: boolean;
 }
 
-/** The rule for everybody, who go by weight, and those for who says what they want: header before cookie. */
+/** The weighted rule, and the rules for clients that choose by header or, with lower priority, by cookie. */
 export function withCanary(
   rule: HttpRouteRule,
   { canary, backend }: { readonly canary: CanaryTraits; readonly backend: HttpBackendRef },

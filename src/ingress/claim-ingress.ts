@@ -4,21 +4,21 @@ import type { IngressSettings } from './settings.js';
 const LEGACY_ANNOTATION = 'kubernetes.io/ingress.class';
 const DEFAULT_ANNOTATION = 'ingressclass.kubernetes.io/is-default-class';
 
-/** The class of an Ingress that is ours. */
+/** The class of an Ingress that this controller serves. */
 export interface IngressClaim {
   readonly className: string;
-  /** Absent: the old annotation names a class that exists in the configuration alone. */
+  /** Absent if the legacy annotation names a class that exists only in the configuration file. */
   readonly ingressClass?: IngressClass;
 }
 
-/** Undefined: another controller serves it. */
+/** Returns undefined for an Ingress of another controller. */
 export function claimIngress(
   { metadata, spec }: Ingress,
   classes: ReadonlyMap<string, IngressClass>,
   settings: IngressSettings,
 ): IngressClaim | undefined {
   const legacy = metadata.annotations?.[LEGACY_ANNOTATION];
-  // The annotation counts where both are given, as it does for the API server's own admission.
+  // The annotation wins over the field, as in the API server's admission.
   const className = legacy ?? spec.ingressClassName ?? findDefault(classes);
   if (className === undefined) return undefined;
   if (settings.className !== undefined && className !== settings.className) return undefined;
@@ -28,7 +28,10 @@ export function claimIngress(
   return legacy !== undefined && settings.className === legacy ? { className } : undefined;
 }
 
-/** Of several the first by name: the API server refuses new Ingresses then, and nothing is to change for old ones. */
+/**
+ * Of several default classes the first by name wins. The API server then refuses new Ingresses, and existing ones must
+ * keep working.
+ */
 function findDefault(classes: ReadonlyMap<string, IngressClass>): string | undefined {
   const [first] = [...classes.values()]
     .filter(({ metadata }) => metadata.annotations?.[DEFAULT_ANNOTATION] === 'true')

@@ -4,8 +4,8 @@ import { closedWhereUnguarded } from './annotations/ingress-traits.js';
 import type { CertificateGuard, ServedIngress } from './served-ingress.js';
 
 /**
- * The Ingresses with the certificates that clients have to show. What the oldest Ingress of a host asks for holds for the whole
- * host: else a path of another Ingress would be a way around it.
+ * Applies the client certificate requirement of the oldest Ingress of a host to the whole host. Otherwise a path of
+ * another Ingress would bypass it.
  */
 export function withClientCertificates<T extends ServedIngress>(members: readonly T[]): readonly T[] {
   const asking = members.filter(({ traits }) => traits.clientCertificate);
@@ -18,7 +18,7 @@ export function withClientCertificates<T extends ServedIngress>(members: readonl
   return members.map((member) => {
     const found = hostKeysOf(member).map((key) => askingAt.get(key)?.[0]?.member);
     const owners = new Set(found.filter((owner) => owner !== undefined));
-    // An older one that asks for less takes nothing away from it.
+    // An older Ingress that requires less does not weaken this one.
     if (member.traits.clientCertificate) owners.add(member);
     else if (hasOnlyChallenges(member)) return member;
     const [owner] = owners;
@@ -28,7 +28,7 @@ export function withClientCertificates<T extends ServedIngress>(members: readonl
   });
 }
 
-/** Of who makes certificates for hosts: he asks without TLS, and for nothing else. */
+/** A certificate authority fetches only this path, and without TLS. */
 const CHALLENGE = /^\/\.well-known\/acme-challenge(\/[\w-]*)?$/;
 
 function hasOnlyChallenges({ ingress, hosts }: ServedIngress): boolean {
@@ -37,19 +37,19 @@ function hasOnlyChallenges({ ingress, hosts }: ServedIngress): boolean {
 }
 
 function hostKeysOf({ className, hosts }: ServedIngress): readonly string[] {
-  // One that has a default backend alone has every host.
+  // An Ingress with only a default backend serves every host.
   return hosts.length === 0 ? [`${className} `] : hosts.map(({ host }) => `${className} ${host}`);
 }
 
 function guarded<T extends ServedIngress>(member: T, owners: ReadonlySet<ServedIngress>): T {
-  // Closed already, and its author has heard of it.
+  // The Ingress already fails closed, and that is reported.
   if (member.traits.problems?.some(({ isGuard }) => isGuard)) return member;
   const { namespace } = member.ingress.metadata;
   const guards = new Map<string, CertificateGuard>();
   for (const owner of owners) {
     const { ingress, traits } = owner;
     const authentication = traits.clientCertificate?.authentication;
-    // The Secret of another namespace is not for this one.
+    // A policy cannot use the Secret of an Ingress in another namespace.
     if (!authentication || ingress.metadata.namespace !== namespace)
       return withProblem(member, owner, CLOSED);
     guards.set(JSON.stringify(authentication), authentication);

@@ -7,20 +7,20 @@ import { GATEWAY_NAMESPACE, impliedName } from '../apis/ingress/implied-names.js
 import type { Ingress } from '../apis/ingress/index.js';
 import type { SecretBytes } from '../util/secret-bytes.js';
 
-/** The certificate for clients who ask for no name that has one: a Secret (`namespace/name`), or what a file held. */
+/** The certificate for names that have no other: a Secret (`namespace/name`), or the content of a file. */
 export type DefaultCertificate =
   | { readonly secret: string }
   | { readonly file: string; readonly chain: string; readonly privateKey: SecretBytes };
 
 const OF_FILE = 'default-certificate';
 
-/** Where listeners find it. */
+/** The `namespace/name` by which listeners refer to the certificate. */
 export function keyOfDefault(source: DefaultCertificate | undefined): string | undefined {
   if (!source) return undefined;
   return 'secret' in source ? source.secret : `${GATEWAY_NAMESPACE}/${OF_FILE}`;
 }
 
-/** Adds a Secret with the certificate of a file. The same Secrets give the same ones. */
+/** Adds a Secret for a certificate that comes from a file. An unchanged input gives the same map. */
 export class SecretsWithDefault {
   readonly #secret: Secret | undefined;
   #last: { readonly secrets: ClusterSnapshot['Secret']; readonly all: ClusterSnapshot['Secret'] } | undefined;
@@ -51,18 +51,18 @@ function toSecret({ chain, privateKey }: Extract<DefaultCertificate, { file: str
   };
 }
 
-/** Fields that leave the certificate to the default one. */
+/** The entries of `spec.tls` that rely on the default certificate. */
 export function tlsWithoutSecret({ spec }: Ingress): readonly string[] {
   return (spec.tls ?? []).flatMap(({ secretName }, index) =>
     secretName === undefined ? [`spec.tls[${index}]`] : [],
   );
 }
 
-/** What is said where there is none. */
+/** The message for such an entry if there is no default certificate. */
 export const NO_DEFAULT =
   'names no Secret, so its hosts have no valid certificate and are served without a redirect to HTTPS: set secretName, or tls.default_certificate in the configuration file';
 
-/** What lets the listeners of a namespace use a Secret of another one. */
+/** Lets the listeners of a namespace use the default certificate, which is in another one. */
 export function grantForDefault(
   { metadata, spec }: ListenerSet,
   key: string | undefined,

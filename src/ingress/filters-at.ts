@@ -9,7 +9,7 @@ interface Place {
 
 const VARIABLE = /\$\{?(namespace|ingress_name|service_name|service_port)\b\}?/g;
 
-/** The filters of an Ingress for one of its backends, whose names headers for it may hold as `$service_name` and the like. */
+/** The filters of an Ingress for one backend, with `$service_name` and similar variables filled in. */
 export function filtersAt(
   place: Place,
   filters: readonly HttpRouteFilter[] = [],

@@ -9,16 +9,19 @@ import { CLIENT_CERTIFICATE, UNVERIFIED } from '../graph/policies/backend-tls-op
 import type { BackendTlsTraits, IngressTraits } from './annotations/ingress-traits.js';
 import type { Services } from './tracked-objects.js';
 
-interface FetchContext {
+interface TlsUser {
   readonly ingress: Ingress;
   readonly traits: IngressTraits;
 }
 
 type Target = BackendTlsPolicy['spec']['targetRefs'][number];
 
-/** A policy for each port that Ingresses want TLS with: that of the first of them, unless somebody has written one. */
+/**
+ * A BackendTLSPolicy for each Service port that an Ingress reaches over TLS. A user's policy wins, then the first
+ * Ingress.
+ */
 export function* impliedBackendTls(
-  asking: Iterable<FetchContext>,
+  asking: Iterable<TlsUser>,
   cluster: Pick<ClusterSnapshot, 'BackendTLSPolicy'> & { readonly Service: Services },
 ): Iterable<BackendTlsPolicy> {
   const taken = new Set(

@@ -6,7 +6,7 @@ import type { TricksterTrafficPolicy } from '../apis/policy/traffic/trickster-tr
 import { POLICY_API_VERSION, targetOf } from './implied-policies.js';
 import type { ServedIngress } from './served-ingress.js';
 
-/** Policies of their own: with `satisfy: any` a password is enough, but never instead of a certificate. */
+/** Separate policies, so that `satisfy: any` never accepts a password instead of a certificate. */
 export function certificatePolicies({
   ingress,
   certificateGuards = [],
@@ -25,7 +25,7 @@ interface Authority {
   readonly name: string;
 }
 
-/** The Secrets with the CAs that Ingresses of a class name. */
+/** The CA Secrets that the Ingresses of a class refer to. */
 export function authoritiesOf(ofClass: readonly ServedIngress[]): readonly Authority[] {
   const keys = ofClass.flatMap(({ ingress, certificateGuards = [] }) =>
     certificateGuards.flatMap(({ caFrom }) =>
@@ -38,7 +38,7 @@ export function authoritiesOf(ofClass: readonly ServedIngress[]): readonly Autho
   });
 }
 
-/** Clients are asked for certificates at the port, and judged by the policies of each Ingress: others need none. */
+/** The port requests a certificate from every client but requires none. The policies of each Ingress verify it. */
 export function askingForCertificates(gateway: Gateway, authorities: readonly Authority[]): Gateway {
   if (authorities.length === 0) return gateway;
   const caCertificateRefs = authorities.map((one) => ({ group: '', kind: 'Secret', ...one }));
@@ -46,7 +46,7 @@ export function askingForCertificates(gateway: Gateway, authorities: readonly Au
   return { ...gateway, spec: { ...gateway.spec, tls: { frontend: { default: { validation } } } } };
 }
 
-/** The Gateway lies in another namespace than the Secrets. */
+/** Lets the Gateway use the CA Secrets, which are in other namespaces. */
 export function authorityGrants(
   { metadata }: Gateway,
   authorities: readonly Authority[],

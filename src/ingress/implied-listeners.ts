@@ -9,7 +9,7 @@ import type { IngressSettings } from './settings.js';
 
 const API_VERSION = `${GATEWAY_GROUP}/v1`;
 
-/** The class that a class of Ingresses is served by; its parameters are those of a GatewayClass. */
+/** The GatewayClass for an IngressClass, with the same parameters. */
 export function impliedClass(
   { className, ingressClass }: IngressClaim,
   controllerName: string,
@@ -52,8 +52,8 @@ export function impliedGateway(
 }
 
 /**
- * Secrets by hostname, `''` for every host, of the Ingresses of one namespace and class, the oldest first. The default one has its
- * namespace before its name.
+ * The Secrets of one namespace and class by hostname, oldest first. `''` is every host. Only the default certificate
+ * has a namespace in its name.
  */
 export type CertificatesByHost = ReadonlyMap<string, readonly string[]>;
 
@@ -72,7 +72,7 @@ export function certificatesOf(
 
 type Pair = readonly [host: string, secret: string];
 
-/** A host that no rule names has the certificates of the one that it stands for, unless it has one of its own. */
+/** An alias has the certificates of its main host, unless it has its own. */
 function certificatePairs(served: ServedIngress, defaultCertificate?: string): readonly Pair[] {
   const pairs = ownPairs(served, defaultCertificate);
   const others = served.hosts.flatMap(({ host, standsFor }) =>
@@ -85,7 +85,7 @@ function certificatePairs(served: ServedIngress, defaultCertificate?: string): r
   return [...pairs, ...others];
 }
 
-/** An entry without hosts is for those of the rules. */
+/** An entry without hosts covers the hosts of the rules. */
 function ownPairs(
   { ingress: { spec }, missingSecrets = [], withoutCertificate }: ServedIngress,
   defaultCertificate?: string,
@@ -112,7 +112,7 @@ export function hasCertificate(host: string, certificates: CertificatesByHost): 
   return certificates.has(host) || certificates.has(parentOf(host)) || certificates.has('');
 }
 
-/** Hosts for which no Ingress has a certificate; `''` where one serves every host. */
+/** The hosts that have no certificate. `''` stands for an Ingress that serves every host. */
 export function hostsWithout(
   certificates: CertificatesByHost,
   ingresses: readonly ServedIngress[],
@@ -131,7 +131,7 @@ export function listenerNameOf(hostname: string): string {
   return hostname === '' ? EVERY_HOST : hostname;
 }
 
-/** What annotations say of the handshakes of each host; of several Ingresses, the oldest first, the first that has an option. */
+/** The TLS options of each host. For each option, the oldest Ingress that sets it wins. */
 export function tlsOptionsOf(ingresses: readonly ServedIngress[]): ReadonlyMap<string, TlsOptions> {
   const options = new Map<string, TlsOptions>();
   for (const { ingress, hosts, traits } of ingresses) {
@@ -142,7 +142,7 @@ export function tlsOptionsOf(ingresses: readonly ServedIngress[]): ReadonlyMap<s
   return options;
 }
 
-/** The listeners with TLS of one namespace: certificates lie in the namespace of their Ingress. */
+/** The HTTPS listeners of one namespace. They are in that namespace because the certificates are. */
 export function impliedListenerSet(
   {
     namespace,
@@ -159,7 +159,7 @@ export function impliedListenerSet(
   },
   oldest: Ingress,
 ): ListenerSet {
-  // A host with options has a listener of its own, also where its certificate is one for many.
+  // A host with options needs its own listener, even under a wildcard certificate.
   const special = [...options.keys()].filter((host) => hasCertificate(host, certificates));
   const secretsOf = (host: string): readonly string[] =>
     certificates.get(host) ?? certificates.get(parentOf(host)) ?? certificates.get('') ?? [];

@@ -7,7 +7,7 @@ import { JoinedMaps } from '../util/collections/joined-maps.js';
 import { amendMap } from '../util/collections/versioned-map.js';
 import type { List } from '../util/collections/list.js';
 
-/** An object that was made of Ingresses. */
+/** An object that is derived from Ingresses. */
 export type ImpliedObject = ObjectsByKind[
   | 'GatewayClass'
   | 'Gateway'
@@ -27,7 +27,7 @@ interface OfKind {
   readonly joined: JoinedMaps<ImpliedObject>;
 }
 
-/** Puts what was made of Ingresses beside the objects of a cluster. A map is the same one while nothing in it changes. */
+/** Adds the implied objects to a snapshot. A map stays the same object until something in it changes. */
 export class ImpliedObjects {
   readonly #kinds = new Map<ImpliedObject['kind'], OfKind>();
   #objects: List<ImpliedObject> = [];

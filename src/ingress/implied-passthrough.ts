@@ -11,7 +11,7 @@ interface Passthrough {
   readonly route: TlsRoute;
 }
 
-/** Hosts whose TLS ends at the backend of their path `/`, or of their first one. */
+/** Hosts whose TLS connections are passed through to the backend of `/`, or else of the first path. */
 export function impliedPassthrough(
   { ingress, className, hosts, traits }: ServedIngress,
   httpsPort: number,

@@ -9,7 +9,7 @@ import type { IngressTraits } from './annotations/ingress-traits.js';
 
 export const POLICY_API_VERSION = 'trickstercache.org/v1alpha1';
 
-/** What the annotations of an Ingress say in words of our policies, as policies for it. */
+/** The traffic policy that the annotations of an Ingress stand for. */
 export function impliedTrafficPolicy(
   ingress: Ingress,
   { traffic = {}, requestRewriter = [] }: IngressTraits,
@@ -56,7 +56,7 @@ export function impliedCachePolicy(
   };
 }
 
-/** What ingress-nginx tells every backend besides `X-Forwarded-For`, `-Proto` and `-Host`. */
+/** The headers that ingress-nginx sends to every backend, besides `X-Forwarded-For`, `-Proto` and `-Host`. */
 const HEADERS = {
   'X-Real-IP': '${client_ip}',
   'X-Request-ID': '${request_id}',
@@ -65,7 +65,7 @@ const HEADERS = {
   'X-Scheme': '${scheme}',
 };
 
-/** Applications believe these headers, so clients must not be the ones who write them. */
+/** Applications trust these headers, so the gateway always overwrites them. */
 export function impliedHeaders(
   { metadata }: Gateway,
   settings: Readonly<Record<string, string>>,
@@ -83,7 +83,7 @@ export function impliedHeaders(
       }),
       requestRewriter: [
         ...Object.entries(HEADERS).map((header) => ['header', 'expand', ...header]),
-        // Applications behind CGI take it for the setting HTTP_PROXY (CVE-2016-5385).
+        // CGI applications read it as the setting HTTP_PROXY (CVE-2016-5385).
         ['header', 'delete', 'Proxy'],
       ],
     },

@@ -21,36 +21,36 @@ export interface RouteParts {
   readonly className: string;
   readonly index: number;
   readonly host: IngressHost;
-  /** Whether a certificate is there for the host. */
+  /** Whether the host has a certificate. */
   readonly isSecure: boolean;
-  /** Whether it is served over TLS although it has no certificate of its own: then nobody is sent there unasked. */
+  /** Whether the host is served over TLS with the default certificate. Clients are not redirected there. */
   readonly hasDefault: boolean;
   /** A trusted proxy may send requests that came by https as plain HTTP. */
   readonly isBehindProxy: boolean;
-  /** The listeners with TLS that are for it, when omitted all. */
+  /** The HTTPS listeners to attach to. Defaults to all. */
   readonly listeners?: readonly string[];
   /** Whether its paths are regular expressions. */
   readonly isRegexHost: boolean;
-  /** Takes what no path of the host does. */
+  /** Serves the requests that no path of the host matches. */
   readonly fallback?: IngressBackend;
   readonly serviceOf: (name: string) => Service | undefined;
   readonly traits: IngressTraits;
 }
 
-/** What of an Ingress's host one route serves. */
+/** The part of a host that one route serves. */
 interface Served {
   readonly parentRefs: readonly ParentRef[];
   readonly rules: readonly HttpRouteRule[];
-  /** Tells the routes of one host apart. */
+  /** Distinguishes the routes of one host. */
   readonly suffix?: string;
 }
 
-/** The routes that serve one host of an Ingress: one, or another one for requests without TLS. */
+/** The routes for one host of an Ingress. Plain HTTP gets a separate route if it is handled differently. */
 export function impliedRoutes(parts: RouteParts): readonly HttpRoute[] {
   const { className, traits, isSecure, listeners } = parts;
   const plain = { group: GATEWAY_GROUP, kind: 'Gateway', namespace: GATEWAY_NAMESPACE, name: className };
   const { httpsRedirect } = traits;
-  // Without a certificate for every host, some can't be sent to TLS.
+  // Without a certificate for every host, some hosts cannot be redirected to HTTPS.
   const isPartlySecure = listeners?.includes(EVERY_HOST) === false;
   const rules = rulesOf(parts);
   const set = { group: GATEWAY_GROUP, kind: 'ListenerSet', name: impliedName(className) };
@@ -74,7 +74,7 @@ export function impliedRoutes(parts: RouteParts): readonly HttpRoute[] {
   ];
 }
 
-/** Nobody is sent to TLS unless the Ingress wants it in any case; who comes by it is served where there is a default certificate. */
+/** Only `force-ssl-redirect` redirects such a host. HTTPS is served if there is a default certificate. */
 function routesWithoutCertificate(
   parts: RouteParts,
   {
@@ -115,11 +115,11 @@ function rulesOf(parts: RouteParts): readonly HttpRouteRule[] {
     rules[index] = shared.rule;
     return shared.chosen;
   });
-  // Everything else of the host.
+  // The default backend gets the rest of the host.
   if (fallback) rules.push(toRule({ path: '/', pathType: 'Prefix', backend: fallback }, parts));
   if (host.hasSnippetRoot === true) rules.push({ matches: [{ path: { type: 'PathPrefix', value: '/' } }] });
   if (traits.appRoot !== undefined) rules.push(toAppRoot(traits.appRoot));
-  // Their headers put them first, and the others keep the places of their paths.
+  // Header matches give the canary rules precedence. Appending them keeps the indexes of the other rules.
   return [...rules, ...chosen];
 }
 
@@ -173,7 +173,7 @@ function toAppRoot(place: string): HttpRouteRule {
   };
 }
 
-/** Something before the gateway has the certificate, and says which requests came by https. */
+/** A load balancer in front terminates TLS, and marks the requests that came over HTTPS. */
 function onlyFromHttps(
   rules: readonly HttpRouteRule[],
   redirect: HttpsRedirect,
@@ -187,7 +187,7 @@ function onlyFromHttps(
   return [...secure, ...rules.map((rule) => toRedirect(rule, redirect))];
 }
 
-/** Who is sent elsewhere anyway need not go by https first. */
+/** A rule that redirects anyway needs no detour over HTTPS. */
 function toRedirect(rule: HttpRouteRule, { statusCode, exceptPaths }: HttpsRedirect): HttpRouteRule {
   const isExempt = rule.matches.some((match) =>
     exceptPaths.some((path) => liesBelow(match.path.value, path)),

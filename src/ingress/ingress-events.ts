@@ -10,14 +10,14 @@ import { NO_DEFAULT } from './default-certificate.js';
 import { withFieldsOf } from './ingress-fields.js';
 import type { ServedIngress } from './served-ingress.js';
 
-/** Made of single Ingresses, whose names they have. */
+/** Implied kinds that belong to one Ingress and are named after it. */
 const INGRESS_KINDS: ReadonlySet<string> = new Set([
   'HTTPRoute',
   'TricksterTrafficPolicy',
   'TricksterCachePolicy',
 ]);
 
-/** Says of Ingresses what was planned to say of the objects that they became. */
+/** Moves the Events of implied objects to their Ingresses, and adds those about annotations. */
 export function ingressEvents(
   planned: readonly PlannedEvent[],
   served: ReadonlyMap<string, ServedIngress>,
@@ -77,7 +77,7 @@ function describe({ annotation, configMap, message, isGuard }: AnnotationProblem
   return `${place} ${message}${isGuard ? '. Requests get 503 until this is fixed' : ''}`;
 }
 
-/** Ingresses by the hosts that they bring certificates for; of one that lists none those of every host are its. */
+/** Ingresses by the hosts for which they have certificates. An entry without hosts counts for every host. */
 function certifiedIngresses(served: readonly ServedIngress[]): ReadonlyMap<string, readonly Ingress[]> {
   const places = served.flatMap(({ ingress }) => {
     const { metadata, spec } = ingress;
@@ -91,7 +91,7 @@ function certifiedIngresses(served: readonly ServedIngress[]): ReadonlyMap<strin
 
 const ANY = '';
 
-/** What concerns the certificate of a host is said of each Ingress that brings one for it. */
+/** An Event about the certificate of a host goes to each Ingress that has a certificate for that host. */
 function certificateEvents(
   event: PlannedEvent,
   certified: ReturnType<typeof certifiedIngresses>,

@@ -1,13 +1,13 @@
 import type { Canary } from './canaries.js';
 import type { Ingress, IngressPath } from '../apis/ingress/index.js';
 
-/** What an Ingress asks for at one host; `''` is every host. */
+/** The paths of an Ingress on one host. `''` is every host. */
 export interface IngressHost {
   readonly host: string;
   readonly paths: readonly PlacedPath[];
-  /** Of one that no rule names: the host of a rule that it stands for. */
+  /** For an alias: the host of a rule that it stands for. */
   readonly standsFor?: string;
-  /** Clients are sent to the host that it stands for. */
+  /** Clients are redirected to `standsFor`. */
   readonly isRedirected?: boolean;
   /** For an alias that is a regular expression. `host` is then a wildcard that covers it. */
   readonly pattern?: string;
@@ -15,13 +15,13 @@ export interface IngressHost {
   readonly hasSnippetRoot?: boolean;
 }
 
-/** A path with its place in the Ingress, for messages. */
+/** A path with its field in the Ingress, for messages. */
 interface PlacedPath extends IngressPath {
   readonly field: string;
   readonly canary?: Canary;
 }
 
-/** The hosts of an Ingress in their order; rules of one host count as one. */
+/** The hosts of an Ingress, in order. Rules with the same host are merged. */
 export function hostsOf({ spec }: Ingress): readonly IngressHost[] {
   const hosts = new Map<string, PlacedPath[]>();
   for (const [index, { host = '', http }] of (spec.rules ?? []).entries()) {

@@ -8,14 +8,14 @@ import { wantsRegex } from './path-match.js';
 import type { ServedIngress } from './served-ingress.js';
 import type { Services } from './tracked-objects.js';
 
-/** What all Ingresses of a class make of a host, as bits. */
+/** How the Ingresses of a class use a host, as bits. */
 export type HostUse = number;
-/** One of them takes everything: a default backend gets nothing of it. */
+/** An Ingress serves `/`, so a default backend gets nothing. */
 const ROOTED = 1;
-/** One path is a regular expression: then all are, as they have one order. */
+/** If one path is a regular expression, all are, because they share one order. */
 const REGEX = 2;
 
-/** Of each host that an Ingress names. */
+/** The use of each host that an Ingress names. */
 export function hostUses(served: readonly ServedIngress[]): ReadonlyMap<string, HostUse> {
   const uses = new Map<string, HostUse>();
   for (const { hosts, traits } of served) {
@@ -28,7 +28,7 @@ export function hostUses(served: readonly ServedIngress[]): ReadonlyMap<string, 
   return uses;
 }
 
-/** What an Ingress is in words of the Gateway API. */
+/** The HTTPRoutes of an Ingress. */
 export function routesOf(
   { ingress, className, hosts, traits }: ServedIngress,
   {
@@ -43,7 +43,7 @@ export function routesOf(
     /** As in ingress-nginx, a default backend beside rules serves only the hosts of those rules. */
     readonly isStrict: boolean;
     readonly certificates: CertificatesByHost;
-    /** Hosts that have the default certificate because nobody asks for one. */
+    /** Hosts that have only the default certificate. */
     readonly unsecured: ReadonlySet<string>;
     readonly uses: Pick<ReadonlyMap<string, HostUse>, 'get'>;
     readonly services: Services;
@@ -53,12 +53,12 @@ export function routesOf(
   if (traits.canary) return [];
   const { defaultBackend } = ingress.spec;
   const { namespace } = ingress.metadata;
-  // The default backend has every host, after everybody who names one.
+  // The default backend also serves every host that no Ingress names.
   const all =
     defaultBackend && !hosts.some(({ host }) => host === '' || isStrict)
       ? [...hosts, { host: '', paths: [] }]
       : hosts;
-  // Who names a host has it, so every host is what is left of them.
+  // A rule without a host attaches to the listeners of hosts that no Ingress names.
   const leftOver = all.some(({ host }) => host === '')
     ? [...certificates.keys()].filter((host) => host === '' || uses.get(host) === undefined)
     : [];
@@ -81,7 +81,7 @@ export function routesOf(
   );
 }
 
-/** Of Services nothing counts but the numbers of their ports. */
+/** Routes depend on Services only through their port numbers. */
 function rememberedRoutes(memory: Memo<readonly HttpRoute[]>, parts: RouteParts): readonly HttpRoute[] {
   const { serviceOf, listeners, ...others } = parts;
   const inputs: unknown[] = [listeners?.join(), ...Object.values(others)];

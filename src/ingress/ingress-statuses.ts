@@ -13,14 +13,14 @@ import type { ServedIngress } from './served-ingress.js';
 
 type Changes = Map<string, PlannedStatus | undefined>;
 
-/** A plan in which Ingresses have the place of the objects that they became. Only what has changed is looked at. */
+/** Replaces the statuses of implied objects by those of their Ingresses. Only what has changed is recomputed. */
 export class IngressStatuses {
   #given: StatusPlan = [];
   #served: ReadonlyMap<string, ServedIngress> = new Map();
   #plan: StatusPlan = [];
   /** By class. */
   readonly #addresses = new Map<string, readonly StatusAddress[]>();
-  /** By `namespace/name` of the Ingress, as the next two. */
+  /** This and the next two are keyed by the `namespace/name` of the Ingress. */
   readonly #ofRoutes = new Map<string, Set<PlannedStatus>>();
   readonly #own = new Map<string, PlannedStatus>();
   readonly #outdated = new Set<string>();
@@ -63,7 +63,7 @@ export class IngressStatuses {
     for (const key of this.#served.keys()) this.#outdated.add(key);
   }
 
-  /** Those of the same Ingress, which is outdated from now on; undefined for what is no route. */
+  /** The route statuses of the same Ingress, which is marked as outdated. Undefined for other kinds. */
   #routesBeside({ object }: PlannedStatus): Set<PlannedStatus> | undefined {
     const made = object.kind === 'HTTPRoute' ? ingressOfRoute(object.name) : undefined;
     if (!made) return undefined;
@@ -115,7 +115,7 @@ function conditionsOf({ object, status }: PlannedStatus, served: ServedIngress):
     .map((condition) => ({ ...condition, message: withFieldsOf(served, host, condition.message) }));
 }
 
-/** One bad part makes the whole bad; the message says which. */
+/** A failing condition of any route wins. Its message names the field. */
 function worst(type: string, conditions: readonly Condition[]): Condition | undefined {
   const ofType = conditions.filter((condition) => condition.type === type);
   return ofType.find(isBad) ?? ofType[0];

@@ -11,7 +11,7 @@ import { impliedCachePolicy, impliedMirror, impliedTrafficPolicy } from './impli
 import { type HostUse, routesOf } from './ingress-routes.js';
 import type { IngressSettings } from './settings.js';
 
-/** What counts from outside of the Ingresses themselves. */
+/** The inputs besides the Ingresses themselves. */
 interface Environment {
   readonly services: Service;
   readonly hosts: HostUse;

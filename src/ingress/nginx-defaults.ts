@@ -3,21 +3,21 @@ import type { Ingress } from '../apis/ingress/index.js';
 import { readFlag } from './annotations/annotation-reader.js';
 import type { ConfigMaps } from './tracked-objects.js';
 
-/** What the ConfigMap of ingress-nginx says for all Ingresses. */
+/** The settings of the ingress-nginx ConfigMap. */
 export interface NginxDefaults {
   /** `namespace/name`. */
   readonly from: string;
-  /** Absent: the ConfigMap is not there. */
+  /** Absent if the ConfigMap does not exist. */
   readonly values?: Readonly<Record<string, string>> | undefined;
-  /** Of ConfigMaps that it names: headers for clients, and for backends. */
+  /** The data of the ConfigMaps that it refers to: response headers, and request headers. */
   readonly addHeaders?: Readonly<Record<string, string>> | undefined;
   readonly proxySetHeaders?: Readonly<Record<string, string>> | undefined;
 }
 
-/** Settings whose value is the key of another ConfigMap. */
+/** Settings whose value is the `namespace/name` of another ConfigMap. */
 const OF_CONFIG_MAPS = { addHeaders: 'add-headers', proxySetHeaders: 'proxy-set-headers' } as const;
 
-/** Keys of the ConfigMaps that the one of ingress-nginx names. */
+/** The `namespace/name` of each ConfigMap that the ingress-nginx ConfigMap refers to. */
 export function configMapKeysIn(data: ConfigMap['data']): readonly string[] {
   return Object.values(OF_CONFIG_MAPS).flatMap((setting) => data?.[setting]?.trim() ?? []);
 }
@@ -38,7 +38,7 @@ function named(data: ConfigMap['data'], key: string, maps: ConfigMaps): ConfigMa
 
 const GLOBAL_AUTH = 'global-auth-';
 
-/** The same for one Ingress: who is asked about all requests is so unless the Ingress says no, or names somebody else. */
+/** The defaults for one Ingress. `global-auth-…` applies unless the Ingress opts out or has its own `auth-url`. */
 export function defaultsFor(
   { metadata: { annotations = {} } }: Ingress,
   { from, values = {} }: NginxDefaults,

@@ -2,8 +2,8 @@ import { groupBy } from '../util/collections/collections.js';
 import type { ServedIngress } from './served-ingress.js';
 
 /**
- * The Ingresses of a class with the hosts that annotations add to those of rules. An alias holds for everything that the host
- * has, whichever Ingress brings it. A host that a rule names is no other name of anything.
+ * Adds aliases and `www` redirects to the hosts of the Ingresses. An alias covers all paths of its host, from any
+ * Ingress. A host that has a rule is never an alias.
  */
 export function withOtherNames<T extends ServedIngress>(members: readonly T[]): readonly T[] {
   const pairs = members.flatMap(aliasesOf);

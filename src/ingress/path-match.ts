@@ -8,7 +8,7 @@ import type { IngressTraits, PathTraits } from './annotations/ingress-traits.js'
 /** How the paths of a host are read. */
 export interface PathReading {
   readonly traits: Pick<IngressTraits, 'paths' | 'ownPaths' | 'hasTextPrefixes'>;
-  /** Whether an Ingress of the host has regular expressions: then all have. */
+  /** If one Ingress of the host uses regular expressions, all do. */
   readonly isRegexHost: boolean;
 }
 
@@ -22,7 +22,7 @@ export function toPathMatch(
   const value = path === '' ? '/' : asSent(path);
   if (ownPaths?.hasRegex === true && pathType === 'ImplementationSpecific')
     return { type: 'RegularExpression', value: `(?:${value}).*` };
-  // `/` alone is every path, after all others; and only what a regular expression matches is rewritten.
+  // `/` stays a prefix, so that it ranks last, unless it is rewritten: rewriting needs a regular expression.
   const staysPrefix = isRewritten(value, paths) ? false : value === '/' || paths?.target === value;
   if (isRegexHost && !staysPrefix) return { type: 'RegularExpression', value: `(?i:${value}).*` };
   return pathType === 'ImplementationSpecific' ? toPrefix(value, traits) : { type: TYPES[pathType], value };
@@ -43,7 +43,7 @@ function asSent(path: string): string {
   return path.toWellFormed().replace(/[^!-~]+/g, encodeURIComponent);
 }
 
-/** Whether a path of an Ingress makes those of its host regular expressions. */
+/** Whether a path makes all paths of its host regular expressions. */
 export function wantsRegex(path: string, paths: PathTraits | undefined): boolean {
   return paths !== undefined && (paths.areRegex || isRewritten(path === '' ? '/' : path, paths));
 }
@@ -52,7 +52,7 @@ function isRewritten(path: string, paths: PathTraits | undefined): boolean {
   return paths?.target !== undefined && paths.target !== path;
 }
 
-/** What becomes of the part of a path that a match has met; what a regular expression has met is for a rewriter. */
+/** The filter that replaces the matched part of a path. A rewriter does that for regular expressions. */
 export function rewriteOf({ type }: HttpPathMatch, { ownPaths }: IngressTraits): readonly HttpRouteFilter[] {
   const replacement = ownPaths?.replacement;
   if (replacement === undefined || type === 'RegularExpression') return [];

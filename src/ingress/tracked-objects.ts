@@ -8,7 +8,7 @@ export type Secrets = Pick<TrackedObjects<Secret>, 'get'>;
 
 export type ConfigMaps = Pick<ReadonlyMap<string, ConfigMap>, 'get'>;
 
-/** Objects by their keys, with a memory of those that somebody has asked for: changes of all others concern nobody. */
+/** Objects by key. It remembers which keys were read, because changes of the others do not matter. */
 export class TrackedObjects<T> {
   #all: ReadonlyMap<string, T>;
   readonly #asked = new Set<string>();
@@ -22,7 +22,7 @@ export class TrackedObjects<T> {
     return this.#all.get(key);
   }
 
-  /** Whether whoever has asked would be told the same now. */
+  /** Whether every key that was read has the same object in `all`. */
   areSameIn(all: ReadonlyMap<string, T>): boolean {
     for (const key of changedKeys(this.#all, all)) if (this.#asked.has(key)) return false;
     this.#all = all;

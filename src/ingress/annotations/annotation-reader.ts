@@ -17,27 +17,27 @@ export interface AnnotationProblem extends AnnotationOrigin {
   readonly isPartlyClosed?: boolean;
 }
 
-/** How a problem is told of by whoever reads an annotation. */
+/** Marks a problem of an annotation that restricts access. */
 interface Severity {
   readonly isGuard?: boolean;
 }
 
-/** What counts where an Ingress has no annotation. */
+/** The values that apply where an Ingress has no annotation. */
 interface AnnotationDefaults {
   /** `namespace/name` of a ConfigMap. */
   readonly from: string;
   readonly values?: Readonly<Record<string, string>> | undefined;
 }
 
-/** The ways in which programs in Go read a truth value, and so their users write it. */
+/** Accepts the spellings of Go's `strconv.ParseBool`, as ingress-nginx does. */
 export function readFlag(text: string): boolean | undefined {
   if (/^(1|t|T|true|True|TRUE)$/.test(text)) return true;
   return /^(0|f|F|false|False|FALSE)$/.test(text) ? false : undefined;
 }
 
 /**
- * The annotations of one Ingress that begin with one prefix, read by their names without it. A value that cannot be read
- * becomes a problem and counts as absent; so does, in the end, each annotation that nobody asked for.
+ * Reads the annotations of one Ingress that share a prefix, by their names without it. An invalid value is reported
+ * and treated as absent. An annotation that no reader asks for is reported as unknown.
  */
 export class AnnotationReader {
   readonly #prefix: string;
@@ -69,14 +69,14 @@ export class AnnotationReader {
     return this.own(name) ?? this.setting(name);
   }
 
-  /** What this Ingress says itself. */
+  /** The value on this Ingress, without the default. */
   own(name: string): string | undefined {
     this.#asked.add(name);
     const value = this.#values.get(name)?.trim();
     return value === '' ? undefined : value;
   }
 
-  /** What holds for all Ingresses, whatever this one says. */
+  /** The value in the ConfigMap, even if this Ingress has its own. */
   setting(name: string): string | undefined {
     this.#readSettings.add(name);
     const values = this.#defaults.values ?? {};
@@ -84,7 +84,10 @@ export class AnnotationReader {
     return value === '' ? undefined : value;
   }
 
-  /** A text of a form, which `what` describes: whatever else it is does not get into a header or an address. */
+  /**
+   * The value if it matches `form`, so that nothing else reaches a header or a URL. `what` names the form in the
+   * message.
+   */
   matching(
     name: string,
     { form, what, ...severity }: Severity & { readonly form: RegExp; readonly what: string },
@@ -128,7 +131,7 @@ export class AnnotationReader {
     return undefined;
   }
 
-  /** Values between commas. */
+  /** A comma-separated list. */
   list(name: string): readonly string[] | undefined {
     const values = this.text(name)
       ?.split(',')
@@ -137,7 +140,7 @@ export class AnnotationReader {
     return values && values.length > 0 ? values : undefined;
   }
 
-  /** Annotations that change nothing here that a client could see. */
+  /** Accepts annotations that make no difference to clients. */
   ignore(...names: readonly string[]): void {
     for (const name of names) this.text(name);
   }
@@ -175,7 +178,7 @@ export class AnnotationReader {
     this.#problems.push(problem);
   }
 
-  /** Everything that was wrong; to be asked when all that is known has been read. */
+  /** All problems. Call it after every reader has run. */
   problems(): readonly AnnotationProblem[] {
     for (const name of this.#values.keys())
       if (!this.#asked.has(name))

@@ -9,36 +9,36 @@ import type { Directive } from '../../snippets/parse-directives.js';
 import type { AnnotationProblem, AnnotationOrigin } from './annotation-reader.js';
 import { joinFilters } from './join-filters.js';
 
-/** What becomes of requests without TLS. */
+/** How plain HTTP requests are redirected. */
 export interface HttpsRedirect {
   readonly statusCode: 301 | 302 | 303 | 307 | 308;
-  /** Also for hosts without a certificate here: something before this gateway has one. */
+  /** Also redirect hosts without a certificate, because a load balancer in front terminates TLS. */
   readonly always: boolean;
-  /** These are served without TLS as well. */
+  /** Paths that are served over plain HTTP too. */
   readonly exceptPaths: readonly string[];
 }
 
-/** Its paths get some of the requests for the same paths of another Ingress, of `total` as many as `weight`. */
+/** A canary gets `weight` out of `total` requests for the same paths of another Ingress. */
 export interface CanaryTraits {
   readonly weight: number;
   readonly total: number;
-  /** Without a match `always` and `never` decide; another value leaves it to the cookie. */
+  /** Without `match`, the values `always` and `never` decide. Any other value falls through to the cookie. */
   readonly header?: { readonly name: string; readonly match?: Pick<HttpHeaderMatch, 'type' | 'value'> };
-  /** Likewise, else it is left to the weight. */
+  /** The values `always` and `never` decide. Any other value falls through to the weight. */
   readonly cookie?: string;
 }
 
 export interface BackendTlsTraits {
   readonly isVerified: boolean;
-  /** What the certificate of the backend is for; absent: the name of its Service. */
+  /** The name in the backend's certificate. Defaults to the name of its Service. */
   readonly serverName?: string;
-  /** A Secret with the CA of backends, with what they are shown, or with both. */
+  /** A Secret with the CA of the backends, a client certificate, or both. */
   readonly secret?: string;
-  /** Further ones of its BackendTLSPolicy. */
+  /** Further options of the BackendTLSPolicy. */
   readonly options: TlsOptions;
 }
 
-/** Absent `authentication`: nobody can tell, so nobody is let in. */
+/** Without `authentication`, the annotations are invalid and the host fails closed. */
 export interface ClientCertificateTraits {
   readonly authentication?: NonNullable<
     NonNullable<TricksterTrafficPolicy['spec']['authentication']>['clientCertificate']
@@ -61,58 +61,58 @@ export interface HostAlias {
   readonly pattern?: string;
 }
 
-/** A Service that answers in place of errors, and of Services without endpoints. */
+/** A Service that provides error pages. */
 export interface ErrorService {
   /** `namespace/name`. */
   readonly key: string;
   readonly statuses: readonly string[];
-  /** Whether errors of backends are replaced as well, not only those of the gateway. */
+  /** Whether backend errors are replaced too, not only the gateway's own. */
   readonly replacesBackends: boolean;
 }
 
-/** How the paths of an Ingress are read, and what becomes of them. */
+/** `use-regex` and `rewrite-target` of ingress-nginx. */
 export interface PathTraits {
-  /** They are regular expressions, without regard to case, that paths begin with; so are those of all Ingresses of the host. */
+  /** The paths of every Ingress of the host are case-insensitive regular expressions, anchored at the start. */
   readonly areRegex: boolean;
-  /** What a path becomes; one that is the same stays. */
+  /** The rewritten path. A path that equals it is not rewritten. */
   readonly target?: string;
 }
 
-/** How its own paths are read by our annotations: other Ingresses of the host are not concerned. */
+/** The gateway's own path annotations. They do not affect other Ingresses of the host. */
 export interface OwnPaths {
-  /** Those of type `ImplementationSpecific` are regular expressions that paths begin with. */
+  /** Paths of type `ImplementationSpecific` are regular expressions, anchored at the start. */
   readonly hasRegex: boolean;
-  /** What takes the place of the part that a path has matched. */
+  /** Replaces the matched part of the path. */
   readonly replacement?: string;
 }
 
 /**
- * What an Ingress asks for beyond its fields, in words of the Gateway API and of our policies: whatever an annotation
- * does, a route with policies can do as well.
+ * The annotations of an Ingress, expressed as Gateway API fields and policies. A route can do whatever an annotation
+ * does.
  */
 export interface IngressTraits {
   readonly traffic?: Omit<TricksterTrafficPolicy['spec'], 'targetRefs' | 'requestRewriter' | 'mirror'>;
-  /** A policy of its own: when nobody can be sent copies, everything else holds. */
+  /** Becomes a separate policy, so that an invalid mirror does not disable the other settings. */
   readonly mirror?: NonNullable<TricksterTrafficPolicy['spec']['mirror']>;
-  /** Changes of requests, of several annotations one after the other. */
+  /** The rewrite instructions of all annotations, in order. */
   readonly requestRewriter?: readonly RewriteInstruction[];
   readonly cache?: Omit<TricksterCachePolicy['spec'], 'targetRefs'>;
-  /** Of each rule, before those of its backends. */
+  /** The filters of every rule. */
   readonly filters?: readonly HttpRouteFilter[];
   readonly rule?: Pick<HttpRouteRule, 'timeouts' | 'retry' | 'sessionPersistence'>;
-  /** How TLS is made with backends; absent: it is not. */
+  /** Absent if backends are reached without TLS. */
   readonly backendTls?: BackendTlsTraits;
-  /** Of the listeners of its hosts, whichever Ingress serves a path there. */
+  /** Listener options. They apply to the whole host. */
   readonly tlsOptions?: TlsOptions;
-  /** What certificates clients have to show at its hosts, whichever Ingress serves them there. */
+  /** The client certificate requirement. It applies to the whole host. */
   readonly clientCertificate?: ClientCertificateTraits;
-  /** Whoever serves this path at the same host is asked who may come in. */
+  /** The Service that serves this path on the same host is the authentication service. */
   readonly authPath?: string;
   /** The `namespace/name` of the Service in `auth-url`, if it is in another namespace and the Ingress may call it. */
   readonly grantedAuthService?: string;
   readonly snippets?: readonly SnippetPart[];
   readonly errorService?: ErrorService;
-  /** TLS connections go to the backend as they are. */
+  /** TLS connections are passed through to the backend. */
   readonly passesTls?: boolean;
   readonly canary?: CanaryTraits;
   readonly httpsRedirect?: HttpsRedirect;
@@ -122,16 +122,16 @@ export interface IngressTraits {
   readonly ownPaths?: OwnPaths;
   /** Paths of type `ImplementationSpecific` are compared as text, as nginx compares a `location`. */
   readonly hasTextPrefixes?: boolean;
-  /** Further hosts that everything of those of its rules is served at. */
+  /** Further names under which the hosts of the rules are served. */
   readonly aliases?: readonly HostAlias[];
-  /** Whether `www.a.test` sends clients to `a.test`, or the other way round: to the one that has a rule. */
+  /** Whether `www.a.test` redirects to `a.test` or the reverse, toward the one that has a rule. */
   readonly redirectsWww?: boolean;
-  /** Where whoever asks for `/` is sent. */
+  /** The target of the redirect from `/`. */
   readonly appRoot?: string;
   readonly problems?: readonly AnnotationProblem[];
 }
 
-/** Later ones win where both set a field of a policy, of its `backends` or of a rule; lists add up. */
+/** A later part wins for a field of a policy, of its `backends` or of a rule. Lists are concatenated. */
 export function mergeTraits(parts: readonly IngressTraits[]): IngressTraits {
   return parts.reduce(
     (all, part) => ({
@@ -166,9 +166,9 @@ function both<T>(some: readonly T[] = [], more: readonly T[] = []): readonly T[]
   return [...some, ...more];
 }
 
-/** Paths whose guard cannot be supported are closed. */
+/** Makes an Ingress fail closed if one of its access restrictions cannot be applied. */
 export function closedWhereUnguarded(traits: IngressTraits): IngressTraits {
   if (!traits.problems?.some(({ isGuard }) => isGuard)) return traits;
-  // Nothing else holds: a password would get past the addresses where one of both is enough.
+  // Drop the other settings: with `satisfy: any`, a password would bypass the address list.
   return { ...traits, traffic: { ipACL: { default: 'deny', status: 503 } } };
 }

@@ -1,7 +1,7 @@
 import type { HttpRouteFilter } from '../../apis/gateway/http-filter.js';
 import { groupBy } from '../../util/collections/collections.js';
 
-/** A rule may have one filter of each kind but mirrors, so those of several annotations become one. */
+/** A rule can have only one filter of each type except mirrors, so filters of the same type are merged. */
 export function joinFilters(filters: readonly HttpRouteFilter[]): readonly HttpRouteFilter[] {
   return [...groupBy(filters, ({ type }) => type).values()].flatMap((alike) => {
     const [first, ...others] = alike;

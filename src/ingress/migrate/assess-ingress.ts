@@ -10,21 +10,21 @@ import type { ServedIngress } from '../served-ingress.js';
 import { assessCors } from './plain-cors.js';
 import { plain } from './plain-names.js';
 
-/** What somebody has to know or do before an Ingress behaves as it did. */
+/** Something that a user must know or do for an Ingress to behave as before. */
 export interface Finding {
   /** The annotation or field. */
   readonly what: string;
   readonly message: string;
   /**
-   * `closed`: its paths answer an error until it is mended; `different`: they answer, but not quite as before; `none`: they do when what
-   * it says is so.
+   * `closed`: requests fail until it is fixed. `different`: they are served differently. `none`: a precondition to
+   * check.
    */
   readonly effect: 'closed' | 'different' | 'none';
   /** Set if only the migrated objects are affected, not the Ingress as the gateway serves it. */
   readonly isOfMigration?: boolean;
 }
 
-/** What does not come along when an Ingress becomes objects of the Gateway API. */
+/** What is lost when an Ingress is converted to the Gateway API. */
 export function assessIngress(
   served: ServedIngress,
   services: ClusterSnapshot['Service'],

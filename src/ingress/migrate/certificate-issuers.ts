@@ -4,8 +4,8 @@ import type { ServedIngress } from '../served-ingress.js';
 const PREFIX = 'cert-manager.io/';
 
 /**
- * Annotations by which cert-manager renews the certificates of a ListenerSet, as it did those of its Ingresses. Where these
- * differ, the first by name counts.
+ * The cert-manager annotations of the Ingresses, so that it renews the certificates of the ListenerSet. If they
+ * differ, the first Ingress by name wins.
  */
 export function issuersFor(
   { metadata }: ListenerSet,

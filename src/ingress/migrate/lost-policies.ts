@@ -2,7 +2,7 @@ import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
 import type { Ingress } from '../../apis/ingress/index.js';
 import type { Finding } from './assess-ingress.js';
 
-/** Somebody's own policies for an Ingress: its routes are others, so they have to be named as well. */
+/** Users' policies that target an Ingress must also name the routes that replace it. */
 export function lostPolicies(
   { metadata: { namespace, name } }: Ingress,
   routes: readonly string[],

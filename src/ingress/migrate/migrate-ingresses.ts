@@ -1,6 +1,6 @@
 /**
- * Ingresses as objects of the Gateway API that somebody can apply: those by which they are served anyway, under names that
- * a cluster takes.
+ * Converts Ingresses to Gateway API objects that can be applied: the implied objects that serve them anyway, under
+ * valid names.
  */
 import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
 import { ingressOfRoute } from '../../apis/ingress/implied-names.js';
@@ -28,11 +28,11 @@ import { withPlainPaths } from './plain-paths.js';
 import { atParts, joinHosts, partListeners } from './within-bounds.js';
 
 export interface Migration {
-  /** In the order in which they are best applied. */
+  /** In the order in which to apply them. */
   readonly objects: readonly PlainObject[];
-  /** Those that became objects, with what does not come along. */
+  /** The converted Ingresses, with their findings. */
   readonly served: readonly MigratedIngress[];
-  /** Those of other controllers. */
+  /** The Ingresses of other controllers. */
   readonly others: readonly Ingress[];
   /** Hosts that only the self-signed fallback certificate serves over HTTPS. No object can refer to it. */
   readonly hostsLosingHttps: readonly string[];
@@ -57,14 +57,14 @@ export interface MigrationSettings extends Destination {
   readonly regexProblem: RegexCheck;
   readonly allowsExternalNames: boolean;
   readonly hasFallbackCertificate: boolean;
-  /** Whether a Secret that is not given does not exist. */
+  /** Whether the input has all Secrets, so that an absent one does not exist. */
   readonly knowsSecrets: boolean;
 }
 
-/** What the API allows in `targetRefs` of a policy. */
+/** The limit of the API for `targetRefs`. */
 const MOST_TARGETS = 16;
 
-/** Made of several Ingresses, whose labels differ. */
+/** These kinds come from several Ingresses, whose labels differ. */
 const SHARED: readonly string[] = ['Gateway', 'ListenerSet'];
 
 const FIRST: readonly Kind[] = ['Gateway', 'ListenerSet', 'HTTPRoute'];
@@ -131,7 +131,7 @@ export function migrateIngresses(given: ClusterSnapshot, settings: MigrationSett
   };
 }
 
-/** A policy for an Ingress is one for the routes that it became. */
+/** Makes a policy for an Ingress target the routes that replace it. */
 function retarget(
   policy: PrintedObject,
   routes: ReadonlyMap<string, readonly PlainObject[]>,

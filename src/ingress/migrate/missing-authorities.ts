@@ -15,20 +15,20 @@ export function authorityKeyOf({ metadata: { namespace, annotations } }: Ingress
 }
 
 /**
- * Secrets with CAs of clients that are not there. A Gateway of which no reference leads to a CA may serve no host on its port with
- * TLS, also none that asks its clients for nothing.
+ * Finds missing Secrets with client CAs. If none of its CA references resolves, a Gateway may serve no HTTPS on that
+ * port, even for hosts that need no client certificate.
  */
 export class MissingAuthorities {
   readonly #secrets: ClusterSnapshot['Secret'];
   readonly #areKnown: boolean;
 
-  /** @param areKnown whether a Secret that is not among them does not exist */
+  /** @param areKnown whether `secrets` is complete */
   constructor(secrets: ClusterSnapshot['Secret'], areKnown: boolean) {
     this.#secrets = secrets;
     this.#areKnown = areKnown;
   }
 
-  /** The Gateway with the references that lead somewhere, as far as that is known. */
+  /** The Gateway without the references that are known not to resolve. */
   without(gateway: Gateway): Gateway {
     const validation = gateway.spec.tls?.frontend?.default.validation;
     if (!validation || !this.#areKnown) return gateway;

@@ -3,11 +3,11 @@ import type { HttpRoute } from '../../apis/gateway/index.js';
 import type { IngressTraits } from '../annotations/ingress-traits.js';
 import type { Finding } from './assess-ingress.js';
 
-/** Applications have others, such as `capacitor://localhost`, and WebDAV has more methods. */
+/** Mobile apps have other origins, such as `capacitor://localhost`, and WebDAV has more methods. */
 const ORIGIN = /^(\*$|https?:\/\/)/;
 const METHODS: ReadonlySet<string> = new Set([...HTTP_METHODS, '*']);
 
-/** A route without what the API server refuses of its CORS. */
+/** A route without the CORS values that the API server refuses. */
 export function withPlainCors(route: HttpRoute): HttpRoute {
   const rules = route.spec.rules.map((rule) =>
     rule.filters?.some(({ cors }) => cors && foreignTo(cors).length > 0)

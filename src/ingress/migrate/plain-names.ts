@@ -2,13 +2,13 @@ import { GATEWAY_NAMESPACE, isImplied } from '../../apis/ingress/implied-names.j
 import type { KubernetesObject } from '../../apis/meta.js';
 import { isRecord } from '../../util/is-record.js';
 
-/** Where objects go that belong to no namespace of an application. */
+/** Where the objects go that belong to no application. */
 export interface Destination {
   readonly gatewayClass: string;
   readonly gatewayNamespace: string;
 }
 
-/** Names that a cluster takes, for objects that were made of Ingresses. */
+/** Gives implied objects valid names. */
 export class PlainNames {
   readonly #destination: Destination;
   /** `kind/namespace/name`. */
@@ -19,7 +19,7 @@ export class PlainNames {
     this.#taken = new Set(taken);
   }
 
-  /** A name that no object of the kind has yet. */
+  /** Returns a name that no object of the kind has yet. */
   give({ kind, metadata }: KubernetesObject): string {
     const wanted = plain(metadata.name);
     const place = `${kind}/${this.namespaceOf(metadata)}`;
@@ -33,7 +33,7 @@ export class PlainNames {
     return namespace === GATEWAY_NAMESPACE ? this.#destination.gatewayNamespace : namespace;
   }
 
-  /** The same value with classes, and references to Gateways and ListenerSets, as they are called now. */
+  /** Rewrites the references to implied objects in a value. */
   rename(value: unknown): unknown {
     // Names of copied Secrets also stand in options.
     if (typeof value === 'string') return /^ingress:[\w.:-]+$/.test(value) ? plain(value) : value;
@@ -50,7 +50,7 @@ export class PlainNames {
   }
 }
 
-/** A listener is named after its host, which may begin with a `*` that no name may have. */
+/** A listener is named after its host, but a name cannot contain `*`. */
 export function plainListener(name: string): string {
   return name.replace(/^\*/, 'any');
 }

@@ -3,12 +3,12 @@ import { intersectHostnames } from '../../graph/references/hostname.js';
 import { chunksOf, groupBy } from '../../util/collections/collections.js';
 import { plainListener } from './plain-names.js';
 
-/** What the API allows in one object. */
+/** The limits of the API for one object. */
 const MOST_HOSTNAMES = 16;
 const MOST_RULES = 16;
 const MOST_LISTENERS = 64;
 
-/** Routes of one Ingress that differ in their hosts alone are one, and none has more than the API allows. */
+/** Merges the routes of one Ingress that differ only in their hosts, and splits those that exceed a limit. */
 export function joinHosts(routes: readonly HttpRoute[]): readonly HttpRoute[] {
   return [...groupBy(routes, sameness).values()].flatMap((alike) => {
     const [first] = alike;
@@ -27,11 +27,11 @@ export function joinHosts(routes: readonly HttpRoute[]): readonly HttpRoute[] {
 function sameness({ metadata, spec }: HttpRoute): string {
   const { hostnames = [], ...rest } = spec;
   const [, ingress = ''] = metadata.name.split(':');
-  // Every host is no host that could be listed with others.
+  // A route for every host cannot be merged with one that lists hosts.
   return JSON.stringify([metadata.namespace, ingress, hostnames.length === 0, rest]);
 }
 
-/** A ListenerSet as so many as the API wants of its listeners. */
+/** Splits a ListenerSet that has too many listeners. */
 export function partListeners(set: ListenerSet): readonly ListenerSet[] {
   return chunksOf(set.spec.listeners, MOST_LISTENERS).map((listeners, index) => ({
     ...set,
@@ -47,9 +47,8 @@ export function partListeners(set: ListenerSet): readonly ListenerSet[] {
 }
 
 /**
- * A route at those parts of its ListenerSet that have a listener for it.
- *
- * @param partsOf by `namespace/name` of the ListenerSet
+ * Attaches a route to the parts of its ListenerSet that have a listener for it. `partsOf` is keyed by
+ * `namespace/name`.
  */
 export function atParts(route: HttpRoute, partsOf: ReadonlyMap<string, readonly ListenerSet[]>): HttpRoute {
   const { parentRefs = [], hostnames = [''] } = route.spec;

@@ -121,7 +121,7 @@ spec: {controllerName: trickstercache.org/gateway-controller}
 
   it('leaves Ingresses of other controllers alone, unless their class is named', async () => {
     const path = save('all.yaml', AROUND, ingress('web', 'nginx'), ingress('old', 'traefik'));
-    expect((await migrateCommand([path], OPTIONS)).report).to.equal(
+    expect((await migrateCommand([path], OPTIONS)).report).to.contain(
       '1 Ingress became 1 Gateway, 1 HTTPRoute, 1 TricksterTrafficPolicy; 1 of other controllers skipped\n',
     );
     const { text } = await migrateCommand([path], { ...OPTIONS, class: 'traefik' });

@@ -10,7 +10,7 @@ import { readPasswords } from './passwords.js';
 
 type Spec = TricksterTrafficPolicy['spec'];
 
-/** Who may come in: by address and by who it is, and whether one of both is enough (`satisfy`). */
+/** Address lists, authentication, and `satisfy`, which says whether one of them is enough. */
 export function readAccess(
   annotations: AnnotationReader,
   ingress: Ingress,
@@ -36,7 +36,7 @@ export function readAccess(
   };
 }
 
-/** Where one is enough, an address that is only not denied has satisfied nobody. */
+/** With `satisfy: any`, only an allow list can stand in for credentials. Not being denied is not enough. */
 function isAskedWith(satisfy: 'all' | 'any', { allow }: NonNullable<Spec['ipACL']>): boolean {
   return satisfy === 'all' || allow !== undefined;
 }

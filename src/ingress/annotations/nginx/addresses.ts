@@ -2,10 +2,7 @@ import type { TricksterTrafficPolicy } from '../../../apis/policy/traffic/tricks
 import { parseIpRange } from '../../../formats/network/ip-range.js';
 import type { AnnotationReader } from '../annotation-reader.js';
 
-/**
- * `allowlist-source-range` and `denylist-source-range`, and `block-cidrs` of the ConfigMap: who is denied is so although it is
- * allowed.
- */
+/** `allowlist-source-range`, `denylist-source-range`, and `block-cidrs` of the ConfigMap. Denying wins over allowing. */
 export function readAddresses(
   annotations: AnnotationReader,
 ): TricksterTrafficPolicy['spec']['ipACL'] | undefined {
@@ -18,7 +15,7 @@ export function readAddresses(
   return { match: 'ordered', ...(allow && { allow }), ...(deny && { deny }) };
 }
 
-/** Addresses and CIDRs between commas. */
+/** A comma-separated list of addresses and CIDRs. */
 export function readNetworks(annotations: AnnotationReader, name: string): readonly string[] | undefined {
   const values = annotations.list(name);
   const bad = values?.find((value) => !parseIpRange(value));

@@ -7,10 +7,10 @@ type SessionCookie = NonNullable<NonNullable<TricksterTrafficPolicy['spec']['bac
 const TOKEN = /^[A-Za-z0-9!#$%&'*+.^_|~-]+$/;
 const SAME_SITES = ['None', 'Lax', 'Strict'] as const;
 
-/** `affinity: cookie` and what belongs to its cookie. */
+/** `affinity: cookie` and the attributes of its cookie. */
 export function readAffinity(annotations: AnnotationReader): IngressTraits {
   const isOn = annotations.oneOf('affinity', ['cookie']) !== undefined;
-  // A client stays while its endpoint is there, and moves once when it is not.
+  // A client stays on its endpoint until that endpoint is gone.
   annotations.ignore('affinity-mode', 'session-cookie-change-on-failure');
   const name =
     annotations.matching('session-cookie-name', { form: TOKEN, what: 'cookie name' }) ?? 'INGRESSCOOKIE';

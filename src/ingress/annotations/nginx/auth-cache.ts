@@ -7,12 +7,12 @@ type Cache = NonNullable<
   NonNullable<NonNullable<TricksterTrafficPolicy['spec']['authentication']>['service']>['cache']
 >;
 
-/** `auth-cache-key` and `auth-cache-duration`. What cannot be read is not remembered: the service is asked each time. */
+/** `auth-cache-key` and `auth-cache-duration`. If either is invalid, no decision is cached. */
 export function readAuthCache(annotations: AnnotationReader, ingress: Ingress): Cache | undefined {
   const key = readKey(annotations);
   const durations = readDurations(annotations);
   if (!key || durations === 'unread') return undefined;
-  // There each path of an Ingress has answers of its own.
+  // ingress-nginx caches decisions separately for each path of an Ingress.
   const paths = new Set(
     (ingress.spec.rules ?? []).flatMap(({ http }) => http?.paths.map(({ path }) => path)),
   );

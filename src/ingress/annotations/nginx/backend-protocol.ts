@@ -7,7 +7,7 @@ import { readFastCgi } from './fast-cgi.js';
 import { readTlsOptions } from './handshakes.js';
 import { readSecretName } from './references.js';
 
-/** `backend-protocol`, and `proxy-ssl-…` and `fastcgi-…`, which count where it asks for them. */
+/** `backend-protocol`, with `proxy-ssl-…` and `fastcgi-…` for the protocols that use them. */
 export function readBackendProtocol(
   annotations: AnnotationReader,
   _ingress: Ingress,
@@ -43,7 +43,7 @@ export function readBackendProtocol(
 }
 
 function readBackendTls(annotations: AnnotationReader, context: ReadingContext): BackendTlsTraits {
-  // The name of the server is always sent.
+  // SNI is always sent.
   annotations.ignore('proxy-ssl-server-name');
   annotations.unsupported('proxy-ssl-verify-depth', 'has no effect: chains of any length are verified');
   const secret = readSecretName(annotations, 'proxy-ssl-secret', context);

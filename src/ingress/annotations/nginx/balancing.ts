@@ -33,8 +33,8 @@ function readHash(annotations: AnnotationReader): Balancing | undefined {
 }
 
 /**
- * The variable that says most. Text beside it tells nobody apart, and requests that have several in common have
- * this one in common as well, so they find their endpoint.
+ * Picks the most specific variable. Requests that agree on all variables also agree on this one, so they still reach
+ * the same endpoint.
  */
 function toRequestKey(text: string): string | undefined {
   const keys = variablesIn(text).flatMap((variable) =>

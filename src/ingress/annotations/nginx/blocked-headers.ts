@@ -12,7 +12,7 @@ export function readBlockedHeaders(annotations: AnnotationReader): IngressTraits
   return denyHeaders.length > 0 ? { traffic: { denyHeaders } } : {};
 }
 
-/** A key of nginx' `map`: a whole text in any case, or behind `~` and `~*` a regular expression for some part. */
+/** A key of an nginx `map` is a case-insensitive text, or an unanchored regular expression after `~` or `~*`. */
 function toPattern(key: string): string {
   const text = key.trim().replace(/^(["'])(.*)\1$/, '$2');
   if (text.startsWith('~*')) return `.*(?i:${text.slice(2)}).*`;

@@ -7,7 +7,7 @@ import type { IngressTraits } from '../ingress-traits.js';
 const DEFAULT_BYTES = 1024 * 1024;
 const POWERS = { '': 0, k: 1, m: 2, g: 3 } as const;
 
-/** `proxy-body-size`, in nginx' sizes: `8m` is 8 MiB, `0` no limit. */
+/** `proxy-body-size`, as an nginx size: `8m` is 8 MiB, and `0` is unlimited. */
 export function readBodySize(
   annotations: AnnotationReader,
   _ingress: Ingress,

@@ -3,7 +3,7 @@ import type { CanaryTraits, IngressTraits } from '../ingress-traits.js';
 
 const LEAST_TOTAL = 100;
 
-/** `canary` and who gets it: by header, by cookie, else by weight. */
+/** `canary`, and how its requests are selected: by header, then by cookie, then by weight. */
 export function readCanary(annotations: AnnotationReader): IngressTraits {
   const isOn = annotations.flag('canary') ?? false;
   const weight = annotations.integer('canary-weight') ?? 0;
@@ -32,7 +32,7 @@ function readHeader(annotations: AnnotationReader): CanaryTraits['header'] {
   const pattern = annotations.text('canary-by-header-pattern');
   if (name === undefined) return undefined;
   if (value !== undefined) return { name, match: { type: 'Exact', value } };
-  // There it may begin and end anywhere.
+  // ingress-nginx does not anchor the pattern.
   if (pattern !== undefined) return { name, match: { type: 'RegularExpression', value: `.*(${pattern}).*` } };
   return { name };
 }

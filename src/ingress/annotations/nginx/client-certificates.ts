@@ -6,14 +6,14 @@ import { readSecretName } from './references.js';
 
 type Demand = NonNullable<ClientCertificateTraits['authentication']>;
 
-/** Headers by which backends hear of the certificate. */
+/** The headers that describe the certificate to backends. */
 const HEADERS = {
   verification: 'ssl-client-verify',
   subject: 'ssl-client-subject-dn',
   issuer: 'ssl-client-issuer-dn',
 };
 
-/** Nobody is asked, and clients do not get to write what backends believe. */
+/** No certificate is requested, but clients still must not supply the headers that backends trust. */
 const UNASKED: IngressTraits = {
   filters: [
     {
@@ -26,7 +26,7 @@ const UNASKED: IngressTraits = {
   ],
 };
 
-/** `auth-tls-…`: they hold for hosts, not for paths. */
+/** `auth-tls-…`. These annotations apply to hosts, not to paths. */
 export function readClientCertificates(
   annotations: AnnotationReader,
   _ingress: Ingress,
@@ -59,7 +59,7 @@ function faultOf(commonName: string | undefined, mode: string): string | undefin
 
 function demandOf(mode: string, commonName: string | undefined): Demand {
   return {
-    // Without a certificate there is no name that could match.
+    // A name can match only if there is a certificate.
     required: mode === 'on' || commonName !== undefined,
     refuseInvalid: mode !== 'optional_no_ca',
     unverifiedStatus: 400,
@@ -77,7 +77,7 @@ function readHeaders(annotations: AnnotationReader): NonNullable<Demand['headers
   return { ...HEADERS, ...(isPassedOn && { certificate: 'ssl-client-cert' }) };
 }
 
-/** A page of the same host could not be seen by those who are sent there. */
+/** The URL must be absolute, because refused clients could not open a page on the same host. */
 function readErrorPage(annotations: AnnotationReader): Pick<Demand, 'refusalURL'> {
   const refusalURL = annotations.matching('auth-tls-error-page', {
     form: /^https?:\/\/[!-~]{1,2000}$/,

@@ -1,7 +1,7 @@
 import type { AnnotationReader } from '../annotation-reader.js';
 import type { IngressTraits } from '../ingress-traits.js';
 
-/** `use-gzip` and `enable-brotli` of the ConfigMap. With both, the types and the length of gzip count. */
+/** `use-gzip` and `enable-brotli` of the ConfigMap. If both are on, the types and minimum length of gzip apply. */
 export function readCompression(annotations: AnnotationReader): IngressTraits {
   const isGzip = annotations.flag('use-gzip') === true;
   const isBrotli = annotations.flag('enable-brotli') === true;
@@ -10,7 +10,7 @@ export function readCompression(annotations: AnnotationReader): IngressTraits {
   const types = annotations.setting(`${name}-types`)?.split(/\s+/);
   const compression = {
     codings: (['br', 'gzip'] as const).filter((coding) => (coding === 'br' ? isBrotli : isGzip)),
-    // nginx compresses pages whatever the list says.
+    // nginx always compresses HTML.
     ...(types && { contentTypes: [...new Set(['text/html', ...types])] }),
     minSize: String(annotations.integer(`${name}-min-length`) ?? usualLength),
   };

@@ -19,7 +19,7 @@ export function readCors(annotations: AnnotationReader): IngressTraits {
   const exposeHeaders = listOf(annotations, 'cors-expose-headers', NAME, '');
   const cors: Cors = {
     allowOrigins: isForAll ? ['*'] : origins,
-    // It answers `*` then, with which browsers send no credentials. To echo every origin would let any site have them.
+    // Browsers send no credentials to `*`. Echoing every origin instead would give them to any site.
     allowCredentials: wantsCredentials && !isForAll,
     allowMethods: listOf(annotations, 'cors-allow-methods', /^[A-Za-z]+$/, METHODS).map(
       (method) => method.toUpperCase() as HttpMethod,

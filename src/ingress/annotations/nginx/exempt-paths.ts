@@ -1,10 +1,10 @@
 import type { Ingress } from '../../../apis/ingress/index.js';
 import type { AnnotationReader } from '../annotation-reader.js';
 
-/** Who makes certificates for a host asks for it, without TLS and without a password. */
+/** A certificate authority fetches this path without TLS and without credentials. */
 const CHALLENGES = '/.well-known/acme-challenge';
 
-/** The paths of an Ingress that begin with one of those that a setting of the ConfigMap lists. */
+/** The paths of an Ingress that start with one of the prefixes in a ConfigMap setting. */
 export function exemptPaths(
   annotations: AnnotationReader,
   setting: 'no-auth-locations' | 'no-tls-redirect-locations',

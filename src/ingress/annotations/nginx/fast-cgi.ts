@@ -4,10 +4,10 @@ import type { ReadingContext } from '../dialect.js';
 import { readConfigMapData } from './references.js';
 
 const PARAMS = 'fastcgi-params-configmap';
-/** The parameters say which script runs, so nothing is served without them. */
+/** The parameters select the script that runs, so the Ingress fails closed without them. */
 const GUARD = { isGuard: true } as const;
 
-/** nginx' variables that CGI has under another name. */
+/** nginx variables that have another name in CGI. */
 const RENAMED: ReadonlyMap<string, string> = new Map([
   ['fastcgi_script_name', 'SCRIPT_NAME'],
   ['fastcgi_path_info', 'PATH_INFO'],

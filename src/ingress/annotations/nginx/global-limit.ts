@@ -11,7 +11,7 @@ type RateLimit = NonNullable<TricksterTrafficPolicy['spec']['rateLimits']>[numbe
 const GUARD = { isGuard: true } as const;
 const TOO_MANY_REQUESTS = 429;
 
-/** `global-rate-limit…`: so many requests in a window. */
+/** `global-rate-limit…`: a number of requests in a time window. */
 export function readGlobalLimit(annotations: AnnotationReader): RateLimit | undefined {
   const limit = annotations.integer('global-rate-limit', GUARD) ?? 0;
   const window = annotations.text('global-rate-limit-window');

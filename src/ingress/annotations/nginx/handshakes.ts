@@ -15,7 +15,7 @@ export function readHandshakes(annotations: AnnotationReader): IngressTraits {
   const tlsOptions = {
     ...readTlsOptions(annotations, 'ssl'),
     ...(annotations.flag('ssl-prefer-server-ciphers') === false && { [PREFER_SERVER_CIPHERS]: 'false' }),
-    // A session that is resumed has the certificate of its client, but not those that lead from it to the CA.
+    // A resumed session has the client's certificate, but not its intermediates.
     ...(annotations.text('auth-tls-secret') !== undefined && { [SESSION_RESUMPTION]: 'false' }),
   };
   return Object.keys(tlsOptions).length > 0 ? { tlsOptions } : {};

@@ -8,7 +8,7 @@ const NAME = /^[A-Za-z0-9_-]+$/;
 const VALUE = /^[\t\u0020-\u007e]+$/;
 const HOST = /^[A-Za-z0-9.:_${}-]+$/;
 
-/** `custom-headers`, for clients, and `upstream-vhost`, for backends. */
+/** `custom-headers` for responses, and `upstream-vhost` for requests. */
 export function readHeaders(
   annotations: AnnotationReader,
   _ingress: Ingress,

@@ -4,7 +4,7 @@ import type { IngressTraits } from '../ingress-traits.js';
 import { exemptPaths } from './exempt-paths.js';
 import { REDIRECT_CODES } from './redirects.js';
 
-/** `ssl-redirect`, which is on unless switched off, and `force-ssl-redirect`. */
+/** `ssl-redirect`, which is on by default, and `force-ssl-redirect`. */
 export function readHttpsRedirect(annotations: AnnotationReader, ingress: Ingress): IngressTraits {
   const redirects = annotations.flag('ssl-redirect') ?? true;
   const always = annotations.flag('force-ssl-redirect') ?? false;

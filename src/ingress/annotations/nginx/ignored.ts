@@ -1,10 +1,10 @@
 import type { AnnotationReader } from '../annotation-reader.js';
 import type { IngressTraits } from '../ingress-traits.js';
 
-/** Buffers, logs and traces of nginx: no client sees a difference. */
+/** Buffers, logs and traces of nginx, which make no difference to clients. */
 const NAMES = [
   'client-body-buffer-size',
-  // Only ever looked at together with the ConfigMap, which whoever reads that does.
+  // Read together with the ConfigMap, in `defaultsFor`.
   'enable-global-auth',
   'enable-rewrite-log',
   'http2-push-preload',

@@ -1,7 +1,10 @@
 import type { AnnotationReader } from '../annotation-reader.js';
 import type { IngressTraits } from '../ingress-traits.js';
 
-/** `connection-proxy-header` and `proxy-http-version`: both are for backends that take one request on a connection. */
+/**
+ * `connection-proxy-header` and `proxy-http-version`. Both are used for backends that serve one request per
+ * connection.
+ */
 export function readKeepAlive(annotations: AnnotationReader): IngressTraits {
   const connection = annotations.text('connection-proxy-header')?.toLowerCase();
   const isOld = annotations.oneOf('proxy-http-version', ['1.0', '1.1']) === '1.0';

@@ -43,8 +43,8 @@ export function readLimits(annotations: AnnotationReader): IngressTraits {
 }
 
 /**
- * There a client may be ahead of its rate by so many seconds (minutes) as the burst multiplier says, besides the request that is
- * in time: so much at once, and in a window in which the rate gives as much.
+ * nginx allows a burst of `rate * burst` requests on top of the current one. The equivalent sliding window allows that
+ * many in the time that the rate needs to earn them.
  */
 function slidingLimit(rate: number, unitMs: number, burst: number): Pick<RateLimit, 'limit' | 'window'> {
   const limit = rate * burst + 1;

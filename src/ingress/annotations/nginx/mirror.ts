@@ -2,15 +2,15 @@ import type { Ingress } from '../../../apis/ingress/index.js';
 import type { AnnotationReader } from '../annotation-reader.js';
 import type { IngressTraits } from '../ingress-traits.js';
 
-/** Somebody who is asked for what the client has asked for. */
+/** A target that gets the original path and query. */
 const TARGET =
   /^(?<place>(?<scheme>https?):\/\/(?<host>[a-zA-Z0-9.-]+)(?::(?<port>[0-9]{1,5}))?)(?<path>\/[^$\s]*)?\$request_uri$/;
-/** A Service by its name in the cluster's DNS. */
+/** The cluster DNS name of a Service. */
 const SERVICE = /^([a-z0-9-]+)\.([a-z0-9-]+)\.svc(?:\.cluster\.local)?\.?$/;
 
 type Change = Pick<NonNullable<IngressTraits['mirror']>, 'host' | 'withoutBody'>;
 
-/** `mirror-target`, `mirror-host` and `mirror-request-body`: a copy of each request, whose response nobody sees. */
+/** `mirror-target`, `mirror-host` and `mirror-request-body`. The responses of the mirror are discarded. */
 export function readMirror(annotations: AnnotationReader, ingress: Ingress): IngressTraits {
   const withoutBody = annotations.oneOf('mirror-request-body', ['on', 'off']) === 'off';
   const host = annotations.matching('mirror-host', {
@@ -40,7 +40,7 @@ function copiesTo(target: string, change: Change, { metadata }: Ingress): Ingres
   return toService({ name, port: Number(port), ...(isElsewhere && { namespace }) }, change);
 }
 
-/** As a route of the Gateway API says it, where that can. */
+/** Uses the standard mirror filter if it can express the annotations. */
 function toService(service: { readonly name: string; readonly port: number }, change: Change): IngressTraits {
   const backendRef = { group: '', kind: 'Service', ...service };
   return Object.keys(change).length > 0

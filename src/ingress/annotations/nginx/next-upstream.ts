@@ -1,12 +1,12 @@
 import type { AnnotationReader } from '../annotation-reader.js';
 import type { IngressTraits } from '../ingress-traits.js';
 
-/** What holds there unless it is said otherwise. */
+/** The default of ingress-nginx. */
 const DEFAULT_TRIES = 3;
 const MOST_ATTEMPTS = 10;
 const WORDS = new Set(['error', 'timeout', 'invalid_header', 'non_idempotent', 'off']);
 
-/** `proxy-next-upstream` and its tries: when a request is sent again, to another endpoint when there is one. */
+/** `proxy-next-upstream` and its limits: when a request is retried, on another endpoint if there is one. */
 export function readNextUpstream(annotations: AnnotationReader): IngressTraits {
   const tries = annotations.integer('proxy-next-upstream-tries');
   const words = readConditions(annotations);

@@ -29,7 +29,7 @@ import { readTelemetry } from './telemetry.js';
 import { readTimeouts } from './timeouts.js';
 import { readTlsPassthrough } from './tls-passthrough.js';
 
-/** The annotations of ingress-nginx, each as its documentation and behaviour have it. */
+/** The annotations of ingress-nginx. */
 export const NGINX_DIALECT: Dialect = {
   prefix: 'nginx.ingress.kubernetes.io/',
   readers: [

@@ -13,7 +13,7 @@ export function readPasswords(
   context: ReadingContext,
 ): Pick<Authentication, 'basic' | 'digest'> | undefined {
   const type = annotations.oneOf('auth-type', ['basic', 'digest'], GUARD);
-  // What lies in the Secret shows itself: an htpasswd file has a key of its own.
+  // The format is detected from the Secret: an htpasswd file is under the key `auth`.
   annotations.oneOf('auth-secret-type', ['auth-file', 'auth-map'], GUARD);
   const realm = annotations.matching('auth-realm', { form: /^[ -~]{1,256}$/, what: 'realm' });
   const secret = readSecretName(annotations, 'auth-secret', context);

@@ -26,7 +26,7 @@ function cookieChange(annotations: AnnotationReader, name: string, part: Change[
   return [];
 }
 
-/** `default` and `off` leave redirects as the backend has them: it is asked for its own host. */
+/** `default` and `off` leave redirects unchanged, because the backend gets the client's `Host`. */
 function redirectChange(annotations: AnnotationReader): readonly Change[] {
   const from = annotations.text('proxy-redirect-from');
   const to = annotations.text('proxy-redirect-to');

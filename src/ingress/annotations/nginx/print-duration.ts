@@ -1,7 +1,7 @@
 const SECOND_MS = 1000;
 const MINUTE_MS = 60 * SECOND_MS;
 
-/** As the Gateway API writes durations: whole numbers of at most five digits. */
+/** Prints a Gateway API duration, whose numbers are whole and have at most five digits. */
 export function printDuration(ms: number): string {
   const parts = [
     [Math.floor(ms / MINUTE_MS), 'm'],

@@ -6,7 +6,7 @@ import { readLocation } from './location.js';
 
 export const REDIRECT_CODES = [301, 302, 303, 307, 308] as const;
 
-/** `temporal-redirect`, `permanent-redirect` and `app-root`; of the first two the first one counts. */
+/** `temporal-redirect`, `permanent-redirect` and `app-root`. The temporal redirect wins over the permanent one. */
 export function readRedirects(annotations: AnnotationReader): IngressTraits {
   const temporal = redirectOf(annotations, 'temporal-redirect', 302);
   const permanent = redirectOf(annotations, 'permanent-redirect', 301);
@@ -21,7 +21,7 @@ export function readRedirects(annotations: AnnotationReader): IngressTraits {
   };
 }
 
-/** `relative-redirects` and `preserve-trailing-slash`. The slash stays unless somebody says no: without it a path is another one. */
+/** `relative-redirects` and `preserve-trailing-slash`. The slash is kept by default, because it is part of the path. */
 function readForm(annotations: AnnotationReader): IngressTraits {
   const redirects = {
     ...(annotations.flag('relative-redirects') === true && { relative: true }),
@@ -59,7 +59,7 @@ function redirectOf(
   return { filters: [{ type: 'RequestRedirect', requestRedirect }] };
 }
 
-/** The place is all that is meant: what the client has asked for is not put behind it. */
+/** Ends the target with `?`, so that the query of the request is not appended. */
 function withoutQuery(path: string): string {
   const [, target = '', fragment = ''] = /^([^#]*)(.*)$/.exec(path) ?? [];
   return `${target}?${fragment}`;

@@ -1,6 +1,6 @@
 import type { AnnotationReader } from '../annotation-reader.js';
 
-/** What the ConfigMap of ingress-nginx has those answered who are beyond a limit. */
+/** The status that the ConfigMap sets for requests over a limit. */
 export function refusalStatusOf(annotations: AnnotationReader, setting: string, usual: number): number {
   const text = annotations.setting(setting);
   if (text === undefined || /^[45][0-9]{2}$/.test(text)) return Number(text ?? usual);

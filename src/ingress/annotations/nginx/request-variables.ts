@@ -1,4 +1,4 @@
-/** nginx' variables that tell clients apart, and what a policy calls them. */
+/** nginx variables that identify a client, and their names in a policy. */
 const KEYS: ReadonlyMap<string, string> = new Map([
   ['remote_addr', 'client_ip'],
   ['binary_remote_addr', 'client_ip'],

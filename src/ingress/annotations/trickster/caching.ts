@@ -12,7 +12,7 @@ const as =
   (field: keyof Spec): Read =>
   (text) => ({ [field]: text });
 
-/** What each annotation is in a TricksterCachePolicy. */
+/** The TricksterCachePolicy field of each annotation. */
 const FIELDS: Readonly<Record<string, Read>> = {
   handler: as('handler'),
   'cache-name': as('cacheName'),
@@ -32,13 +32,16 @@ const FIELDS: Readonly<Record<string, Read>> = {
   'step-alignment': as('stepAlignment'),
 };
 
-/** Those that name something of the configuration file. */
+/** Annotations that name an entry of the configuration file. */
 const NAMES: Readonly<Partial<Record<string, keyof KnownNames>>> = {
   'cache-name': 'caches',
   'negative-cache-name': 'negativeCaches',
 };
 
-/** Annotations that are fields of a TricksterCachePolicy. Each is checked alone, so that a bad one takes no other with it. */
+/**
+ * Annotations that set TricksterCachePolicy fields. Each is validated alone, so an invalid one does not affect the
+ * others.
+ */
 export function readCaching(
   annotations: AnnotationReader,
   _ingress: Ingress,
@@ -66,7 +69,7 @@ function readCors(annotations: AnnotationReader): Spec['cors'] {
   return checked(annotations, 'cors-headers', both).cors ?? mode.cors;
 }
 
-/** As the API server would check a policy with this field alone. */
+/** Validates one field as the API server would. */
 function checked(annotations: AnnotationReader, name: string, part: Partial<Spec>): Partial<Spec> {
   const result = parseObject(
     'TricksterCachePolicy',

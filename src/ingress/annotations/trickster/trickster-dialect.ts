@@ -2,7 +2,7 @@ import type { Dialect } from '../dialect.js';
 import { readCaching } from './caching.js';
 import { readPaths } from './paths.js';
 
-/** Annotations of the product's own. */
+/** The gateway's own annotations. */
 export const TRICKSTER_DIALECT: Dialect = {
   prefix: 'trickstercache.org/',
   readers: [readCaching, readPaths],
