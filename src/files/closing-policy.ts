@@ -1,5 +1,5 @@
 import type { AnyObject } from '../apis/objects.js';
-import { ACCESS_CONTROL_FIELDS } from '../apis/policy/traffic/trickster-traffic-policy.js';
+import { ACCESS_CONTROL_FIELDS, ROUTE_FIELDS } from '../apis/policy/traffic/trickster-traffic-policy.js';
 import { parseObject } from '../apis/validate.js';
 import { isRecord } from '../util/is-record.js';
 import type { RawObject } from './identify.js';
@@ -10,7 +10,7 @@ import type { RawObject } from './identify.js';
  */
 export function closingPolicy({ kind, apiVersion, metadata, spec }: RawObject): AnyObject | undefined {
   if (kind !== 'TricksterTrafficPolicy' || !isRecord(spec) || !isRecord(metadata)) return undefined;
-  if (!ACCESS_CONTROL_FIELDS.some((field) => Object.hasOwn(spec, field))) return undefined;
+  if (!Object.keys(spec).some(mayRestrict)) return undefined;
   const { name, namespace } = metadata;
   const targetRefs = usableTargets(spec['targetRefs'] ?? spec['targetRef']);
   if (targetRefs.length === 0 || typeof name !== 'string') return undefined;
@@ -18,6 +18,13 @@ export function closingPolicy({ kind, apiVersion, metadata, spec }: RawObject): 
   // Not strict: the graph closes a target that is still invalid.
   const parsed = parseObject(kind, { apiVersion, kind, metadata: { name, namespace }, spec: closing });
   return 'problems' in parsed ? undefined : parsed.object;
+}
+
+/** An unknown field may be a misspelled access control, such as `ipAcl`. */
+function mayRestrict(field: string): boolean {
+  return (
+    ACCESS_CONTROL_FIELDS.includes(field) || ![...ROUTE_FIELDS, 'targetRefs', 'backends'].includes(field)
+  );
 }
 
 /** Each target that has a kind and a name. The rest of it may be what is wrong with the policy. */

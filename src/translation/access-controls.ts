@@ -1,121 +1,20 @@
-import { shownName } from '../apis/ingress/implied-names.js';
-import type { IpAclSettings } from '../graph/policies/trickster-traffic/ip-acl-settings.js';
 import type { TricksterTrafficNode } from '../graph/policies/trickster-traffic/trickster-traffic-node.js';
 import type { RuleTraffic } from '../graph/policies/trickster-traffic/trickster-traffic-resolver.js';
-import type { AccessControl, ErrorPageSet, IpAcl, RateLimit, ResponseRate } from '../ir/access-control.js';
+import type { AccessControl } from '../ir/access-control.js';
 import type { HttpRule } from '../ir/http.js';
-import { parseDuration } from '../util/text/duration.js';
 import { liesBelow } from '../formats/http/lies-below.js';
-import { parseSize } from '../util/text/size.js';
-import { identityHeadersOf, toAuthentication } from './authentication.js';
+import { identityHeadersOf } from './authentication.js';
+import { toAccessControls, toErrorPages } from './controls/policy-controls.js';
 import {
   toProxyHeaderControls,
   toSnippetControls,
   toUnderscoreFilters,
   withSnippetsLast,
 } from './nginx-controls.js';
-import { PLAIN_TEXT, toResponse, toCopies } from './policy-responses.js';
+import { toResponse, toCopies } from './policy-responses.js';
 import { comesBack, toRewriters } from './rewriters.js';
 import { withRuleSettings } from './rule-settings.js';
 import { UpstreamNames, type UpstreamRequest } from './upstream-request.js';
-
-/** The access controls that a policy makes, in the order in which they are asked. */
-function toAccessControls(
-  { id, settings }: TricksterTrafficNode,
-  upstreams: UpstreamNames,
-): readonly AccessControl[] {
-  const { ipAcl, denyHeaders, authentication, nginx } = settings;
-  const isEnough = authentication?.satisfy === 'any';
-  // With `any` an address can stand for credentials. Not one that no list names: nobody would have to show any.
-  const acl = ipAcl && toIpAcl(`ip-acl/${id}`, isEnough ? { default: 'deny', ...ipAcl } : ipAcl);
-  const parts = {
-    key: `authentication/${id}`,
-    upstreams,
-    addresses: isEnough ? acl : undefined,
-    snippet: nginx?.auth,
-  };
-  return [
-    ...(acl && !isEnough ? [acl] : []),
-    ...(denyHeaders ? [{ key: `header-acl/${id}`, type: 'header-acl', deny: denyHeaders } as const] : []),
-    // Before authentication: who guesses passwords is slowed down.
-    ...toLimits(id, settings),
-    ...(authentication ? [toAuthentication(authentication, parts)] : []),
-  ];
-}
-
-function toLimits(id: string, settings: TricksterTrafficNode['settings']): readonly AccessControl[] {
-  const { rateLimits = [], requestBody, responseRate } = settings;
-  const maxBytes = parseSize(requestBody?.maxSize ?? '');
-  return [
-    ...rateLimits.map((limit, index) => toRateLimit(`rate-limit/${id}/${index}`, limit)),
-    ...(maxBytes === undefined ? [] : [{ key: `body-limit/${id}`, type: 'body-limit', maxBytes } as const]),
-    ...(responseRate ? [toResponseRate(`response-rate/${id}`, responseRate)] : []),
-  ];
-}
-
-/** They come before everything that refuses: it is what the refused see. */
-function toErrorPages(
-  { id, settings }: TricksterTrafficNode,
-  upstreams: UpstreamNames,
-): readonly ErrorPageSet[] {
-  if (!settings.errorPages) return [];
-  const pages = settings.errorPages.map(({ statuses, service, setHeaders = {}, body, ...page }) => ({
-    statuses,
-    ...(service && {
-      service: {
-        upstream: upstreams.http(service),
-        setHeaders: Object.entries(setHeaders).map(([name, value]) => ({ name, value })),
-      },
-    }),
-    contentType: page.contentType ?? PLAIN_TEXT,
-    ...(body !== undefined && { body }),
-    replacesBackends: page.replaceBackends ?? false,
-  }));
-  return [{ key: `error-pages/${id}`, type: 'error-pages', pages }];
-}
-
-/** What is left out holds as in the configuration file. */
-function toIpAcl(key: string, settings: IpAclSettings): IpAcl {
-  const { allow, deny = [], match = 'longest', source = 'client_ip', status = 403 } = settings;
-  return {
-    key,
-    type: 'ip-acl',
-    allow: allow ?? [],
-    deny,
-    match,
-    default: settings.default ?? (allow ? 'deny' : 'allow'),
-    source,
-    action: 'reject',
-    status,
-  };
-}
-
-type RateLimitSettings = NonNullable<TricksterTrafficNode['settings']['rateLimits']>[number];
-
-function toRateLimit(key: string, settings: RateLimitSettings): RateLimit {
-  const { keys = ['client_ip'], limit = 0, window = '1m', connections = 0, status = 429 } = settings;
-  const { exceptAddresses } = settings;
-  return {
-    key,
-    type: 'rate-limit',
-    name: shownName(key.split('/').slice(2).join('-')),
-    keys,
-    requests: limit,
-    windowMs: parseDuration(window) ?? 60_000,
-    connections,
-    ...(exceptAddresses && { exceptAddresses }),
-    status,
-    headers: true,
-  };
-}
-
-function toResponseRate(
-  key: string,
-  { maxPerSecond, after = '0' }: NonNullable<TricksterTrafficNode['settings']['responseRate']>,
-): ResponseRate {
-  const [bytesPerSecond = 0, afterBytes = 0] = [parseSize(maxPerSecond), parseSize(after)];
-  return { key, type: 'response-rate', bytesPerSecond, afterBytes };
-}
 
 export interface GuardedRules {
   readonly rules: readonly HttpRule[];

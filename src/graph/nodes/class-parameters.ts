@@ -6,7 +6,7 @@ import {
   stickyKeyProblem,
 } from '../policies/backends/backend-settings.js';
 import { BACKEND_PARAMETERS } from './class-backend-parameters.js';
-import type { ClassControls } from './class-controls.js';
+import { CLASS_CONTROLS, type ClassControls } from './class-controls.js';
 import { SERIES_PARAMETERS } from './class-series-parameters.js';
 import type { SeriesParameters } from './series-parameters.js';
 
@@ -174,56 +174,10 @@ export const CLASS_PARAMETERS: ReadonlyMap<string, ClassParameter> = new Map<str
       meaning: 'Lets policies and annotations exclude requests from the access log and traces.',
     },
   ],
-  [
-    'ip_acl_name',
-    {
-      read: control('ip_acls', (ipAclName) => ({ ipAclName })),
-      meaning: 'The [IP ACL](../guides/class-controls.md) for all routes of the class.',
-    },
-  ],
-  [
-    'error_pages_name',
-    {
-      read: control('error_pages', (errorPagesName) => ({ errorPagesName })),
-      meaning: 'The error pages for all routes of the class. Policies override them per status.',
-    },
-  ],
-  [
-    'req_rewriter_name',
-    {
-      read: control('request_rewriters', (requestRewriterName) => ({ requestRewriterName })),
-      meaning: 'The rewriter for all requests that pass access control.',
-    },
-  ],
-  [
-    'rule_name',
-    {
-      read: control('rules', (ruleName) => ({ ruleName })),
-      meaning:
-        'The [rule](../guides/class-controls.md#rules) that conditionally rewrites or redirects requests.',
-    },
-  ],
-  [
-    'rate_limiter_name',
-    {
-      read: control('rate_limiters', (rateLimiterName) => ({ rateLimiterName })),
-      meaning: 'The rate limiter, shared by all routes of the class.',
-    },
-  ],
-  [
-    'response_rate_name',
-    {
-      read: control('response_rates', (responseRateName) => ({ responseRateName })),
-      meaning: 'The bandwidth limit for each response, on all routes of the class.',
-    },
-  ],
-  [
-    'authenticator_name',
-    {
-      read: control('authenticators', (authenticatorName) => ({ authenticatorName })),
-      meaning: 'The [authenticator](../guides/class-controls.md#authenticators) for all routes of the class.',
-    },
-  ],
+  ...CLASS_CONTROLS.map(
+    ({ parameter, section, field, meaning }) =>
+      [parameter, { read: control(section, (name) => ({ [field]: name })), meaning }] as const,
+  ),
   ...BACKEND_PARAMETERS,
   ...SERIES_PARAMETERS,
 ]);

@@ -2,6 +2,9 @@ import { readFileSync } from 'node:fs';
 
 import { decodeText } from '../../files/decode-text.js';
 import type { AccessControl, ErrorPageSet, IpAcl } from '../../ir/access-control.js';
+import { toIpAcl } from '../../translation/controls/ip-acl.js';
+import { toRateLimit } from '../../translation/controls/rate-limit.js';
+import { toResponseRate } from '../../translation/controls/response-rate.js';
 import { messageOf } from '../../util/errors.js';
 import { parseNetworkList } from '../../formats/network/network-list.js';
 import { shareStructure } from '../../util/collections/share-structure.js';
@@ -72,17 +75,8 @@ function makersOf(sections: ControlSections): readonly Maker[] {
     sections;
   return [
     ...eachOf('ip_acls', ipAcls, readIpAcl),
-    ...eachOf('rate_limiters', rateLimiters, (key, options, name) => ({
-      key,
-      type: 'rate-limit',
-      name,
-      ...options,
-    })),
-    ...eachOf('response_rates', responseRates, (key, options) => ({
-      key,
-      type: 'response-rate',
-      ...options,
-    })),
+    ...eachOf('rate_limiters', rateLimiters, (key, input, name) => toRateLimit(key, name, input)),
+    ...eachOf('response_rates', responseRates, toResponseRate),
     ...eachOf('authenticators', authenticators, readAuthenticator),
     ...eachOf('error_pages', errorPages, readErrorPages),
     ...eachOf('request_rewriters', requestRewriters, (key, instructions) =>
@@ -104,13 +98,12 @@ function eachOf<T>(
 }
 
 function readIpAcl(key: string, { allowFile, denyFile, ...options }: IpAclOptions): IpAcl {
-  return {
-    key,
-    type: 'ip-acl',
+  const { allow, deny = [] } = options;
+  return toIpAcl(key, {
     ...options,
-    allow: [...options.allow, ...networksOf(allowFile)],
-    deny: [...options.deny, ...networksOf(denyFile)],
-  };
+    allow: allowFile === undefined ? allow : [...(allow ?? []), ...networksOf(allowFile)],
+    deny: [...deny, ...networksOf(denyFile)],
+  });
 }
 
 function readErrorPages(key: string, pages: Readonly<Record<string, ErrorPageOptions>>): ErrorPageSet {

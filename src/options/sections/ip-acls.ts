@@ -1,11 +1,11 @@
 import { Type } from '@sinclair/typebox';
 
-import type { IpAcl } from '../../ir/access-control.js';
+import { IP_ACL_DEFAULTS, type IpAclInput } from '../../translation/controls/ip-acl.js';
 import { list, named, section, value } from '../fields.js';
 import { integerWithin, oneOf, readAddressRange, readName } from '../readers.js';
 
 /** An access list; what its files hold is read by whoever follows them. */
-export interface IpAclOptions extends Omit<IpAcl, 'key' | 'type'> {
+export interface IpAclOptions extends IpAclInput {
   readonly allowFile?: string;
   readonly denyFile?: string;
 }
@@ -25,7 +25,7 @@ const ipAclSection = section(
     ),
     deny_file: Type.Optional(value(readName, { meaning: 'A deny list in the same format as `allow_file`.' })),
     match: value(oneOf(['longest', 'ordered']), {
-      default: 'longest',
+      default: IP_ACL_DEFAULTS.match,
       meaning:
         'Which entry decides if several match: the most specific (`longest`), or any deny before any allow (`ordered`).',
     }),
@@ -36,24 +36,21 @@ const ipAclSection = section(
       }),
     ),
     source: value(oneOf(['client_ip', 'peer']), {
-      default: 'client_ip',
+      default: IP_ACL_DEFAULTS.source,
       meaning:
         "The address to check: the client IP behind `trusted_proxies` (`client_ip`) or the connection's peer (`peer`).",
     }),
     action: value(oneOf(['reject', 'drop']), {
-      default: 'reject',
+      default: IP_ACL_DEFAULTS.action,
       meaning: '`reject` responds with `status`. `drop` closes the connection without a response.',
     }),
-    status: value(integerWithin(400, 599), { default: 403, meaning: 'The status for denied requests.' }),
+    status: value(integerWithin(400, 599), {
+      default: IP_ACL_DEFAULTS.status,
+      meaning: 'The status for denied requests.',
+    }),
   },
   ({ allow_file: allowFile, deny_file: denyFile, ...given }): IpAclOptions => ({
-    allow: given.allow ?? [],
-    deny: given.deny ?? [],
-    match: given.match,
-    default: given.default ?? (given.allow || allowFile !== undefined ? 'deny' : 'allow'),
-    source: given.source,
-    action: given.action,
-    status: given.status,
+    ...given,
     ...(allowFile !== undefined && { allowFile }),
     ...(denyFile !== undefined && { denyFile }),
   }),

@@ -1,11 +1,9 @@
 import { Type } from '@sinclair/typebox';
 
-import type { RateLimit } from '../../ir/access-control.js';
 import { isRequestKey, REQUEST_KEYS } from '../../formats/http/request-key-name.js';
+import { RATE_LIMIT_DEFAULTS, type RateLimitInput } from '../../translation/controls/rate-limit.js';
 import { list, named, section, value } from '../fields.js';
 import { integerWithin, oneOf, readAddressRange, readDuration, readFlag, type Reader } from '../readers.js';
-
-export type RateLimiterOptions = Omit<RateLimit, 'key' | 'type' | 'name'>;
 
 const readRequestKey: Reader<string> = (given) =>
   typeof given === 'string' && isRequestKey(given)
@@ -23,13 +21,13 @@ const count = (meaning: string) =>
 const rateLimiterSection = section(
   {
     keys: list(value(readRequestKey, { meaning: '' }), {
-      default: ['client_ip'],
+      default: [...RATE_LIMIT_DEFAULTS.keys],
       meaning:
         'Each combination of these values has its own counter: `client_ip` (the /64 for IPv6), `host`, `route`, `user`, `claim:NAME`, `header:NAME`, `cookie:NAME`, `query:NAME`. `[]` uses one counter.',
     }),
     limit: count('The maximum number of requests per window.'),
     window: value(readWindow, {
-      default: '1m',
+      default: RATE_LIMIT_DEFAULTS.window,
       meaning: 'The length of the sliding window.',
     }),
     algorithm: value(oneOf(['sliding_window']), {
@@ -43,23 +41,15 @@ const rateLimiterSection = section(
       }),
     ),
     status: value(integerWithin(400, 599), {
-      default: 429,
+      default: RATE_LIMIT_DEFAULTS.status,
       meaning: 'The status for requests over the limit.',
     }),
     headers: value(readFlag, {
-      default: true,
+      default: RATE_LIMIT_DEFAULTS.headers,
       meaning: 'Reports the remaining quota in the `RateLimit` and `RateLimit-Policy` response headers.',
     }),
   },
-  (given): RateLimiterOptions => ({
-    keys: given.keys,
-    requests: given.limit ?? 0,
-    windowMs: given.window,
-    connections: given.connections ?? 0,
-    ...(given.except_addresses && { exceptAddresses: given.except_addresses }),
-    status: given.status,
-    headers: given.headers,
-  }),
+  ({ except_addresses: exceptAddresses, ...given }): RateLimitInput => ({ ...given, exceptAddresses }),
 );
 
 export const rateLimitersSection = named(rateLimiterSection, { named: 'name', isLive: true, default: {} });

@@ -1,8 +1,6 @@
-import type { ResponseRate } from '../../ir/access-control.js';
+import type { ResponseRateInput } from '../../translation/controls/response-rate.js';
 import { named, section, value } from '../fields.js';
 import { sizeFrom } from '../readers.js';
-
-export type ResponseRateOptions = Omit<ResponseRate, 'key' | 'type'>;
 
 const responseRateSection = section(
   {
@@ -11,10 +9,7 @@ const responseRateSection = section(
     }),
     after: value(sizeFrom(0), { default: 0, meaning: 'The number of bytes sent before throttling starts.' }),
   },
-  ({ max_per_second: bytesPerSecond, after: afterBytes }): ResponseRateOptions => ({
-    bytesPerSecond,
-    afterBytes,
-  }),
+  ({ max_per_second: maxPerSecond, after }): ResponseRateInput => ({ maxPerSecond, after }),
 );
 
 export const responseRatesSection = named(responseRateSection, { named: 'name', isLive: true, default: {} });

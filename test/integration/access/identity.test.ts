@@ -247,6 +247,11 @@ describe('identity and the responses of the gateway', function () {
       expect(headers['set-cookie']).to.deep.equal(status >= 500 ? ['session=renewed'] : undefined);
     });
 
+  guarded('misspelled', { ipAcl: { allow: ['192.0.2.0/24'] } });
+  it('a policy with a misspelled access control fails closed', async () => {
+    expect((await lab.send({ host: 'misspelled.test' })).status).to.equal(500);
+  });
+
   guarded('policy-cors', { authentication: { basic: BASIC } });
   lab.cache('policy-cors', { cors: { headers: { 'Access-Control-Allow-Origin': ORIGIN } } });
   it("the gateway's 401 has the CORS headers of a cache policy", async () => {

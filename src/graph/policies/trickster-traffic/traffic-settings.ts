@@ -1,4 +1,7 @@
-import type { TricksterTrafficPolicy } from '../../../apis/policy/traffic/trickster-traffic-policy.js';
+import {
+  ROUTE_FIELDS,
+  type TricksterTrafficPolicy,
+} from '../../../apis/policy/traffic/trickster-traffic-policy.js';
 import type { Scope } from '../../context.js';
 import type { AuthenticationSettings } from './authentication/authentication-settings.js';
 import { readAuthentication } from './authentication/read-authentication.js';
@@ -10,22 +13,22 @@ import { readIpAcl, type IpAclSettings } from './ip-acl-settings.js';
 
 type Spec = TricksterTrafficPolicy['spec'];
 
-/** Fields that refer to nothing else, and hold as they are written. */
-const OWN_FIELDS = [
-  'denyHeaders',
-  'rateLimits',
-  'requestBody',
-  'responseRate',
-  'requestRewriter',
-  'responseRewriter',
-  'answer',
-  'compression',
-  'redirects',
-  'telemetry',
+/** Fields that need resolving. All others apply as written, so a new one needs no code here. */
+const RESOLVED_FIELDS = [
+  'targetRefs',
+  'ipACL',
+  'authentication',
+  'errorPages',
+  'mirror',
+  'nginx',
+  'backends',
 ] as const;
+const OWN_FIELDS: ReadonlySet<string> = new Set(
+  ROUTE_FIELDS.filter((name) => !RESOLVED_FIELDS.some((one) => one === name)),
+);
 
 /** What a policy asks for, with everything that it refers to. Absent: nothing. */
-export interface TrafficSettings extends Pick<Spec, (typeof OWN_FIELDS)[number]> {
+export interface TrafficSettings extends Omit<Spec, (typeof RESOLVED_FIELDS)[number]> {
   readonly ipAcl?: IpAclSettings;
   readonly authentication?: AuthenticationSettings;
   readonly backends?: BackendSettings;
@@ -68,7 +71,7 @@ export function readTrafficSettings(
 
 function ownSettings(spec: Spec): TrafficSettings {
   return {
-    ...Object.fromEntries(OWN_FIELDS.flatMap((name) => (spec[name] ? [[name, spec[name]]] : []))),
+    ...Object.fromEntries(Object.entries(spec).filter(([name]) => OWN_FIELDS.has(name))),
     ...(spec.backends && { backends: settingsOfBackends(spec.backends) }),
   };
 }
