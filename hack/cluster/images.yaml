@@ -2,8 +2,6 @@
 # {bin}: folder of the cluster's binaries, {repo}: this repository.
 echo-basic:
   command: ['{bin}/echo-basic']
-coredns:
-  command: ['{bin}/testcluster', dns]
 trickster-gateway:
   # As in the Dockerfile, with the working tree in the place of the image's /app.
   command: [/app/node_modules/node/bin/node, /app/dist/src/main.js]

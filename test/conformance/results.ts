@@ -39,8 +39,28 @@ interface Report {
 
 interface ProfileReport {
   readonly name: string;
-  readonly core?: { readonly failedTests?: readonly string[] };
-  readonly extended?: { readonly failedTests?: readonly string[] };
+  readonly core?: LevelReport;
+  readonly extended?: LevelReport;
+}
+
+interface LevelReport {
+  readonly failedTests?: readonly string[];
+  readonly skippedTests?: readonly string[];
+  readonly unsupportedFeatures?: readonly string[];
+}
+
+/** Skipped tests and unsupported features. The suite passes with them, but the README says that there are none. */
+export async function omissions(reportPath: string): Promise<string[]> {
+  const { profiles = [] } = parse(await readFile(reportPath, 'utf8')) as Report;
+  const levels = profiles.flatMap(({ core = {}, extended = {} }) => [core, extended]);
+  return [
+    ...new Set(
+      levels.flatMap(({ skippedTests = [], unsupportedFeatures = [] }) => [
+        ...skippedTests,
+        ...unsupportedFeatures,
+      ]),
+    ),
+  ];
 }
 
 /** Says in which points the official report and the tests' own verdicts differ; empty when they agree. */

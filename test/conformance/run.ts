@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { Cluster, repository } from '../e2e/runner/cluster.js';
 import { mustRun, run } from '../e2e/runner/command.js';
 import { gatewayClass, productLog, startProduct, supportedFeatures } from './product.js';
-import { count, disagreements, readInventory, rows, table } from './results.js';
+import { count, disagreements, omissions, readInventory, rows, table } from './results.js';
 import { identityFlags, profilesFor, readSettings, type Settings } from './settings.js';
 import { SuiteOutput, type TestRun } from './suite-output.js';
 
@@ -57,6 +57,13 @@ async function explainFailure(cluster: Cluster, folder: string, test: TestRun): 
   console.log((await productLog(cluster, folder, test.begin, test.end)).slice(-shownLines).join('\n'));
 }
 
+/** A run of single tests skips all others on purpose. */
+async function countOmissions({ tests }: Settings, report: string): Promise<number> {
+  const omitted = tests.length === 0 ? await omissions(report).catch(() => []) : [];
+  if (omitted.length > 0) console.log(`skipped or unsupported: ${omitted.join(', ')}`);
+  return omitted.length;
+}
+
 async function runSuite(cluster: Cluster, settings: Settings, profiles: readonly string[]): Promise<number> {
   const report = join(settings.folder, 'report.yaml');
   const inventoryFile = join(settings.folder, 'inventory.json');
@@ -89,9 +96,10 @@ async function runSuite(cluster: Cluster, settings: Settings, profiles: readonly
   if (output.tests.length === 0) console.log('the suite ended before its first test');
   else if ((code === 0) !== (failed.length === 0)) differences.push(`the suite ended with ${code}`);
   for (const difference of differences) console.log(`suite and report disagree: ${difference}`);
+  const omitted = await countOmissions(settings, report);
   console.log(`suite: ${Math.round((Date.now() - begin) / 1000)} s, exit code ${code}, report: ${report}`);
   // A run that ended before its first test is one failure.
-  const failures = Math.max(failed.length, code === 0 ? 0 : 1);
+  const failures = Math.max(failed.length, code === 0 ? 0 : 1) + omitted;
   console.log(`${count(output.tests, 'passed')} passed, ${failures} failed`);
   if (differences.length > 0 || output.tests.length === 0) return exitCodes.broken;
   return failures > 0 ? exitCodes.testsFailed : exitCodes.good;

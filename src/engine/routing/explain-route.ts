@@ -13,6 +13,8 @@ interface RouteExplanation {
   /** `''` is the server for any hostname. */
   readonly serverHostname?: string;
   readonly virtualHost?: string;
+  /** Types of the filters that run before route matching. They may set headers that lead to another route. */
+  readonly listenerFilters?: readonly string[];
   readonly route?: string;
   readonly ruleIndex?: number;
   readonly ruleName?: string;
@@ -51,7 +53,12 @@ function explainServer<R>(
   const served = { listeners: server.listeners, serverHostname: server.hostname };
   const hostTable = hosts.find(head.hostname);
   if (!hostTable) return { outcome: 'no-host', ...served };
-  const hosted = { ...served, virtualHost: hostTable.virtualHost.key };
+  const { key, listenerFilters } = hostTable.virtualHost;
+  const hosted = {
+    ...served,
+    virtualHost: key,
+    ...(listenerFilters && { listenerFilters: listenerFilters.filters.map(({ type }) => type) }),
+  };
   const found = hosts.match(head);
   if (!found) return { outcome: 'no-route', ...hosted };
   const { route, rule, matchIndex } = found.source;

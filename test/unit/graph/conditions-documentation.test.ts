@@ -13,6 +13,8 @@ const SECTIONS: Readonly<Record<string, readonly string[]>> = {
   TricksterCachePolicy: ['cache-policy'],
   TricksterTrafficPolicy: ['trickster-traffic-policy'],
   XBackendTrafficPolicy: ['policy'],
+  XBackend: ['backend'],
+  XTelemetryPolicy: ['telemetry-policy'],
 };
 const DIRECTORY = 'src/graph/conditions/';
 

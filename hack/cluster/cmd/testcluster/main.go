@@ -27,7 +27,6 @@ const usage = `usage: testcluster COMMAND [-state DIR] ...
   exec-in [-pod NAMESPACE/POD] [--] COMMAND...       run a command in the cluster's network, or a pod's
   fault NAME [KEY=VALUE]...                          see README.md
   apply GLOB...                                      server-side apply of YAML files
-  dns                                                answer any DNS query on :53 (stands in for coredns)
 `
 
 func init() {
@@ -39,7 +38,7 @@ func init() {
 func main() {
 	commands := map[string]func([]string) error{
 		"up": up, "down": down, "kubeconfig": kubeconfig, "logs": logs, "exec-in": execIn,
-		"fault": faultCommand, "apply": apply, "dns": echoDNS,
+		"fault": faultCommand, "apply": apply,
 		// Started by up, not by people:
 		"init": initCommand, supervisor.Etcd: stateCommand(controlplane.RunEtcd), supervisor.ControlPlane: stateCommand(controlplane.Run),
 	}
