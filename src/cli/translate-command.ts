@@ -4,6 +4,7 @@ import { loadOptions } from '../options/load-options.js';
 import { translateSnapshot } from '../app/translation/translate-files.js';
 import { formatProblem } from '../files/file-problem.js';
 import { readFiles } from '../files/read-files.js';
+import { isFallbackCertificate } from '../secrets/fallback-certificate.js';
 import { OperatorError } from '../util/errors.js';
 import { EXIT } from './exit-codes.js';
 import { addMissingResources } from './missing-resources.js';
@@ -44,7 +45,11 @@ export function translateCommand(
 
 function print(value: object, output: string): string {
   // Through JSON first: that is where private keys become "redacted".
-  const plain: unknown = JSON.parse(JSON.stringify(value));
+  const plain: unknown = JSON.parse(
+    JSON.stringify(value, (_key, part: unknown) =>
+      isFallbackCertificate(part) ? 'generated at start' : part,
+    ),
+  );
   switch (output) {
     case 'json':
       return `${JSON.stringify(plain, undefined, 2)}\n`;

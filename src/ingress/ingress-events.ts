@@ -34,7 +34,11 @@ function saidOf(
     const { kind, namespace, name } = event.object;
     if (!isImplied(event.object)) return [event];
     if (kind === 'ListenerSet')
-      return certificateEvents(event, (certified ??= certifiedIngresses([...byKey.values()])));
+      return certificateEvents(event, (certified ??= certifiedIngresses([...byKey.values()]))).filter(
+        // A missing Secret has an Event of its own. That its stand-in is for another name adds nothing.
+        ({ reason, object }) =>
+          reason !== 'TLSSecret' || !byKey.get(`${object.namespace}/${object.name}`)?.missingSecrets,
+      );
     const made = INGRESS_KINDS.has(kind) ? ingressOfRoute(name) : undefined;
     const one = made && byKey.get(`${namespace}/${made.name}`);
     if (!one) return [];

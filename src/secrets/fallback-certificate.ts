@@ -22,3 +22,8 @@ export function fallbackCertificate(): DefaultCertificate {
     privateKey: new SecretBytes(privateKey),
   });
 }
+
+/** Whether a PEM text is that certificate, which differs in each process. */
+export function isFallbackCertificate(chain: unknown): boolean {
+  return issued !== undefined && 'chain' in issued && issued.chain === chain;
+}

@@ -89,7 +89,10 @@ describe('migrate', () => {
     const files = input(
       CLOSED,
       DIFFERENT,
-      ingress('shop/fine', { 'auth-type': 'basic', 'auth-secret': 'users' }),
+      ingress('shop/fine', { 'auth-type': 'basic', 'auth-secret': 'users' }).replace(
+        'spec:',
+        'spec:\n  tls: [{secretName: not-read}]',
+      ),
       ingress('team/late', {}, 'shop.fine.test'),
     );
     const { text } = await migrateCommand(['-'], {
