@@ -20,14 +20,14 @@ interface Arrival {
 /**
  * Made again for each response, meant for one connection or one client (RFC 9111 §3.1), or for the hop before us.
  */
-const NEVER_STORED: ReadonlySet<string> = new Set([
+const NEVER_STORED: readonly string[] = [
   'age',
   'content-length',
   'proxy-authenticate',
   'proxy-authentication-info',
   'proxy-authorization',
   'x-trickster-result',
-]);
+];
 
 /** What is stored of a response; its length is known when its body has ended. */
 export function describeResponse(fields: Fields, arrival: Arrival): Omit<StoredResponse, 'length'> {
@@ -58,7 +58,7 @@ function varyOf(fields: Fields, { vary }: CachePlan['policy']): readonly string[
 function storedFields(fields: Fields, withheld: readonly string[]): string[] {
   const flat: string[] = [];
   fields.forEach((name, value) => {
-    if (!NEVER_STORED.has(name) && !withheld.includes(name)) flat.push(name, value);
+    if (!NEVER_STORED.includes(name) && !withheld.includes(name)) flat.push(name, value);
   });
   return flat;
 }

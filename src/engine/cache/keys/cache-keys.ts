@@ -13,6 +13,15 @@ const KEPT_HOSTS = 1024;
 const KEPT_PATHS = 1024;
 const LONGEST_KEPT_PATH = 256;
 
+/** Hashes of the keys that were made last. Only one that comes again soon is kept, so a long tail makes no old garbage. */
+const recentHashes = new Uint32Array(256);
+
+function isRepeated({ hash }: CacheKey): boolean {
+  const before = recentHashes[hash % recentHashes.length];
+  recentHashes[hash % recentHashes.length] = hash;
+  return before === hash;
+}
+
 /** The name of where a request came in, the same in every process that serves the same objects. */
 export type EntryPointOf = (exchange: Exchange) => string;
 
@@ -95,7 +104,7 @@ export class CacheKeys {
     const known = this.#known.get(path);
     if (known?.beginning === this.#beginning) return known.key;
     const key = cacheKeyOf(this.#beginning + keyPart(path));
-    if (path.length > LONGEST_KEPT_PATH) return key;
+    if (path.length > LONGEST_KEPT_PATH || !isRepeated(key)) return key;
     if (this.#known.size >= KEPT_PATHS) this.#known.clear();
     this.#known.set(path, { beginning: this.#beginning, key });
     return key;

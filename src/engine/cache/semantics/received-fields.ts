@@ -1,5 +1,5 @@
 import type { Exchange } from '../../exchange/exchange.js';
-import type { Fields } from '../../exchange/message/fields.js';
+import { FieldBlock, type Fields } from '../../exchange/message/fields.js';
 import type { CachePlan } from '../cache-plan.js';
 import { type CacheResult, resultFields } from '../cache-result.js';
 import { explanationOf } from '../admin/explanation.js';
@@ -30,8 +30,25 @@ export function addResult(
 ): void {
   exchange.cacheResult = status;
   const explanation = explanationOf(plan, cacheStatus, key);
-  const flat = resultFields({ status, cacheStatus, explanation }, plan.policy.resultHeader);
-  for (let i = 0; i + 1 < flat.length; i += 2) fields.add(flat[i] ?? '', flat[i + 1] ?? '');
+  fields.addBlock(resultBlockOf({ status, cacheStatus, explanation }, plan.policy.resultHeader));
+}
+
+/** Misses have few different results, so their fields are encoded once. */
+const blocks = new Map<
+  string,
+  { readonly result: CacheResult; readonly isExposed: boolean; readonly block: FieldBlock }
+>();
+const MOST_BLOCKS = 256;
+
+function resultBlockOf(result: CacheResult, resultHeader: 'expose' | 'hide'): FieldBlock {
+  const known = blocks.get(result.cacheStatus);
+  const isExposed = resultHeader === 'expose';
+  const isSame = known?.result.status === result.status && known.result.explanation === result.explanation;
+  if (isSame && known.isExposed === isExposed) return known.block;
+  const block = new FieldBlock(resultFields(result, resultHeader));
+  if (blocks.size >= MOST_BLOCKS) blocks.clear();
+  blocks.set(result.cacheStatus, { result, isExposed, block });
+  return block;
 }
 
 /** Who asked for what. */

@@ -8,6 +8,7 @@ import type { SlotLeases } from './slot-leases.js';
 import { GONE_QUEUE, MAIN_QUEUE, SlotQueue, SMALL_QUEUE } from './slot-queue.js';
 import { TagChains } from './tag-chains.js';
 import {
+  EVICTIONS,
   FREE,
   FREE_SLOT,
   GONE,
@@ -26,6 +27,11 @@ import {
 const MOST_IN_BUCKET = 8 * MOST_VARIANTS;
 /** Taken with each body, so that its description lies beside it. */
 const TEXT_UNITS = 8;
+/**
+ * An evicted key goes straight to the main queue if it comes back within this many evictions for each stored object. With a
+ * longer memory nearly every key of a long tail qualifies, and pushes out more popular ones.
+ */
+const GHOST_SHARE = 0.5;
 
 /** The objects of a store in shared memory. For whoever holds the lock. */
 export class StoreIndex {
@@ -47,7 +53,9 @@ export class StoreIndex {
     this.tags = new TagChains(memory);
     this.space = new SlabSpace(memory);
     this.gone = new SlotQueue(memory, GONE_QUEUE);
-    const { uses, ghosts, keyHash } = memory;
+    const { uses, ghosts, ghostTimes, keyHash, header } = memory;
+    const ghostAgeOf = (slot: number): number =>
+      (header.get(EVICTIONS) - ghostTimes.get(ghostOf(slot))) >>> 0;
     const ghostOf = (slot: number): number => keyHash.get(slot) & (memory.buckets - 1);
     this.lists = {
       small: new SlotQueue(memory, SMALL_QUEUE),
@@ -56,9 +64,12 @@ export class StoreIndex {
       setUses: (slot, count) => {
         uses.set(slot, count);
       },
-      isGhost: (slot) => ghosts.get(ghostOf(slot)) === keyHash.get(slot),
+      isGhost: (slot) =>
+        ghosts.get(ghostOf(slot)) === keyHash.get(slot) &&
+        ghostAgeOf(slot) <= header.get(OBJECTS) * GHOST_SHARE,
       addGhost: (slot) => {
         ghosts.set(ghostOf(slot), keyHash.get(slot));
+        ghostTimes.set(ghostOf(slot), header.get(EVICTIONS));
       },
     };
     this.#places = new Evictor(memory, leases, { space: this.space, lists: this.lists, objects: this });

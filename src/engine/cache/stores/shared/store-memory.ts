@@ -12,7 +12,7 @@ const CELL = Int32Array.BYTES_PER_ELEMENT;
 
 /** Without the leases. */
 const SLOT_COLUMNS = 16;
-const BUCKET_COLUMNS = 5;
+const BUCKET_COLUMNS = 6;
 /** 32-bit numbers of a node before a description. */
 const NODES_PER_UNIT = UNIT / 16;
 export const HEADER_CELLS = 64;
@@ -91,6 +91,8 @@ export class StoreMemory {
   readonly versions: Cells;
   /** Hashes of keys that were thrown out. */
   readonly ghosts: Cells;
+  /** The count of evictions at which each of them was evicted. */
+  readonly ghostTimes: Cells;
 
   readonly purges: Cells;
   /** See SlabSpace. */
@@ -140,6 +142,7 @@ export class StoreMemory {
     this.tagHeads = perBucket();
     this.versions = perBucket();
     this.ghosts = perBucket();
+    this.ghostTimes = perBucket();
     this.purges = take(PURGE_LOG_CELLS);
     this.tags = take(this.units);
     this.slabAt = Math.ceil(at / UNIT) * UNIT;

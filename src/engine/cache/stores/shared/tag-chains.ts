@@ -65,9 +65,11 @@ export class TagChains {
     return hash & (this.#memory.buckets - 1);
   }
 
-  *#nodesOf(slot: number): Generator<number> {
+  #nodesOf(slot: number): number[] {
     const first = this.#memory.textNodeOf(slot);
     const count = this.#memory.words.get(first * NODE_CELLS);
-    for (let i = 1; i <= count; i++) yield first + i;
+    const nodes: number[] = [];
+    for (let i = 1; i <= count; i++) nodes.push(first + i);
+    return nodes;
   }
 }

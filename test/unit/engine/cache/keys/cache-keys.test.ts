@@ -50,6 +50,6 @@ describe('CacheKeys', () => {
     const changed = exchangeOf('a.test', '/a');
     changed.request.path = '/b';
     expect(keys.of(changed).text).not.to.equal(plain.text);
-    expect(keys.of(exchangeOf('a.test', '/a'))).to.equal(plain);
+    expect(keys.of(exchangeOf('a.test', '/a'))).to.deep.equal(plain);
   });
 });
