@@ -26,6 +26,7 @@ const MEANINGS: ReadonlyMap<string, string> = new Map([
     'size',
     'the response is too large; raise limits.maxObjectSize in the policy, or max_object_size_bytes and the size of the cache',
   ],
+  ['stream', 'the responses are event streams, or have no Content-Length and did not end within a minute'],
   ['not-kept', 'the response was purged while it arrived, or the cache had no room for it'],
   ['status', 'the status of the response is not cacheable'],
   ['must-understand', 'the response has "Cache-Control: must-understand" and an unknown status'],

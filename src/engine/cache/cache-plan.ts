@@ -1,4 +1,5 @@
 import type { CachePolicy } from '../../ir/cache-policy.js';
+import type { ContentCoding } from '../../ir/http.js';
 import { backendNameOf } from '../../ir/upstream.js';
 import type { BackendEntry, RuleEntry } from '../exchange/contracts/route-entry.js';
 import { type ResponseChanges, responseChangesOf } from '../filters/policy-response-headers.js';
@@ -39,6 +40,8 @@ export interface CachePlan {
   /** Of the route. */
   readonly namespace: string;
   readonly tagFields: readonly string[];
+  /** The codings in which the rule compresses responses; undefined if it has no compression settings. */
+  readonly codings: readonly ContentCoding[] | undefined;
   readonly record: StoringRecord;
   readonly misses: MissReasons;
 }
@@ -82,6 +85,7 @@ export class CachePlans {
       entranceOf,
       namespace: rule.namespace,
       tagFields: policy.tagHeaders ?? tagFields,
+      codings: rule.compression?.codings,
       misses: this.#misses,
       record: new StoringRecord(rule, backend, onStoring),
     };

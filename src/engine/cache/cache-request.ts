@@ -26,6 +26,18 @@ export interface CacheRequest {
   readonly isPlain: boolean;
   /** The tier below memory was asked for this key; `from`: its name when it had something. */
   readonly recalled?: { readonly key: string; readonly from: string | undefined };
+  /** What the request has waited for already, so that it does not wait for it again. */
+  readonly attempts?: readonly Attempt[];
+}
+
+type Attempt = 'recall-gzip' | 'decode' | 'recall-slices';
+
+export function hasTried({ attempts }: CacheRequest, attempt: Attempt): boolean {
+  return attempts?.includes(attempt) === true;
+}
+
+export function withAttempt(request: CacheRequest, attempt: Attempt): CacheRequest {
+  return { ...request, attempts: [...(request.attempts ?? []), attempt] };
 }
 
 /** A GET without any of these is answered by whatever is fresh. */
@@ -92,6 +104,7 @@ export function hitOf(
     remainingMs: remainingMs(stored.response, freshnessContext(request, nowMs)),
     conditions,
     isUnconditional: request.isPlain,
+    isNegotiated: request.plan.codings !== undefined,
     nowMs,
   };
 }

@@ -17,6 +17,8 @@ import {
   TAKEN,
 } from '../exchange/contracts/response-cache.js';
 import type { TimerWheel } from '../time/timer-wheel.js';
+import { EncodedVariants } from './encodings/encoded-variants.js';
+import { GzipReuse } from './encodings/gzip-reuse.js';
 import { BackendFetches } from './fetch/backend-fetches.js';
 import { BypassTap } from './fetch/bypass-tap.js';
 import { type CachePlan, CachePlans, type CacheStores } from './cache-plan.js';
@@ -48,7 +50,8 @@ export interface ObjectCacheOptions extends CacheStores {
 export class ObjectCache implements ResponseCache {
   readonly #plans: CachePlans;
   readonly #now: () => number;
-  readonly #hits = new HitServer();
+  readonly #hits: HitServer;
+  readonly #gzip: GzipReuse;
   readonly #variants = new Variants();
   readonly #flights: Flights;
   readonly #fetches: BackendFetches;
@@ -62,10 +65,15 @@ export class ObjectCache implements ResponseCache {
     };
     this.#plans = new CachePlans(options);
     this.#now = now;
-    const hits = this.#hits;
+    const encoded = new EncodedVariants(now, sharedTable);
+    const hits = new HitServer(encoded);
+    this.#hits = hits;
+    const serve = (request: CacheRequest, stored: StoredObject): boolean =>
+      this.#serveStored(request, stored, { usability: 'fresh', nowMs: now() });
+    this.#gzip = new GzipReuse({ now, encoded, serve, again });
     const variants = this.#variants;
     const flights = new Flights({ now, timers, sharedTable });
-    const fetches = new BackendFetches({ now, hits, flights, background });
+    const fetches = new BackendFetches({ now, hits, flights, background, timers });
     this.#flights = flights;
     this.#fetches = fetches;
     this.#collapsing = new CollapsedForwarding({ now, hits, variants, flights, fetches, again });
@@ -107,7 +115,7 @@ export class ObjectCache implements ResponseCache {
   /** A plain GET gets what others were given a moment ago. */
   #serveAgain(exchange: Exchange, { store, policy }: CachePlan, stored: StoredObject | undefined): boolean {
     if (!stored || !store || exchange.request.method !== 'GET') return false;
-    return this.#hits.serveAgain(exchange, stored, { store, policy, nowMs: this.#now() });
+    return this.#hits.serveAgain(exchange, { store, stored, policy, nowMs: this.#now() });
   }
 
   /** `found` is what lies under the key, where that is known already. */
@@ -118,7 +126,7 @@ export class ObjectCache implements ResponseCache {
     const usability = stored && usabilityOf(stored.response, freshnessContext(request, nowMs));
     if (stored && usability !== undefined && this.#serveStored(request, stored, { usability, nowMs }))
       return TAKEN;
-    if (this.#recall(request, stored)) return TAKEN;
+    if (this.#findElsewhere(request, stored)) return TAKEN;
     if (request.terms.onlyIfCached) {
       // RFC 9111 §5.2.1.7.
       exchange.refuse(504, 'the request has only-if-cached, and no usable response is cached');
@@ -131,6 +139,12 @@ export class ObjectCache implements ResponseCache {
       return TAKEN;
     }
     return this.#collapsing.fetch(request, { stale: wholeOnly(stored), reason });
+  }
+
+  /** Tries what may save a fetch: the second tier, and the gzip variant of another client. */
+  #findElsewhere(request: CacheRequest, stored: StoredObject | undefined): boolean {
+    if (stored || request.key === request.uriKey) return this.#recall(request, stored);
+    return this.#gzip.serve(request) || this.#recall(request, stored) || this.#gzip.recall(request);
   }
 
   /**

@@ -37,3 +37,13 @@ export interface Selector {
 export function currentAge({ ageAtArrivalMs, arrivedAtMs }: StoredResponse, nowMs: number): number {
   return ageAtArrivalMs + Math.max(0, nowMs - arrivedAtMs);
 }
+
+/** The first value of a field. */
+export function fieldOf({ fields }: StoredResponse, name: string): string | undefined {
+  for (let i = 0; i + 1 < fields.length; i += 2) if (fields[i] === name) return fields[i + 1];
+  return undefined;
+}
+
+export function isGzip(response: StoredResponse): boolean {
+  return fieldOf(response, 'content-encoding')?.toLowerCase() === 'gzip';
+}

@@ -7,6 +7,7 @@
  * Order: route → rule's request steps → backend by affinity or weight → backend's request steps → cache → attempts →
  * tap → response steps (backend's, then rule's) → client.
  */
+import type { ContentCoding } from '../../ir/http.js';
 import type { WriteOutcome } from '../transport/transport.js';
 import type { ResponsePace } from './body/byte-allowance.js';
 import type { Caller } from './client/caller.js';
@@ -101,6 +102,18 @@ export interface ResponseSource {
   resume(): void;
   /** Nobody wants the rest. */
   cancel(): void;
+  /** Set if the whole body lies in a cache. */
+  readonly stored?: StoredBody;
+}
+
+/** A body in a cache, which can keep compressed copies of it. Its methods are for use before the head is sent. */
+export interface StoredBody {
+  /** Switches to the stored copy in a coding and returns its length; undefined if there is none. */
+  useEncoded(coding: ContentCoding): number | undefined;
+  /** Makes such a copy and calls `done` later, also if that failed. Returns false if none can be made now. */
+  encode(coding: ContentCoding, done: () => void): boolean;
+  /** Starts again at the first byte. */
+  firstChunk(): BodyChunk;
 }
 
 /** Mirrors. Must copy what it keeps; slow ones must drop, not block. */

@@ -337,6 +337,8 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
     this.#owesResume = false;
     this.stream = new DetachedStream(this.context);
     stream.release();
+    // A source that waits for the client would never release its body.
+    if (this.isHeldUp) this.source?.resume();
     this.#upstream?.resume();
   }
 

@@ -1,12 +1,15 @@
 import { performance } from 'node:perf_hooks';
-import type { Compression } from '../../ir/http.js';
+import type { Compression, ContentCoding } from '../../ir/http.js';
 import * as counter from '../../telemetry/engine-counters.js';
+import { MemoryLease } from '../../util/memory-budget.js';
 import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../transport/transport.js';
 import type { ResponsePace } from './body/byte-allowance.js';
 import { CompressedStream } from './body/compressed-stream.js';
-import { negotiateCoding } from './message/content-codings.js';
+import { alignNotModified, CompressibleHead } from './compression/compressible-head.js';
+import { ENCODERS, MOST_WHOLE_BYTES } from './compression/encoders.js';
+import { codingFor } from './message/content-codings.js';
 import type { Termination } from './exchange-record.js';
-import type { Exchange, RequestBodyTap, ResponseSource, BodyFilter } from './exchange.js';
+import type { Exchange, RequestBodyTap, ResponseSource, StoredBody, BodyFilter } from './exchange.js';
 import type { Fields } from './message/fields.js';
 import type { ErrorResponse, PageCause } from './responses/error-pages.js';
 import { gatewayResponse } from './responses/gateway-response.js';
@@ -246,18 +249,25 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
   #transmit(head: ResponseHead, chunk: BodyChunk, now: number): WriteOutcome {
     const page = this.errorPages?.replace(head);
     if (page && !isGrpc(this.request)) return this.#sendPage(page, head.status, chunk.last);
-    const isOver = chunk.last;
     applyResponseSteps(this, head);
     if (this.#paces !== NO_PACES && head.status !== 101) this.#pace();
-    if (this.rule?.compression) this.#compress(this.rule.compression, head);
-    if (this.#bodyFilter) this.stream = this.#bodyFilter(this.stream);
     this.status = head.status;
     this.responseHeadAt = now;
-    this.responseBytes = chunk.length;
+    const compression = this.rule?.compression;
+    return compression && !this.recorded
+      ? this.#negotiate(compression, head, chunk)
+      : this.#sendHead(head, chunk);
+  }
+
+  #sendHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
+    const isOver = chunk.last;
+    this.responseBytes += chunk.length;
     const outcome = this.stream.sendHead(head, chunk);
     this.isHeldUp = outcome === PENDING;
     if (outcome === FAILED) this.onRequestAbort('the client is gone');
-    else if (isOver) this.#complete(now);
+    else if (isOver) this.#complete(this.responseHeadAt);
+    // A stored response is complete, so only the connection limits how slowly it is read.
+    else if (this.source?.stored) this.stopClock();
     else this.awaitBytes();
     return outcome;
   }
@@ -267,11 +277,58 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
     this.stream = this.paced;
   }
 
-  #compress(compression: Compression, head: ResponseHead): void {
-    const coding = negotiateCoding(compression, this.request, head);
-    if (!coding || this.recorded) return;
-    this.compressed = new CompressedStream(this.stream, this, coding);
-    this.stream = this.compressed;
+  // — compression: `responseBytes` counts the bytes before it —
+
+  #negotiate(compression: Compression, head: ResponseHead, chunk: BodyChunk): WriteOutcome {
+    if (head.status === 304) {
+      alignNotModified(compression, this.request, head, codingFor(compression, this.request) !== undefined);
+      return this.#sendHead(head, chunk);
+    }
+    const heads = CompressibleHead.of(compression, head);
+    const coding = heads && codingFor(compression, this.request);
+    if (!coding) return this.#sendHead(heads?.plain ?? head, chunk);
+    const stored = this.source?.stored;
+    if (!stored) return this.#compress(heads, coding, chunk);
+    return this.#sendEncoded(heads, coding, stored) ?? this.#awaitEncoded(heads, coding, stored);
+  }
+
+  /** Returns undefined if the cache has no copy in this coding. */
+  #sendEncoded(heads: CompressibleHead, coding: ContentCoding, stored: StoredBody): WriteOutcome | undefined {
+    const length = stored.useEncoded(coding);
+    if (length === undefined) return undefined;
+    this.responseBytes = heads.plain.contentLength - length;
+    return this.#sendHead(heads.encoded(coding, length), stored.firstChunk());
+  }
+
+  #awaitEncoded(heads: CompressibleHead, coding: ContentCoding, stored: StoredBody): WriteOutcome {
+    const isComing = stored.encode(coding, () => {
+      if (this.closed) return;
+      this.responseHeadAt = performance.now();
+      const outcome =
+        this.#sendEncoded(heads, coding, stored) ?? this.#compress(heads, coding, stored.firstChunk());
+      if (outcome === WRITTEN) this.source?.resume();
+    });
+    return isComing ? PENDING : this.#compress(heads, coding, stored.firstChunk());
+  }
+
+  /** Compresses for this client alone. If the memory budget is used up, the body is sent as it is. */
+  #compress(heads: CompressibleHead, coding: ContentCoding, chunk: BodyChunk): WriteOutcome {
+    const isWhole = chunk.last && chunk.length <= MOST_WHOLE_BYTES;
+    const memory = new MemoryLease('compression', this.rule?.namespace);
+    if (!memory.grow(isWhole ? chunk.length : ENCODERS[coding].streamBytes))
+      return this.#sendHead(heads.plain, chunk);
+    this.atEnd(() => {
+      memory.release();
+    });
+    if (!isWhole) {
+      this.compressed = new CompressedStream(this.stream, this, coding);
+      this.stream = this.compressed;
+      return this.#sendHead(heads.encoded(coding, -1), chunk);
+    }
+    const body = ENCODERS[coding].whole(chunk.view());
+    this.source ??= UNTIL_DRAINED;
+    this.responseBytes = chunk.length - body.length;
+    return this.#sendHead(heads.encoded(coding, body.length), scratch.set(body, 0, body.length, true));
   }
 
   /** In place of a response that has come; what there is of it behind its head is not wanted. */
@@ -353,5 +410,7 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
 }
 
 const NO_FIELDS: readonly string[] = [];
+/** A source keeps the exchange, and with it its share of the memory budget, until the client has taken the last byte. */
+const UNTIL_DRAINED: ResponseSource = { resume: () => undefined, cancel: () => undefined };
 const NO_PACES: readonly ResponsePace[] = [];
 const EMPTY: Buffer = Buffer.alloc(0);

@@ -12,6 +12,7 @@ import { WorkerHandle } from '../../../src/engine/workers/worker-handle.js';
 import { WorkerPool } from '../../../src/engine/workers/worker-pool.js';
 import type { AccessControl } from '../../../src/ir/access-control.js';
 import type { CachePolicy } from '../../../src/ir/cache-policy.js';
+import type { Compression } from '../../../src/ir/http.js';
 import { createLogger } from '../../../src/telemetry/logger.js';
 import { PrometheusMetrics } from '../../../src/telemetry/metrics.js';
 import { freePort } from '../free-port.js';
@@ -37,6 +38,7 @@ interface CachingPoolOptions {
   readonly origin: RequestListener;
   readonly policy?: Partial<CachePolicy>;
   readonly maxSizeBytes?: number;
+  readonly compression?: Compression;
   /** Below memory. */
   readonly tier?: TierOptions;
   /** Before every request. */
@@ -89,7 +91,7 @@ export class CachingPool {
     this.port = await freePort();
     const configuration = simpleConfiguration({ port: this.port, origins: [address] });
     const policy = { ...CACHING_POLICY, ...this.#options.policy };
-    const { accessControls = [] } = this.#options;
+    const { accessControls = [], compression } = this.#options;
     await this.pool.apply({
       ...configuration,
       policies: [policy],
@@ -98,6 +100,7 @@ export class CachingPool {
         ...route,
         rules: route.rules.map((rule) => ({
           ...rule,
+          ...(compression && { compression }),
           accessControls: accessControls.map(({ key }) => key),
           backends: rule.backends.map((backend) => ({ ...backend, policy: policy.key })),
         })),

@@ -6,6 +6,7 @@ import { describeResponse } from '../admin/describe-response.js';
 import { assess } from '../semantics/storability.js';
 import type { StoredResponse } from '../stored-response.js';
 import type { BodyWriter, StoredObject } from '../stores/cache-store.js';
+import { isStream } from './endless-responses.js';
 import { putVariantIndex, variantKeyOf } from '../keys/variants.js';
 
 /** When and how the response came. */
@@ -41,12 +42,14 @@ export class ArrivingResponse {
   static begin(
     request: CacheRequest,
     exchange: Exchange,
-    { status, fields, contentLength }: ResponseHead,
+    head: ResponseHead,
     { tags, requestedAtMs, receivedAtMs, since }: ArrivalTerms,
   ): ArrivingResponse | string {
     const { plan, store, uriKey } = request;
+    const { status, fields, contentLength } = head;
     const terms = assess({ status, fields, receivedAtMs }, request.authorized, plan.rules);
     if ('refusal' in terms) return terms.refusal;
+    if (isStream(head)) return 'stream';
     const description = describeResponse(fields, {
       uri: plan.keys.uriOf(request.exchange),
       status,

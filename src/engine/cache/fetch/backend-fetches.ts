@@ -1,5 +1,6 @@
 import { FieldList } from '../../exchange/message/fields.js';
 import { type BackgroundFetcher, FETCH } from '../../exchange/contracts/response-cache.js';
+import type { TimerWheel } from '../../time/timer-wheel.js';
 import { addValidators, type CacheRequest, takeConditions, unconditionalGet } from '../cache-request.js';
 import { type Fetch, FetchTap } from './fetch-tap.js';
 import type { Flight } from '../flights/flight.js';
@@ -13,6 +14,7 @@ export type FetchCause = Pick<Fetch, 'stale' | 'reason'>;
 interface FetchServices {
   readonly now: () => number;
   readonly hits: HitServer;
+  readonly timers: TimerWheel;
   readonly flights: Flights;
   /** For stale-while-revalidate. */
   readonly background: BackgroundFetcher | undefined;

@@ -8,15 +8,19 @@ import {
   SWALLOW,
   type TapVerdict,
 } from '../../exchange/contracts/response-cache.js';
+import type { TimerWheel } from '../../time/timer-wheel.js';
+import { renewWithVariants } from '../encodings/encoded-variants.js';
 import { ArrivingResponse } from './arriving-response.js';
+import { OpenBodyWatch } from './endless-responses.js';
 import { type CacheRequest, freshnessContext, hitOf } from '../cache-request.js';
 import type { CacheResult } from '../cache-result.js';
 import type { StoredObject } from '../stores/cache-store.js';
 import { isNotModified, toNotModified } from '../semantics/conditional.js';
-import { ALONE, STALE, STORED } from '../flights/flight-table.js';
+import { ALONE, ENDLESS, STALE, STORED } from '../flights/flight-table.js';
 import type { Flight } from '../flights/flight.js';
 import { LiveBody, type StoredBody } from '../flights/live-body.js';
-import type { HitServer, Lease } from '../hits/hit-server.js';
+import type { HitServer } from '../hits/hit-server.js';
+import type { Lease } from '../hits/stored-body-source.js';
 import { markMiss, receiveFields } from '../semantics/received-fields.js';
 import { renewedResponse } from './renewed-response.js';
 import { standsInForError } from '../semantics/usability.js';
@@ -39,10 +43,19 @@ export interface Fetch {
 interface FetchServices {
   readonly now: () => number;
   readonly hits: HitServer;
+  readonly timers: TimerWheel;
 }
 
 /** RFC 5861 §4. */
 const ERRORS: readonly number[] = [500, 502, 503, 504];
+/** An unwanted body up to this size is read to its end, which keeps the connection to the backend. */
+const MOST_DRAINED_BYTES = 64 * 1024;
+
+/** The usual `Cache-Status` of a miss is a constant, which need not be built, hashed and remembered each time. */
+function storedStatusOf(reason: string, status: number): string {
+  const isUsual = reason === 'uri-miss' && status === 200;
+  return isUsual ? 'fwd=uri-miss; fwd-status=200; stored' : `fwd=${reason}; fwd-status=${status}; stored`;
+}
 
 /** Stores the response to a GET while it passes, or renews what was stored. */
 export class FetchTap implements ResponseTap {
@@ -59,11 +72,18 @@ export class FetchTap implements ResponseTap {
   #live: LiveBody | undefined;
   /** Undefined once the others have been told. */
   #flight: Flight | undefined;
+  /** Set while a body of unknown length is being stored. */
+  #watch: OpenBodyWatch | undefined;
+  /** The exchange that receives the response, from its head on. */
+  #exchange: Exchange | undefined;
+  /** No client reads the body of this fetch: it runs for the store or for other requests. */
+  #hasNoClient: boolean;
 
   constructor(fetch: Fetch, services: FetchServices) {
     this.#fetch = fetch;
     this.#services = services;
     this.#flight = fetch.flight;
+    this.#hasNoClient = fetch.isBackground;
     const { stale, request } = fetch;
     this.#requestedAtMs = services.now();
     this.#since = request.store.moment;
@@ -74,6 +94,7 @@ export class FetchTap implements ResponseTap {
   onHead(exchange: Exchange, head: ResponseHead): TapVerdict {
     const { request, stale } = this.#fetch;
     const nowMs = this.#services.now();
+    this.#exchange = exchange;
     const tags = receiveFields(request.plan, head.fields, nowMs);
     if (stale) {
       if (head.status === 304) return this.#renew(exchange, stale, head);
@@ -85,14 +106,14 @@ export class FetchTap implements ResponseTap {
   onData(chunk: BodyChunk): void {
     if (chunk.length === 0) return;
     this.#live?.push(chunk);
-    const arriving = this.#arriving;
-    if (!arriving || arriving.write(chunk)) return;
-    this.#arriving = undefined;
-    this.#noteLoss(arriving, 'size');
+    if (this.#arriving?.write(chunk) !== false) return;
+    this.#stopStoring('size');
     this.#takeFlight()?.end(ALONE);
+    if (!this.#live && !chunk.last) this.#dropIfUnwanted();
   }
 
   onEnd(): void {
+    this.#watch?.stop();
     const arriving = this.#arriving;
     const stored = arriving?.commit();
     this.#arriving = undefined;
@@ -104,6 +125,7 @@ export class FetchTap implements ResponseTap {
   }
 
   onAbort(): void {
+    this.#watch?.stop();
     this.#arriving?.discard();
     this.#arriving = undefined;
     this.#releaseStale();
@@ -123,6 +145,8 @@ export class FetchTap implements ResponseTap {
   }
 
   wantsRest(): boolean {
+    this.#hasNoClient = true;
+    if (this.#watch?.isSlow === true) return false;
     return (
       this.#arriving !== undefined ||
       this.#fetch.isBackground ||
@@ -140,23 +164,58 @@ export class FetchTap implements ResponseTap {
     { tags, nowMs }: { readonly tags: readonly string[]; readonly nowMs: number },
   ): TapVerdict {
     const { isBackground, reason, request } = this.#fetch;
-    const forwarded = `fwd=${reason}; fwd-status=${head.status}`;
-    const times = { requestedAtMs: this.#requestedAtMs, receivedAtMs: nowMs };
-    const arriving = ArrivingResponse.begin(request, exchange, head, { ...times, tags, since: this.#since });
-    if (typeof arriving === 'string') {
-      // Errors are not what a policy is for, and parts have been looked at already.
-      if (head.status < 400 && head.status !== 206) request.plan.record.noteRefusal(arriving);
-      this.#decline(head.status);
-      this.#mark(exchange, head, { status: 'kmiss', cacheStatus: `${forwarded}; detail=${arriving}` });
-      return isBackground ? SWALLOW : RELAY;
-    }
+    const terms = { tags, requestedAtMs: this.#requestedAtMs, receivedAtMs: nowMs, since: this.#since };
+    const arriving = ArrivingResponse.begin(request, exchange, head, terms);
+    if (typeof arriving === 'string') return this.#pass(exchange, head, arriving);
     this.#arriving = arriving;
+    if (head.contentLength < 0) this.#watchBody();
     if (isBackground) return SWALLOW;
     // The client has it already: it gets the head only, while the body goes on to the store.
     const { conditions } = this.#fetch;
-    if (head.status === 200 && isNotModified(conditions, arriving.description, nowMs)) toNotModified(head);
-    this.#mark(exchange, head, { status: 'kmiss', cacheStatus: `${forwarded}; stored` });
+    if (head.status === 200 && isNotModified(conditions, arriving.description, nowMs)) {
+      toNotModified(head, request.plan.codings !== undefined);
+      this.#hasNoClient = true;
+    }
+    this.#mark(exchange, head, { status: 'kmiss', cacheStatus: storedStatusOf(reason, head.status) });
     return this.#share(exchange, head, arriving.description) ? SWALLOW : RELAY;
+  }
+
+  /** Relays a response that is not stored. */
+  #pass(exchange: Exchange, head: ResponseHead, refusal: string): TapVerdict {
+    const { isBackground, reason } = this.#fetch;
+    this.#decline(head.status, refusal);
+    const cacheStatus = `fwd=${reason}; fwd-status=${head.status}; detail=${refusal}`;
+    this.#mark(exchange, head, { status: 'kmiss', cacheStatus });
+    const isLong = head.contentLength < 0 || head.contentLength > MOST_DRAINED_BYTES;
+    return (isLong && this.#dropIfUnwanted()) || isBackground ? SWALLOW : RELAY;
+  }
+
+  #watchBody(): void {
+    const { stale, request } = this.#fetch;
+    const terms = { hasEndedBefore: stale !== undefined, waitMs: request.plan.policy.collapseWaitMs };
+    this.#watch = new OpenBodyWatch(this.#services.timers, terms, {
+      onSlow: () => {
+        this.#takeFlight()?.end(ENDLESS);
+        this.#dropIfUnwanted();
+      },
+      onEndless: () => {
+        this.#stopStoring('stream');
+      },
+    });
+  }
+
+  #stopStoring(refusal: string): void {
+    const arriving = this.#arriving;
+    this.#arriving = undefined;
+    this.#watch?.stop();
+    arriving?.discard();
+    if (arriving) this.#noteLoss(arriving, refusal);
+  }
+
+  /** Ends a fetch whose body neither a client nor the store will use. Returns whether it did. */
+  #dropIfUnwanted(): boolean {
+    if (this.#hasNoClient) this.#exchange?.respondAbort('the response is not stored, and no client reads it');
+    return this.#hasNoClient;
   }
 
   /** Progressive: all who wait get the body while it arrives, the client of this fetch like the others. */
@@ -164,7 +223,8 @@ export class FetchTap implements ResponseTap {
     const { contentLength: length, status } = head;
     const isProgressive = this.#fetch.request.plan.policy.collapsedForwarding === 'progressive';
     if (!this.#flight || !isProgressive || length <= 0 || status === 304) return false;
-    const body = new LiveBody(length);
+    const body = LiveBody.reserve(length, arriving.namespace);
+    if (!body) return false;
     this.#live = body;
     body.follow(exchange, head);
     this.#flight.share({ response: { ...arriving, length }, body, since: this.#since });
@@ -186,11 +246,13 @@ export class FetchTap implements ResponseTap {
   }
 
   /** The response is not for the store. */
-  #decline(status: number): void {
+  #decline(status: number, refusal: string): void {
     const { request, stale } = this.#fetch;
+    // A policy is not meant to store errors, and the slice server has already looked at partial responses.
+    if (status < 400 && status !== 206) request.plan.record.noteRefusal(refusal);
     // What is stored is not what the origin says now.
     if (stale && status < 400) request.store.remove(stale);
-    if (status < 500) this.#takeFlight()?.end(ALONE);
+    if (status < 500) this.#takeFlight()?.end(refusal === 'stream' ? ENDLESS : ALONE);
     else this.#handOver();
   }
 
@@ -201,7 +263,8 @@ export class FetchTap implements ResponseTap {
     const times = { requestedAtMs: this.#requestedAtMs, receivedAtMs: nowMs };
     const { response, isWithdrawn } = renewedResponse(request, stale.response, head.fields, times);
     // Another fetch may have replaced it meanwhile; the client gets what was validated.
-    const next = request.store.replace(stale, response, this.#since) ?? { response };
+    const renewal = { stale, response, since: this.#since, codings: request.plan.codings ?? [] };
+    const next = renewWithVariants(request.store, renewal) ?? { response };
     if (!isBackground) {
       const result: CacheResult = { status: 'rhit', cacheStatus: 'fwd=stale; fwd-status=304' };
       const hit = hitOf(request, next, { ...result, conditions, nowMs });
@@ -238,7 +301,7 @@ export class FetchTap implements ResponseTap {
   #mark(exchange: Exchange, head: ResponseHead, result: CacheResult): void {
     if (this.#fetch.isBackground) return;
     const { plan, key, exchange: asked } = this.#fetch.request;
-    const uri = plan.keys.uriOf(asked);
+    const uri = this.#arriving?.description.uri ?? plan.keys.uriOf(asked);
     markMiss(exchange, head.fields, result, { plan, uri, key, nowMs: this.#services.now() });
   }
 

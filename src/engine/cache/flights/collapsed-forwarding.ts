@@ -47,7 +47,12 @@ export class CollapsedForwarding {
     const { stale, reason } = cause;
     // A part of it is of no use to the others.
     const isPartial = exchange.request.fields.has('range') && !stale;
-    if (isPartial || plan.policy.collapsedForwarding === 'off' || flights.isUncacheable(key))
+    if (
+      isPartial ||
+      wantsEvents(exchange) ||
+      plan.policy.collapsedForwarding === 'off' ||
+      flights.isUncacheable(key)
+    )
       return fetches.begin(request, cause);
     const known = flights.of(key);
     const flight = known ?? flights.begin(request);
@@ -130,6 +135,11 @@ export class CollapsedForwarding {
     body.follow(exchange, hits.wholeHead(hit));
     return true;
   }
+}
+
+/** A backend may hold back the head of an event stream until its first event, so such a request waits for no other. */
+function wantsEvents({ request }: Exchange): boolean {
+  return request.fields.get('accept') === 'text/event-stream';
 }
 
 const COLLAPSED = 'fwd=miss; collapsed';

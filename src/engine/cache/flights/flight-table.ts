@@ -8,6 +8,8 @@ export type FlightOutcome =
   | typeof STALE
   /** There is nothing to share: each asks for itself. */
   | typeof ALONE
+  /** As `ALONE`, because the response is a stream that may never end. */
+  | typeof ENDLESS
   /** Nobody knows; another one has to ask. */
   | typeof FAILED
   /** The backend gave no answer: those who waited need not ask again. */
@@ -17,6 +19,7 @@ export const STALE = 1;
 export const ALONE = 2;
 export const FAILED = 3;
 export const NO_RESPONSE = 4;
+export const ENDLESS = 5;
 
 /** Who fetches a key for everybody. */
 export interface FlightTable {

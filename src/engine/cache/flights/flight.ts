@@ -2,6 +2,7 @@ import type { Exchange } from '../../exchange/exchange.js';
 import { Timer, type TimerWheel } from '../../time/timer-wheel.js';
 import {
   ALONE,
+  ENDLESS,
   FAILED,
   type FlightTable,
   type FlightClaim,
@@ -162,7 +163,7 @@ export class Flight {
     for (const waiter of waiters) this.#options.timers.remove(waiter);
     for (const { request } of waiters) {
       if (request.exchange.closed) continue;
-      if (outcome === ALONE || !request.serve(outcome === STALE)) request.fetchAlone();
+      if (outcome === ALONE || outcome === ENDLESS || !request.serve(outcome === STALE)) request.fetchAlone();
     }
   }
 

@@ -2,11 +2,13 @@ import type { TimerWheel } from '../../time/timer-wheel.js';
 import type { CacheRequest } from '../cache-request.js';
 import { RecentKeys } from '../keys/recent-keys.js';
 import type { CacheKey } from '../stores/cache-key.js';
-import { ALONE, type FlightTable } from './flight-table.js';
+import { ALONE, ENDLESS, type FlightTable } from './flight-table.js';
 import { Flight } from './flight.js';
 
 /** How long requests for a key whose response could not be stored do not wait for each other. */
 const UNCACHEABLE_MS = 5_000;
+/** The same after a stream. It is longer, because finding out again makes requests wait for seconds. */
+const STREAM_MS = 60_000;
 
 interface FlightServices {
   readonly now: () => number;
@@ -42,6 +44,8 @@ export class Flights {
       onEnd: (outcome) => {
         if (this.of(key) === flight) this.#open.delete(key.text);
         if (outcome === ALONE) this.#uncacheable.add(key.text, now(), plan.policy.hitForMissMs);
+        if (outcome === ENDLESS)
+          this.#uncacheable.add(key.text, now(), Math.max(STREAM_MS, plan.policy.hitForMissMs ?? 0));
       },
     });
     this.#open.set(key.text, flight);

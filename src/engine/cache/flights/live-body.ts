@@ -1,3 +1,5 @@
+import { MemoryLease } from '../../../util/memory-budget.js';
+import { MOST_VIEW_BYTES } from '../stores/limits.js';
 import { FAILED, PENDING } from '../../transport/transport.js';
 import type { Exchange, ResponseSource } from '../../exchange/exchange.js';
 import type { ResponseHead } from '../../exchange/message/heads.js';
@@ -25,11 +27,20 @@ export class LiveBody {
   isOver = false;
   parts: Part[] = [];
   readonly #followers = new Set<LiveBodySource>();
+  readonly #memory: MemoryLease;
   #arrived = 0;
+  #isAborted = false;
   #stored: StoredBody | undefined;
 
-  constructor(length: number) {
+  private constructor(length: number, memory: MemoryLease) {
     this.length = length;
+    this.#memory = memory;
+  }
+
+  /** Returns undefined if the memory budget has no room for a copy of the body. */
+  static reserve(length: number, namespace: string): LiveBody | undefined {
+    const memory = new MemoryLease('cache-fill', namespace);
+    return memory.grow(length) ? new LiveBody(length, memory) : undefined;
   }
 
   get isAwaited(): boolean {
@@ -57,16 +68,22 @@ export class LiveBody {
   end(stored: StoredBody | undefined): void {
     this.isOver = true;
     this.#stored = stored;
-    if (stored) this.parts = [{ at: 0, bytes: stored.bytes }];
+    if (stored) {
+      this.parts = [{ at: 0, bytes: stored.bytes }];
+      this.#memory.release();
+    }
     for (const response of [...this.#followers]) response.advance();
     if (!this.isAwaited) this.#release();
   }
 
   abort(): void {
-    for (const response of [...this.#followers]) response.abort();
+    this.#isAborted = true;
+    for (const follower of [...this.#followers]) follower.abort();
+    this.#release();
   }
 
   #release(): void {
+    if (this.isOver || this.#isAborted) this.#memory.release();
     this.#stored?.release();
     this.#stored = undefined;
   }
@@ -115,7 +132,7 @@ class LiveBodySource implements ResponseSource {
   #next(): Buffer | undefined {
     const { parts, isOver, length } = this.#live;
     const part = parts.findLast(({ at }) => at <= this.#sent);
-    const bytes = part?.bytes.subarray(this.#sent - part.at) ?? EMPTY;
+    const bytes = part?.bytes.subarray(this.#sent - part.at, this.#sent - part.at + MOST_VIEW_BYTES) ?? EMPTY;
     const isLast = this.#sent + bytes.length === length;
     if (bytes.length > 0 && (!isLast || isOver)) return bytes;
     return this.#head ? EMPTY : undefined;

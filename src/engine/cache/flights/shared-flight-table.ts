@@ -2,6 +2,7 @@ import type { CacheKey } from '../stores/cache-key.js';
 import { StoreLock } from '../stores/shared/store-lock.js';
 import {
   ALONE,
+  ENDLESS,
   FAILED,
   type FlightTable,
   type FlightClaim,
@@ -133,4 +134,4 @@ function outcomeOf(turn: number): FlightOutcome {
   return OUTCOME_BY_NUMBER[turn % OUTCOMES] ?? STORED;
 }
 
-const OUTCOME_BY_NUMBER: readonly FlightOutcome[] = [STORED, STALE, ALONE, FAILED, NO_RESPONSE];
+const OUTCOME_BY_NUMBER: readonly FlightOutcome[] = [STORED, STALE, ALONE, FAILED, NO_RESPONSE, ENDLESS];

@@ -5,7 +5,7 @@ import { isNotModified, isRangeCurrent } from '../semantics/conditional.js';
 import type { HitHeads } from './hit-heads.js';
 import type { Hit } from './hit.js';
 import { multipartParts } from './multipart-ranges.js';
-import type { StoredResponse } from '../stored-response.js';
+import { fieldOf, type StoredResponse } from '../stored-response.js';
 
 /** Bytes that were made here, or a range of the stored body. */
 export type BodyPart = Buffer | ByteRange;
@@ -53,9 +53,4 @@ export function rangesOf(
   if (ifRange !== undefined && !isRangeCurrent(ifRange, response, nowMs)) return undefined;
   const ranges = parseRanges(conditions.getAll('range').join(','), response.length);
   return ranges === 'ignored' ? undefined : ranges;
-}
-
-function fieldOf({ fields }: StoredResponse, name: string): string | undefined {
-  for (let i = 0; i + 1 < fields.length; i += 2) if (fields[i] === name) return fields[i + 1];
-  return undefined;
 }

@@ -4,7 +4,7 @@ import { PlainResponseHead, SharedResponseHead } from '../../exchange/message/he
 import { addResponseFields } from '../../exchange/message/own-fields.js';
 import type { ByteRange } from '../semantics/byte-ranges.js';
 import { resultFields, type ResultStatus } from '../cache-result.js';
-import { REPRESENTATION_FIELDS } from '../semantics/conditional.js';
+import { fieldsNotIn304 } from '../semantics/conditional.js';
 import { currentAge, type StoredResponse } from '../stored-response.js';
 
 export interface HitTerms {
@@ -28,6 +28,9 @@ interface PreparedHit {
 
 /** Most stored responses whose heads are kept within a second. */
 const MOST_PREPARED = 2048;
+/** Preparing a head costs as much as it saves on this many hits, so the long tail goes without. */
+const HITS_BEFORE_PREPARING = 3;
+const COUNTERS = 8192;
 
 /**
  * Heads of responses from the store. That of a plain hit changes once a second, with its Age: it is prepared then, for all
@@ -36,6 +39,8 @@ const MOST_PREPARED = 2048;
 export class HitHeads {
   #second = 0;
   readonly #prepared = new Map<StoredResponse, PreparedHit>();
+  /** Hits in this second, by the hash of their key. */
+  readonly #hits = new Uint8Array(COUNTERS);
 
   /** A whole response. */
   full(stored: StoredResponse, terms: HitTerms): PlainResponseHead {
@@ -49,8 +54,8 @@ export class HitHeads {
     return nowMs >= known.fromMs && nowMs < known.untilMs ? known.head : undefined;
   }
 
-  /** A whole response for everybody; undefined when it is too special, or too many others are asked for. */
-  shared(stored: StoredResponse, terms: HitTerms): SharedResponseHead | undefined {
+  /** A whole response for everybody; undefined if it is too special or too rarely requested. */
+  shared(stored: StoredResponse, terms: HitTerms, keyHash: number): SharedResponseHead | undefined {
     if (
       terms.explanation !== '' ||
       terms.status !== 'hit' ||
@@ -62,7 +67,7 @@ export class HitHeads {
     const known = this.prepared(stored, policy, nowMs);
     if (known) return known;
     this.#forgetOthers(nowMs);
-    if (this.#prepared.size >= MOST_PREPARED) return undefined;
+    if (!this.#isPopular(keyHash) || this.#prepared.size >= MOST_PREPARED) return undefined;
     const plain = this.full(stored, terms);
     addResponseFields(plain);
     const block = new FieldBlock(plain.fields.toList().toFlat());
@@ -73,16 +78,26 @@ export class HitHeads {
     return head;
   }
 
+  #isPopular(keyHash: number): boolean {
+    const hits = this.#hits[keyHash % COUNTERS] ?? 0;
+    if (hits < HITS_BEFORE_PREPARING) this.#hits[keyHash % COUNTERS] = hits + 1;
+    return hits === HITS_BEFORE_PREPARING;
+  }
+
   /** What was prepared in another second is of no more use. */
   #forgetOthers(nowMs: number): void {
     const second = Math.floor(nowMs / 1000);
     if (second === this.#second) return;
     this.#second = second;
     this.#prepared.clear();
+    this.#hits.fill(0);
   }
 
-  notModified(stored: StoredResponse, terms: HitTerms): PlainResponseHead {
-    const flat = withoutNames(stored.fields, REPRESENTATION_FIELDS);
+  notModified(
+    stored: StoredResponse,
+    terms: HitTerms & { readonly isNegotiated: boolean },
+  ): PlainResponseHead {
+    const flat = withoutNames(stored.fields, fieldsNotIn304(terms.isNegotiated));
     return new PlainResponseHead(304, new FieldList([...flat, ...addedFields(stored, terms)]), stored.length);
   }
 
@@ -126,8 +141,9 @@ function wholeFields(stored: StoredResponse, terms: HitTerms): string[] {
 }
 
 function addedFields(stored: StoredResponse, terms: HitTerms): string[] {
+  const { status, explanation = '' } = terms;
   const cacheStatus = `${terms.cacheStatus}; ttl=${ttlOf(terms)}`;
-  const result = resultFields({ ...terms, cacheStatus }, terms.policy.resultHeader);
+  const result = resultFields({ status, cacheStatus, explanation }, terms.policy.resultHeader);
   return ['age', String(ageOf(stored, terms)), ...result];
 }
 

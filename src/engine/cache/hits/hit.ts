@@ -14,5 +14,7 @@ export interface Hit extends CacheResult {
   readonly conditions: Fields;
   /** There are none of them. */
   readonly isUnconditional: boolean;
+  /** The rule has compression settings. */
+  readonly isNegotiated: boolean;
   readonly nowMs: number;
 }

@@ -1,7 +1,7 @@
 import type { Fields } from '../../exchange/message/fields.js';
 import { keyPart } from './cache-keys.js';
 import type { CacheRequest } from '../cache-request.js';
-import type { StoredResponse, Selector } from '../stored-response.js';
+import { fieldOf, isGzip, type Selector, type StoredResponse } from '../stored-response.js';
 import { type CacheKey, cacheKeyOf } from '../stores/cache-key.js';
 import type { CacheStore, StoredObject } from '../stores/cache-store.js';
 import { selectorsOf } from './vary.js';
@@ -11,6 +11,7 @@ export const VARIANT_INDEX_STATUS = 0;
 /** Combinations of request fields whose keys are kept for each variant index. */
 const KEPT_KEYS = 64;
 const LOOKS_PER_USE = 16;
+const ACCEPT_ENCODING = 'accept-encoding';
 
 /**
  * Where the variants of a URI are (RFC 9111 §4.1). Each has a key of its own, so there may be any number. Under the key of
@@ -103,15 +104,43 @@ export function putVariantIndex(store: CacheStore, uriKey: CacheKey, variant: St
   const names = variant.selectors.map(({ name }) => name).join(',');
   if (names === '') return;
   const [first] = store.lookup(uriKey);
-  if (first?.response.status === VARIANT_INDEX_STATUS && namesOn(first.response).join(',') === names) return;
+  const gzip = gzipSelectorOf(variant);
+  const index = first?.response.status === VARIANT_INDEX_STATUS ? first.response : undefined;
+  if (
+    index &&
+    fieldOf(index, 'vary') === names &&
+    (gzip === undefined || fieldOf(index, ACCEPT_ENCODING) === gzip)
+  )
+    return;
   const variantIndex = {
     ...variant,
     status: VARIANT_INDEX_STATUS,
-    fields: ['vary', names],
+    fields: ['vary', names, ...(gzip === undefined ? [] : [ACCEPT_ENCODING, gzip])],
     selectors: [],
     length: 0,
   };
   store.begin(uriKey, { length: 0, since: store.moment })?.commit(variantIndex);
+}
+
+/** The `Accept-Encoding` to which the backend responded with gzip. */
+function gzipSelectorOf(variant: StoredResponse): string | undefined {
+  if (!isGzip(variant)) return undefined;
+  return variant.selectors.find(({ name }) => name === ACCEPT_ENCODING)?.value;
+}
+
+/** The key that a request would have with the `Accept-Encoding` that got the latest gzip response for its URI. */
+export function gzipVariantOf({
+  store,
+  uriKey,
+  exchange,
+}: CacheRequest): { key: CacheKey; acceptEncoding: string } | undefined {
+  const index = store.lookup(uriKey)[0]?.response;
+  const value = index?.status === VARIANT_INDEX_STATUS ? fieldOf(index, ACCEPT_ENCODING) : undefined;
+  if (!index || value === undefined) return undefined;
+  const selectors = selectorsOf(namesOn(index), exchange.request.fields).map((selector) =>
+    selector.name === ACCEPT_ENCODING ? { name: ACCEPT_ENCODING, value } : selector,
+  );
+  return { key: variantKeyOf(uriKey, selectors), acceptEncoding: value };
 }
 
 function namesOn({ fields: [, names = ''] }: StoredResponse): readonly string[] {

@@ -27,7 +27,7 @@ export function isNotModified(request: Fields, validators: Validators, nowMs: nu
 }
 
 /** Not in a 304: they would describe a body that is not sent (RFC 9110 §15.4.5). */
-export const REPRESENTATION_FIELDS: ReadonlySet<string> = new Set([
+const REPRESENTATION_FIELDS: ReadonlySet<string> = new Set([
   'content-encoding',
   'content-language',
   'content-length',
@@ -35,10 +35,21 @@ export const REPRESENTATION_FIELDS: ReadonlySet<string> = new Set([
   'content-type',
 ]);
 
+const UNNEGOTIATED_FIELDS: ReadonlySet<string> = new Set([
+  'content-language',
+  'content-length',
+  'content-range',
+]);
+
+/** `isNegotiated`: the exchange needs the type and coding to choose the `ETag` and `Vary` of a 304, and removes them itself. */
+export function fieldsNotIn304(isNegotiated: boolean): ReadonlySet<string> {
+  return isNegotiated ? UNNEGOTIATED_FIELDS : REPRESENTATION_FIELDS;
+}
+
 /** Makes the head of a 200 that of a 304; a body that follows is dropped by the codec. */
-export function toNotModified(head: ResponseHead): void {
+export function toNotModified(head: ResponseHead, isNegotiated: boolean): void {
   head.status = 304;
-  for (const name of REPRESENTATION_FIELDS) head.fields.remove(name);
+  for (const name of fieldsNotIn304(isNegotiated)) head.fields.remove(name);
 }
 
 /** Whether a Range still applies (RFC 9110 §13.1.5: strong comparison only). */

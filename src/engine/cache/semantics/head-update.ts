@@ -1,4 +1,5 @@
 import type { ResponseHead } from '../../exchange/message/heads.js';
+import { renewWithVariants } from '../encodings/encoded-variants.js';
 import { BypassTap } from '../fetch/bypass-tap.js';
 import type { CacheRequest } from '../cache-request.js';
 import { renewedResponse, type RenewalTimes } from '../fetch/renewed-response.js';
@@ -42,5 +43,5 @@ function updateByHead(
   }
   const { response, isWithdrawn } = renewedResponse(request, stored, fields, times);
   if (isWithdrawn) store.remove(object);
-  else store.replace(object, response, since);
+  else renewWithVariants(store, { stale: object, response, since, codings: request.plan.codings ?? [] });
 }

@@ -1,3 +1,4 @@
+import { MemoryLease } from '../../../util/memory-budget.js';
 import type { Exchange } from '../../exchange/exchange.js';
 import type { PlainRequestHead } from '../../exchange/message/heads.js';
 import type { BackgroundFetcher } from '../../exchange/contracts/response-cache.js';
@@ -6,8 +7,10 @@ import {
   addValidators,
   type CacheRequest,
   freshnessContext,
+  hasTried,
   hitOf,
   unconditionalGet,
+  withAttempt,
 } from '../cache-request.js';
 import type { CacheResult } from '../cache-result.js';
 import { conditionalResponse, rangesOf } from '../hits/conditional-response.js';
@@ -23,10 +26,11 @@ import { type FetchedSlice, SliceTap } from './slice-tap.js';
 import type { ArrivingSlice, HeldSlice } from './held-slice.js';
 import { SlicedBodySource, type SliceSource } from './sliced-body-source.js';
 import { isSliced, sliceAt, sliceBytesOf, sliceKeyOf, versionOf, wholeOf } from './sliced-response.js';
+import { StoredSlices } from './stored-slices.js';
 
 /** How long ranges of what has no slices are left to the backend. */
 const UNSLICED_MS = 60_000;
-/** Slices on their way are not in the store's budget: beyond so many, responses are streamed. */
+/** With more slices on their way, or without room for one in the memory budget, new requests go to the backend as they are. */
 const MOST_FETCHES = 128;
 
 interface SliceServices {
@@ -65,16 +69,20 @@ export class SliceServer {
 
   /** Whether a GET that nothing fresh answers is one for slices: `stored` is, or a range that begins somewhere is wanted. */
   admits(request: CacheRequest, stored: StoredObject | undefined): boolean {
-    if (!this.#mayFetch(request)) return false;
     const { fields } = request.exchange.request;
-    return stored
+    const isWanted = stored
       ? isSliced(stored)
       : firstByteOf(fields.get('range')) !== undefined && !fields.has('if-range');
+    return isWanted && this.#mayFetch(request);
   }
 
-  #mayFetch({ key, store }: CacheRequest): boolean {
+  #mayFetch({ key, store, plan }: CacheRequest): boolean {
     if (sliceBytesOf(store) === 0 || this.#fetches.size >= MOST_FETCHES) return false;
-    return !this.#unsliced.has(key.text, this.#services.now());
+    if (this.#unsliced.has(key.text, this.#services.now())) return false;
+    const memory = new MemoryLease('ranges', plan.namespace);
+    const hasRoom = memory.grow(sliceBytesOf(store));
+    memory.release();
+    return hasRoom;
   }
 
   /**
@@ -84,10 +92,21 @@ export class SliceServer {
   serve(request: CacheRequest, stored: StoredObject, isStale: boolean): boolean {
     const whole = wholeOf(stored.response);
     const result = this.#resultOf(request, whole);
+    if (result.status !== 'hit' && this.#recall(request, whole)) return true;
     if (result.status !== 'hit' && !this.#mayFetch(request)) return false;
     if (isStale) this.#fetch(request, this.#firstSlice(request, stored), stored, () => undefined);
     this.#sendResponse(request, { whole, slice: undefined }, result);
     return true;
+  }
+
+  /** Looks in the second tier before the head is sent, so that the head can say whether this is a hit. */
+  #recall(request: CacheRequest, whole: StoredResponse): boolean {
+    const { exchange, store, key } = request;
+    if (exchange.request.method === 'HEAD' || hasTried(request, 'recall-slices')) return false;
+    return slicesOf(request, whole).recall(this.#wanted(request, whole), (isFound) => {
+      const recalled = { key: key.text, from: isFound ? store.below?.name : undefined };
+      if (!exchange.closed) this.#services.again({ ...withAttempt(request, 'recall-slices'), recalled });
+    });
   }
 
   /** Asks the backend for the first slice that is wanted, and whether `stale` is current. */
@@ -145,6 +164,8 @@ export class SliceServer {
     const { store } = request;
     const key = variantKeyOf(request.uriKey, whole.selectors);
     let current = arriving;
+    /** The start of the slice that the second tier was asked for last. */
+    let recalledAt = -1;
     return {
       take: (offset, done) => {
         const slice = sliceAt(offset, sliceBytesOf(store), whole.length);
@@ -155,6 +176,12 @@ export class SliceServer {
         if (body) return leased(store, object, { first: slice.first, body });
         // There was no place for it.
         if (isCurrent) return current;
+        const isNew = recalledAt !== slice.first;
+        recalledAt = slice.first;
+        const retry = (): void => {
+          done(true);
+        };
+        if (isNew && slicesOf(request, whole).recall([slice], retry)) return undefined;
         this.#fetch(request, slice, undefined, (fetched) => {
           if (fetched === ELSEWHERE) {
             done(true);
@@ -205,6 +232,9 @@ export class SliceServer {
       notify(outcome === ALONE ? undefined : ELSEWHERE);
     });
     if (!claim) return;
+    // A response that has started needs its slices, whatever the budget says by now.
+    const memory = new MemoryLease('ranges', request.plan.namespace);
+    memory.force(slice.last - slice.first + 1);
     const what = { request, slice, stale, requestedAtMs: now(), since: store.moment };
     const tap = new SliceTap(what, now, {
       onResponse: (fetched) => {
@@ -213,6 +243,7 @@ export class SliceServer {
       },
       onEnd: (outcome) => {
         end(outcome);
+        memory.release();
         claim.end(outcome);
       },
     });
@@ -221,19 +252,14 @@ export class SliceServer {
 
   /** How much of what is wanted is stored. */
   #resultOf(request: CacheRequest, whole: StoredResponse): CacheResult {
-    const { store } = request;
-    const key = variantKeyOf(request.uriKey, whole.selectors);
-    let [found, missing] = [false, false];
-    for (const { first, last } of this.#wanted(request, whole)) {
-      for (let offset = first; offset <= last && !(found && missing);) {
-        const slice = sliceAt(offset, sliceBytesOf(store), whole.length);
-        if (store.lookup(sliceKeyOf(key, whole, slice)).length > 0) found = true;
-        else missing = true;
-        offset = slice.last + 1;
-      }
-    }
-    if (!missing) return { status: 'hit', cacheStatus: 'hit' };
-    return { status: found ? 'phit' : 'rmiss', cacheStatus: 'fwd=partial; fwd-status=206; stored' };
+    const coverage = slicesOf(request, whole).coverageOf(this.#wanted(request, whole));
+    const from = request.recalled?.from;
+    if (coverage === 'all')
+      return { status: 'hit', cacheStatus: from === undefined ? 'hit' : `hit; detail=${from}` };
+    return {
+      status: coverage === 'some' ? 'phit' : 'rmiss',
+      cacheStatus: 'fwd=partial; fwd-status=206; stored',
+    };
   }
 
   #wanted({ exchange }: CacheRequest, whole: StoredResponse): readonly ByteRange[] {
@@ -241,6 +267,10 @@ export class SliceServer {
     const ranges = rangesOf(whole, { conditions, nowMs: this.#services.now() }, method);
     return ranges ?? [{ first: 0, last: whole.length - 1 }];
   }
+}
+
+function slicesOf({ store, uriKey }: CacheRequest, whole: StoredResponse): StoredSlices {
+  return new StoredSlices(store, variantKeyOf(uriKey, whole.selectors), whole);
 }
 
 function leased(

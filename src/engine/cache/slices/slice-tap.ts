@@ -17,13 +17,13 @@ import { putVariantIndex, variantKeyOf } from '../keys/variants.js';
 import { ArrivingSlice } from './held-slice.js';
 import {
   isSliced,
-  removeSlices,
   sliceKeyOf,
   slicedDescription,
   strongValidatorOf,
   versionOf,
   wholeOf,
 } from './sliced-response.js';
+import { StoredSlices } from './stored-slices.js';
 
 /** One slice that the backend is asked for. */
 export interface SliceFetch {
@@ -177,20 +177,20 @@ export class SliceTap implements ResponseTap {
     const { store, uriKey } = this.#fetch.request;
     for (const { response } of store.lookup(key).filter(isSliced)) {
       const before = wholeOf(response);
-      if (versionOf(before) !== versionOf(whole)) removeSlices(store, key, before);
+      if (versionOf(before) !== versionOf(whole)) new StoredSlices(store, key, before).remove();
     }
     if (body.length === whole.length) this.#put(key, whole, body);
     else {
       const part = { ...whole, fields: [], selectors: [], length: body.length };
-      this.#put(sliceKeyOf(key, whole, { first, last: first + body.length - 1 }), part, body, true);
+      this.#put(sliceKeyOf(key, whole, { first, last: first + body.length - 1 }), part, body);
       this.#put(key, slicedDescription(whole), EMPTY);
     }
     putVariantIndex(store, uriKey, whole);
     this.#fetch.request.plan.record.noteStored();
   }
 
-  #put(key: CacheKey, response: StoredResponse, body: Buffer, isPart = false): void {
-    const expected = { length: body.length, since: this.#fetch.since, isPart };
+  #put(key: CacheKey, response: StoredResponse, body: Buffer): void {
+    const expected = { length: body.length, since: this.#fetch.since };
     const writer = this.#fetch.request.store.begin(key, expected);
     if (writer?.write(body) === true) writer.commit(response);
   }

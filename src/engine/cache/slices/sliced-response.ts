@@ -67,12 +67,3 @@ export function sliceAt(offset: number, sliceBytes: number, length = Infinity): 
   const first = offset - (offset % sliceBytes);
   return { first, last: Math.min(first + sliceBytes, length) - 1 };
 }
-
-/** Forgets the parts of a version that is no longer the current one. */
-export function removeSlices(store: CacheStore, key: CacheKey, whole: StoredResponse): void {
-  const sliceBytes = sliceBytesOf(store);
-  for (let offset = 0; offset < whole.length; offset += sliceBytes) {
-    const slice = sliceAt(offset, sliceBytes, whole.length);
-    for (const object of store.lookup(sliceKeyOf(key, whole, slice))) store.remove(object);
-  }
-}

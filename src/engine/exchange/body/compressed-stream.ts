@@ -1,25 +1,13 @@
 import type { Transform } from 'node:stream';
-import { constants, createBrotliCompress, createGzip, createZstdCompress } from 'node:zlib';
 
 import type { ContentCoding } from '../../../ir/http.js';
 import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../../transport/transport.js';
+import { ENCODERS } from '../compression/encoders.js';
 import type { DownstreamContext, DownstreamStream } from '../contracts/downstream.js';
 import type { InboundExchange } from '../exchange.js';
 import type { Fields } from '../message/fields.js';
-import { PlainResponseHead, type ResponseHead } from '../message/heads.js';
+import type { ResponseHead } from '../message/heads.js';
 import { BodyChunk } from './body-chunk.js';
-
-/** Quick levels and windows of 512 KiB at most, as each response has its own. They hold nothing back of what they were given. */
-const ENCODERS: Readonly<Record<ContentCoding, () => Transform>> = {
-  gzip: () => createGzip({ level: 4, flush: constants.Z_SYNC_FLUSH }),
-  br: () =>
-    createBrotliCompress({
-      flush: constants.BROTLI_OPERATION_FLUSH,
-      params: { [constants.BROTLI_PARAM_QUALITY]: 4, [constants.BROTLI_PARAM_LGWIN]: 19 },
-    }),
-  zstd: () =>
-    createZstdCompress({ flush: constants.ZSTD_e_flush, params: { [constants.ZSTD_c_compressionLevel]: 1 } }),
-};
 
 type Owner = Pick<InboundExchange, 'onResponseDrain' | 'onRequestAbort'>;
 
@@ -31,11 +19,10 @@ export class CompressedStream implements DownstreamStream {
   readonly context: DownstreamContext;
   readonly #stream: DownstreamStream;
   readonly #exchange: Owner;
-  readonly #coding: ContentCoding;
   readonly #encoder: Transform;
   readonly #output: Buffer[] = [];
   /** Leaves with the first bytes. */
-  #head: PlainResponseHead | undefined;
+  #head: ResponseHead | undefined;
   #trailers: Fields | undefined;
   /** Chunks, and the end, that the encoder is at. */
   #working = 0;
@@ -49,8 +36,8 @@ export class CompressedStream implements DownstreamStream {
     this.context = stream.context;
     this.#stream = stream;
     this.#exchange = exchange;
-    this.#coding = coding;
-    this.#encoder = ENCODERS[coding]()
+    this.#encoder = ENCODERS[coding]
+      .stream()
       .on('data', (bytes: Buffer) => this.#output.push(bytes))
       .on('end', this.#onEncoded)
       .on('error', ({ message }) => {
@@ -60,15 +47,9 @@ export class CompressedStream implements DownstreamStream {
       });
   }
 
-  sendHead({ status, fields: given, protocol }: ResponseHead, chunk: BodyChunk): WriteOutcome {
-    const fields = given.toList();
-    for (const name of ['content-length', 'accept-ranges', 'content-digest', 'repr-digest'])
-      fields.remove(name);
-    fields.add('content-encoding', this.#coding);
-    // RFC 9110 section 8.8.3.3: other bytes must not have the same strong validator.
-    const etag = fields.get('etag');
-    if (etag?.startsWith('"')) fields.set('etag', `W/${etag}`);
-    this.#head = new PlainResponseHead(status, fields, -1, protocol);
+  /** The head describes the compressed body already, and is kept until the first bytes are ready. */
+  sendHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
+    this.#head = head;
     return this.sendData(chunk);
   }
 

@@ -1,5 +1,5 @@
 import type { Compression, ContentCoding } from '../../../ir/http.js';
-import type { RequestHead, ResponseHead } from './heads.js';
+import type { RequestHead } from './heads.js';
 
 /** Which of the offered ones a client takes, by its Accept-Encoding (RFC 9110 §12.5.3), what it likes best first. */
 export function preferredCodings<T extends string>(header: string, offered: readonly T[]): readonly T[] {
@@ -13,30 +13,26 @@ export function preferredCodings<T extends string>(header: string, offered: read
   return offered.filter((coding) => weightOf(coding) > 0).sort((a, b) => weightOf(b) - weightOf(a));
 }
 
-/** The coding that a response is to get. Where another client would get another one, the head says so in `Vary` from now on. */
-export function negotiateCoding(
+/** Clients send few different values, so the choice for each is kept. */
+const choices = new WeakMap<Compression, Map<string, ContentCoding | 'none'>>();
+const MOST_CHOICES = 64;
+const LONGEST_KEPT = 128;
+
+/** The coding in which a request gets a compressible response. */
+export function codingFor(
   compression: Compression,
-  request: RequestHead,
-  head: ResponseHead,
+  { method, fields }: RequestHead,
 ): ContentCoding | undefined {
-  if (!isCompressible(compression, head)) return undefined;
-  if (!/accept-encoding|\*/i.test(head.fields.getAll('vary').join()))
-    head.fields.add('vary', 'Accept-Encoding');
-  if (request.method === 'HEAD') return undefined;
-  return preferredCodings(request.fields.getAll('accept-encoding').join(), compression.codings)[0];
-}
-
-/** Without a body, or with a part of one. */
-const LEFT_ALONE: ReadonlySet<number> = new Set([101, 204, 205, 206, 304]);
-
-function isCompressible(
-  { contentTypes, minBytes }: Compression,
-  { status, fields, contentLength }: ResponseHead,
-): boolean {
-  if (LEFT_ALONE.has(status) || fields.has('content-encoding')) return false;
-  if (contentLength >= 0 && contentLength < Math.max(minBytes, 1)) return false;
-  // RFC 9110 section 7.7.
-  if (/no-transform/i.test(fields.getAll('cache-control').join())) return false;
-  const type = (fields.get('content-type') ?? '').replace(/;.*/, '').trim().toLowerCase();
-  return contentTypes.includes(type) || (contentTypes.includes('*') && !type.startsWith('application/grpc'));
+  if (method === 'HEAD' || !fields.has('accept-encoding')) return undefined;
+  const lines = fields.getAll('accept-encoding');
+  const header = lines.length === 1 ? (lines[0] ?? '') : lines.join();
+  let known = choices.get(compression);
+  if (!known || known.size >= MOST_CHOICES)
+    choices.set(compression, (known = new Map<string, ContentCoding | 'none'>()));
+  let choice = known.get(header);
+  if (choice === undefined) {
+    choice = preferredCodings(header, compression.codings)[0] ?? 'none';
+    if (header.length <= LONGEST_KEPT) known.set(header, choice);
+  }
+  return choice === 'none' ? undefined : choice;
 }

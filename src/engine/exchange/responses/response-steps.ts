@@ -11,10 +11,7 @@ interface RoutedExchange extends Exchange {
 /** Whether {@link applyResponseSteps} may change a head. */
 export function changesResponses({ backend, rule }: RoutedExchange): boolean {
   if (backend && backend.responseSteps.length > 0) return true;
-  return (
-    rule !== undefined &&
-    (rule.responseSteps.length > 0 || rule.affinity !== undefined || rule.compression !== undefined)
-  );
+  return rule !== undefined && (rule.responseSteps.length > 0 || rule.affinity !== undefined);
 }
 
 /** Makes the head of a response what backend, rule and session persistence, in this order, want it to be. */

@@ -1,0 +1,85 @@
+import { forbidsTransform } from '../../exchange/compression/compressible-head.js';
+import { preferredCodings } from '../../exchange/message/content-codings.js';
+import { FieldList } from '../../exchange/message/fields.js';
+import { type CacheRequest, freshnessContext, hasTried, withAttempt } from '../cache-request.js';
+import { selectedOf, wholeOnly } from '../hits/selected-response.js';
+import { gzipVariantOf } from '../keys/variants.js';
+import { usabilityOf } from '../semantics/usability.js';
+import { isGzip } from '../stored-response.js';
+import type { CacheKey } from '../stores/cache-key.js';
+import type { StoredObject } from '../stores/cache-store.js';
+import type { EncodedVariants } from './encoded-variants.js';
+
+interface ReuseServices {
+  readonly now: () => number;
+  readonly encoded: EncodedVariants;
+  /** Sends a fresh object. Returns false if it is gone. */
+  readonly serve: (request: CacheRequest, stored: StoredObject) => boolean;
+  /** Handles the request as if it came now. */
+  readonly again: (request: CacheRequest) => void;
+}
+
+/** Serves a request that has no variant of its own from the gzip response that the backend sent for another `Accept-Encoding`. */
+export class GzipReuse {
+  readonly #services: ReuseServices;
+
+  constructor(services: ReuseServices) {
+    this.#services = services;
+  }
+
+  /** Returns false if the request is not handled here. */
+  serve(request: CacheRequest): boolean {
+    const { now, serve } = this.#services;
+    const key = reusableKeyOf(request);
+    const source = key && wholeOnly(selectedOf({ ...request, key }));
+    if (!source || !isGzip(source.response)) return false;
+    if (usabilityOf(source.response, freshnessContext(request, now())) !== 'fresh') return false;
+    return acceptsGzip(request) ? serve(request, source) : this.#serveDecoded(request, source);
+  }
+
+  /** Looks in the second tier. Returns false if there is nothing to wait for. */
+  recall(request: CacheRequest): boolean {
+    const { exchange, store, plan } = request;
+    const key = store.below && !hasTried(request, 'recall-gzip') && reusableKeyOf(request);
+    if (!key) return false;
+    return store.below.recall({ key: key.text, uri: plan.keys.uriOf(exchange) }, () => {
+      if (!exchange.closed) this.#services.again(withAttempt(request, 'recall-gzip'));
+    });
+  }
+
+  #serveDecoded(request: CacheRequest, source: StoredObject): boolean {
+    const { encoded, serve, again } = this.#services;
+    const { exchange, store } = request;
+    if (
+      forbidsTransform(exchange.request.fields) ||
+      forbidsTransform(new FieldList([...source.response.fields]))
+    )
+      return false;
+    const decoded = encoded.find(store, source, 'identity');
+    if (decoded) return serve(request, decoded);
+    if (hasTried(request, 'decode')) return false;
+    return encoded.create(store, source, 'identity', () => {
+      if (!exchange.closed) again(withAttempt(request, 'decode'));
+    });
+  }
+}
+
+/** A client that accepts gzip and a coding that the backend has not been offered yet goes to the backend, which may prefer it. */
+function reusableKeyOf(request: CacheRequest): CacheKey | undefined {
+  const variant = gzipVariantOf(request);
+  if (!variant || variant.key.text === request.key.text) return undefined;
+  if (!acceptsGzip(request)) return variant.key;
+  const offered = preferredCodings(variant.acceptEncoding, BETTER_CODINGS);
+  const accepted = preferredCodings(acceptEncodingOf(request), BETTER_CODINGS);
+  return accepted.every((coding) => offered.includes(coding)) ? variant.key : undefined;
+}
+
+const BETTER_CODINGS = ['br', 'zstd', 'dcb', 'dcz'];
+
+function acceptsGzip(request: CacheRequest): boolean {
+  return preferredCodings(acceptEncodingOf(request), ['gzip']).length > 0;
+}
+
+function acceptEncodingOf({ exchange }: CacheRequest): string {
+  return exchange.request.fields.getAll('accept-encoding').join();
+}

@@ -1,0 +1,60 @@
+import { mediaTypeOf } from '../../exchange/compression/compressible-head.js';
+import type { ResponseHead } from '../../exchange/message/heads.js';
+import { Timer, type TimerWheel } from '../../time/timer-wheel.js';
+
+const STREAM_TYPES: ReadonlySet<string> = new Set(['text/event-stream', 'multipart/x-mixed-replace']);
+
+/** How long other requests wait for a body of unknown length, from its head. */
+const SHARED_MS = 3_000;
+/** How long such a body may take if it is to be stored. */
+const STORED_MS = 60_000;
+
+/** Whether a response declares itself to be a stream. */
+export function isStream({ contentLength, fields }: ResponseHead): boolean {
+  return contentLength < 0 && STREAM_TYPES.has(mediaTypeOf(fields));
+}
+
+interface OpenBodyHandler {
+  /** The body may be endless: no other request should wait for it, and it should not be fetched without a client. */
+  onSlow(): void;
+  /** The body counts as endless and should not be stored. `onSlow` has been called. */
+  onEndless(): void;
+}
+
+interface OpenBodyTerms {
+  /** An earlier response for the same key has ended. */
+  readonly hasEndedBefore: boolean;
+  /** `collapse.waitTimeout`, by which a policy allows for a slow backend. */
+  readonly waitMs: number | undefined;
+}
+
+/** Times a body of unknown length. Only time tells an endless response without a telling type from a slow one. */
+export class OpenBodyWatch extends Timer {
+  isSlow = false;
+  readonly #timers: TimerWheel;
+  readonly #handler: OpenBodyHandler;
+  readonly #restMs: number;
+
+  constructor(timers: TimerWheel, { hasEndedBefore, waitMs = 0 }: OpenBodyTerms, handler: OpenBodyHandler) {
+    super();
+    const sharedMs = Math.max(hasEndedBefore ? STORED_MS : SHARED_MS, waitMs);
+    this.#timers = timers;
+    this.#handler = handler;
+    this.#restMs = Math.max(1, STORED_MS - sharedMs);
+    timers.arm(this, sharedMs);
+  }
+
+  stop(): void {
+    this.#timers.remove(this);
+  }
+
+  override expire(): void {
+    if (this.isSlow) {
+      this.#handler.onEndless();
+      return;
+    }
+    this.isSlow = true;
+    this.#timers.arm(this, this.#restMs);
+    this.#handler.onSlow();
+  }
+}

@@ -1,0 +1,126 @@
+import type { ContentCoding } from '../../../ir/http.js';
+import { BodyChunk } from '../../exchange/body/body-chunk.js';
+import type { Exchange, ResponseSource, StoredBody } from '../../exchange/exchange.js';
+import { FAILED, PENDING, type WriteOutcome } from '../../transport/transport.js';
+import type { EncodedVariants } from '../encodings/encoded-variants.js';
+import type { CacheStore, StoredObject } from '../stores/cache-store.js';
+import { MOST_VIEW_BYTES } from '../stores/limits.js';
+import type { BodyPart } from './conditional-response.js';
+
+/** A body that is leased from its store. */
+export interface Lease {
+  readonly object: StoredObject;
+  readonly body: Buffer;
+}
+
+/** Where a hit comes from. */
+interface HitOrigin {
+  readonly store: CacheStore;
+  readonly stored: StoredObject;
+}
+
+/** Passed down within one call, never kept. */
+const chunk = new BodyChunk();
+const EMPTY = Buffer.alloc(0);
+const NO_PARTS: readonly BodyPart[] = [];
+
+/**
+ * Sends a stored body, or parts of it, as views of the store's memory. Each view is sent after the one before has drained,
+ * so a slow client costs no copy of the body. The lease is held until the last byte has left.
+ */
+export class StoredBodySource implements ResponseSource, StoredBody {
+  readonly #exchange: Exchange;
+  readonly #origin: HitOrigin;
+  readonly #variants: EncodedVariants;
+  #lease: Lease | undefined;
+  /** What is left of the current part. */
+  #buffer: Buffer;
+  #at = 0;
+  #end: number;
+  /** The parts after the current one. */
+  #parts = NO_PARTS;
+
+  constructor(exchange: Exchange, origin: HitOrigin, lease: Lease, variants: EncodedVariants) {
+    this.#exchange = exchange;
+    this.#origin = origin;
+    this.#variants = variants;
+    this.#lease = lease;
+    this.#buffer = lease.body;
+    this.#end = lease.body.length;
+  }
+
+  get stored(): StoredBody {
+    return this;
+  }
+
+  /** Sends these parts instead of the whole body. */
+  select(parts: readonly BodyPart[]): void {
+    this.#buffer = EMPTY;
+    this.#end = 0;
+    this.#parts = parts;
+  }
+
+  firstChunk(): BodyChunk {
+    this.#at = 0;
+    return this.#nextChunk();
+  }
+
+  useEncoded(coding: ContentCoding): number | undefined {
+    const { store, stored } = this.#origin;
+    const object = this.#variants.find(store, stored, coding);
+    const body = object && store.lease(object);
+    if (!body) return undefined;
+    this.cancel();
+    this.#lease = { object, body };
+    this.#buffer = body;
+    this.#end = body.length;
+    return body.length;
+  }
+
+  encode(coding: ContentCoding, done: () => void): boolean {
+    return this.#variants.create(this.#origin.store, this.#origin.stored, coding, done);
+  }
+
+  /** Continues after the first chunk was sent with this outcome. */
+  proceed(first: WriteOutcome): void {
+    let outcome = first;
+    while (outcome !== PENDING) {
+      if (outcome === FAILED || this.#isComplete()) {
+        this.cancel();
+        return;
+      }
+      outcome = this.#exchange.respondData(this.#nextChunk());
+    }
+  }
+
+  resume(): void {
+    if (!this.#lease || this.#isComplete()) this.cancel();
+    else this.proceed(this.#exchange.respondData(this.#nextChunk()));
+  }
+
+  cancel(): void {
+    const lease = this.#lease;
+    this.#lease = undefined;
+    if (lease) this.#origin.store.release(lease.object, lease.body);
+  }
+
+  #isComplete(): boolean {
+    return this.#at === this.#end && this.#parts.length === 0;
+  }
+
+  #nextChunk(): BodyChunk {
+    if (this.#at === this.#end && this.#parts.length > 0) this.#takePart();
+    const start = this.#at;
+    this.#at = Math.min(this.#end, start + MOST_VIEW_BYTES);
+    return chunk.set(this.#buffer, start, this.#at, this.#isComplete());
+  }
+
+  #takePart(): void {
+    const [part = EMPTY, ...rest] = this.#parts;
+    const isOwn = Buffer.isBuffer(part);
+    this.#parts = rest;
+    this.#buffer = isOwn ? part : (this.#lease?.body ?? EMPTY);
+    this.#at = isOwn ? 0 : part.first;
+    this.#end = isOwn ? part.length : part.last + 1;
+  }
+}
