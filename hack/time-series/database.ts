@@ -16,6 +16,8 @@ export interface DatabaseQuery extends ThreadMethod {
 /** A kind of server whose responses the gateway stores. */
 export interface Database {
   readonly provider: ProviderName;
+  /** Absent: that of the provider. */
+  readonly name?: string;
   start(directory: string): Promise<Server>;
   /** What one refresh of a dashboard asks for. */
   ask(window: Window): readonly DatabaseQuery[];
@@ -24,6 +26,10 @@ export interface Database {
 }
 
 /** The gateway knows the server by this name. */
-export function hostOf({ provider }: Pick<Database, 'provider'>): string {
-  return `${provider}.test`;
+export function hostOf(database: Database): string {
+  return `${nameOf(database)}.test`;
+}
+
+export function nameOf({ name, provider }: Database): string {
+  return name ?? provider;
 }

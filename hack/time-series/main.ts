@@ -7,18 +7,20 @@ import path from 'node:path';
 import { startProduct } from '../h2spec/product.js';
 import { CLICKHOUSE } from './clickhouse.js';
 import { compareFaults, FAULTY_HOST } from './compare-faults.js';
-import { hostOf } from './database.js';
+import { hostOf, nameOf } from './database.js';
 import { FaultyRelay } from './faulty-relay.js';
 import { GRAPHITE } from './graphite.js';
 import { INFLUXDB } from './influxdb.js';
 import { PROMETHEUS } from './prometheus.js';
+import { prometheus3 } from './prometheus-3.js';
 import { type Result, sumOf } from './result.js';
 import { compareSession } from './session.js';
 
 const directory = path.resolve('build/time-series');
 const rounds = Number(process.env['ROUNDS'] ?? 6);
 const only = process.env['DATABASES'] ?? '';
-const databases = [PROMETHEUS, INFLUXDB, CLICKHOUSE, GRAPHITE].filter(
+const program = process.env['PROMETHEUS_3'] ?? '';
+const databases = [PROMETHEUS, INFLUXDB, CLICKHOUSE, GRAPHITE, ...(program === '' ? [] : [prometheus3(program)])].filter(
   ({ provider }) => only === '' || only.split(',').includes(provider),
 );
 
@@ -34,14 +36,14 @@ function policyFor(name: string, provider: string): object {
 const servers = await Promise.all(
   databases.map(async (database) => ({
     database,
-    server: await database.start(path.join(directory, database.provider)),
+    server: await database.start(path.join(directory, nameOf(database))),
   })),
 );
 const prometheus = servers.find(({ database }) => database === PROMETHEUS)?.server;
 const relay = prometheus && (await FaultyRelay.start(prometheus.port));
 const routes = [
   ...servers.map(({ database, server }) => ({
-    name: database.provider,
+    name: nameOf(database),
     provider: database.provider,
     hostname: hostOf(database),
     port: server.port,

@@ -94,12 +94,16 @@ const ODD_STEP_MS = 7000;
 
 /** Dashboards ask for whole steps; programs ask for any time. */
 function ask({ fromMs, toMs, stepMs }: Window): readonly DatabaseQuery[] {
-  const whole = { fromMs: floorTo(fromMs, stepMs), toMs: floorTo(toMs, stepMs), stepMs };
   return [
-    ...PANELS.map((query, index) => queryOf(query, whole, index % 2 === 0)),
+    ...askPanels(PANELS, { fromMs, toMs, stepMs }),
     queryOf('lab_gauge', { fromMs, toMs, stepMs }, true),
     queryOf('sum(lab_gauge)', { fromMs: floorTo(fromMs, 1000), toMs, stepMs: ODD_STEP_MS }, true),
   ];
+}
+
+export function askPanels(panels: readonly string[], { fromMs, toMs, stepMs }: Window): readonly DatabaseQuery[] {
+  const whole = { fromMs: floorTo(fromMs, stepMs), toMs: floorTo(toMs, stepMs), stepMs };
+  return panels.map((query, index) => queryOf(query, whole, index % 2 === 0));
 }
 
 function floorTo(ms: number, unit: number): number {

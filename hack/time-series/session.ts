@@ -1,7 +1,7 @@
 /** What somebody does with a dashboard, and whether the gateway's responses are the database's own. */
 import { Dice } from '../../test/support/seeded-random.js';
 import { type Response, ask } from './ask.js';
-import { type Database, hostOf, type Window } from './database.js';
+import { type Database, hostOf, nameOf, type Window } from './database.js';
 import { FetchedPoints } from './fetched-points.js';
 import { describeDifference, type Result } from './result.js';
 import type { Server } from './server.js';
@@ -57,7 +57,7 @@ export async function compareSession(
     if (!isSame) describeDifference(query, { ...texts, result: ours.result });
   }
   const counts = [...statuses].map(([status, count]) => `${String(count)} ${status}`).join(', ');
-  console.log(`${database.provider}: ${counts}${points.toString()}`);
+  console.log(`${nameOf(database)}: ${counts}${points.toString()}`);
   return result;
 }
 
