@@ -125,6 +125,29 @@ const checks: readonly (readonly [name: string, check: () => void])[] = [
     },
   ],
   [
+    'alert rules and Grafana dashboards are those of the kustomize components',
+    () => {
+      const rules = [
+        'metrics.prometheusRule.create=true',
+        'metrics.prometheusRule.runbookUrl=https://wiki.example/runbook',
+        'metrics.prometheusRule.disabled={TricksterNoLeader}',
+      ];
+      const text = JSON.stringify(ofKind('PrometheusRule', ...rules));
+      assert.ok(
+        text.includes('https://wiki.example/runbook#tricksterhigherrorrate') &&
+          text.includes('{{ $labels.route }}'),
+      );
+      assert.ok(!text.includes('TricksterNoLeader'));
+      const dashboards = (all: ReturnType<typeof render>) =>
+        all.find(({ metadata }) => metadata.name.endsWith('-dashboards'))?.data;
+      const component = dashboards(
+        manifests(run('kubectl', 'kustomize', 'config/components/grafana-dashboards')),
+      );
+      assert.equal(Object.keys(component ?? {}).length, 3);
+      assert.deepEqual(dashboards(render('metrics.grafanaDashboards.create=true')), component);
+    },
+  ],
+  [
     'misspelled values and configuration keys are rejected',
     () => {
       for (const typo of [

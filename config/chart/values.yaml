@@ -97,3 +97,17 @@ metrics:
   podMonitor:
     create: false
     labels: {}
+  # Alert rules. Needs the Prometheus Operator.
+  prometheusRule:
+    create: false
+    labels: {}
+    # Where your team reads docs/guides/runbook.md. Each alert links to a section of it.
+    runbookUrl: docs/guides/runbook.md
+    # Names of alerts to leave out.
+    disabled: []
+  # A ConfigMap with three dashboards, for Grafana's dashboard sidecar.
+  grafanaDashboards:
+    create: false
+    # In addition to grafana_dashboard: '1'.
+    labels: {}
+    annotations: {}

@@ -1,0 +1,36 @@
+{{- $name := include "trickster-gateway.name" . }}
+{{- $selector := include "trickster-gateway.selector" . | fromYaml }}
+{{- with .Values.metrics.prometheusRule }}
+{{- if .create }}
+{{- $rules := $.Files.Get "generated/alert-rules.yaml" | replace "docs/guides/runbook.md" .runbookUrl | fromYaml }}
+{{- $disabled := .disabled | default list }}
+{{- range $group := $rules.groups }}
+{{- $kept := list }}
+{{- range $group.rules }}
+{{- if not (has .alert $disabled) }}{{ $kept = append $kept . }}{{ end }}
+{{- end }}
+{{- $_ := set $group "rules" $kept }}
+{{- end }}
+---
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
+  name: {{ $name }}
+  labels: {{- merge dict (.labels | default dict) $selector | toYaml | nindent 4 }}
+spec: {{- toYaml $rules | nindent 2 }}
+{{- end }}
+{{- end }}
+{{- with .Values.metrics.grafanaDashboards }}
+{{- if .create }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ $name }}-dashboards
+  labels: {{- merge dict (.labels | default dict) (dict "grafana_dashboard" "1") $selector | toYaml | nindent 4 }}
+  {{- with .annotations }}
+  annotations: {{- toYaml . | nindent 4 }}
+  {{- end }}
+data: {{- ($.Files.Glob "generated/*.json").AsConfig | nindent 2 }}
+{{- end }}
+{{- end }}
