@@ -32,7 +32,7 @@ const FIXES = new Map([
   ['TargetNotFound', 'Create the target, or correct the name in the reference.'],
   ['PortUnavailable', 'Free the port, add it to the gateway’s Service, or give the listener another port.'],
   ['InvalidAnnotation', 'Correct or remove the annotation.'],
-  ['UnsupportedAnnotation', 'Remove the annotation, or replace it with a policy.'],
+  ['UnsupportedAnnotation', 'Follow the message, or replace the annotation with a policy.'],
   ['PolicyNotApplied', 'Replace that policy with a TricksterTrafficPolicy.'],
   ['NothingStored', 'Change the backend’s response headers or the policy, as the message describes.'],
 ]);

@@ -59,12 +59,8 @@ export class DataPlane {
     this.#init = init;
     const { transport, options, counters, logger, bus } = init;
     this.#tracing = new RequestTracing(bus);
-    this.#observer = new TrafficObserver(
-      counters,
-      new BackendWatch(bus),
-      this.#tracing,
-      new RequestTail(bus),
-    );
+    const backends = new BackendWatch(bus);
+    this.#observer = new TrafficObserver(counters, backends, this.#tracing, new RequestTail(bus));
     this.#caches = new ThreadCaches(init, () => this.#revisions.policies());
     this.adjust(options);
 
@@ -88,6 +84,7 @@ export class DataPlane {
     });
     this.#streams = new StreamPlane({
       ...shared,
+      backends,
       transport,
       counters: counters.cells,
       runtime: (listener) => this.#revisions.runtimeOf(listener),

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { createServer, get, type IncomingMessage, type Server } from 'node:http';
 import { connect as connectHttp2, type IncomingHttpHeaders } from 'node:http2';
+import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 
 import { expect } from 'chai';
@@ -165,6 +166,14 @@ describe('what an operator sees of a running gateway', function () {
       await until(async () =>
         (await status()).includes('WARN Service shop/half:80\n      1 of 2 endpoints is failing'),
       );
+    });
+
+    it('show the failing backend of a TCPRoute', async () => {
+      await new Promise((resolve) =>
+        connect(ports.tcp, '127.0.0.1').on('error', resolve).on('close', resolve).resume(),
+      );
+      await until(async () => (await status()).includes('BAD TCPRoute shop/db'));
+      expect((await manage('routes?id=TCPRoute/shop/db')).body).to.include('"state":"failing"');
     });
 
     it('show a Service without endpoints, a missing Service and an unreachable Redis, each with a fix', async () => {

@@ -1,0 +1,75 @@
+import { expect } from 'chai';
+
+import { explainCommand } from '../../../src/cli/explain-command.js';
+import { statusCommand } from '../../../src/cli/status-command.js';
+import { objectProblems } from '../../../src/diagnostics/object-problems.js';
+import { type StandaloneGateway, startStandalone } from '../../support/app/standalone-gateway.js';
+import { BASICS } from '../../support/basic-objects.js';
+import { selfSigned } from '../../support/certificates.js';
+import { freePort } from '../../support/free-port.js';
+
+const ingress = (name: string, secret: string): string => `---
+apiVersion: networking.k8s.io/v1
+kind: Ingress
+metadata: {name: ${name}, namespace: shop, annotations: {nginx.ingress.kubernetes.io/limit-rps: '5'}}
+spec:
+  ingressClassName: edge
+  tls: [{hosts: [${name}.test], secretName: ${secret}}]
+  rules: [{host: ${name}.test, http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: web, port: {number: 80}}}}]}}]
+`;
+
+describe('the status of Ingresses', function () {
+  this.timeout(60_000);
+  let gateway: StandaloneGateway;
+  let http: number;
+
+  before(async () => {
+    http = await freePort();
+    const { certificate, privateKey } = selfSigned(['good.test']);
+    const secret = {
+      apiVersion: 'v1',
+      kind: 'Secret',
+      type: 'kubernetes.io/tls',
+      metadata: { name: 'until-tomorrow', namespace: 'shop' },
+      stringData: { 'tls.crt': certificate, 'tls.key': privateKey },
+    };
+    const objects = `${BASICS}---
+{apiVersion: networking.k8s.io/v1, kind: IngressClass, metadata: {name: edge}, spec: {controller: trickstercache.org/gateway-controller}}
+---
+{apiVersion: v1, kind: Service, metadata: {name: web, namespace: shop, annotations: {trickstercache.org/endpoint: '127.0.0.1:1'}}, spec: {ports: [{port: 80}]}}
+---
+${JSON.stringify(secret)}
+${ingress('good', 'until-tomorrow')}${ingress('bad', 'absent')}`;
+    const kubernetes = {
+      defaults: { addressing: 'pool' },
+      ingress: { nginx_annotations: true, http_port: http, https_port: await freePort() },
+    };
+    gateway = await startStandalone(objects, { kubernetes });
+  });
+  after(() => gateway.stop());
+
+  it('is bad if the TLS Secret is missing, and warns of a certificate that expires soon', async () => {
+    expect(await statusCommand(undefined, gateway))
+      .to.match(/BAD Ingress shop\/bad.*\n.*shop\/absent.*\n +Fix: Create or correct the Secret/)
+      .and.include('ok  Ingress shop/good at 127.0.0.1')
+      .and.include('WARN Secret shop/until-tomorrow\n      The certificate expires at ');
+  });
+
+  it('is explained in the terms of the Ingress', async () => {
+    const text = await explainCommand([`http://good.test:${http}/`], gateway);
+    expect(text)
+      .to.include('of Ingress shop/good')
+      .and.include('IngressClass edge')
+      .and.include('annotations (on the Ingress)')
+      .and.not.include('ingress:');
+  });
+
+  it('warns of a missing address', () => {
+    const object = { kind: 'Ingress', namespace: 'shop', name: 'a', uid: 'a' } as const;
+    const [problem] = objectProblems(
+      [{ object, generation: 1, status: { shape: 'ingress', addresses: [], conditions: [] } }],
+      [],
+    );
+    expect(problem).to.include({ subject: 'Ingress/shop/a', cause: 'The Ingress has no address.' });
+  });
+});
