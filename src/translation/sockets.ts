@@ -3,6 +3,7 @@ import type { ListenerNode, PortProtocol } from '../graph/nodes/listener.js';
 import { sameItems } from '../graph/memory/memo.js';
 import { compareListeners } from '../graph/conflicts/precedence.js';
 import { socketsOf } from '../graph/addresses/socket.js';
+import { hasOwnPolicies } from '../graph/policies/trickster-traffic/trickster-traffic-resolver.js';
 import { coversHostname } from '../graph/references/hostname.js';
 
 /** One address and port with the listeners that share it. */
@@ -23,15 +24,16 @@ export class SocketCollector {
   #sockets: readonly Socket[] = [];
 
   collect(graph: Graph): readonly Socket[] {
-    const inputs = [...graph.gateways, '|', ...graph.listenerSets];
-    if (!sameItems(this.#inputs, inputs)) this.#sockets = collectSockets(graph);
+    const closed = closedListeners(graph);
+    const inputs = [...graph.gateways, '|', ...graph.listenerSets, '|', ...closed];
+    if (!sameItems(this.#inputs, inputs)) this.#sockets = collectSockets(graph, closed);
     this.#inputs = inputs;
     return this.#sockets;
   }
 }
 
 /** Puts the served listeners of all Gateways onto the addresses they are bound to. Sorted by key. */
-function collectSockets(graph: Graph): readonly Socket[] {
+function collectSockets(graph: Graph, closed: readonly ListenerNode[]): readonly Socket[] {
   const sockets = new Map<string, Omit<Socket, 'members'> & { readonly members: ListenerNode[] }>();
   const gateways = new Map(graph.gateways.map((gateway) => [gateway.node.id, gateway]));
   const place = (gateway: ResolvedGateway, listeners: readonly ResolvedListener[]): void => {
@@ -55,25 +57,33 @@ function collectSockets(graph: Graph): readonly Socket[] {
     const parent = gateways.get(set.node.gateway);
     if (parent) place(parent, set.listeners);
   }
-  for (const { gateway, node } of closedListeners(graph, gateways)) {
-    for (const { key } of socketsOf(node, gateway.address)) {
-      const socket = sockets.get(key);
-      if (socket && socket.protocol === node.protocol && wouldFallThrough(node, socket.members))
-        socket.members.push(node);
+  for (const node of closed) {
+    const address = gateways.get(node.gateway)?.address;
+    for (const socket of address
+      ? socketsOf(node, address).flatMap(({ key }) => sockets.get(key) ?? [])
+      : []) {
+      if (socket.protocol === node.protocol && wouldFallThrough(node, socket.members))
+        socket.members.push(toBlocker(node));
     }
   }
   for (const { members } of sockets.values()) members.sort(compareListeners);
   return [...sockets.keys()].sort().flatMap((key) => sockets.get(key) ?? []);
 }
 
-function closedListeners(graph: Graph, gateways: ReadonlyMap<string, ResolvedGateway>) {
-  const owners = [...graph.gateways, ...graph.listenerSets.filter(({ node }) => node.allowed)];
-  return owners
-    .flatMap(({ listeners }) => listeners)
-    .flatMap(({ node }) => {
-      const gateway = node.isClosed && gateways.get(node.gateway);
-      return gateway ? [{ gateway, node }] : [];
-    });
+/** Listeners that restrict access and are not served, for example because their certificate is missing. */
+function closedListeners({ gateways, listenerSets, policies }: Graph): readonly ListenerNode[] {
+  const restricts = (node: ListenerNode): boolean =>
+    node.isClosed === true ||
+    node.filters !== undefined ||
+    hasOwnPolicies(node, policies.tricksterTraffic.byTarget);
+  return [...gateways, ...listenerSets.filter(({ node }) => node.allowed)].flatMap(({ listeners }) =>
+    listeners.flatMap(({ node, served }) => (!served && restricts(node) ? [node] : [])),
+  );
+}
+
+/** Holds the hostname without routes or TLS: HTTP requests get 404, and TLS connections are closed. */
+function toBlocker({ tls: _tls, filters: _filters, ...node }: ListenerNode): ListenerNode {
+  return { ...node, isClosed: true };
 }
 
 /** Whether a broader listener of its Gateway would serve the hostname, without the restriction that closed this one. */

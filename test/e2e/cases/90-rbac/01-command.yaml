@@ -4,4 +4,5 @@ commands:
   - run: >-
       rbac-use "$STATE/logs/audit.log" trickster-gateway trickster-gateway
       'update secrets (core)' 'get xbackendtrafficpolicies (gateway.networking.x-k8s.io)'
+      'get xbackends (gateway.networking.x-k8s.io)' 'get xtelemetrypolicies (gateway.networking.x-k8s.io)'
       'get cachepurges (trickstercache.org)' 'get trickstertrafficpolicies (trickstercache.org)'
