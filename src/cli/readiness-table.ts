@@ -27,7 +27,9 @@ export function readinessTable(
 ): string {
   if (migration.served.length + migration.others.length === 0) return 'no Ingress found\n';
   // A missing object fails in the same way under ingress-nginx, and Secrets are not read at all.
-  const all = ingressFaults(events).filter(({ message }) => !absentObjectIn(message));
+  const all = ingressFaults(events.filter(({ reason }) => reason !== 'TLSSecret')).filter(
+    ({ message }) => !absentObjectIn(message),
+  );
   const faults = groupBy(all, ({ object }) => `${object.kind} ${object.namespace}/${object.name}`);
   const rows = migration.served
     .map((one) => toRow(one, faults.get(`Ingress ${keyOf(one.ingress)}`) ?? [], settings))

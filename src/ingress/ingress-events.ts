@@ -7,6 +7,7 @@ import { inOrder } from '../planning/event-set.js';
 import { groupBy } from '../util/collections/collections.js';
 import type { AnnotationProblem } from './annotations/annotation-reader.js';
 import { NO_DEFAULT } from './default-certificate.js';
+import { EVERY_HOST, certificatesOf, hasCertificate } from './implied-listeners.js';
 import { withFieldsOf } from './ingress-fields.js';
 import type { ServedIngress } from './served-ingress.js';
 
@@ -41,10 +42,24 @@ function saidOf(
       );
     const made = INGRESS_KINDS.has(kind) ? ingressOfRoute(name) : undefined;
     const one = made && byKey.get(`${namespace}/${made.name}`);
-    if (!one) return [];
+    if (!one || isAboutStandIn(event, one, made.index)) return [];
     const message = withFieldsOf(one, made.index, event.message);
     return [{ ...event, object: objectRefOf('Ingress', one.ingress), message }];
   });
+}
+
+/** A route also attaches to the listener for every host, whose default certificate does not serve a host with its own. */
+function isAboutStandIn(
+  { reason, message }: PlannedEvent,
+  served: ServedIngress,
+  hostIndex: number,
+): boolean {
+  if (reason !== 'TLSSecret') return false;
+  const own = certificatesOf([served]);
+  const hasOwnListener = !own.has('') && hasCertificate(served.hosts[hostIndex]?.host ?? '', own);
+  return (
+    served.missingSecrets !== undefined || (hasOwnListener && message.includes(`listener ${EVERY_HOST} `))
+  );
 }
 
 function ownEvents({

@@ -5,7 +5,7 @@ import { stringify } from 'yaml';
 import { freePorts } from '../../support/free-ports.js';
 import { ask } from '../../support/ingress/ask.js';
 import { IngressLab } from '../../support/ingress/ingress-lab.js';
-import { LabService } from '../../support/ingress/lab-service.js';
+import { LabService, CERTIFICATE } from '../../support/ingress/lab-service.js';
 
 const configMap = (name: string, data: object): string =>
   stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { namespace: 'infra', name }, data });
@@ -174,6 +174,35 @@ describe('the controller behaviour of ingress-nginx', function () {
       'data["use-proxy-protocol"] is ignored: use listeners.default.proxy_protocol in the configuration file',
       'data["worker-cpu-affinity"] is ignored: the gateway has no such setting',
     ]);
+  });
+});
+
+describe('the fallback certificate', function () {
+  this.timeout(60_000);
+  const lab = new IngressLab();
+  const own = lab.ingress('own', '{}', {
+    host: 'backend.test',
+    spec: 'tls: [{hosts: [backend.test], secretName: own}]',
+  });
+  lab.ingress('others', '{}', { spec: 'defaultBackend: {service: {name: others, port: {number: 80}}}' });
+  const stringData = { 'tls.crt': CERTIFICATE.certificate, 'tls.key': CERTIFICATE.privateKey };
+  lab.add(
+    stringify({
+      apiVersion: 'v1',
+      kind: 'Secret',
+      metadata: { namespace: 'shop', name: 'own' },
+      type: 'kubernetes.io/tls',
+      stringData,
+    }),
+  );
+
+  before(() => lab.start({ isMigrated: false }));
+  after(() => lab.stop());
+
+  it('serves a default backend, without a warning for hosts that have their own certificate', async () => {
+    expect((await lab.ask({ host: 'unknown.test', path: '/' }, { isSecure: true })).body).to.equal('others');
+    expect((await own.ask('/', { isSecure: true })).body).to.equal('own');
+    expect(own.problems()).to.deep.equal([]);
   });
 });
 
