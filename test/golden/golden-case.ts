@@ -13,6 +13,8 @@ import { testInput, testSettings } from '../support/translation/settings.js';
 
 /** A document without `kind` at the head of a case. */
 interface CaseOptions {
+  /** `namespace/name`. */
+  readonly nginxConfigMap?: string;
   /** Objects are not checked as the API server would: an older CRD let them through. */
   readonly invalid?: boolean;
   readonly defaults?: Partial<ClassParameters>;
@@ -51,6 +53,9 @@ function withUid(raw: Record<string, unknown>): Record<string, unknown> {
 export function runCase({ options }: GoldenCase, objects: readonly AnyObject[]): Translation {
   const settings = testSettings({
     defaults: { ...DEFAULT_CLASS_PARAMETERS, ...options.defaults },
+    ...(options.nginxConfigMap !== undefined && {
+      ingress: { ...testSettings().ingress, nginxConfigMap: options.nginxConfigMap },
+    }),
     ...(options.defaultCertificate !== undefined && {
       defaultCertificate: { secret: options.defaultCertificate },
     }),
