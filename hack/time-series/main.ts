@@ -20,9 +20,13 @@ const directory = path.resolve('build/time-series');
 const rounds = Number(process.env['ROUNDS'] ?? 6);
 const only = process.env['DATABASES'] ?? '';
 const program = process.env['PROMETHEUS_3'] ?? '';
-const databases = [PROMETHEUS, INFLUXDB, CLICKHOUSE, GRAPHITE, ...(program === '' ? [] : [prometheus3(program)])].filter(
-  ({ provider }) => only === '' || only.split(',').includes(provider),
-);
+const databases = [
+  PROMETHEUS,
+  INFLUXDB,
+  CLICKHOUSE,
+  GRAPHITE,
+  ...(program === '' ? [] : [prometheus3(program)]),
+].filter(({ provider }) => only === '' || only.split(',').includes(provider));
 
 function policyFor(name: string, provider: string): object {
   return {

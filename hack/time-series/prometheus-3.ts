@@ -49,7 +49,9 @@ async function startPrometheus(program: string, directory: string): Promise<Serv
   const stop = start(program, parameters, {});
   await isReady(`${base}/-/ready`);
   for (let first = 0; first < STEPS; first += STEPS_PER_REQUEST) {
-    const metrics = Array.from({ length: STEPS_PER_REQUEST }, (_, index) => metricsAt(first + index, end)).flat();
+    const metrics = Array.from({ length: STEPS_PER_REQUEST }, (_, index) =>
+      metricsAt(first + index, end),
+    ).flat();
     const response = await fetch(`${base}/api/v1/otlp/v1/metrics`, {
       method: 'POST',
       headers: { 'content-type': 'application/json' },
@@ -63,7 +65,10 @@ async function startPrometheus(program: string, directory: string): Promise<Serv
 /** Histograms with gaps, resets and a new bucket, and a series that alternates between floats and histograms. */
 function metricsAt(step: number, end: number): readonly object[] {
   const timeUnixNano = `${String(end - (STEPS - step) * STEP_SECONDS)}000000000`;
-  const point = (pod: string): object => ({ attributes: [{ key: 'pod', value: { stringValue: pod } }], timeUnixNano });
+  const point = (pod: string): object => ({
+    attributes: [{ key: 'pod', value: { stringValue: pod } }],
+    timeUnixNano,
+  });
   const late = Math.max(0, step - STEPS / 2);
   const histogram = (pod: string, count: number): object => ({
     ...point(pod),

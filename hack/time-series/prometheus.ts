@@ -101,7 +101,10 @@ function ask({ fromMs, toMs, stepMs }: Window): readonly DatabaseQuery[] {
   ];
 }
 
-export function askPanels(panels: readonly string[], { fromMs, toMs, stepMs }: Window): readonly DatabaseQuery[] {
+export function askPanels(
+  panels: readonly string[],
+  { fromMs, toMs, stepMs }: Window,
+): readonly DatabaseQuery[] {
   const whole = { fromMs: floorTo(fromMs, stepMs), toMs: floorTo(toMs, stepMs), stepMs };
   return panels.map((query, index) => queryOf(query, whole, index % 2 === 0));
 }

@@ -41,7 +41,10 @@ const MEANINGS: ReadonlyMap<string, string> = new Map([
   ['at-modifier', 'the @ modifier depends on the range, or refers to points that may still change'],
   ['query-not-understood', 'the query uses syntax that the time series cache does not support'],
   ['query-too-complex', 'the query has more than 10,000 tokens, 32 nested brackets, or a very long number'],
-  ['memory-budget', 'the memory budget was used up; see engine.memory_budget_bytes in the configuration file'],
+  [
+    'memory-budget',
+    'the memory budget was used up; see engine.memory_budget_bytes in the configuration file',
+  ],
   ['no-buckets', 'the query does not group by a time bucket'],
   ['no-window', 'the query has no time range'],
 ]);

@@ -93,6 +93,33 @@ describeWithRedis('replicas share a cache by Redis', () => {
     await expectShared({ client: 'sentinel', endpoints, sentinelMaster: 'mymaster' });
   });
 
+  it('as a cluster with TLS, whose nodes announce a host name', async () => {
+    const authority = new TestAuthority();
+    const { certificate, privateKey } = authority.server(['localhost']);
+    const caFile = folder.write('cluster-ca.pem', authority.certificate);
+    const [port, bus] = [await freePort(), await freePort()];
+    const server = await start(
+      ...['--tls-port', String(port), '--tls-auth-clients', 'no', '--tls-cluster', 'yes'],
+      ...['--tls-cert-file', folder.write('cluster.pem', certificate)],
+      ...['--tls-key-file', folder.write('cluster.key', privateKey), '--tls-ca-cert-file', caFile],
+      ...[
+        '--cluster-enabled',
+        'yes',
+        '--cluster-port',
+        String(bus),
+        '--cluster-config-file',
+        folder.at('tls.conf'),
+      ],
+      ...['--cluster-announce-hostname', 'localhost', '--cluster-preferred-endpoint-type', 'hostname'],
+    );
+    const node = new Redis(server.port, '127.0.0.1');
+    await node.cluster('ADDSLOTSRANGE', 0, 16_383);
+    await until(async () => (await node.cluster('INFO')).includes('cluster_state:ok'));
+    node.disconnect();
+    const endpoints = [{ host: 'localhost', port }];
+    await expectShared({ client: 'cluster', endpoints, tls: { caFile, isVerified: true } });
+  });
+
   it('as a cluster', async () => {
     const bus = String(await freePort());
     const { port } = await start(

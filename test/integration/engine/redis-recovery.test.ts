@@ -174,6 +174,31 @@ describeWithRedis('a Redis that fails and comes back', function () {
     expect(warnings.filter((line) => line.includes('purge channel'))).to.have.length(2);
   });
 
+  for (const [name, commands] of Object.entries({
+    'in the manual': '+@connection +@read +@write +@transaction +@pubsub +info',
+    'with only the commands of the first release':
+      '+info +hget +hset +hdel +pexpire +multi +exec +unlink +exists +xadd +xrange +publish +subscribe',
+  })) {
+    it(`works without a warning under the ACL ${name}`, async () => {
+      const { port } = await redis(
+        '--user',
+        'app',
+        'on',
+        '>pw',
+        '~test:*',
+        '&test:*',
+        ...commands.split(' '),
+      );
+      const options = { ...at(port), username: 'app', password: { text: 'pw' } };
+      const [first, second] = [await connected(options), await connected(options)];
+      await first.store('page', 'old');
+      expect(await second.recall('page')).to.equal('old');
+      await first.purge(byUrl('page'));
+      await until(() => found(second.memory, 'page').length === 0);
+      expect(warnings).to.deep.equal([]);
+    });
+  }
+
   it('is reported with the cause when it refuses the streams', async () => {
     const { port } = await redis('--user', 'app', 'on', '>pw', '~*', '&*', '+@all', '-xrange');
     const { host } = replica({ ...at(port), username: 'app', password: { text: 'pw' } });

@@ -1,5 +1,6 @@
 import { Cluster } from 'ioredis';
 
+import { messageOf } from '../../../../util/errors.js';
 import type { RedisClient } from './create-client.js';
 
 /**
@@ -16,12 +17,15 @@ export class ServerIdentity {
     this.#key = key;
   }
 
-  /** Returns false if the server does not disclose its run ID. */
+  /** Returns false if the server does not disclose its run ID, or the ACL denies the check. */
   async hasChanged(): Promise<boolean> {
     const ids = await this.#runIds();
     if (ids.length === 0) return false;
     this.#current = ids.join();
-    const recorded = await this.#client.get(this.#key);
+    const recorded = await this.#client.get(this.#key).catch((error: unknown) => {
+      if (messageOf(error).startsWith('NOPERM')) return this.#current;
+      throw error;
+    });
     if (recorded === this.#current) return false;
     if (recorded?.split(',').some((id) => !ids.includes(id)) === true) return true;
     await this.accept();
