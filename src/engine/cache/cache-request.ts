@@ -4,6 +4,7 @@ import { PlainRequestHead } from '../exchange/message/heads.js';
 import type { CachePlan } from './cache-plan.js';
 import { explanationOf } from './admin/explanation.js';
 import type { CacheResult } from './cache-result.js';
+import type { Authorization } from './semantics/storability.js';
 import type { CacheKey } from './stores/cache-key.js';
 import type { CacheStore, StoredObject } from './stores/cache-store.js';
 import type { Hit } from './hits/hit.js';
@@ -20,8 +21,7 @@ export interface CacheRequest {
   /** Of the variant that this request selects; that of the URI when none is known. */
   readonly key: CacheKey;
   readonly terms: RequestTerms;
-  /** The request has Authorization. */
-  readonly authorized: boolean;
+  readonly authorized: Authorization;
   /** It has none of {@link SPECIAL}. */
   readonly isPlain: boolean;
   /** The tier below memory was asked for this key; `from`: its name when it had something. */

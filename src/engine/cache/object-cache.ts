@@ -5,7 +5,6 @@
  * invalidates while the backend's response passes. It knows exchanges and stores, never a codec or a socket, and
  * errors that the gateway makes itself never reach it, so an outage is not cached.
  */
-import { isIdentified } from '../exchange/exchange-record.js';
 import type { Exchange } from '../exchange/exchange.js';
 import type { RequestHead } from '../exchange/message/heads.js';
 import {
@@ -26,6 +25,7 @@ import { type CacheRequest, freshnessContext, hitOf, SPECIAL } from './cache-req
 import { CollapsedForwarding } from './flights/collapsed-forwarding.js';
 import { type FlightTable, OWN_TABLE } from './flights/flight-table.js';
 import { Flights } from './flights/flights.js';
+import { authorizationOf, mayServe, privateKeyOf } from './privacy.js';
 import { headTap } from './semantics/head-update.js';
 import { HitServer } from './hits/hit-server.js';
 import { methodTap } from './fetch/invalidation.js';
@@ -103,18 +103,19 @@ export class ObjectCache implements ResponseCache {
     const terms =
       isPlain || plan.reloads?.ignores(exchange) === true ? NO_TERMS : requestTermsOf(request.fields);
     if (terms.noStore || isOdd(request, isPlain)) return this.#pass(exchange, new BypassTap(plan, 'request'));
-    const uriKey = plan.keys.of(exchange);
+    const uriKey = privateKeyOf(exchange, plan.keys.of(exchange), plan.policy);
     const under = store.lookup(uriKey);
     const key = this.#variants.keyOf(store, uriKey, request.fields, under);
     const found = key === uriKey ? under : store.lookup(key);
     if (isPlain && this.#serveAgain(exchange, plan, surelySelectedOf(found, key !== uriKey))) return TAKEN;
-    const authorized = isAuthorized(exchange, isPlain);
+    const authorized = authorizationOf(exchange, plan.policy);
     return this.#sendResponse({ exchange, plan, store, uriKey, key, terms, authorized, isPlain }, found);
   }
 
   /** A plain GET gets what others were given a moment ago. */
   #serveAgain(exchange: Exchange, { store, policy }: CachePlan, stored: StoredObject | undefined): boolean {
     if (!stored || !store || exchange.request.method !== 'GET') return false;
+    if (exchange.caller && !mayServe(stored.response, authorizationOf(exchange, policy))) return false;
     return this.#hits.serveAgain(exchange, { store, stored, policy, nowMs: this.#now() });
   }
 
@@ -195,11 +196,6 @@ export class ObjectCache implements ResponseCache {
 function isOdd({ contentLength, fields }: RequestHead, isPlain: boolean): boolean {
   if (contentLength !== 0) return true;
   return !isPlain && (fields.has('if-match') || fields.has('if-unmodified-since'));
-}
-
-/** RFC 9111 §3.5; whom the gateway has identified is told apart by the backend as well. */
-function isAuthorized(exchange: Exchange, isPlain: boolean): boolean {
-  return (!isPlain && exchange.request.fields.has('authorization')) || isIdentified(exchange);
 }
 
 /** Who had to wait for a lower tier is told which. */

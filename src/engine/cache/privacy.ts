@@ -9,32 +9,31 @@ import { type Authorization, isShared } from './semantics/storability.js';
 import type { StoredResponse } from './stored-response.js';
 import { type CacheKey, cacheKeyOf } from './stores/cache-key.js';
 
-/** How a request that authenticators have seen shares the cache with others. */
-export interface Privacy {
-  readonly key: CacheKey;
-  readonly authorized: Authorization;
-}
-
 /**
  * By default, an authenticated caller stores and gets only responses that are marked as shared. `key.authenticated` moves the
  * caller to a key of its own, or to one for all authenticated callers, where no such mark is needed.
  */
-export function privacyOf(
-  caller: Caller,
-  { request }: Exchange,
-  key: CacheKey,
-  policy: CachePolicy,
-): Privacy {
+function hasOwnKey({ principal }: Caller, { keyAuthenticated }: CachePolicy): boolean {
+  if (principal === undefined) return false;
+  return keyAuthenticated === 'shared' || (keyAuthenticated === 'per-user' && principal !== '');
+}
+
+/** The key for this caller, given the key for anonymous clients. */
+export function privateKeyOf({ caller, request }: Exchange, key: CacheKey, policy: CachePolicy): CacheKey {
+  if (!caller || !hasOwnKey(caller, policy)) return key;
+  if (policy.keyAuthenticated === 'shared') return cacheKeyOf(`${key.text}u`);
   const { principal, identity, credentialHeader } = caller;
-  const { keyAuthenticated } = policy;
-  if (principal === undefined)
-    return { key, authorized: identity.length > 0 ? 'identified' : request.fields.has('authorization') };
-  if (keyAuthenticated === 'shared') return { key: cacheKeyOf(`${key.text}u`), authorized: false };
-  if (keyAuthenticated !== 'per-user' || principal === '') return { key, authorized: 'identified' };
   // Credentials that only the backend checks may belong to different users of one device.
   const unchecked = credentialHeader === 'authorization' ? [] : request.fields.getAll('authorization');
   const user = hash('sha256', JSON.stringify([principal, identity, unchecked]), 'base64url');
-  return { key: cacheKeyOf(`${key.text}u${user}`), authorized: false };
+  return cacheKeyOf(`${key.text}u${user}`);
+}
+
+/** What a response under that key must say to be stored for this request, and served to it. */
+export function authorizationOf({ caller, request }: Exchange, policy: CachePolicy): Authorization {
+  if (caller && hasOwnKey(caller, policy)) return false;
+  if (caller && (caller.principal !== undefined || caller.identity.length > 0)) return 'identified';
+  return request.fields.has('authorization');
 }
 
 const sharedResponses = new WeakMap<StoredResponse, boolean>();

@@ -4,6 +4,7 @@ import type { BackendFetches, FetchCause } from '../fetch/backend-fetches.js';
 import { type CacheRequest, freshnessContext, hitOf } from '../cache-request.js';
 import type { HitServer } from '../hits/hit-server.js';
 import { selectedOf, wholeOnly } from '../hits/selected-response.js';
+import { mayServe } from '../privacy.js';
 import type { StoredResponse } from '../stored-response.js';
 import type { StoredObject } from '../stores/cache-store.js';
 import { standsInForError, usabilityOf } from '../semantics/usability.js';
@@ -153,6 +154,7 @@ function mayHave(
   response: StoredResponse,
   { sinceMs, nowMs }: { readonly sinceMs: number; readonly nowMs: number },
 ): boolean {
+  if (!mayServe(response, request.authorized)) return false;
   const { arrivedAtMs, terms } = response;
   const isNewEnough = arrivedAtMs >= sinceMs && terms.lifetimeMs > 0 && !terms.alwaysValidate;
   return isNewEnough || usabilityOf(response, freshnessContext(request, nowMs)) !== 'validate';
