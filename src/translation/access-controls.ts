@@ -121,7 +121,7 @@ function withoutCredentials(control: AccessControl): readonly AccessControl[] {
 
 /** Invariant 6: who would have been kept out must not get in because nobody can tell any more. */
 function closeRule({ index, name, matches }: HttpRule, { id, refused }: TricksterTrafficNode): HttpRule {
-  const reason = `TricksterTrafficPolicy ${id} cannot be honoured: ${refused?.message ?? ''}`;
+  const reason = `TricksterTrafficPolicy ${id} cannot be applied: ${refused?.message ?? ''}`;
   return {
     index,
     ...(name !== undefined && { name }),

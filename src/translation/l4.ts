@@ -51,7 +51,7 @@ export function loserEvents({
     warning(
       loser.ref,
       'RouteConflict',
-      `The ${compareAge(route, loser) < 0 ? 'older' : 'more specific'} ${route.kind} ${route.id} gets all ${what} of ${where}, this route none`,
+      `The ${compareAge(route, loser) < 0 ? 'older' : 'more specific'} ${route.kind} ${route.id} receives all ${what} on ${where}; this route receives none`,
     ),
   );
 }

@@ -51,7 +51,8 @@ spec:
             metadata:
               type: object
             spec:
-              description: What is governed, and how. Access controls of several policies all hold.
+              description: The policy's targets and settings. If several policies apply, all of their access controls are
+                enforced.
               x-kubernetes-validations:
                 - rule: self.targetRefs.all(t, t.kind != 'Service') || !(has(self.ipACL) || has(self.denyHeaders) ||
                     has(self.rateLimits) || has(self.requestBody) || has(self.responseRate) ||

@@ -40,7 +40,7 @@ export class ControlSlot implements RequestStep {
 
   run(exchange: Exchange): StepOutcome {
     if (this.#control) return this.#control.admit(exchange);
-    exchange.refuse(500, `the access control ${this.key} cannot be used`);
+    exchange.refuse(500, `access control ${this.key} is invalid`);
     return RESPONDED;
   }
 }

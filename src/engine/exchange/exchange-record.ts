@@ -49,12 +49,12 @@ export interface ExchangeRecord {
 
 /** How an exchange ends, and what that means for docs/reference/access-log.md. */
 export const TERMINATIONS = {
-  complete: 'the whole response was sent',
-  gateway: 'complete, and the gateway made the answer because something was wrong',
-  client: 'the client left',
-  upstream: 'the backend broke off within the response, and so did the gateway',
-  timeout: 'the time was over within the response',
-  shutdown: 'the process ended',
+  complete: 'The whole response was sent.',
+  gateway: 'The gateway sent its own error response.',
+  client: 'The client disconnected.',
+  upstream: 'The backend aborted its response, so the gateway did too.',
+  timeout: 'A timeout expired during the response.',
+  shutdown: 'The process shut down.',
 } as const;
 
 export type Termination = keyof typeof TERMINATIONS;

@@ -208,8 +208,8 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
   }
 
   #tooLarge(): void {
-    if (this.responded) this.breakOff('the body of the request is too large', 'gateway');
-    else this.refuse(413, 'the body of the request is too large');
+    if (this.responded) this.breakOff('the request body is too large', 'gateway');
+    else this.refuse(413, 'the request body is too large');
   }
 
   #sendIntoTunnel(chunk: BodyChunk): WriteOutcome {
@@ -261,7 +261,7 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
   #isOfIdleness({ protocol }: ResponseHead, isOver: boolean): boolean {
     const upstream = this.#upstream;
     if (!upstream?.reused || protocol === '2.0') return false;
-    const failure = { kind: 'early', detail: 'the backend gave the connection up' } as const;
+    const failure = { kind: 'early', detail: 'the backend closed the connection with 408' } as const;
     if (this.#decide(failure, true) !== 'replace') return false;
     if (!isOver) upstream.abort();
     this.#upstream = undefined;
@@ -351,10 +351,10 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
 
   protected override requestTimedOut(): void {
     if (this.responded) {
-      this.breakOff('the time of the request is over', 'timeout');
+      this.breakOff('the request timed out', 'timeout');
       return;
     }
-    const failure = { kind: 'timeout', detail: 'the time of the request is over' } as const;
+    const failure = { kind: 'timeout', detail: 'the request timed out' } as const;
     if (this.#upstream && this.body.done) this.services.observer.onAttemptFailed?.(this, failure);
     this.abortUpstream(isFairTimeout(this.rule?.requestMs ?? 0, performance.now() - this.startedAt));
     this.giveUp(504, failure.detail, failure);

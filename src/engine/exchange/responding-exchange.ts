@@ -149,7 +149,7 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
     this.responseHeadAt = performance.now();
     scratch.set(body, 0, body.length, true);
     this.responseBytes = scratch.length;
-    if (this.stream.sendHead(head, scratch) === FAILED) this.onRequestAbort('the client is gone');
+    if (this.stream.sendHead(head, scratch) === FAILED) this.onRequestAbort('the client disconnected');
     else this.finish(termination, detail, this.responseHeadAt);
   }
 
@@ -264,7 +264,7 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
     this.responseBytes += chunk.length;
     const outcome = this.stream.sendHead(head, chunk);
     this.isHeldUp = outcome === PENDING;
-    if (outcome === FAILED) this.onRequestAbort('the client is gone');
+    if (outcome === FAILED) this.onRequestAbort('the client disconnected');
     else if (isOver) this.#complete(this.responseHeadAt);
     // A stored response is complete, so only the connection limits how slowly it is read.
     else if (this.source?.stored) this.stopClock();
@@ -350,7 +350,7 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
   }
 
   onIdle(): void {
-    this.breakOff('nothing was sent for too long', 'timeout');
+    this.breakOff('the stream idle timeout expired', 'timeout');
   }
 
   #send(chunk: BodyChunk): WriteOutcome {
@@ -358,7 +358,7 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
     this.responseBytes += chunk.length;
     const outcome = this.stream.sendData(chunk);
     this.isHeldUp = outcome === PENDING;
-    if (outcome === FAILED) this.onRequestAbort('the client is gone');
+    if (outcome === FAILED) this.onRequestAbort('the client disconnected');
     else if (isOver && this.tunnel?.endDirection() !== false) this.#complete(performance.now());
     return outcome;
   }

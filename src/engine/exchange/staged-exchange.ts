@@ -67,7 +67,7 @@ export abstract class StagedExchange extends RespondingExchange {
   #refuseUnrouted(status: number): void {
     if (status === 404 && this.context.settings.answersHealthz === true && this.request.path === '/healthz')
       this.sendResponse(new PlainResponseHead(200, new FieldList(['content-length', '0']), 0));
-    else this.refuse(status, status === 421 ? 'another server answers for the host' : 'no rule matches');
+    else this.refuse(status, status === 421 ? 'the host belongs to another listener' : 'no rule matches');
   }
 
   reroute(): boolean {
@@ -95,7 +95,7 @@ export abstract class StagedExchange extends RespondingExchange {
 
   #fits(maxBytes: number): boolean {
     if (this.request.contentLength <= maxBytes && this.body.bytes <= maxBytes) return true;
-    this.refuse(413, 'the body of the request is too large');
+    this.refuse(413, 'the request body is too large');
     return false;
   }
 

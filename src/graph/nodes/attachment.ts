@@ -179,7 +179,7 @@ function describeRefusal(selected: readonly ListenerNode[], route: AttachingRout
   const kinds = [...new Set(selected.flatMap(({ supportedKinds }) => supportedKinds))].sort();
   if (!kinds.includes(route.kind)) {
     const served = kinds.length === 0 ? 'no routes' : kinds.map((kind) => `${kind}s`).join(' and ');
-    return `parentRefs: listeners ${names} take ${served} by protocol and allowedRoutes.kinds, not ${route.kind}s`;
+    return `parentRefs: the protocol and allowedRoutes.kinds of listeners ${names} allow ${served}, not ${route.kind}s`;
   }
-  return `parentRefs: listeners ${names} do not allow ${route.kind}s of namespace ${route.namespace}`;
+  return `parentRefs: listeners ${names} do not allow ${route.kind}s from namespace ${route.namespace}; change their allowedRoutes.namespaces`;
 }

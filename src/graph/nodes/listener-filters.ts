@@ -48,8 +48,7 @@ function findFault(
   { type, externalAuth, extensionRef }: ListenerFilter,
   protocol: string,
 ): string | undefined {
-  if (protocol !== 'HTTP' && protocol !== 'HTTPS')
-    return `filters are not possible with protocol ${protocol}`;
+  if (protocol !== 'HTTP' && protocol !== 'HTTPS') return `filters are not allowed with protocol ${protocol}`;
   if (isUnsupported(type)) return `type "${writtenValue(type)}" is not supported`;
   if (type === 'ExtensionRef') return `ExtensionRef ${extensionRef?.kind ?? ''} is not supported`;
   if (!externalAuth) return 'type ExternalAuth needs externalAuth';

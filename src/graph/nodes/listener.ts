@@ -194,7 +194,9 @@ function resolveListenerCertificates(
 ): { certificates: readonly CertificateNode[]; problem?: Condition } {
   const refs = listener.tls?.certificateRefs ?? [];
   if (refs.length === 0) {
-    const problem = listenerConditions.invalidCertificateRef('tls.certificateRefs names no certificate');
+    const problem = listenerConditions.invalidCertificateRef(
+      'tls.certificateRefs is empty; add a Secret with the certificate',
+    );
     return { certificates: [], problem };
   }
   const from = {

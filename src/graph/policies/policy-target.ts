@@ -57,7 +57,7 @@ function faultOf(ref: PolicyTargetRef, index: number, groups: PolicyTargetGroups
 }
 
 function repeated(index: number): string {
-  return `spec.targetRefs[${index}] names a target twice`;
+  return `spec.targetRefs[${index}] repeats an earlier target`;
 }
 
 /** Objects that can be targets. */

@@ -43,7 +43,7 @@ const loginSection = section(
 const jwtSection = section(
   {
     issuer: name('The required value of the `iss` claim.'),
-    additional_issuers: names('further accepted values of `iss`, with the same keys and audiences'),
+    additional_issuers: names('Additional accepted values of `iss`, with the same keys and audiences.'),
     audiences: names('The `aud` claim must contain one of these values.'),
     algorithms: Type.Optional(
       list(value(readAlgorithm, { meaning: '' }), {

@@ -126,7 +126,7 @@ configuration:
           timeouts: {}
           refusal:
             status: 500
-            reason: "TricksterTrafficPolicy shop/missing cannot be honoured: Secret shop/nobody in spec.authentication.basic.usersFrom does not exist"
+            reason: "TricksterTrafficPolicy shop/missing cannot be applied: Secret shop/nobody in spec.authentication.basic.usersFrom does not exist"
         - index: 6
           name: broken
           matches:
@@ -140,7 +140,7 @@ configuration:
           timeouts: {}
           refusal:
             status: 500
-            reason: 'TricksterTrafficPolicy shop/broken cannot be honoured: spec.authentication.basic.usersFrom: Secret shop/plain: user "carol": invalid password hash: not a bcrypt, apr1, SHA, SHA-256 crypt or SHA-512 crypt hash'
+            reason: 'TricksterTrafficPolicy shop/broken cannot be applied: spec.authentication.basic.usersFrom: Secret shop/plain: user "carol": invalid password hash: not a bcrypt, apr1, SHA, SHA-256 crypt or SHA-512 crypt hash'
   upstreams:
     - key: Service/auth/login/4180
       protocol: http

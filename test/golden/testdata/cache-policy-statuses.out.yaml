@@ -215,7 +215,7 @@ statuses:
           name: a
         controllerName: trickstercache.org/gateway-controller
         conditions:
-          - "Accepted False Invalid: spec.targetRefs[1] names a target twice"
+          - "Accepted False Invalid: spec.targetRefs[1] repeats an earlier target"
           - "Effective False NotAccepted: The policy is not in effect; see its Accepted condition"
           - "ResolvedRefs True ResolvedRefs: All references of the policy are resolved"
   - object: TricksterCachePolicy ns/nowhere
@@ -367,7 +367,7 @@ events:
   - "Warning TricksterCachePolicy ns/invalid-ingress TargetNotFound: Ingress ns/a in spec.targetRefs does not exist"
   - 'Warning TricksterCachePolicy ns/invalid-kind Invalid: spec.targetRefs[1].kind must be one of Gateway, HTTPRoute, Service, Ingress, not "GRPCRoute"'
   - "Warning TricksterCachePolicy ns/invalid-section Invalid: spec.targetRefs[0].sectionName must not be set for kind Gateway"
-  - "Warning TricksterCachePolicy ns/invalid-twice Invalid: spec.targetRefs[1] names a target twice"
+  - "Warning TricksterCachePolicy ns/invalid-twice Invalid: spec.targetRefs[1] repeats an earlier target"
   - "Warning TricksterCachePolicy ns/nowhere TargetNotFound: Gateway ns/ghost in spec.targetRefs does not exist"
   - "Warning TricksterCachePolicy ns/nowhere TargetNotFound: HTTPRoute ns/ghost in spec.targetRefs does not exist"
   - 'Warning TricksterCachePolicy ns/nowhere TargetNotFound: HTTPRoute ns/shop in spec.targetRefs has no rule named "ghost"'

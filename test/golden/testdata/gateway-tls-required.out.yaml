@@ -56,7 +56,7 @@ statuses:
         conditions:
           - "Accepted True Accepted: The listener is accepted"
           - "Conflicted False NoConflicts: The listener has no conflicts"
-          - "ResolvedRefs False InvalidCertificateRef: tls.certificateRefs names no certificate"
+          - "ResolvedRefs False InvalidCertificateRef: tls.certificateRefs is empty; add a Secret with the certificate"
           - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
         sockets: []
       - name: options
@@ -93,7 +93,7 @@ statuses:
     conditions:
       - "Accepted True Accepted: The GatewayClass is accepted by this controller"
 events:
-  - "Warning Gateway infra/edge InvalidCertificate: Listener no-certificate: tls.certificateRefs names no certificate"
+  - "Warning Gateway infra/edge InvalidCertificate: Listener no-certificate: tls.certificateRefs is empty; add a Secret with the certificate"
   - "Warning Gateway infra/edge Rejected: Listener http-with-tls: tls must not be set with protocol HTTP"
   - "Warning Gateway infra/edge Rejected: Listener no-tls: tls is required with protocol HTTPS"
   - 'Warning Gateway infra/edge Rejected: Listener options: tls.options: "example.net/min-version" is not supported'

@@ -152,7 +152,7 @@ statuses:
           name: edge
         controllerName: trickstercache.org/gateway-controller
         conditions:
-          - "Accepted False NotAllowedByListeners: parentRefs: listeners http do not allow HTTPRoutes of namespace team"
+          - "Accepted False NotAllowedByListeners: parentRefs: listeners http do not allow HTTPRoutes from namespace team; change their allowedRoutes.namespaces"
           - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
       - parentRef:
           group: gateway.networking.k8s.io
@@ -242,7 +242,7 @@ statuses:
 events:
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
   - "Warning HTTPRoute infra/section-of-the-set Rejected: parentRefs: Gateway edge has no listener with name own"
-  - "Warning HTTPRoute team/to-both Rejected: parentRefs: listeners http do not allow HTTPRoutes of namespace team"
+  - "Warning HTTPRoute team/to-both Rejected: parentRefs: listeners http do not allow HTTPRoutes from namespace team; change their allowedRoutes.namespaces"
   - "Warning ListenerSet team/set InvalidCertificate: Listener not-lent: tls.certificateRefs: no ReferenceGrant in namespace infra permits Secret infra/cert"
   - "Warning ListenerSet team/unresolved InvalidCertificate: Listener https: tls.certificateRefs: no ReferenceGrant in namespace infra permits Secret infra/cert"
   - "Warning ListenerSet team/unresolved Rejected: The ListenerSet has no valid listener; see the listener conditions"

@@ -245,7 +245,7 @@ statuses:
           sectionName: red
         controllerName: trickstercache.org/gateway-controller
         conditions:
-          - "Accepted False NotAllowedByListeners: parentRefs: listeners red do not allow HTTPRoutes of namespace blue-team"
+          - "Accepted False NotAllowedByListeners: parentRefs: listeners red do not allow HTTPRoutes from namespace blue-team; change their allowedRoutes.namespaces"
           - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
       - parentRef:
           group: gateway.networking.k8s.io
@@ -254,7 +254,7 @@ statuses:
           name: closed
         controllerName: trickstercache.org/gateway-controller
         conditions:
-          - "Accepted False NotAllowedByListeners: parentRefs: listeners http do not allow HTTPRoutes of namespace blue-team"
+          - "Accepted False NotAllowedByListeners: parentRefs: listeners http do not allow HTTPRoutes from namespace blue-team; change their allowedRoutes.namespaces"
           - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
   - object: HTTPRoute infra/by-port
     generation: 1
@@ -296,7 +296,7 @@ statuses:
           sectionName: grpc
         controllerName: trickstercache.org/gateway-controller
         conditions:
-          - "Accepted False NotAllowedByListeners: parentRefs: listeners grpc take GRPCRoutes by protocol and allowedRoutes.kinds, not HTTPRoutes"
+          - "Accepted False NotAllowedByListeners: parentRefs: the protocol and allowedRoutes.kinds of listeners grpc allow GRPCRoutes, not HTTPRoutes"
           - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
   - object: HTTPRoute infra/no-common-hostname
     generation: 1
@@ -370,9 +370,9 @@ statuses:
           - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
 events:
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute blue-team/namespace-not-allowed Rejected: parentRefs: listeners http do not allow HTTPRoutes of namespace blue-team"
-  - "Warning HTTPRoute blue-team/namespace-not-allowed Rejected: parentRefs: listeners red do not allow HTTPRoutes of namespace blue-team"
-  - "Warning HTTPRoute infra/kind-not-allowed Rejected: parentRefs: listeners grpc take GRPCRoutes by protocol and allowedRoutes.kinds, not HTTPRoutes"
+  - "Warning HTTPRoute blue-team/namespace-not-allowed Rejected: parentRefs: listeners http do not allow HTTPRoutes from namespace blue-team; change their allowedRoutes.namespaces"
+  - "Warning HTTPRoute blue-team/namespace-not-allowed Rejected: parentRefs: listeners red do not allow HTTPRoutes from namespace blue-team; change their allowedRoutes.namespaces"
+  - "Warning HTTPRoute infra/kind-not-allowed Rejected: parentRefs: the protocol and allowedRoutes.kinds of listeners grpc allow GRPCRoutes, not HTTPRoutes"
   - "Warning HTTPRoute infra/no-common-hostname Rejected: No hostname in spec.hostnames (example.test, other.test) matches a listener of the parent"
   - "Warning HTTPRoute infra/no-such-port Rejected: parentRefs: Gateway edge has no listener with port 81"
   - "Warning HTTPRoute infra/no-such-section Rejected: parentRefs: Gateway edge has no listener with name nowhere"

@@ -209,7 +209,7 @@ statuses:
           sectionName: http
         controllerName: trickstercache.org/gateway-controller
         conditions:
-          - "Accepted False NotAllowedByListeners: parentRefs: listeners http take GRPCRoutes and HTTPRoutes by protocol and allowedRoutes.kinds, not TCPRoutes"
+          - "Accepted False NotAllowedByListeners: parentRefs: the protocol and allowedRoutes.kinds of listeners http allow GRPCRoutes and HTTPRoutes, not TCPRoutes"
           - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
   - object: TCPRoute other/newer
     generation: 1
@@ -242,5 +242,5 @@ events:
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
   - "Warning TCPRoute infra/by-section ServiceNotFound: spec.rules[0].backendRefs[1]: Service infra/ghost does not exist"
   - "Warning TCPRoute infra/neither Rejected: parentRefs: Gateway edge has no listener with name p1 and port 9002"
-  - "Warning TCPRoute infra/to-http Rejected: parentRefs: listeners http take GRPCRoutes and HTTPRoutes by protocol and allowedRoutes.kinds, not TCPRoutes"
-  - "Warning TCPRoute other/newer RouteConflict: The older TCPRoute infra/by-port gets all connections of listener p1 of Gateway infra/edge, this route none"
+  - "Warning TCPRoute infra/to-http Rejected: parentRefs: the protocol and allowedRoutes.kinds of listeners http allow GRPCRoutes and HTTPRoutes, not TCPRoutes"
+  - "Warning TCPRoute other/newer RouteConflict: The older TCPRoute infra/by-port receives all connections on listener p1 of Gateway infra/edge; this route receives none"

@@ -211,7 +211,7 @@ statuses:
           sectionName: pass
         controllerName: trickstercache.org/gateway-controller
         conditions:
-          - "Accepted False NotAllowedByListeners: parentRefs: listeners pass take TLSRoutes by protocol and allowedRoutes.kinds, not HTTPRoutes"
+          - "Accepted False NotAllowedByListeners: parentRefs: the protocol and allowedRoutes.kinds of listeners pass allow TLSRoutes, not HTTPRoutes"
           - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
   - object: HTTPRoute infra/web
     generation: 1
@@ -300,8 +300,8 @@ events:
   - "Warning Gateway infra/edge Rejected: Listener kinds: allowedRoutes.kinds: protocol TLS does not support TCPRoute"
   - "Warning Gateway infra/edge TLSSecret: Listener web: No certificate covers web.test, so clients will reject the connection"
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute infra/http-to-tls Rejected: parentRefs: listeners pass take TLSRoutes by protocol and allowedRoutes.kinds, not HTTPRoutes"
+  - "Warning HTTPRoute infra/http-to-tls Rejected: parentRefs: the protocol and allowedRoutes.kinds of listeners pass allow TLSRoutes, not HTTPRoutes"
   - "Warning HTTPRoute infra/web NoEndpoints: Service infra/v1 has no ready endpoint for port 443; its share of requests gets 503"
   - 'Warning TLSRoute infra/bad-backend Rejected: spec.rules[0].backendRefs[0]: Widget of group "example.net" is not a supported backend; use a core Service or an XBackend'
-  - "Warning TLSRoute infra/newer RouteConflict: The older TLSRoute infra/older gets all connections to a.pass.test of listener pass of Gateway infra/edge, this route none"
+  - "Warning TLSRoute infra/newer RouteConflict: The older TLSRoute infra/older receives all connections to a.pass.test on listener pass of Gateway infra/edge; this route receives none"
   - "Warning TLSRoute infra/no-common-hostname Rejected: No hostname in spec.hostnames (x.test) matches a listener of the parent"

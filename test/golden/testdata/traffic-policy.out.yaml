@@ -102,7 +102,7 @@ configuration:
           timeouts: {}
           refusal:
             status: 500
-            reason: "TricksterTrafficPolicy shop/no-list cannot be honoured: ConfigMap shop/missing in spec.ipACL.allowFrom does not exist"
+            reason: "TricksterTrafficPolicy shop/no-list cannot be applied: ConfigMap shop/missing in spec.ipACL.allowFrom does not exist"
         - index: 2
           matches:
             - path:

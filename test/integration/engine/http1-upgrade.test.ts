@@ -88,7 +88,10 @@ labSuite('HTTP/1.1 upgrades', ({ start, startLab }) => {
       lab.skip(15_000);
       await client.closed();
       await until(() => origin.connections[0]!.closed);
-      expect(lab.records[0]).to.include({ termination: 'timeout', detail: 'nothing was sent for too long' });
+      expect(lab.records[0]).to.include({
+        termination: 'timeout',
+        detail: 'the stream idle timeout expired',
+      });
     });
 
     it('a client that vanishes ends the tunnel at the backend', async () => {

@@ -53,6 +53,6 @@ describe('auth-type: digest of ingress-nginx', function () {
 
   it('is closed when the realm has no user', async () => {
     expect((await empty.ask()).status).to.equal(500);
-    expect(empty.problems()).to.match(/no line of htdigest for the realm "nobody"/);
+    expect(empty.problems()).to.match(/no htdigest entry for the realm "nobody"/);
   });
 });

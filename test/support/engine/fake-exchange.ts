@@ -113,7 +113,7 @@ export class FakeExchange implements Exchange {
 
   limitBody(maxBytes: number): boolean {
     if (this.request.contentLength <= maxBytes) return true;
-    this.refuse(413, 'the body of the request is too large');
+    this.refuse(413, 'the request body is too large');
     return false;
   }
 

@@ -55,7 +55,8 @@ export const TricksterTrafficPolicySchema = namespaced(
     spec: Type.Object(
       { targetRefs: policyTargetRefs(TARGETS), ...accessControls, ...routeSettings, backends },
       {
-        description: 'What is governed, and how. Access controls of several policies all hold.',
+        description:
+          "The policy's targets and settings. If several policies apply, all of their access controls are enforced.",
         'x-kubernetes-validations': [
           {
             rule: `self.targetRefs.all(t, t.kind != 'Service') || !(${has.join(' || ')})`,

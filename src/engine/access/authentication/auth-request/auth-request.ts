@@ -179,8 +179,8 @@ export class AuthRequest implements Authenticator {
     const { failOpen, signIn } = this.#options;
     const { status } = outcome;
     if (!('fields' in outcome) || status >= 500 || status < 200) {
-      const detail = 'detail' in outcome ? outcome.detail : `it answered ${String(status)}`;
-      return failOpen ? ANONYMOUS : denial(503, `the authentication service: ${detail}`);
+      const detail = 'detail' in outcome ? outcome.detail : `returned status ${String(status)}`;
+      return failOpen ? ANONYMOUS : denial(503, `authentication service failed: ${detail}`);
     }
     const { fields } = outcome;
     if (status < 300) return this.#admission(fields);
@@ -215,12 +215,12 @@ function decidedBySnippet(status: number): Outcome {
   return { status, fields: new FieldList(), body: Buffer.alloc(0), isCut: false };
 }
 
-const DENIED = 'the authentication service does not let the request pass';
+const DENIED = 'the authentication service denied the request';
 
 function redirection(location: string, response: Fields): Verdict {
   const fields = new FieldList(['location', location, 'cache-control', 'no-store']);
   for (const cookie of response.getAll('set-cookie')) fields.add('set-cookie', cookie);
-  return { ...denial(302, 'the user has to sign in'), response: { fields, body: Buffer.alloc(0) } };
+  return { ...denial(302, 'the user must sign in'), response: { fields, body: Buffer.alloc(0) } };
 }
 
 function chosen(fields: Fields, names: readonly string[]): readonly string[] {

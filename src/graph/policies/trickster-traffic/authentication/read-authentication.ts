@@ -97,7 +97,7 @@ class AuthenticationReader {
     const users = parseHtdigest(text, realm);
     if (users.size === 0)
       throw new Unresolved(
-        `${field}: Secret ${this.#namespace}/${usersFrom.name} has no line of htdigest for the realm "${realm}"`,
+        `${field}: Secret ${this.#namespace}/${usersFrom.name} has no htdigest entry for the realm "${realm}"`,
       );
     return { realm, users: new SecretBytes(JSON.stringify(Object.fromEntries(users))) };
   }
