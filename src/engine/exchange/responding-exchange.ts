@@ -262,6 +262,8 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
   #sendHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
     const isOver = chunk.last;
     this.responseBytes += chunk.length;
+    // The filter wraps the other streams, so it sees the body before compression.
+    if (this.#bodyFilter) this.stream = this.#bodyFilter(this.stream);
     const outcome = this.stream.sendHead(head, chunk);
     this.isHeldUp = outcome === PENDING;
     if (outcome === FAILED) this.onRequestAbort('the client disconnected');
@@ -287,7 +289,8 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
     const heads = CompressibleHead.of(compression, head);
     const coding = heads && codingFor(compression, this.request);
     if (!coding) return this.#sendHead(heads?.plain ?? head, chunk);
-    const stored = this.source?.stored;
+    // A stored compressed copy has the unfiltered body.
+    const stored = this.#bodyFilter ? undefined : this.source?.stored;
     if (!stored) return this.#compress(heads, coding, chunk);
     return this.#sendEncoded(heads, coding, stored) ?? this.#awaitEncoded(heads, coding, stored);
   }
@@ -313,7 +316,7 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
 
   /** Compresses for this client alone. If the memory budget is used up, the body is sent as it is. */
   #compress(heads: CompressibleHead, coding: ContentCoding, chunk: BodyChunk): WriteOutcome {
-    const isWhole = chunk.last && chunk.length <= MOST_WHOLE_BYTES;
+    const isWhole = chunk.last && chunk.length <= MOST_WHOLE_BYTES && !this.#bodyFilter;
     const memory = new MemoryLease('compression', this.rule?.namespace);
     if (!memory.grow(isWhole ? chunk.length : ENCODERS[coding].streamBytes))
       return this.#sendHead(heads.plain, chunk);
