@@ -13,13 +13,13 @@ import type { AskedPorts } from './ask.js';
 
 /** A running gateway that serves objects given as YAML. */
 export class LabGateway {
-  readonly ports: AskedPorts;
+  readonly ports: AskedPorts & { readonly mgmt?: number };
   readonly #directory: string;
   readonly #process: GatewayProcess;
   readonly #events: { latest: readonly PlannedEvent[] };
 
   private constructor(
-    ports: AskedPorts,
+    ports: LabGateway['ports'],
     directory: string,
     process: GatewayProcess,
     events: { latest: readonly PlannedEvent[] },
@@ -40,7 +40,7 @@ export class LabGateway {
     }: { readonly ingress?: object; readonly kubernetes?: object; readonly [key: string]: unknown },
   ): Promise<LabGateway> {
     const [http = 0, https = 0, mgmt = 0, metrics = 0] = await freePorts(4);
-    const ports = { http, https };
+    const ports = { http, https, mgmt };
     const directory = mkdtempSync(join(tmpdir(), 'ingress-lab-'));
     writeFileSync(join(directory, 'all.yaml'), await manifests(ports));
     const options = parseOptions(
