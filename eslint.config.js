@@ -1,6 +1,7 @@
 // The rules that oxlint (.oxlintrc.json) does not have.
 import { globSync, readFileSync } from 'node:fs';
 import { defineConfig, globalIgnores } from 'eslint/config';
+import regexp from 'eslint-plugin-regexp';
 import rxjs from 'eslint-plugin-rxjs-x';
 import tseslint from 'typescript-eslint';
 
@@ -13,6 +14,29 @@ export default defineConfig(
   globalIgnores(['dist', 'coverage', 'build', 'node_modules']),
   // Most directives are meant for oxlint.
   { linterOptions: { reportUnusedDisableDirectives: 'off' } },
+  // Text from clients, backends and users must never meet a pattern whose time grows faster than its input.
+  {
+    files: ['{src,controllers}/**/*.ts'],
+    extends: [tseslint.configs.base],
+    plugins: { regexp },
+    rules: {
+      'regexp/no-super-linear-backtracking': ['error', { report: 'potential' }],
+      'regexp/no-super-linear-move': ['error', { report: 'potential', ignorePartial: false }],
+    },
+  },
+  {
+    files: ['src/engine/**/*.ts'],
+    rules: {
+      'no-restricted-syntax': [
+        'error',
+        {
+          selector: ':function :matches(NewExpression, CallExpression)[callee.name="RegExp"]',
+          message:
+            'A pattern that is built at run time cannot be checked. Use a constant, or compilePattern (RE2).',
+        },
+      ],
+    },
+  },
   {
     files: filesWithStreams,
     extends: [tseslint.configs.base, rxjs.configs.strict],

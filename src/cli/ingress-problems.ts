@@ -55,7 +55,7 @@ function describeFault({ message, failsRequests }: IngressFault, state: FilesSta
 /** The object whose absence a message reports. A cluster may have it although the files do not. */
 export function absentObjectIn(message: string): AbsentObject | undefined {
   const [, context = '', kind = '', key] =
-    /^(.*?)(\w+) ([\w.-]+\/[\w.-]+)(?:, which| in \S+|:)? does not exist/.exec(message) ?? [];
+    /^(.*?)\b(\w+) ([\w.-]+\/[\w.-]+)(?:, which| in \S+|:)? does not exist/.exec(message) ?? [];
   return key === undefined ? undefined : { kind, key, context };
 }
 

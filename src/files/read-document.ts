@@ -112,7 +112,7 @@ const LOST = '\uFFFD';
 
 function readDocumentValue(text: string, { value, lineOf }: ParsedDocument, builder: ReadingBuilder): void {
   if (text.includes(LOST) && JSON.stringify(value).includes(LOST)) {
-    const before = text.slice(0, text.search(/^[^#\n]*\uFFFD/m));
+    const before = text.slice(0, text.search(/^[^#\n\r\u2028\u2029]*\uFFFD/m));
     builder.unclear = true;
     builder.problems.push({
       severity: 'error',

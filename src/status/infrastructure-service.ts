@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { GATEWAY_EXPERIMENTAL_GROUP } from '../apis/groups.js';
 import { GATEWAY_ANNOTATION, type OwnService } from '../graph/addresses/own-services.js';
 import type { PlannedInfrastructure, PlannedSelection } from '../planning/status-plan.js';
+import { trimEnd } from '../util/text/trim-end.js';
 
 const GATEWAY_NAME_LABEL = 'gateway.networking.k8s.io/gateway-name';
 
@@ -79,17 +80,12 @@ export function selectionService({ backend, service, portName, port, selector }:
 
 /** A DNS label (RFC 1123), distinct for each Gateway of a namespace whatever its name is. */
 export function serviceName({ name }: PlannedInfrastructure['gateway']): string {
-  const readable = name
-    .replaceAll(/[^a-z0-9-]/g, '-')
-    .slice(0, PREFIX)
-    .replace(/-+$/, '');
+  const readable = trimEnd(name.replaceAll(/[^a-z0-9-]/g, '-').slice(0, PREFIX), '-');
   return `gateway-${readable.slice(0, PREFIX - 8)}-${hashOf(name)}`;
 }
 
 function labelValue(name: string): string {
-  return name.length <= MAX_LABEL
-    ? name
-    : `${name.slice(0, PREFIX).replace(/[^a-z0-9]+$/i, '')}-${hashOf(name)}`;
+  return name.length <= MAX_LABEL ? name : `${trimEnd(name.slice(0, PREFIX), '-._')}-${hashOf(name)}`;
 }
 
 function hashOf(name: string): string {

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { SourceMap, type SourceMapPayload } from 'node:module';
 
-const PLACE = /(file:\/\/[^\s()]+\.js):(\d+):(\d+)/g;
+const PLACE = /(file:\/\/[^\s()]{1,4096}\.js):(\d+):(\d+)/g;
 
 /** By module; undefined for one without a map. */
 const maps = new Map<string, SourceMap | undefined>();

@@ -3,6 +3,7 @@ import type { HttpPathMatch, HttpRouteMatch } from '../apis/gateway/http-route.j
 import { isUnsupported } from '../apis/unsupported-value.js';
 import { textPrefixOf } from '../formats/http/text-prefix.js';
 import type { HttpMatch, PathMatch, ValueMatch } from '../ir/http.js';
+import { trimEnd } from '../util/text/trim-end.js';
 
 const EVERYTHING: PathMatch = { type: 'prefix', value: '' };
 
@@ -41,7 +42,7 @@ function toPath({ type, value }: HttpPathMatch): PathMatch {
     }
     case 'PathPrefix':
       // "A trailing slash is ignored": whole elements are compared (HTTPPathMatch, PathMatchPathPrefix).
-      return { type: 'prefix', value: value.replace(/\/+$/, '') };
+      return { type: 'prefix', value: trimEnd(value, '/') };
     default:
       // Its rule answers 500, and what it was meant to catch is not known: see {@link withoutBadRegex}.
       return EVERYTHING;

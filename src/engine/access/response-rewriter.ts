@@ -47,8 +47,9 @@ export class LocationRewriter implements CompiledControl {
   #changed(cookie: string): string {
     const [pair = '', ...attributes] = cookie.split(';');
     const changed = attributes.map((attribute) => {
-      const [, name = '', value = ''] = /^(\s*(?:domain|path)\s*=\s*)(.*?)\s*$/i.exec(attribute) ?? [];
-      if (name === '') return attribute;
+      const [name] = /^\s*(?:domain|path)\s*=\s*/i.exec(attribute) ?? [];
+      if (name === undefined) return attribute;
+      const value = attribute.slice(name.length).trimEnd();
       if (/path/i.test(name)) return name + begun(value, this.#paths);
       const change = this.#domains.find(({ from }) => from === domainOf(value));
       return name + (change?.to ?? value);

@@ -1,6 +1,7 @@
 import type { PathModifier } from '../../ir/http-filter.js';
 import { mergeSlashes } from '../../formats/http/merge-slashes.js';
 import { toPathLiteral, toQueryLiteral } from './literal.js';
+import { trimEnd } from '../../util/text/trim-end.js';
 
 /**
  * A path with its query, changed. The replacement is literal and the query stays, behind the one of the replacement; after a
@@ -36,7 +37,7 @@ function replaceFull(value: string): PathRewrite {
 
 /** Element by element, with one slash at the seam and never an empty path (HTTPPathModifier.replacePrefixMatch). */
 function replacePrefix(literal: string): PathRewrite {
-  const replacement = literal.replace(/\/+$/, '');
+  const replacement = trimEnd(literal, '/');
   return (given, givenQueryStart, matchedPrefix) => {
     // Only prefix matches may have this modifier; anything else stays as it is.
     if (matchedPrefix === undefined) return given;

@@ -37,7 +37,7 @@ function normalise(head: RawRequestHead, target: string): number {
 function resolveOtherForm(head: RawRequestHead): number {
   const target = head.path;
   if (target === '*') return head.method === 'OPTIONS' ? 0 : fault(head, 'the target * is for OPTIONS only');
-  const absolute = /^(https?):\/\/([^/?]*)(.*)$/i.exec(target);
+  const absolute = /^(https?):\/\/([^/?]*)([/?].*)?$/i.exec(target);
   if (!absolute) return fault(head, 'the request target is malformed');
   const [, scheme = '', authority = '', rest = ''] = absolute;
   if (!isAuthority(authority)) return fault(head, 'the authority of the target is malformed');

@@ -10,6 +10,7 @@ import { sharedAddress, type AddressOutcome, type PublishedPorts } from './gatew
 import { serviceAddresses } from './service-addresses.js';
 import { type ServiceTemplate, serviceTemplateOf } from './service-template.js';
 import { placeOf } from './socket.js';
+import { trimEnd } from '../../util/text/trim-end.js';
 
 /** The Service that a Gateway is to have for itself; it selects the pods that the published Service selects. */
 export interface OwnService extends ServiceTemplate {
@@ -90,7 +91,7 @@ function withoutAddress(problem: string): AddressOutcome {
 function serviceNameOf(gateway: string): string {
   const [, name = ''] = gateway.split('/');
   const readable = name.replaceAll(/[^a-z0-9-]/g, '-').slice(0, 30);
-  return `${PREFIX}${readable.replace(/-+$/, '')}-${fingerprint(gateway).slice(0, 10)}`;
+  return `${PREFIX}${trimEnd(readable, '-')}-${fingerprint(gateway).slice(0, 10)}`;
 }
 
 function takenPorts(namespace: string, services: OwnServiceInput['services']): Set<number> {

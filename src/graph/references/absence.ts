@@ -13,7 +13,7 @@ export interface AbsentObject {
 
 /** The object that a message of {@link describeAbsent} is about; undefined for any other message. */
 export function absentObjectOf(message: string): AbsentObject | undefined {
-  const match = /^(.*?)(\w+) (\S+)(?: in \S+)? does not exist$/.exec(message);
-  const [, context = '', kind = '', key = ''] = match ?? [];
-  return match ? { kind, key, context } : undefined;
+  const match = /\b(\w+) (\S+)(?: in \S+)? does not exist$/.exec(message);
+  const [, kind = '', key = ''] = match ?? [];
+  return match ? { kind, key, context: message.slice(0, match.index) } : undefined;
 }

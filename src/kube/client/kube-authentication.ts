@@ -7,6 +7,7 @@ import type { Dispatcher } from 'undici';
 
 import type { Clock } from '../../util/async/clock.js';
 import { createLiveAgent, type LivenessTimes } from './live-agent.js';
+import { trimEnd } from '../../util/text/trim-end.js';
 
 /** What a request to the API server needs. */
 export interface ApiAccess {
@@ -78,7 +79,7 @@ export class KubeAuthentication {
   async #ask(): Promise<ApiAccess> {
     const config = this.#config;
     const cluster = config.getCurrentCluster();
-    const server = (cluster?.server ?? '').replace(/\/+$/, '');
+    const server = trimEnd(cluster?.server ?? '', '/');
     const options: RequestOptions = {};
     await config.applyToHTTPSOptions(options);
 

@@ -14,6 +14,7 @@ import type { InvolvedObject, ObjectEvent } from './object-event.js';
 import { isUnreached } from '../client/reachability.js';
 import { collectionPath, objectPath } from '../client/resource-path.js';
 import { WorkQueue } from '../queue/work-queue.js';
+import { trimEnd } from '../../util/text/trim-end.js';
 
 export interface RecordOptions {
   readonly term: LeadershipTerm;
@@ -166,7 +167,7 @@ function eventName({ object, type, reason, message }: ObjectEvent): string {
     .digest('hex')
     .slice(0, 16);
   // An object may have a name of 253 characters itself; no part of a name may end in a dot or dash.
-  const prefix = object.name.slice(0, MAX_NAME - hash.length - 1).replace(/[.-]+$/, '');
+  const prefix = trimEnd(object.name.slice(0, MAX_NAME - hash.length - 1), '.-');
   return `${prefix}.${hash}`;
 }
 

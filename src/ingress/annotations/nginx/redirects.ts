@@ -61,6 +61,6 @@ function redirectOf(
 
 /** Ends the target with `?`, so that the query of the request is not appended. */
 function withoutQuery(path: string): string {
-  const [, target = '', fragment = ''] = /^([^#]*)(.*)$/.exec(path) ?? [];
+  const [, target = '', fragment = ''] = /^([^#]*)(#.*)?$/.exec(path) ?? [];
   return `${target}?${fragment}`;
 }
