@@ -1,0 +1,132 @@
+import { hashSync } from 'bcryptjs';
+
+export interface Ports {
+  readonly gateway: number;
+  readonly management: number;
+  readonly metrics: number;
+  readonly redis: number;
+  /** The backend and the mirror target of the victim. */
+  readonly victim: number;
+  readonly hostile: number;
+  /** Accepts connections and never responds. */
+  readonly silent: number;
+}
+
+export const VICTIM_USERS = 200;
+const GROUP = 'gateway.networking.k8s.io';
+const OURS = 'trickstercache.org/v1alpha1';
+const to = (name: string): object[] => [{ name, port: 80 }];
+const mirrorTo = (name: string): object => ({
+  type: 'RequestMirror',
+  requestMirror: { backendRef: { name, port: 80 } },
+});
+
+/** Makes the objects of one namespace. Each route `NAME` serves the host `NAME.NAMESPACE.test`. */
+function team(namespace: string) {
+  const object = (apiVersion: string, kind: string, name: string, rest: object): object => ({
+    apiVersion,
+    kind,
+    metadata: { namespace, name },
+    ...rest,
+  });
+  const policy = (kind: string) => (name: string, spec: object) =>
+    object(OURS, kind, name, { spec: { targetRefs: [{ group: GROUP, kind: 'HTTPRoute', name }], ...spec } });
+  return {
+    service: (name: string, port: number) =>
+      object('v1', 'Service', name, {
+        metadata: { namespace, name, annotations: { 'trickstercache.org/endpoint': `127.0.0.1:${port}` } },
+        spec: { ports: [{ port: 80 }] },
+      }),
+    route: (name: string, ...rules: object[]) =>
+      object(`${GROUP}/v1`, 'HTTPRoute', name, {
+        spec: {
+          parentRefs: [{ namespace: 'infra', name: 'edge' }],
+          hostnames: [`${name}.${namespace}.test`],
+          rules: (rules.length > 0 ? rules : [{}]).map((rule) => ({ backendRefs: to('app'), ...rule })),
+        },
+      }),
+    users: (auth: string) =>
+      object('v1', 'Secret', 'users', { data: { auth: Buffer.from(auth).toString('base64') } }),
+    cache: policy('TricksterCachePolicy'),
+    traffic: policy('TricksterTrafficPolicy'),
+  };
+}
+
+const BASIC = { authentication: { basic: { usersFrom: { name: 'users' } } } };
+
+function victimObjects(ports: Ports): object[] {
+  const { service, route, users, cache, traffic } = team('victim');
+  const hash = hashSync('right', 4);
+  return [
+    service('app', ports.victim),
+    route('plain'),
+    route('cached'),
+    cache('cached', { handler: 'proxycache' }),
+    route('mirrored', { filters: [mirrorTo('app')] }),
+    route('private'),
+    users(Array.from({ length: VICTIM_USERS }, (_, user) => `user${user}:${hash}`).join('\n')),
+    traffic('private', BASIC),
+  ];
+}
+
+function hostileObjects(ports: Ports): object[] {
+  const { service, route, users, cache, traffic } = team('hostile');
+  const slowPatterns = Array.from({ length: 16 }, (_, i) => ({
+    matches: [{ path: { type: 'RegularExpression', value: `/.*1.{${900 + i}}` } }],
+  }));
+  return [
+    service('app', ports.hostile),
+    service('silent', ports.silent),
+    service('self', ports.gateway),
+    ...['cached', 'compressed', 'prometheus', 'clickhouse', 'private'].map((name) => route(name)),
+    cache('cached', { handler: 'proxycache' }),
+    cache('compressed', { handler: 'proxycache' }),
+    traffic('compressed', { compression: {} }),
+    cache('prometheus', { handler: 'proxycache', provider: 'prometheus' }),
+    cache('clickhouse', { handler: 'proxycache', provider: 'clickhouse' }),
+    users(`admin:$2b$12${hashSync('right', 4).slice(6)}`),
+    traffic('private', BASIC),
+    route('patterns', ...slowPatterns),
+    route('mirrored', { filters: [mirrorTo('silent')] }),
+    route('loop', { backendRefs: to('self') }),
+    traffic('loop', { requestRewriter: ['Via', 'CDN-Loop'].map((name) => ['header', 'delete', name]) }),
+    route('mirror-loop', { filters: [mirrorTo('self'), mirrorTo('self')] }),
+    route('silent', { backendRefs: to('silent') }),
+  ];
+}
+
+export function manifests(ports: Ports): string {
+  const listener = {
+    name: 'http',
+    port: ports.gateway,
+    protocol: 'HTTP',
+    allowedRoutes: { namespaces: { from: 'All' } },
+  };
+  const shared = [
+    {
+      kind: 'GatewayClass',
+      metadata: { name: 'edge' },
+      spec: { controllerName: 'trickstercache.org/gateway-controller' },
+    },
+    {
+      kind: 'Gateway',
+      metadata: { namespace: 'infra', name: 'edge' },
+      spec: { gatewayClassName: 'edge', listeners: [listener] },
+    },
+  ].map((object) => ({ apiVersion: `${GROUP}/v1`, ...object }));
+  return [...shared, ...victimObjects(ports), ...hostileObjects(ports)]
+    .map((object) => JSON.stringify(object))
+    .join('\n---\n');
+}
+
+/** Every size is the default. */
+export function configuration(ports: Ports): string {
+  return JSON.stringify({
+    kubernetes: { defaults: { addressing: 'pool' } },
+    mgmt: { listen_port: ports.management },
+    metrics: { listen_address: '127.0.0.1', listen_port: ports.metrics },
+    logging: { log_level: 'warn' },
+    engine: { workers: 2 },
+    caches: { default: { provider: 'redis', redis: { endpoint: `127.0.0.1:${ports.redis}` } } },
+  });
+}
