@@ -4,6 +4,7 @@ import { createServer, get, request } from 'node:http';
 
 import type { Page } from 'playwright-core';
 
+import { serveMerged } from '../../src/cli/plugin/merged-server.js';
 import { freePort } from '../../test/support/free-port.js';
 import { until } from '../../test/support/until.js';
 import type { DemoGateway } from '../demo/demo-gateway.js';
@@ -54,7 +55,7 @@ export async function checkViews(session: Session): Promise<void> {
     await shows(page, '.problems li', 'down-on-purpose', 'refused', 'Fix:');
     assert.equal(await page.locator('.chart canvas').count(), 6);
     const saved = page.getByRole('region', { name: 'Backend bytes saved' });
-    await saved.filter({ hasText: /[\d.] MB served/ }).waitFor();
+    await saved.filter({ hasText: /[\d.] [MG]B served/ }).waitFor();
     const before = await saved.innerText();
     await until(async () => (await saved.innerText()) !== before, 200, 30_000);
     await screenshot('overview');
@@ -187,6 +188,27 @@ export async function checkRemoteAccess(
   });
   proxy.closeAllConnections();
   proxy.close();
+}
+
+export async function checkMergedReplicas({ page, gateway, check, screenshot }: Session): Promise<void> {
+  const mgmt = `http://127.0.0.1:${gateway.ports.management}`;
+  const replicas = [
+    { name: 'gateway-a', mgmt },
+    { name: 'gateway-b', mgmt },
+    { name: 'gateway-c', error: 'the pod is Pending' },
+  ];
+  const server = await serveMerged({ list: () => replicas }, 0, () => undefined);
+  await check('through the kubectl plugin, the page says which replicas it covers', async () => {
+    await page.goto(`http://127.0.0.1:${server.port}/`);
+    await shows(page, '.coverage', '2 of 3 replicas', 'gateway-c (unreachable)');
+    await shows(page, '.charts', /[\d.] [MG]B served/);
+    await screenshot('overview-replicas');
+    await page.getByRole('link', { name: 'Live tail' }).click();
+    await shows(page, 'tbody', 'gateway-a', 'gateway-b');
+    await page.getByRole('link', { name: 'Cache' }).click();
+    await shows(page, '[aria-label="Tiers"]', 'default on gateway-b');
+  });
+  await server.close();
 }
 
 export async function checkLargeConfiguration({

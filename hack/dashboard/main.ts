@@ -10,6 +10,7 @@ import { Checklist } from '../testing/checklist.js';
 import {
   checkEmptyViews,
   checkLargeConfiguration,
+  checkMergedReplicas,
   checkRemoteAccess,
   checkViews,
   type Session,
@@ -54,6 +55,7 @@ try {
   await checkEmptyViews(sessionOf(empty));
   await chartsAreFull;
   await checkViews(sessionOf(busy));
+  await checkMergedReplicas(sessionOf(busy));
   await checkRemoteAccess(sessionOf(busy), TOKEN);
   stopTraffic();
   await checkLargeConfiguration(sessionOf(busy));

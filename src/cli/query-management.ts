@@ -38,7 +38,9 @@ export async function requestManagement(
   path: string,
   init: RequestInit,
 ): Promise<Response> {
-  const url = new URL(path, mgmt);
+  const url = URL.parse(path, mgmt);
+  if (!url)
+    throw new OperatorError('ERR_ENVIRONMENT', `--mgmt: ${mgmt} is not a URL such as http://127.0.0.1:8484`);
   const headers = token === undefined ? {} : { authorization: `Bearer ${token}` };
   const response = await fetch(url, { ...init, headers }).catch((error: unknown) => {
     const cause = error instanceof Error && error.cause !== undefined ? error.cause : error;

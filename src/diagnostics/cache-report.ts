@@ -1,6 +1,12 @@
 import type { TierState } from '../engine/cache/tiers/tier-state.js';
-import type { CacheOverview, MissCount } from '../ir/cache-survey.js';
-import { type CacheReport, sumMisses, sumRouteHits, type TierReport } from '../management/api/cache.js';
+import type { CacheOverview, MissCount, StoredAddress } from '../ir/cache-survey.js';
+import {
+  type CacheReport,
+  sumBy,
+  sumMisses,
+  sumRouteHits,
+  type TierReport,
+} from '../management/api/cache.js';
 import { refusalMeaning } from '../status/storing-refusals.js';
 import { routeId } from './object-ids.js';
 
@@ -29,10 +35,25 @@ export function cacheReport(
 ): CacheReport {
   return {
     ...survey,
+    largest: joinSeries(survey.largest).sort((a, b) => b.bytes - a.bytes),
+    hottest: joinSeries(survey.hottest),
     routes: sumRouteHits(survey.routes.map((hits) => ({ ...hits, route: routeId(hits.route) }))),
     tiers: tiers.map(tierReport),
     misses: sumMisses(misses).map((miss) => ({ ...miss, remedy: remedyFor(miss.reason) })),
   };
+}
+
+/** A series is stored in several blocks, which would be identical rows. One request reads them all. */
+function joinSeries(objects: readonly StoredAddress[]): StoredAddress[] {
+  const keyOf = (object: StoredAddress): string =>
+    JSON.stringify(
+      object.query === undefined ? objects.indexOf(object) : [object.namespace, object.address, object.query],
+    );
+  return sumBy(objects, keyOf, (a, b) => ({
+    ...a,
+    bytes: a.bytes + b.bytes,
+    hits: Math.max(a.hits, b.hits),
+  }));
 }
 
 export function tierReport({ cache, provider, usage, operations, problem }: TierState): TierReport {

@@ -12,10 +12,10 @@ const MAX_ROWS = 1000;
 
 /**
  * `GET /trickster/cache`: what is cached, or with `url`, what is known about that URL. A report walks over every cached
- * object and anyone may request one, so only one runs at a time.
+ * object and anyone may request one, so only one runs at a time. Callers with the same parameters share it.
  */
 export function cacheHandler(view: CacheView): Handler {
-  let isSurveying = false;
+  const survey = oneAtATime(view);
   return async ({ searchParams }, { denyRequestData }) => {
     const [url, host] = [searchParams.get('url'), searchParams.get('host')];
     const denial = await denyRequestData();
@@ -24,15 +24,18 @@ export function cacheHandler(view: CacheView): Handler {
     const most = Number(searchParams.get('most') ?? DEFAULT_ROWS);
     if (!Number.isInteger(most) || most < 1 || most > MAX_ROWS)
       return { status: 400, body: `The parameter most must be an integer from 1 to ${MAX_ROWS}.\n` };
-    if (isSurveying)
-      return { status: 503, body: 'Another cache report is running. Try again in a moment.\n' };
-    isSurveying = true;
-    try {
-      const report = await view.report({ most, ...(host !== null && { host: host.toLowerCase() }) });
-      return json(denial ? withoutRequestData(report, denial.reason) : report);
-    } finally {
-      isSurveying = false;
-    }
+    const report = await survey({ most, ...(host !== null && { host: host.toLowerCase() }) });
+    if (!report) return { status: 503, body: 'Another cache report is running. Try again in a moment.\n' };
+    return json(denial ? withoutRequestData(report, denial.reason) : report);
+  };
+}
+
+function oneAtATime(view: CacheView): (request: SurveyRequest) => Promise<CacheReport> | undefined {
+  let running: { readonly key: string; readonly report: Promise<CacheReport> } | undefined;
+  return (request) => {
+    const key = JSON.stringify(request);
+    running ??= { key, report: view.report(request).finally(() => (running = undefined)) };
+    return running.key === key ? running.report : undefined;
   };
 }
 

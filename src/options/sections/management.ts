@@ -26,13 +26,13 @@ export const managementSection = section(
     listen_port: value(integerWithin(0, 65_535), {
       default: 8484,
       meaning:
-        'The management port. It serves `/trickster/ping`, `/trickster/ready`, `/trickster/config`, `/trickster/certificates`, `/trickster/status`, `/trickster/problems`, `/trickster/explain?url=…`, `/trickster/cache` and `POST /trickster/purge`.',
+        'The [management port](management-port.md), which serves probes, diagnostics and the dashboard.',
     }),
     token_file: Type.Optional(
       value(readName, {
         otherwise: 'no token',
         meaning:
-          'A file with one token per line. The tokens authorize [`POST /trickster/purge`](../guides/purge.md#purge-across-namespaces).',
+          'A file with one token per line. The tokens authorize [`POST /trickster/purge`](../guides/purge.md#purge-across-namespaces) and remote access to [request data](../guides/dashboard.md#access-to-request-data).',
       }),
     ),
     kubernetes_tokens: value(readFlag, {
