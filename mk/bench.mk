@@ -23,7 +23,12 @@ stress: install ## the stress tests, long; STRESS_{REQUESTS,CONNECTIONS,DEATHS,C
 	@unshare --net sh -c 'ip link set lo up && sysctl -qw $(TINY_SOCKETS) && \
 	  STRESS_REQUESTS=$${STRESS_REQUESTS:-20000} STRESS_CONNECTIONS=$${STRESS_CONNECTIONS:-5000} STRESS_DEATHS=$${STRESS_DEATHS:-300} \
 	  npx --no-install mocha test/integration/engine/*-stress.test.ts'
+	@$(MAKE) --no-print-directory stress-isolation
 	@ZERO_LOSS_SECONDS=$${ZERO_LOSS_SECONDS:-300} CASES=19-zero-loss $(MAKE) --no-print-directory e2e
+
+.PHONY: stress-isolation
+stress-isolation: build ## one hostile team beside another in 1 GiB (redis-server); ATTACK_SECONDS=40
+	@$(NODE) --import ./hack/register-typescript.mjs hack/stress/hostile-team/main.ts
 
 .PHONY: soak
 soak: build ## churn, aborts, certificate rotation; MINUTES=30 SEED=n
