@@ -6,6 +6,7 @@ import type { Overview } from '../src/management/api/overview.js';
 import { type Location, useLocation } from './data/location.js';
 import { type Theme, useTheme } from './data/theme.js';
 import { useOverview } from './data/use-overview.js';
+import { AdviceView } from './views/advice.js';
 import { CacheView } from './views/cache.js';
 import { CertificatesView } from './views/certificates.js';
 import { ExplainView } from './views/explain.js';
@@ -18,6 +19,7 @@ const VIEWS = new Map([
   ['', 'Overview'],
   ['routes', 'Routes'],
   ['cache', 'Cache'],
+  ['advice', 'Advice'],
   ['certificates', 'Certificates'],
   ['explain', 'Explain'],
   ['tail', 'Live tail'],
@@ -86,6 +88,8 @@ function View({
       );
     case 'cache':
       return <CacheView />;
+    case 'advice':
+      return <AdviceView />;
     case 'certificates':
       return <CertificatesView />;
     case 'explain':

@@ -22,6 +22,11 @@ import { tailHandler } from '../management/tail-handler.js';
 import type { ManagementOptions } from '../options/sections/management.js';
 import { TOKENS } from '../tokens.js';
 import { productVersion } from '../util/version.js';
+import { Advisor } from '../advice/advisor.js';
+import { routeId, routeKeyPrefixes } from '../diagnostics/object-ids.js';
+import { adviceHandlers } from '../management/advice-handlers.js';
+import { defaultCacheBytes } from '../options/default-sizes.js';
+import { processLimits } from '../util/process/process-limits.js';
 
 /** The state of the process that the management port shows. */
 export interface ProcessState extends Pick<ManagementView, 'readiness' | 'statuses'> {
@@ -75,6 +80,7 @@ export async function openManagementPort(
           cacheReport(await engine.survey(request), await engine.misses(), engine.caches()),
       }),
       '/trickster/tail': tailHandler(new TailHub(engine.bus), name),
+      ...adviceHandlers(createAdvisor(container, name)),
       ...dashboardFiles(),
     },
     actions: { '/trickster/purge': purgeAction(engine, container.get(TOKENS.Logger)) },
@@ -92,6 +98,14 @@ export async function openManagementPort(
       return server.close();
     },
   };
+}
+
+function createAdvisor(container: Container, replica: string): Advisor {
+  const engine = container.get(TOKENS.Engine);
+  const cacheBytes = (): number =>
+    engine.caches().find(({ cache, provider }) => cache === 'default' && provider === 'memory')?.usage
+      .maxBytes ?? defaultCacheBytes(processLimits());
+  return new Advisor(engine.bus, { replica, cacheBytes, routeOf: routeId, routePrefixes: routeKeyPrefixes });
 }
 
 function createDiagnostics(container: Container, state: ProcessState): Diagnostics {

@@ -1,6 +1,7 @@
 /** The commands that query a running gateway. Both programs offer them, and differ in how they reach it. */
 import { type Command, Option } from 'commander';
 
+import { adviseCommand, type AdviseOptions } from './advise-command.js';
 import { cacheCommand, type CacheOptions } from './cache-command.js';
 import { collect } from './command-line.js';
 import { explainCommand, type ExplainOptions } from './explain-command.js';
@@ -47,6 +48,17 @@ export function addQueryCommands<Flags>(program: Command, { options, connect }: 
     .option('-o, --output <format>', 'json')
     .action((url: string | undefined, flags: Flags & CacheOptions) =>
       print(flags, (access) => cacheCommand(url, { ...flags, ...access })),
+    );
+  command('advise', 'observe live traffic, and report what a cache policy would save', true)
+    .argument('[route]', 'only this route or Ingress: [KIND/]NAMESPACE/NAME')
+    .option('--for <duration>', 'how long to observe', '10m')
+    .addOption(
+      new Option('-o, --output <format>', 'yaml prints only the policies')
+        .choices(['text', 'json', 'yaml'])
+        .default('text'),
+    )
+    .action((route: string | undefined, flags: Flags & AdviseOptions) =>
+      print(flags, (access) => adviseCommand(route, { ...flags, ...access }, terminal().warn)),
     );
   command('tail', 'stream requests as they finish, with rule, endpoint, cache result and duration', true)
     .option('--host <host>', 'only requests for this host')

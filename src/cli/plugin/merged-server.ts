@@ -10,6 +10,7 @@ import {
 } from '../../management/management-server.js';
 import { messageOf } from '../../util/errors.js';
 import { ManagementRefusal, queryManagement } from '../query-management.js';
+import { fromFirstReplica } from './first-replica.js';
 import { mergeAddressReports, mergeCacheReports } from './merge-cache.js';
 import { mergeCertificates, mergeExplanations, mergeRouteDetails, mergeStatuses } from './merge-objects.js';
 import { mergeOverviews, mergeTraffic } from './merge-overviews.js';
@@ -55,6 +56,8 @@ export function serveMerged(
     '/trickster/cache': (url, caller) =>
       (url.searchParams.has('url') ? merged<AddressReport>(mergeAddressReports) : cache)(url, caller),
     '/trickster/tail': (url) => mergedTail(replicas, url),
+    '/trickster/advise': (url) => fromFirstReplica(replicas, url),
+    '/trickster/advice': (url) => fromFirstReplica(replicas, url),
     ...dashboardFiles(),
   };
   const guarded = Object.entries(handlers).map(([path, handler]) => [path, localOnly(handler)] as const);

@@ -35,6 +35,7 @@ import type { ThreadCaches } from './thread-caches.js';
 import type { TrafficObserver } from './traffic-observer.js';
 import { throttlingRouter } from './throttling-router.js';
 import type { ExchangeServices } from '../exchange/exchange-services.js';
+import { TrafficSampler } from '../sampling/traffic-sampler.js';
 
 interface HttpPlaneServices {
   readonly wheel: TimerWheel;
@@ -166,12 +167,13 @@ export class HttpPlane {
     };
   }
 
-  #createRunner({ counters }: DataPlaneInit): HttpExchangeRunner {
+  #createRunner({ counters, bus }: DataPlaneInit): HttpExchangeRunner {
     const { observer, wheel, caches } = this.#services;
     const services = {
       router: this.#router,
       // The cache fetches in the background through the runner, which asks the cache: one of them has to be later.
       cache: undefined as ResponseCache | undefined,
+      sampler: new TrafficSampler(bus),
       observer,
       counters: counters.cells,
       deadlines: new DeadlinePool(wheel),

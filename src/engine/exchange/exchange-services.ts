@@ -3,6 +3,7 @@ import type { DeadlinePool } from '../time/deadlines.js';
 import type { ExchangeObserver } from './exchange-record.js';
 import type { ResponseCache } from './contracts/response-cache.js';
 import type { Router } from './contracts/route-entry.js';
+import type { Exchange } from './exchange.js';
 
 /** What the exchanges of a worker share. */
 export interface ExchangeServices {
@@ -10,7 +11,16 @@ export interface ExchangeServices {
   router: Router;
   /** Undefined: nothing is cached. */
   readonly cache: ResponseCache | undefined;
+  readonly sampler?: ExchangeSampler;
   readonly observer: ExchangeObserver;
   readonly counters: Counters;
   readonly deadlines: DeadlinePool;
+}
+
+/** Samples traffic for `advise`. */
+export interface ExchangeSampler {
+  /** While this is false, callers skip {@link observe}. */
+  readonly isActive: boolean;
+  /** Called where the cache would be. It may set `exchange.tap` if the backend has no cache policy. */
+  observe(exchange: Exchange): void;
 }

@@ -208,7 +208,8 @@ export abstract class StagedExchange extends RespondingExchange {
 
   /** False: the cache answers, or will say when to go on. */
   #admit(): boolean {
-    const { cache } = this.services;
+    const { cache, sampler } = this.services;
+    if (sampler?.isActive === true) sampler.observe(this);
     if (!cache || this.backend?.policy?.handler !== 'proxycache' || this.request.upgrade !== '') return true;
     const verdict = cache.admit(this);
     return verdict === PASS || verdict === FETCH;

@@ -1,0 +1,88 @@
+import type { ProviderName } from './cache-policy.js';
+
+/** What the workers sample while `advise` runs. */
+export interface Sampling {
+  readonly observation: number;
+  /** Salts every hash, so that none can be matched with a known value. */
+  readonly seed: number;
+  /** The route's key starts with one of these. Absent: all routes. */
+  readonly routePrefixes?: readonly string[];
+  /** The share of URLs whose requests are all sampled. They show how often a URL is requested again. */
+  readonly urlRate: number;
+  /** The share of all requests that are sampled at random. They show how much of the traffic can be cached. */
+  readonly requestRate: number;
+}
+
+/** One request and its response. It holds no URL, body or header value: only sizes, flags and salted hashes. */
+export interface TrafficSample {
+  readonly route: string;
+  readonly atMs: number;
+  /** The sample belongs to the URL sample while this is below `urlRate`. */
+  readonly urlLot: number;
+  /** Likewise for `requestRate`. */
+  readonly requestLot: number;
+  /** Rule, backend and URL without tracking parameters. */
+  readonly url: number;
+  /** The tracking parameters with their values; 0 if there are none. */
+  readonly tracking: number;
+  /** One bit for each of {@link TRACKING_PARAMETERS}. */
+  readonly trackingNames: number;
+  readonly client: number;
+  readonly hasCookie: boolean;
+  /** The name of a request header that looks like a credential; `''` if there is none. */
+  readonly credential: string;
+  /** The gateway has authenticated the caller. */
+  readonly isIdentified: boolean;
+  /** The client demands a fresh response. */
+  readonly isReload: boolean;
+  readonly provider: ProviderName | undefined;
+  /** Why no policy that `advise` would suggest caches the response; `''` if one would. */
+  readonly refusal: string;
+  /** Undefined if the backend gives none. */
+  readonly lifetimeMs: number | undefined;
+  readonly setsCookie: boolean;
+  /** An image, font, style sheet or script. */
+  readonly isStatic: boolean;
+  /** The request's Accept-Encoding, if the response varies by it. */
+  readonly encodingVariant: number;
+  /** The other header names in Vary, sorted and in lower case, and a hash of their values. */
+  readonly varyNames: string;
+  readonly variant: number;
+  /** A checksum of the body; 0 for a 304. */
+  readonly digest: number;
+  readonly bytes: number;
+  readonly backendMs: number;
+}
+
+export interface RouteCount {
+  requests: number;
+  /** Of rules that already have a cache policy. */
+  cachedRequests: number;
+  hits: number;
+}
+
+export interface SampleBatch {
+  readonly observation: number;
+  readonly samples: readonly TrafficSample[];
+  /** Of all requests, sampled or not, by the key of the route. */
+  readonly counts: ReadonlyMap<string, RouteCount>;
+}
+
+/** Added by advertising and mail services. Applications read them in the browser, if at all. */
+export const TRACKING_PARAMETERS = [
+  'utm_*',
+  'gclid',
+  'gbraid',
+  'wbraid',
+  'dclid',
+  'fbclid',
+  'msclkid',
+  'yclid',
+  'ttclid',
+  'twclid',
+  'igshid',
+  'mc_cid',
+  'mc_eid',
+  '_ga',
+  '_gl',
+] as const;

@@ -1,0 +1,199 @@
+import { expect } from 'chai';
+import { Pool } from 'undici';
+
+import { adviseCommand } from '../../../src/cli/advise-command.js';
+import type { AdviceState, RouteAdvice } from '../../../src/management/api/advice.js';
+import { seeded, type Workload, WORKLOADS } from '../../support/advice-workloads.js';
+import { yamlOf } from '../../support/diff.js';
+import { LabGateway } from '../../support/ingress/lab-gateway.js';
+import { LabService } from '../../support/ingress/lab-service.js';
+import { until } from '../../support/until.js';
+
+type Name = keyof typeof WORKLOADS;
+const NAMES = Object.keys(WORKLOADS) as Name[];
+const REQUESTS: Readonly<Record<Name, number>> = {
+  campaign: 1500,
+  assets: 1500,
+  store: 1500,
+  careless: 300,
+  metrics: 300,
+  quiet: 20,
+};
+const API = 'gateway.networking.k8s.io/v1';
+
+function objects(port: number): object[] {
+  const backend = { service: { name: 'assets', port: { number: 80 } } };
+  return [
+    {
+      apiVersion: API,
+      kind: 'GatewayClass',
+      metadata: { name: 'trickster' },
+      spec: { controllerName: 'trickstercache.org/gateway-controller' },
+    },
+    {
+      apiVersion: 'trickstercache.org/v1alpha1',
+      kind: 'AddressPool',
+      metadata: { name: 'loopback' },
+      spec: { addresses: ['127.0.0.1', '127.0.0.2'] },
+    },
+    {
+      apiVersion: 'networking.k8s.io/v1',
+      kind: 'IngressClass',
+      metadata: { name: 'ours' },
+      spec: { controller: 'trickstercache.org/gateway-controller' },
+    },
+    {
+      apiVersion: API,
+      kind: 'Gateway',
+      metadata: { name: 'edge', namespace: 'shop' },
+      spec: {
+        gatewayClassName: 'trickster',
+        addresses: [{ value: '127.0.0.2' }],
+        listeners: [{ name: 'http', hostname: '*.route.test', port, protocol: 'HTTP' }],
+      },
+    },
+    {
+      apiVersion: 'networking.k8s.io/v1',
+      kind: 'Ingress',
+      metadata: { name: 'assets', namespace: 'shop' },
+      spec: {
+        ingressClassName: 'ours',
+        rules: [{ host: hostOf('assets'), http: { paths: [{ path: '/', pathType: 'Prefix', backend }] } }],
+      },
+    },
+    ...NAMES.filter((name) => name !== 'assets').map((name) => ({
+      apiVersion: API,
+      kind: 'HTTPRoute',
+      metadata: { name, namespace: 'shop' },
+      spec: {
+        parentRefs: [{ name: 'edge' }],
+        hostnames: [hostOf(name)],
+        rules: [{ backendRefs: [{ name, port: 80 }] }],
+      },
+    })),
+  ];
+}
+
+function hostOf(name: Name): string {
+  return name === 'assets' ? 'assets.ingress.test' : `${name}.route.test`;
+}
+
+/** Sends a workload, and checks that each client gets the response that the backend has for it. */
+async function replay({ ports }: LabGateway, name: Name, seed: number): Promise<void> {
+  const workload: Workload = WORKLOADS[name];
+  const random = seeded(seed);
+  const requests = Array.from({ length: REQUESTS[name] }, () => workload.request(random)).values();
+  const pool = new Pool(`http://127.0.0.${name === 'assets' ? 1 : 2}:${ports.http}`);
+  const client = async (): Promise<void> => {
+    for (const { path, headers } of requests) {
+      const { body } = await pool.request({
+        method: 'GET',
+        path,
+        headers: { ...headers, host: hostOf(name) },
+      });
+      expect(await body.text()).to.equal(workload.respond({ url: path, headers }).body);
+    }
+  };
+  await Promise.all([client(), client(), client(), client()]).finally(() => pool.close());
+}
+
+describe('advise', function () {
+  this.timeout(120_000);
+  const services = new Map(
+    NAMES.map((name) => [
+      name,
+      new LabService(name, [
+        (request, response) => {
+          const { headers, body } = WORKLOADS[name].respond(request);
+          response.writeHead(200, headers).end(body);
+        },
+      ]),
+    ]),
+  );
+  const settings = { engine: { workers: 2 } };
+  const gateways: LabGateway[] = [];
+  const advice = new Map<string, RouteAdvice>();
+  const management = (index: number): string => `http://127.0.0.1:${gateways[index]!.ports.mgmt!}`;
+  const state = async (): Promise<AdviceState> =>
+    (await (await fetch(`${management(0)}/trickster/advice`)).json()) as AdviceState;
+
+  before(async () => {
+    const backends = await Promise.all([...services.values()].map((service) => service.start()));
+    const start = async (policies: readonly string[]): Promise<void> => {
+      gateways.push(
+        await LabGateway.start(
+          ({ http }) => [yamlOf([...objects(http), ...backends]), ...policies].join('---\n'),
+          settings,
+        ),
+      );
+    };
+    await start([]);
+    const observation = new AbortController();
+    await fetch(`${management(0)}/trickster/advise?for=1h`, { signal: observation.signal });
+    expect((await fetch(`${management(0)}/trickster/advise`)).status).to.equal(409);
+    for (const name of NAMES) await replay(gateways[0]!, name, 7);
+    observation.abort();
+    await until(async () => (await state()).advice !== undefined, 50, 60_000);
+    for (const route of (await state()).advice!.routes) advice.set(route.route.split('/')[2]!, route);
+    await start([...advice.values()].flatMap(({ policy }) => policy ?? []));
+  });
+
+  after(async () => {
+    for (const gateway of gateways) await gateway.stop();
+    for (const service of services.values()) service.stop();
+  });
+
+  for (const name of ['campaign', 'assets', 'store'] as const) {
+    it(`predicts the hit ratio of its policy for the ${name} workload within 5 points, and mixes up no clients`, async () => {
+      const before = services.get(name)!.asked.length;
+      await replay(gateways[1]!, name, 11);
+      const hitRatio = 1 - (services.get(name)!.asked.length - before) / REQUESTS[name];
+      expect(hitRatio).to.be.above(0.3);
+      expect(advice.get(name)?.savings?.hitRatio).to.be.closeTo(hitRatio, 0.05);
+    });
+  }
+
+  it('names each obstacle with the gain of its remedy', () => {
+    const remedies = (name: Name) =>
+      advice.get(name)?.obstacles.flatMap(({ remedy, gain = 0 }) => (gain > 0.1 ? [remedy] : []));
+    expect(remedies('campaign')).to.deep.equal(['key.query']);
+    expect(remedies('assets')).to.deep.equal([
+      'freshness.defaultTTL',
+      'bypass.setCookie: Ignore',
+      'key.vary: Ignore',
+    ]);
+    expect(advice.get('store')?.policy).to.contain('- cookie\n      - x-api-key');
+  });
+
+  it('suggests nothing where responses differ between clients', () => {
+    expect(advice.get('careless')).to.include({ verdict: 'unsafe' }).and.not.have.property('policy');
+  });
+
+  it('recognizes Prometheus, and keeps its tenants apart', () => {
+    expect(advice.get('metrics')?.policy).to.contain('provider: prometheus').and.contain('- x-scope-orgid');
+  });
+
+  it('says when there is too little traffic', () => {
+    expect(advice.get('quiet')).to.include({ verdict: 'too-little-traffic', requests: 20 });
+  });
+
+  it('observes one route for the given time, and reports a policy that is already there', async () => {
+    let traffic = Promise.resolve();
+    const text = await adviseCommand(
+      'shop/campaign',
+      { for: '2s', output: 'text', mgmt: management(1) },
+      () => {
+        traffic = replay(gateways[1]!, 'quiet', 1).then(() => replay(gateways[1]!, 'campaign', 1));
+      },
+    );
+    await traffic;
+    expect(text)
+      .to.match(/HTTPRoute shop\/campaign: .*\n {2}Already has a cache policy/)
+      .and.not.contain('quiet');
+  });
+
+  it('refuses a bad duration or route', async () => {
+    for (const query of ['for=10', 'for=2d', 'route=nope'])
+      expect((await fetch(`${management(0)}/trickster/advise?${query}`)).status).to.equal(400);
+  });
+});

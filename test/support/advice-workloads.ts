@@ -1,0 +1,90 @@
+/** Generated sites for the tests of `advise`: how clients request, and how the backend responds. */
+import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http';
+
+export interface GeneratedRequest {
+  readonly path: string;
+  readonly headers: Readonly<Record<string, string>>;
+}
+
+export interface Workload {
+  /** `random` gives numbers from 0 to 1. */
+  readonly request: (random: () => number) => GeneratedRequest;
+  readonly respond: (request: Pick<IncomingMessage, 'url' | 'headers'>) => {
+    readonly headers: OutgoingHttpHeaders;
+    readonly body: string;
+  };
+}
+
+export function seeded(seed: number): () => number {
+  let state = seed;
+  return () => (state = (state * 48_271) % 2_147_483_647) / 2_147_483_647;
+}
+
+/** Low numbers are the most popular. */
+export function zipf(random: () => number, count: number): number {
+  return Math.floor(count ** random());
+}
+
+const pathOf = (url = ''): string => url.split('?')[0] ?? '';
+const pick = (random: () => number, count: number): string => String(Math.floor(random() * count));
+const FRESH = { 'cache-control': 'max-age=600' };
+
+export const WORKLOADS = {
+  /** A long tail with lifetimes, reached through campaign links. */
+  campaign: {
+    request: (random) => ({
+      path: `/article/${zipf(random, 2000)}${random() < 0.5 ? `?utm_source=mail&gclid=${pick(random, 1e9)}` : ''}`,
+      headers: {},
+    }),
+    respond: ({ url }) => ({ headers: FRESH, body: pathOf(url) }),
+  },
+  /** Static files from an application server that sets its cookie everywhere and varies by browser. */
+  assets: {
+    request: (random) => ({
+      path: `/img/${zipf(random, 300)}.png`,
+      headers: { 'user-agent': `browser/${pick(random, 200)}` },
+    }),
+    respond: ({ url }) => ({
+      headers: { 'content-type': 'image/png', 'set-cookie': 'visit=1', vary: 'User-Agent' },
+      body: pathOf(url),
+    }),
+  },
+  /** Pages without a lifetime that greet a signed-in user, an API with keys, and private pages. */
+  store: {
+    request(random) {
+      const kind = random();
+      if (kind < 0.1) return { path: '/account', headers: { cookie: `user=${pick(random, 20)}` } };
+      if (kind < 0.2) return { path: '/api/orders', headers: { 'x-api-key': pick(random, 5) } };
+      return {
+        path: `/product/${zipf(random, 100)}`,
+        headers: kind < 0.4 ? { cookie: `user=${pick(random, 20)}` } : {},
+      };
+    },
+    respond: ({ url, headers }) => ({
+      headers: url === '/account' ? { 'cache-control': 'private' } : {},
+      body: `${pathOf(url)} ${headers.cookie ?? ''} ${String(headers['x-api-key'] ?? '')}`,
+    }),
+  },
+  /** The backend's lifetime is wrong: the page depends on the browser. */
+  careless: {
+    request: (random) => ({
+      path: `/page/${zipf(random, 20)}`,
+      headers: { 'user-agent': `browser/${pick(random, 5)}` },
+    }),
+    respond: ({ url, headers }) => ({
+      headers: FRESH,
+      body: `${pathOf(url)} ${headers['user-agent'] ?? ''}`,
+    }),
+  },
+  metrics: {
+    request: (random) => ({
+      path: `/api/v1/query_range?query=up&start=${pick(random, 1e9)}`,
+      headers: { 'x-scope-orgid': pick(random, 2) },
+    }),
+    respond: () => ({ headers: {}, body: '{}' }),
+  },
+  quiet: {
+    request: () => ({ path: '/', headers: {} }),
+    respond: () => ({ headers: FRESH, body: 'quiet' }),
+  },
+} as const satisfies Readonly<Record<string, Workload>>;
