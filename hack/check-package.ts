@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 
 const ROOT = process.cwd();
+const URL_OF_DASHBOARD = 'http://127.0.0.1:8484/trickster/dashboard/main.js';
 const URL_OF_SAMPLE = 'http://127.0.0.1:8480/cached/package';
 /** The longest that a start may take on a busy machine, in ms. */
 const START_MS = 60_000;
@@ -42,7 +43,10 @@ async function responseThrough(directory: string): Promise<string> {
     });
   });
   try {
-    return await Promise.race([ended, responseWithin(START_MS)]);
+    const response = await Promise.race([ended, responseWithin(START_MS)]);
+    if (!(await fetch(URL_OF_DASHBOARD)).ok) throw new Error('the package has no dashboard');
+    execFileSync(path.join(bin, 'node'), [path.join(bin, 'kubectl-trickster'), '--version']);
+    return response;
   } finally {
     const stopped = ended.catch(() => undefined);
     gateway.kill();

@@ -94,7 +94,7 @@ export function CacheView(): VNode {
             <Table columns={TIERS} rows={data.tiers} empty="No cache has been used yet." />
           </Card>
           <div class="columns">
-            <Card title="Hit ratio by route" hint="since the start">
+            <Card title="Hit ratio by route" hint="the ten busiest, since the start">
               <Table
                 columns={ROUTES}
                 rows={data.routes}

@@ -14,12 +14,12 @@ import { useTraffic } from '../data/use-traffic.js';
 const PAGE_SIZE = 50;
 
 interface Row extends RouteSummary {
-  readonly health: 'error' | 'warning' | 'ok';
+  readonly health: 'error' | 'warning' | 'ok' | 'unknown';
   readonly total: TrafficCounts;
   readonly rate: number | undefined;
 }
 
-const RANKS = { error: 0, warning: 1, ok: 2 };
+const RANKS = { error: 0, warning: 1, ok: 2, unknown: 2 };
 const ORDERS = new Map<string, (a: Row, b: Row) => number>([
   ['problems', (a, b) => RANKS[a.health] - RANKS[b.health]],
   ['requests', (a, b) => b.total.requests - a.total.requests],
@@ -88,6 +88,8 @@ export function RoutesView({ overview, query }: { overview: Overview; query: URL
   const severities = new Map(
     overview.problems.toReversed().map(({ subject, severity }) => [subject, severity]),
   );
+  // If the list of problems is truncated, a route that is not in it may still have one.
+  const otherwise = overview.problemCount > overview.problems.length ? 'unknown' : 'ok';
   const rows = routes
     .filter(({ text }) => words.every((word) => text.includes(word)))
     .map(({ route }): Row => {
@@ -97,7 +99,7 @@ export function RoutesView({ overview, query }: { overview: Overview; query: URL
         ...route,
         total,
         rate,
-        health: found.includes('error') ? 'error' : found.includes('warning') ? 'warning' : 'ok',
+        health: found.includes('error') ? 'error' : found.includes('warning') ? 'warning' : otherwise,
       };
     })
     .sort(ORDERS.get(order) ?? (() => 0));

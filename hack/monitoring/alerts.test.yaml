@@ -148,9 +148,13 @@ tests:
       - { eval_time: 25m, alertname: TricksterConfigurationNotApplied }
       - { eval_time: 25m, alertname: TricksterObjectsRejected }
 
-  - name: a missing leader fires, and a failover does not
+  - name: a missing leader fires, and a failover or a standalone process does not
     interval: 1m
     input_series:
+      - series: trickster_kgw_leader{job="standalone",instance="c"}
+        values: 0+0x35
+      - series: trickster_gateway_api_available{job="g",instance="a"}
+        values: 1+0x35
       - series: trickster_kgw_leader{job="g",instance="a"}
         values: 1+0x4 0+0x30
       - series: trickster_kgw_leader{job="g",instance="b"}

@@ -8,6 +8,7 @@ const POLICY_KINDS = [
   'TricksterCachePolicy',
   'BackendTLSPolicy',
   'XBackendTrafficPolicy',
+  'XTelemetryPolicy',
 ] as const;
 
 /** Finds the policy objects that are attached to a target. The configuration has their merged settings, but not their names. */

@@ -91,7 +91,9 @@ groups:
           summary: "Objects of kind {{ $labels.kind }} with a failing condition: {{ $value }}."
           runbook_url: docs/guides/runbook.md#tricksterobjectsrejected
       - alert: TricksterNoLeader
-        expr: max by (namespace, job) (trickster_kgw_leader) == 0
+        expr: |
+          max by (namespace, job) (trickster_kgw_leader) == 0
+          and count by (namespace, job) (trickster_gateway_api_available)
         for: 5m
         labels:
           severity: warning

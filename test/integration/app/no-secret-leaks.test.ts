@@ -201,7 +201,16 @@ describe('invariant 9: no secret appears', function () {
       await ask('an error page', at(port, '/nowhere'), basic),
     ];
     expect(statuses).to.deep.equal([401, 401, 401, 503, 404]);
-    for (const path of ['config', 'certificates', 'status', 'problems'])
+    for (const path of [
+      'config',
+      'certificates',
+      'status',
+      'problems',
+      'overview',
+      'routes',
+      'traffic',
+      'cache',
+    ])
       expect(await ask(path, at(management, `/trickster/${path}`))).to.equal(200);
     const explained = new URLSearchParams({
       url: at(port, '/users/'),
