@@ -13,6 +13,7 @@ import { isSelected } from '../keys/vary.js';
 import { STORED } from './flight-table.js';
 import type { Arriving, Flight, WaitingRequest } from './flight.js';
 import type { Flights } from './flights.js';
+import { hasPassedGateway } from '../../exchange/message/cdn-loop.js';
 
 interface CollapsingServices {
   readonly now: () => number;
@@ -160,13 +161,17 @@ function mayHave(
   return isNewEnough || usabilityOf(response, freshnessContext(request, nowMs)) !== 'validate';
 }
 
+/** A request that has passed a gateway may be the very fetch that it waits for, come back through a looping route. */
+const LOOP_WAIT_MS = 2_000;
+
 /** It waits for another one's answer as long as for its own, unless the policy says that it is to ask itself before. */
 function patienceOf(
   { exchange, plan }: CacheRequest,
   fetchAlone: () => void,
 ): Pick<WaitingRequest, 'waitMs' | 'giveUp'> {
   const headWaitMs = headWaitOf(exchange);
-  const { collapseWaitMs = Infinity } = plan.policy;
+  const loopWaitMs = hasPassedGateway(exchange.cdnLoop) ? LOOP_WAIT_MS : Infinity;
+  const collapseWaitMs = Math.min(plan.policy.collapseWaitMs ?? Infinity, loopWaitMs);
   // 0 would be for ever.
   if (collapseWaitMs < (headWaitMs || Infinity))
     return { waitMs: Math.max(1, collapseWaitMs), giveUp: fetchAlone };

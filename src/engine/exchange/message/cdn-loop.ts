@@ -29,6 +29,11 @@ export function isLooping(received: string): boolean {
   return true;
 }
 
+/** Whether the request has been through a gateway of this kind, possibly this one. */
+export function hasPassedGateway(received: string): boolean {
+  return received.includes(PSEUDONYM);
+}
+
 /** Adds this pass to an outgoing request. `parameter` is `name=value`. */
 export function writeCdnLoop(fields: Fields, received: string, parameter?: string): void {
   if (received === '' && parameter === undefined) {
