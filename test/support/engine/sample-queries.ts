@@ -6,7 +6,7 @@ import { readQuery } from '../../../src/engine/time-series/query/read-query.js';
 import type { ProviderName } from '../../../src/ir/cache-policy.js';
 
 /** The response of Prometheus 3.13.7 for two native histograms and a series that changes its type: six steps of 15 s. */
-export const NATIVE_HISTOGRAMS = {
+const NATIVE_HISTOGRAMS = {
   start: 1_798_280_835,
   body: readFileSync(new URL('prometheus-histograms.txt', import.meta.url), 'utf8'),
 };

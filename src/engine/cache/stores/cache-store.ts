@@ -74,8 +74,6 @@ export interface ExpectedBody {
   readonly length: number | undefined;
   /** The store's moment when its fetch began: it is not stored when it was purged since. */
   readonly since: number;
-  /** Of no use without others of its kind: it stays in memory, whatever is below. */
-  readonly isPart?: boolean;
 }
 
 /** Exactly one of `commit` and `discard` ends it. */

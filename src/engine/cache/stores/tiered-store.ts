@@ -18,7 +18,7 @@ export class TieredStore extends SharedStore {
 
   override begin(key: CacheKey, body: ExpectedBody): BodyWriter | undefined {
     const writer = super.begin(key, body);
-    if (!writer || body.isPart === true) return writer;
+    if (!writer) return undefined;
     return {
       write: (bytes) => writer.write(bytes),
       discard: () => {

@@ -36,7 +36,7 @@ export function statementHints(statement: string, rules: TokenRules): QueryHints
 const NONE: QueryHints = {};
 
 /** @param comments of the query; what is not known in them is for somebody else. */
-export function readHints(comments: string): QueryHints {
+function readHints(comments: string): QueryHints {
   const hints = new Map([...comments.matchAll(HINT)].map(([, name = '', value = '']) => [name, value]));
   const seconds = hints.get('volatile-window') ?? hints.get('backfill-tolerance');
   const stepAlignment = ALIGNMENTS.find((mode) => mode === hints.get('step-align'));

@@ -2,7 +2,7 @@ import type { RedisClient } from './create-client.js';
 import { parseMessage, type PurgeMessage } from './purge-message.js';
 
 /** Redis trims a stream to about this length. */
-export const MAX_STREAM_ENTRIES = 20_000;
+const MAX_STREAM_ENTRIES = 20_000;
 const PAGE_ENTRIES = 1_000;
 
 /** The difference between a stream and what this replica knows of it. */
