@@ -306,8 +306,11 @@ spec:
                 authentication:
                   description: Requires clients to authenticate.
                   x-kubernetes-validations:
-                    - rule: has(self.clientCertificate) || has(self.jwt) || has(self.basic) || has(self.digest) || has(self.service)
-                      message: one of clientCertificate, jwt, basic, digest, service is required
+                    - rule: has(self.clientCertificate) || has(self.jwt) || has(self.basic) || has(self.digest) || has(self.oidc) ||
+                        has(self.service)
+                      message: one of clientCertificate, jwt, basic, digest, oidc, service is required
+                    - rule: "!has(self.oidc) || !has(self.digest)"
+                      message: oidc must not be set together with digest
                   type: object
                   properties:
                     satisfy:
@@ -813,6 +816,173 @@ spec:
                       required:
                         - realm
                         - usersFrom
+                    oidc:
+                      description: Single sign-on with OpenID Connect.
+                      x-kubernetes-validations:
+                        - rule: self.issuer.startsWith('https:') || has(self.backendRef)
+                          message: an http issuer needs backendRef
+                      type: object
+                      properties:
+                        issuer:
+                          description: The issuer URL, from which the endpoints are discovered. http needs backendRef.
+                          minLength: 1
+                          maxLength: 1024
+                          pattern: ^https?://[A-Za-z0-9.-]+(:[0-9]{1,5})?(/[^\s?#]*)?$
+                          type: string
+                        clientID:
+                          description: The client ID at the provider.
+                          minLength: 1
+                          maxLength: 1024
+                          type: string
+                        clientSecret:
+                          description: The client secret, from a Secret in the same namespace.
+                          type: object
+                          properties:
+                            name:
+                              minLength: 1
+                              maxLength: 253
+                              type: string
+                            key:
+                              default: client-secret
+                              minLength: 1
+                              maxLength: 253
+                              type: string
+                          required:
+                            - name
+                        scopes:
+                          description: The scopes to request in addition to openid. Defaults to profile and email.
+                          maxItems: 64
+                          x-kubernetes-list-type: atomic
+                          type: array
+                          items:
+                            minLength: 1
+                            maxLength: 253
+                            type: string
+                        redirectURL:
+                          description: The redirect URI, or its path on the request's host. A rule of the policy must match it. Defaults
+                            to /oauth2/callback.
+                          minLength: 1
+                          maxLength: 1024
+                          pattern: ^(https?://[A-Za-z0-9.-]+(:[0-9]{1,5})?)?/[A-Za-z0-9._~/-]*$
+                          type: string
+                        logoutPath:
+                          description: The path that ends the session. Defaults to /oauth2/logout.
+                          minLength: 1
+                          maxLength: 1024
+                          pattern: ^/[A-Za-z0-9._~/-]*$
+                          type: string
+                        postLogoutURL:
+                          description: Where users go after logout. It must be registered at the provider.
+                          minLength: 1
+                          maxLength: 1024
+                          pattern: ^https?://[A-Za-z0-9.-]+(:[0-9]{1,5})?(/[!-~]*)?$
+                          type: string
+                        cookieDomain:
+                          description: Shares the session among the policy's hosts in this domain. By default, it is for one host.
+                          minLength: 1
+                          maxLength: 1024
+                          pattern: ^[a-z0-9][a-z0-9.-]*$
+                          type: string
+                        sessionLifetime:
+                          description: The time after which a user must sign in again. Defaults to 24h.
+                          pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                          type: string
+                        leeway:
+                          description: The allowed clock skew. Defaults to 60s.
+                          pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                          type: string
+                        requiredClaims:
+                          description: Claims that the ID token must have, such as groups.
+                          maxItems: 16
+                          x-kubernetes-list-type: atomic
+                          type: array
+                          items:
+                            type: object
+                            properties:
+                              claim:
+                                minLength: 1
+                                maxLength: 253
+                                type: string
+                              values:
+                                description: The claim must equal one of these values, or contain one if it is a list. If omitted, any value
+                                  is accepted.
+                                maxItems: 64
+                                x-kubernetes-list-type: atomic
+                                type: array
+                                items:
+                                  minLength: 1
+                                  maxLength: 253
+                                  type: string
+                            required:
+                              - claim
+                        claimHeaders:
+                          description: Maps claims of the ID token to request headers for the backend.
+                          maxProperties: 64
+                          type: object
+                          additionalProperties:
+                            minLength: 1
+                            maxLength: 256
+                            pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                            type: string
+                        userClaim:
+                          description: The claim with the username. Defaults to sub.
+                          minLength: 1
+                          maxLength: 253
+                          type: string
+                        forwardAccessToken:
+                          description: Whether the backend gets the access token as a bearer token. Defaults to false.
+                          type: boolean
+                        tokenOrigin:
+                          description: The origin of the token endpoint, if it is not the issuer's.
+                          minLength: 1
+                          maxLength: 1024
+                          pattern: ^https://[A-Za-z0-9.-]+(:[0-9]{1,5})?$
+                          type: string
+                        backendRef:
+                          description: A Service that the gateway connects to instead of the issuer's host.
+                          type: object
+                          properties:
+                            group:
+                              default: ""
+                              maxLength: 253
+                              pattern: ^$|^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                              type: string
+                            kind:
+                              default: Service
+                              minLength: 1
+                              maxLength: 63
+                              pattern: ^[a-zA-Z]([-a-zA-Z0-9]*[a-zA-Z0-9])?$
+                              type: string
+                            name:
+                              minLength: 1
+                              maxLength: 253
+                              type: string
+                            namespace:
+                              minLength: 1
+                              maxLength: 63
+                              pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                              type: string
+                            port:
+                              minimum: 1
+                              maximum: 65535
+                              type: integer
+                          required:
+                            - name
+                        caFrom:
+                          description: A ConfigMap in the same namespace whose ca.crt verifies the provider's certificate. Defaults to
+                            the system CAs.
+                          type: object
+                          properties:
+                            name:
+                              minLength: 1
+                              maxLength: 253
+                              type: string
+                          required:
+                            - name
+                      required:
+                        - clientID
+                        - clientSecret
+                        - issuer
                     service:
                       description: External authentication, like auth_request in nginx. A 2xx response from the service allows the
                         request.

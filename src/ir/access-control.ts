@@ -66,6 +66,8 @@ export interface Authentication extends KeyedControl {
 /** Stands in for an authentication on the paths that it exempts: clients must not set its identity headers there either. */
 export interface IdentityRemoval extends KeyedControl {
   readonly type: 'identity-removal';
+  /** The cookies of OpenID Connect sessions are removed too. */
+  readonly hasSessions?: boolean;
   readonly headers: readonly string[];
 }
 

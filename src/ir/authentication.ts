@@ -3,7 +3,8 @@ import type { Block } from './snippet.js';
 import type { Upstream } from './upstream.js';
 
 /** A way to find out who asks. */
-export type Identification = BasicAuth | DigestAuth | JwtAuth | AuthRequest | ClientCertificateAuth;
+export type Identification =
+  BasicAuth | DigestAuth | JwtAuth | OidcAuth | AuthRequest | ClientCertificateAuth;
 
 /** User and password (RFC 7617). */
 export interface BasicAuth {
@@ -44,6 +45,34 @@ export interface JwtAuth {
   readonly claimHeaders: readonly { readonly claim: string; readonly header: string }[];
   readonly userClaim: string;
   readonly forwardToken: boolean;
+}
+
+/** Single sign-on with OpenID Connect. */
+export interface OidcAuth {
+  readonly type: 'oidc';
+  readonly issuer: string;
+  /** The only origins that the gateway calls. */
+  readonly origins: readonly ProviderOrigin[];
+  readonly clientId: string;
+  readonly clientSecret: SecretBytes;
+  readonly scopes: readonly string[];
+  /** A path on the request's host, or an absolute URL. */
+  readonly redirectUrl: string;
+  readonly logoutPath: string;
+  readonly postLogoutUrl?: string;
+  readonly cookieDomain?: string;
+  readonly sessionLifetimeMs: number;
+  readonly leewayMs: number;
+  readonly requiredClaims: readonly RequiredClaim[];
+  readonly claimHeaders: readonly { readonly claim: string; readonly header: string }[];
+  readonly userClaim: string;
+  readonly forwardAccessToken: boolean;
+}
+
+/** Where the gateway connects for the URLs of one origin, such as `https://login.example.com`. */
+export interface ProviderOrigin {
+  readonly origin: string;
+  readonly service: ServiceAddress;
 }
 
 export interface AdditionalIssuer {

@@ -49,12 +49,13 @@ export function referencedSecrets(
       ...caSecrets(namespace, tls.validation?.caCertificateRefs),
     ]),
     ...[...cluster.TricksterTrafficPolicy.values()].flatMap(({ metadata, spec }) => {
-      const { basic, digest, jwt, clientCertificate } = spec.authentication ?? {};
+      const { basic, digest, jwt, oidc, clientCertificate } = spec.authentication ?? {};
       const authorities = clientCertificate?.caFrom;
       return keysOf(
         metadata.namespace,
         basic?.usersFrom,
         digest?.usersFrom,
+        oidc?.clientSecret,
         jwt?.keys.secret,
         ...(jwt?.additionalIssuers ?? []).map(({ keys }) => keys?.secret),
         authorities?.kind === 'Secret' ? authorities : undefined,

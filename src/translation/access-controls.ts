@@ -116,6 +116,8 @@ function withoutCredentials(control: AccessControl): readonly AccessControl[] {
   const addresses = control.ways.filter((way) => way.type === 'ip-acl');
   const headers = control.ways.flatMap(identityHeadersOf);
   const key = control.key.replace('authentication/', 'identity-removal/');
+  if (control.ways.some(({ type }) => type === 'oidc'))
+    return [...addresses, { key, type: 'identity-removal', headers, hasSessions: true }];
   return headers.length === 0 ? addresses : [...addresses, { key, type: 'identity-removal', headers }];
 }
 

@@ -20,6 +20,7 @@ import type {
 } from '../ir/authentication.js';
 import type { Block } from '../ir/snippet.js';
 import { SecretBytes } from '../util/secret-bytes.js';
+import { toOidc } from './controls/oidc.js';
 import { toServiceAddress } from './service-address.js';
 import type { UpstreamNames } from './upstream-request.js';
 
@@ -42,7 +43,7 @@ interface AuthenticationParts {
 
 /** The ways of one policy or authenticator as one control, cheap ones first. */
 export function toAuthentication(
-  { satisfy = 'all', clientCertificate, jwt, basic, digest, service }: AuthenticationSettings,
+  { satisfy = 'all', clientCertificate, jwt, basic, digest, oidc, service }: AuthenticationSettings,
   parts: AuthenticationParts,
 ): Authentication {
   const { key, addresses } = parts;
@@ -52,6 +53,7 @@ export function toAuthentication(
     jwt && toJwt(jwt, parts),
     basic && toBasic(basic),
     digest && { type: 'digest-auth', ...digest },
+    oidc && toOidc(oidc, key, parts.upstreams),
     service && { ...toAuthRequest(service, parts), ...(parts.snippet && { snippet: parts.snippet }) },
   ];
   return { key, type: 'authentication', satisfy, ways: ways.filter((way) => way !== undefined) };
@@ -63,6 +65,7 @@ export function identityHeadersOf(method: Identification | IpAcl): readonly stri
     case 'basic-auth':
       return method.userHeader === undefined ? [] : [method.userHeader];
     case 'jwt':
+    case 'oidc':
       return method.claimHeaders.map(({ header }) => header);
     case 'auth-request':
       return method.responseHeaders;

@@ -26,6 +26,7 @@ function addressesOf(control: AccessControl): readonly ServiceAddress[] {
   if (control.type !== 'authentication') return [];
   return control.ways.flatMap((way) => {
     if (way.type === 'auth-request') return [way.service];
+    if (way.type === 'oidc') return way.origins.map(({ service }) => service);
     if (way.type !== 'jwt') return [];
     return [way, ...(way.additionalIssuers ?? [])].flatMap(({ keys }) =>
       typeof keys === 'object' ? [keys] : [],

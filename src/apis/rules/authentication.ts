@@ -22,10 +22,24 @@ export function* authenticationProblems({ spec }: TricksterTrafficPolicy): Gener
         yield* notExactlyOne(`${itemPath(`${path}.jwt.additionalIssuers`, index)}.keys`, keys, sources);
     yield* unknownParts(`${path}.jwt.tokenFrom`, jwt.tokenFrom, TOKEN_PLACE);
   }
+  yield* oidcProblems(path, authentication);
   if (service) {
     yield* notExactlyOne(`${path}.service`, service, ['backendRef', 'url']);
     yield* unknownParts(`${path}.service.cache.key`, service.cache?.key, REQUEST_PART);
   }
+}
+
+function* oidcProblems(
+  path: string,
+  { oidc, digest }: NonNullable<TricksterTrafficPolicy['spec']['authentication']>,
+): Generator<FieldProblem> {
+  if (!oidc) return;
+  yield* problemWhen(digest !== undefined, `${path}.oidc`, 'must not be set together with digest');
+  yield* problemWhen(
+    !oidc.issuer.startsWith('https:') && !oidc.backendRef,
+    `${path}.oidc.issuer`,
+    'must be an https URL unless backendRef is set',
+  );
 }
 
 function* notExactlyOne(path: string, object: object, fields: readonly string[]): Generator<FieldProblem> {

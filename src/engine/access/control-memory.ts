@@ -2,6 +2,7 @@
  * Memory in which controls count for all workers. The main thread makes it when a control comes or changes, and sends it along; each
  * worker finds it by the control.
  */
+import { createClaimMemory } from './authentication/oidc/shared-refreshes.js';
 import type { PlainControl } from './plain-control.js';
 import { createCountMemory } from './rate-limit/count-memory.js';
 
@@ -9,6 +10,9 @@ const joined = new WeakMap<PlainControl, SharedArrayBuffer>();
 
 /** Undefined for a control that counts nothing. */
 export function createControlMemory(control: PlainControl): SharedArrayBuffer | undefined {
+  // A policy cannot have both OpenID Connect and Digest.
+  if (control.type === 'authentication' && control.ways.some(({ type }) => type === 'oidc'))
+    return createClaimMemory();
   if (control.type === 'authentication' && control.ways.some(({ type }) => type === 'digest-auth'))
     return createCountMemory(true);
   return control.type === 'rate-limit' ? createCountMemory(control.keys.length > 0) : undefined;

@@ -2,6 +2,7 @@ import { hash } from 'node:crypto';
 
 import type { CachePolicy } from '../../ir/cache-policy.js';
 import type { Caller } from '../exchange/client/caller.js';
+import { isIdentified } from '../exchange/exchange-record.js';
 import type { Exchange } from '../exchange/exchange.js';
 import { FieldList } from '../exchange/message/fields.js';
 import { cacheControlOf } from './semantics/cache-control.js';
@@ -30,10 +31,9 @@ export function privateKeyOf({ caller, request }: Exchange, key: CacheKey, polic
 }
 
 /** What a response under that key must say to be stored for this request, and served to it. */
-export function authorizationOf({ caller, request }: Exchange, policy: CachePolicy): Authorization {
-  if (caller && hasOwnKey(caller, policy)) return false;
-  if (caller && (caller.principal !== undefined || caller.identity.length > 0)) return 'identified';
-  return request.fields.has('authorization');
+export function authorizationOf(exchange: Exchange, policy: CachePolicy): Authorization {
+  if (exchange.caller && hasOwnKey(exchange.caller, policy)) return false;
+  return isIdentified(exchange) ? 'identified' : exchange.request.fields.has('authorization');
 }
 
 const sharedResponses = new WeakMap<StoredResponse, boolean>();

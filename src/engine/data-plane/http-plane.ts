@@ -1,7 +1,7 @@
 import type { Certificate } from '../../ir/tls.js';
 import type { Upstream } from '../../ir/upstream.js';
-import type { Logger } from '../../telemetry/logger.js';
 import { AccessControls } from '../access/access-controls.js';
+import { SharedRefreshes } from '../access/authentication/oidc/shared-refreshes.js';
 import { PasswordThread } from '../access/authentication/passwords/password-verifier.js';
 import { hostnameOf } from '../exchange/message/heads.js';
 import { HttpExchangeRunner } from '../exchange/http-exchange-runner.js';
@@ -67,7 +67,7 @@ export class HttpPlane {
 
   constructor(init: DataPlaneInit, services: HttpPlaneServices) {
     this.#services = services;
-    const { transport, counters, logger } = init;
+    const { transport, counters } = init;
     const { wheel, buffers, contexts, endpoints, counts } = services;
     this.#mirror = new MirrorClient({
       counters,
@@ -75,7 +75,7 @@ export class HttpPlane {
       signer: this.#tokens,
       descriptors: services.descriptors,
     });
-    this.#controls = this.#createControls(logger);
+    this.#controls = this.#createControls(init);
     this.#upstreams = new UpstreamRegistry(
       contexts,
       httpConnectors({ transport, wheel, counters: counters.cells, buffers }),
@@ -123,12 +123,13 @@ export class HttpPlane {
     await this.#passwords.close();
   }
 
-  #createControls(logger: Logger): AccessControls {
+  #createControls({ bus, logger }: DataPlaneInit): AccessControls {
     return new AccessControls({
       upstream: (key) => this.#upstreams.get(key),
       wheel: this.#services.wheel,
       signer: this.#tokens,
       passwords: this.#passwords,
+      refreshes: new SharedRefreshes(bus),
       mirror: this.#mirror,
       onFault: (control, problem) => {
         logger.error({ control, problem }, 'access control is invalid, failing closed');

@@ -1,4 +1,4 @@
-import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
+import { createCipheriv, createDecipheriv, createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 
 /** Texts that clients carry: readable, but not to be forged or used for another purpose. */
 export class Signer {
@@ -32,6 +32,42 @@ export class Signer {
     const isAging = !isBy(this.#current);
     return rest.length > 0 || (isAging && !this.#earlier.some(isBy)) ? undefined : { content, isAging };
   }
+
+  /** Encrypts with AES-256-GCM, under a key that is derived for the purpose. */
+  encrypt(content: Buffer, purpose: string): string {
+    const iv = randomBytes(IV_BYTES);
+    const cipher = createCipheriv('aes-256-gcm', encryptionKeyOf(this.#current, purpose), iv);
+    const encrypted = Buffer.concat([cipher.update(content), cipher.final()]);
+    return Buffer.concat([iv, cipher.getAuthTag(), encrypted]).toString('base64url');
+  }
+
+  /** Undefined if the text was not encrypted with one of the keys for this purpose. */
+  decrypt(text: string, purpose: string): Buffer | undefined {
+    const bytes = Buffer.from(text, 'base64url');
+    if (bytes.length < IV_BYTES + TAG_BYTES) return undefined;
+    for (const key of [this.#current, ...this.#earlier]) {
+      const decipher = createDecipheriv(
+        'aes-256-gcm',
+        encryptionKeyOf(key, purpose),
+        bytes.subarray(0, IV_BYTES),
+      );
+      decipher.setAuthTag(bytes.subarray(IV_BYTES, IV_BYTES + TAG_BYTES));
+      try {
+        return Buffer.concat([decipher.update(bytes.subarray(IV_BYTES + TAG_BYTES)), decipher.final()]);
+      } catch {
+        // The next key may fit.
+      }
+    }
+    return undefined;
+  }
+}
+
+const IV_BYTES = 12;
+const TAG_BYTES = 16;
+
+/** Signed content never contains a dot, so no signature equals this key. */
+function encryptionKeyOf(key: Buffer, purpose: string): Buffer {
+  return signatureOf(key, purpose, '.encryption');
 }
 
 function signatureOf(key: Buffer, purpose: string, content: string): Buffer {

@@ -12,6 +12,8 @@ export type CountMemories = readonly (readonly [key: string, memory: SharedArray
 export class SharedMemories {
   readonly #ofRoutes = new Map<string, SharedArrayBuffer>();
   readonly #ofControls = new Map<string, SharedArrayBuffer>();
+  /** Only rate limits count requests in progress. */
+  readonly #limits = new Set<string>();
 
   /** For the routes and controls of a revision that is about to be served. */
   static of({ routes, accessControls }: ConfigurationDelta): CountMemories {
@@ -23,6 +25,9 @@ export class SharedMemories {
     const created = new Map(memories);
     replace(this.#ofRoutes, routes, created);
     replace(this.#ofControls, accessControls, created);
+    for (const key of accessControls?.removals ?? []) this.#limits.delete(key);
+    for (const { key, type } of accessControls?.upserts ?? [])
+      if (type === 'rate-limit') this.#limits.add(key);
   }
 
   ofControl(key: string): SharedArrayBuffer | undefined {
@@ -35,7 +40,7 @@ export class SharedMemories {
 
   /** Its requests have ended, and it cannot say so any more. */
   workerLost(): void {
-    for (const memory of this.#ofControls.values()) forgetActive(memory);
+    for (const [key, memory] of this.#ofControls) if (this.#limits.has(key)) forgetActive(memory);
   }
 }
 

@@ -1,12 +1,14 @@
 import { readFileSync } from 'node:fs';
 
 import { decodeText } from '../../files/decode-text.js';
+import { providerOrigins } from '../../formats/credentials/provider-origins.js';
 import type {
   AuthenticationSettings,
   AuthServiceSettings,
   BasicSettings,
   ClientCertificateSettings,
   JwtSettings,
+  OidcSettings,
 } from '../../graph/policies/trickster-traffic/authentication/authentication-settings.js';
 import type { Authentication } from '../../ir/access-control.js';
 import { toAuthentication } from '../../translation/authentication.js';
@@ -19,10 +21,19 @@ import type { AuthenticatorOptions } from '../sections/authenticators.js';
 export function authenticatorFiles({
   users_file,
   jwt,
+  oidc,
   auth_request,
   client_certificate,
 }: AuthenticatorOptions): readonly (string | undefined)[] {
-  return [users_file, jwt?.keys_file, jwt?.ca_file, auth_request?.ca_file, client_certificate?.ca_file];
+  return [
+    users_file,
+    jwt?.keys_file,
+    jwt?.ca_file,
+    oidc?.client_secret_file,
+    oidc?.ca_file,
+    auth_request?.ca_file,
+    client_certificate?.ca_file,
+  ];
 }
 
 /** An authenticator with what its files hold now. Throws when it cannot be used. */
@@ -44,6 +55,8 @@ function settingsOf(options: AuthenticatorOptions): AuthenticationSettings {
       return { basic: basicOf(options) };
     case 'jwt':
       return { jwt: jwtOf(options) };
+    case 'oidc':
+      return { oidc: oidcOf(options) };
     case 'auth_request':
       return { service: serviceOf(options) };
     case 'client_certificate':
@@ -116,6 +129,33 @@ function keysOf(jwt: NonNullable<AuthenticatorOptions['jwt']>): JwtSettings['key
   const keys = publicKeysOf(textOf(file));
   if (typeof keys === 'string') throw new Error(`${file}: ${keys}`);
   return JSON.stringify({ keys });
+}
+
+function oidcOf({ oidc }: AuthenticatorOptions): OidcSettings {
+  if (!oidc) throw new Error('the provider oidc requires an oidc section');
+  const { issuer, scopes, client_id: clientId } = oidc;
+  return {
+    issuer,
+    clientId,
+    clientSecret: new SecretBytes(textOf(oidc.client_secret_file).trim()),
+    origins: providerOrigins(issuer, oidc.token_origin).map((origin) => ({
+      origin,
+      address: { url: origin, ...caOf(oidc.ca_file) },
+    })),
+    requiredClaims: Object.entries(oidc.required_claims ?? {}).map(([claim, values]) => ({ claim, values })),
+    ...defined({
+      scopes,
+      redirectURL: oidc.redirect_url,
+      logoutPath: oidc.logout_path,
+      postLogoutURL: oidc.post_logout_url,
+      cookieDomain: oidc.cookie_domain,
+      sessionLifetimeMs: oidc.session_lifetime,
+      leewayMs: oidc.leeway,
+      claimHeaders: oidc.claim_headers,
+      userClaim: oidc.user_claim,
+      forwardAccessToken: oidc.forward_access_token,
+    }),
+  };
 }
 
 function serviceOf({ auth_request: service }: AuthenticatorOptions): AuthServiceSettings {

@@ -84,6 +84,63 @@ const jwtSection = section(
   {},
 );
 
+const readPath: Reader<string> = (given) =>
+  typeof given === 'string' && /^\/[\w.~/-]*$/.test(given)
+    ? { value: given }
+    : { problem: 'must be a path, such as /oauth2/logout' };
+
+const readRedirect: Reader<string> = (given) =>
+  String(given).startsWith('/') ? readPath(given) : readAddress(given);
+
+const oidcSection = section(
+  {
+    issuer: value(readAddress, { meaning: 'The issuer URL, from which the endpoints are discovered.' }),
+    client_id: value(readName, { meaning: 'The client ID at the provider.' }),
+    client_secret_file: value(readName, {
+      meaning: 'A file with the client secret. Reloaded when it changes.',
+    }),
+    scopes: Type.Optional(
+      list(value(readName, { meaning: '' }), {
+        meaning: 'The scopes to request in addition to `openid`.',
+        otherwise: '`[profile, email]`',
+      }),
+    ),
+    redirect_url: Type.Optional(
+      value(readRedirect, {
+        meaning: "The redirect URI, or its path on the request's host.",
+        otherwise: '`/oauth2/callback`',
+      }),
+    ),
+    logout_path: Type.Optional(
+      value(readPath, { meaning: 'The path that ends the session.', otherwise: '`/oauth2/logout`' }),
+    ),
+    post_logout_url: address('Where users go after logout.'),
+    cookie_domain: name('Shares the session among all hosts in this domain.'),
+    session_lifetime: duration('The time after which a user must sign in again.', '`24h`'),
+    leeway: duration('The allowed clock skew.', '`60s`'),
+    required_claims: Type.Optional(
+      named(list(value(readText, { meaning: '' }), { meaning: '' }), {
+        named: 'claim',
+        meaning: 'The ID token must have this claim, with one of the listed values.',
+      }),
+    ),
+    claim_headers: Type.Optional(
+      named(value(readName, { meaning: '' }), {
+        named: 'claim',
+        meaning: 'The request header that carries this claim to the backend.',
+      }),
+    ),
+    user_claim: Type.Optional(
+      value(readName, { meaning: 'The claim with the username.', otherwise: '`sub`' }),
+    ),
+    forward_access_token: flag('Sends the access token to the backend as a bearer token.', '`false`'),
+    token_origin: address("The origin of the token endpoint, if it is not the issuer's."),
+    ca_file: name("CA certificates that verify the provider's certificate."),
+  },
+  (given) => given,
+  {},
+);
+
 const serviceSection = section(
   {
     url: value(readAddress, { meaning: 'The URL of the authentication service.' }),
@@ -169,10 +226,10 @@ const certificateSection = section(
 
 const authenticatorSection = section(
   {
-    provider: value(oneOf(['basic', 'jwt', 'auth_request', 'client_certificate']), {
+    provider: value(oneOf(['basic', 'jwt', 'oidc', 'auth_request', 'client_certificate']), {
       default: 'basic',
       meaning:
-        'The method: `basic` (password), `jwt` (bearer token), `auth_request` (external service) or `client_certificate` (mTLS).',
+        'The method: `basic` (password), `jwt` (bearer token), `oidc` (single sign-on), `auth_request` (external service) or `client_certificate` (mTLS).',
     }),
     users: Type.Optional(
       named(value(readText, { meaning: '' }), {
@@ -198,6 +255,7 @@ const authenticatorSection = section(
     }),
     config: Type.Optional(loginSection),
     jwt: Type.Optional(jwtSection),
+    oidc: Type.Optional(oidcSection),
     auth_request: Type.Optional(serviceSection),
     client_certificate: Type.Optional(certificateSection),
   },

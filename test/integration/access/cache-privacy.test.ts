@@ -116,7 +116,7 @@ describe('the cache behind access controls', function () {
     isDirect: fc.constantFrom(false, false, false, true),
     address: fc.constantFrom(OFFICE, '::ffff:c000:20a', '203.0.113.7'),
     origin: fc.oneof(
-      { weight: 4, arbitrary: fc.constant({}) },
+      { weight: 10, arbitrary: fc.constant({}) },
       {
         weight: 2,
         arbitrary: fc.constantFrom<object>(
@@ -126,12 +126,18 @@ describe('the cache behind access controls', function () {
         ),
       },
     ),
-    spelling: fc.constantFrom('/a/b', '/a/b', '/a/b', '/a/./b', '/a%2Fb'),
+    spelling: fc.constantFrom('/a/b', '/a/b', '/a/b', '/a/%62', '/a/./b', '/a%2Fb'),
     isConcurrent: fc.boolean(),
   });
   const scenarios = fc.record({
-    method: fc.constantFrom(...Object.entries(METHODS)),
-    mode: fc.constantFrom(...MODES),
+    // Half of the runs use a method that allows anonymous clients beside users.
+    method: fc.oneof(
+      fc.constantFrom(...Object.entries(METHODS)),
+      fc.constantFrom(
+        ...Object.entries(METHODS).filter(([name]) => name === 'either' || name === 'certificate'),
+      ),
+    ),
+    mode: fc.constantFrom('Private', ...MODES),
     control: fc.constantFrom(
       'max-age=600',
       'max-age=600,must-revalidate',

@@ -65,11 +65,11 @@ export class AccessLab {
   }
 
   /** Rules without `backendRefs` go to the Service `app`. */
-  route(name: string, rules: readonly object[] = [{}], host = `${name}.test`): void {
+  route(name: string, rules: readonly object[] = [{}], hostnames = [`${name}.test`]): void {
     this.#add(`${GATEWAY_API}/v1`, 'HTTPRoute', name, {
       spec: {
         parentRefs: [{ name: 'edge' }],
-        hostnames: [host],
+        hostnames,
         rules: rules.map((rule) => ({ backendRefs: [{ name: 'app', port: 80 }], ...rule })),
       },
     });
@@ -84,7 +84,16 @@ export class AccessLab {
     this.#policy('TricksterCachePolicy', target, { handler: 'proxycache', ...spec });
   }
 
-  async start(workers = 1): Promise<void> {
+  secret(name: string, stringData: Readonly<Record<string, string>>): void {
+    this.#add('v1', 'Secret', name, { stringData });
+  }
+
+  get httpPort(): number {
+    return this.#gateway?.ports.http ?? 0;
+  }
+
+  /** `configuration` has further keys for {@link LabGateway.start}. */
+  async start(workers = 1, configuration: object = {}): Promise<void> {
     const services = await Promise.all(this.#services.map((service) => service.start()));
     const { certificate, privateKey } = selfSigned(['*.test']);
     const controllerName = 'trickstercache.org/gateway-controller';
@@ -113,7 +122,11 @@ export class AccessLab {
         this.#addGateway(ports);
         return [...clusterWide, ...this.#objects, ...services].map((one) => stringify(one)).join('---\n');
       },
-      { listeners: { default: { trusted_proxies: ['127.0.0.1'] } }, engine: { workers } },
+      {
+        listeners: { default: { trusted_proxies: ['127.0.0.1'] } },
+        engine: { workers },
+        ...configuration,
+      },
     );
   }
 

@@ -1,6 +1,8 @@
 import type { ControlServices } from '../../../src/engine/access/access-controls.js';
+import { SharedRefreshes } from '../../../src/engine/access/authentication/oidc/shared-refreshes.js';
 import { verifyPassword } from '../../../src/engine/access/authentication/passwords/verify-password.js';
 import { Signer } from '../../../src/engine/filters/signer.js';
+import { BusNode } from '../../../src/engine/threads/message-bus.js';
 import { TimerWheel } from '../../../src/engine/time/timer-wheel.js';
 import type { IpAcl, RateLimit } from '../../../src/ir/access-control.js';
 
@@ -26,6 +28,7 @@ export function controlServices(rest: Partial<ControlServices> = {}): ControlSer
     upstream: () => undefined,
     wheel: new TimerWheel(),
     signer: new Signer(),
+    refreshes: new SharedRefreshes(new BusNode()),
     passwords: { verify: (password, stored) => Promise.resolve(verifyPassword(password, stored)) },
     mirror: { send: () => undefined },
     onFault: () => undefined,

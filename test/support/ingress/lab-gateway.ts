@@ -35,9 +35,15 @@ export class LabGateway {
     manifests: (ports: AskedPorts) => string | Promise<string>,
     {
       ingress = {},
+      defaults = {},
       kubernetes,
       ...configuration
-    }: { readonly ingress?: object; readonly kubernetes?: object; readonly [key: string]: unknown },
+    }: {
+      readonly ingress?: object;
+      readonly defaults?: object;
+      readonly kubernetes?: object;
+      readonly [key: string]: unknown;
+    },
   ): Promise<LabGateway> {
     const [http = 0, https = 0, mgmt = 0, metrics = 0] = await freePorts(4);
     const ports = { http, https, mgmt };
@@ -47,7 +53,7 @@ export class LabGateway {
       stringify({
         kubernetes: {
           ...kubernetes,
-          defaults: { addressing: 'pool' },
+          defaults: { addressing: 'pool', ...defaults },
           ingress: {
             controllers: ['k8s.io/ingress-nginx'],
             http_port: http,

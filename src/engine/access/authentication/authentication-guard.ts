@@ -59,6 +59,8 @@ export class AuthenticationGuard implements CompiledControl {
   #introduce(exchange: Exchange, admission: Admission): void {
     const { identity, response = NOTHING } = admission;
     addAll(exchange.request.fields, identity);
+    if (admission.authorization !== undefined)
+      exchange.request.fields.set('authorization', admission.authorization);
     exchange.caller = joinCallers(exchange.caller, admission);
     if (response.length > 0) this.#responseFields.set(exchange, response);
   }

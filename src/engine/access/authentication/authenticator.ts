@@ -20,6 +20,8 @@ export interface Admission extends Caller {
   readonly allowed: true;
   /** name, value, …: what the client is sent with the response. */
   readonly response?: readonly string[];
+  /** Replaces the request's `Authorization` header. */
+  readonly authorization?: string | undefined;
 }
 
 export interface Denial {
@@ -29,6 +31,8 @@ export interface Denial {
   readonly detail: string;
   /** `WWW-Authenticate`, with 401. */
   readonly challenges: readonly string[];
+  /** With several methods, this response wins over the other denials. */
+  readonly isFinal?: boolean;
   /** The whole response, where somebody else has made it. */
   readonly response?: { readonly fields: FieldList; readonly body: Buffer };
 }

@@ -8,11 +8,12 @@ import {
 } from '../../exchange/attempts/service-call.js';
 import { CERTAIN, isUnavailable, type UpstreamTarget } from '../../exchange/contracts/upstream.js';
 
-/** Asks one endpoint of a service for something, without a body. Never rejects. */
+/** Sends one request to an endpoint of a service. Never rejects. */
 export function callService(
   upstream: UpstreamTarget | undefined,
   head: RequestHead,
   options: Omit<BufferedCallOptions, 'done'>,
+  body?: Buffer,
 ): Promise<ServiceResponse | ServiceFault> {
   const connector = upstream?.choose(undefined, undefined) ?? NOBODY;
   if (isUnavailable(connector))
@@ -20,7 +21,7 @@ export function callService(
   return new Promise((done) => {
     new BufferedCall({ ...options, done }).begin(connector, {
       head,
-      chunk: new BodyChunk().clear(true),
+      chunk: body ? new BodyChunk().set(body, 0, body.length, true) : new BodyChunk().clear(true),
       reuse: CERTAIN,
     });
   });

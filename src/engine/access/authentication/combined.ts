@@ -59,6 +59,7 @@ function admissionOf(admissions: readonly Admission[]): Admission {
   return {
     ...admissions.reduce<Caller>(joinCallers, ANONYMOUS),
     allowed: true,
+    authorization: admissions.findLast(({ authorization }) => authorization !== undefined)?.authorization,
     response: admissions.flatMap(({ response = [] }) => response),
   };
 }
@@ -68,6 +69,8 @@ function admissionOf(admissions: readonly Admission[]): Admission {
  * could not be asked, nobody knows whether the client would have got in.
  */
 function refusalOf(denials: readonly Denial[]): Denial {
+  const final = denials.find(({ isFinal }) => isFinal);
+  if (final) return final;
   const best =
     denials.find(({ status }) => status >= 300 && status < 400) ??
     denials.find(({ status }) => status === 401) ??

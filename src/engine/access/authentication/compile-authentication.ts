@@ -24,6 +24,8 @@ import { Nonces } from './digest-nonces.js';
 import { IdentityFields } from './identity-fields.js';
 import { JwtAuthenticator } from './jwt/jwt-authenticator.js';
 import { fixedKeys, RemoteKeys, type SigningKeys } from './jwt/signing-keys.js';
+import { compileOidc } from './oidc/compile-oidc.js';
+import type { SharedRefreshes } from './oidc/shared-refreshes.js';
 import type { PasswordVerifier } from './passwords/password-verifier.js';
 
 /** What authentication needs from the engine. */
@@ -33,6 +35,7 @@ export interface AuthenticationServices {
   /** With the keys that replicas share. */
   readonly signer: Signer;
   readonly passwords: PasswordVerifier;
+  readonly refreshes: SharedRefreshes;
   /** Something does not work now that may work later. */
   readonly onTrouble: (control: string, problem: string) => void;
 }
@@ -52,6 +55,7 @@ export function compileAuthentication(
   return new AuthenticationGuard(authenticator, observeOnly);
 }
 
+// eslint-disable-next-line complexity -- one case for each method
 function authenticatorOf(
   way: AuthenticationMethod,
   control: PlainAuthentication,
@@ -73,6 +77,14 @@ function authenticatorOf(
       });
     case 'jwt':
       return jwtAuthenticatorOf(way, control.key, services);
+    case 'oidc':
+      return compileOidc(way, control.key, {
+        ...services,
+        claimMemory: memoryOfControl(control),
+        onTrouble: (problem) => {
+          services.onTrouble(control.key, problem);
+        },
+      });
     case 'auth-request': {
       const { service, memory, ...rest } = way;
       return new AuthRequest({

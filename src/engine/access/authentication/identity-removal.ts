@@ -3,12 +3,16 @@ import { CONTINUE, type StepOutcome } from '../../exchange/contracts/route-entry
 import type { Exchange } from '../../exchange/exchange.js';
 import type { CompiledControl } from '../compiled-control.js';
 import { IdentityFields } from './identity-fields.js';
+import { stripSessionCookies } from './oidc/session-cookies.js';
 
 /** Removes the identity headers of an authentication from requests that are exempt from it. */
 export class IdentityRemover implements CompiledControl {
   readonly identityFields: IdentityFields;
 
-  constructor({ headers }: IdentityRemoval) {
+  readonly #hasSessions: boolean;
+
+  constructor({ headers, hasSessions = false }: IdentityRemoval) {
+    this.#hasSessions = hasSessions;
     this.identityFields = new IdentityFields(headers);
   }
 
@@ -17,7 +21,9 @@ export class IdentityRemover implements CompiledControl {
   }
 
   /** Runs after the rule's other authenticators, which may read these headers as credentials or set them. */
-  release({ request: { fields }, caller }: Exchange): void {
+  release({ request, caller }: Exchange): void {
+    const { fields } = request;
+    if (this.#hasSessions) stripSessionCookies(request);
     this.identityFields.removeFrom(fields);
     const identity = caller?.identity ?? [];
     for (let i = 0; i + 1 < identity.length; i += 2) {

@@ -20,7 +20,7 @@ describe('what spec.authentication must say', () => {
 
   it('is one way at least, and one place for keys and service', () => {
     expect(problemsOf({})).to.deep.equal([
-      'spec.authentication must have one of clientCertificate, jwt, basic, digest, service',
+      'spec.authentication must have one of clientCertificate, jwt, basic, digest, oidc, service',
     ]);
     expect(problemsOf({ jwt: { keys: {} }, service: {} })).to.deep.equal([
       'spec.authentication.jwt.keys must have one of inline, configMap, secret, backendRef, url',

@@ -6,9 +6,10 @@ import { clientCertificate } from './client-certificate.js';
 import { digest } from './digest.js';
 import { texts } from './fields.js';
 import { jwt } from './jwt.js';
+import { oidc } from './oidc.js';
 import { service } from './service.js';
 
-const ways = { clientCertificate, jwt, basic, digest, service };
+const ways = { clientCertificate, jwt, basic, digest, oidc, service };
 
 /** Names of the ways to find out who asks, in the order in which they are asked. */
 export const AUTHENTICATION_WAYS = Object.keys(ways);
@@ -35,6 +36,10 @@ export const authentication = Type.Optional(
         {
           rule: AUTHENTICATION_WAYS.map((way) => `has(self.${way})`).join(' || '),
           message: `one of ${AUTHENTICATION_WAYS.join(', ')} is required`,
+        },
+        {
+          rule: '!has(self.oidc) || !has(self.digest)',
+          message: 'oidc must not be set together with digest',
         },
       ],
     },

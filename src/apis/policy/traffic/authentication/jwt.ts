@@ -37,7 +37,7 @@ const additionalIssuer = Type.Object({
   keys: Type.Optional({ ...keys, description: 'The public keys of this issuer. Default: jwt.keys.' }),
 });
 
-const requiredClaim = Type.Object({
+export const requiredClaim = Type.Object({
   claim: Type.String({ minLength: 1, maxLength: 253 }),
   values: texts(
     'The claim must equal one of these values, or contain one if it is a list. If omitted, any value is accepted.',

@@ -1,5 +1,6 @@
 import type { JWTPayload } from 'jose';
 import { isRecord } from '../../../../util/is-record.js';
+import { fieldValueOf } from '../identity-fields.js';
 
 /** A claim, or a member of one: `email`, `realm_access.roles`. */
 export type ClaimName = string;
@@ -9,6 +10,13 @@ export interface RequiredClaim {
   readonly claim: ClaimName;
   /** One of them has to be the claim, or in it when it is a list. Empty: any value will do. */
   readonly values: readonly string[];
+}
+
+/** What a policy does with the claims of a token. */
+export interface ClaimRules {
+  readonly requiredClaims: readonly RequiredClaim[];
+  readonly claimHeaders: readonly { readonly claim: ClaimName; readonly header: string }[];
+  readonly userClaim: ClaimName;
 }
 
 declare global {
@@ -54,6 +62,14 @@ export function missingScopes(claims: JWTPayload, wanted: readonly string[]): re
 export function claimText(claims: JWTPayload, name: ClaimName): string | undefined {
   const value = claimOf(claims, name);
   return value === undefined || value === null ? undefined : textsOf(value).join(',');
+}
+
+/** name, value, …: the claim headers that have a value. */
+export function identityOf(claims: JWTPayload, headers: ClaimRules['claimHeaders']): readonly string[] {
+  return headers.flatMap(({ claim, header }) => {
+    const value = fieldValueOf(claimText(claims, claim) ?? '');
+    return value === undefined || value === '' ? [] : [header.toLowerCase(), value];
+  });
 }
 
 function textsOf(value: unknown): readonly string[] {

@@ -4,15 +4,8 @@ import type { Exchange } from '../../../exchange/exchange.js';
 import type { RequestHead } from '../../../exchange/message/heads.js';
 import { type Authenticator, type Denial, denial, quoted, type Verdict } from '../authenticator.js';
 import { ExpiringMap } from '../expiring-map.js';
-import { fieldValueOf, IdentityFields } from '../identity-fields.js';
-import {
-  claimText,
-  exactClaimsOf,
-  hasClaim,
-  missingScopes,
-  type ClaimName,
-  type RequiredClaim,
-} from './claims.js';
+import { IdentityFields } from '../identity-fields.js';
+import { claimText, exactClaimsOf, hasClaim, identityOf, type ClaimRules, missingScopes } from './claims.js';
 import { KeysUnavailable, type SigningKeys } from './signing-keys.js';
 import { headerOf, removeToken, tokenAt, type TokenPlace, withoutParameter } from './token-places.js';
 
@@ -24,17 +17,14 @@ export interface TrustedIssuer {
   readonly keys: SigningKeys;
 }
 
-export interface JwtOptions extends TrustedIssuer {
+export interface JwtOptions extends TrustedIssuer, ClaimRules {
   readonly realm: string;
   readonly additionalIssuers?: readonly TrustedIssuer[] | undefined;
   readonly algorithms: readonly string[];
   readonly leewaySeconds: number;
   /** The first that has a token counts. */
   readonly places: readonly TokenPlace[];
-  readonly requiredClaims: readonly RequiredClaim[];
   readonly scopes: readonly string[];
-  readonly claimHeaders: readonly { readonly claim: ClaimName; readonly header: string }[];
-  readonly userClaim: ClaimName;
   readonly forwardToken: boolean;
   /** In ms since 1970. */
   readonly now: () => number;
@@ -137,10 +127,7 @@ export class JwtAuthenticator implements Authenticator {
     }
     if (!requiredClaims.every((required) => hasClaim(claims, required)))
       return this.#refusal(403, 'insufficient_scope', 'a required claim is missing or has the wrong value');
-    const identity = claimHeaders.flatMap(({ claim, header }) => {
-      const value = fieldValueOf(claimText(claims, claim) ?? '');
-      return value === undefined || value === '' ? [] : [header.toLowerCase(), value];
-    });
+    const identity = identityOf(claims, claimHeaders);
     const user = claimText(claims, userClaim) ?? '';
     return {
       allowed: true,

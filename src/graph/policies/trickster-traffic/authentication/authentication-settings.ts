@@ -13,6 +13,7 @@ export interface AuthenticationSettings extends Pick<AuthenticationSpec, 'satisf
   readonly jwt?: JwtSettings;
   readonly basic?: BasicSettings;
   readonly digest?: DigestSettings;
+  readonly oidc?: OidcSettings;
   readonly service?: AuthServiceSettings;
 }
 
@@ -40,6 +41,17 @@ export interface JwtSettings extends Omit<Given<'jwt'>, 'keys' | 'leeway' | 'add
     readonly audiences?: readonly string[];
     readonly keys?: string | ServiceSettings;
   }[];
+}
+
+export interface OidcSettings extends Omit<
+  Given<'oidc'>,
+  'clientID' | 'clientSecret' | 'backendRef' | 'caFrom' | 'tokenOrigin' | 'sessionLifetime' | 'leeway'
+> {
+  readonly origins: readonly { readonly origin: string; readonly address: ServiceSettings }[];
+  readonly clientId: string;
+  readonly clientSecret: SecretBytes;
+  readonly sessionLifetimeMs?: number;
+  readonly leewayMs?: number;
 }
 
 export interface AuthServiceSettings extends Omit<Given<'service'>, 'timeout' | 'cache'> {

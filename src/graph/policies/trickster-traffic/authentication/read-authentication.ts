@@ -1,3 +1,4 @@
+import { providerOrigins } from '../../../../formats/credentials/provider-origins.js';
 import { parseDuration } from '../../../../util/text/duration.js';
 import { parseHtdigest } from '../../../../formats/credentials/htdigest.js';
 import { parseHtpasswd, passwordsOf } from '../../../../formats/credentials/htpasswd.js';
@@ -18,6 +19,7 @@ import type {
   ClientCertificateSettings,
   DigestSettings,
   JwtSettings,
+  OidcSettings,
 } from './authentication-settings.js';
 
 type Given<AuthenticationMethod extends keyof AuthenticationSpec> = NonNullable<
@@ -55,6 +57,7 @@ class AuthenticationReader {
     jwt,
     basic,
     digest,
+    oidc,
     service,
     ...same
   }: AuthenticationSpec): AuthenticationSettings {
@@ -64,6 +67,7 @@ class AuthenticationReader {
       ...(jwt && { jwt: this.#jwt(jwt) }),
       ...(basic && { basic: this.#basic(basic) }),
       ...(digest && { digest: this.#digest(digest) }),
+      ...(oidc && { oidc: this.#oidc(oidc) }),
       ...(service && { service: this.#service(service) }),
     };
   }
@@ -134,6 +138,30 @@ class AuthenticationReader {
       return usableKeys(valueOf(this.#secret(secret.name, `${field}.secret`), secret.key, place), place);
     }
     return this.#address(address, field);
+  }
+
+  #oidc(spec: Given<'oidc'>): OidcSettings {
+    const field = 'spec.authentication.oidc';
+    const { clientID, clientSecret, backendRef, caFrom, tokenOrigin, sessionLifetime, leeway, ...same } =
+      spec;
+    const invalid = [spec.issuer, tokenOrigin].find((url) => url !== undefined && !URL.canParse(url));
+    if (invalid !== undefined) throw new Unresolved(`${field}: "${invalid}" is not a valid URL`);
+    const place = `${field}.clientSecret: Secret ${this.#namespace}/${clientSecret.name}`;
+    const secret = valueOf(this.#secret(clientSecret.name, `${field}.clientSecret`), clientSecret.key, place);
+    const addressOf = (url: string, isIssuer: boolean): ServiceSettings =>
+      this.#address(backendRef && isIssuer ? { backendRef } : { url, ...(caFrom && { caFrom }) }, field);
+    return {
+      ...same,
+      origins: providerOrigins(spec.issuer, tokenOrigin).map((origin, index) => ({
+        origin,
+        address: addressOf(origin, index === 0),
+      })),
+      clientId: clientID,
+      // A Secret that was made from a file often ends with a line break.
+      clientSecret: new SecretBytes(secret.trim()),
+      ...(sessionLifetime !== undefined && { sessionLifetimeMs: parseDuration(sessionLifetime) ?? 0 }),
+      ...(leeway !== undefined && { leewayMs: parseDuration(leeway) ?? 0 }),
+    };
   }
 
   #service(spec: Given<'service'>): AuthServiceSettings {

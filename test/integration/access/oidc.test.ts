@@ -1,0 +1,250 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+
+import { expect } from 'chai';
+
+import { type LabResponse, TestIssuer } from '../../support/access/access-lab.js';
+import { OidcLab } from '../../support/access/oidc-lab.js';
+import { TestBrowser } from '../../support/access/test-browser.js';
+import { until } from '../../support/until.js';
+
+const seenIn = ({ body }: LabResponse): Readonly<Record<string, string | undefined>> =>
+  JSON.parse(body) as Record<string, string>;
+
+describe('single sign-on with OpenID Connect', function () {
+  this.timeout(90_000);
+  const lab = new OidcLab();
+  const [first, second] = lab.replicas;
+  const issuer = new TestIssuer();
+  const browser = (user = 'ann'): TestBrowser => new TestBrowser(first, user);
+  const signedIn = async (address: string, user = 'ann'): Promise<TestBrowser> => {
+    const one = browser(user);
+    expect(seenIn(await one.visit(address))['x-user']).to.equal(user);
+    return one;
+  };
+
+  lab.application('app');
+  lab.application('other');
+  lab.application('staff', { requiredClaims: [{ claim: 'groups', values: ['staff'] }] });
+  lab.application('short', { clientID: 'short', forwardAccessToken: true });
+  lab.application(
+    'api',
+    {},
+    {
+      authentication: { satisfy: 'any', jwt: { keys: issuer.keys } },
+      policy: { rateLimits: [{ keys: ['user'], limit: 2, window: '24h' }] },
+    },
+  );
+  lab.application(
+    'corp',
+    { cookieDomain: 'corp.test', redirectURL: 'http://a.corp.test/oauth2/callback' },
+    { hosts: ['a.corp.test', 'b.corp.test'] },
+  );
+  lab.application('wrong-secret', { clientSecret: { name: 'client', key: 'wrong' } });
+  lab.application('wrong-issuer', { issuer: 'http://elsewhere.test' });
+  lab.application('no-secret', { clientSecret: { name: 'missing' } });
+  for (const replica of lab.replicas) replica.cache('app', { key: { authenticated: 'PerUser' } });
+  before(() => lab.start());
+  after(() => lab.stop());
+
+  it('returns a user with 200 groups to the original URL, on any replica, and hides the cookies from the backend', async () => {
+    const ann = browser();
+    expect(seenIn(await ann.visit('http://app.test/orders?page=2&q=a%26b')))
+      .to.include({ url: '/orders?page=2&q=a%26b', 'x-user': 'ann' })
+      .and.not.have.property('cookie');
+    expect(ann.cookiesFor('app.test').join().length).to.be.above(4096);
+    const cookie = [...ann.cookiesFor('app.test'), 'theme=dark'].join('; ');
+    expect(
+      seenIn(await ann.send('http://app.test/', { headers: { cookie }, isHttp2: true }, second)),
+    ).to.include({ 'x-user': 'ann', cookie: 'theme=dark' });
+    expect(
+      seenIn(await ann.send('http://app.test/public', { headers: { 'x-user': 'root' } })),
+    ).to.not.have.any.keys('cookie', 'x-user');
+  });
+
+  it('never returns to another site', async () => {
+    expect(seenIn(await browser().visit('http://app.test//evil.test/?rd=http://evil.test'))).to.include({
+      host: 'app.test',
+    });
+  });
+
+  it('uses https and secure cookies behind a load balancer that terminates TLS', async () => {
+    const { headers } = await browser().open('https://app.test/');
+    expect(new URL(headers.location ?? '').searchParams.get('redirect_uri')).to.equal(
+      'https://app.test/oauth2/callback',
+    );
+    expect(headers['set-cookie']?.[0]).to.match(/; HttpOnly; SameSite=Lax; Secure$/);
+    await signedIn('https://app.test/');
+  });
+
+  it('responds 401 to scripts, forms and WebSockets without a session', async () => {
+    const upgrade = { accept: 'text/html', connection: 'upgrade', upgrade: 'websocket' };
+    for (const request of [
+      {},
+      { headers: { accept: 'text/html', 'sec-fetch-mode': 'cors' } },
+      { method: 'POST', headers: { accept: 'text/html' } },
+      { headers: upgrade },
+    ])
+      expect((await browser().send('http://app.test/', request)).status).to.equal(401);
+    const ann = await signedIn('http://app.test/');
+    expect(seenIn(await ann.send('http://app.test/', { headers: upgrade }))).to.include({
+      upgrade: 'websocket',
+      'x-user': 'ann',
+    });
+  });
+
+  it('completes the logins of several tabs, and piles up no cookies of unfinished ones', async () => {
+    const ann = browser();
+    const tabs = await Promise.all([1, 2, 3].map((tab) => ann.open(`http://app.test/${tab}`)));
+    for (let attempt = 0; attempt < 30; attempt++) await ann.open('http://app.test/');
+    expect(ann.cookiesFor('app.test')).to.have.length(3);
+    const urls = [];
+    for (const { headers } of tabs) urls.push(seenIn(await ann.visit(headers.location ?? ''))['url']);
+    expect(urls).to.deep.equal(['/1', '/2', '/3']);
+  });
+
+  it('does not complete a login that another browser started', async () => {
+    const { headers } = await browser().open('http://app.test/');
+    const { status, body } = await browser('bob').visit(headers.location ?? '');
+    expect([status, body.includes('its cookie is missing')]).to.deep.equal([400, true]);
+  });
+
+  it('rejects a session of another policy, and a changed one', async () => {
+    const cookie = (await signedIn('http://app.test/', 'bob')).cookiesFor('app.test').join('; ');
+    const prefixOf = (text: string): string => /trickster-oidc-\w+-/.exec(text)?.[0] ?? '';
+    const otherPrefix = prefixOf(String((await browser().open('http://other.test/')).headers['set-cookie']));
+    const moved = await first.send({
+      host: 'other.test',
+      headers: { cookie: cookie.replaceAll(prefixOf(cookie), otherPrefix) },
+    });
+    const changed = await first.send({
+      host: 'app.test',
+      headers: { cookie: cookie.replace(/(-0=1\..{50})/, '$1AAAA') },
+    });
+    expect([moved.status, changed.status]).to.deep.equal([401, 401]);
+  });
+
+  it('tolerates a minute of clock skew, and no more', async () => {
+    const { now } = Date;
+    const statuses = [];
+    // Only the provider runs in this thread. Its ID tokens last for 600 s.
+    for (const behindMs of [630_000, 700_000]) {
+      Date.now = () => now() - behindMs;
+      try {
+        statuses.push((await browser('bob').visit('http://app.test/')).status);
+      } finally {
+        Date.now = now;
+      }
+    }
+    expect(statuses).to.deep.equal([200, 502]);
+  });
+
+  it('requires claims and groups', async () => {
+    await signedIn('http://staff.test/');
+    expect((await browser('bob').visit('http://staff.test/')).status).to.equal(403);
+  });
+
+  it('covers several subdomains with one login', async () => {
+    const ann = browser();
+    expect(seenIn(await ann.visit('http://b.corp.test/x'))).to.include({ host: 'b.corp.test', url: '/x' });
+    expect((await ann.send('http://a.corp.test/')).status).to.equal(200);
+  });
+
+  it('shares a route with bearer tokens, and limits each user', async () => {
+    const headers = { authorization: `Bearer ${await issuer.sign({ sub: 'robot' })}` };
+    const ann = await signedIn('http://api.test/');
+    const statuses = [];
+    for (const request of [{}, {}, { headers }])
+      statuses.push((await ann.send('http://api.test/', request)).status);
+    expect(statuses).to.deep.equal([200, 429, 200]);
+  });
+
+  it('keeps cached responses private to the user', async () => {
+    const [ann, bob] = [
+      await signedIn('http://app.test/cacheable'),
+      await signedIn('http://app.test/cacheable', 'bob'),
+    ];
+    const responses = [
+      await ann.send('http://app.test/cacheable'),
+      await bob.send('http://app.test/cacheable'),
+    ];
+    expect(responses.map((one) => seenIn(one)['x-user'])).to.deep.equal(['ann', 'bob']);
+    expect(responses[1]?.headers['x-trickster-result']).to.include('status=hit');
+  });
+
+  it('refreshes once for parallel requests to all workers and replicas, and hands over to another replica', async () => {
+    const bob = await signedIn('http://short.test/', 'bob');
+    const tokenAt = async (replica: typeof first) =>
+      seenIn(await bob.send('http://short.test/', {}, replica))['authorization'];
+    const token = await tokenAt(second);
+    await sleep(1_100);
+    Object.assign(lab.counts, { refreshes: 0, rejections: 0 });
+    const tokens = await Promise.all(
+      Array.from({ length: 24 }, (_, index) => tokenAt(index % 2 === 0 ? first : second)),
+    );
+    expect(lab.counts).to.deep.equal({ refreshes: 1, rejections: 0 });
+    expect(tokens[0])
+      .to.match(/^Bearer /)
+      .and.not.equal(token);
+    const refreshed = await tokenAt(second);
+    await until(async () => (await tokenAt(second)) !== refreshed, 100, 30_000);
+    expect(lab.counts).to.deep.equal({ refreshes: 2, rejections: 0 });
+  });
+
+  it("logs out through the provider's end-session endpoint", async () => {
+    const bob = await signedIn('http://app.test/', 'bob');
+    const location = new URL((await bob.open('http://app.test/oauth2/logout')).headers.location ?? '');
+    expect([location.pathname, location.searchParams.has('id_token_hint')]).to.deep.equal([
+      '/session/end',
+      true,
+    ]);
+    expect(bob.cookiesFor('app.test')).to.deep.equal([]);
+    expect((await bob.send(location.href)).status).to.equal(200);
+  });
+
+  for (const [name, status, advice] of [
+    ['wrong-secret', 502, 'Check the client ID and the client secret'],
+    ['wrong-issuer', 503, 'Set the issuer to'],
+    ['no-secret', 500, ''],
+  ] as const)
+    it(`fails closed for ${name}, and says what to do`, async () => {
+      const response = await browser().visit(`http://${name}.test/`);
+      expect(response.status).to.equal(status);
+      expect(response.body).to.include(advice);
+    });
+
+  it("shows the provider's error as text", async () => {
+    const ann = browser();
+    const state =
+      new URL((await ann.open('http://app.test/')).headers.location ?? '').searchParams.get('state') ?? '';
+    const query = new URLSearchParams({
+      state,
+      iss: 'http://login.test',
+      error: 'access_denied',
+      error_description: '<script>',
+    });
+    const { status, headers, body } = await ann.open(`http://app.test/oauth2/callback?${query.toString()}`);
+    expect([status, headers['content-type'], body.includes('(<script>)')]).to.deep.equal([
+      403,
+      'text/plain; charset=utf-8',
+      true,
+    ]);
+  });
+
+  it('continues sessions while the provider is down, and responds 503 to new logins', async () => {
+    const bob = await signedIn('http://short.test/', 'bob');
+    lab.isProviderDown = true;
+    try {
+      await sleep(1_100);
+      expect((await bob.send('http://short.test/')).status).to.equal(200);
+      await until(
+        async () =>
+          (await browser().open('http://short.test/')).body.includes('identity provider is unavailable'),
+        200,
+        30_000,
+      );
+      expect((await bob.send('http://short.test/')).status).to.equal(200);
+    } finally {
+      lab.isProviderDown = false;
+    }
+  });
+});

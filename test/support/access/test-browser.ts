@@ -1,0 +1,65 @@
+import type { AccessLab, LabRequest, LabResponse } from './access-lab.js';
+
+const NAVIGATION = { accept: 'text/html', 'sec-fetch-mode': 'navigate' };
+
+/** A cookie jar that follows redirects and fills in the provider's login form. A trusted proxy terminates its TLS. */
+export class TestBrowser {
+  /** By `domain name`. */
+  readonly cookies = new Map<string, string>();
+  readonly #lab: AccessLab;
+  readonly #user: string;
+
+  constructor(lab: AccessLab, user: string) {
+    this.#lab = lab;
+    this.#user = user;
+  }
+
+  /** The last response of a navigation. */
+  async visit(address: string): Promise<LabResponse> {
+    let url = new URL(address);
+    for (let hops = 0; hops < 12; hops++) {
+      const isForm = url.pathname.startsWith('/interaction/');
+      const response = await this.send(
+        url.href,
+        isForm ? { method: 'POST', body: `login=${this.#user}` } : { headers: NAVIGATION },
+      );
+      if (response.headers.location === undefined) return response;
+      url = new URL(response.headers.location, url);
+    }
+    throw new Error(`too many redirects from ${address}`);
+  }
+
+  /** The first response of a navigation. */
+  open(address: string): Promise<LabResponse> {
+    return this.send(address, { headers: NAVIGATION });
+  }
+
+  async send(address: string, request: Partial<LabRequest> = {}, lab = this.#lab): Promise<LabResponse> {
+    const { host, pathname, search, protocol } = new URL(address);
+    const cookie = this.cookiesFor(host).join('; ');
+    const headers = {
+      ...(cookie !== '' && { cookie }),
+      'x-forwarded-proto': protocol.slice(0, -1),
+      ...request.headers,
+    };
+    const response = await lab.send({ ...request, host, path: pathname + search, headers });
+    for (const line of response.headers['set-cookie'] ?? []) this.#keep(host, line);
+    return response;
+  }
+
+  cookiesFor(host: string): readonly string[] {
+    return [...this.cookies].flatMap(([key, pair]) => {
+      const [domain = ''] = key.split(' ');
+      return domain === host || (domain.startsWith('.') && host.endsWith(domain)) ? [pair] : [];
+    });
+  }
+
+  #keep(host: string, line: string): void {
+    const [pair = ''] = line.split(';');
+    if (pair.length > 4096) throw new Error('browsers drop such a long cookie');
+    const domain = /; Domain=([^;]+)/.exec(line)?.[1];
+    const key = `${domain === undefined ? host : `.${domain}`} ${pair.slice(0, pair.indexOf('='))}`;
+    if (pair.endsWith('=')) this.cookies.delete(key);
+    else this.cookies.set(key, pair);
+  }
+}
