@@ -184,9 +184,14 @@ export class DataPlane {
       counters,
       holders: {
         closeIdle: (count) => evictIdle(this.#wheel, count),
-        heldByNamespace: () => this.#http.protocols.descriptorsByNamespace(),
+        heldByNamespace: () => {
+          const held = this.#http.protocols.descriptorsByNamespace();
+          this.#streams.countDescriptors(held);
+          return held;
+        },
         throttle: (namespaces) => {
           this.#http.throttle(namespaces);
+          this.#streams.throttle(namespaces);
         },
       },
     });

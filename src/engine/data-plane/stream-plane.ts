@@ -50,6 +50,14 @@ export class StreamPlane implements RelayServer {
     this.#relays.relay(...connection);
   }
 
+  countDescriptors(held: Map<string, number>): void {
+    this.#relays.countDescriptors(held);
+  }
+
+  throttle(namespaces: ReadonlySet<string>): void {
+    this.#relays.throttled = namespaces;
+  }
+
   openDatagrams(listener: Listener): Promise<DatagramListener> {
     return DatagramListener.open(listener, this.#services);
   }

@@ -13,7 +13,10 @@ import type { StreamDestination } from './stream-destination.js';
 /** The relays of a worker. A new configuration does not touch them; endpoints that go do, see {@link Relay}. */
 export class StreamRelays {
   readonly #services: RelayServices;
-  readonly #relays = new Set<Relay>();
+  /** With the namespace of the backend. */
+  readonly #relays = new Map<Relay, string | undefined>();
+  /** New connections to backends of these namespaces are closed. */
+  throttled: ReadonlySet<string> = new Set();
 
   constructor(services: RelayServices) {
     this.#services = services;
@@ -24,6 +27,12 @@ export class StreamRelays {
     return this.#relays.size;
   }
 
+  /** Adds the two descriptors of each relay to the count of its namespace. */
+  countDescriptors(held: Map<string, number>): void {
+    for (const namespace of this.#relays.values())
+      if (namespace !== undefined) held.set(namespace, (held.get(namespace) ?? 0) + 2);
+  }
+
   /** Takes the connection over. */
   relay(
     connection: Connection,
@@ -32,18 +41,20 @@ export class StreamRelays {
     arrival: Arrival,
   ): void {
     const key = destination?.next(arrival.ends.source.address);
-    const upstream = key === undefined ? undefined : this.#services.upstreams.get(key);
+    const namespace = key?.split('/', 2)[1];
+    const isAdmitted = key !== undefined && !this.throttled.has(namespace ?? '');
+    const upstream = isAdmitted ? this.#services.upstreams.get(key) : undefined;
     const onOver = (over: Relay): void => {
       this.#relays.delete(over);
     };
     const idleMs = settings.streamIdleTimeoutMs;
     const relay = new Relay(this.#services, { listener, idleMs, upstream, onOver }, connection, arrival);
-    this.#relays.add(relay);
+    this.#relays.set(relay, namespace);
     relay.start();
   }
 
   /** Ends every relay at once. */
   close(): void {
-    for (const relay of [...this.#relays]) relay.close();
+    for (const relay of [...this.#relays.keys()]) relay.close();
   }
 }

@@ -14,6 +14,7 @@ import { FieldList } from '../exchange/message/fields.js';
 import { PlainRequestHead, type RequestHead } from '../exchange/message/heads.js';
 import type { TimerWheel } from '../time/timer-wheel.js';
 import { toOtlpGrpc } from './otlp-grpc.js';
+import { RETRYABLE_STATUSES, retryAfterMsOf } from '../../telemetry/tracing/otlp-client.js';
 
 export interface CollectorServices {
   readonly upstream: (key: string) => UpstreamTarget | undefined;
@@ -25,6 +26,10 @@ export interface CollectorServices {
 const TIMEOUT_MS = 10_000;
 /** Further batches are dropped, so a collector that hangs costs a bounded amount of memory. */
 const MAX_EXPORTS = 4;
+const MAX_ATTEMPTS = 3;
+const PAUSE = { firstMs: 1_000, maxMs: 60_000 };
+/** CANCELLED, DEADLINE_EXCEEDED, ABORTED, OUT_OF_RANGE, UNAVAILABLE and DATA_LOSS (OTLP specification, "Failures"). */
+const RETRYABLE_GRPC_STATUSES: ReadonlySet<string> = new Set(['1', '4', '10', '11', '14', '15']);
 const HTTP_EXPORT = { path: '/v1/traces', type: 'application/json' };
 const GRPC_EXPORT = {
   path: '/opentelemetry.proto.collector.trace.v1.TraceService/Export',
@@ -81,14 +86,29 @@ export class PolicyCollector {
     const resource = { 'service.name': serviceName };
     const body = isGrpc ? toOtlpGrpc(spans, resource) : Buffer.from(toOtlpJson(spans, resource));
     this.#exports++;
+    this.#attempt(connector, body, 1);
+  }
+
+  /** A batch keeps its place among the exports until its last attempt has ended. */
+  #retry(body: Buffer, attempt: number, pauseMs: number): void {
+    setTimeout(() => {
+      const connector = this.#services.upstream(this.policy.upstream)?.choose(undefined, undefined);
+      if (connector && !isUnavailable(connector)) this.#attempt(connector, body, attempt);
+      else this.#exports--;
+    }, pauseMs).unref();
+  }
+
+  #attempt(connector: EndpointConnector, body: Buffer, attempt: number): void {
     const call = new BufferedCall({
       wheel: this.#services.wheel,
       timeoutMs: TIMEOUT_MS,
       mostBytes: 4096,
       needsBody: () => true,
       done: (outcome) => {
-        this.#exports--;
         this.#report(problemOf(outcome));
+        if (attempt < MAX_ATTEMPTS && isRetryable(outcome))
+          this.#retry(body, attempt + 1, pauseMsOf(outcome, attempt));
+        else this.#exports--;
       },
     });
     const chunk = new BodyChunk().set(body, 0, body.length, true);
@@ -133,4 +153,17 @@ function problemOf(outcome: ServiceResponse | ServiceFault): string | undefined 
   const grpcStatus = outcome.fields.get('grpc-status') ?? '0';
   if (grpcStatus !== '0') return `gRPC status ${grpcStatus}`;
   return outcome.status < 300 ? undefined : `status ${outcome.status}`;
+}
+
+function isRetryable(outcome: ServiceResponse | ServiceFault): boolean {
+  if ('detail' in outcome) return true;
+  return (
+    RETRYABLE_STATUSES.has(outcome.status) ||
+    RETRYABLE_GRPC_STATUSES.has(outcome.fields.get('grpc-status') ?? '')
+  );
+}
+
+function pauseMsOf(outcome: ServiceResponse | ServiceFault, attempts: number): number {
+  const askedMs = 'fields' in outcome ? retryAfterMsOf(outcome.fields.get('retry-after') ?? '') : undefined;
+  return Math.min(askedMs ?? PAUSE.firstMs * 2 ** (attempts - 1), PAUSE.maxMs);
 }

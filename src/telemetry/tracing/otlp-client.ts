@@ -9,7 +9,7 @@ import type { TracerOptions } from './tracer-options.js';
 const compress = promisify(gzip);
 
 /** The specification forbids retrying any other status. */
-const RETRYABLE_STATUSES: ReadonlySet<number> = new Set([429, 502, 503, 504]);
+export const RETRYABLE_STATUSES: ReadonlySet<number> = new Set([429, 502, 503, 504]);
 const MAX_RESPONSE_BYTES = 64 * 1024;
 const MAX_MESSAGE_LENGTH = 256;
 
@@ -79,7 +79,7 @@ function partialSuccessOf(body: unknown): { readonly rejected: number; readonly 
 }
 
 /** Seconds or a date (RFC 9110 section 10.2.3). */
-function retryAfterMsOf(value: string): number | undefined {
+export function retryAfterMsOf(value: string): number | undefined {
   const ms = /^\d+$/.test(value) ? Number(value) * 1000 : Date.parse(value) - Date.now();
   return ms > 0 ? ms : undefined;
 }

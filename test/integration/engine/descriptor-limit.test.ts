@@ -13,10 +13,17 @@ import { descriptorLimit } from '../../../src/util/process/process-limits.js';
 import { RawClient } from '../../support/engine/raw-client.js';
 import { ok, RawOrigin } from '../../support/engine/raw-origin.js';
 import { simpleConfiguration } from '../../support/engine/simple-configuration.js';
-import { STREAM_OPTIONS } from '../../support/engine/stream-lab.js';
+import {
+  STREAM_OPTIONS,
+  streamListener,
+  streamServer,
+  streamUpstream,
+} from '../../support/engine/stream-lab.js';
 import { freePort } from '../../support/free-port.js';
 import { TRANSPORT_NAMES } from '../../support/transports.js';
 import { until } from '../../support/until.js';
+
+const RELAYED = 'Service/other/db/80/relay';
 
 /** `/silent` belongs to another namespace. */
 function twoNamespaces(simple: ProxyConfiguration): ProxyConfiguration {
@@ -36,9 +43,10 @@ for (const name of TRANSPORT_NAMES) {
     let plane: DataPlane;
     let origin: RawOrigin;
     let port: number;
+    let relayPort: number;
 
-    async function open(): Promise<RawClient> {
-      clients.push(await RawClient.open(port));
+    async function open(at = port): Promise<RawClient> {
+      clients.push(await RawClient.open(at));
       return clients.at(-1)!;
     }
 
@@ -65,7 +73,17 @@ for (const name of TRANSPORT_NAMES) {
       const configuration = twoNamespaces(
         simpleConfiguration({ port, origins: [{ address: '127.0.0.1', port: origin.port }] }),
       );
-      await plane.prepare(1, [configurationDelta(EMPTY_CONFIGURATION, configuration)], []);
+      relayPort = await freePort();
+      const listeners = [
+        ...configuration.listeners,
+        streamListener({ protocol: 'tcp', port: relayPort, servers: [streamServer([RELAYED])] }),
+      ];
+      const upstreams = [...configuration.upstreams, streamUpstream(RELAYED, [origin.port])];
+      await plane.prepare(
+        1,
+        [configurationDelta(EMPTY_CONFIGURATION, { ...configuration, listeners, upstreams })],
+        [],
+      );
       await plane.commit(1);
     });
 
@@ -83,6 +101,18 @@ for (const name of TRANSPORT_NAMES) {
         expect((await (await open()).get('/')).status).to.equal(200);
       await first.closed();
       expect(clients.at(-1)?.ended).to.equal(false);
+    });
+
+    it('closes new TCP connections of the namespace that holds the descriptors, and serves the other', async () => {
+      for (let isClosed = false; !isClosed;) {
+        const seen = origin.connections.length;
+        // The reset may arrive before the client has noticed that it is connected.
+        const client = await open(relayPort).catch(() => ({ ended: true }));
+        await until(() => origin.connections.length > seen || client.ended, 1);
+        isClosed = client.ended;
+      }
+      expect(counters.read('connectionsShed')).to.equal(0);
+      expect((await (await open()).get('/')).status).to.equal(200);
     });
 
     it('rejects new requests of the namespace that holds the descriptors, and serves the other', async () => {
