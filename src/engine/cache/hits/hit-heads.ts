@@ -79,8 +79,9 @@ export class HitHeads {
   }
 
   #isPopular(keyHash: number): boolean {
-    const hits = this.#hits[keyHash % COUNTERS] ?? 0;
-    if (hits < HITS_BEFORE_PREPARING) this.#hits[keyHash % COUNTERS] = hits + 1;
+    const at = keyHash & (COUNTERS - 1);
+    const hits = this.#hits[at] ?? 0;
+    if (hits < HITS_BEFORE_PREPARING) this.#hits[at] = hits + 1;
     return hits === HITS_BEFORE_PREPARING;
   }
 

@@ -17,8 +17,9 @@ const LONGEST_KEPT_PATH = 256;
 const recentHashes = new Uint32Array(256);
 
 function isRepeated({ hash }: CacheKey): boolean {
-  const before = recentHashes[hash % recentHashes.length];
-  recentHashes[hash % recentHashes.length] = hash;
+  const at = hash & (recentHashes.length - 1);
+  const before = recentHashes[at];
+  recentHashes[at] = hash;
   return before === hash;
 }
 

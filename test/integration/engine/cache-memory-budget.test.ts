@@ -1,0 +1,132 @@
+import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { createServer, get, type IncomingMessage, type OutgoingHttpHeaders } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { buffer } from 'node:stream/consumers';
+import { gunzipSync } from 'node:zlib';
+
+import { expect } from 'chai';
+
+import { ObjectCache } from '../../../src/engine/cache/object-cache.js';
+import type { CacheStore } from '../../../src/engine/cache/stores/cache-store.js';
+import type { ResponseStep } from '../../../src/engine/exchange/contracts/route-entry.js';
+import { TimerWheel } from '../../../src/engine/time/timer-wheel.js';
+import { WeightedBackends } from '../../../src/engine/upstream/weighted-backends.js';
+import { DEFAULT_BUDGET_BYTES, memoryBudget } from '../../../src/util/memory-budget.js';
+import { CACHING_POLICY } from '../../support/engine/cache-harness.js';
+import { Http1Lab, TRANSPORTS } from '../../support/engine/http1-lab.js';
+import { privateStore } from '../../support/engine/private-store.js';
+import { until } from '../../support/until.js';
+
+const TEXT = randomBytes(150_000).toString('hex');
+const GZIP = { 'accept-encoding': 'gzip' };
+
+describe('compressed responses from the cache', function () {
+  this.timeout(30_000);
+  const wheel = new TimerWheel(5);
+  const origin = createServer(({ url }, response) => {
+    const fields = { 'cache-control': 'max-age=60', 'content-type': 'text/plain', etag: '"1"' };
+    const body = url === '/small' ? TEXT.slice(0, 1_000) : TEXT;
+    response.writeHead(200, { ...fields, 'content-length': body.length }).end(body);
+  });
+  let lab: Http1Lab;
+  let store: CacheStore;
+  let responseSteps: ResponseStep[];
+  let usedBefore: number;
+
+  before(() => once(origin.listen(0, '127.0.0.1'), 'listening'));
+  after(() => origin.close());
+
+  async function start(): Promise<void> {
+    store = privateStore({ maxSizeBytes: 8e6, maxObjectBytes: 1e6 });
+    const stores = new Map([['default', store]]);
+    const cache = new ObjectCache({ stores, negativeCaches: new Map(), timers: wheel });
+    lab = await Http1Lab.start({ transport: TRANSPORTS[0]!.make(() => undefined), cache });
+    const key = 'Service/test/cached/80';
+    const endpoints = [{ address: '127.0.0.1', port: (origin.address() as AddressInfo).port }];
+    lab.upstream({ key, protocol: 'http', endpoints, connectTimeoutMs: 2000 });
+    const policy = { ...CACHING_POLICY, collapsedForwarding: 'progressive' } as const;
+    const compression = { codings: ['gzip'], contentTypes: ['text/plain'], minBytes: 1 } as const;
+    lab.rule('/', {
+      backends: new WeightedBackends([lab.backend(key, { policy })]),
+      compression,
+      responseSteps,
+    });
+  }
+
+  beforeEach(() => {
+    responseSteps = [];
+    usedBefore = memoryBudget.usedBytes();
+  });
+
+  afterEach(async () => {
+    memoryBudget.setLimit(DEFAULT_BUDGET_BYTES);
+    await until(() => memoryBudget.usedBytes() === usedBefore);
+    // A body that is still leased would not be freed.
+    await store.purge({ by: 'everything', isSoft: false, atMs: Infinity });
+    await lab.stop();
+    expect(store.statistics.bytes).to.equal(0);
+  });
+
+  async function ask(path: string, headers: OutgoingHttpHeaders = GZIP) {
+    const request = get({ host: '127.0.0.1', port: lab.port, path, headers, agent: false });
+    const [response] = (await once(request, 'response')) as [IncomingMessage];
+    const body = await buffer(response);
+    const coding = response.headers['content-encoding'];
+    return { coding, headers: response.headers, text: String(coding === 'gzip' ? gunzipSync(body) : body) };
+  }
+
+  it('are sent uncompressed while the memory budget is used up', async () => {
+    await start();
+    memoryBudget.setLimit(1);
+    for (const path of ['/', '/', '/small', '/small']) {
+      const { coding, headers, text } = await ask(path);
+      expect([coding, headers.vary, TEXT.startsWith(text)]).to.deep.equal([
+        undefined,
+        'Accept-Encoding',
+        true,
+      ]);
+    }
+    memoryBudget.setLimit(DEFAULT_BUDGET_BYTES);
+    expect((await ask('/')).coding).to.equal('gzip');
+  });
+
+  it('need no budget once their variant is stored', async () => {
+    await start();
+    for (let time = 0; time < 2; time++) await ask('/');
+    memoryBudget.setLimit(1);
+    for (let time = 0; time < 8; time++) {
+      const { coding, text } = await ask('/');
+      expect([coding, text === TEXT]).to.deep.equal(['gzip', true]);
+    }
+  });
+
+  it('follow what response filters say about the body', async () => {
+    let fields: Readonly<Record<string, string>> = { vary: 'Origin' };
+    responseSteps.push({
+      run: (_, head) => {
+        for (const [name, value] of Object.entries(fields)) head.fields.set(name, value);
+      },
+    });
+    await start();
+    await ask('/');
+    expect((await ask('/')).headers).to.include({
+      'content-encoding': 'gzip',
+      vary: 'Origin, Accept-Encoding',
+    });
+    for (fields of [{ 'cache-control': 'no-transform' }, { 'content-type': 'image/png' }]) {
+      const { coding, text } = await ask('/');
+      expect([coding, text === TEXT]).to.deep.equal([undefined, true]);
+    }
+  });
+
+  it('are complete when the cache has no room for the variant', async () => {
+    await start();
+    await ask('/');
+    store.begin = () => undefined;
+    for (let time = 0; time < 2; time++) {
+      const { coding, text } = await ask('/');
+      expect([coding, text === TEXT]).to.deep.equal(['gzip', true]);
+    }
+  });
+});
