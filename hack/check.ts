@@ -26,4 +26,4 @@ const tools = await runTools([
   ...onFiles('format', ['prettier', '--check', '--ignore-unknown', '--log-level', 'warn'], changed),
 ]);
 const tests = relatedTests(changed);
-summarize(tools, tests.length > 0 ? await runMocha(tests) : { passed: 0, failed: 0 });
+summarize(tools, await runMocha(tests.length > 0 ? [tests] : []));

@@ -1,6 +1,9 @@
 /** `make test`: every check that needs no cluster. A failed check does not stop the others. COVERAGE=1 adds coverage. */
-import { runMocha, summarize } from './testing/run-mocha.js';
-import { runTools, TYPES } from './testing/run-tool.js';
+import { rmSync } from 'node:fs';
+import path from 'node:path';
+
+import { batchesOf, runMocha, summarize } from './testing/run-mocha.js';
+import { runTool, runTools, TYPES } from './testing/run-tool.js';
 
 const tools = await runTools([
   { name: 'format', command: ['prettier', '--check', '--cache', '--log-level', 'warn', '.'] },
@@ -26,5 +29,17 @@ const tools = await runTools([
   },
 ]);
 // The slow files come first, so that no core is idle at the end.
-const files = ['test/integration/**/*.test.ts', 'test/{unit,golden,conformance,e2e}/**/*.test.ts'];
-summarize(tools, await runMocha(files, process.env['COVERAGE'] === '1' ? ['c8'] : []));
+const batches = [
+  ...batchesOf('test/integration/**/*.test.ts', 10),
+  ...batchesOf('test/{unit,golden,conformance,e2e}/**/*.test.ts', 40),
+];
+if (process.env['COVERAGE'] === '1') {
+  rmSync('coverage', { recursive: true, force: true });
+  const tests = await runMocha(batches, { NODE_V8_COVERAGE: path.resolve('coverage/tmp') });
+  const isCovered = await runTool({
+    name: 'coverage',
+    command: ['c8', 'report', '--merge-async'],
+    isShown: true,
+  });
+  summarize([...tools, isCovered], tests);
+} else summarize(tools, await runMocha(batches));

@@ -1,38 +1,50 @@
-import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, globSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 
-import { runTool } from './run-tool.js';
+import { inParallel, runTool } from './run-tool.js';
 
-const COUNTS_FILE = 'build/test/counts.json';
 /** Each job starts threads and processes of its own, so more jobs than this gain little. */
 const MAX_JOBS = 4;
+const OPTIONS = ['--forbid-only', '--forbid-pending', '--reporter', 'hack/testing/counting-reporter.cjs'];
 
 export interface Counts {
   readonly passed: number;
   readonly failed: number;
 }
 
-/** Runs test files in one process for each core. `wrapper` is a command to run mocha under, such as c8. */
-export async function runMocha(files: readonly string[], wrapper: readonly string[] = []): Promise<Counts> {
+/** Test files in batches of one size. Each batch gets a new process, which returns the address space of its caches. */
+export function batchesOf(pattern: string, size: number): readonly (readonly string[])[] {
+  const files = globSync(pattern).sort();
+  const count = Math.ceil(files.length / size);
+  // Slow files are neighbors, so neighbors go to different batches.
+  return Array.from({ length: count }, (_, batch) => files.filter((_file, index) => index % count === batch));
+}
+
+/** Runs one batch at a time on each core. */
+export async function runMocha(
+  batches: readonly (readonly string[])[],
+  environment: NodeJS.ProcessEnv = {},
+): Promise<Counts> {
+  rmSync('build/test', { recursive: true, force: true });
   mkdirSync('build/test', { recursive: true });
-  rmSync(COUNTS_FILE, { force: true });
-  const jobs = String(Math.min(MAX_JOBS, availableParallelism()));
-  const options = [
-    '--parallel',
-    '--jobs',
-    jobs,
-    '--forbid-only',
-    '--forbid-pending',
-    '--reporter',
-    'hack/testing/counting-reporter.cjs',
-  ];
-  const ok = await runTool(
-    { name: 'tests', command: [...wrapper, 'mocha', ...options, ...files] },
-    { COUNTS_FILE },
+  const counts = await inParallel(
+    [...batches.entries()],
+    Math.min(MAX_JOBS, availableParallelism()),
+    async ([index, files]) => {
+      const COUNTS_FILE = `build/test/counts-${index}.json`;
+      const name = `tests ${index + 1}/${batches.length}`;
+      const ok = await runTool(
+        { name, command: ['mocha', ...OPTIONS, ...files] },
+        { ...environment, COUNTS_FILE },
+      );
+      const { passed, failed } = readCounts(COUNTS_FILE);
+      return { passed, failed: ok ? failed : Math.max(failed, 1) };
+    },
   );
-  const { passed, failed } = readCounts();
-  // All tests may pass while the coverage is too low.
-  return { passed, failed: ok ? failed : Math.max(failed, 1) };
+  return counts.reduce((a, b) => ({ passed: a.passed + b.passed, failed: a.failed + b.failed }), {
+    passed: 0,
+    failed: 0,
+  });
 }
 
 /** Prints the closing line and sets the exit code. Each tool counts as one test. */
@@ -43,12 +55,9 @@ export function summarize(tools: readonly boolean[], tests: Counts): void {
   process.exitCode = failed === 0 ? 0 : 1;
 }
 
-function readCounts(): Counts {
+function readCounts(file: string): Counts {
   // The reporter writes this file last. If it is missing, mocha did not finish.
-  if (!existsSync(COUNTS_FILE)) return { passed: 0, failed: 1 };
-  const counts = JSON.parse(readFileSync(COUNTS_FILE, 'utf8')) as Record<
-    'passes' | 'failures' | 'pending',
-    number
-  >;
+  if (!existsSync(file)) return { passed: 0, failed: 1 };
+  const counts = JSON.parse(readFileSync(file, 'utf8')) as Record<'passes' | 'failures' | 'pending', number>;
   return { passed: counts.passes, failed: counts.failures + counts.pending };
 }

@@ -1,8 +1,10 @@
 import { spawn } from 'node:child_process';
+import path from 'node:path';
 
 export interface Tool {
   readonly name: string;
   readonly command: readonly string[];
+  readonly isShown?: boolean;
 }
 
 export const TYPES: Tool = {
@@ -10,35 +12,49 @@ export const TYPES: Tool = {
   command: ['node', 'node_modules/typescript-native/bin/tsc', '--noEmit', '-p', 'tsconfig.json'],
 };
 
-/** Runs a program of the project's packages and prints one line with its result. Resolves to true if it succeeded. */
+/**
+ * Runs a program of the project's packages, and prints one line with its result. The program's own output is printed if it
+ * fails or `isShown` is set. Resolves to true if it succeeded.
+ */
 export async function runTool(
-  { name, command }: Tool,
+  { name, command: [program = '', ...words], isShown }: Tool,
   environment: NodeJS.ProcessEnv = {},
 ): Promise<boolean> {
   const started = performance.now();
-  const child = spawn('npx', ['--no-install', '--', ...command], {
-    stdio: 'inherit',
-    env: { ...process.env, ...environment },
-  });
+  const env = {
+    ...process.env,
+    ...environment,
+    PATH: [path.resolve('node_modules/.bin'), process.env['PATH']].join(path.delimiter),
+  };
+  const child = spawn(program, words, { stdio: ['ignore', 'pipe', 'pipe'], env });
+  const output: Buffer[] = [];
+  for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk: Buffer) => output.push(chunk));
   const ok = await new Promise<boolean>((resolve) => {
-    child.once('error', () => {
-      resolve(false);
-    });
+    child.once('error', ({ message }) => output.push(Buffer.from(`${message}\n`)));
     child.once('close', (status) => {
       resolve(status === 0);
     });
   });
+  if (!ok || isShown) process.stdout.write(Buffer.concat(output));
   console.log(`${ok ? 'ok  ' : 'FAIL'} ${name} (${((performance.now() - started) / 1000).toFixed(1)} s)`);
   return ok;
 }
 
-/** Runs the tools, two at a time, in the given order. */
-export async function runTools(tools: readonly Tool[]): Promise<readonly boolean[]> {
-  const queue = tools.values();
-  const results: boolean[] = [];
+export function runTools(tools: readonly Tool[]): Promise<readonly boolean[]> {
+  return inParallel(tools, 2, (tool) => runTool(tool));
+}
+
+/** Starts the items in their order, at most `jobs` at a time. */
+export async function inParallel<T, R>(
+  items: readonly T[],
+  jobs: number,
+  run: (item: T) => Promise<R>,
+): Promise<readonly R[]> {
+  const queue = items.values();
+  const results: R[] = [];
   const work = async (): Promise<void> => {
-    for (const tool of queue) results.push(await runTool(tool));
+    for (const item of queue) results.push(await run(item));
   };
-  await Promise.all([work(), work()]);
+  await Promise.all(Array.from({ length: jobs }, work));
   return results;
 }

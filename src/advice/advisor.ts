@@ -1,7 +1,7 @@
 import { randomInt } from 'node:crypto';
 import { setImmediate, setTimeout } from 'node:timers/promises';
 
-import { SAMPLE_BATCH_MS, SAMPLE_BATCHES, SAMPLING } from '../engine/sampling/traffic-sampler.js';
+import { SAMPLE_BATCHES, SAMPLING } from '../engine/sampling/traffic-sampler.js';
 import type { MessageBus } from '../engine/threads/message-bus.js';
 import type { Sampling } from '../ir/traffic-sample.js';
 import type { AdviceRequest, AdviceSource } from '../management/advice-handlers.js';
@@ -14,6 +14,8 @@ const MAX_ADVISED_ROUTES = 100;
 
 export interface AdvisorSettings {
   readonly replica: string;
+  /** Resolves when every worker has handled the messages that were sent to it before. */
+  readonly roundTrip: () => Promise<unknown>;
   /** The size of the default cache. */
   readonly cacheBytes: () => number;
   /** The object that a route's key belongs to. */
@@ -71,7 +73,8 @@ export class Advisor implements AdviceSource {
     const observedMs = Date.now() - startedAtMs;
     current.isOver = true;
     this.#bus.publish(SAMPLING, undefined);
-    await setTimeout(SAMPLE_BATCH_MS, undefined, { ref: false });
+    // Without the last batch of a stuck worker the advice is still good.
+    await this.#settings.roundTrip().catch(() => undefined);
     this.#current = undefined;
     const { replica, cacheBytes } = this.#settings;
     try {

@@ -105,7 +105,13 @@ function createAdvisor(container: Container, replica: string): Advisor {
   const cacheBytes = (): number =>
     engine.caches().find(({ cache, provider }) => cache === 'default' && provider === 'memory')?.usage
       .maxBytes ?? defaultCacheBytes(processLimits());
-  return new Advisor(engine.bus, { replica, cacheBytes, routeOf: routeId, routePrefixes: routeKeyPrefixes });
+  return new Advisor(engine.bus, {
+    replica,
+    cacheBytes,
+    roundTrip: () => engine.misses(),
+    routeOf: routeId,
+    routePrefixes: routeKeyPrefixes,
+  });
 }
 
 function createDiagnostics(container: Container, state: ProcessState): Diagnostics {

@@ -10,7 +10,7 @@ import { splitTracking } from './tracking-parameters.js';
 export const SAMPLING = new Topic<Sampling | undefined>('sampling', { keepsLast: true });
 export const SAMPLE_BATCHES = new Topic<SampleBatch>('sample batches');
 
-export const SAMPLE_BATCH_MS = 250;
+const SAMPLE_BATCH_MS = 250;
 const MAX_BATCH_SAMPLES = 500;
 /** More requests for one URL within a batch would all be hits, and show nothing new. */
 const MAX_REPEATS = 3;

@@ -128,11 +128,10 @@ describe('advise', function () {
       );
     };
     await start([]);
-    const observation = new AbortController();
-    await fetch(`${management(0)}/trickster/advise?for=1h`, { signal: observation.signal });
+    const observation = await fetch(`${management(0)}/trickster/advise?for=1h`);
     expect((await fetch(`${management(0)}/trickster/advise`)).status).to.equal(409);
     for (const name of NAMES) await replay(gateways[0]!, name, 7);
-    observation.abort();
+    await observation.body?.cancel();
     await until(async () => (await state()).advice !== undefined, 50, 60_000);
     for (const route of (await state()).advice!.routes) advice.set(route.route.split('/')[2]!, route);
     await start([...advice.values()].flatMap(({ policy }) => policy ?? []));
