@@ -114,7 +114,13 @@ export function manifests(ports: Ports): string {
       spec: { gatewayClassName: 'edge', listeners: [listener] },
     },
   ].map((object) => ({ apiVersion: `${GROUP}/v1`, ...object }));
-  return [...shared, ...victimObjects(ports), ...hostileObjects(ports)]
+  const pool = {
+    apiVersion: OURS,
+    kind: 'AddressPool',
+    metadata: { name: 'loopback' },
+    spec: { addresses: ['127.0.0.1'] },
+  };
+  return [pool, ...shared, ...victimObjects(ports), ...hostileObjects(ports)]
     .map((object) => JSON.stringify(object))
     .join('\n---\n');
 }
