@@ -96,6 +96,14 @@ async function checkForms({ page, gateway, check, open, screenshot }: Session): 
     await shows(page, '[role=status]', 'default/order-limit');
     await screenshot('explain');
   });
+  await check('the advice view observes traffic and reports on each route', async () => {
+    await open('advice');
+    await page.getByRole('button', { name: 'Observe for 1m' }).click();
+    await shows(page, '[role=status]', 'Observing traffic: 5');
+    await page.getByRole('button', { name: 'Stop and show advice' }).click();
+    await shows(page, 'main', 'Already has a cache policy');
+    await screenshot('advice');
+  });
   await check('the tail streams requests, and filters them', async () => {
     await open('tail');
     await shows(page, 'tbody', '/search?q=…', 'hit', 'refused');

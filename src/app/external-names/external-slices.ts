@@ -65,7 +65,9 @@ export class ExternalSlices {
 
   async #lookUp(name: string, warnings: Set<string>): Promise<readonly string[]> {
     try {
-      const addresses = await firstValueFrom(from(this.#options.resolve(name)).pipe(timeout(TIMEOUT_MS)));
+      const addresses = await firstValueFrom(from(this.#options.resolve(name)).pipe(timeout(TIMEOUT_MS)), {
+        defaultValue: [],
+      });
       if (addresses.length === 0) warnings.add(`${name} has no address`);
       return [...new Set(addresses.map(canonicalAddress))].sort(compareText).slice(0, MAX_ADDRESSES);
     } catch (error) {

@@ -33,11 +33,6 @@ export function isMeant({ uri, arrivedAtMs, tags, namespace }: Purgeable, purge:
   }
 }
 
-/** In ms since 1970. */
-export function freshUntil({ arrivedAtMs, ageAtArrivalMs, terms }: StoredResponse): number {
-  return arrivedAtMs + terms.lifetimeMs - ageAtArrivalMs;
-}
-
 /** A response after a soft purge: its lifetime ended then. Undefined: it had ended before. */
 export function expiredAt(response: StoredResponse, atMs: number): StoredResponse | undefined {
   const { terms } = response;

@@ -76,17 +76,19 @@ describe('ExternalName Services', () => {
       problems$: EMPTY,
       requestSecrets: () => undefined,
     };
-    const seen$ = new ReplaySubject<ReadonlyMap<string, unknown>>();
+    const seen$ = new ReplaySubject<ReadonlyMap<string, unknown>>(Infinity);
     const { snapshots$ } = withExternalNames(
       sources,
       optionsWith(() => Promise.resolve([address])),
       refresh$,
     ).sourceOf('EndpointSlice');
     const subscription = snapshots$.subscribe(seen$);
-    expect(addressesIn(await firstValueFrom(seen$))).to.equal('192.0.2.1');
+    expect(addressesIn(await firstValueFrom(seen$, { defaultValue: new Map() }))).to.equal('192.0.2.1');
     address = '192.0.2.2';
     refresh$.next();
-    expect(addressesIn(await firstValueFrom(seen$.pipe(skip(1))))).to.equal('192.0.2.2');
+    expect(addressesIn(await firstValueFrom(seen$.pipe(skip(1)), { defaultValue: new Map() }))).to.equal(
+      '192.0.2.2',
+    );
     subscription.unsubscribe();
   });
 
