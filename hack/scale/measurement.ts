@@ -26,7 +26,7 @@ const SETTLING_MS = 12_000;
 const WAKE_UPS_MS = 10_000;
 /** Of a core. */
 const IDLE_SHARE = 0.02;
-const MOST_LOOKS = 20;
+const MAX_LOOKS = 20;
 const AT_ONCE = 1_000;
 const TRAFFIC = { path: '/1k', connections: 20, rate: 500, seconds: 3 } as const;
 const HELD = [
@@ -85,7 +85,7 @@ export class Measurement {
     const { pid } = this.#subject.gateway;
     const quiet = (): Promise<Spent> => this.#spentOn(() => wait(QUIET_MS));
     let idle = await quiet();
-    for (let look = 0; look < MOST_LOOKS && idle.cpuMs / idle.ms > IDLE_SHARE; look++) idle = await quiet();
+    for (let look = 0; look < MAX_LOOKS && idle.cpuMs / idle.ms > IDLE_SHARE; look++) idle = await quiet();
 
     await wait(SETTLING_MS);
     const counts = (): number[] => [...wakeUps(pid, 'MainThread'), ...wakeUps(pid, 'WorkerThread')];

@@ -3,7 +3,7 @@ import {
   evict,
   type EvictionLists,
   type Fifo,
-  MOST_USES,
+  MAX_USES,
 } from '../engine/cache/stores/eviction-order.js';
 
 /** Headers, key and index of a stored response. */
@@ -43,7 +43,7 @@ export class SimulatedCache {
   lookUp(key: string, atMs: number): boolean {
     const entry = this.#entries.get(key);
     if (!entry) return false;
-    entry.uses = Math.min(MOST_USES, entry.uses + 1);
+    entry.uses = Math.min(MAX_USES, entry.uses + 1);
     return atMs < entry.expiresAtMs;
   }
 

@@ -11,7 +11,7 @@ const SLICES = [
   ['GRPCRoute', 20],
 ] as const;
 /** For each kind: a step costs something by itself. */
-const MOST_STEPS = 250;
+const MAX_STEPS = 250;
 
 /**
  * Clusters on the way from one to another, each with some more of the objects in which they differ. Who remembers what it has
@@ -22,7 +22,7 @@ export function* approach(before: ClusterSnapshot, after: ClusterSnapshot): Gene
   for (const [kind] of SLICES) cluster = { ...cluster, [kind]: before[kind] };
   for (const [kind, atOnce] of SLICES) {
     const changed = [...changedKeys<unknown>(before[kind], after[kind])];
-    const size = Math.max(atOnce, Math.ceil(changed.length / MOST_STEPS));
+    const size = Math.max(atOnce, Math.ceil(changed.length / MAX_STEPS));
     for (const keys of chunksOf(changed, size).slice(0, -1)) {
       const changes = keys.map((key) => [key, after[kind].get(key)] as const);
       cluster = { ...cluster, [kind]: amendMap<unknown>(cluster[kind], changes) };

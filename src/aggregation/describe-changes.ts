@@ -3,7 +3,7 @@ import { KINDS, type Kind } from '../apis/kinds.js';
 import { changedKeys } from '../util/collections/differences.js';
 
 /** More would not be read. */
-const MOST = 5;
+const MAX_LISTED = 5;
 
 /** These follow from others, or change by themselves all the time. */
 const UNMENTIONED: ReadonlySet<Kind> = new Set(['EndpointSlice', 'Namespace']);
@@ -18,7 +18,7 @@ export function describeChanges(before: ClusterSnapshot, after: ClusterSnapshot)
       changes.push(`${kind} ${key}${how}`);
     }
   }
-  return changes.length <= MOST
+  return changes.length <= MAX_LISTED
     ? changes
-    : [...changes.slice(0, MOST), `${String(changes.length - MOST)} more`];
+    : [...changes.slice(0, MAX_LISTED), `${String(changes.length - MAX_LISTED)} more`];
 }

@@ -18,7 +18,7 @@ export function registerOutcome(
   registry: Registry,
   outcome: () => Pick<PassOutcome, 'configuration' | 'statuses'> | undefined,
 ): void {
-  const countStates = followStates();
+  const countStates = watchStates();
   registerAtScrape(registry, METRICS.objects, () => countStates(outcome()?.statuses ?? []));
   registerAtScrape(registry, METRICS.certificateExpiration, () =>
     (outcome()?.configuration.certificates ?? []).flatMap(expirationOf),
@@ -26,7 +26,7 @@ export function registerOutcome(
 }
 
 /** Counts the objects of one plan after the other: only statuses that have changed since the last scrape are looked at. */
-function followStates(): (statuses: List<PlannedStatus>) => readonly Series[] {
+function watchStates(): (statuses: List<PlannedStatus>) => readonly Series[] {
   const counts = new Map<string, number>();
   let counted: List<PlannedStatus> = [];
   return (statuses) => {

@@ -10,7 +10,7 @@ import { loadClientOf } from './environment/client-library.js';
 import type { Logger } from '../telemetry/logger.js';
 import { TOKENS } from '../tokens.js';
 import { createTranslator, type TranslationSettings, type Translator } from '../translation/translate.js';
-import { followControls } from '../options/access-controls/follow-controls.js';
+import { watchControls } from '../options/access-controls/follow-controls.js';
 import { readUsableControls } from '../options/access-controls/read-usable-controls.js';
 import { ClassSessionKeys } from '../secrets/class-session-keys.js';
 import { connectFiles } from './environment/connect-files.js';
@@ -142,7 +142,7 @@ export class GatewayProcess {
       pipelineModule({
         controllerName: options$.value.kubernetes.controllerName,
         settings$: translationSettings$(options$, container.get(TOKENS.Logger), input),
-        accessControls$: followControls(options$, container.get(TOKENS.Logger)),
+        accessControls$: watchControls(options$, container.get(TOKENS.Logger)),
         libraries: this.#libraries,
         translate: this.#createTranslate(),
         sources: resolvingExternalNames(
@@ -194,7 +194,7 @@ export class GatewayProcess {
         error,
       }),
     );
-    this.#subscriptions.add(this.#followLeadership(error));
+    this.#subscriptions.add(this.#watchLeadership(error));
     this.#subscriptions.add(this.#publishKeys(error));
     this.#subscriptions.add(
       this.#container.get(TOKENS.Aggregator).outcomes$.subscribe({
@@ -207,7 +207,7 @@ export class GatewayProcess {
     this.#container.get(TOKENS.StoringReport).onChange = () => {
       if (this.#outcome) this.#publishStatuses(this.#outcome);
     };
-    this.#followEndpoints();
+    this.#watchEndpoints();
     this.#environment.writers.start();
   }
 
@@ -296,7 +296,7 @@ export class GatewayProcess {
     });
   }
 
-  #followEndpoints(): void {
+  #watchEndpoints(): void {
     const { endpoints } = this.#container.get(TOKENS.Engine);
     const log = new EndpointLog(this.#logger);
     endpoints.onChange = () => {
@@ -305,7 +305,7 @@ export class GatewayProcess {
     };
   }
 
-  #followLeadership(error: (problem: unknown) => void): Subscription {
+  #watchLeadership(error: (problem: unknown) => void): Subscription {
     const metrics = this.#container.get(TOKENS.Metrics);
     return this.#environment.writers.leadership$.subscribe({
       next: ({ leading }) => {

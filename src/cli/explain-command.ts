@@ -1,7 +1,7 @@
 import { stringify } from 'yaml';
 
 import { labelOf, percentText } from '../management/api/format.js';
-import type { BackendView, ExplainedAnswer, Explanation, PolicyView } from '../management/api/routes.js';
+import type { BackendView, ExplainedResponse, Explanation, PolicyView } from '../management/api/routes.js';
 import { OperatorError } from '../util/errors.js';
 import { type ManagementAccess, queryManagement } from './query-management.js';
 
@@ -31,11 +31,11 @@ export async function explainCommand(words: readonly string[], options: ExplainO
 
 /** One YAML document for each socket that could receive the request. */
 function summarize({ problem, answers }: Explanation): string {
-  const documents = answers ? answers.map(answerSummary) : [{ problem }];
+  const documents = answers ? answers.map(responseSummary) : [{ problem }];
   return documents.map((document) => stringify(document, { lineWidth: 0 })).join('---\n');
 }
 
-function answerSummary({ summary, entrances, rule, backends = [] }: ExplainedAnswer): object {
+function responseSummary({ summary, entrances, rule, backends = [] }: ExplainedResponse): object {
   return {
     result: summary,
     listeners: unlessEmpty(entrances.map(({ name, address }) => `${name} (${address})`)),
@@ -51,7 +51,7 @@ function answerSummary({ summary, entrances, rule, backends = [] }: ExplainedAns
 
 function backendSummary(
   backend: BackendView,
-  caching: NonNullable<ExplainedAnswer['backends']>[number] | undefined,
+  caching: NonNullable<ExplainedResponse['backends']>[number] | undefined,
 ): object {
   const { id, share, refusal, cache, policies, endpoints, endpointCount } = backend;
   const states = endpoints.map(

@@ -16,9 +16,9 @@ const SHORT_NAMES: Readonly<Record<string, string>> = {
 
 /** The kind that is meant by any name that kubectl takes. */
 export function kindNamed(name: string): string {
-  const asked = name.toLowerCase();
-  const known = KINDS.find(({ kind, plural }) => [kind.toLowerCase(), plural].includes(asked));
-  const kind = known?.kind ?? SHORT_NAMES[asked];
+  const requested = name.toLowerCase();
+  const known = KINDS.find(({ kind, plural }) => [kind.toLowerCase(), plural].includes(requested));
+  const kind = known?.kind ?? SHORT_NAMES[requested];
   if (kind !== undefined) return kind;
   throw new OperatorError('ERR_USAGE', `there is no kind ${JSON.stringify(name)}, but there are ${names()}`);
 }

@@ -1,7 +1,7 @@
 import type { FilesState } from '../files/fold-files.js';
 import { NO_OBJECT } from '../files/identify.js';
 
-const MOST_KINDS = 5;
+const MAX_KINDS = 5;
 
 /** One line about everything that is not ours; empty when there is nothing. */
 export function leftAlone({ files }: FilesState): string {
@@ -12,8 +12,8 @@ export function leftAlone({ files }: FilesState): string {
   counts.delete(NO_OBJECT);
   const kinds = [...counts].sort(([a, x], [b, y]) => y - x || a.localeCompare(b, 'en'));
   const objects = kinds.reduce((sum, [, count]) => sum + count, 0);
-  const shown = kinds.slice(0, MOST_KINDS).map(([kind, count]) => `${String(count)} ${kind}`);
-  if (kinds.length > MOST_KINDS) shown.push(`${String(kinds.length - MOST_KINDS)} more kinds`);
+  const shown = kinds.slice(0, MAX_KINDS).map(([kind, count]) => `${String(count)} ${kind}`);
+  if (kinds.length > MAX_KINDS) shown.push(`${String(kinds.length - MAX_KINDS)} more kinds`);
   const parts = [
     ...(objects > 0 ? [`${count(objects, 'object')} of other kinds (${shown.join(', ')})`] : []),
     ...(others > 0 ? [`${count(others, 'document')} for other programs`] : []),

@@ -7,7 +7,7 @@ import { buffer } from 'node:stream/consumers';
 import { Command, InvalidArgumentError, type Option } from 'commander';
 
 import { integerWithin, type Reader } from '../options/readers.js';
-import { MOST_WORKERS, readTransport } from '../options/sections/engine.js';
+import { MAX_WORKERS, readTransport } from '../options/sections/engine.js';
 import { readLogLevel } from '../options/sections/logging.js';
 import { STANDARD_INPUT } from '../files/read-files.js';
 import { mappedStack } from '../telemetry/mapped-stack.js';
@@ -61,7 +61,7 @@ function addRun(program: Command, exit: Exit): void {
     .addOption(fromEnvironment('--source <dir>', 'serve the YAML files in this directory, without a cluster'))
     .addOption(
       fromEnvironment('--workers <n>', 'number of worker threads').argParser(
-        readBy(integerWithin(1, MOST_WORKERS)),
+        readBy(integerWithin(1, MAX_WORKERS)),
       ),
     )
     .addOption(

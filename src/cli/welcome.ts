@@ -70,11 +70,11 @@ function operatorLines({ management, metrics }: Options, ports: OperatorPorts): 
   ];
 }
 
-const MOST_LINES = 24;
+const MAX_LINES = 24;
 
 function shortened(lines: readonly string[]): readonly string[] {
-  if (lines.length <= MOST_LINES) return lines;
-  return [...lines.slice(0, MOST_LINES), `      … and ${String(lines.length - MOST_LINES)} more`];
+  if (lines.length <= MAX_LINES) return lines;
+  return [...lines.slice(0, MAX_LINES), `      … and ${String(lines.length - MAX_LINES)} more`];
 }
 
 function urlOf({ address, port, protocol }: Listener, convert = (bound: string) => bound): string {

@@ -1,12 +1,12 @@
 const PODS = ['cart-a', 'cart-b', 'cart-c'];
-const MOST_POINTS = 11_000;
+const MAX_POINTS = 11_000;
 
 /** What a Prometheus with three made-up series answers to a range query, whatever the query is. */
 export function demoSeries(parameters: URLSearchParams): string {
   const [start, end, step] = ['start', 'end', 'step'].map((name) => Number(parameters.get(name)));
   if (start === undefined || end === undefined || step === undefined || !(step > 0) || !(end >= start))
     return response('error', { errorType: 'bad_data', error: 'start, end and step must be seconds' });
-  const points = Math.min(MOST_POINTS, Math.floor((end - start) / step) + 1);
+  const points = Math.min(MAX_POINTS, Math.floor((end - start) / step) + 1);
   const result = PODS.map((pod, series) => ({
     metric: { __name__: 'requests', pod },
     values: Array.from({ length: points }, (_, index) => {

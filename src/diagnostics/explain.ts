@@ -36,7 +36,7 @@ export function explainRequest(
   const port = url.port === '' ? (secure ? 443 : 80) : Number(url.port);
   const path = normalisePath(`${url.pathname}${url.search}`);
   if ('problem' in path) return { problem: `The gateway responds with 400: ${path.problem}` };
-  const listeners = configuration.listeners.filter((listener) => isEntrance(listener, port, secure));
+  const listeners = configuration.listeners.filter((listener) => isEntryPoint(listener, port, secure));
   if (listeners.length === 0) {
     return {
       problem: `No ${secure ? 'HTTPS' : 'HTTP'} listener is on port ${port}. Use the port of a listener in the URL.`,
@@ -101,7 +101,7 @@ function summaryOf({
   }
 }
 
-function isEntrance({ port, protocol }: Listener, wanted: number, secure: boolean): boolean {
+function isEntryPoint({ port, protocol }: Listener, wanted: number, secure: boolean): boolean {
   return port === wanted && protocol === (secure ? 'tls' : 'http');
 }
 
@@ -137,7 +137,7 @@ function explainCaching(
   head: RequestHead,
 ): { readonly cached: boolean; readonly query?: string } {
   if (policy?.handler !== 'proxycache') return { cached: false };
-  const query = explainQuery(policy, head, { askedAtMs: Date.now(), describeReason: describeRefusal });
+  const query = explainQuery(policy, head, { requestedAtMs: Date.now(), describeReason: describeRefusal });
   return { cached: true, ...(query !== undefined && { query }) };
 }
 

@@ -28,7 +28,7 @@ export function derive(before: Derived, objects: ReadonlyMap<string, TrackedObje
   const problems: FileProblem[] = [];
   const endpoints = new Map<AnyObject, ServiceEndpoints>();
   const add = (read: ReadObject): void => {
-    if (!objects.has(read.key)) derived.set(read.key, followDerived(before.objects.get(read.key), read, now));
+    if (!objects.has(read.key)) derived.set(read.key, watchDerived(before.objects.get(read.key), read, now));
   };
   for (const tracked of objects.values()) {
     const made = before.endpoints.get(tracked.object) ?? endpointsOf(tracked);
@@ -78,7 +78,7 @@ export function amendDerived(
   for (const [service, { slices }] of made) {
     endpoints.set(service, { slices, problems: [] });
     const derived = slices.filter(({ key }) => !objects.has(key));
-    for (const read of derived) amended.set(read.key, followDerived(before.objects.get(read.key), read, now));
+    for (const read of derived) amended.set(read.key, watchDerived(before.objects.get(read.key), read, now));
   }
   return { ...before, objects: amended, endpoints };
 }
@@ -106,6 +106,6 @@ function isKnownPlace({ namespace }: TrackedObject, namespaces: Derived['namespa
   return namespace === '' || namespaces.has(namespace);
 }
 
-function followDerived(last: TrackedObject | undefined, read: ReadObject, now: string): TrackedObject {
+function watchDerived(last: TrackedObject | undefined, read: ReadObject, now: string): TrackedObject {
   return follow(last, last?.found.read === read ? last.found : { file: '', firstLine: 1, read }, now);
 }

@@ -4,7 +4,7 @@ import { KINDS, type Kind } from '../apis/kinds.js';
 import type { ObjectsByKind } from '../apis/objects.js';
 import type { ResourceSource } from '../kube/watch/resource-source.js';
 import type { FileProblem } from './file-problem.js';
-import { followInertPolicies } from './inert-policies.js';
+import { watchInertPolicies } from './inert-policies.js';
 import { foldFiles, NO_FILES, type FilesState } from './fold-files.js';
 import { DEFAULT_TIMING, watchFiles, type WatchTiming } from './watch-files.js';
 
@@ -34,7 +34,7 @@ export class FileSource {
       shareReplay({ bufferSize: 1, refCount: true }),
     );
     this.problems$ = defer(() => {
-      const inertPolicies = followInertPolicies();
+      const inertPolicies = watchInertPolicies();
       return this.state$.pipe(
         map((state) => {
           const inert = inertPolicies(state);

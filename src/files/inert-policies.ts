@@ -24,7 +24,7 @@ export function inertPolicies({
 }
 
 /** The same for one state after the other: mostly no file has such a policy. */
-export function followInertPolicies(): (state: FilesState) => readonly FileProblem[] {
+export function watchInertPolicies(): (state: FilesState) => readonly FileProblem[] {
   let last: FilesState['files'] = new Map();
   const withForeign = new Map<string, FileReading>();
   return ({ files, objects }) => {

@@ -29,7 +29,7 @@ export function missingParents(state: FilesState): readonly FileProblem[] {
 }
 
 /** The same for one state after the other: while nobody misses a parent, only objects that changed may begin to. */
-export function followMissingParents(): (state: FilesState) => readonly FileProblem[] {
+export function watchMissingParents(): (state: FilesState) => readonly FileProblem[] {
   let complete: FilesState['objects'] | undefined;
   return (state) => {
     const { objects } = state;

@@ -7,7 +7,7 @@ const UNNOTIFIED = { rest: 50, longestMs: 60_000 } as const;
 /** Linux drops notifications without a word when four times as many wait. */
 const FLOOD = 4_096;
 
-export interface Look {
+export interface Poll {
   readonly begunMs: number;
   readonly endedMs: number;
   /** Of what changes from now on. */
@@ -22,7 +22,7 @@ export class PollPace {
     return nowMs >= this.#restUntilMs;
   }
 
-  lookedAtAll({ begunMs, endedMs, isNotified }: Look): void {
+  lookedAtAll({ begunMs, endedMs, isNotified }: Poll): void {
     const { rest, longestMs } = isNotified ? NOTIFIED : UNNOTIFIED;
     this.#restUntilMs = endedMs + Math.min((endedMs - begunMs) * rest, longestMs);
   }

@@ -3,7 +3,7 @@ import type { BackendTrafficPolicy } from '../apis/gateway/backend-traffic-polic
 import type { ReferenceGrant } from '../apis/gateway/reference-grant.js';
 import type { Kind } from '../apis/kinds.js';
 import type { GraphContext } from './context.js';
-import { keepMap } from './memory/keep-map.js';
+import { reuseMap } from './memory/keep-map.js';
 import { RecordedMemo, type Tables } from './memory/lookup.js';
 import { Memories } from './memory/memories.js';
 import { sameItems } from './memory/memo.js';
@@ -135,11 +135,11 @@ function keepTables(before: Tables<Rows> | undefined, after: Tables<Rows>): Tabl
   if (!before) return after;
   const kept: Tables<Rows> = {
     ...after,
-    backendTls: keepMap(before.backendTls, after.backendTls),
-    backends: keepMap(before.backends, after.backends),
-    classes: keepMap(before.classes, after.classes),
-    gateways: keepMap(before.gateways, after.gateways),
-    listenerSets: keepMap(before.listenerSets, after.listenerSets),
+    backendTls: reuseMap(before.backendTls, after.backendTls),
+    backends: reuseMap(before.backends, after.backends),
+    classes: reuseMap(before.classes, after.classes),
+    gateways: reuseMap(before.gateways, after.gateways),
+    listenerSets: reuseMap(before.listenerSets, after.listenerSets),
   };
   return sameItems(Object.values(before), Object.values(kept)) ? before : kept;
 }

@@ -11,12 +11,12 @@ export function withClientCertificates<T extends ServedIngress>(members: readonl
   const asking = members.filter(({ traits }) => traits.clientCertificate);
   if (asking.length === 0) return members;
   const ordered = [...asking].sort((a, b) => compareAge(agedOf(a), agedOf(b)));
-  const askingAt = groupBy(
+  const requiringByHost = groupBy(
     ordered.flatMap((member) => hostKeysOf(member).map((key) => ({ key, member }))),
     ({ key }) => key,
   );
   return members.map((member) => {
-    const found = hostKeysOf(member).map((key) => askingAt.get(key)?.[0]?.member);
+    const found = hostKeysOf(member).map((key) => requiringByHost.get(key)?.[0]?.member);
     const owners = new Set(found.filter((owner) => owner !== undefined));
     // An older Ingress that requires less does not weaken this one.
     if (member.traits.clientCertificate) owners.add(member);

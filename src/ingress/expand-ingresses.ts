@@ -25,7 +25,7 @@ import { withErrorServices } from './error-services.js';
 import { IdleCanaries } from './idle-canaries.js';
 import { ignoredSettingEvents } from './ignored-settings.js';
 import { impliedBackendTls } from './implied-backend-tls.js';
-import { askingForCertificates, authoritiesOf, authorityGrants } from './implied-client-certificates.js';
+import { withClientValidation, authoritiesOf, authorityGrants } from './implied-client-certificates.js';
 import { impliedClass, impliedGateway } from './implied-listeners.js';
 import { type ImpliedObject, ImpliedObjects } from './implied-objects.js';
 import { impliedPassthrough } from './implied-passthrough.js';
@@ -157,7 +157,7 @@ export class IngressExpander {
       const [first] = ofClass;
       if (!first) continue;
       const authorities = authoritiesOf(ofClass);
-      const gateway = askingForCertificates(impliedGateway(first, this.#settings), authorities);
+      const gateway = withClientValidation(impliedGateway(first, this.#settings), authorities);
       others.push(
         impliedClass(first, this.#options.controllerName),
         ...authorityGrants(gateway, authorities),

@@ -39,7 +39,7 @@ export function authoritiesOf(ofClass: readonly ServedIngress[]): readonly Autho
 }
 
 /** The port requests a certificate from every client but requires none. The policies of each Ingress verify it. */
-export function askingForCertificates(gateway: Gateway, authorities: readonly Authority[]): Gateway {
+export function withClientValidation(gateway: Gateway, authorities: readonly Authority[]): Gateway {
   if (authorities.length === 0) return gateway;
   const caCertificateRefs = authorities.map((one) => ({ group: '', kind: 'Secret', ...one }));
   const validation = { mode: 'AllowInsecureFallback', caCertificateRefs } as const;

@@ -26,7 +26,7 @@ export interface CachePurger {
   purge(request: PurgeRequest): Promise<PurgeResult>;
 }
 
-const MOST_TEXT = 100;
+const MAX_TEXT = 100;
 
 /** What is wrong with a request, each with the place of it; empty when it can be carried out. */
 export function purgeProblems({ urls, prefixes, hosts, tags, everything }: PurgeRequest): readonly string[] {
@@ -45,7 +45,7 @@ export function purgeProblems({ urls, prefixes, hosts, tags, everything }: Purge
   ];
 }
 
-const MOST_NAMED = 3;
+const MAX_NAMED = 3;
 
 /** For people and logs: `tag product-7, host a.test and 12 more, softly`. Queries can have secrets in them. */
 export function describePurge(request: PurgeRequest): string {
@@ -56,8 +56,8 @@ export function describePurge(request: PurgeRequest): string {
     ...hosts.map((host) => `host ${host}`),
     ...tags.map((tag) => `tag ${tag}`),
   ];
-  const more = named.length - MOST_NAMED;
-  const what = everything ? 'everything' : named.slice(0, MOST_NAMED).join(', ');
+  const more = named.length - MAX_NAMED;
+  const what = everything ? 'everything' : named.slice(0, MAX_NAMED).join(', ');
   return [
     what,
     ...(!everything && more > 0 ? [` and ${String(more)} more`] : []),
@@ -74,7 +74,7 @@ function faults(
 ): readonly string[] {
   return values
     .filter((value) => !isRight(value))
-    .map((value) => `${name} ${JSON.stringify(value.slice(0, MOST_TEXT))} ${problem}`);
+    .map((value) => `${name} ${JSON.stringify(value.slice(0, MAX_TEXT))} ${problem}`);
 }
 
 function isAddress(text: string): boolean {

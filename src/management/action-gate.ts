@@ -26,7 +26,7 @@ const OFF =
   'no tokens are configured; set mgmt.token_file or mgmt.kubernetes_tokens in the configuration file';
 
 /** The API server is not to be flooded with tokens that anybody makes up. */
-const MOST_REVIEWS = 8;
+const MAX_REVIEWS = 8;
 
 /** Lets nobody in unless a token proves it. Whatever fails on the way counts as no. */
 export class TokenGate implements ActionGate {
@@ -52,7 +52,7 @@ export class TokenGate implements ActionGate {
   }
 
   async #ask(reviewer: TokenReviewer, token: string, namespace: string | undefined): Promise<Admission> {
-    if (this.#reviews >= MOST_REVIEWS)
+    if (this.#reviews >= MAX_REVIEWS)
       return { status: 503, reason: 'too many token reviews are in progress; try again' };
     this.#reviews++;
     try {

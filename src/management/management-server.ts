@@ -42,7 +42,7 @@ export interface ManagementServerOptions {
 type Paths = Pick<ManagementServerOptions, 'handlers' | 'actions' | 'gate'>;
 
 /** Longer forms are refused. */
-const MOST_FORM_BYTES = 1024 * 1024;
+const MAX_FORM_BYTES = 1024 * 1024;
 
 /**
  * A small HTTP server for operators: health, metrics, configuration and the dashboard. It never carries client traffic.
@@ -137,12 +137,12 @@ async function act(
 
 /** Undefined: it is too long. */
 async function readForm(request: IncomingMessage): Promise<string | undefined> {
-  if (Number(request.headers['content-length']) > MOST_FORM_BYTES) return undefined;
+  if (Number(request.headers['content-length']) > MAX_FORM_BYTES) return undefined;
   const parts: Buffer[] = [];
   let bytes = 0;
   for await (const part of request as AsyncIterable<Buffer>) {
     bytes += part.length;
-    if (bytes > MOST_FORM_BYTES) return undefined;
+    if (bytes > MAX_FORM_BYTES) return undefined;
     parts.push(part);
   }
   return Buffer.concat(parts).toString();

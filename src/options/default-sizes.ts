@@ -3,7 +3,7 @@ import type { ProcessLimits } from '../util/process/process-limits.js';
 const MIB = 1024 * 1024;
 /** An idle worker takes 28 MiB, and a busy one its young objects and buffers as well. */
 const WORKER_BYTES = 96 * MIB;
-const MOST_CACHE_BYTES = 512 * MIB;
+const MAX_CACHE_BYTES = 512 * MIB;
 const MAX_BUDGET_BYTES = 1024 * MIB;
 
 /** One for each core, as long as all of them fit into half of the memory. */
@@ -13,7 +13,7 @@ export function defaultWorkers({ cores, memoryBytes }: ProcessLimits): number {
 
 /** 512 MiB, but no more than a quarter of the memory. */
 export function defaultCacheBytes({ memoryBytes }: ProcessLimits): number {
-  return Math.min(MOST_CACHE_BYTES, Math.floor(memoryBytes / 4));
+  return Math.min(MAX_CACHE_BYTES, Math.floor(memoryBytes / 4));
 }
 
 /** What the workers and the cache leave is a quarter of the memory. Half of that is for garbage that awaits collection. */

@@ -1,7 +1,7 @@
 import type { Kind } from '../apis/kinds.js';
 import { groupBy } from '../util/collections/collections.js';
 import { shareStructure } from '../util/collections/share-structure.js';
-import { keepMap } from '../graph/memory/keep-map.js';
+import { reuseMap } from '../graph/memory/keep-map.js';
 import { KeptOrder } from '../util/collections/kept-order.js';
 import { planEvents } from './plan-events.js';
 import { PolicyStatusPlanner } from './plan-policy-statuses.js';
@@ -196,5 +196,5 @@ function keepConditions(before: TlsOverlaps | undefined, after: TlsOverlaps): Tl
   const kept = [...after].map(
     ([key, condition]) => [key, shareStructure(before?.get(key), condition)] as const,
   );
-  return keepMap(before ?? after, new Map(kept));
+  return reuseMap(before ?? after, new Map(kept));
 }

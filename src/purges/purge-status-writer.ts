@@ -41,7 +41,7 @@ export interface PurgeStatusWriterOptions {
 }
 
 /** How often the leader looks whether the others have reported. */
-const LOOK_MS = 500;
+const CHECK_INTERVAL_MS = 500;
 const RETRY = { initialMs: 100, maxMs: 30_000 };
 /** Timers wait no longer than some weeks. */
 const LONGEST_MS = 24 * 60 * 60 * 1000;
@@ -149,7 +149,7 @@ export class PurgeStatusWriter implements PurgeReports {
     const status = withoutGone(published.status, expected);
     const verdict = evaluate(status, expected, purge.spec.soft);
     await this.#write(purge, { ...published, status: withVerdict(status, verdict, clock.now()) }, path);
-    if (!verdict.isFinal) return LOOK_MS;
+    if (!verdict.isFinal) return CHECK_INTERVAL_MS;
     if (term) this.#notify(purge, verdict, { apiVersion: published.apiVersion, term });
     return 0;
   }

@@ -13,7 +13,7 @@ export interface Verdict {
   readonly isFinal: boolean;
 }
 
-const MOST_NAMES = 10;
+const MAX_NAMES = 10;
 
 export function withLine(status: unknown, line: ReplicaLine): JsonObject {
   const others = listAt(status, 'replicas').filter((each) => textAt(each, 'name') !== line.name);
@@ -64,8 +64,8 @@ function waiting(message: string): Verdict {
 
 function listed(names: readonly string[]): string {
   if (names.length === 0) return 'the first replica';
-  const more = names.length - MOST_NAMES;
-  return names.slice(0, MOST_NAMES).join(', ') + (more > 0 ? ` and ${String(more)} more` : '');
+  const more = names.length - MAX_NAMES;
+  return names.slice(0, MAX_NAMES).join(', ') + (more > 0 ? ` and ${String(more)} more` : '');
 }
 
 function counted(count: number, thing: string): string {

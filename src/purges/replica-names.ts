@@ -3,7 +3,7 @@ import type { KubeClient } from '../kube/client/kube-client.js';
 import { collectionPath, type ObjectName } from '../kube/client/resource-path.js';
 
 const SLICES = { group: 'discovery.k8s.io', version: 'v1', plural: 'endpointslices', namespaced: true };
-const MOST_SLICES = 500;
+const MAX_SLICES = 500;
 
 /** The pods that get traffic by a Service now. Those that do not serve yet have nothing stored that could be wrong. */
 export async function replicaNames(
@@ -13,7 +13,7 @@ export async function replicaNames(
   const labelSelector = `kubernetes.io/service-name=${name}`;
   const { items } = await client.list(collectionPath(SLICES, namespace), {
     labelSelector,
-    limit: MOST_SLICES,
+    limit: MAX_SLICES,
   });
   const names = items
     .flatMap((slice) => listAt(slice, 'endpoints'))

@@ -2,7 +2,7 @@ import { monitorEventLoopDelay, performance } from 'node:perf_hooks';
 import { Gauge, type Registry } from 'prom-client';
 
 /** How often it is looked whether the event loop has work. */
-const LOOK_MS = 1_000;
+const CHECK_INTERVAL_MS = 1_000;
 /** Between two samples while it has. */
 const SAMPLE_MS = 10;
 /** Work between two looks that is worth samples. */
@@ -68,7 +68,7 @@ export class EventLoopLag {
   start(): void {
     setInterval(() => {
       this.look();
-    }, LOOK_MS).unref();
+    }, CHECK_INTERVAL_MS).unref();
   }
 
   /** Takes samples from now on, or no longer. */

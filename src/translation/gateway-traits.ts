@@ -1,7 +1,7 @@
 import { controlsOfClass } from '../graph/nodes/class-controls.js';
 import { DEFAULT_CLASS_PARAMETERS } from '../graph/nodes/class-parameters.js';
 import type { Graph } from '../graph/graph.js';
-import { keepMap } from '../graph/memory/keep-map.js';
+import { reuseMap } from '../graph/memory/keep-map.js';
 import { StableValues } from '../graph/memory/memo.js';
 import type { TelemetryNode } from '../graph/policies/telemetry-policy.js';
 import type { PolicyTracing } from './policy-tracing.js';
@@ -41,7 +41,7 @@ export class GatewayTraits {
       traits.set(node.id, this.#stable.keep(node.id, trait));
     }
     this.#stable.endGeneration();
-    return (this.#traits = keepMap(this.#traits, traits));
+    return (this.#traits = reuseMap(this.#traits, traits));
   }
 }
 

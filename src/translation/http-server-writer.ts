@@ -26,7 +26,7 @@ export interface WrittenServer {
 
 /** A host with the routes that answer for it. */
 export interface HostWithRoutes {
-  readonly asked: readonly HostRoutes[];
+  readonly hostRoutes: readonly HostRoutes[];
 }
 
 interface WrittenHost extends HostWithRoutes {
@@ -97,8 +97,8 @@ export class HttpServerWriter {
     draft: ServerDraft,
     before: RememberedServer | undefined,
   ): Omit<RememberedServer, 'draft'> {
-    const hosts = [...mergeVirtualHosts(draft)].map(([hostname, { asked }]) =>
-      this.#writeHost({ socket, server: draft.hostname, hostname }, asked, before?.known.get(hostname)),
+    const hosts = [...mergeVirtualHosts(draft)].map(([hostname, { hostRoutes }]) =>
+      this.#writeHost({ socket, server: draft.hostname, hostname }, hostRoutes, before?.known.get(hostname)),
     );
     const known = new Map(hosts.map((host) => [host.virtualHost.hostname, host]));
     return { ...writeServer(draft, sortedBy(hosts, hostnameOf), before), known };
@@ -127,14 +127,14 @@ export class HttpServerWriter {
     const { known } = before;
     const changes = new Map<string, WrittenHost | undefined>();
     for (const hostname of changedHosts(before.draft, draft)) {
-      const asked = responding.flatMap(({ listener, traits, routes }) => {
+      const hostRoutes = responding.flatMap(({ listener, traits, routes }) => {
         const own = routes.get(hostname);
         return own ? [{ listener, traits, routes: own }] : [];
       });
       const place = { socket, server, hostname };
       changes.set(
         hostname,
-        asked.length > 0 ? this.#writeHost(place, asked, known.get(hostname)) : undefined,
+        hostRoutes.length > 0 ? this.#writeHost(place, hostRoutes, known.get(hostname)) : undefined,
       );
     }
     return { ...amendServer(before, changes), known };
@@ -145,11 +145,11 @@ export class HttpServerWriter {
     for (const servers of this.#sockets.values()) servers.endGeneration();
   }
 
-  #writeHost(place: Place, asked: readonly HostRoutes[], before: WrittenHost | undefined): WrittenHost {
+  #writeHost(place: Place, hostRoutes: readonly HostRoutes[], before: WrittenHost | undefined): WrittenHost {
     const { socket, server, hostname } = place;
-    if (before && isSame(before.asked, asked)) return before;
+    if (before && isSame(before.hostRoutes, hostRoutes)) return before;
     const key = virtualHostKey(socket, server, hostname);
-    const served = asked.flatMap(({ listener, traits, routes }) =>
+    const served = hostRoutes.flatMap(({ listener, traits, routes }) =>
       routes.map((route) => ({
         route,
         listener,
@@ -157,7 +157,7 @@ export class HttpServerWriter {
       })),
     );
     const groups = byHostnamePrecedence(served, hostname);
-    const filtering = asked.filter(({ listener }) => listener.filters);
+    const filtering = hostRoutes.filter(({ listener }) => listener.filters);
     const virtualHost: VirtualHost = {
       key,
       hostname,
@@ -172,7 +172,7 @@ export class HttpServerWriter {
     };
     return {
       virtualHost: shareStructure(before?.virtualHost, virtualHost),
-      asked: toExactLength(asked),
+      hostRoutes: toExactLength(hostRoutes),
       events: groups.flatMap((group) =>
         this.#conflicts.find(
           printHostname(hostname),

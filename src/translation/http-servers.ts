@@ -98,7 +98,7 @@ function respondingFor(
 interface HostDraft {
   /** Its hostname as the routes have it: what decides between two that meet in one virtual host. */
   readonly written: string;
-  readonly asked: HostRoutes[];
+  readonly hostRoutes: HostRoutes[];
 }
 
 /** What each hostname of a server asks. */
@@ -110,17 +110,17 @@ export function mergeVirtualHosts({
   for (const { listener, traits, routes } of responding) {
     for (const written of hostnamesWithin(server, listener, routes)) {
       const hostname = intersectHostnames(written, server) ?? server;
-      const asked = { listener, traits, routes: routes.get(written) ?? [] };
+      const hostRoutes = { listener, traits, routes: routes.get(written) ?? [] };
       const known = hosts.get(hostname);
-      if (known?.written === written) known.asked.push(asked);
+      if (known?.written === written) known.hostRoutes.push(hostRoutes);
       else if (!known || coversHostname(known.written, written)) {
-        hosts.set(hostname, { written, asked: [asked] });
+        hosts.set(hostname, { written, hostRoutes: [hostRoutes] });
       }
     }
   }
   const filtering = soleFilteringListener(responding);
   if (filtering && !hosts.has(server))
-    hosts.set(server, { written: server, asked: [{ ...filtering, routes: [] }] });
+    hosts.set(server, { written: server, hostRoutes: [{ ...filtering, routes: [] }] });
   return hosts;
 }
 

@@ -4,7 +4,7 @@ import type * as ir from '../ir/http.js';
 import { parseDuration } from '../util/text/duration.js';
 
 /** A route that asks for more would turn one request into a flood at a backend that is down. */
-const MOST_ATTEMPTS = 10;
+const MAX_ATTEMPTS = 10;
 
 type Retry = HttpRuleNode['options']['retry'];
 type Budget = Pick<HttpRuleNode, 'retryBudget'>;
@@ -43,7 +43,7 @@ function toRetry(
 ): ir.RetryPolicy {
   const backoffMs = backoff === undefined ? undefined : parseDuration(backoff);
   return {
-    attempts: Math.min(attempts, MOST_ATTEMPTS),
+    attempts: Math.min(attempts, MAX_ATTEMPTS),
     codes,
     ...(backoffMs !== undefined && { backoffMs }),
     ...(retryBudget && { budget: retryBudget }),

@@ -150,7 +150,7 @@ export class RouteWriter {
         listener: { gateway },
         traits,
         routes,
-      } of host.asked) {
+      } of host.hostRoutes) {
         const section = traits?.section;
         for (const route of routes) {
           if (route.kind !== 'HTTPRoute' && route.kind !== 'GRPCRoute') continue;

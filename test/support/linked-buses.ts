@@ -1,13 +1,13 @@
-import { BusNode, type Notice, type NoticeLink } from '../../src/engine/threads/message-bus.js';
+import { BusNode, type BusMessage, type BusLink } from '../../src/engine/threads/message-bus.js';
 
 /** The bus of a worker, linked to `main` within this thread. Messages arrive synchronously. */
 export function workerBusOf(main: BusNode, beforeJoining?: (bus: BusNode) => void): BusNode {
   const worker = new BusNode();
   beforeJoining?.(worker);
-  const listeners: ((notice: Notice) => void)[] = [];
-  const end = (own: number): NoticeLink => ({
+  const listeners: ((notice: BusMessage) => void)[] = [];
+  const end = (own: number): BusLink => ({
     notify: (notice) => listeners[1 - own]?.(notice),
-    onNotice: (listener) => {
+    onBusMessage: (listener) => {
       listeners[own] = listener;
     },
   });

@@ -2,13 +2,13 @@ import { Type } from '@sinclair/typebox';
 
 import { namespaced, setList, type Described } from '../schema.js';
 
-const MOST_NAMED = 500;
+const MAX_NAMED = 500;
 
 const named = (description: string, pattern: string, form: string) =>
   Type.Optional(
     setList(Type.String({ minLength: 1, maxLength: 2048, pattern, form }), {
       minItems: 1,
-      maxItems: MOST_NAMED,
+      maxItems: MAX_NAMED,
       description,
     }),
   );

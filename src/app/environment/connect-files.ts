@@ -4,7 +4,7 @@ import { existsIn } from '../../apis/cluster-snapshot.js';
 import { type Kind, KINDS } from '../../apis/kinds.js';
 import { formatProblem } from '../../files/file-problem.js';
 import { FileSource } from '../../files/file-source.js';
-import { followMissingParents } from '../../files/missing-parents.js';
+import { watchMissingParents } from '../../files/missing-parents.js';
 import { DEFAULT_TIMING, type WatchTiming } from '../../files/watch-files.js';
 import { neverLeading } from '../../kube/election/leadership.js';
 import { NO_REPORTS } from '../../purges/purge-report.js';
@@ -30,7 +30,7 @@ export function connectFiles({ directory, debounceMs, clock, logger }: FilesOpti
       sourceOf: (kind) => source.sourceOf(kind),
       debounceMs: 0, // the source waits until nothing is written any more
       installedKinds$: of(new Set<Kind>(KINDS.map(({ kind }) => kind))),
-      problems$: combineLatest([source.problems$, source.state$.pipe(map(followMissingParents()))]).pipe(
+      problems$: combineLatest([source.problems$, source.state$.pipe(map(watchMissingParents()))]).pipe(
         map((problems) => problems.flat().map(formatProblem)),
       ),
       requestSecrets: () => undefined, // every Secret is in the files

@@ -2,7 +2,7 @@ import { exhaustMap, filter, interval, Observable, type SchedulerLike, type Subs
 
 import { loadKoffi } from '../../engine/transport/load-koffi.js';
 
-const LOOK_MS = 10_000;
+const CHECK_INTERVAL_MS = 10_000;
 const WORTHWHILE_BYTES = 4e6;
 
 export interface Allocator {
@@ -28,7 +28,7 @@ export function trimAllocator(allocator = glibc(), scheduler?: SchedulerLike): S
       subscriber.complete();
     });
   });
-  return interval(LOOK_MS, scheduler)
+  return interval(CHECK_INTERVAL_MS, scheduler)
     .pipe(
       filter(hasGrown),
       exhaustMap(() => trim$),

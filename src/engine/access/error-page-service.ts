@@ -19,7 +19,7 @@ export interface PageServices {
 
 /** The client has waited for the backend already. */
 const TIMEOUT_MS = 3_000;
-const MOST_BYTES = 1024 * 1024;
+const MAX_BYTES = 1024 * 1024;
 /** They are for whoever was to answer. */
 const CREDENTIALS: ReadonlySet<string> = new Set(['authorization', 'proxy-authorization']);
 
@@ -39,7 +39,7 @@ export class ErrorPageService implements PageService {
       wheel,
       timeoutMs: TIMEOUT_MS,
       namespace: exchange.rule?.namespace,
-      mostBytes: MOST_BYTES,
+      maxBytes: MAX_BYTES,
       needsBody: () => true,
     });
     if ('detail' in response || response.isCut) return undefined;

@@ -19,7 +19,7 @@ export interface CacheStores {
   /** Response fields that have tags, in lower case; absent: {@link DEFAULT_TAG_FIELDS}. */
   readonly tagFields?: readonly string[] | undefined;
   readonly misses?: MissReasons;
-  readonly entranceOf?: EntryPointOf;
+  readonly entryPointOf?: EntryPointOf;
   /** Hears how storing goes. */
   readonly onStoring?: (update: StoringUpdate) => void;
 }
@@ -36,7 +36,7 @@ export interface CachePlan {
   readonly bypass: Bypass | undefined;
   readonly reloads: ReloadRules | undefined;
   readonly keys: CacheKeys;
-  readonly entranceOf: EntryPointOf;
+  readonly entryPointOf: EntryPointOf;
   /** Of the route. */
   readonly namespace: string;
   readonly tagFields: readonly string[];
@@ -70,7 +70,7 @@ export class CachePlans {
 
   #make(rule: RuleEntry, backend: BackendEntry, policy: CachePolicy): CachePlan {
     const { stores, negativeCaches, tagFields = DEFAULT_TAG_FIELDS } = this.#settings;
-    const { onStoring = ignore, entranceOf = socketOf } = this.#settings;
+    const { onStoring = ignore, entryPointOf = socketOf } = this.#settings;
     const negativeTtls = negativeCaches.get(policy.negativeCacheName ?? '') ?? NO_TTLS;
     const owner = keyOwner(rule, backend, policy);
     return {
@@ -81,8 +81,8 @@ export class CachePlans {
       responseOperations: responseChangesOf(policy),
       bypass: Bypass.of(policy),
       reloads: ReloadRules.of(policy),
-      keys: new CacheKeys(owner, policy, entranceOf),
-      entranceOf,
+      keys: new CacheKeys(owner, policy, entryPointOf),
+      entryPointOf,
       namespace: rule.namespace,
       tagFields: policy.tagHeaders ?? tagFields,
       codings: rule.compression?.codings,

@@ -144,21 +144,23 @@ export class ObjectCache implements ResponseCache {
 
   /** Tries what may save a fetch: the second tier, and the gzip variant of another client. */
   #findElsewhere(request: CacheRequest, stored: StoredObject | undefined): boolean {
-    if (stored || request.key === request.uriKey) return this.#recall(request, stored);
-    return this.#gzip.serve(request) || this.#recall(request, stored) || this.#gzip.recall(request);
+    if (stored || request.key === request.uriKey) return this.#loadFromTier(request, stored);
+    return (
+      this.#gzip.serve(request) || this.#loadFromTier(request, stored) || this.#gzip.loadFromTier(request)
+    );
   }
 
   /**
    * Has the tier below memory looked through before anybody is asked to fetch; the request begins anew then. Those who want the same wait
    * for one response, and whoever comes while it is fetched waits for that.
    */
-  #recall(request: CacheRequest, stored: StoredObject | undefined): boolean {
+  #loadFromTier(request: CacheRequest, stored: StoredObject | undefined): boolean {
     const { exchange, store, key, recalled } = request;
     const { below } = store;
     if (!below || recalled?.key === key.text || this.#flights.of(key)) return false;
     // What only this process writes to has nothing newer.
     if ((stored && !below.isShared) || this.#flights.isUncacheable(key)) return false;
-    return below.recall({ key: key.text, uri: request.plan.keys.uriOf(exchange) }, (isFound) => {
+    return below.loadFromTier({ key: key.text, uri: request.plan.keys.uriOf(exchange) }, (isFound) => {
       const from = isFound ? below.name : undefined;
       if (!exchange.closed) this.#respondAgain({ ...request, recalled: { key: key.text, from } });
     });

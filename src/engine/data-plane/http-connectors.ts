@@ -20,16 +20,15 @@ interface ConnectorServices {
 
 /** What reaches endpoints that answer requests, in the protocol of their upstream. */
 export function httpConnectors(services: ConnectorServices): ConnectorFactory {
-  const { transport: baseTransport, wheel, counters } = services;
+  const { transport: network, wheel, counters } = services;
   const worker = new Http1UpstreamWorker(services);
   return (upstream, endpoint, tls, report) => {
     const { protocol, connectTimeoutMs, fastCgi = {}, isSingleUse = false } = upstream;
     const create = (transport: { readonly tls?: ClientTlsOptions }): EndpointConnector => {
       const options = { endpoint, connectTimeoutMs, ...transport };
-      if (protocol === 'h2c')
-        return new Http2Connector({ ...options, transport: baseTransport, wheel, counters });
+      if (protocol === 'h2c') return new Http2Connector({ ...options, transport: network, wheel, counters });
       if (protocol === 'fastcgi')
-        return new FastCgiConnector({ ...options, transport: baseTransport, counters, settings: fastCgi });
+        return new FastCgiConnector({ ...options, transport: network, counters, settings: fastCgi });
       return new Http1Connector(worker, { ...options, isSingleUse });
     };
     const usual = create(tls ? { tls } : {});

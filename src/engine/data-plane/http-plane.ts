@@ -181,7 +181,7 @@ export class HttpPlane {
     };
     const runner = new HttpExchangeRunner(services);
     services.cache = caches.responses(runner, wheel, ({ context, originalAuthority }) =>
-      this.#router.entranceOf(context, hostnameOf(originalAuthority)),
+      this.#router.entryPointOf(context, hostnameOf(originalAuthority)),
     );
     this.#exchangeServices = services;
     return runner;

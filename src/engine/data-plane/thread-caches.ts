@@ -41,14 +41,14 @@ export class ThreadCaches {
   }
 
   /** @param background fetches what is to be stored and no client waits for. */
-  responses(background: HttpExchangeRunner, timers: TimerWheel, entranceOf: EntryPointOf): ResponseCache {
+  responses(background: HttpExchangeRunner, timers: TimerWheel, entryPointOf: EntryPointOf): ResponseCache {
     const { share, bus, counters } = this.#init;
     const options = {
       stores: this.#opened.stores,
       negativeCaches: this.#negative,
       tagFields: this.#init.options.tagFields,
       misses: this.#misses,
-      entranceOf,
+      entryPointOf,
       background,
       onStoring: (update: StoringUpdate) => {
         bus.publish(STORING, update);

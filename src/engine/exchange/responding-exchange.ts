@@ -6,7 +6,7 @@ import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../transport/transp
 import type { ResponsePace } from './body/byte-allowance.js';
 import { CompressedStream } from './body/compressed-stream.js';
 import { alignNotModified, CompressibleHead } from './compression/compressible-head.js';
-import { ENCODERS, MOST_WHOLE_BYTES } from './compression/encoders.js';
+import { ENCODERS, MAX_WHOLE_BYTES } from './compression/encoders.js';
 import { codingFor } from './message/content-codings.js';
 import type { Termination } from './exchange-record.js';
 import type { Exchange, RequestBodyTap, ResponseSource, StoredBody, BodyFilter } from './exchange.js';
@@ -99,7 +99,7 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
     const cause = { status, isUnavailable: this.isUnavailable };
     const page: ErrorResponse = isGrpc(this.request)
       ? { head: grpcResponse(status, detail), body: EMPTY }
-      : (this.errorPages?.sendResponse(cause) ?? gatewayResponse(status));
+      : (this.errorPages?.pageFor(cause) ?? gatewayResponse(status));
     const send = ({ head, body }: ErrorResponse): void => {
       for (let i = 0; i + 1 < fields.length; i += 2) head.fields.add(fields[i] ?? '', fields[i + 1] ?? '');
       if (status >= 400 && !fields.includes(PROXY_STATUS))
@@ -316,7 +316,7 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
 
   /** Compresses for this client alone. If the memory budget is used up, the body is sent as it is. */
   #compress(heads: CompressibleHead, coding: ContentCoding, chunk: BodyChunk): WriteOutcome {
-    const isWhole = chunk.last && chunk.length <= MOST_WHOLE_BYTES && !this.#bodyFilter;
+    const isWhole = chunk.last && chunk.length <= MAX_WHOLE_BYTES && !this.#bodyFilter;
     const memory = new MemoryLease('compression', this.rule?.namespace);
     if (!memory.grow(isWhole ? chunk.length : ENCODERS[coding].streamBytes))
       return this.#sendHead(heads.plain, chunk);

@@ -7,7 +7,7 @@ import { cgiVariables } from './cgi-variables.js';
 import { encodeBeginning, encodeBody } from './records.js';
 import { MemoryLease } from '../../util/memory-budget.js';
 
-const MOST_HELD_BYTES = 16 * 1024 * 1024;
+const MAX_HELD_BYTES = 16 * 1024 * 1024;
 
 /** Writes a request as records. CGI says the length of a body first, so one that comes without is held until its end. */
 export class CgiRequest {
@@ -30,7 +30,7 @@ export class CgiRequest {
 
   /** The status for a body without a length that cannot be held; undefined while it can. */
   get refusal(): number | undefined {
-    if ((this.#held?.bytes ?? 0) > MOST_HELD_BYTES) return 411;
+    if ((this.#held?.bytes ?? 0) > MAX_HELD_BYTES) return 411;
     return this.#isOverBudget ? 503 : undefined;
   }
 

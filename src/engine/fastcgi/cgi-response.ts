@@ -3,7 +3,7 @@ import { PlainResponseHead } from '../exchange/message/heads.js';
 import { NEVER_FORWARDED_NAMES } from '../http/known-fields.js';
 import { BadResponse, END_REQUEST, RecordReader, STDERR, STDOUT } from './records.js';
 
-const MOST_HEAD_BYTES = 64 * 1024;
+const MAX_HEAD_BYTES = 64 * 1024;
 const FIELD = /^([\w!#$%&'*+.^`|~-]+):([\t -~\x80-\xff]*)$/;
 const NOT_FOR_CLIENTS = [
   'status',
@@ -46,9 +46,9 @@ export class CgiResponse {
     const { output, isOver } = this.#outputOf(bytes);
     if (!this.#head) return this.#partOf(undefined, output, isOver);
     const all = Buffer.concat([this.#head, output]);
-    const gap = /\r?\n\r?\n/.exec(all.toString('latin1', 0, MOST_HEAD_BYTES));
+    const gap = /\r?\n\r?\n/.exec(all.toString('latin1', 0, MAX_HEAD_BYTES));
     if (!gap) {
-      if (isOver || all.length > MOST_HEAD_BYTES)
+      if (isOver || all.length > MAX_HEAD_BYTES)
         throw new BadResponse('the response headers are incomplete or too large');
       this.#head = all;
       return undefined;

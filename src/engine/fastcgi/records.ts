@@ -2,7 +2,7 @@
 const VERSION = 1;
 const REQUEST_ID = 1;
 const HEADER_BYTES = 8;
-const MOST_CONTENT_BYTES = 0xffff;
+const MAX_CONTENT_BYTES = 0xffff;
 
 const BEGIN_REQUEST = 1;
 export const END_REQUEST = 3;
@@ -34,8 +34,8 @@ export function encodeBody(bytes: Buffer, isLast: boolean): Buffer {
 /** None for no bytes: an empty record ends its stream. */
 function recordsOf(type: number, bytes: Buffer): readonly Buffer[] {
   const parts: Buffer[] = [];
-  for (let at = 0; at < bytes.length; at += MOST_CONTENT_BYTES) {
-    const content = bytes.subarray(at, at + MOST_CONTENT_BYTES);
+  for (let at = 0; at < bytes.length; at += MAX_CONTENT_BYTES) {
+    const content = bytes.subarray(at, at + MAX_CONTENT_BYTES);
     parts.push(headerOf(type, content.length), content);
   }
   return parts;

@@ -14,7 +14,7 @@ import {
 import { FAILED, WRITTEN, type WriteOutcome } from '../transport/transport.js';
 
 /** What of a response is read; whoever checks a body puts what matters into its beginning. */
-const MOST_BYTES = 64 * 1024;
+const MAX_BYTES = 64 * 1024;
 
 export interface ProbeResponse {
   readonly status: number;
@@ -78,7 +78,7 @@ class ProbeCall implements UpstreamHandler {
     this.#parts.push(chunk.copy());
     this.#length += chunk.length;
     if (chunk.last) this.#end(NO_FIELDS);
-    else if (this.#length > MOST_BYTES) {
+    else if (this.#length > MAX_BYTES) {
       this.#stream?.abort();
       this.#end(NO_FIELDS);
       return FAILED;

@@ -26,7 +26,7 @@ import {
 
 const CRLF = Buffer.from('\r\n', 'latin1');
 /** Larger bodies are written from where they are stored. */
-const MOST_SHARED_BYTES = 4096;
+const MAX_SHARED_BYTES = 4096;
 const LAST_CHUNK = Buffer.from('0\r\n\r\n', 'latin1');
 const DATA_END_AND_LAST_CHUNK = Buffer.from('\r\n0\r\n\r\n', 'latin1');
 
@@ -113,7 +113,7 @@ export class ResponseWriter {
     this.begun = true;
     const { shared } = head;
     if (shared && this.#isPlain(head, chunk)) {
-      const isSmall = chunk.length <= MOST_SHARED_BYTES;
+      const isSmall = chunk.length <= MAX_SHARED_BYTES;
       const bytes = (shared.http1 ??= this.#compose(head, isSmall ? chunk : undefined));
       if (bytes) return this.#writeWhole(bytes, isSmall ? undefined : chunk.view());
     }

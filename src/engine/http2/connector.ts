@@ -93,10 +93,10 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
   }
 
   #connect(): Http2UpstreamConnection {
-    const { transport: baseTransport, endpoint, connectTimeoutMs, tls, wheel, limits } = this.#options;
+    const { transport: network, endpoint, connectTimeoutMs, tls, wheel, limits } = this.#options;
     const target = { ...endpoint, timeoutMs: connectTimeoutMs };
     // No callback runs within the call, and the connection becomes the handler at once.
-    const transport = baseTransport.connect(tls ? { ...target, tls } : target, NO_HANDLER);
+    const transport = network.connect(tls ? { ...target, tls } : target, NO_HANDLER);
     const connection = new Http2UpstreamConnection(transport, this, {
       secure: tls !== undefined,
       wheel,

@@ -22,7 +22,7 @@ export interface HostLayout<R> {
 }
 
 /** Of what is in use: so much may lie between, which nobody finds any more. */
-const MOST_UNUSED = 0.5;
+const MAX_UNUSED = 0.5;
 
 export function layOut<R>(tables: readonly VirtualHostTable<R>[]): HostLayout<R> {
   let begin = 0;
@@ -54,7 +54,7 @@ export function amendLayout<R>(
     changedRows.set(hostname, table && append(before, table));
   }
   const rows = before.rows.with(changedRows);
-  if (tables.length + leaves.length - used <= used * MOST_UNUSED) return { ...before, rows, used };
+  if (tables.length + leaves.length - used <= used * MAX_UNUSED) return { ...before, rows, used };
   return layOut([...rows.values()].flatMap((row) => tables[row] ?? []));
 }
 

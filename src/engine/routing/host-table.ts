@@ -1,5 +1,5 @@
 /** A new version has its changes beside what it shares with the one before, up to so many. */
-const MOST_RECENT = 256;
+const MAX_RECENT = 256;
 
 /** Stands for a hostname that is gone. */
 const GONE = Symbol('gone');
@@ -42,8 +42,8 @@ export class HostTable<T> {
       else wildcards.set(hostname.slice(2), value);
     }
     next.#wildcards = wildcards;
-    next.#exact = recent.size > MOST_RECENT ? merged(this.#exact, recent) : this.#exact;
-    next.#recent = recent.size > MOST_RECENT || recent.size === 0 ? undefined : recent;
+    next.#exact = recent.size > MAX_RECENT ? merged(this.#exact, recent) : this.#exact;
+    next.#recent = recent.size > MAX_RECENT || recent.size === 0 ? undefined : recent;
     return next;
   }
 

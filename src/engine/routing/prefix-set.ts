@@ -1,5 +1,5 @@
 /** Up to so many prefixes are compared one by one: fewer memory accesses than a trie, and most hosts have a few. */
-const MOST_COMPARED = 8;
+const MAX_COMPARED = 8;
 
 /** Position of a prefix that is not there. */
 const NONE = -1;
@@ -22,7 +22,7 @@ export class PrefixSet {
     const { root, shorter } = buildTrie(prefixes);
     this.#prefixes = prefixes;
     this.#shorter = shorter;
-    this.#trie = prefixes.length > MOST_COMPARED ? root : undefined;
+    this.#trie = prefixes.length > MAX_COMPARED ? root : undefined;
   }
 
   longest(path: string): number {
@@ -38,7 +38,7 @@ export class PrefixSet {
   }
 }
 
-const MOST_KEPT = 1024;
+const MAX_KEPT = 1024;
 
 /**
  * Gives equal prefixes the same set: what thousands of virtual hosts share stays in the processor's cache. It forgets
@@ -52,7 +52,7 @@ export class PrefixSets {
     const key = JSON.stringify(prefixes);
     let set = this.#kept.get(key);
     if (!set) {
-      if (this.#kept.size >= MOST_KEPT) this.#kept.clear();
+      if (this.#kept.size >= MAX_KEPT) this.#kept.clear();
       set = new PrefixSet(prefixes);
       this.#kept.set(key, set);
     }

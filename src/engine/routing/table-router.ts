@@ -59,7 +59,7 @@ export class TableRouter implements Router {
   }
 
   /** The listeners of the Gateway API that a host is served by on a socket, in one name. */
-  entranceOf({ listener }: DownstreamContext, hostname: string): string {
+  entryPointOf({ listener }: DownstreamContext, hostname: string): string {
     const server = this.#tables.listener(listener)?.servers.find(hostname)?.server;
     return server ? server.listeners.join() : listener;
   }

@@ -22,16 +22,16 @@ export interface MessageBus {
 }
 
 /** A published value on its way. */
-export interface Notice {
+export interface BusMessage {
   readonly topic: string;
   readonly value: unknown;
   readonly keepsLast: boolean;
 }
 
 /** The end of a way to another thread. */
-export interface NoticeLink {
-  notify(notice: Notice): void;
-  onNotice(listener: (notice: Notice) => void): void;
+export interface BusLink {
+  notify(notice: BusMessage): void;
+  onBusMessage(listener: (notice: BusMessage) => void): void;
 }
 
 /**
@@ -39,20 +39,20 @@ export interface NoticeLink {
  * worker's is linked to the main thread alone.
  */
 export class BusNode implements MessageBus {
-  readonly #links = new Set<NoticeLink>();
+  readonly #links = new Set<BusLink>();
   readonly #subscribers = new Map<string, ((value: unknown) => void)[]>();
-  readonly #kept = new Map<string, Notice>();
+  readonly #kept = new Map<string, BusMessage>();
 
-  join(link: NoticeLink): void {
+  join(link: BusLink): void {
     for (const notice of this.#kept.values()) link.notify(notice);
     this.#links.add(link);
-    link.onNotice((notice) => {
+    link.onBusMessage((notice) => {
       this.#pass(notice, link);
       for (const subscriber of this.#subscribers.get(notice.topic) ?? []) subscriber(notice.value);
     });
   }
 
-  leave(link: NoticeLink): void {
+  leave(link: BusLink): void {
     this.#links.delete(link);
   }
 
@@ -68,7 +68,7 @@ export class BusNode implements MessageBus {
     this.#subscribers.set(topic.name, subscribers);
   }
 
-  #pass(notice: Notice, from?: NoticeLink): void {
+  #pass(notice: BusMessage, from?: BusLink): void {
     if (notice.keepsLast) this.#kept.set(notice.topic, notice);
     for (const link of this.#links) if (link !== from) link.notify(notice);
   }

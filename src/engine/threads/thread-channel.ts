@@ -8,14 +8,14 @@
 import type { Transferable } from 'node:worker_threads';
 
 import { messageOf } from '../../util/errors.js';
-import type { Notice, NoticeLink } from './message-bus.js';
+import type { BusMessage, BusLink } from './message-bus.js';
 
 /** What one thread may ask another. Both ends name the same constant. */
 export class ThreadMethod<RequestInfo, Response> {
   constructor(readonly name: string) {}
 
   /** Both ends are this program, so the name vouches for the types. */
-  readAsked(value: unknown): RequestInfo {
+  readRequest(value: unknown): RequestInfo {
     return value as RequestInfo;
   }
 
@@ -28,7 +28,7 @@ type Message =
   | { readonly type: 'question'; readonly id: number; readonly name: string; readonly value: unknown }
   | { readonly type: 'response'; readonly id: number; readonly value: unknown }
   | { readonly type: 'failure'; readonly id: number; readonly reason: string }
-  | { readonly type: 'notice'; readonly notice: Notice };
+  | { readonly type: 'notice'; readonly notice: BusMessage };
 
 /** What `Worker` and `MessagePort` have in common. */
 export interface ThreadPort {
@@ -41,11 +41,11 @@ interface PendingCall {
   readonly reject: (error: Error) => void;
 }
 
-export class ThreadChannel implements NoticeLink {
+export class ThreadChannel implements BusLink {
   readonly #port: ThreadPort;
   readonly #responders = new Map<string, (value: unknown) => unknown>();
   readonly #open = new Map<number, PendingCall>();
-  #onNotice: ((notice: Notice) => void) | undefined;
+  #onBusMessage: ((notice: BusMessage) => void) | undefined;
   #lastId = 0;
   #closed: Error | undefined;
 
@@ -84,15 +84,15 @@ export class ThreadChannel implements NoticeLink {
     query: ThreadMethod<RequestInfo, Response>,
     responder: (value: RequestInfo) => Response | Promise<Response>,
   ): void {
-    this.#responders.set(query.name, (value) => responder(query.readAsked(value)));
+    this.#responders.set(query.name, (value) => responder(query.readRequest(value)));
   }
 
-  notify(notice: Notice): void {
+  notify(notice: BusMessage): void {
     if (!this.#closed) this.#send({ type: 'notice', notice });
   }
 
-  onNotice(listener: (notice: Notice) => void): void {
-    this.#onNotice = listener;
+  onBusMessage(listener: (notice: BusMessage) => void): void {
+    this.#onBusMessage = listener;
   }
 
   /** The other thread is gone: whoever waits for it gets the reason, and later messages are dropped. */
@@ -114,7 +114,7 @@ export class ThreadChannel implements NoticeLink {
         this.#settle(message.id)?.reject(new Error(message.reason));
         return;
       case 'notice':
-        this.#onNotice?.(message.notice);
+        this.#onBusMessage?.(message.notice);
     }
   }
 

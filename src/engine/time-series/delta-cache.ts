@@ -28,7 +28,7 @@ import { exceededLimit } from './query/query-limits.js';
 import { RangeResponder } from './respond/range-responder.js';
 
 /** Longest form that is read; a longer query is the backend's alone. */
-const MOST_FORM_BYTES = 64 * 1024;
+const MAX_FORM_BYTES = 64 * 1024;
 
 /** For who does not ask what was counted. */
 const UNREAD = new Float64Array(COUNTERS_LENGTH);
@@ -89,7 +89,7 @@ export class DeltaCache {
     if (tenant === undefined) return pass(client, 'authorization');
     const { exchange } = client;
     if (exchange.request.contentLength === 0) return this.#sendResponse(client, undefined);
-    exchange.collectBody(MOST_FORM_BYTES, (body) => {
+    exchange.collectBody(MAX_FORM_BYTES, (body) => {
       if (exchange.closed) return;
       const verdict = body ? this.#sendResponse(client, body) : pass(client, 'form-size');
       if (verdict !== TAKEN) exchange.forward();
@@ -120,10 +120,10 @@ export class DeltaCache {
     { questions: queries, then }: PreliminaryReading,
   ): CacheVerdict {
     const { exchange } = client;
-    const asked = queries.map(({ key, query }) => ({ query, identity: identityOf(client, key).key }));
-    const remembered = this.#ahead.find(asked);
+    const requested = queries.map(({ key, query }) => ({ query, identity: identityOf(client, key).key }));
+    const remembered = this.#ahead.find(requested);
     if (remembered) return this.#follow(client, { ...known, reading: then(remembered) });
-    this.#ahead.ask(client, asked, (responses) => {
+    this.#ahead.ask(client, requested, (responses) => {
       if (exchange.closed) return;
       const verdict = responses
         ? this.#follow(client, { ...known, reading: then(responses) })

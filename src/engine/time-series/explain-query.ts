@@ -7,7 +7,7 @@ import { exceededLimit } from './query/query-limits.js';
 import { isUnsettled, settledBefore } from './store/volatile-window.js';
 
 interface ExplainTerms {
-  readonly askedAtMs: number;
+  readonly requestedAtMs: number;
   /** What a word of Cache-Status means. */
   readonly describeReason: (word: string) => string;
 }
@@ -16,7 +16,7 @@ interface ExplainTerms {
 export function explainQuery(
   policy: CachePolicy,
   { method, path, queryStart, fields }: RequestHead,
-  { askedAtMs, describeReason }: ExplainTerms,
+  { requestedAtMs, describeReason }: ExplainTerms,
 ): string | undefined {
   const provider = policy.provider && PROVIDERS.get(policy.provider);
   const address = path.slice(0, queryStart);
@@ -28,19 +28,19 @@ export function explainQuery(
     contentType: (fields.get('content-type') ?? '').toLowerCase(),
     body: undefined,
     stepAlignment: policy.stepAlignment ?? 'off',
-    askedAtMs,
+    requestedAtMs,
   });
   const problem = exceededLimit(reading, policy);
   if (problem !== undefined) return `refused: ${problem}`;
-  const reason = reasonToPass(reading, policy, askedAtMs);
+  const reason = reasonToPass(reading, policy, requestedAtMs);
   if (reason !== undefined) return `not cached: ${describeReason(reason)}`;
   if (reading.type === 'object') return 'cached as a whole response';
   return 'cached incrementally: only missing points are fetched';
 }
 
-function reasonToPass(reading: Reading, policy: CachePolicy, askedAtMs: number): string | undefined {
+function reasonToPass(reading: Reading, policy: CachePolicy, requestedAtMs: number): string | undefined {
   if (reading.type === 'backend') return reading.reason;
   if (reading.type !== 'range') return undefined;
   const { seriesQuery: query } = reading;
-  return isUnsettled(query, settledBefore(query, policy, askedAtMs)) ? 'at-modifier' : undefined;
+  return isUnsettled(query, settledBefore(query, policy, requestedAtMs)) ? 'at-modifier' : undefined;
 }

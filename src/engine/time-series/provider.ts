@@ -35,7 +35,7 @@ export interface QueryRequest {
   /** What the policy says of windows that are not on the steps. */
   readonly stepAlignment?: StepAlignment;
   /** When it came, in ms since 1970: what `now()` means in it. */
-  readonly askedAtMs: number;
+  readonly requestedAtMs: number;
 }
 
 export type Reading =

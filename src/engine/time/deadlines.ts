@@ -32,7 +32,7 @@ export class Deadlines extends Timer {
 }
 
 /** More than these wait at the same time only in a burst. */
-const MOST_KEPT = 1024;
+const MAX_KEPT = 1024;
 
 /**
  * Lends deadlines to exchanges, one after the other: in the wheel they stay where they are, so that the next exchange
@@ -71,7 +71,7 @@ export class DeadlinePool {
     deadlines.head = 0;
     deadlines.drain = 0;
     deadlines.retry = 0;
-    if (this.#free.length < MOST_KEPT) {
+    if (this.#free.length < MAX_KEPT) {
       this.wheel.disarm(deadlines);
       this.#free.push(deadlines);
     } else this.wheel.remove(deadlines);

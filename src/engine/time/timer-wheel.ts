@@ -26,7 +26,7 @@ const QUIET_TICKS = 5;
 /** So late is every tick: timers of the runtime are not more exact. */
 const TOLERANCE_MS = 2;
 /** Late ticks that are remembered: for as long as most timers wait. */
-const MOST_STALLS = 1024;
+const MAX_STALLS = 1024;
 
 /**
  * All timeouts of a worker on one coarse clock: no timer of the runtime per request. Arming again for later, which is
@@ -115,7 +115,7 @@ export class TimerWheel {
     if (ms <= TOLERANCE_MS) return;
     this.#stalls.set(this.#tick, Math.ceil(ms / this.#tickMs));
     const [oldest = 0] = this.#stalls.keys();
-    if (this.#stalls.size > MOST_STALLS) this.#stalls.delete(oldest);
+    if (this.#stalls.size > MAX_STALLS) this.#stalls.delete(oldest);
   }
 
   #sleep(): void {

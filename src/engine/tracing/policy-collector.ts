@@ -102,7 +102,7 @@ export class PolicyCollector {
     const call = new BufferedCall({
       wheel: this.#services.wheel,
       timeoutMs: TIMEOUT_MS,
-      mostBytes: 4096,
+      maxBytes: 4096,
       needsBody: () => true,
       done: (outcome) => {
         this.#report(problemOf(outcome));
@@ -164,6 +164,7 @@ function isRetryable(outcome: ServiceResponse | ServiceFault): boolean {
 }
 
 function pauseMsOf(outcome: ServiceResponse | ServiceFault, attempts: number): number {
-  const askedMs = 'fields' in outcome ? retryAfterMsOf(outcome.fields.get('retry-after') ?? '') : undefined;
-  return Math.min(askedMs ?? PAUSE.firstMs * 2 ** (attempts - 1), PAUSE.maxMs);
+  const retryAfterMs =
+    'fields' in outcome ? retryAfterMsOf(outcome.fields.get('retry-after') ?? '') : undefined;
+  return Math.min(retryAfterMs ?? PAUSE.firstMs * 2 ** (attempts - 1), PAUSE.maxMs);
 }

@@ -1,7 +1,7 @@
 import { atTurnEnd, isTurnEnding, type TurnEndTask } from './turn-end.js';
 
 /** Longer writes are not worth a copy. */
-const MOST_BYTES = 4096;
+const MAX_BYTES = 4096;
 /** What is copied before all of it is written. */
 const ARENA_BYTES = 64 * 1024;
 /** A turn with fewer writes gains less than the batch costs. */
@@ -54,7 +54,7 @@ export class WriteBatch implements TurnEndTask {
   /** False: these bytes are the writer's to write; what it has here must go before them. */
   add(writer: BatchedWriter, bytes: Buffer, start = 0, end = bytes.length): boolean {
     const length = end - start;
-    if (length > MOST_BYTES || !this.#isWorthwhile(length)) return false;
+    if (length > MAX_BYTES || !this.#isWorthwhile(length)) return false;
     if (bytes === this.steady) {
       this.#push(writer, bytes, start, end);
       return true;

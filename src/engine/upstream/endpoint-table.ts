@@ -27,7 +27,7 @@ export const WARM_SINCE = 9;
 /** Status or {@link ERROR_KINDS} of the last error. */
 export const LAST_ERROR = 10;
 
-export const MOST_ENDPOINTS = 32_768;
+export const MAX_ENDPOINTS = 32_768;
 
 /** The shared table's own cells, before the rows. */
 const HEAD = 16;
@@ -57,7 +57,7 @@ export class EndpointTable {
   }
 
   /** Pages that nobody writes to take no memory. */
-  static allocate(threads: number, rows = MOST_ENDPOINTS): SharedArrayBuffer {
+  static allocate(threads: number, rows = MAX_ENDPOINTS): SharedArrayBuffer {
     const cells = HEAD + rows * (CELLS + threads);
     const memory = new SharedArrayBuffer(cells * Int32Array.BYTES_PER_ELEMENT);
     new Int32Array(memory)[ROWS] = rows;

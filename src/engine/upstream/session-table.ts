@@ -13,7 +13,7 @@ const USED = 4;
 const LENGTH = 5;
 const TEXT = 6;
 const CELLS = 20;
-const MOST_TEXT = (CELLS - TEXT) * Int32Array.BYTES_PER_ELEMENT;
+const MAX_TEXT = (CELLS - TEXT) * Int32Array.BYTES_PER_ELEMENT;
 
 /** Entries that a key may stand in. */
 const WAYS = 8;
@@ -46,7 +46,7 @@ export class SessionTable {
     const at = this.#placeOf(client);
     if (at < 0) return undefined;
     const start = (at + TEXT) * Int32Array.BYTES_PER_ELEMENT;
-    const length = Math.min(this.#read(at + LENGTH), MOST_TEXT);
+    const length = Math.min(this.#read(at + LENGTH), MAX_TEXT);
     return {
       backend: this.#read(at + BACKEND) >>> 0,
       endpoint: this.#bytes.toString('latin1', start, start + length),
@@ -57,7 +57,7 @@ export class SessionTable {
 
   /** Of a full bucket the entry that was used the longest ago gives way. */
   set(client: string, { backend, endpoint, createdAtMs, usedAtMs }: TableEntry): void {
-    if (endpoint.length > MOST_TEXT) return;
+    if (endpoint.length > MAX_TEXT) return;
     const known = this.#placeOf(client);
     const at = known < 0 ? this.#oldestOf(client) : known;
     const cells = this.#cells;

@@ -1,7 +1,7 @@
 import { isWatched, type Upstream } from '../../ir/upstream.js';
 import type { ConfigurationDelta } from '../data-plane/configuration-delta.js';
 import { addressOf } from '../upstream/balanced-upstream.js';
-import { type EndpointTable, MOST_ENDPOINTS } from '../upstream/endpoint-table.js';
+import { type EndpointTable, MAX_ENDPOINTS } from '../upstream/endpoint-table.js';
 import { EndpointState } from '../upstream/endpoint-state.js';
 import type { List } from '../../util/collections/list.js';
 
@@ -78,7 +78,7 @@ export class EndpointRows {
 
   /** Nothing may still be going on for who had the row before. */
   #take(): EndpointState | undefined {
-    if (this.#next < MOST_ENDPOINTS) return new EndpointState(this.#sharedTable, this.#next++);
+    if (this.#next < MAX_ENDPOINTS) return new EndpointState(this.#sharedTable, this.#next++);
     const idle = this.#free.find(({ inFlight }) => inFlight <= 0);
     this.#free = this.#free.filter((state) => state !== idle);
     return idle;

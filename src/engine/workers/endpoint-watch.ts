@@ -24,7 +24,7 @@ import { EndpointRows } from './endpoint-rows.js';
 import type { List } from '../../util/collections/list.js';
 
 /** How often it is looked who is out, in ms. */
-const LOOK_MS = 1_000;
+const CHECK_INTERVAL_MS = 1_000;
 
 export interface EndpointWatchOptions {
   readonly workers: number;
@@ -66,7 +66,7 @@ export class EndpointWatch implements WatchedBackends {
     // One that runs goes on: changes may come faster than it.
     this.#timer ??= setInterval(() => {
       this.#look();
-    }, LOOK_MS).unref();
+    }, CHECK_INTERVAL_MS).unref();
   }
 
   /** Mostly nobody is watched, of tens of thousands. */

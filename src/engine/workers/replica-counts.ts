@@ -12,7 +12,7 @@ const TURN_MS = 200;
 /** How often it is made sure that all replicas make the same keys. */
 const AGREE_MS = 10_000;
 /** Keys that are exchanged at a time: more of them would keep Redis and the process busy. */
-const MOST_KEYS = 5_000;
+const MAX_KEYS = 5_000;
 /** Without a connection for so long, it is worth a word. */
 const PATIENCE_MS = 5_000;
 
@@ -129,7 +129,7 @@ export class ReplicaCounts {
   /** What is lost on the way is known to this replica alone. */
   async #exchange(client: RedisClient, { limit, counts }: Shared): Promise<void> {
     const now = Math.floor(Date.now() / limit.windowMs) | 0;
-    const unpublished = counts.take(now, MOST_KEYS);
+    const unpublished = counts.take(now, MAX_KEYS);
     await Promise.all(
       [...new Set(unpublished.map(({ window }) => window))].map(async (window) => {
         const own = unpublished.filter((one) => one.window === window);

@@ -134,11 +134,14 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
 
   /** In the caches of all workers. */
   async purge(request: PurgeRequest): Promise<PurgeResult> {
-    return { objects: await this.#askOne(PURGE, request) };
+    return { objects: await this.#callOneWorker(PURGE, request) };
   }
 
   async survey(request: SurveyRequest): Promise<CacheOverview> {
-    return { ...(await this.#askOne(SURVEY, request)), routes: routeHitsOf(this).slice(0, request.most) };
+    return {
+      ...(await this.#callOneWorker(SURVEY, request)),
+      routes: routeHitsOf(this).slice(0, request.most),
+    };
   }
 
   async misses(): Promise<readonly MissCount[]> {
@@ -236,7 +239,7 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
   }
 
   /** About what workers have in common. One that dies over it has not told how far it came: another one begins anew. */
-  async #askOne<RequestInfo, Response>(
+  async #callOneWorker<RequestInfo, Response>(
     query: ThreadMethod<RequestInfo, Response>,
     value: NoInfer<RequestInfo>,
   ): Promise<Response> {

@@ -15,8 +15,8 @@ export interface PasswordRules {
 }
 
 /** More would keep a verification busy for seconds: whoever writes a list must not stop the others by it. */
-const MOST_BCRYPT_COST = 14;
-const MOST_SHA_ROUNDS = 500_000;
+const MAX_BCRYPT_COST = 14;
+const MAX_SHA_ROUNDS = 500_000;
 
 const FORMATS: readonly (readonly [RegExp, PasswordFormat])[] = [
   [/^\$2[aby]\$\d\d\$[./0-9A-Za-z]{53}$/, 'bcrypt'],
@@ -36,10 +36,10 @@ export function passwordFormatOf(stored: string): PasswordFormat | undefined {
 /** Why a stored password cannot be used; undefined when it can. */
 export function passwordProblem(stored: string, { allowPlain }: PasswordRules): string | undefined {
   const format = passwordFormatOf(stored);
-  if (format === 'bcrypt' && Number(stored.slice(4, 6)) > MOST_BCRYPT_COST)
-    return `the bcrypt cost exceeds ${String(MOST_BCRYPT_COST)}`;
-  if (Number(/^\$[56]\$rounds=(\d+)\$/.exec(stored)?.[1] ?? 0) > MOST_SHA_ROUNDS)
-    return `the hash has more than ${String(MOST_SHA_ROUNDS)} rounds`;
+  if (format === 'bcrypt' && Number(stored.slice(4, 6)) > MAX_BCRYPT_COST)
+    return `the bcrypt cost exceeds ${String(MAX_BCRYPT_COST)}`;
+  if (Number(/^\$[56]\$rounds=(\d+)\$/.exec(stored)?.[1] ?? 0) > MAX_SHA_ROUNDS)
+    return `the hash has more than ${String(MAX_SHA_ROUNDS)} rounds`;
   if (format || (allowPlain && stored !== '' && !looksHashed(stored))) return undefined;
   return 'not a bcrypt, apr1, SHA, SHA-256 crypt or SHA-512 crypt hash';
 }

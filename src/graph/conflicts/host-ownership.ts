@@ -46,7 +46,7 @@ export class HostOwnership {
     routes: List<RouteNode>,
     { removed, added }: ListDifference<RouteNode>,
   ): ReadonlySet<string> {
-    const concerned = this.#followListeners(listeners);
+    const concerned = this.#watchListeners(listeners);
     const moved = concerned.size === 0 ? [] : routes.filter((route) => isAttachedTo(concerned, route));
     for (const { key } of removed) this.#replaceClaims(key, []);
     for (const route of new Set([...added, ...moved])) this.#replaceClaims(route.key, this.#claimsOf(route));
@@ -67,7 +67,7 @@ export class HostOwnership {
   }
 
   /** Gives the keys of listeners whose routes may claim something else than before. */
-  #followListeners(listeners: SharedListeners): ReadonlySet<string> {
+  #watchListeners(listeners: SharedListeners): ReadonlySet<string> {
     const before = this.#listeners;
     if (listeners === before) return new Set();
     this.#listeners = listeners;

@@ -3,7 +3,7 @@ import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
 import type { KubernetesObject } from '../../apis/meta.js';
 import { changedKeys } from '../../util/collections/differences.js';
 import type { GraphContext } from '../context.js';
-import { keepMap } from '../memory/keep-map.js';
+import { reuseMap } from '../memory/keep-map.js';
 import { patternsOfPolicy, patternsOfRoute } from '../nodes/patterns-of.js';
 import { type Aged, compareAge, createdAtOf } from './precedence.js';
 
@@ -49,7 +49,7 @@ export class NamespacePatterns {
     this.#last = { HTTPRoute, GRPCRoute, TricksterTrafficPolicy };
     for (const namespace of touched) this.#recount(namespace);
     if (touched.size > 0)
-      this.#overflows = keepMap(this.#overflows, new Map([...this.#overflowsByNamespace.values()].flat()));
+      this.#overflows = reuseMap(this.#overflows, new Map([...this.#overflowsByNamespace.values()].flat()));
     return this.#overflows;
   }
 

@@ -25,7 +25,7 @@ export interface RouteResolution {
 const NONE: readonly HostRefusal[] = [];
 
 /** What follows from the listeners alone. */
-interface Contest {
+interface ListenerConflicts {
   readonly resolution: ListenerResolution;
   readonly shared: SharedListeners;
   /** Keys of listeners that serve a hostname to HTTPRoutes and GRPCRoutes together. */
@@ -38,7 +38,7 @@ export class RouteResolver {
   readonly #ownership = new OwnershipRounds();
   readonly #resolved = new Map<string, ResolvedRoute>();
   #mixed = new MixedRoutes();
-  #contest: Contest | undefined;
+  #listenerConflicts: ListenerConflicts | undefined;
   #routes: List<RouteNode> = [];
   #sorted: List<ResolvedRoute> = [];
   #verdicts: {
@@ -66,12 +66,13 @@ export class RouteResolver {
   /** Gives the keys of routes whose refusals may be others than before, besides those that changed themselves. */
   #compare(difference: ListDifference<RouteNode>, resolution: ListenerResolution): Iterable<string> {
     const routes = this.#routes;
-    const before = this.#contest;
-    const contest = before?.resolution === resolution ? before : contestOf(resolution);
-    const isSame = before === contest || sameItems([...(before?.mixing ?? [])], [...contest.mixing]);
-    this.#contest = contest;
+    const before = this.#listenerConflicts;
+    const listenerConflicts = before?.resolution === resolution ? before : listenerConflictsOf(resolution);
+    const isSame =
+      before === listenerConflicts || sameItems([...(before?.mixing ?? [])], [...listenerConflicts.mixing]);
+    this.#listenerConflicts = listenerConflicts;
     const wanting = withoutSameWants(difference);
-    const decided = [...this.#ownership.follow(contest.shared, routes, wanting)];
+    const decided = [...this.#ownership.follow(listenerConflicts.shared, routes, wanting)];
     if (!isSame) this.#mixed = new MixedRoutes();
     const mixed = this.#mixed.follow(
       routes,
@@ -82,7 +83,7 @@ export class RouteResolver {
           this.#ownership
             .refusalsOf(route)
             .some((one) => one.listener === listener && one.hostname === hostname),
-        mayMix: (listener) => contest.mixing.has(listener),
+        mayMix: (listener) => listenerConflicts.mixing.has(listener),
       },
     );
     return isSame ? [...decided, ...mixed] : routes.map(({ key }) => key);
@@ -139,7 +140,7 @@ function withoutSameWants({ removed, added }: ListDifference<RouteNode>): ListDi
   };
 }
 
-function contestOf(resolution: ListenerResolution): Contest {
+function listenerConflictsOf(resolution: ListenerResolution): ListenerConflicts {
   return { resolution, shared: sharedListeners(resolution), mixing: mixingListeners(resolution) };
 }
 

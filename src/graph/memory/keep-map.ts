@@ -1,5 +1,5 @@
 /** The map before when the next one has the very same values: who depends on it need not look. */
-export function keepMap<V>(
+export function reuseMap<V>(
   before: ReadonlyMap<string, V>,
   after: ReadonlyMap<string, V>,
 ): ReadonlyMap<string, V> {

@@ -27,12 +27,15 @@ interface ResolvedClientValidation {
 }
 
 /** What the clients of a listener are asked for. */
-interface Demand extends NonNullable<FrontendTlsConfig['validation']> {
+interface ClientCertificateRequirement extends NonNullable<FrontendTlsConfig['validation']> {
   readonly field: string;
 }
 
 /** The `tls.frontend` entry for a port: that of `perPort` replaces the default, they are not merged. */
-function demandOf(gateway: Gateway, { port, protocol, tls }: Listener): Demand | undefined {
+function requirementOf(
+  gateway: Gateway,
+  { port, protocol, tls }: Listener,
+): ClientCertificateRequirement | undefined {
   const former = tls?.frontendValidation;
   if (former) return { ...former, mode: 'AllowValidOnly', field: 'tls.frontendValidation' };
   const frontend = gateway.spec.tls?.frontend;
@@ -59,7 +62,7 @@ export function resolveClientValidation(
     const message = `spec.tls of the Gateway: ${describeUnsupported(unsupported)}`;
     return { accepted: listenerConditions.unsupportedValue(message) };
   }
-  const validation = demandOf(gateway, listener);
+  const validation = requirementOf(gateway, listener);
   if (!validation) return {};
 
   const found = validation.caCertificateRefs.map((ref) =>

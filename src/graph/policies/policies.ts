@@ -4,7 +4,7 @@ import { BackendUseFinder, type BackendUse } from './backend-use.js';
 import { examineCachePolicy, type CachePolicyNode } from './cache-policy.js';
 import type { GraphContext } from '../context.js';
 import type { Tables } from '../memory/lookup.js';
-import { keepMap } from '../memory/keep-map.js';
+import { reuseMap } from '../memory/keep-map.js';
 import { DerivedMap } from '../memory/derived-map.js';
 import { StableValues } from '../memory/memo.js';
 import type { RouteNode, ResolvedRoute } from '../nodes/route.js';
@@ -104,7 +104,7 @@ export class PolicyResolver {
   resolve(input: PolicyInput): Policies {
     const { cluster, tables, routes, backendTls } = input;
     const ofGateways = new Map([...tables.gateways].map(([id, { parameters }]) => [id, parameters]));
-    const parameters = (this.#parameters = keepMap(this.#parameters, ofGateways));
+    const parameters = (this.#parameters = reuseMap(this.#parameters, ofGateways));
     const cache = this.#cache.of(this.#cacheNodes.of(cluster.TricksterCachePolicy, tables), cluster);
     const isAsked =
       backendTls.policies.length > 0 || cluster.XBackendTrafficPolicy.size + cluster.XBackend.size > 0;

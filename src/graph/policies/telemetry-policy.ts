@@ -83,7 +83,7 @@ export function resolveTelemetry(
   gateways: ReadonlyMap<string, GatewayNode>,
 ): Telemetry {
   const winners = new Map<string, TelemetryNode>();
-  const judge = (node: TelemetryNode, gateway: GatewayNode): Condition => {
+  const evaluate = (node: TelemetryNode, gateway: GatewayNode): Condition => {
     const refused = node.refused ?? refuseOverride(node, gateway);
     if (refused) return refused;
     const winner = winners.get(gateway.id) ?? node;
@@ -94,7 +94,7 @@ export function resolveTelemetry(
   };
   const policies = nodes.toSorted(compareAge).map((node) => {
     const ours = node.gateways.flatMap((id) => gateways.get(id) ?? []);
-    return { node, accepted: new Map(ours.map((gateway) => [gateway.id, judge(node, gateway)])) };
+    return { node, accepted: new Map(ours.map((gateway) => [gateway.id, evaluate(node, gateway)])) };
   });
   return { policies: sortedBy(policies, ({ node }) => node.id), winners };
 }

@@ -11,7 +11,7 @@ import type { RouteKind } from '../nodes/route-kind.js';
 import { backendTlsOf } from '../policies/resolve-backend-tls.js';
 import { findTransportFault, httpProtocolOf } from './app-protocol.js';
 import type { NamedEndpoint } from './destination.js';
-import { followExternalName } from './external-name.js';
+import { watchExternalName } from './external-name.js';
 import { isPermitted } from './reference-grant.js';
 
 /** A port of a Service that a route may send to. */
@@ -95,7 +95,7 @@ function resolveExternalName(
   scope: Scope,
 ): ResolvedBackend {
   const protocol = from.kind === 'UDPRoute' ? 'UDP' : 'TCP';
-  const destination = followExternalName(service, { port: ref.port, protocol }, scope);
+  const destination = watchExternalName(service, { port: ref.port, protocol }, scope);
   if ('service' in destination) return resolveBackend({ ...ref, ...destination.service }, from, scope);
   if ('port' in destination) return examinePort(service, destination.port, from, scope);
   return refuse(routeConditions.invalidKind, [

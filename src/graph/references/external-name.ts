@@ -11,7 +11,7 @@ export const NO_EXTERNAL_NAME =
   'is of type ExternalName, which is off by default: set kubernetes.external_names: true';
 
 /** A name of a cluster Service counts as a reference to it, so the caller applies the same ReferenceGrant rules. */
-export function followExternalName(
+export function watchExternalName(
   { metadata, spec }: Service,
   wanted: Pick<ServicePort, 'protocol'> & { readonly port: number | undefined },
   { settings, lookup }: Scope,

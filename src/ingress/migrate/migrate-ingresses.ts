@@ -62,7 +62,7 @@ export interface MigrationSettings extends Destination {
 }
 
 /** The limit of the API for `targetRefs`. */
-const MOST_TARGETS = 16;
+const MAX_TARGETS = 16;
 
 /** These kinds come from several Ingresses, whose labels differ. */
 const SHARED: readonly string[] = ['Gateway', 'ListenerSet'];
@@ -147,7 +147,7 @@ function retarget(
         }))
       : [target],
   );
-  return chunksOf(targets, MOST_TARGETS).map(
+  return chunksOf(targets, MAX_TARGETS).map(
     (targetRefs) => ({ ...policy, spec: { ...policy.spec, targetRefs } }) as PrintedObject,
   );
 }

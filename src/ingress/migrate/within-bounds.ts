@@ -4,9 +4,9 @@ import { chunksOf, groupBy } from '../../util/collections/collections.js';
 import { plainListener } from './plain-names.js';
 
 /** The limits of the API for one object. */
-const MOST_HOSTNAMES = 16;
-const MOST_RULES = 16;
-const MOST_LISTENERS = 64;
+const MAX_HOSTNAMES = 16;
+const MAX_RULES = 16;
+const MAX_LISTENERS = 64;
 
 /** Merges the routes of one Ingress that differ only in their hosts, and splits those that exceed a limit. */
 export function joinHosts(routes: readonly HttpRoute[]): readonly HttpRoute[] {
@@ -14,9 +14,9 @@ export function joinHosts(routes: readonly HttpRoute[]): readonly HttpRoute[] {
     const [first] = alike;
     if (!first) return [];
     const hostnames = alike.flatMap(({ spec }) => spec.hostnames ?? []);
-    const shares = hostnames.length === 0 ? [undefined] : chunksOf(hostnames, MOST_HOSTNAMES);
+    const shares = hostnames.length === 0 ? [undefined] : chunksOf(hostnames, MAX_HOSTNAMES);
     return shares.flatMap((share) =>
-      chunksOf(first.spec.rules, MOST_RULES).map((rules) => ({
+      chunksOf(first.spec.rules, MAX_RULES).map((rules) => ({
         ...first,
         spec: { ...first.spec, ...(share && { hostnames: share }), rules },
       })),
@@ -33,7 +33,7 @@ function sameness({ metadata, spec }: HttpRoute): string {
 
 /** Splits a ListenerSet that has too many listeners. */
 export function partListeners(set: ListenerSet): readonly ListenerSet[] {
-  return chunksOf(set.spec.listeners, MOST_LISTENERS).map((listeners, index) => ({
+  return chunksOf(set.spec.listeners, MAX_LISTENERS).map((listeners, index) => ({
     ...set,
     metadata: {
       ...set.metadata,

@@ -25,7 +25,7 @@ const ABSENT_MS = 15_000;
  * The objects of a kind for as long as it is served. An optional kind that is not gives an empty snapshot. A required
  * one is waited for; when it goes, the last snapshot stays, because its objects were reported as deleted before.
  */
-export function followDiscovery<T extends KubernetesObject>(
+export function watchDiscovery<T extends KubernetesObject>(
   { kind, group, required }: KindDescription,
   served$: Observable<ServedKinds>,
   open: (served: ServedKind) => Observable<ResourceSnapshot<T>>,

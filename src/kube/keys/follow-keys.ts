@@ -3,7 +3,7 @@ import { Observable, Subscription } from 'rxjs';
 import type { KubernetesObject } from '../../apis/meta.js';
 import type { ResourceSnapshot } from '../watch/resource-source.js';
 
-interface Follower<T extends KubernetesObject> {
+interface KeyWatcher<T extends KubernetesObject> {
   readonly subscription: Subscription;
   snapshot: ResourceSnapshot<T> | undefined;
 }
@@ -12,21 +12,21 @@ interface Follower<T extends KubernetesObject> {
  * Follows single objects: opens a source for each key that is wanted and closes it when it no longer is. Emits with
  * every set of keys and every change; an object that is not there is simply missing.
  */
-export function followKeys<T extends KubernetesObject>(
+export function watchKeys<T extends KubernetesObject>(
   keys$: Observable<ReadonlySet<string>>,
   open: (key: string) => Observable<ResourceSnapshot<T>>,
 ): Observable<ResourceSnapshot<T>> {
   return new Observable((subscriber) => {
-    const followers = new Map<string, Follower<T>>();
+    const watchers = new Map<string, KeyWatcher<T>>();
     let opening = false;
 
     const emit = (): void => {
       if (opening) return;
-      subscriber.next(new Map([...followers.values()].flatMap(({ snapshot }) => [...(snapshot ?? [])])));
+      subscriber.next(new Map([...watchers.values()].flatMap(({ snapshot }) => [...(snapshot ?? [])])));
     };
     const follow = (key: string): void => {
-      const follower: Follower<T> = { subscription: new Subscription(), snapshot: undefined };
-      followers.set(key, follower);
+      const follower: KeyWatcher<T> = { subscription: new Subscription(), snapshot: undefined };
+      watchers.set(key, follower);
       follower.subscription.add(
         open(key).subscribe({
           next: (snapshot) => {
@@ -43,14 +43,14 @@ export function followKeys<T extends KubernetesObject>(
     subscriber.add(
       keys$.subscribe({
         next: (keys) => {
-          for (const [key, { subscription }] of followers) {
+          for (const [key, { subscription }] of watchers) {
             if (keys.has(key)) continue;
             subscription.unsubscribe();
-            followers.delete(key);
+            watchers.delete(key);
           }
           opening = true;
           for (const key of keys) {
-            if (!followers.has(key)) follow(key);
+            if (!watchers.has(key)) follow(key);
           }
           opening = false;
           emit();
@@ -61,7 +61,7 @@ export function followKeys<T extends KubernetesObject>(
       }),
     );
     subscriber.add(() => {
-      for (const { subscription } of followers.values()) subscription.unsubscribe();
+      for (const { subscription } of watchers.values()) subscription.unsubscribe();
     });
   });
 }

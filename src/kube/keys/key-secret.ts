@@ -29,7 +29,7 @@ const LIFE_MS = 30 * DAY_MS;
 /** which all replicas have read before the first of them uses it, */
 const NOTICE_MS = 60 * 60 * 1000;
 /** and is understood until there are so many after it. */
-const MOST_KEYS = 12;
+const MAX_KEYS = 12;
 
 /** When a key is used from, in ms since 1970, and its bytes. */
 type DatedKey = readonly [sinceMs: number, key: Buffer];
@@ -99,7 +99,7 @@ class KeySecret {
     const now = clock.now();
     if (newest !== undefined && now - newest < LIFE_MS) return keys;
     const next: DatedKey = [newest === undefined ? now : now + NOTICE_MS, randomBytes(KEY_BYTES)];
-    const all = [next, ...keys].slice(0, MOST_KEYS);
+    const all = [next, ...keys].slice(0, MAX_KEYS);
     const body = secretBody(valueAt(secret, 'metadata') ?? { namespace, name }, all);
     const written = secret
       ? await client.replace(path, body, this.#stop)

@@ -20,8 +20,8 @@ import type { BackoffLimits } from '../queue/backoff.js';
 import type { Discovery } from '../discovery/discovery.js';
 import { withUnknownValues, withoutCrdDefaults } from './crd-defaults.js';
 import { narrowToNamespaces } from './filter-objects.js';
-import { followDiscovery } from '../discovery/follow-discovery.js';
-import { followKeys } from '../keys/follow-keys.js';
+import { watchDiscovery } from '../discovery/follow-discovery.js';
+import { watchKeys } from '../keys/follow-keys.js';
 import type { KubeClient, Selection } from '../client/kube-client.js';
 import type { KubeMetrics } from '../client/kube-metrics.js';
 import { KubeListWatch } from './list-watch.js';
@@ -127,7 +127,7 @@ export class KubeSources {
 
   #follow<K extends Kind>(kind: K): Observable<ResourceSnapshot<ObjectsByKind[K]>> {
     const description = describeKind(kind);
-    return followDiscovery(
+    return watchDiscovery(
       description,
       this.#options.discovery.served$,
       (served) => {
@@ -177,7 +177,7 @@ export class KubeSources {
     tls$: Observable<ResourceSnapshot<ObjectsByKind[K]>>,
   ): Observable<ResourceSnapshot<ObjectsByKind[K]>> {
     const shared$ = tls$.pipe(shareReplay({ bufferSize: 1, refCount: true }));
-    const named$ = followKeys(
+    const named$ = watchKeys(
       combineLatest([this.#wantedSecrets$, shared$]).pipe(
         map(([wanted, tls]) => this.#namedOnly(wanted, tls)),
         distinctUntilChanged((a, b) => sameValue([...a], [...b])),

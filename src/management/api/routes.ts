@@ -76,10 +76,10 @@ export interface EndpointView {
 /** The fields of `/trickster/explain` that are shown to people. */
 export interface Explanation {
   readonly problem?: string;
-  readonly answers?: readonly ExplainedAnswer[];
+  readonly answers?: readonly ExplainedResponse[];
 }
 
-export interface ExplainedAnswer {
+export interface ExplainedResponse {
   /** One sentence. */
   readonly summary: string;
   readonly entrances: readonly ListenerView[];

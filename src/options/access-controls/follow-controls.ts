@@ -20,7 +20,7 @@ const NOTHING: ReturnType<typeof readControls> = { controls: new Map(), problems
  * The controls of the configuration file, again whenever it or one of the files that it names has changed. What cannot be
  * used is logged, and what it said before holds.
  */
-export function followControls(
+export function watchControls(
   sections$: Observable<ControlSections>,
   logger: Pick<Logger, 'error'>,
   pollMs = POLL_MS,

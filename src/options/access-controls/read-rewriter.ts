@@ -2,7 +2,7 @@ import type { Rewriter } from '../../ir/access-control.js';
 import type { RewriteInstruction } from '../../formats/http/rewrite-instruction.js';
 
 /** Trickster allows as many. */
-const MOST_CHAINED = 32;
+const MAX_CHAINED = 32;
 
 /** A rewriter with those that it names in `chain exec` in their places. Throws when one is not there, or names itself. */
 export function readRewriter(
@@ -17,8 +17,8 @@ export function readRewriter(
       if (what !== 'chain') return [instruction];
       const next = Object.hasOwn(all, name) ? all[name] : undefined;
       if (!next) throw new Error(`"${name}" is not defined in request_rewriters`);
-      if (++chained > MOST_CHAINED)
-        throw new Error(`more than ${String(MOST_CHAINED)} rewriters are chained, or the chain has a cycle`);
+      if (++chained > MAX_CHAINED)
+        throw new Error(`more than ${String(MAX_CHAINED)} rewriters are chained, or the chain has a cycle`);
       return unchain(next);
     });
   return { key, type: 'rewriter', instructions: unchain(instructions) };

@@ -13,12 +13,12 @@ export interface EngineOptions {
   readonly memoryBudgetBytes: number;
 }
 
-export const MOST_WORKERS = 256;
+export const MAX_WORKERS = 256;
 export const readTransport = oneOf(['auto', 'epoll', 'handle', 'net']);
 
 export const engineSection = section(
   {
-    workers: value(integerWithin(0, MOST_WORKERS), {
+    workers: value(integerWithin(0, MAX_WORKERS), {
       default: 0,
       meaning:
         "The number of worker threads. 0 means one per available core, limited to what half of the container's memory allows at 96 MiB each.",

@@ -23,10 +23,10 @@ export function amendSorted<V extends object | string>(
   const byKey = new Map(changes);
   if (areFewSplices(byKey.size, list)) {
     const { list: amended, removed } = amendOneByOne(list, byKey, keyOf, spliceList);
-    return withLineage(list, amended, removed, byKey);
+    return withDerivation(list, amended, removed, byKey);
   }
   const { list: merged, removed } = merge(toArray(list), byKey, keyOf);
-  return withLineage(list, toList(toArray(merged)), removed, byKey);
+  return withDerivation(list, toList(toArray(merged)), removed, byKey);
 }
 
 /** The same for what has to stay an array, such as a part of a message to another thread; all of it is copied. */
@@ -38,10 +38,10 @@ export function amendSortedArray<V extends object | string>(
   const byKey = new Map(changes);
   const { list: amended, removed } =
     byKey.size <= FEW_COPIES ? amendOneByOne(list, byKey, keyOf, spliceArray) : merge(list, byKey, keyOf);
-  return withLineage(list, toArray(amended), removed, byKey);
+  return withDerivation(list, toArray(amended), removed, byKey);
 }
 
-function withLineage<V, L extends List<V>>(
+function withDerivation<V, L extends List<V>>(
   before: L,
   after: L,
   removed: readonly V[],

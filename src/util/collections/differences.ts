@@ -11,7 +11,7 @@ export interface ListDifference<V> {
   readonly added: readonly V[];
 }
 
-interface Lineage {
+interface Derivation {
   readonly version: number;
   /** What the list was made of. */
   readonly before?: { readonly version: number; readonly difference: ListDifference<unknown> };
@@ -21,7 +21,7 @@ interface Lineage {
  * What lists were made of: several look for the difference, one after the other. A predecessor is known by its number, not
  * by a WeakRef: to collections of young objects that is a reference like any other, so each list would keep all before it.
  */
-const lineages = new WeakMap<List<unknown>, Lineage>();
+const derivations = new WeakMap<List<unknown>, Derivation>();
 let lastVersion = 0;
 
 const NO_DIFFERENCE: ListDifference<never> = { removed: [], added: [] };
@@ -29,21 +29,22 @@ const NO_DIFFERENCE: ListDifference<never> = { removed: [], added: [] };
 /** For who makes a list out of another and knows in what they differ: then nobody has to look. */
 export function noteDifference<V>(before: List<V>, after: List<V>, difference: ListDifference<V>): void {
   const version = versionOf(before);
-  lineages.set(after, { version: versionOf(after), before: { version, difference } });
+  derivations.set(after, { version: versionOf(after), before: { version, difference } });
 }
 
 function versionOf(list: List<unknown>): number {
-  const known = lineages.get(list);
+  const known = derivations.get(list);
   if (known) return known.version;
-  lineages.set(list, { version: ++lastVersion });
+  derivations.set(list, { version: ++lastVersion });
   return lastVersion;
 }
 
 /** What is in one list only. No list may hold an element twice; an element that only moved does not count. */
 export function listDifference<V>(before: List<V>, after: List<V>): ListDifference<V> {
   if (before === after) return NO_DIFFERENCE;
-  const known = lineages.get(after)?.before;
-  if (known && known.version === lineages.get(before)?.version) return known.difference as ListDifference<V>;
+  const known = derivations.get(after)?.before;
+  if (known && known.version === derivations.get(before)?.version)
+    return known.difference as ListDifference<V>;
   const difference = findDifference(unshared(before, after), unshared(after, before));
   noteDifference(before, after, difference);
   return difference;

@@ -1,6 +1,6 @@
 /** Texts are kept as well as values, so what is long is not remembered, only its parts. */
 const LONGEST_TEXT = 4096;
-const MOST_KEPT = 1024;
+const MAX_KEPT = 1024;
 
 /**
  * Gives equal values, and equal parts of different values, one object: tens of thousands of rules mostly repeat a few
@@ -40,7 +40,7 @@ export class Interner {
   }
 
   #remember(text: string, value: object): void {
-    if (this.#young.size >= MOST_KEPT) {
+    if (this.#young.size >= MAX_KEPT) {
       this.#old = this.#young;
       this.#young = new Map();
     }

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 
 import { diffOf, yamlOf } from '../../support/diff.js';
-import { surroundingsOf } from '../../support/ingress/manifest-environment.js';
+import { environmentOf } from '../../support/ingress/manifest-environment.js';
 import { migrated } from '../../support/ingress/migrated.js';
 
 const CLASS = {
@@ -20,7 +20,7 @@ describe('diff of Ingresses and their migrate output', () => {
     const manifests = globSync('test/integration/ingress/manifests/**/*.yaml')
       .map((file) => readFileSync(file, 'utf8'))
       .join('\n---\n');
-    const { services, secrets } = surroundingsOf(manifests);
+    const { services, secrets } = environmentOf(manifests);
     const directory = mkdtempSync(join(tmpdir(), 'diff-'));
     try {
       const config = join(directory, 'config.yaml');

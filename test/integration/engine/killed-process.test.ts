@@ -13,7 +13,7 @@ import { TemporaryDirectory } from '../../support/temporary-directory.js';
 /** The short form; `STRESS_KILLS` makes it long. */
 const KILLS = Number(process.env['STRESS_KILLS'] ?? '3');
 /** Of what a process does in its life: changes of files, or answers. */
-const MOST_WORK = 400;
+const MAX_WORK = 400;
 const CLIENTS = 8;
 const PATHS = 100;
 /** More than a process can fetch in its short life. */
@@ -45,7 +45,7 @@ describe(`a process with stored files that is killed ${String(KILLS)} times`, fu
     for (let round = 1; round <= KILLS; round++) {
       const child = start(FILE_WRITER, path, String(round * VERSIONS));
       const lines = createInterface({ input: child.stdout! });
-      let left = Math.random() * MOST_WORK;
+      let left = Math.random() * MAX_WORK;
       lines.on('line', (line) => {
         const { key, version, isDone } = JSON.parse(line) as Change;
         (isDone ? done : begun).set(key, version);
@@ -91,7 +91,7 @@ describe(`a process with stored files that is killed ${String(KILLS)} times`, fu
     for (let round = 1; round <= KILLS; round++) {
       const child = start(CACHING_PROCESS, folder.at('served'), String(round * VERSIONS));
       const [port] = (await once(createInterface({ input: child.stdout! }), 'line')) as [string];
-      let left = MOST_WORK / 2 + Math.random() * MOST_WORK;
+      let left = MAX_WORK / 2 + Math.random() * MAX_WORK;
       const clients = Array.from({ length: CLIENTS }, async () => {
         // What is cut off is an error, which a client sees.
         while (left-- > 0) await ask(Number(port)).catch(() => undefined);

@@ -89,9 +89,9 @@ describeWithRedis('Redis below memory', () => {
       try {
         const second = new TierProcess((events) => place.open(events));
         running.push(second);
-        await until(async () => (await second.recall('kept')) === 'kept');
+        await until(async () => (await second.loadFromTier('kept')) === 'kept');
         await first.purge({ by: 'uri', value: 'http://a.test/meant', isSoft: false, atMs: Date.now() });
-        expect(await second.recall('meant')).to.equal(undefined);
+        expect(await second.loadFromTier('meant')).to.equal(undefined);
         const tagged = first.purge({ by: 'tag', value: 'x', isSoft: false, atMs: Date.now() });
         expect(await tagged.catch(messageOf), 'those who come later would not know').to.contain('OOM');
       } finally {
@@ -111,7 +111,7 @@ describeWithRedis('Redis below memory', () => {
       expect(dropped).to.equal(1);
       // Another purge begins a new list.
       await first.purge({ by: 'tag', value: 'other', isSoft: false, atMs: Date.now() });
-      expect(await (await start()).recall('purged')).to.equal(undefined);
+      expect(await (await start()).loadFromTier('purged')).to.equal(undefined);
     });
   });
 });

@@ -168,7 +168,7 @@ describeWithRedis('a Redis that fails and comes back', function () {
     const options = { ...at(port), username: 'app', password: { text: 'pw' } };
     const [first, second] = [await connected(options), await connected(options)];
     await first.store('page', 'old');
-    expect(await second.recall('page')).to.equal('old');
+    expect(await second.loadFromTier('page')).to.equal('old');
     await first.purge(byUrl('page'));
     await until(() => found(second.memory, 'page').length === 0);
     expect(warnings.filter((line) => line.includes('purge channel'))).to.have.length(2);
@@ -192,7 +192,7 @@ describeWithRedis('a Redis that fails and comes back', function () {
       const options = { ...at(port), username: 'app', password: { text: 'pw' } };
       const [first, second] = [await connected(options), await connected(options)];
       await first.store('page', 'old');
-      expect(await second.recall('page')).to.equal('old');
+      expect(await second.loadFromTier('page')).to.equal('old');
       await first.purge(byUrl('page'));
       await until(() => found(second.memory, 'page').length === 0);
       expect(warnings).to.deep.equal([]);
@@ -243,7 +243,7 @@ describeWithRedis('a Redis that fails and comes back', function () {
     const isGone = async (key: string): Promise<boolean> =>
       (await second.host.backing.read({ key, uri: `http://a.test/${key}` })) === undefined;
     await until(async () => (await isGone('purged')) && (await isGone('replaced')));
-    expect(await second.recall('kept')).to.equal('old');
+    expect(await second.loadFromTier('kept')).to.equal('old');
   });
 
   describe('from an older snapshot', () => {
@@ -258,7 +258,7 @@ describeWithRedis('a Redis that fails and comes back', function () {
     }
 
     const recallAll = (process: TierProcess): Promise<unknown[]> =>
-      Promise.all(['page', 'tagged', 'kept'].map((key) => process.recall(key)));
+      Promise.all(['page', 'tagged', 'kept'].map((key) => process.loadFromTier(key)));
 
     it('gets the lost purges back from a replica, and keeps its other objects', async () => {
       const [running, first] = await purgeAfterSnapshot();

@@ -7,7 +7,7 @@ import { stringify } from 'yaml';
 import { IngressLab } from '../../support/ingress/ingress-lab.js';
 import { type ManifestCase, readCases } from '../../support/ingress/manifest-cases.js';
 import { withoutPort } from '../../support/ingress/same-response.js';
-import { surroundingsOf } from '../../support/ingress/manifest-environment.js';
+import { environmentOf } from '../../support/ingress/manifest-environment.js';
 
 const DIRECTORY = join(import.meta.dirname, 'manifests');
 
@@ -21,7 +21,7 @@ describe('manifests that were written for ingress-nginx', function () {
 
   before(async () => {
     const all = manifests.map(({ text }) => text).join('\n---\n');
-    const { services, secrets } = surroundingsOf(all);
+    const { services, secrets } = environmentOf(all);
     lab.add([all, ...secrets.map((secret) => stringify(secret))].join('\n---\n'));
     for (const service of services) lab.addService(service);
     await lab.start();

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { type FetchContext } from '../../support/ingress/ask.js';
+import { type RequestSpec } from '../../support/ingress/ask.js';
 import { IngressLab, type LabIngress } from '../../support/ingress/ingress-lab.js';
 
 describe('canaries of ingress-nginx', function () {
@@ -31,9 +31,9 @@ describe('canaries of ingress-nginx', function () {
   before(() => lab.start());
   after(() => lab.stop());
 
-  const isCanary = async ({ main }: { readonly main: LabIngress }, asking?: FetchContext) =>
+  const isCanary = async ({ main }: { readonly main: LabIngress }, asking?: RequestSpec) =>
     (await main.ask('/some/path', asking)).body.endsWith('canary');
-  const by = (name: string, text: string): FetchContext => ({ headers: { [name]: text } });
+  const by = (name: string, text: string): RequestSpec => ({ headers: { [name]: text } });
 
   it('get who asks for them by a header', async () => {
     expect(await isCanary(header)).to.equal(false);

@@ -2,17 +2,17 @@ import { expect } from 'chai';
 import { stringify } from 'yaml';
 
 import { selfSigned, TestAuthority } from '../../support/certificates.js';
-import type { FetchContext } from '../../support/ingress/ask.js';
+import type { RequestSpec } from '../../support/ingress/ask.js';
 import { IngressLab } from '../../support/ingress/ingress-lab.js';
 
 const partners = new TestAuthority('Partners');
 const strangers = new TestAuthority('Strangers');
 
-function showing({ certificate, privateKey }: ReturnType<TestAuthority['client']>): FetchContext {
+function showing({ certificate, privateKey }: ReturnType<TestAuthority['client']>): RequestSpec {
   return { isSecure: true, tls: { cert: certificate, key: privateKey } };
 }
 
-const nobody: FetchContext = { isSecure: true };
+const nobody: RequestSpec = { isSecure: true };
 const alice = showing(partners.client('alice'));
 const mallory = showing(strangers.client('alice'));
 const server = showing(partners.server(['alice']));

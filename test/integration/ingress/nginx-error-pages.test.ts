@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import type { SliceCallback } from '../../support/ingress/ask.js';
+import type { LabResponse } from '../../support/ingress/ask.js';
 import { IngressLab } from '../../support/ingress/ingress-lab.js';
 import { type Response, LabService } from '../../support/ingress/lab-service.js';
 
@@ -31,7 +31,7 @@ interface Seen {
   readonly published: Readonly<Record<string, string>>;
 }
 
-function seen({ body }: SliceCallback): Seen {
+function seen({ body }: LabResponse): Seen {
   return JSON.parse(body) as Seen;
 }
 

@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { expect } from 'chai';
 
 import { type CgiCall, output, record, startApplication } from '../../support/fastcgi-application.js';
-import type { FetchContext } from '../../support/ingress/ask.js';
+import type { RequestSpec } from '../../support/ingress/ask.js';
 import { IngressLab } from '../../support/ingress/ingress-lab.js';
 import { LabService } from '../../support/ingress/lab-service.js';
 
@@ -30,7 +30,7 @@ describe('FastCGI applications behind Ingresses', function () {
     return output(`Status: 201 Created\r\n\r\n${body.toString('latin1')}`);
   }
 
-  async function published(path: string, asking?: FetchContext): Promise<CgiCall['variables']> {
+  async function published(path: string, asking?: RequestSpec): Promise<CgiCall['variables']> {
     expect((await blog.ask(path, asking)).status).to.equal(201);
     return latest;
   }

@@ -25,7 +25,7 @@ export interface Response {
   readonly body: string;
 }
 
-interface FetchContext {
+interface RequestSpec {
   readonly method?: string;
   readonly headers?: OutgoingHttpHeaders;
   /** The first bytes of a body are here. */
@@ -117,7 +117,7 @@ export class CachingPool {
   /** On a connection of its own, so that the kernel chooses the worker anew. */
   ask(
     path: string,
-    { method = 'GET', headers = {}, body, onBeginning }: FetchContext = {},
+    { method = 'GET', headers = {}, body, onBeginning }: RequestSpec = {},
   ): Promise<Response> {
     return new Promise((resolve, reject) => {
       const asked = request(
@@ -146,7 +146,7 @@ export class CachingPool {
   }
 
   /** Many at the same time. */
-  askAll(count: number, path: string, asking?: FetchContext): Promise<Response[]> {
+  askAll(count: number, path: string, asking?: RequestSpec): Promise<Response[]> {
     return Promise.all(Array.from({ length: count }, () => this.ask(path, asking)));
   }
 }

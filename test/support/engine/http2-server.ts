@@ -1,12 +1,12 @@
 import { Http2Bench, IMPATIENT } from './http2-bench.js';
 import { RawPeer } from './raw-http2.js';
-import { AnsweringRunner, type ScriptedResponse } from './relay-runner.js';
+import { RespondingRunner, type ScriptedResponse } from './relay-runner.js';
 
 /** A server that gives every request the same response, anew for each test, for clients that speak frames by hand. */
 class Http2Server {
   bench = new Http2Bench();
   response: ScriptedResponse = { status: 200, fields: ['x-a', 'b'], body: Buffer.from('hello') };
-  runner = new AnsweringRunner(() => this.response);
+  runner = new RespondingRunner(() => this.response);
   port = 0;
 
   async start(): Promise<void> {

@@ -48,8 +48,8 @@ export class TierProcess {
   }
 
   /** What a client gets that asks for it; undefined: the backend is asked. */
-  async recall(key: string): Promise<string | undefined> {
-    await this.host.recall({ key, uri: uriOf(key) });
+  async loadFromTier(key: string): Promise<string | undefined> {
+    await this.host.loadFromTier({ key, uri: uriOf(key) });
     const [object] = this.memory.lookup(cacheKeyOf(key));
     return bodyOf(this.memory, object);
   }
@@ -115,10 +115,10 @@ export function describeLowerTier(name: string, bench: () => TierBench): void {
       for (const [key, body] of Object.entries(bodies)) stored.set(key, await first.store(key, body, rest));
       const second = await another(first);
       for (const [key, body] of Object.entries(bodies)) {
-        expect(await second.recall(key), key).to.equal(body);
+        expect(await second.loadFromTier(key), key).to.equal(body);
         expect(found(second.memory, key)).to.deep.equal([stored.get(key)]);
       }
-      expect(await second.recall('unknown')).to.equal(undefined);
+      expect(await second.loadFromTier('unknown')).to.equal(undefined);
     });
 
     it('has the newest of what was stored under a key, and never replaces what is newer in memory', async () => {
@@ -126,14 +126,14 @@ export function describeLowerTier(name: string, bench: () => TierBench): void {
       await first.store('k', 'old');
       await first.store('k', 'new');
       const second = await another(first);
-      expect(await second.recall('k')).to.equal('new');
+      expect(await second.loadFromTier('k')).to.equal('new');
       const response = freshOf('k', 5, { arrivedAtMs: Date.now() + 1 });
       store(second.memory, 'k', { response, body: 'newer' });
-      expect(await second.recall('k')).to.equal('newer');
+      expect(await second.loadFromTier('k')).to.equal('newer');
     });
 
     it('has nothing rather than an older version than clients have seen', async () => {
-      const { memory, host, recall } = bound(await start());
+      const { memory, host, loadFromTier } = bound(await start());
       const old = freshOf('k', 3, {});
       store(memory, 'k', { response: old, body: 'old' });
       await host.keep({ key: 'k', uri: uriOf('k') });
@@ -141,7 +141,7 @@ export function describeLowerTier(name: string, bench: () => TierBench): void {
       // Evicted before it was kept.
       if (newer) memory.remove(newer);
       await host.keep({ key: 'k', uri: uriOf('k') });
-      expect(await recall('k')).to.equal(undefined);
+      expect(await loadFromTier('k')).to.equal(undefined);
     });
 
     it('skips a write that exceeds the memory budget, and drops the older version', async () => {
@@ -152,7 +152,7 @@ export function describeLowerTier(name: string, bench: () => TierBench): void {
         memoryBudget.setLimit(DEFAULT_BUDGET_BYTES);
       });
       expect(memoryBudget.usedBytes('cache-tier')).to.equal(0);
-      expect(await (await another(first)).recall('k')).to.equal(undefined);
+      expect(await (await another(first)).loadFromTier('k')).to.equal(undefined);
     });
 
     it('keeps what is new before its process ends', async () => {
@@ -161,14 +161,14 @@ export function describeLowerTier(name: string, bench: () => TierBench): void {
       store(first.memory, 'k', { response: freshOf('k', 3, {}), body: 'new' });
       void first.host.keep({ key: 'k', uri: uriOf('k') });
       await first.close();
-      expect(await (await start()).recall('k')).to.equal('new');
+      expect(await (await start()).loadFromTier('k')).to.equal('new');
     });
 
     it('forgets what was removed', async () => {
       const first = await start();
       await first.store('k', 'body');
       await first.host.remove({ key: 'k', uri: uriOf('k') });
-      expect(await (await another(first)).recall('k')).to.equal(undefined);
+      expect(await (await another(first)).loadFromTier('k')).to.equal(undefined);
     });
 
     const targets: Readonly<Record<string, PurgeTarget & { readonly namespace?: string }>> = {
@@ -184,13 +184,13 @@ export function describeLowerTier(name: string, bench: () => TierBench): void {
         await first.store('meant', 'old', meant);
         await first.store('other', 'other');
         await first.purge({ ...target, isSoft: false, atMs: Date.now() });
-        expect(await first.recall('meant')).to.equal(undefined);
-        expect(await first.recall('other')).to.equal('other');
+        expect(await first.loadFromTier('meant')).to.equal(undefined);
+        expect(await first.loadFromTier('other')).to.equal('other');
         const second = await another(first);
-        expect(await second.recall('meant')).to.equal(undefined);
-        expect(await second.recall('other')).to.equal('other');
+        expect(await second.loadFromTier('meant')).to.equal(undefined);
+        expect(await second.loadFromTier('other')).to.equal('other');
         await second.store('meant', 'new', { ...meant, arrivedAtMs: Date.now() + 1 });
-        expect(await (await another(second)).recall('meant')).to.equal('new');
+        expect(await (await another(second)).loadFromTier('meant')).to.equal('new');
       });
     }
 
@@ -199,12 +199,12 @@ export function describeLowerTier(name: string, bench: () => TierBench): void {
       await first.store('k', 'body');
       await first.purge({ by: 'everything', isSoft: true, atMs: Date.now() + 5_000 });
       const second = await another(first);
-      expect(await second.recall('k')).to.equal('body');
+      expect(await second.loadFromTier('k')).to.equal('body');
       expect(found(second.memory, 'k')[0]?.terms.lifetimeMs).to.be.within(5_000, 10_000);
     });
 
     it('never takes torn records, or those of another format, for what it has stored', async () => {
-      const { host, recall } = bound(await start());
+      const { host, loadFromTier } = bound(await start());
       const response = freshOf('k', 4, {});
       const record = encodeRecord('k', { response, body: Buffer.from('body') });
       const put = (bytes: Buffer): Promise<void> =>
@@ -219,19 +219,19 @@ export function describeLowerTier(name: string, bench: () => TierBench): void {
         ...flipped(record),
       ]) {
         await put(bytes);
-        expect(await recall('k')).to.equal(undefined);
+        expect(await loadFromTier('k')).to.equal(undefined);
       }
       expect(await host.backing.read({ key: 'k', uri: uriOf('k') }), 'it is left alone').to.not.equal(
         undefined,
       );
       await put(record);
-      expect(await recall('k')).to.equal('body');
+      expect(await loadFromTier('k')).to.equal('body');
     });
   });
 }
 
-function bound(process: TierProcess): Pick<TierProcess, 'memory' | 'host' | 'recall'> {
-  return { memory: process.memory, host: process.host, recall: (key) => process.recall(key) };
+function bound(process: TierProcess): Pick<TierProcess, 'memory' | 'host' | 'loadFromTier'> {
+  return { memory: process.memory, host: process.host, loadFromTier: (key) => process.loadFromTier(key) };
 }
 
 /** Each with one wrong bit. */

@@ -113,14 +113,14 @@ export interface ScriptedResponse {
 }
 
 /** Reads every request to its end and answers what a script says. */
-export class AnsweringRunner implements ExchangeRunner {
-  readonly exchanges: Answering[] = [];
+export class RespondingRunner implements ExchangeRunner {
+  readonly exchanges: RespondingStub[] = [];
   readonly rejected: number[] = [];
 
-  constructor(readonly script: (exchange: Answering) => ScriptedResponse) {}
+  constructor(readonly script: (exchange: RespondingStub) => ScriptedResponse) {}
 
   begin(stream: DownstreamStream, head: RequestHead, chunk: BodyChunk): InboundExchange {
-    const exchange = new Answering(this.script, stream, head);
+    const exchange = new RespondingStub(this.script, stream, head);
     this.exchanges.push(exchange);
     if (chunk.last) exchange.onRequestData(chunk);
     else {
@@ -135,14 +135,14 @@ export class AnsweringRunner implements ExchangeRunner {
   }
 }
 
-export class Answering implements InboundExchange {
+export class RespondingStub implements InboundExchange {
   readonly body: Buffer[] = [];
   trailers: readonly string[] | undefined;
   aborted: string | undefined;
   drained = 0;
 
   constructor(
-    readonly script: (exchange: Answering) => ScriptedResponse,
+    readonly script: (exchange: RespondingStub) => ScriptedResponse,
     readonly stream: DownstreamStream,
     readonly head: RequestHead,
   ) {}

@@ -105,7 +105,7 @@ export function readSample(
     search: '',
     contentType: '',
     body: undefined,
-    askedAtMs: 1_700_001_000_000,
+    requestedAtMs: 1_700_001_000_000,
   };
   const reading = readQuery(PROVIDERS.get(provider)!, { ...defaults, ...request(text) });
   return reading.type === 'ahead' ? reading.then([Buffer.from(preliminary)]) : reading;

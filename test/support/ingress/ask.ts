@@ -1,7 +1,7 @@
 import { type IncomingHttpHeaders, type OutgoingHttpHeaders, request as plainRequest } from 'node:http';
 import { request as tlsRequest, type RequestOptions } from 'node:https';
 
-export interface FetchContext {
+export interface RequestSpec {
   readonly method?: string;
   readonly headers?: OutgoingHttpHeaders;
   readonly body?: string | Buffer;
@@ -11,23 +11,23 @@ export interface FetchContext {
   readonly tls?: Pick<RequestOptions, 'cert' | 'key' | 'ciphers' | 'maxVersion' | 'minVersion'>;
 }
 
-export interface SliceCallback {
+export interface LabResponse {
   readonly status: number;
   readonly headers: IncomingHttpHeaders;
   readonly body: string;
 }
 
-export interface AskedPorts {
+export interface GatewayPorts {
   readonly http: number;
   readonly https: number;
 }
 
 /** A request over a connection of its own. */
 export function ask(
-  { http, https }: AskedPorts,
+  { http, https }: GatewayPorts,
   { host, path }: { readonly host: string; readonly path: string },
-  { method = 'GET', headers = {}, body, isSecure = false, tls = {} }: FetchContext = {},
-): Promise<SliceCallback> {
+  { method = 'GET', headers = {}, body, isSecure = false, tls = {} }: RequestSpec = {},
+): Promise<LabResponse> {
   const common = { host: '127.0.0.1', path, method, headers: { host, ...headers }, agent: false } as const;
   return new Promise((resolve, reject) => {
     const asked = isSecure

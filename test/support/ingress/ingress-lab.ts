@@ -1,6 +1,6 @@
 import { parse, stringify } from 'yaml';
 
-import { ask, type SliceCallback, type AskedPorts, type FetchContext } from './ask.js';
+import { ask, type LabResponse, type GatewayPorts, type RequestSpec } from './ask.js';
 import { expectSameResponse } from './same-response.js';
 import { LabGateway } from './lab-gateway.js';
 import { type Response, LabService } from './lab-service.js';
@@ -24,7 +24,7 @@ const NGINX = 'nginx.ingress.kubernetes.io/';
 export interface LabIngress {
   readonly name: string;
   readonly service: LabService;
-  readonly ask: (path?: string, asking?: FetchContext) => Promise<SliceCallback>;
+  readonly ask: (path?: string, asking?: RequestSpec) => Promise<LabResponse>;
   /** Messages of the Events that it got. */
   readonly problems: () => readonly string[];
 }
@@ -121,20 +121,20 @@ export class IngressLab {
     };
   }
 
-  get ports(): AskedPorts {
+  get ports(): GatewayPorts {
     if (!this.#gateway) throw new Error('the lab is not started');
     return this.#gateway.ports;
   }
 
-  get migratedPorts(): AskedPorts {
+  get migratedPorts(): GatewayPorts {
     if (!this.#migrated) throw new Error('the lab has no migrated gateway');
     return this.#migrated.ports;
   }
 
   async ask(
     place: { readonly host: string; readonly path: string },
-    asking?: FetchContext,
-  ): Promise<SliceCallback> {
+    asking?: RequestSpec,
+  ): Promise<LabResponse> {
     const [response, afterwards] = await Promise.all([
       ask(this.ports, place, asking),
       this.#migrated && ask(this.#migrated.ports, place, asking),

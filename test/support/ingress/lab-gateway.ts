@@ -9,11 +9,11 @@ import { parseOptions } from '../../../src/options/parse-options.js';
 import type { PlannedEvent } from '../../../src/planning/events.js';
 import { freePorts } from '../free-ports.js';
 import { until } from '../until.js';
-import type { AskedPorts } from './ask.js';
+import type { GatewayPorts } from './ask.js';
 
 /** A running gateway that serves objects given as YAML. */
 export class LabGateway {
-  readonly ports: AskedPorts & { readonly mgmt?: number };
+  readonly ports: GatewayPorts & { readonly mgmt?: number };
   readonly #directory: string;
   readonly #process: GatewayProcess;
   readonly #events: { latest: readonly PlannedEvent[] };
@@ -32,7 +32,7 @@ export class LabGateway {
 
   /** Resolves when everything is served; `manifests` gets the ports of which its listeners are to be. */
   static async start(
-    manifests: (ports: AskedPorts) => string | Promise<string>,
+    manifests: (ports: GatewayPorts) => string | Promise<string>,
     {
       ingress = {},
       defaults = {},

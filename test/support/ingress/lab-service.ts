@@ -10,7 +10,7 @@ interface ServicePlace {
   readonly ports?: readonly { readonly name?: string; readonly port: number }[];
 }
 
-interface RequestInfo {
+interface ReceivedRequest {
   readonly method: string;
   readonly url: string;
   readonly headers: IncomingHttpHeaders;
@@ -25,7 +25,7 @@ export class LabService {
   readonly #responses: readonly Response[];
   readonly #place: ServicePlace;
   #servers: readonly AnyProtocolServer[] = [];
-  #asked: readonly RequestInfo[][] = [];
+  #asked: readonly ReceivedRequest[][] = [];
 
   /** One server for each response; without any, one that answers with the name of the Service. */
   constructor(name: string, responses: readonly Response[] = [], place: ServicePlace = {}) {
@@ -35,7 +35,7 @@ export class LabService {
   }
 
   /** Requests that its servers got, those of the first one first. */
-  get asked(): readonly RequestInfo[] {
+  get asked(): readonly ReceivedRequest[] {
     return this.#asked.flat();
   }
 
@@ -47,7 +47,7 @@ export class LabService {
   /** Opens its servers and gives the object that names them. */
   async start(): Promise<object> {
     const { namespace = 'shop', ports = [{ name: 'http', port: 80 }] } = this.#place;
-    const records = this.#responses.map((): RequestInfo[] => []);
+    const records = this.#responses.map((): ReceivedRequest[] => []);
     this.#asked = records;
     this.#servers = await Promise.all(
       this.#responses.map((reply, index) =>

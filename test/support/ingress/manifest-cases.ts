@@ -1,11 +1,11 @@
-import type { FetchContext } from './ask.js';
+import type { RequestSpec } from './ask.js';
 
 /** A request and what comes of it, as a comment above a manifest says it. */
 export interface ManifestCase {
   readonly line: string;
   readonly host: string;
   readonly path: string;
-  readonly asking: FetchContext;
+  readonly asking: RequestSpec;
   readonly status: number;
   /** For redirects. */
   readonly location?: string;

@@ -15,7 +15,7 @@ interface ServicePort {
 }
 
 /** What the Ingresses of manifests refer to: Services that answer, and certificates. */
-export function surroundingsOf(manifests: string): {
+export function environmentOf(manifests: string): {
   readonly services: readonly LabService[];
   readonly secrets: readonly object[];
 } {

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import type { SliceCallback } from './ask.js';
+import type { LabResponse } from './ask.js';
 
 /** Headers that differ from response to answer; how a body is framed depends on when its parts arrive. */
 const PASSING = new Set([
@@ -16,13 +16,13 @@ const PASSING = new Set([
 /** Fails when a client would see a difference. */
 export function expectSameResponse(
   { host, path }: { readonly host: string; readonly path: string },
-  before: SliceCallback,
-  after: SliceCallback,
+  before: LabResponse,
+  after: LabResponse,
 ): void {
   expect(lasting(after), `${host}${path} once migrated`).to.deep.equal(lasting(before));
 }
 
-function lasting({ status, headers, body }: SliceCallback): object {
+function lasting({ status, headers, body }: LabResponse): object {
   return {
     status,
     headers: Object.fromEntries(

@@ -7,7 +7,7 @@ import {
   type ServerResponse,
 } from 'node:http';
 
-interface RequestInfo {
+interface ReceivedRequest {
   readonly method: string;
   readonly url: string;
   readonly headers: IncomingHttpHeaders;
@@ -15,7 +15,7 @@ interface RequestInfo {
 
 /** One endpoint of a Service. */
 export class Backend {
-  readonly asked: RequestInfo[] = [];
+  readonly asked: ReceivedRequest[] = [];
   readonly port: number;
   readonly #server: Server;
 

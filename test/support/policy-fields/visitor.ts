@@ -8,7 +8,7 @@ export interface Seen {
   readonly body: string;
 }
 
-interface FetchContext {
+interface RequestSpec {
   readonly method?: string;
   readonly headers?: OutgoingHttpHeaders;
   readonly body?: string;
@@ -41,7 +41,7 @@ export class Visitor {
     return this.backends.reduce((sum, { asked }) => sum + asked.length, 0);
   }
 
-  ask(path = '/', { method = 'GET', headers = {}, body, onBeginning }: FetchContext = {}): Promise<Seen> {
+  ask(path = '/', { method = 'GET', headers = {}, body, onBeginning }: RequestSpec = {}): Promise<Seen> {
     return new Promise((resolve, reject) => {
       const host = { host: this.#host, ...headers };
       const asked = request(

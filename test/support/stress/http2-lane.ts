@@ -28,13 +28,13 @@ async function useSession(session: ClientHttp2Session, context: LaneContext): Pr
   for (let i = 0; i < TASKS_PER_CONNECTION / STREAMS && !session.destroyed && !session.closed; i++) {
     const task = context.next();
     if (!task) return true;
-    await new Ask(session, task, context).end();
+    await new LaneRequest(session, task, context).end();
   }
   return false;
 }
 
 /** One request on its stream. */
-class Ask {
+class LaneRequest {
   readonly #session: ClientHttp2Session;
   readonly #stream: ClientHttp2Stream;
   readonly #task: Task;

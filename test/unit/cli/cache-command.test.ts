@@ -1,9 +1,9 @@
 import { expect } from 'chai';
 
 import { describeAddress, describeSurvey } from '../../../src/cli/cache-command.js';
-import type { ExplainedAnswer, Explanation } from '../../../src/management/api/routes.js';
+import type { ExplainedResponse, Explanation } from '../../../src/management/api/routes.js';
 
-const explained = (answer: Partial<ExplainedAnswer>): Explanation => ({
+const explained = (answer: Partial<ExplainedResponse>): Explanation => ({
   answers: [{ summary: '', entrances: [], routeId: 'HTTPRoute/a/b', ...answer }],
 });
 

@@ -3,8 +3,8 @@ import fc from 'fast-check';
 
 import { FileReader } from '../../../src/files/file-reader.js';
 import { type FilesState, foldFiles, NO_FILES } from '../../../src/files/fold-files.js';
-import { followInertPolicies, inertPolicies } from '../../../src/files/inert-policies.js';
-import { followMissingParents, missingParents } from '../../../src/files/missing-parents.js';
+import { watchInertPolicies, inertPolicies } from '../../../src/files/inert-policies.js';
+import { watchMissingParents, missingParents } from '../../../src/files/missing-parents.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
 
 const GATEWAY_API = 'gateway.networking.k8s.io/v1';
@@ -51,7 +51,7 @@ describe('files that are followed', () => {
       fc.property(fc.array(step, { maxLength: 15 }), (steps) => {
         const folder = new TemporaryDirectory();
         const reader = new FileReader([folder.path], { graceMs: 0 });
-        const [followedParents, followedPolicies] = [followMissingParents(), followInertPolicies()];
+        const [followedParents, followedPolicies] = [watchMissingParents(), watchInertPolicies()];
         let state = NO_FILES;
         for (const { name, isThere, label } of steps) {
           const { annotations, ...object } = { annotations: {}, ...OBJECTS[name] };

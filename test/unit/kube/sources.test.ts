@@ -2,8 +2,8 @@ import { expect } from 'chai';
 import { map, NEVER, of, type Observable } from 'rxjs';
 
 import { filterObjects, narrowToNamespaces } from '../../../src/kube/watch/filter-objects.js';
-import { followDiscovery } from '../../../src/kube/discovery/follow-discovery.js';
-import { followKeys } from '../../../src/kube/keys/follow-keys.js';
+import { watchDiscovery } from '../../../src/kube/discovery/follow-discovery.js';
+import { watchKeys } from '../../../src/kube/keys/follow-keys.js';
 import { mergeSnapshots } from '../../../src/kube/watch/merge-snapshots.js';
 import type { ServedKinds } from '../../../src/kube/discovery/discovery.js';
 import type { ResourceSnapshot } from '../../../src/kube/watch/resource-source.js';
@@ -105,7 +105,7 @@ describe('kube/follow-keys', () => {
       });
       const ofA = cold('          -a----', { a: things(a) });
       const ofGone = cold('       --g---', { g: things() });
-      const followed$ = followKeys<Thing>(keys, (key) => (key === 'ns/a' ? ofA : ofGone)).pipe(
+      const followed$ = watchKeys<Thing>(keys, (key) => (key === 'ns/a' ? ofA : ofGone)).pipe(
         map(printThings),
       );
       expectObservable(followed$, '^---------!').toBe('a---bcde---', {
@@ -125,10 +125,10 @@ describe('kube/follow-keys', () => {
     'passes on errors of the keys and of a source',
     marbles(({ hot, cold, expectObservable }) => {
       const failing = hot<ReadonlySet<string>>('-#');
-      expectObservable(followKeys<Thing>(failing, () => NEVER)).toBe('-#');
+      expectObservable(watchKeys<Thing>(failing, () => NEVER)).toBe('-#');
       const keys = of<ReadonlySet<string>>(new Set(['ns/a']));
       expectObservable(
-        followKeys<Thing>(keys, () => cold<ResourceSnapshot<Thing>>('-#')).pipe(map(() => 'x')),
+        watchKeys<Thing>(keys, () => cold<ResourceSnapshot<Thing>>('-#')).pipe(map(() => 'x')),
       ).toBe('x#');
     }),
   );
@@ -160,7 +160,7 @@ describe('kube/follow-discovery', () => {
       const second = cold('           --b', { b: things(b) });
       const open = ({ version }: typeof v1): Observable<ResourceSnapshot<Thing>> =>
         version === 'v1' ? first : second;
-      const source$ = followDiscovery({ ...description, required: false }, probes, open).pipe(print);
+      const source$ = watchDiscovery({ ...description, required: false }, probes, open).pipe(print);
       expectObservable(source$, '^----------------!').toBe('e---a------b---e--', {
         e: '',
         a: 'ns/a=red',
@@ -176,7 +176,7 @@ describe('kube/follow-discovery', () => {
     'waits for a required kind and keeps its last snapshot when it goes',
     marbles(({ hot, cold, expectObservable }) => {
       const probes = hot('n--o--n---', served);
-      const source$ = followDiscovery<Thing>({ ...description, required: true }, probes, () =>
+      const source$ = watchDiscovery<Thing>({ ...description, required: true }, probes, () =>
         cold('-a', { a: things(a) }),
       );
       expectObservable(source$.pipe(print), '^--------!').toBe('----a-----', { a: 'ns/a=red' });
@@ -188,7 +188,7 @@ describe('kube/follow-discovery', () => {
     marbles(({ hot, cold, scheduler, expectObservable }) => {
       const late = hot('n 19s o', served);
       const kind = { ...description, group: 'gateway.networking.k8s.io', required: true };
-      const source$ = followDiscovery<Thing>(kind, late, () => cold('-a', { a: things(a) }), scheduler);
+      const source$ = watchDiscovery<Thing>(kind, late, () => cold('-a', { a: things(a) }), scheduler);
       expectObservable(source$.pipe(print), '^ 30s !').toBe('15s e 4001ms a', { e: '', a: 'ns/a=red' });
     }),
   );

@@ -13,7 +13,7 @@ import { verifyPassword } from './passwords/verify-password.js';
 const RIGHT_MS = 5 * 60_000;
 /** A client with a wrong one asks again and again. */
 const WRONG_MS = 10_000;
-const MOST_REMEMBERED = 10_000;
+const MAX_REMEMBERED = 10_000;
 
 export interface BasicOptions {
   readonly realm: string;
@@ -45,8 +45,8 @@ export class BasicAuthenticator implements Authenticator {
   readonly #denial: Denial;
   readonly #key = randomBytes(32).toString('hex');
   // Two, so that guesses drive nobody out who was right.
-  readonly #right = new ExpiringMap<Verdict>(MOST_REMEMBERED);
-  readonly #wrong = new ExpiringMap<Verdict>(MOST_REMEMBERED);
+  readonly #right = new ExpiringMap<Verdict>(MAX_REMEMBERED);
+  readonly #wrong = new ExpiringMap<Verdict>(MAX_REMEMBERED);
   /** A page with twenty pictures asks twenty times at once. */
   readonly #pending = new Map<string, PendingVerdict>();
 
@@ -140,10 +140,10 @@ function credentialsOf(given: string): { readonly user: string; readonly passwor
   const text = Buffer.from(encoded, 'base64').toString('utf8');
   const colon = text.indexOf(':');
   const password = text.slice(colon + 1);
-  return colon < 0 || password.length > MOST_PASSWORD_LENGTH
+  return colon < 0 || password.length > MAX_PASSWORD_LENGTH
     ? undefined
     : { user: text.slice(0, colon), password };
 }
 
 /** Some formats take the square of the length. */
-const MOST_PASSWORD_LENGTH = 1_024;
+const MAX_PASSWORD_LENGTH = 1_024;

@@ -142,7 +142,7 @@ function jwtAuthenticatorOf(jwt: Jwt, control: string, services: AuthenticationS
 }
 
 const KEYS_TIMEOUT_MS = 10_000;
-const MOST_KEYS_BYTES = 1024 * 1024;
+const MAX_KEYS_BYTES = 1024 * 1024;
 
 function keysOf(keys: Jwt['keys'], control: string, services: AuthenticationServices): SigningKeys {
   if (typeof keys === 'string') {
@@ -164,7 +164,7 @@ function keysOf(keys: Jwt['keys'], control: string, services: AuthenticationServ
       const response = await callService(services.upstream(upstream), head, {
         wheel: services.wheel,
         timeoutMs: KEYS_TIMEOUT_MS,
-        mostBytes: MOST_KEYS_BYTES,
+        maxBytes: MAX_KEYS_BYTES,
         needsBody: (status) => status === 200,
       });
       if ('detail' in response) throw new Error(response.detail);

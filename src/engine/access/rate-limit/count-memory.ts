@@ -23,11 +23,11 @@ export const ENTRY = 8;
 
 /** Entries that a key can be in. */
 export const WAYS = 4;
-const MOST_BUCKETS = 16_384;
+const MAX_BUCKETS = 16_384;
 
 /** Memory for a table; the system gives it page by page as it is used. */
 export function createCountMemory(isKeyed: boolean): SharedArrayBuffer {
-  const buckets = isKeyed ? MOST_BUCKETS : 1;
+  const buckets = isKeyed ? MAX_BUCKETS : 1;
   const memory = new SharedArrayBuffer((HEADER + buckets * WAYS * ENTRY) * Int32Array.BYTES_PER_ELEMENT);
   // Who knows the seed can find keys that count as one another's.
   crypto.getRandomValues(new Int32Array(memory, SEED_A * Int32Array.BYTES_PER_ELEMENT, 2));

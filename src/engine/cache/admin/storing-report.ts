@@ -5,7 +5,7 @@ import { STORING, type StoringUpdate } from './storing-record.js';
 /** Fewer answers than that say nothing about a backend. */
 const ENOUGH_RESPONSES = 8;
 /** The backends heard of longest ago are forgotten first: routes come and go. */
-const MOST_BACKENDS = 10_000;
+const MAX_BACKENDS = 10_000;
 
 interface Tally {
   readonly state: StoringState;
@@ -38,7 +38,7 @@ export class StoringReport {
     const tally = { state: { ...place, refusal }, refusals };
     this.#tallies.delete(key);
     this.#tallies.set(key, tally);
-    if (this.#tallies.size > MOST_BACKENDS) this.#forgetOldest();
+    if (this.#tallies.size > MAX_BACKENDS) this.#forgetOldest();
     const said = before && isPublishing(before) ? before.state.refusal : 'nothing';
     if ((isPublishing(tally) ? refusal : 'nothing') !== said) this.onChange();
   }

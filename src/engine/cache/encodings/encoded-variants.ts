@@ -15,7 +15,7 @@ import type { CacheStore, StoredObject } from '../stores/cache-store.js';
 import { transcode, type VariantCoding } from './transcode.js';
 
 /** Variants that one worker makes at a time. Further hits are compressed for their client alone. */
-const MOST_JOBS = 32;
+const MAX_JOBS = 32;
 /** How long a variant that could not be made is not tried again. */
 const RETRY_MS = 10_000;
 
@@ -51,7 +51,7 @@ export class EncodedVariants {
     if (!key || this.#failed.has(key.text, this.#now())) return false;
     const waiting = this.#jobs.get(key.text);
     if (waiting) waiting.push(done);
-    else if (this.#jobs.size >= MOST_JOBS) return false;
+    else if (this.#jobs.size >= MAX_JOBS) return false;
     else this.#start({ store, source, coding, key }, done);
     return true;
   }
@@ -75,7 +75,7 @@ export class EncodedVariants {
 
   async #make({ store, source, coding, key }: Job): Promise<void> {
     const since = store.moment;
-    await recall(store, key, source.response.uri);
+    await loadFromTier(store, key, source.response.uri);
     if (variantOf(store, source, coding)) return;
     const describe = (length: number): StoredResponse => describeVariant(source.response, coding, length);
     const outcome = await transcode({ store, source, coding, key, since, describe });
@@ -135,8 +135,8 @@ function describeVariant(source: StoredResponse, coding: VariantCoding, length: 
   return { ...source, fields: fields.toFlat(), selectors, length };
 }
 
-function recall({ below }: CacheStore, key: CacheKey, uri: string): Promise<unknown> {
+function loadFromTier({ below }: CacheStore, key: CacheKey, uri: string): Promise<unknown> {
   return new Promise((resolve) => {
-    if (below?.recall({ key: key.text, uri }, resolve) !== true) resolve(false);
+    if (below?.loadFromTier({ key: key.text, uri }, resolve) !== true) resolve(false);
   });
 }

@@ -38,11 +38,11 @@ export class GzipReuse {
   }
 
   /** Looks in the second tier. Returns false if there is nothing to wait for. */
-  recall(request: CacheRequest): boolean {
+  loadFromTier(request: CacheRequest): boolean {
     const { exchange, store, plan } = request;
     const key = store.below && !hasTried(request, 'recall-gzip') && reusableKeyOf(request);
     if (!key) return false;
-    return store.below.recall({ key: key.text, uri: plan.keys.uriOf(exchange) }, () => {
+    return store.below.loadFromTier({ key: key.text, uri: plan.keys.uriOf(exchange) }, () => {
       if (!exchange.closed) this.#services.again(withAttempt(request, 'recall-gzip'));
     });
   }

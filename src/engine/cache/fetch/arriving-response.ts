@@ -23,19 +23,19 @@ export class ArrivingResponse {
   readonly description: Omit<StoredResponse, 'length'>;
   readonly #request: CacheRequest;
   readonly #writer: BodyWriter;
-  readonly #mostBytes: number;
+  readonly #maxBytes: number;
   #written = 0;
 
   private constructor(
     request: CacheRequest,
     description: Omit<StoredResponse, 'length'>,
     writer: BodyWriter,
-    mostBytes: number,
+    maxBytes: number,
   ) {
     this.#request = request;
     this.description = description;
     this.#writer = writer;
-    this.#mostBytes = mostBytes;
+    this.#maxBytes = maxBytes;
   }
 
   /** The word why it is not stored, when it is not. */
@@ -61,16 +61,16 @@ export class ArrivingResponse {
       requestedAtMs,
       receivedAtMs,
     });
-    const mostBytes = plan.policy.maxObjectBytes ?? Infinity;
+    const maxBytes = plan.policy.maxObjectBytes ?? Infinity;
     const length = contentLength < 0 ? undefined : contentLength;
-    if (length !== undefined && length > mostBytes) return 'size';
+    if (length !== undefined && length > maxBytes) return 'size';
     const writer = store.begin(variantKeyOf(uriKey, description.selectors), { length, since });
-    return writer ? new ArrivingResponse(request, description, writer, mostBytes) : 'size';
+    return writer ? new ArrivingResponse(request, description, writer, maxBytes) : 'size';
   }
 
   /** False: it is too large after all, and nothing of it is kept. */
   write(chunk: BodyChunk): boolean {
-    const isFitting = this.#written + chunk.length <= this.#mostBytes;
+    const isFitting = this.#written + chunk.length <= this.#maxBytes;
     if (!isFitting) this.#writer.discard();
     if (!isFitting || !this.#writer.write(chunk.view())) return false;
     this.#written += chunk.length;

@@ -49,7 +49,7 @@ interface FetchServices {
 /** RFC 5861 §4. */
 const ERRORS: readonly number[] = [500, 502, 503, 504];
 /** An unwanted body up to this size is read to its end, which keeps the connection to the backend. */
-const MOST_DRAINED_BYTES = 64 * 1024;
+const MAX_DRAINED_BYTES = 64 * 1024;
 
 /** The usual `Cache-Status` of a miss is a constant, which need not be built, hashed and remembered each time. */
 function storedStatusOf(reason: string, status: number): string {
@@ -186,7 +186,7 @@ export class FetchTap implements ResponseTap {
     this.#decline(head.status, refusal);
     const cacheStatus = `fwd=${reason}; fwd-status=${head.status}; detail=${refusal}`;
     this.#mark(exchange, head, { status: 'kmiss', cacheStatus });
-    const isLong = head.contentLength < 0 || head.contentLength > MOST_DRAINED_BYTES;
+    const isLong = head.contentLength < 0 || head.contentLength > MAX_DRAINED_BYTES;
     return (isLong && this.#dropIfUnwanted()) || isBackground ? SWALLOW : RELAY;
   }
 

@@ -55,7 +55,7 @@ class Waiter extends Timer {
 }
 
 /** How often it is looked whether the leader's own client holds everybody up. */
-const LOOK_MS = 1_000;
+const CHECK_INTERVAL_MS = 1_000;
 
 class LeaderWatch extends Timer {
   readonly #look: () => void;
@@ -79,7 +79,7 @@ export interface FlightOptions {
 }
 
 /** When so many have failed one after the other, the rest no longer waits for the next. */
-const MOST_FAILURES = 3;
+const MAX_FAILURES = 3;
 
 /**
  * One fetch of a key on behalf of several requests. Its leader talks to the backend, in this thread or another; the others
@@ -118,7 +118,7 @@ export class Flight {
   beLedBy(exchange: Exchange | undefined): void {
     this.#leader = exchange;
     this.#leaderBytes = -1;
-    if (exchange) this.#options.timers.arm(this.#watch, LOOK_MS);
+    if (exchange) this.#options.timers.arm(this.#watch, CHECK_INTERVAL_MS);
   }
 
   /** Whoever can may have the response while it arrives. */
@@ -147,7 +147,7 @@ export class Flight {
     // Somebody else has taken its place already.
     if (leader !== this.#leader) return;
     this.#arriving = undefined;
-    const next = ++this.#failures < MOST_FAILURES ? this.#next() : undefined;
+    const next = ++this.#failures < MAX_FAILURES ? this.#next() : undefined;
     if (next) this.#lead(next);
     else this.end(this.#next() ? ALONE : FAILED);
   }
@@ -200,7 +200,7 @@ export class Flight {
     const isStuck = leader.isHeldUp && leader.responseBytes === this.#leaderBytes;
     this.#leaderBytes = leader.responseBytes;
     if (isStuck && this.isAwaited) this.handOver(leader);
-    else this.#options.timers.arm(this.#watch, LOOK_MS);
+    else this.#options.timers.arm(this.#watch, CHECK_INTERVAL_MS);
   }
 
   /** The one that has waited longest and whose client is still there. */

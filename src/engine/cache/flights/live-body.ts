@@ -1,5 +1,5 @@
 import { MemoryLease } from '../../../util/memory-budget.js';
-import { MOST_VIEW_BYTES } from '../stores/limits.js';
+import { MAX_VIEW_BYTES } from '../stores/limits.js';
 import { FAILED, PENDING } from '../../transport/transport.js';
 import type { Exchange, ResponseSource } from '../../exchange/exchange.js';
 import type { ResponseHead } from '../../exchange/message/heads.js';
@@ -132,7 +132,7 @@ class LiveBodySource implements ResponseSource {
   #next(): Buffer | undefined {
     const { parts, isOver, length } = this.#live;
     const part = parts.findLast(({ at }) => at <= this.#sent);
-    const bytes = part?.bytes.subarray(this.#sent - part.at, this.#sent - part.at + MOST_VIEW_BYTES) ?? EMPTY;
+    const bytes = part?.bytes.subarray(this.#sent - part.at, this.#sent - part.at + MAX_VIEW_BYTES) ?? EMPTY;
     const isLast = this.#sent + bytes.length === length;
     if (bytes.length > 0 && (!isLast || isOver)) return bytes;
     return this.#head ? EMPTY : undefined;

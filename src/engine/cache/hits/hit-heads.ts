@@ -27,7 +27,7 @@ interface PreparedHit {
 }
 
 /** Most stored responses whose heads are kept within a second. */
-const MOST_PREPARED = 2048;
+const MAX_PREPARED = 2048;
 /** Preparing a head costs as much as it saves on this many hits, so the long tail goes without. */
 const HITS_BEFORE_PREPARING = 3;
 const COUNTERS = 8192;
@@ -67,7 +67,7 @@ export class HitHeads {
     const known = this.prepared(stored, policy, nowMs);
     if (known) return known;
     this.#forgetOthers(nowMs);
-    if (!this.#isPopular(keyHash) || this.#prepared.size >= MOST_PREPARED) return undefined;
+    if (!this.#isPopular(keyHash) || this.#prepared.size >= MAX_PREPARED) return undefined;
     const plain = this.full(stored, terms);
     addResponseFields(plain);
     const block = new FieldBlock(plain.fields.toList().toFlat());

@@ -4,7 +4,7 @@ import type { Exchange, ResponseSource, StoredBody } from '../../exchange/exchan
 import { FAILED, PENDING, type WriteOutcome } from '../../transport/transport.js';
 import type { EncodedVariants } from '../encodings/encoded-variants.js';
 import type { CacheStore, StoredObject } from '../stores/cache-store.js';
-import { MOST_VIEW_BYTES } from '../stores/limits.js';
+import { MAX_VIEW_BYTES } from '../stores/limits.js';
 import type { BodyPart } from './conditional-response.js';
 
 /** A body that is leased from its store. */
@@ -111,7 +111,7 @@ export class StoredBodySource implements ResponseSource, StoredBody {
   #nextChunk(): BodyChunk {
     if (this.#at === this.#end && this.#parts.length > 0) this.#takePart();
     const start = this.#at;
-    this.#at = Math.min(this.#end, start + MOST_VIEW_BYTES);
+    this.#at = Math.min(this.#end, start + MAX_VIEW_BYTES);
     return chunk.set(this.#buffer, start, this.#at, this.#isComplete());
   }
 

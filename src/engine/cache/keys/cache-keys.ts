@@ -50,7 +50,7 @@ export class CacheKeys {
   readonly #cookies: readonly string[];
   /** Of a request only the URL counts, and all of it. */
   readonly #isUrlAll: boolean;
-  readonly #entranceOf: EntryPointOf;
+  readonly #entryPointOf: EntryPointOf;
   readonly #beginnings = new Map<string, string>();
   readonly #known = new Map<string, KnownKey>();
   #listener = '';
@@ -62,10 +62,10 @@ export class CacheKeys {
   constructor(
     owner: string,
     { keyQuery, keyHeaders, keyCookies = [], corsMode }: KeyPolicy,
-    entranceOf: EntryPointOf = socketOf,
+    entryPointOf: EntryPointOf = socketOf,
   ) {
     this.#owner = owner;
-    this.#entranceOf = entranceOf;
+    this.#entryPointOf = entryPointOf;
     this.#query = queryChoiceOf(keyQuery);
     // What the backend allows may be for one origin, whether it says so in Vary or not.
     const isCorsKept = corsMode === 'preserve' || corsMode === 'merge';
@@ -126,7 +126,7 @@ export class CacheKeys {
     const authority = exchange.originalAuthority.toLowerCase();
     const { forwardedOrigin } = exchange.client;
     const forwarded = forwardedOrigin === '' ? [] : [forwardedOrigin];
-    const parts = [this.#entranceOf(exchange), scheme, authority, ...forwarded].map(keyPart).join('');
+    const parts = [this.#entryPointOf(exchange), scheme, authority, ...forwarded].map(keyPart).join('');
     let text = this.#beginnings.get(parts);
     if (text === undefined) {
       // 132 bits: nobody finds two of one digest.

@@ -1,4 +1,4 @@
-const MOST_KEYS = 4096;
+const MAX_KEYS = 4096;
 
 /** Keys that are remembered for a while; when there are too many the oldest are forgotten. */
 export class RecentKeys {
@@ -12,7 +12,7 @@ export class RecentKeys {
   add(key: string, nowMs: number, ttlMs = this.#ttlMs): void {
     this.#expiryByKey.delete(key);
     this.#expiryByKey.set(key, nowMs + ttlMs);
-    if (this.#expiryByKey.size <= MOST_KEYS) return;
+    if (this.#expiryByKey.size <= MAX_KEYS) return;
     const [oldest] = this.#expiryByKey.keys();
     if (oldest !== undefined) this.#expiryByKey.delete(oldest);
   }

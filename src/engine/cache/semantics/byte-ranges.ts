@@ -5,7 +5,7 @@ export interface ByteRange {
 }
 
 /** More ranges than that in one request are taken for an attack (CVE-2011-3192) and the field is ignored. */
-const MOST_RANGES = 16;
+const MAX_RANGES = 16;
 
 /**
  * The ranges of a Range field that a body of `length` bytes can satisfy, in the order asked for: `ignored` when the
@@ -15,7 +15,7 @@ export function parseRanges(field: string, length: number): readonly ByteRange[]
   const spec = /^bytes=(.*)$/i.exec(field)?.[1];
   if (spec === undefined) return 'ignored';
   const parts = spec.split(',').map((part) => part.trim());
-  if (parts.length > MOST_RANGES) return 'ignored';
+  if (parts.length > MAX_RANGES) return 'ignored';
   const ranges: ByteRange[] = [];
   for (const part of parts) {
     const range = parseRange(part, length);

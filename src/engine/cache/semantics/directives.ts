@@ -27,11 +27,11 @@ function directivesOf(text: string): Directives {
 }
 
 /** Largest number of seconds that is told apart (RFC 9111 §1.2.2). */
-const MOST_SECONDS = 2 ** 31;
+const MAX_SECONDS = 2 ** 31;
 
 /** Text of digits as ms; undefined when it is anything else. */
 export function parseSeconds(text: string): number | undefined {
-  return /^\d+$/.test(text) ? Math.min(Number(text), MOST_SECONDS) * 1000 : undefined;
+  return /^\d+$/.test(text) ? Math.min(Number(text), MAX_SECONDS) * 1000 : undefined;
 }
 
 /** A directive's argument in ms: absent without the directive; what is no number of seconds counts as 0 (§4.2.1). */

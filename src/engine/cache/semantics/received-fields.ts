@@ -38,7 +38,7 @@ const blocks = new Map<
   string,
   { readonly result: CacheResult; readonly isExposed: boolean; readonly block: FieldBlock }
 >();
-const MOST_BLOCKS = 256;
+const MAX_BLOCKS = 256;
 
 function resultBlockOf(result: CacheResult, resultHeader: 'expose' | 'hide'): FieldBlock {
   const known = blocks.get(result.cacheStatus);
@@ -46,7 +46,7 @@ function resultBlockOf(result: CacheResult, resultHeader: 'expose' | 'hide'): Fi
   const isSame = known?.result.status === result.status && known.result.explanation === result.explanation;
   if (isSame && known.isExposed === isExposed) return known.block;
   const block = new FieldBlock(resultFields(result, resultHeader));
-  if (blocks.size >= MOST_BLOCKS) blocks.clear();
+  if (blocks.size >= MAX_BLOCKS) blocks.clear();
   blocks.set(result.cacheStatus, { result, isExposed, block });
   return block;
 }

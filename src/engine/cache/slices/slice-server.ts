@@ -31,7 +31,7 @@ import { StoredSlices } from './stored-slices.js';
 /** How long ranges of what has no slices are left to the backend. */
 const UNSLICED_MS = 60_000;
 /** With more slices on their way, or without room for one in the memory budget, new requests go to the backend as they are. */
-const MOST_FETCHES = 128;
+const MAX_FETCHES = 128;
 
 interface SliceServices {
   readonly now: () => number;
@@ -77,7 +77,7 @@ export class SliceServer {
   }
 
   #mayFetch({ key, store, plan }: CacheRequest): boolean {
-    if (sliceBytesOf(store) === 0 || this.#fetches.size >= MOST_FETCHES) return false;
+    if (sliceBytesOf(store) === 0 || this.#fetches.size >= MAX_FETCHES) return false;
     if (this.#unsliced.has(key.text, this.#services.now())) return false;
     const memory = new MemoryLease('ranges', plan.namespace);
     const hasRoom = memory.grow(sliceBytesOf(store));
@@ -92,7 +92,7 @@ export class SliceServer {
   serve(request: CacheRequest, stored: StoredObject, isStale: boolean): boolean {
     const whole = wholeOf(stored.response);
     const result = this.#resultOf(request, whole);
-    if (result.status !== 'hit' && this.#recall(request, whole)) return true;
+    if (result.status !== 'hit' && this.#loadFromTier(request, whole)) return true;
     if (result.status !== 'hit' && !this.#mayFetch(request)) return false;
     if (isStale) this.#fetch(request, this.#firstSlice(request, stored), stored, () => undefined);
     this.#sendResponse(request, { whole, slice: undefined }, result);
@@ -100,10 +100,10 @@ export class SliceServer {
   }
 
   /** Looks in the second tier before the head is sent, so that the head can say whether this is a hit. */
-  #recall(request: CacheRequest, whole: StoredResponse): boolean {
+  #loadFromTier(request: CacheRequest, whole: StoredResponse): boolean {
     const { exchange, store, key } = request;
     if (exchange.request.method === 'HEAD' || hasTried(request, 'recall-slices')) return false;
-    return slicesOf(request, whole).recall(this.#wanted(request, whole), (isFound) => {
+    return slicesOf(request, whole).loadFromTier(this.#wanted(request, whole), (isFound) => {
       const recalled = { key: key.text, from: isFound ? store.below?.name : undefined };
       if (!exchange.closed) this.#services.again({ ...withAttempt(request, 'recall-slices'), recalled });
     });
@@ -181,7 +181,7 @@ export class SliceServer {
         const retry = (): void => {
           done(true);
         };
-        if (isNew && slicesOf(request, whole).recall([slice], retry)) return undefined;
+        if (isNew && slicesOf(request, whole).loadFromTier([slice], retry)) return undefined;
         this.#fetch(request, slice, undefined, (fetched) => {
           if (fetched === ELSEWHERE) {
             done(true);

@@ -4,7 +4,7 @@ import type { ResponseHead } from '../../exchange/message/heads.js';
 import { BodyChunk } from '../../exchange/body/body-chunk.js';
 import type { ByteRange } from '../semantics/byte-ranges.js';
 import type { ResponseLayout, BodyPart } from '../hits/conditional-response.js';
-import { MOST_VIEW_BYTES } from '../stores/limits.js';
+import { MAX_VIEW_BYTES } from '../stores/limits.js';
 import type { HeldSlice } from './held-slice.js';
 
 /** Where a response has its bytes from. */
@@ -61,7 +61,7 @@ export class SlicedBodySource implements ResponseSource {
       else this.#break();
     });
     if (!slice) return false;
-    const most = first + (slice.isArriving ? COPIED_BYTES : MOST_VIEW_BYTES);
+    const most = first + (slice.isArriving ? COPIED_BYTES : MAX_VIEW_BYTES);
     const end = Math.min(last + 1, slice.first + slice.available, most);
     if (end <= first) {
       this.#await(slice);

@@ -5,9 +5,9 @@ import type { CacheStore } from '../stores/cache-store.js';
 import { sliceAt, sliceBytesOf, sliceKeyOf } from './sliced-response.js';
 
 /** A backend may declare any length, so only this many slices are looked at in one go. */
-const MOST_EXAMINED = 4096;
+const MAX_EXAMINED = 4096;
 /** Slices that are read from the second tier before a response starts. The others are read when the client gets to them. */
-const MOST_RECALLED = 8;
+const MAX_RECALLED = 8;
 
 /** The slices of one version of a response, in memory and in the second tier. */
 export class StoredSlices {
@@ -37,7 +37,7 @@ export class StoredSlices {
    * Brings the first missing slices of the ranges from the second tier to memory, and calls back with whether any came.
    * Returns false if there is nothing to wait for.
    */
-  recall(ranges: readonly ByteRange[], done: (isAnyFound: boolean) => void): boolean {
+  loadFromTier(ranges: readonly ByteRange[], done: (isAnyFound: boolean) => void): boolean {
     const { below } = this.#store;
     if (!below) return false;
     let [open, isAnyFound] = [0, false];
@@ -45,9 +45,9 @@ export class StoredSlices {
       isAnyFound ||= isFound;
       if (--open === 0) done(isAnyFound);
     };
-    for (const key of this.#keysOf(ranges, MOST_RECALLED)) {
+    for (const key of this.#keysOf(ranges, MAX_RECALLED)) {
       const isMissing = this.#store.lookup(key).length === 0;
-      if (isMissing && below.recall({ key: key.text, uri: this.#whole.uri }, arrived)) open++;
+      if (isMissing && below.loadFromTier({ key: key.text, uri: this.#whole.uri }, arrived)) open++;
     }
     return open > 0;
   }
@@ -62,7 +62,7 @@ export class StoredSlices {
     }
   }
 
-  *#keysOf(ranges: readonly ByteRange[], most = MOST_EXAMINED): Generator<CacheKey, void> {
+  *#keysOf(ranges: readonly ByteRange[], most = MAX_EXAMINED): Generator<CacheKey, void> {
     const sliceBytes = sliceBytesOf(this.#store);
     let count = 0;
     for (const { first, last } of ranges) {

@@ -10,7 +10,7 @@ export interface Fifo<T> {
 export interface EvictionLists<T> {
   readonly small: Fifo<T>;
   readonly main: Fifo<T>;
-  /** Uses since it came or was last passed over, at most {@link MOST_USES}. */
+  /** Uses since it came or was last passed over, at most {@link MAX_USES}. */
   usesOf(member: T): number;
   setUses(member: T, uses: number): void;
   /** Whether its key was thrown out lately. */
@@ -18,7 +18,7 @@ export interface EvictionLists<T> {
   addGhost(member: T): void;
 }
 
-export const MOST_USES = 3;
+export const MAX_USES = 3;
 /** Share of the size that objects which were not used again may take. */
 const SMALL_SHARE = 0.1;
 

@@ -1,6 +1,6 @@
 /** More variants under one key than that vary by client. */
-export const MOST_VARIANTS = 32;
+export const MAX_VARIANTS = 32;
 /** Share of the budget that bodies being written may take, so that slow responses cannot empty the cache. */
 export const PENDING_SHARE = 0.5;
 /** The most bytes of a body that are handed to a client's connection at once. A codec or TLS may copy that much. */
-export const MOST_VIEW_BYTES = 128 * 1024;
+export const MAX_VIEW_BYTES = 128 * 1024;

@@ -1,5 +1,5 @@
 /** So many late responses in a row mean that the next one will be late as well. */
-const MOST_LATE = 3;
+const MAX_LATE = 3;
 const FIRST_PAUSE_MS = 1_000;
 const LONGEST_PAUSE_MS = 30_000;
 
@@ -8,8 +8,8 @@ export class LookupThrottle {
   #late = 0;
   #pausedUntilMs = 0;
 
-  mayAsk(nowMs: number): boolean {
-    if (this.#late < MOST_LATE) return true;
+  mayLookUp(nowMs: number): boolean {
+    if (this.#late < MAX_LATE) return true;
     if (nowMs < this.#pausedUntilMs) return false;
     // This one finds out for all.
     this.#pause(nowMs);
@@ -18,11 +18,11 @@ export class LookupThrottle {
 
   note(isLate: boolean, nowMs: number): void {
     this.#late = isLate ? this.#late + 1 : 0;
-    if (this.#late === MOST_LATE) this.#pause(nowMs);
+    if (this.#late === MAX_LATE) this.#pause(nowMs);
   }
 
   #pause(nowMs: number): void {
     this.#pausedUntilMs =
-      nowMs + Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS * 2 ** Math.max(0, this.#late - MOST_LATE));
+      nowMs + Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS * 2 ** Math.max(0, this.#late - MAX_LATE));
   }
 }

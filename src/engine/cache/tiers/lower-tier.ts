@@ -21,7 +21,7 @@ export interface LowerTier {
    * Brings to memory what lies under a key, and calls back once, when it is time to look there again: whether something was
    * brought. What is late, broken or purged is not. False: there is no use in asking now, and nobody calls back.
    */
-  recall(address: TierAddress, done: (isFound: boolean) => void): boolean;
+  loadFromTier(address: TierAddress, done: (isFound: boolean) => void): boolean;
   /** Memory has something new under the key. */
   keep(address: TierAddress): void;
   remove(address: TierAddress): void;

@@ -85,7 +85,7 @@ export class LowerTiers {
     const worker = new Worker(ENTRY, { workerData: { ...start, budget } });
     const thread: TierThread = { start, worker, channel: new ThreadChannel(worker), state: undefined };
     this.#threads.set(start.cache, thread);
-    thread.channel.onNotice(({ topic, value }) => {
+    thread.channel.onBusMessage(({ topic, value }) => {
       if (topic === TIER_STATE.name) thread.state = TIER_STATE.read(value);
     });
     let fault: unknown;

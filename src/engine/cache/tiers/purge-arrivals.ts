@@ -3,7 +3,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { ConnectionCounts } from './tier-protocol.js';
 
 /** Messages between threads take less than one; a thread that is busy may take longer. */
-const MOST_TURNS = 1_000;
+const MAX_TURNS = 1_000;
 
 interface Sender {
   readonly counts: ConnectionCounts;
@@ -30,7 +30,7 @@ export class PurgeArrivals {
 
   /** Waits for what is on its way; false: it takes too long. */
   async complete(): Promise<boolean> {
-    for (let turn = 0; turn < MOST_TURNS; turn++) {
+    for (let turn = 0; turn < MAX_TURNS; turn++) {
       if (this.#isComplete()) return true;
       await nextTurn();
     }

@@ -2,7 +2,7 @@ import type { StoredResponse } from '../stored-response.js';
 import { ObjectSets } from '../stores/object-sets.js';
 import { expiredAt, isMeant, type Purge } from '../stores/purge.js';
 
-const MOST_PURGES = 20_000;
+const MAX_PURGES = 20_000;
 /** Of all remembered URLs together. */
 const MAX_URL_CHARACTERS = 4 * 1024 * 1024;
 
@@ -25,7 +25,7 @@ export class PurgeList {
   #forgottenMs = -Infinity;
   #urlCharacters = 0;
 
-  constructor(most = MOST_PURGES) {
+  constructor(most = MAX_PURGES) {
     this.#most = most;
   }
 

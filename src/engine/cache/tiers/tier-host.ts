@@ -18,12 +18,19 @@ import { WriteQueue } from './write-queue.js';
 import { PurgeList } from './purge-list.js';
 import { decodeRecord, encodeRecord, type StoredRecord } from './record.js';
 import type { BackingEvents, TierBacking } from './tier-backing.js';
-import { ConnectionCounts, KEEP, PURGE, RECALL, REMOVE, type TierConnection } from './tier-protocol.js';
+import {
+  ConnectionCounts,
+  KEEP,
+  PURGE,
+  LOAD_FROM_TIER,
+  REMOVE,
+  type TierConnection,
+} from './tier-protocol.js';
 import { PurgeArrivals } from './purge-arrivals.js';
 import { OperationCounts } from './tier-state.js';
 
 /** A successor may be waiting for the files. */
-const MOST_CLOSING_MS = 5_000;
+const MAX_CLOSING_MS = 5_000;
 
 /** The body, its record, and the command that carries the record. */
 const COPIES_PER_WRITE = 3;
@@ -64,14 +71,14 @@ export class TierHost {
     const channel = new ThreadChannel(port);
     const arrived = this.#arrivals.join(counts);
     port.on('close', arrived.leave);
-    channel.respond(RECALL, (address) => this.recall(address));
+    channel.respond(LOAD_FROM_TIER, (address) => this.loadFromTier(address));
     channel.respond(PURGE, async (purge) => {
       const done = this.purge(purge);
       arrived.count();
       await done;
       return undefined;
     });
-    channel.onNotice(({ topic, value }) => {
+    channel.onBusMessage(({ topic, value }) => {
       if (topic === REMOVE.name) void this.remove(REMOVE.read(value));
       if (topic !== KEEP.name) return;
       this.#queue.add(KEEP.read(value), () => {
@@ -81,7 +88,7 @@ export class TierHost {
   }
 
   /** Whether something was brought to memory. */
-  async recall(address: TierAddress): Promise<boolean> {
+  async loadFromTier(address: TierAddress): Promise<boolean> {
     // What is purged from here on is not put into memory.
     const since = this.#memory.moment;
     if (!(await this.#arrivals.complete())) return false;
@@ -121,7 +128,7 @@ export class TierHost {
 
   /** What memory has and the backing has not yet is kept first, as far as there is time. */
   async close(): Promise<void> {
-    await Promise.race([this.#queue.settled(), setTimeout(MOST_CLOSING_MS, undefined, { ref: false })]);
+    await Promise.race([this.#queue.settled(), setTimeout(MAX_CLOSING_MS, undefined, { ref: false })]);
     await this.backing.close();
   }
 

@@ -6,10 +6,17 @@ import type { LowerTier, TierAddress } from './lower-tier.js';
 import { MissedPurges } from './missed-purges.js';
 import { LookupThrottle } from './lookup-throttle.js';
 import type { TierOptions } from './tier-options.js';
-import { ConnectionCounts, KEEP, PURGE, RECALL, REMOVE, type TierConnection } from './tier-protocol.js';
+import {
+  ConnectionCounts,
+  KEEP,
+  PURGE,
+  LOAD_FROM_TIER,
+  REMOVE,
+  type TierConnection,
+} from './tier-protocol.js';
 
 /** Objects that wait for a tier which does not take them: beyond so many, it goes without. */
-const MOST_WAITING = 10_000;
+const MAX_WAITING = 10_000;
 const PURGE_MS = 5_000;
 
 interface OpenLink {
@@ -46,14 +53,14 @@ export class TierLink implements LowerTier {
     });
   }
 
-  recall(address: TierAddress, done: (isFound: boolean) => void): boolean {
+  loadFromTier(address: TierAddress, done: (isFound: boolean) => void): boolean {
     const waiting = this.#recalls.get(address.key);
     if (waiting) {
       waiting.push(done);
       return true;
     }
     const link = this.#link;
-    if (!link || !this.#catchUp(link) || !this.#pace.mayAsk(performance.now())) return false;
+    if (!link || !this.#catchUp(link) || !this.#pace.mayLookUp(performance.now())) return false;
     this.#recalls.set(address.key, [done]);
     this.#ask(link.channel, address);
     return true;
@@ -116,7 +123,7 @@ export class TierLink implements LowerTier {
       for (const done of waiting) done(isFound);
     };
     const timeout = setTimeout(end, this.#readTimeoutMs, false, true);
-    channel.ask(RECALL, address).then(
+    channel.ask(LOAD_FROM_TIER, address).then(
       (isFound) => {
         end(isFound, false);
       },
@@ -132,7 +139,7 @@ export class TierLink implements LowerTier {
 }
 
 function isBusy({ kept, counts }: OpenLink): boolean {
-  return kept - counts.taken >= MOST_WAITING;
+  return kept - counts.taken >= MAX_WAITING;
 }
 
 async function within(ms: number, work: Promise<unknown>): Promise<void> {

@@ -8,7 +8,7 @@ import type { TierAddress } from './lower-tier.js';
 import type { TierState } from './tier-state.js';
 
 /** Answered with whether something was brought to memory. */
-export const RECALL = new ThreadMethod<TierAddress, boolean>('recall');
+export const LOAD_FROM_TIER = new ThreadMethod<TierAddress, boolean>('recall');
 export const PURGE = new ThreadMethod<Purge, undefined>('purge');
 export const KEEP = new Topic<TierAddress>('keep');
 export const REMOVE = new Topic<TierAddress>('remove');

@@ -96,7 +96,7 @@ export interface ServiceFault {
 }
 
 export interface BufferedCallOptions extends ServiceCallOptions {
-  readonly mostBytes: number;
+  readonly maxBytes: number;
   /** Whose share of the memory budget the response counts towards. */
   readonly namespace?: string | undefined;
   /** Whether anybody reads the body of a response with this status. */
@@ -128,7 +128,7 @@ export class BufferedCall extends ServiceCall {
 
   onUpstreamData(chunk: BodyChunk): WriteOutcome {
     if (this.isOver) return FAILED;
-    if (this.#body.bytes + chunk.length > this.#call.mostBytes || !this.#body.add(chunk)) {
+    if (this.#body.bytes + chunk.length > this.#call.maxBytes || !this.#body.add(chunk)) {
       this.abandon();
       this.#finish(true);
       return FAILED;

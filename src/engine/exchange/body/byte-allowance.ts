@@ -8,7 +8,7 @@ export interface ResponsePace {
 /** Bytes are let go when a tenth of a second's worth has gathered. */
 const TURN_MS = 100;
 /** A client or backend that was slow may catch up with as much. */
-const MOST_SAVED_MS = 1000;
+const MAX_SAVED_MS = 1000;
 
 /** How many bytes of a response may go by now. */
 export class ByteAllowance {
@@ -23,7 +23,7 @@ export class ByteAllowance {
   }
 
   available(now: number): number {
-    const most = this.#bytesPerMs * MOST_SAVED_MS;
+    const most = this.#bytesPerMs * MAX_SAVED_MS;
     if (this.#bytes < most)
       this.#bytes = Math.min(most, this.#bytes + (now - this.#filledAt) * this.#bytesPerMs);
     this.#filledAt = now;

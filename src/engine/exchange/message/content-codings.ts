@@ -15,7 +15,7 @@ export function preferredCodings<T extends string>(header: string, offered: read
 
 /** Clients send few different values, so the choice for each is kept. */
 const choices = new WeakMap<Compression, Map<string, ContentCoding | 'none'>>();
-const MOST_CHOICES = 64;
+const MAX_CHOICES = 64;
 const LONGEST_KEPT = 128;
 
 /** The coding in which a request gets a compressible response. */
@@ -27,7 +27,7 @@ export function codingFor(
   const lines = fields.getAll('accept-encoding');
   const header = lines.length === 1 ? (lines[0] ?? '') : lines.join();
   let known = choices.get(compression);
-  if (!known || known.size >= MOST_CHOICES)
+  if (!known || known.size >= MAX_CHOICES)
     choices.set(compression, (known = new Map<string, ContentCoding | 'none'>()));
   let choice = known.get(header);
   if (choice === undefined) {

@@ -52,7 +52,7 @@ export class ErrorPages {
   }
 
   /** For an error of the gateway. */
-  sendResponse(cause: PageCause): ErrorResponse | undefined {
+  pageFor(cause: PageCause): ErrorResponse | undefined {
     const page = this.#find(cause);
     if (!page) return undefined;
     const { status } = cause;

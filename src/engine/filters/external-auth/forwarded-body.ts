@@ -7,7 +7,7 @@ const TOO_LARGE = 'external authorization: the body is larger than forwardBody.m
  * Asks with the whole body of the request; undefined: without one. What is too large to be judged as a whole is refused
  * (HTTPExternalAuthFilter.forwardBody): else the service would judge a part of it and the backend get all.
  */
-export function askWithBody(
+export function checkWithBody(
   exchange: Exchange,
   limit: number,
   ask: (body: Buffer | undefined) => StepOutcome,

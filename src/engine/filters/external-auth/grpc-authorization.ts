@@ -22,14 +22,14 @@ import {
   type AuthorizedChanges,
   type AuthorizedHeader,
 } from './check-messages.js';
-import { askWithBody } from './forwarded-body.js';
+import { checkWithBody } from './forwarded-body.js';
 import { isForwardable, forwardableNames } from './forwardable-fields.js';
 import { writeCdnLoop } from '../../exchange/message/cdn-loop.js';
 
 const CHECK = '/envoy.service.auth.v3.Authorization/Check';
 /** Flag and length before each message of gRPC. */
 const PREFIX_BYTES = 5;
-const MOST_RESPONSE_BYTES = 256 * 1024;
+const MAX_RESPONSE_BYTES = 256 * 1024;
 
 /**
  * Asks a service of Envoy's `ext_authz` protocol, version 3 (GEP-1494). Only its plain "OK" lets the request pass;
@@ -57,7 +57,7 @@ export class GrpcAuthorization implements RequestStep {
   }
 
   run(exchange: Exchange): StepOutcome {
-    return askWithBody(exchange, this.#filter.forwardBodyBytes, (body) => this.#ask(exchange, body));
+    return checkWithBody(exchange, this.#filter.forwardBodyBytes, (body) => this.#ask(exchange, body));
   }
 
   #ask(exchange: Exchange, body: Buffer | undefined): StepOutcome {
@@ -131,7 +131,7 @@ class GrpcCall extends ServiceCall {
   onUpstreamData(chunk: BodyChunk): WriteOutcome {
     if (this.isOver) return FAILED;
     this.#length += chunk.length;
-    if (this.#length > MOST_RESPONSE_BYTES) return this.#give('the response is too large');
+    if (this.#length > MAX_RESPONSE_BYTES) return this.#give('the response is too large');
     this.#parts.push(chunk.copy());
     return chunk.last ? this.#give('the response has no status') : WRITTEN;
   }

@@ -18,12 +18,12 @@ import {
   type ServiceFault,
 } from '../../exchange/attempts/service-call.js';
 import { AUTHORIZATION_TIMEOUT_MS, deny, noteAuthorized, refuse } from './authorization-outcome.js';
-import { askWithBody } from './forwarded-body.js';
+import { checkWithBody } from './forwarded-body.js';
 import { isForwardable, forwardableNames } from './forwardable-fields.js';
 import { writeCdnLoop } from '../../exchange/message/cdn-loop.js';
 
 /** What of a denial's body the client is sent. */
-const MOST_DENIAL_BYTES = 64 * 1024;
+const MAX_DENIAL_BYTES = 64 * 1024;
 
 /** Asks an HTTP service: 200 lets the request pass, any other response goes to the client. */
 export class HttpAuthorization implements RequestStep {
@@ -42,7 +42,7 @@ export class HttpAuthorization implements RequestStep {
   }
 
   run(exchange: Exchange): StepOutcome {
-    return askWithBody(exchange, this.#filter.forwardBodyBytes, (body) => this.#ask(exchange, body));
+    return checkWithBody(exchange, this.#filter.forwardBodyBytes, (body) => this.#ask(exchange, body));
   }
 
   #ask(exchange: Exchange, body: Buffer | undefined): StepOutcome {
@@ -69,7 +69,7 @@ export class HttpAuthorization implements RequestStep {
       wheel: this.#wheel,
       timeoutMs: AUTHORIZATION_TIMEOUT_MS,
       namespace: exchange.rule?.namespace,
-      mostBytes: MOST_DENIAL_BYTES,
+      maxBytes: MAX_DENIAL_BYTES,
       needsBody: (status) => status !== 200,
       done: (outcome) => {
         if (!exchange.closed) settle(exchange, outcome, isAll ? undefined : this.#responseHeaders);

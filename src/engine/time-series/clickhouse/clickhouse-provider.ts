@@ -51,7 +51,7 @@ function queryOf(request: QueryRequest): RangeQuery {
     isRewritten: true,
     hints,
     contentType: format.contentType,
-    ask: (steps) => askFor(request, parameters, queryFor(query, window, steps)),
+    ask: (steps) => subQueryFor(request, parameters, queryFor(query, window, steps)),
     parse: (body) => readResponse(body, format, window),
     compare: () => 0,
     write: (frame, series) => {
@@ -103,12 +103,16 @@ function dateOf(ms: number): string {
   return `toDateTime(${String(ms / 1000)})`;
 }
 
-function askFor({ path, search, body }: QueryRequest, parameters: URLSearchParams, query: string): SubQuery {
+function subQueryFor(
+  { path, search, body }: QueryRequest,
+  parameters: URLSearchParams,
+  query: string,
+): SubQuery {
   if (!parameters.get('query'))
     return { path: search === '' ? path : `${path}?${search}`, body: Buffer.from(query) };
-  const asked = new URLSearchParams(parameters);
-  asked.set('query', query);
-  return { path: `${path}?${asked.toString()}`, body };
+  const requested = new URLSearchParams(parameters);
+  requested.set('query', query);
+  return { path: `${path}?${requested.toString()}`, body };
 }
 
 function readResponse(body: Buffer, format: ResponseFormat, { grid }: QueryWindow): SeriesResponse {

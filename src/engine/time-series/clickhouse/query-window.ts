@@ -11,7 +11,7 @@ export interface QueryWindow extends AlignedWindow {
 }
 
 /** More buckets are the database's alone. */
-const MOST_STEPS = 50_000;
+const MAX_STEPS = 50_000;
 
 /** @throws NotCuttable */
 export function queryWindow(
@@ -23,7 +23,7 @@ export function queryWindow(
   if (!from || !to) throw new NotSplittable('no-window');
   const grid = { stepMs: seconds * 1000, phaseMs: 0 };
   const steps = { from: stepAt(grid, from.ms), to: stepAt(grid, to.isIncluded ? to.ms : to.ms - 1) };
-  if (steps.to < steps.from || steps.to - steps.from >= MOST_STEPS) throw new NotSplittable('window');
+  if (steps.to < steps.from || steps.to - steps.from >= MAX_STEPS) throw new NotSplittable('window');
   // A column may be finer than a second: only an end that is left out says that all of a bucket is in.
   const whole = {
     from: from.isIncluded && from.ms <= timeOf(grid, steps.from) ? steps.from : steps.from + 1,

@@ -35,13 +35,13 @@ export interface RequestedRangeQuery {
   readonly seriesQuery: RangeQuery;
   readonly identity: SeriesIdentity;
   /** In ms since 1970. */
-  readonly askedAtMs: number;
+  readonly requestedAtMs: number;
   /** The steps that may be stored: old enough not to change any more, and not too old. */
   readonly storable: StepRange;
 }
 
 /** What other threads are told. */
-const CLAIM_ENDS = { part: STORED, unfit: FAILED, failed: NO_RESPONSE, lost: FAILED } as const;
+const CLAIM_ENDS = { part: STORED, uncacheable: FAILED, failed: NO_RESPONSE, lost: FAILED } as const;
 
 interface FetcherOptions extends FetchServices {
   readonly stored: StoredSeries;
@@ -61,43 +61,46 @@ export class SeriesFetcher {
 
   /** @param isAlone does not wait for other workers, because what they have fetched was not enough. */
   fetch(
-    asked: RequestedRangeQuery,
+    requested: RequestedRangeQuery,
     range: StepRange,
     { isAlone, done }: { readonly isAlone: boolean; readonly done: OutcomeCallback },
   ): void {
-    const start = this.#requestFor(asked, range);
-    const { fetch } = this.#add(asked, range, start);
+    const start = this.#requestFor(requested, range);
+    const { fetch } = this.#add(requested, range, start);
     const settle = fetch.begin(isAlone);
     if (!settle) {
-      fetch.follow(asked.exchange, done);
+      fetch.follow(requested.exchange, done);
       return;
     }
     fetch.await(done);
-    start(asked.exchange, settle);
+    start(requested.exchange, settle);
   }
 
   /**
    * Lets the client's own request fetch the whole window, so that the response streams while it is recorded. Returns the flight
    * instead if another worker is fetching the same window.
    */
-  relay(asked: RequestedRangeQuery, onHead: RecordingOptions['onHead']): SeriesFlight | undefined {
-    const { steps } = asked.seriesQuery;
-    const flight = this.#add(asked, steps, this.#requestFor(asked, steps));
+  relay(requested: RequestedRangeQuery, onHead: RecordingOptions['onHead']): SeriesFlight | undefined {
+    const { steps } = requested.seriesQuery;
+    const flight = this.#add(requested, steps, this.#requestFor(requested, steps));
     const settle = flight.fetch.begin(false);
     if (!settle) return flight;
-    asked.exchange.tap = this.#tap(asked, steps, settle, onHead);
+    requested.exchange.tap = this.#tap(requested, steps, settle, onHead);
     return undefined;
   }
 
   /** The request is built at once, because it may be sent again after its client has left. */
-  #requestFor(asked: RequestedRangeQuery, range: StepRange): (like: Exchange, done: OutcomeCallback) => void {
-    const query = asked.seriesQuery.ask(range);
-    const head = subRequestHead(asked.exchange, query, lengthOf(range) > FEW_STEPS);
+  #requestFor(
+    requested: RequestedRangeQuery,
+    range: StepRange,
+  ): (like: Exchange, done: OutcomeCallback) => void {
+    const query = requested.seriesQuery.ask(range);
+    const head = subRequestHead(requested.exchange, query, lengthOf(range) > FEW_STEPS);
     return (like, done) => {
       this.#options.background.fetch(
         like,
         PlainRequestHead.of(head),
-        this.#tap(asked, range, done),
+        this.#tap(requested, range, done),
         query.body,
       );
     };
@@ -127,30 +130,31 @@ export class SeriesFetcher {
   }
 
   #tap(
-    asked: RequestedRangeQuery,
+    requested: RequestedRangeQuery,
     range: StepRange,
     done: OutcomeCallback,
     onHead?: RecordingOptions['onHead'],
   ): RecordingTap {
-    const { store, namespace } = asked.identity;
+    const { store, namespace } = requested.identity;
     const since = store.moment;
     return new RecordingTap({
       maxBytes: MAX_RESPONSE_BYTES,
       namespace,
       onHead,
       done: (recorded) => {
-        done(this.#outcomeOf(recorded, { asked, range, since }));
+        done(this.#outcomeOf(recorded, { requested, range, since }));
       },
     });
   }
 
-  #outcomeOf(recorded: Recorded, { asked, range, since }: Fetched): FlightOutcome {
-    if (recorded.type === 'too-large') return { type: 'unfit', reason: recorded.reason, response: undefined };
+  #outcomeOf(recorded: Recorded, { requested, range, since }: Fetched): FlightOutcome {
+    if (recorded.type === 'too-large')
+      return { type: 'uncacheable', reason: recorded.reason, response: undefined };
     if (recorded.type !== 'response') return recorded;
     const { response } = recorded;
-    const { seriesQuery, identity, askedAtMs, storable, plan } = asked;
+    const { seriesQuery, identity, requestedAtMs, storable, plan } = requested;
     try {
-      const part = partOf(response, range, seriesQuery, askedAtMs);
+      const part = partOf(response, range, seriesQuery, requestedAtMs);
       const final = commonSteps(part, storable);
       if (final) {
         this.#options.stored.keep(identity, seriesQuery, { part: cropPart(part, final, seriesQuery), since });
@@ -159,7 +163,7 @@ export class SeriesFetcher {
       return { type: 'part', part };
     } catch (error) {
       return {
-        type: 'unfit',
+        type: 'uncacheable',
         reason: error instanceof UncacheableResponse ? error.message : 'not-understood',
         response,
       };
@@ -168,7 +172,7 @@ export class SeriesFetcher {
 }
 
 interface Fetched {
-  readonly asked: RequestedRangeQuery;
+  readonly requested: RequestedRangeQuery;
   readonly range: StepRange;
   /** The store's moment when the request was sent. */
   readonly since: number;

@@ -9,14 +9,16 @@ import type { CollapsedFetch } from './collapsed-fetch.js';
 export type FlightOutcome =
   | { readonly type: 'part'; readonly part: SeriesPart }
   /** A response that cannot be stored; undefined if it could not be kept either. */
-  | { readonly type: 'unfit'; readonly reason: string; readonly response: BackendResponse | undefined }
+  | { readonly type: 'uncacheable'; readonly reason: string; readonly response: BackendResponse | undefined }
   /** The backend did not respond. */
   | { readonly type: 'failed'; readonly status: number }
   /** Unknown: the waiting requests look into the store again. */
   | { readonly type: 'lost' };
 
 export function isOutage(outcome: FlightOutcome): boolean {
-  return outcome.type === 'failed' || (outcome.type === 'unfit' && (outcome.response?.status ?? 0) >= 500);
+  return (
+    outcome.type === 'failed' || (outcome.type === 'uncacheable' && (outcome.response?.status ?? 0) >= 500)
+  );
 }
 
 /** A request to the backend that others may wait for. */

@@ -10,7 +10,7 @@ const HOUR = 3600;
  * Which archive is read, and so how far its points are from each other, is decided by how old the start of the window is. This
  * asks for one stored point at an age before and one after it.
  */
-export function askForInterval(
+export function intervalQueries(
   { targets, from, until, now }: RenderRequest,
   ask: (parameters: URLSearchParams) => SubQuery,
 ): readonly PreliminaryQuery[] {

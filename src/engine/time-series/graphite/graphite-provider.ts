@@ -1,5 +1,5 @@
 import type { Provider, QueryRequest, RangeQuery, SubQuery } from '../provider.js';
-import { askForInterval, intervalOf } from './archive-interval.js';
+import { intervalQueries, intervalOf } from './archive-interval.js';
 import {
   compareRenderSeries,
   GRAPHITE_POINTS,
@@ -19,7 +19,7 @@ export const GRAPHITE: Provider = {
     const render = readRenderRequest(request);
     return {
       type: 'ahead',
-      questions: askForInterval(render, (parameters) => subQuery(request, parameters)),
+      questions: intervalQueries(render, (parameters) => subQuery(request, parameters)),
       then: (responses) => ({
         type: 'range',
         seriesQuery: queryOf(request, render, renderWindow(render, intervalOf(responses))),
@@ -48,9 +48,9 @@ function queryOf(request: QueryRequest, render: RenderRequest, window: RenderWin
         parameters.set(name, String(value));
       return subQuery(request, parameters);
     },
-    parse: (body, asked) => ({
+    parse: (body, requested) => ({
       frame: { head: '', tail: '' },
-      series: readRenderResponse(body, asked, grid),
+      series: readRenderResponse(body, requested, grid),
     }),
     compare: compareRenderSeries,
     write: (_frame, series) => writeRenderResponse(series, steps),

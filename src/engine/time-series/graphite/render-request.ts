@@ -21,13 +21,13 @@ const KNOWN = new Set(['target', 'from', 'until', 'format', 'maxDataPoints', '_'
 export function readRenderRequest(request: QueryRequest): RenderRequest {
   const parameters = readParameters(request);
   const targets = parameters.getAll('target');
-  const now = Math.floor(request.askedAtMs / 1000);
+  const now = Math.floor(request.requestedAtMs / 1000);
   const from = graphiteTime(parameters.get('from') ?? '-1d', now);
   const until = graphiteTime(parameters.get('until') ?? 'now', now);
   if (targets.length === 0 || from === undefined || until === undefined)
     throw new NotSplittable('parameters');
   if (from >= until || from >= now) throw new NotSplittable('window');
-  const maxDataPoints = readMost(parameters.get('maxDataPoints'));
+  const maxDataPoints = readMaxDataPoints(parameters.get('maxDataPoints'));
   return {
     targets,
     from,
@@ -50,7 +50,7 @@ function readParameters({ search, body, contentType }: QueryRequest): URLSearchP
   return parameters;
 }
 
-function readMost(text: string | null): number | undefined {
+function readMaxDataPoints(text: string | null): number | undefined {
   if (text === null) return undefined;
   // One point is made of all there are.
   if (!/^[1-9]\d{0,8}$/.test(text) || text === '1') throw new NotSplittable('parameter-maxDataPoints');

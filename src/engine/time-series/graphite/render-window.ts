@@ -16,7 +16,7 @@ export interface RenderWindow {
 }
 
 /** More points are the database's alone. */
-const MOST_STEPS = 50_000;
+const MAX_STEPS = 50_000;
 
 /**
  * Graphite gives the stored points after `from` up to `until`. When they are more than `maxDataPoints` it makes one of several:
@@ -27,7 +27,7 @@ export function renderWindow(request: RenderRequest, interval: number): RenderWi
   const first = after(from, interval);
   const end = after(until, interval);
   const count = (end - first) / interval;
-  if (count < 1 || count > MOST_STEPS) throw new NotSplittable('window');
+  if (count < 1 || count > MAX_STEPS) throw new NotSplittable('window');
   const perPoint = count > maxDataPoints ? Math.ceil(count / maxDataPoints) : 1;
   const length = perPoint * interval;
   const steps =

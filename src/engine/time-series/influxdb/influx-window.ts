@@ -15,7 +15,7 @@ export interface InfluxWindow extends AlignedWindow {
 }
 
 /** More buckets are the backend's alone. */
-const MOST_STEPS = 50_000;
+const MAX_STEPS = 50_000;
 const NS_PER_MS = 1_000_000n;
 
 interface WindowOptions {
@@ -50,7 +50,7 @@ function ownWindow({ bounds, intervalMs, offsetMs }: Buckets, nowMs: number): Ow
   if (upper < lower) throw new NotSplittable('window');
   const grid = gridOf(offsetMs, intervalMs);
   const steps = { from: stepAt(grid, msOf(lower)), to: stepAt(grid, msOf(upper)) };
-  if (steps.to - steps.from >= MOST_STEPS) throw new NotSplittable('window');
+  if (steps.to - steps.from >= MAX_STEPS) throw new NotSplittable('window');
   const whole = {
     from: lower <= startOf(grid, steps.from) ? steps.from : steps.from + 1,
     to: upper >= endOf(grid, steps.to) ? steps.to : steps.to - 1,

@@ -33,10 +33,10 @@ function queryOf(request: QueryRequest): RangeQuery {
   if (!form.isReadable) throw new NotSplittable('content-type');
   const unknown = form.others.find(([name, value]) => !KNOWN.has(name) && value !== '' && value !== 'false');
   if (unknown) throw new NotSplittable(`parameter-${unknown[0]}`);
-  const statements = readStatements(form.get('q'), request.askedAtMs);
+  const statements = readStatements(form.get('q'), request.requestedAtMs);
   const hints = statementHints(form.get('q'), INFLUXQL);
   const window = windowOf(statements, {
-    nowMs: request.askedAtMs,
+    nowMs: request.requestedAtMs,
     alignment: alignmentOf(hints, request),
   });
   const times = timesOf(form.get('epoch'), window, statements);

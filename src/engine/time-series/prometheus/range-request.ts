@@ -21,7 +21,7 @@ interface Window {
 }
 
 /** Prometheus refuses more, with words of its own. */
-const MOST_POINTS = 11_000;
+const MAX_POINTS = 11_000;
 /** What a response does not depend on: how long it may take, and what browsers add so that nothing is cached. */
 const IRRELEVANT = new Set(['timeout', '_']);
 /** Answers with these say something of the whole window. */
@@ -35,10 +35,10 @@ export function readRangeRequest(
   const special = WHOLE_WINDOW.find((name) => (parameters.get(name) ?? '') !== '');
   if (special !== undefined) return `parameter-${special}`;
   const query = parameters.get('query') ?? '';
-  const asked = readWindow(parameters);
-  if (query === '' || !asked) return 'parameters';
-  const { startMs, endMs, stepMs } = align(asked, alignment);
-  if (endMs < startMs || (endMs - startMs) / stepMs > MOST_POINTS) return 'window';
+  const requested = readWindow(parameters);
+  if (query === '' || !requested) return 'parameters';
+  const { startMs, endMs, stepMs } = align(requested, alignment);
+  if (endMs < startMs || (endMs - startMs) / stepMs > MAX_POINTS) return 'window';
   const grid = gridOf(startMs, stepMs);
   return {
     query,
@@ -47,7 +47,7 @@ export function readRangeRequest(
     others: [...parameters]
       .filter(([name]) => !IRRELEVANT.has(name) && !['query', 'start', 'end', 'step'].includes(name))
       .sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0)),
-    isRealigned: startMs !== asked.startMs,
+    isRealigned: startMs !== requested.startMs,
   };
 }
 

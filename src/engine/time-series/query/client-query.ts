@@ -41,7 +41,7 @@ const digests = new TextMemo<string>(4096);
 export function identityOf({ exchange, plan, store, tenant }: ClientQuery, query: string): SeriesIdentity {
   const { path, queryStart } = exchange.request;
   const authority = exchange.originalAuthority.toLowerCase();
-  const owner = [plan.owner, plan.entranceOf(exchange), authority, path.slice(0, queryStart)];
+  const owner = [plan.owner, plan.entryPointOf(exchange), authority, path.slice(0, queryStart)];
   const key = digests.get([...owner, query, tenant].map(keyPart).join(''), digestOf);
   const [uri = ''] = cacheUriOf(exchange).split('?', 1);
   const ttlMs = plan.policy.seriesTtlMs ?? DEFAULT_TTL_MS;

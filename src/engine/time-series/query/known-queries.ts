@@ -35,10 +35,10 @@ export class KnownQueries {
   find(
     { exchange, plan, tenant, provider }: RequestedQuery,
     body: Buffer | undefined,
-    askedAtMs: number,
+    requestedAtMs: number,
   ): KnownQuery {
     const read = (): KnownQuery => ({
-      reading: readQuery(provider, queryRequestOf(exchange, body, askedAtMs)),
+      reading: readQuery(provider, queryRequestOf(exchange, body, requestedAtMs)),
       times: 0,
     });
     if (provider.isTimeless !== true) return { ...read(), times: 1 };

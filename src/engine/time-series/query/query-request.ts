@@ -6,7 +6,7 @@ import type { QueryRequest, SubQuery } from '../provider.js';
 export function queryRequestOf(
   { request, backend }: Exchange,
   body: Buffer | undefined,
-  askedAtMs: number,
+  requestedAtMs: number,
 ): QueryRequest {
   const { method, path, queryStart, fields } = request;
   return {
@@ -16,16 +16,16 @@ export function queryRequestOf(
     contentType: (fields.get('content-type') ?? '').toLowerCase(),
     body,
     stepAlignment: backend?.policy?.stepAlignment ?? 'off',
-    askedAtMs,
+    requestedAtMs,
   };
 }
 
 /** Fields of a client that speak of its own response. */
-const NOT_ASKED = ['if-none-match', 'if-modified-since', 'range', 'if-range'];
+const STRIPPED_HEADERS = ['if-none-match', 'if-modified-since', 'range', 'if-range'];
 
 /** Has the backend give the whole response, in a coding that is read here as well. */
-export function askPlainly({ fields }: RequestHead): void {
-  for (const name of NOT_ASKED) fields.remove(name);
+export function stripConditionalHeaders({ fields }: RequestHead): void {
+  for (const name of STRIPPED_HEADERS) fields.remove(name);
   const codings = acceptedCodings(fields.get('accept-encoding'));
   if (codings.length > 0) fields.set('accept-encoding', codings.join(', '));
   else fields.remove('accept-encoding');
@@ -41,7 +41,7 @@ export function subRequestHead(
   isLong: boolean,
 ): PlainRequestHead {
   const head = PlainRequestHead.of(request);
-  askPlainly(head);
+  stripConditionalHeaders(head);
   head.fields.remove('expect');
   if (!isLong) head.fields.remove('accept-encoding');
   head.path = path;

@@ -1,6 +1,6 @@
 /** How long a query is not asked in parts again. */
 const HOLDS_MS = 60_000;
-const MOST_QUERIES = 1000;
+const MAX_QUERIES = 1000;
 
 interface Uncacheable {
   readonly reason: string;
@@ -18,13 +18,13 @@ export class UncacheableQueries {
 
   /** Why a query is left to the backend; undefined when it is not. */
   find(key: string, nowMs: number): string | undefined {
-    const unfit = this.#queries.get(key);
-    return unfit?.isRepeated === true && unfit.endMs > nowMs ? unfit.reason : undefined;
+    const uncacheable = this.#queries.get(key);
+    return uncacheable?.isRepeated === true && uncacheable.endMs > nowMs ? uncacheable.reason : undefined;
   }
 
   add(key: string, reason: string, nowMs: number): void {
     const isRepeated = this.#queries.has(key);
-    if (this.#queries.size >= MOST_QUERIES) this.#queries.clear();
+    if (this.#queries.size >= MAX_QUERIES) this.#queries.clear();
     this.#queries.set(key, { reason, endMs: nowMs + HOLDS_MS, isRepeated });
   }
 

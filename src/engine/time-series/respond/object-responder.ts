@@ -18,9 +18,9 @@ import { relayResponse } from '../fetch/relay-response.js';
 import type { ObjectQuery } from '../provider.js';
 import { acceptedCodings } from '../query/accepted-codings.js';
 import { type ClientQuery, forwardUncached, identityOf, type SeriesIdentity } from '../query/client-query.js';
-import { askPlainly, subRequestHead } from '../query/query-request.js';
+import { stripConditionalHeaders, subRequestHead } from '../query/query-request.js';
 import { blockKey } from '../store/block-store.js';
-import { recall } from '../store/recall.js';
+import { loadFromTier } from '../store/recall.js';
 import { DEFAULT_VOLATILE_MS } from '../store/volatile-window.js';
 import { crossOriginFields } from './cross-origin-fields.js';
 import { sendChunks } from './send-response.js';
@@ -48,30 +48,36 @@ export class ObjectResponder {
 
   sendResponse(client: ClientQuery, query: ObjectQuery, body: Buffer | undefined): CacheVerdict {
     const identity = identityOf(client, query.key);
-    const asked = { ...client, seriesQuery: query, identity, key: blockKey(identity.key, 'object'), body };
-    if (client.isReload) return this.#fetch(asked, false);
-    if (this.#respondStored(asked)) return TAKEN;
+    const requested = {
+      ...client,
+      seriesQuery: query,
+      identity,
+      key: blockKey(identity.key, 'object'),
+      body,
+    };
+    if (client.isReload) return this.#fetch(requested, false);
+    if (this.#respondStored(requested)) return TAKEN;
     const { below } = client.store;
-    if (!below || this.#fetches.has(identity.key)) return this.#fetch(asked, false);
-    void recall(identity, asked.key).then((isFound) => {
-      this.#resume(asked, false, isFound ? below.name : undefined);
+    if (!below || this.#fetches.has(identity.key)) return this.#fetch(requested, false);
+    void loadFromTier(identity, requested.key).then((isFound) => {
+      this.#resume(requested, false, isFound ? below.name : undefined);
     });
     return TAKEN;
   }
 
   /** After waiting for the second tier or for another worker. */
-  #resume(asked: RequestedObject, isAlone: boolean, tier?: string): void {
-    if (asked.exchange.closed || this.#respondStored(asked, tier)) return;
-    if (this.#fetch(asked, isAlone) === FETCH) asked.exchange.forward();
+  #resume(requested: RequestedObject, isAlone: boolean, tier?: string): void {
+    if (requested.exchange.closed || this.#respondStored(requested, tier)) return;
+    if (this.#fetch(requested, isAlone) === FETCH) requested.exchange.forward();
   }
 
-  #respondStored(asked: RequestedObject, tier?: string): boolean {
-    const { store, key } = asked;
+  #respondStored(requested: RequestedObject, tier?: string): boolean {
+    const { store, key } = requested;
     const [stored] = store.lookup(key);
     if (!stored) return false;
     const { length, arrivedAtMs } = stored.response;
     const ageMs = this.#options.now() - arrivedAtMs;
-    const leftMs = lifetimeOf(asked, arrivedAtMs) - ageMs;
+    const leftMs = lifetimeOf(requested, arrivedAtMs) - ageMs;
     const leased = leftMs > 0 ? store.lease(stored) : undefined;
     if (!leased) return false;
     const body = Buffer.from(leased.subarray(0, length));
@@ -79,40 +85,40 @@ export class ObjectResponder {
     const head = new FieldList(storedFields(stored.response));
     head.set('age', String(Math.max(0, Math.floor(ageMs / 1000))));
     const detail = tier === undefined ? '' : `; detail=${tier}`;
-    describe(asked, head, 'hit', `hit${detail}; ttl=${String(Math.floor(leftMs / 1000))}`);
-    const [accepted] = acceptedCodings(asked.exchange.request.fields.get('accept-encoding'));
-    return sendChunks(asked, head, [body], { accepted });
+    describe(requested, head, 'hit', `hit${detail}; ttl=${String(Math.floor(leftMs / 1000))}`);
+    const [accepted] = acceptedCodings(requested.exchange.request.fields.get('accept-encoding'));
+    return sendChunks(requested, head, [body], { accepted });
   }
 
   /** Waits for a fetch in progress. Otherwise the client's own request is sent, and its response is recorded as it passes. */
-  #fetch(asked: RequestedObject, isAlone: boolean): CacheVerdict {
-    const { exchange, identity, plan } = asked;
+  #fetch(requested: RequestedObject, isAlone: boolean): CacheVerdict {
+    const { exchange, identity, plan } = requested;
     const known = this.#fetches.get(identity.key);
-    const fetch = known ?? this.#create(asked);
+    const fetch = known ?? this.#create(requested);
     const done = known ? undefined : fetch.begin(isAlone);
     if (!done) {
       fetch.follow(exchange, (outcome) => {
-        this.#receive(asked, outcome);
+        this.#receive(requested, outcome);
       });
       return TAKEN;
     }
-    askPlainly(exchange.request);
-    exchange.tap = this.#tap(asked, done, (_exchange, { status, fields }) => {
+    stripConditionalHeaders(exchange.request);
+    exchange.tap = this.#tap(requested, done, (_exchange, { status, fields }) => {
       plan.responseOperations?.apply(fields);
       const result = status === 200 ? 'kmiss' : 'proxy-error';
-      describe(asked, fields, result, `fwd=uri-miss; fwd-status=${String(status)}`);
+      describe(requested, fields, result, `fwd=uri-miss; fwd-status=${String(status)}`);
     });
     return FETCH;
   }
 
-  #create(asked: RequestedObject): CollapsedFetch<Recorded> {
-    const { exchange, body, identity } = asked;
+  #create(requested: RequestedObject): CollapsedFetch<Recorded> {
+    const { exchange, body, identity } = requested;
     const head = subRequestHead(exchange, { path: exchange.request.path, body }, true);
     const fetch = new CollapsedFetch<Recorded>(this.#options, {
       queryKey: identity.key,
       fetchKey: identity.key,
       start: (like, done) => {
-        this.#options.background.fetch(like, PlainRequestHead.of(head), this.#tap(asked, done), body);
+        this.#options.background.fetch(like, PlainRequestHead.of(head), this.#tap(requested, done), body);
       },
       isFailure,
       toWorkers: ({ type }) => CLAIM_ENDS[type],
@@ -123,22 +129,22 @@ export class ObjectResponder {
     return fetch;
   }
 
-  #receive(asked: RequestedObject, outcome: Recorded): void {
-    const { exchange } = asked;
+  #receive(requested: RequestedObject, outcome: Recorded): void {
+    const { exchange } = requested;
     if (exchange.closed) return;
-    if (outcome.type === 'response') relayResponse(asked, outcome.response, 'proxy-hit');
+    if (outcome.type === 'response') relayResponse(requested, outcome.response, 'proxy-hit');
     else if (outcome.type === 'failed')
       exchange.refuse(outcome.status, 'the backend did not respond to a collapsed request');
-    else if (outcome.type === 'too-large') forwardUncached(asked, outcome.reason);
-    else this.#resume(asked, true);
+    else if (outcome.type === 'too-large') forwardUncached(requested, outcome.reason);
+    else this.#resume(requested, true);
   }
 
   #tap(
-    asked: RequestedObject,
+    requested: RequestedObject,
     done: (outcome: Recorded) => void,
     onHead?: RecordingOptions['onHead'],
   ): RecordingTap {
-    const { store, plan, seriesQuery } = asked;
+    const { store, plan, seriesQuery } = requested;
     const since = store.moment;
     return new RecordingTap({
       maxBytes: store.maxObjectBytes,
@@ -147,14 +153,14 @@ export class ObjectResponder {
       done: (recorded) => {
         const response = recorded.type === 'response' ? recorded.response : undefined;
         if (response?.status === 200 && seriesQuery.isWhole(response.body))
-          this.#keep(asked, response, since);
+          this.#keep(requested, response, since);
         done(recorded);
       },
     });
   }
 
-  #keep(asked: RequestedObject, { fields, body }: BackendResponse, since: number): void {
-    const { store, key, identity, plan, seriesQuery } = asked;
+  #keep(requested: RequestedObject, { fields, body }: BackendResponse, since: number): void {
+    const { store, key, identity, plan, seriesQuery } = requested;
     const writer = store.begin(key, { length: body.length, since });
     if (!writer?.write(body)) return;
     const nowMs = this.#options.now();
@@ -162,7 +168,7 @@ export class ObjectResponder {
       length: body.length,
       arrivedAtMs: nowMs,
       dateMs: nowMs,
-      keepMs: lifetimeOf(asked, nowMs),
+      keepMs: lifetimeOf(requested, nowMs),
       query: seriesQuery.text,
       fields: [
         'content-type',

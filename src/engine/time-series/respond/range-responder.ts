@@ -12,13 +12,13 @@ import { acceptedCodings, type Coding } from '../query/accepted-codings.js';
 import { BlockStore } from '../store/block-store.js';
 import { type ClientQuery, forwardUncached, identityOf, pass } from '../query/client-query.js';
 import type { FetchServices } from '../fetch/collapsed-fetch.js';
-import { recallMissing } from './recall-missing.js';
+import { loadMissing } from './recall-missing.js';
 import type { SeriesFrame } from '../series.js';
 import { relayResponse } from '../fetch/relay-response.js';
 import type { KnownQuery } from '../query/known-queries.js';
 import { mergeSeries } from '../store/merge-series.js';
 import type { RangeQuery } from '../provider.js';
-import { askPlainly } from '../query/query-request.js';
+import { stripConditionalHeaders } from '../query/query-request.js';
 import { RangeResponse, type RangeOutcome, type RangeReport, type RangeServices } from './range-response.js';
 import { addRangeResult, addWordsResult, statusOf } from './range-result.js';
 import { RecentResponses } from '../store/recent-responses.js';
@@ -45,7 +45,10 @@ interface RequestedRange extends ClientQuery, RequestedRangeQuery {
   readonly tier?: string | undefined;
 }
 
-type RepeatedRange = Pick<RequestedRange, 'known' | 'seriesQuery' | 'identity' | 'accepted' | 'askedAtMs'>;
+type RepeatedRange = Pick<
+  RequestedRange,
+  'known' | 'seriesQuery' | 'identity' | 'accepted' | 'requestedAtMs'
+>;
 
 interface RangeResponderOptions extends FetchServices {
   readonly background: BackgroundFetcher;
@@ -58,7 +61,7 @@ type SeriesOutcome = Extract<RangeOutcome, { type: 'response' }>;
 export class RangeResponder {
   readonly #services: RangeServices;
   readonly #recent = new RecentResponses();
-  readonly #unfit = new UncacheableQueries();
+  readonly #uncacheable = new UncacheableQueries();
   readonly #now: () => number;
   readonly #counters: Counters;
 
@@ -71,77 +74,77 @@ export class RangeResponder {
   }
 
   sendResponse(client: ClientQuery, known: KnownQuery, query: RangeQuery): CacheVerdict {
-    const askedAtMs = this.#now();
+    const requestedAtMs = this.#now();
     const { policy } = client.plan;
-    const settledMs = settledBefore(query, policy, askedAtMs);
+    const settledMs = settledBefore(query, policy, requestedAtMs);
     if (isUnsettled(query, settledMs)) return pass(client, 'at-modifier');
     const identity = (known.identity ??= identityOf(client, query.key));
-    const unfit = this.#unfit.find(identity.key, askedAtMs);
-    if (unfit !== undefined) return pass(client, unfit);
+    const uncacheable = this.#uncacheable.find(identity.key, requestedAtMs);
+    if (uncacheable !== undefined) return pass(client, uncacheable);
     const [accepted] = acceptedCodings(client.exchange.request.fields.get('accept-encoding'));
     const isAgain = known.times > 1 && !client.isReload;
-    if (isAgain && this.#repeat(client, { known, seriesQuery: query, identity, accepted, askedAtMs }))
+    if (isAgain && this.#repeat(client, { known, seriesQuery: query, identity, accepted, requestedAtMs }))
       return TAKEN;
-    const asked = {
+    const requested = {
       ...client,
       known,
       seriesQuery: query,
       identity,
       accepted,
-      askedAtMs,
-      storable: storableSteps(query, policy, { askedAtMs, settledMs }),
+      requestedAtMs,
+      storable: storableSteps(query, policy, { requestedAtMs, settledMs }),
       servePartial: policy.servePartial === true && query.warn !== undefined,
     };
-    return client.store.below && !client.isReload ? this.#recallFirst(asked) : this.#ask(asked);
+    return client.store.below && !client.isReload ? this.#loadFirst(requested) : this.#ask(requested);
   }
 
-  #recallFirst(asked: RequestedRange): CacheVerdict {
-    const recalling = recallMissing(this.#services, asked);
-    if (!recalling) return this.#ask(asked);
-    const { exchange, store } = asked;
+  #loadFirst(requested: RequestedRange): CacheVerdict {
+    const recalling = loadMissing(this.#services, requested);
+    if (!recalling) return this.#ask(requested);
+    const { exchange, store } = requested;
     void recalling.then((isFound) => {
       const tier = isFound ? store.below?.name : undefined;
-      if (!exchange.closed && this.#ask({ ...asked, tier }) === FETCH) exchange.forward();
+      if (!exchange.closed && this.#ask({ ...requested, tier }) === FETCH) exchange.forward();
     });
     return TAKEN;
   }
 
-  #ask(asked: RequestedRange): CacheVerdict {
-    const { exchange, identity, askedAtMs, known, seriesQuery } = asked;
-    const isAgain = known.times > 1 && !asked.isReload;
+  #ask(requested: RequestedRange): CacheVerdict {
+    const { exchange, identity, requestedAtMs, known, seriesQuery } = requested;
+    const isAgain = known.times > 1 && !requested.isReload;
     const stamp = isAgain ? this.#services.stored.stampOf(identity, seriesQuery.steps) : undefined;
     const respond = (outcome: RangeOutcome): boolean => {
-      if (outcome.type === 'response') this.#unfit.remove(identity.key);
+      if (outcome.type === 'response') this.#uncacheable.remove(identity.key);
       if (outcome.type === 'whole' && outcome.isLasting)
-        this.#unfit.add(identity.key, outcome.reason, askedAtMs);
+        this.#uncacheable.add(identity.key, outcome.reason, requestedAtMs);
       if (exchange.closed) return true;
-      if (outcome.type === 'response') return this.#respond(asked, outcome, stamp);
-      respondOtherwise(asked, outcome);
+      if (outcome.type === 'response') return this.#respond(requested, outcome, stamp);
+      respondOtherwise(requested, outcome);
       return true;
     };
-    const response = new RangeResponse(this.#services, asked, (outcome) => {
+    const response = new RangeResponse(this.#services, requested, (outcome) => {
       if (respond(outcome)) return;
       // What is stored does not fit together any more: all of it is fetched, and stored anew.
-      new RangeResponse(this.#services, asked, (whole) => {
+      new RangeResponse(this.#services, requested, (whole) => {
         if (!respond(whole))
-          respondOtherwise(asked, { type: 'whole', reason: 'changing-series', isLasting: false });
+          respondOtherwise(requested, { type: 'whole', reason: 'changing-series', isLasting: false });
       }).fetch();
     });
-    return !asked.isReload && response.begin() ? TAKEN : this.#askForAll(asked, response);
+    return !requested.isReload && response.begin() ? TAKEN : this.#fetchAll(requested, response);
   }
 
   /** Nothing of it is known. */
-  #askForAll(asked: RequestedRange, response: RangeResponse): CacheVerdict {
-    if (asked.seriesQuery.isRewritten === true) {
+  #fetchAll(requested: RequestedRange, response: RangeResponse): CacheVerdict {
+    if (requested.seriesQuery.isRewritten === true) {
       response.fetch();
       return TAKEN;
     }
-    askPlainly(asked.exchange.request);
-    const flight = this.#services.fetcher.relay(asked, (_exchange, head) => {
-      describeRelayed(asked, head);
+    stripConditionalHeaders(requested.exchange.request);
+    const flight = this.#services.fetcher.relay(requested, (_exchange, head) => {
+      describeRelayed(requested, head);
     });
     if (!flight) {
-      this.#count({ held: 0, fetched: [asked.seriesQuery.steps] });
+      this.#count({ held: 0, fetched: [requested.seriesQuery.steps] });
       return FETCH;
     }
     response.await(flight);
@@ -157,9 +160,9 @@ export class RangeResponder {
   /** Gives the response that was given before, when it still holds. */
   #repeat(
     client: ClientQuery,
-    { known, seriesQuery: query, identity, accepted, askedAtMs }: RepeatedRange,
+    { known, seriesQuery: query, identity, accepted, requestedAtMs }: RepeatedRange,
   ): boolean {
-    const recent = this.#recent.find(known, identity, accepted, askedAtMs);
+    const recent = this.#recent.find(known, identity, accepted, requestedAtMs);
     if (!recent) return false;
     const fields = fieldsOf(client, { seriesQuery: query, identity, said: recent.fields }, HIT);
     if (!sendBody(client, { status: 200, fields }, recent.body)) return false;
@@ -168,8 +171,8 @@ export class RangeResponder {
   }
 
   /** False when the parts do not say what the whole is. */
-  #respond(asked: RequestedRange, { parts, report }: SeriesOutcome, stamp: Stamp | undefined): boolean {
-    const { seriesQuery: query, accepted, known, identity, storable, tier } = asked;
+  #respond(requested: RequestedRange, { parts, report }: SeriesOutcome, stamp: Stamp | undefined): boolean {
+    const { seriesQuery: query, accepted, known, identity, storable, tier } = requested;
     const written = writeParts(query, parts, report.failed.length > 0);
     if (!written) return false;
     const said = written.frame.fields ?? [];
@@ -180,9 +183,9 @@ export class RangeResponder {
             this.#recent.keep(known, stamp, { accepted, body, bestBeforeMs, fields: said });
           }
         : undefined;
-    const fields = fieldsOf(asked, { seriesQuery: query, identity, said, storable }, { ...report, tier });
-    if (sendChunks(asked, fields, written.chunks, { accepted, onBody })) this.#count(report);
-    else forwardUncached(asked, 'memory-budget');
+    const fields = fieldsOf(requested, { seriesQuery: query, identity, said, storable }, { ...report, tier });
+    if (sendChunks(requested, fields, written.chunks, { accepted, onBody })) this.#count(report);
+    else forwardUncached(requested, 'memory-budget');
     return true;
   }
 }
@@ -228,14 +231,14 @@ function fieldsOf(
   return fields;
 }
 
-function respondOtherwise(asked: RequestedRange, outcome: Exclude<RangeOutcome, SeriesOutcome>): void {
-  const { exchange } = asked;
+function respondOtherwise(requested: RequestedRange, outcome: Exclude<RangeOutcome, SeriesOutcome>): void {
+  const { exchange } = requested;
   if (outcome.type === 'failed') {
     exchange.refuse(outcome.status, 'the backend did not return the uncached part of the window');
   } else if (outcome.type === 'words') {
-    relayResponse(asked, outcome.response);
+    relayResponse(requested, outcome.response);
   } else {
-    forwardUncached(asked, outcome.reason);
+    forwardUncached(requested, outcome.reason);
   }
 }
 

@@ -8,7 +8,7 @@ import type { RangeQuery } from '../provider.js';
 import type { StoredSeries } from '../store/stored-series.js';
 
 /** More requests than these are not made for one response: what lies between the missing steps is fetched again. */
-const MOST_FETCHES = 8;
+const MAX_FETCHES = 8;
 
 /** Whose requests are waited for: those of all threads, of this one, or nobody's. */
 type CollapseScope = 'threads' | 'thread' | 'none';
@@ -49,7 +49,7 @@ export type RangeOutcome =
 /** Finds what is stored of a window, and waits for the rest. */
 export class RangeResponse {
   readonly #services: RangeServices;
-  readonly #asked: RequestedRangeQuery & { readonly servePartial: boolean };
+  readonly #requested: RequestedRangeQuery & { readonly servePartial: boolean };
   readonly #done: (outcome: RangeOutcome) => void;
   readonly #parts: SeriesPart[] = [];
   readonly #fetched: StepRange[] = [];
@@ -65,17 +65,17 @@ export class RangeResponse {
 
   constructor(
     services: RangeServices,
-    asked: RequestedRangeQuery & { readonly servePartial: boolean },
+    requested: RequestedRangeQuery & { readonly servePartial: boolean },
     done: (outcome: RangeOutcome) => void,
   ) {
     this.#services = services;
-    this.#asked = asked;
+    this.#requested = requested;
     this.#done = done;
   }
 
   /** False: nothing is known and nobody asks, so nothing was done. */
   begin(): boolean {
-    const { seriesQuery: query, identity } = this.#asked;
+    const { seriesQuery: query, identity } = this.#requested;
     const { steps } = query;
     const stored = this.#findStored(steps);
     const flights = this.#services.fetcher.flights.find(identity);
@@ -85,24 +85,24 @@ export class RangeResponse {
   }
 
   #findStored(range: StepRange): readonly SeriesPart[] {
-    const { seriesQuery: query, identity } = this.#asked;
+    const { seriesQuery: query, identity } = this.#requested;
     const steps = commonSteps(range, query.whole ?? range);
     return steps ? this.#services.stored.find(identity, query, steps) : [];
   }
 
   /** The whole window comes with somebody else's request. */
   await(flight: SeriesFlight): void {
-    this.#await(flight, this.#asked.seriesQuery.steps);
+    this.#await(flight, this.#requested.seriesQuery.steps);
   }
 
   /** Nothing is known: asks for all of it. */
   fetch(): void {
-    this.#cover(this.#asked.seriesQuery.steps, [], 'threads');
+    this.#cover(this.#requested.seriesQuery.steps, [], 'threads');
   }
 
   #cover(steps: StepRange, stored: readonly SeriesPart[], collapseScope: CollapseScope): void {
-    const { seriesQuery: query } = this.#asked;
-    const missing = fewerRanges(missingRanges(steps, stored), MOST_FETCHES);
+    const { seriesQuery: query } = this.#requested;
+    const missing = fewerRanges(missingRanges(steps, stored), MAX_FETCHES);
     if (missing.length > 0 && !this.#pin(stored)) {
       this.#end({ type: 'whole', reason: 'memory-budget', isLasting: false });
       return;
@@ -127,7 +127,7 @@ export class RangeResponse {
   #pin(parts: readonly SeriesPart[]): boolean {
     // All series of a part are views of one block.
     const buffers = parts.flatMap(({ series }) => series[0]?.points ?? []);
-    const release = pinBuffers(buffers, this.#asked.identity.namespace);
+    const release = pinBuffers(buffers, this.#requested.identity.namespace);
     if (release) this.#releases.push(release);
     return release !== undefined;
   }
@@ -135,7 +135,7 @@ export class RangeResponse {
   /** Waits for those who ask for some of it already, and asks for the rest. */
   #request(range: StepRange, collapseScope: CollapseScope): void {
     const { fetcher } = this.#services;
-    const { identity, seriesQuery: query } = this.#asked;
+    const { identity, seriesQuery: query } = this.#requested;
     let rest: readonly StepRange[] = [range];
     for (const flight of collapseScope === 'none' ? [] : fetcher.flights.find(identity)) {
       rest = rest.flatMap((open) => {
@@ -151,15 +151,15 @@ export class RangeResponse {
       const done = (outcome: FlightOutcome): void => {
         this.#receive(open, outcome, true);
       };
-      fetcher.fetch(this.#asked, open, { isAlone: collapseScope !== 'threads', done });
+      fetcher.fetch(this.#requested, open, { isAlone: collapseScope !== 'threads', done });
     }
   }
 
   #await(flight: SeriesFlight, range: StepRange): void {
-    const { steps } = this.#asked.seriesQuery;
+    const { steps } = this.#requested.seriesQuery;
     this.#wasShared = true;
     this.#open += 1;
-    flight.fetch.follow(this.#asked.exchange, (outcome) => {
+    flight.fetch.follow(this.#requested.exchange, (outcome) => {
       this.#receive(range, outcome, flight.from === steps.from && flight.to === steps.to);
     });
   }
@@ -167,13 +167,13 @@ export class RangeResponse {
   /** @param isMeant a response that is no part is also one to this query. */
   #receive(range: StepRange, outcome: FlightOutcome, isMeant: boolean): void {
     if (this.#isOver) return;
-    if (outcome.type === 'part') this.#parts.push(cropPart(outcome.part, range, this.#asked.seriesQuery));
+    if (outcome.type === 'part') this.#parts.push(cropPart(outcome.part, range, this.#requested.seriesQuery));
     // All who waited look again now: one of them asks for the others.
     else if (outcome.type === 'lost') this.#lookAgain(range, 'thread');
-    else if (outcome.type === 'unfit' && outcome.response && !isMeant) this.#lookAgain(range, 'none');
+    else if (outcome.type === 'uncacheable' && outcome.response && !isMeant) this.#lookAgain(range, 'none');
     else {
-      this.#refusal ??= endOf(outcome, range, this.#asked.seriesQuery);
-      if (this.#asked.servePartial && isOutage(outcome)) this.#failed.push(range);
+      this.#refusal ??= endOf(outcome, range, this.#requested.seriesQuery);
+      if (this.#requested.servePartial && isOutage(outcome)) this.#failed.push(range);
       else this.#end(this.#refusal);
     }
     this.#close();

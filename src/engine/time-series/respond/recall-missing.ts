@@ -6,7 +6,7 @@ import type { RangeServices } from './range-response.js';
 const FEW_STEPS = 4;
 
 /** Looks in the second tier for the steps that memory lacks. Returns undefined if there is nothing to look for. */
-export function recallMissing(
+export function loadMissing(
   { stored, fetcher }: RangeServices,
   { identity, seriesQuery: query, storable }: RequestedRangeQuery,
 ): Promise<boolean> | undefined {
@@ -21,5 +21,5 @@ export function recallMissing(
       lengthOf(range) <= FEW_STEPS;
     return !isRefresh && !flights.some(({ from, to }) => from <= range.from && to >= range.to);
   });
-  return missing.length > 0 ? stored.recall(identity, query, missing).catch(() => false) : undefined;
+  return missing.length > 0 ? stored.loadFromTier(identity, query, missing).catch(() => false) : undefined;
 }

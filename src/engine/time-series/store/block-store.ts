@@ -2,14 +2,14 @@ import { cacheKeyOf, type CacheKey } from '../../cache/stores/cache-key.js';
 import type { CacheStore, StoredObject } from '../../cache/stores/cache-store.js';
 import type { SeriesIdentity } from '../query/client-query.js';
 import { describeStored, SERIES_VERSION } from '../describe-stored.js';
-import { recall } from './recall.js';
+import { loadFromTier } from './recall.js';
 import { decodeBlock, encodeBlock, type SeriesBlock } from './series-block.js';
 import type { JoinedPart } from './series-part.js';
 
 /** Most bytes of blocks that a thread keeps ready beside the store, whose memory is slow to read. */
 const NEAR_BYTES = 32 * 1024 * 1024;
 /** Objects that one block may take; one that needs more is not stored. */
-const MOST_CHUNKS = 64;
+const MAX_CHUNKS = 64;
 /** Of a chunk: how many there are, and which write they are from. */
 const CHUNK_HEAD_BYTES = 8;
 
@@ -55,13 +55,13 @@ export class BlockStore {
   }
 
   /** Brings a block from the second tier into memory, with all its chunks. Resolves with whether anything has changed. */
-  async recall(identity: SeriesIdentity, name: string): Promise<boolean> {
+  async loadFromTier(identity: SeriesIdentity, name: string): Promise<boolean> {
     const { store, key } = identity;
-    const isNew = await recall(identity, blockKey(key, name));
+    const isNew = await loadFromTier(identity, blockKey(key, name));
     const [first] = store.lookup(blockKey(key, name));
-    const others = first && !this.#near.has(first) ? Math.min(chunkCount(store, first), MOST_CHUNKS) - 1 : 0;
+    const others = first && !this.#near.has(first) ? Math.min(chunkCount(store, first), MAX_CHUNKS) - 1 : 0;
     const recalls = Array.from({ length: others }, (_, index) =>
-      recall(identity, chunkKey(key, name, index + 1)),
+      loadFromTier(identity, chunkKey(key, name, index + 1)),
     );
     return (await Promise.all(recalls)).includes(true) || isNew;
   }
@@ -76,7 +76,7 @@ export class BlockStore {
     const bytes = encodeBlock(parts, separator);
     const room = store.maxObjectBytes - CHUNK_HEAD_BYTES;
     const count = Math.ceil(bytes.length / room);
-    if (room <= 0 || count > MOST_CHUNKS) return;
+    if (room <= 0 || count > MAX_CHUNKS) return;
     const head = Buffer.alloc(CHUNK_HEAD_BYTES);
     head.writeUInt32LE(count);
     head.writeUInt32LE((Math.random() * 2 ** 31 + ++this.#writes) >>> 0, 4);

@@ -2,11 +2,11 @@ import type { CacheKey } from '../../cache/stores/cache-key.js';
 import type { SeriesIdentity } from '../query/client-query.js';
 
 /** Looks for a record in the second tier. Resolves with whether memory now holds another version than before. */
-export function recall({ store, uri }: SeriesIdentity, key: CacheKey): Promise<boolean> {
+export function loadFromTier({ store, uri }: SeriesIdentity, key: CacheKey): Promise<boolean> {
   const { below } = store;
   // A tier that only this process writes to has nothing newer than memory.
   if (!below || (!below.isShared && store.lookup(key).length > 0)) return Promise.resolve(false);
   return new Promise((resolve) => {
-    if (!below.recall({ key: key.text, uri }, resolve)) resolve(false);
+    if (!below.loadFromTier({ key: key.text, uri }, resolve)) resolve(false);
   });
 }

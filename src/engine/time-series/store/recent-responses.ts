@@ -5,7 +5,7 @@ import type { SentBody } from '../respond/send-response.js';
 import { holds, type Stamp } from './stored-series.js';
 
 /** Most bytes of responses that a thread keeps ready. */
-const MOST_BYTES = 16 * 1024 * 1024;
+const MAX_BYTES = 16 * 1024 * 1024;
 
 interface RecentResponse extends Stamp {
   readonly bestBeforeMs: number;
@@ -44,7 +44,7 @@ export class RecentResponses {
 
   keep(query: KnownQuery, stamp: Stamp, { accepted, body, bestBeforeMs, fields }: MadeBody): void {
     const { length } = body.bytes;
-    if (length > MOST_BYTES) return;
+    if (length > MAX_BYTES) return;
     const known = this.#responses.get(query);
     const response = known ?? {
       ...stamp,
@@ -57,7 +57,7 @@ export class RecentResponses {
     this.#responses.set(query, response);
     this.#bytes += length;
     for (const [oldest, others] of this.#responses) {
-      if (this.#bytes <= MOST_BYTES) break;
+      if (this.#bytes <= MAX_BYTES) break;
       this.#responses.delete(oldest);
       this.#bytes -= bytesOf(others);
     }

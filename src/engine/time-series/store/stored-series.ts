@@ -8,7 +8,7 @@ import { cropPart, joinNeighbours, overlay, type SeriesPart, withoutSteps } from
 import { commonSteps, lengthOf, type StepRange } from '../step-grid.js';
 
 /** What was fetched of a block since it was written, until it is so much: a refresh does not write all of it anew. */
-const MOST_ADDED_STEPS = 32;
+const MAX_ADDED_STEPS = 32;
 
 /** What the store has of a window at one moment. */
 export interface Stamp {
@@ -63,14 +63,18 @@ export class StoredSeries {
   }
 
   /** Brings the blocks of some steps from the second tier into memory. Resolves with whether any was found. */
-  async recall(identity: SeriesIdentity, query: RangeQuery, ranges: readonly StepRange[]): Promise<boolean> {
+  async loadFromTier(
+    identity: SeriesIdentity,
+    query: RangeQuery,
+    ranges: readonly StepRange[],
+  ): Promise<boolean> {
     const recalls = [...new Set(ranges.flatMap(blocksOf))].map((number) => {
       const name = `${identity.key}#${String(number)}`;
-      const recall =
+      const loadFromTier =
         this.#recalls.get(name) ??
-        this.#recallBlock(identity, query, number).finally(() => this.#recalls.delete(name));
-      this.#recalls.set(name, recall);
-      return recall;
+        this.#loadBlock(identity, query, number).finally(() => this.#recalls.delete(name));
+      this.#recalls.set(name, loadFromTier);
+      return loadFromTier;
     });
     return (await Promise.all(recalls)).includes(true);
   }
@@ -95,7 +99,7 @@ export class StoredSeries {
     const written = this.#blocks.find(identity, String(number));
     const added = isWhole(written) ? [] : this.#blocks.find(identity, addedTo(number));
     const steps = added.reduce((sum, each) => sum + lengthOf(each), lengthOf(part));
-    const isFew = written.length > 0 && !isWhole(written) && steps <= MOST_ADDED_STEPS;
+    const isFew = written.length > 0 && !isWhole(written) && steps <= MAX_ADDED_STEPS;
     const others = isFew ? added : overlay(written, added, query);
     const parts = [...withoutSteps(others, [part], query), part].sort((a, b) => a.from - b.from);
     this.#write(identity, query, { name: isFew ? addedTo(number) : String(number), parts, since });
@@ -112,14 +116,14 @@ export class StoredSeries {
   }
 
   /** A recalled block replaces the one in memory. Steps that only the replaced one had are written back, for all replicas. */
-  async #recallBlock(identity: SeriesIdentity, query: RangeQuery, number: number): Promise<boolean> {
+  async #loadBlock(identity: SeriesIdentity, query: RangeQuery, number: number): Promise<boolean> {
     const name = String(number);
     const since = identity.store.moment;
     const before = this.#blockOf(identity, query, number);
-    const hasBlock = await this.#blocks.recall(identity, name);
+    const hasBlock = await this.#blocks.loadFromTier(identity, name);
     const written = this.#blocks.find(identity, name);
     const hasAdded =
-      written.length > 0 && !isWhole(written) && (await this.#blocks.recall(identity, addedTo(number)));
+      written.length > 0 && !isWhole(written) && (await this.#blocks.loadFromTier(identity, addedTo(number)));
     if (!hasBlock && !hasAdded) return false;
     const after = this.#blockOf(identity, query, number);
     const parts = overlay(before, after, query);

@@ -9,9 +9,9 @@ export const DEFAULT_VOLATILE_MS = 90_000;
 export function settledBefore(
   { hints }: Pick<RangeQuery, 'hints'>,
   { volatileMs = DEFAULT_VOLATILE_MS }: Pick<CachePolicy, 'volatileMs'>,
-  askedAtMs: number,
+  requestedAtMs: number,
 ): number {
-  return askedAtMs - (hints?.volatileMs ?? volatileMs);
+  return requestedAtMs - (hints?.volatileMs ?? volatileMs);
 }
 
 /** Every step reads data that may still change, so nothing of the response is final. */
@@ -23,8 +23,11 @@ export function isUnsettled({ pinnedMs }: Pick<RangeQuery, 'pinnedMs'>, settledM
 export function storableSteps(
   { grid, steps, whole = steps, lookaheadMs }: RangeQuery,
   { retentionMs = Infinity, retentionPoints = Infinity }: CachePolicy,
-  { askedAtMs, settledMs }: { readonly askedAtMs: number; readonly settledMs: number },
+  { requestedAtMs, settledMs }: { readonly requestedAtMs: number; readonly settledMs: number },
 ): StepRange {
-  const oldest = Math.max(stepAt(grid, askedAtMs - retentionMs), stepAt(grid, askedAtMs) - retentionPoints);
+  const oldest = Math.max(
+    stepAt(grid, requestedAtMs - retentionMs),
+    stepAt(grid, requestedAtMs) - retentionPoints,
+  );
   return overlapOf(whole, { from: oldest, to: stepAt(grid, settledMs - lookaheadMs) });
 }

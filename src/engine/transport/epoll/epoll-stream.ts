@@ -21,7 +21,7 @@ const BROKEN = EPOLLERR | EPOLLHUP;
 /** After these a read that does not fill its buffer has not seen everything: an end follows, or it stopped at urgent data. */
 const INTERRUPTED = BROKEN | EPOLLRDHUP | EPOLLPRI;
 /** Reads before others have their turn. */
-const MOST_READS = 8;
+const MAX_READS = 8;
 /** Beside the events of epoll: a read was made ahead, and the handler has not heard all of it. */
 const AHEAD = 0x100000;
 /** Short reads after a long one before the socket is read ahead again. */
@@ -206,7 +206,7 @@ export abstract class EpollStream
 
   #read(): void {
     for (let reads = 0; this.#mayRead() && this.buffer !== undefined; reads++) {
-      if (reads === MOST_READS) {
+      if (reads === MAX_READS) {
         this.#defer();
         return;
       }

@@ -1,9 +1,9 @@
-import { MOST_TRANSFERS, NOT_DONE, type Transfers, WRITE } from './transfers.js';
+import { MAX_TRANSFERS, NOT_DONE, type Transfers, WRITE } from './transfers.js';
 
 /** Of one write: what the kernel does not take of it is copied. */
 export const JOINT_BYTES = 4096;
 /** Fewer are cheaper one by one. */
-const FEWEST = 3;
+const MIN_SENDS = 3;
 
 export interface JointSender {
   readonly fd: number;
@@ -16,8 +16,8 @@ export class JointSends {
   readonly #transfers: Transfers;
   readonly #senders: (JointSender | undefined)[] = [];
   readonly #buffers: (Buffer | undefined)[] = [];
-  readonly #starts = new Int32Array(MOST_TRANSFERS);
-  readonly #ends = new Int32Array(MOST_TRANSFERS);
+  readonly #starts = new Int32Array(MAX_TRANSFERS);
+  readonly #ends = new Int32Array(MAX_TRANSFERS);
   #count = 0;
 
   constructor(transfers: Transfers) {
@@ -26,7 +26,7 @@ export class JointSends {
 
   /** The socket must stay open, and the bytes as they are, until `flush`. */
   add(sender: JointSender, buffer: Buffer, start: number, end: number): void {
-    if (this.#count === MOST_TRANSFERS) this.flush();
+    if (this.#count === MAX_TRANSFERS) this.flush();
     const place = this.#count++;
     this.#senders[place] = sender;
     this.#buffers[place] = buffer;
@@ -49,7 +49,7 @@ export class JointSends {
 
   #submit(): Int32Array | undefined {
     const transfers = this.#transfers;
-    if (this.#count < FEWEST || !transfers.isAvailable) return undefined;
+    if (this.#count < MIN_SENDS || !transfers.isAvailable) return undefined;
     for (let place = 0; place < this.#count; place++) {
       const sender = this.#senders[place];
       const buffer = this.#buffers[place];

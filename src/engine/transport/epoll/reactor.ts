@@ -7,8 +7,8 @@ import { JointSends } from './joint-sends.js';
 import { LateWatches } from './late-watches.js';
 import type { LibuvLoop } from './libuv-loop.js';
 import { GuestDriver, HostDriver, type LoopDriver } from './loop-driver.js';
-import { FEWEST_READERS, ReadAhead } from './read-ahead.js';
-import { MOST_TRANSFERS, Transfers } from './transfers.js';
+import { MIN_READERS, ReadAhead } from './read-ahead.js';
+import { MAX_TRANSFERS, Transfers } from './transfers.js';
 
 export const EPOLLIN = 0x1;
 export const EPOLLPRI = 0x2;
@@ -22,9 +22,9 @@ export const EPOLLET = 1 << 31;
 /** What is asked of a TCP socket, once: a pause costs no call of the system. */
 export const STREAM_EVENTS = EPOLLIN | EPOLLPRI | EPOLLRDHUP | EPOLLET;
 
-const MOST_EVENTS = 512;
+const MAX_EVENTS = 512;
 /** Behind the events of epoll there is room for those that sockets get when they are accepted. */
-const EVENT_PLACES = 2 * MOST_EVENTS;
+const EVENT_PLACES = 2 * MAX_EVENTS;
 const SERIALS = 0x3fffffff;
 
 /** A socket, as the reactor calls it. */
@@ -83,7 +83,7 @@ export class Reactor {
   constructor({ system, loop, bindings, batch, descriptors, report }: ReactorParts) {
     this.system = system;
     this.batch = batch;
-    this.#pinnedEvents = system.pin(this.#events.subarray(0, MOST_EVENTS * EVENT_WORDS));
+    this.#pinnedEvents = system.pin(this.#events.subarray(0, MAX_EVENTS * EVENT_WORDS));
     this.report = report;
     this.#loop = loop;
     this.#bindings = bindings;
@@ -223,7 +223,7 @@ export class Reactor {
 
   readonly #poll = (timeoutMs: number): number => {
     const count = this.system.poll(this.#epoll, this.#pinnedEvents, timeoutMs);
-    if (count < MOST_EVENTS) this.round = (this.round + 1) & SERIALS;
+    if (count < MAX_EVENTS) this.round = (this.round + 1) & SERIALS;
     if (count > 0) this.#run(count);
     return count;
   };
@@ -233,7 +233,7 @@ export class Reactor {
     this.batch.cork();
     this.#count = count;
     for (let start = 0, end; start < this.#count; start = end) {
-      end = Math.min(start + MOST_TRANSFERS, this.#count);
+      end = Math.min(start + MAX_TRANSFERS, this.#count);
       this.#dispatch(start, end);
     }
     for (let place = count; place < this.#count; place++)
@@ -248,7 +248,7 @@ export class Reactor {
   /** The events at these places. */
   #dispatch(start: number, end: number): void {
     const events = this.#events;
-    if (end - start >= FEWEST_READERS) {
+    if (end - start >= MIN_READERS) {
       for (let at = start * EVENT_WORDS; at < end * EVENT_WORDS; at += EVENT_WORDS)
         this.#watcherAt(at)?.beforeEvents?.(events[at] ?? 0, this.#ahead);
       this.#ahead.read();
@@ -256,7 +256,7 @@ export class Reactor {
     for (let at = start * EVENT_WORDS; at < end * EVENT_WORDS; at += EVENT_WORDS) {
       const watcher = this.#watcherAt(at);
       if (watcher !== undefined) this.#call(watcher, events[at] ?? 0);
-      if (end - start < FEWEST_READERS) this.batch.flush();
+      if (end - start < MIN_READERS) this.batch.flush();
     }
     // Before others are read to the same place. Connections that close with their last write hear of it in this turn.
     this.batch.flush();

@@ -1,10 +1,10 @@
 import { WOULD_BLOCK } from './system-calls.js';
-import { MOST_TRANSFERS, NOT_DONE, READ, type Transfers } from './transfers.js';
+import { MAX_TRANSFERS, NOT_DONE, READ, type Transfers } from './transfers.js';
 
 /** Of a socket. What is longer is not worth the copy. */
 export const AHEAD_BYTES = 4096;
 /** Fewer are cheaper one by one. */
-export const FEWEST_READERS = 6;
+export const MIN_READERS = 6;
 
 export interface PreliminaryReader {
   readonly fd: number;
@@ -14,7 +14,7 @@ export interface PreliminaryReader {
 
 /** Reads sockets that are ready all at once, before their handlers say where they want the bytes. */
 export class ReadAhead {
-  readonly landing = Buffer.allocUnsafeSlow(MOST_TRANSFERS * AHEAD_BYTES);
+  readonly landing = Buffer.allocUnsafeSlow(MAX_TRANSFERS * AHEAD_BYTES);
   readonly #transfers: Transfers;
   readonly #readers: (PreliminaryReader | undefined)[] = [];
   #count = 0;
@@ -40,7 +40,7 @@ export class ReadAhead {
 
   #submit(): Int32Array | undefined {
     const transfers = this.#transfers;
-    if (this.#count < FEWEST_READERS || !transfers.isAvailable) return undefined;
+    if (this.#count < MIN_READERS || !transfers.isAvailable) return undefined;
     for (let place = 0; place < this.#count; place++)
       transfers.add(
         this.#readers[place]?.fd ?? -1,

@@ -19,7 +19,7 @@ import type { Reactor, Watcher } from './reactor.js';
 /** Records up to this length are copied when they have to wait; longer ones keep the buffer they are in. */
 const COPIED_BYTES = 4096;
 /** Responses of OpenSSL's own that may wait for a peer who asks for them and does not read. */
-const MOST_UNREAD_ALERTS = 32;
+const MAX_UNREAD_ALERTS = 32;
 const UNREAD_ALERTS: TransportError = {
   code: 'ERR_SSL_TOO_MANY_ALERTS',
   message: 'the peer does not read its alerts',
@@ -163,7 +163,7 @@ export class SecuredStream implements ConnectionHandler, Watcher {
   #decrypt(bytes: Buffer, start: number, end: number, buffer: Buffer): number {
     const session = this.#session;
     const length = session.decrypt(bytes, start, end, buffer);
-    if (session.outputBytes > 0 && this.#isBlocked && ++this.#unreadAlerts > MOST_UNREAD_ALERTS)
+    if (session.outputBytes > 0 && this.#isBlocked && ++this.#unreadAlerts > MAX_UNREAD_ALERTS)
       this.fail(UNREAD_ALERTS);
     this.#sendOutput();
     if (length > 0 && !this.#isClosed) this.#owner.received(buffer, length);

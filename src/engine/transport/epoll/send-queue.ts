@@ -1,9 +1,9 @@
-import { MOST_VECTORS, WOULD_BLOCK, type SystemCalls } from './system-calls.js';
+import { MAX_VECTORS, WOULD_BLOCK, type SystemCalls } from './system-calls.js';
 
 /** Sends from the front until nothing is left or the kernel has no room, and takes off what has left. 0 or a negative errno. */
 export function sendQueue(system: SystemCalls, fd: number, queue: Buffer[]): number {
   while (queue.length > 0) {
-    const offered = Math.min(queue.length, MOST_VECTORS);
+    const offered = Math.min(queue.length, MAX_VECTORS);
     let sent = system.sendAll(fd, queue);
     if (sent < 0) return sent === WOULD_BLOCK ? 0 : sent;
     let whole = 0;

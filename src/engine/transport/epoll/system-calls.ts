@@ -45,7 +45,7 @@ const IPV6_BYTES = 16;
 const HOST_BYTES = 80;
 
 /** Most buffers of one `sendAll`. */
-export const MOST_VECTORS = 64;
+export const MAX_VECTORS = 64;
 /** An `epoll_event` in words of 32 bits; it is packed on x86-64 only. The first has the events, the last two are ours. */
 export const EVENT_WORDS = process.arch === 'x64' ? 3 : 4;
 
@@ -122,7 +122,7 @@ export class SystemCalls {
   /** The second word stays 0: it is the time of `SO_LINGER`, and other options do not read it. */
   readonly #option = new Int32Array(2);
   readonly #event: Pinned<Int32Array>;
-  readonly #vectors = new BigUint64Array(2 * MOST_VECTORS);
+  readonly #vectors = new BigUint64Array(2 * MAX_VECTORS);
   /** The buffer whose address was last asked for, mostly that of a batch. */
   #addressed: Pinned<Buffer> | undefined = undefined;
 
@@ -208,14 +208,14 @@ export class SystemCalls {
     return this.#result(this.#c.sendto(fd, bytes, bytes.length, MSG_NOSIGNAL, peer, peer.length));
   }
 
-  /** The first {@link MOST_VECTORS} of them, which the caller still holds afterwards. Node ignores SIGPIPE. */
+  /** The first {@link MAX_VECTORS} of them, which the caller still holds afterwards. Node ignores SIGPIPE. */
   sendAll(fd: number, buffers: readonly Buffer[]): number {
     let count = 0;
     for (const bytes of buffers) {
       // Asking for the address takes a small buffer out of the heap, so it does not move any more.
       this.#vectors[2 * count] = this.#koffi.address(bytes);
       this.#vectors[2 * count + 1] = BigInt(bytes.length);
-      if (++count === MOST_VECTORS) break;
+      if (++count === MAX_VECTORS) break;
     }
     return this.#result(this.#c.writev(fd, this.#vectors, count));
   }

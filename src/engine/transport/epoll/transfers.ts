@@ -9,7 +9,7 @@ import type { Pinned, SystemCalls } from './system-calls.js';
 
 export const READ = 0;
 export const WRITE = 1;
-export const MOST_TRANSFERS = 64;
+export const MAX_TRANSFERS = 64;
 /** The result of a transfer that the system has not begun: it is the caller's to make. */
 export const NOT_DONE = -0x10000;
 
@@ -26,10 +26,10 @@ export class Transfers {
   isAvailable = true;
   readonly #system: SystemCalls;
   readonly #descriptors: DescriptorSet;
-  readonly #blocks = new Int32Array(MOST_TRANSFERS * BLOCK_WORDS);
+  readonly #blocks = new Int32Array(MAX_TRANSFERS * BLOCK_WORDS);
   readonly #pointers: Pinned<BigUint64Array>;
   readonly #completions: Pinned<Int32Array>;
-  readonly #results = new Int32Array(MOST_TRANSFERS);
+  readonly #results = new Int32Array(MAX_TRANSFERS);
   readonly #held: (Buffer | undefined)[] = [];
   #ring: CompletionRing | undefined = undefined;
   #ringContext = 0;
@@ -40,14 +40,14 @@ export class Transfers {
     this.#descriptors = descriptors;
     const first = system.pin(this.#blocks).address;
     this.#pointers = system.pin(
-      BigUint64Array.from({ length: MOST_TRANSFERS }, (_, place) => BigInt(first + 4 * BLOCK_WORDS * place)),
+      BigUint64Array.from({ length: MAX_TRANSFERS }, (_, place) => BigInt(first + 4 * BLOCK_WORDS * place)),
     );
-    this.#completions = system.pin(new Int32Array(MOST_TRANSFERS * COMPLETION_WORDS));
+    this.#completions = system.pin(new Int32Array(MAX_TRANSFERS * COMPLETION_WORDS));
   }
 
   /** At most one for a socket: behind a short write a second one would leave a gap. */
   add(fd: number, buffer: Buffer, start: number, end: number): void {
-    if (this.#count === MOST_TRANSFERS) throw new RangeError('too many transfers');
+    if (this.#count === MAX_TRANSFERS) throw new RangeError('too many transfers');
     const address = this.#system.addressOf(buffer, start, end);
     const blocks = this.#blocks;
     const at = this.#count * BLOCK_WORDS;
@@ -76,7 +76,7 @@ export class Transfers {
 
   /** A machine has a limited number of contexts (`fs.aio-max-nr`), so none is taken before there is load. */
   #open(): void {
-    const context = this.#system.createIoContext(MOST_TRANSFERS);
+    const context = this.#system.createIoContext(MAX_TRANSFERS);
     if (context > 0) this.#descriptors.ioContext = context;
     // Only Linux itself has this ring. gVisor accepts the calls, but fails each transfer on a socket with ESPIPE.
     this.isAvailable =

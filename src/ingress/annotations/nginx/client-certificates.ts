@@ -4,7 +4,7 @@ import type { ReadingContext } from '../dialect.js';
 import type { ClientCertificateTraits, IngressTraits } from '../ingress-traits.js';
 import { readSecretName } from './references.js';
 
-type Demand = NonNullable<ClientCertificateTraits['authentication']>;
+type ClientCertificateRequirement = NonNullable<ClientCertificateTraits['authentication']>;
 
 /** The headers that describe the certificate to backends. */
 const HEADERS = {
@@ -45,7 +45,7 @@ export function readClientCertificates(
   const name = readSecretName(annotations, 'auth-tls-secret', context);
   if (name === undefined || isFaulty) return { clientCertificate: {} };
   const authentication = {
-    ...demandOf(mode, commonName),
+    ...requirementOf(mode, commonName),
     caFrom: { kind: 'Secret', name },
     ...details,
   } as const;
@@ -57,7 +57,7 @@ function faultOf(commonName: string | undefined, mode: string): string | undefin
   return commonName?.startsWith('CN=') === false ? 'must begin with "CN="' : undefined;
 }
 
-function demandOf(mode: string, commonName: string | undefined): Demand {
+function requirementOf(mode: string, commonName: string | undefined): ClientCertificateRequirement {
   return {
     // A name can match only if there is a certificate.
     required: mode === 'on' || commonName !== undefined,
@@ -67,18 +67,18 @@ function demandOf(mode: string, commonName: string | undefined): Demand {
   };
 }
 
-function readDetails(annotations: AnnotationReader): Demand {
+function readDetails(annotations: AnnotationReader): ClientCertificateRequirement {
   const intermediates = annotations.integer('auth-tls-verify-depth', { max: 100 }) ?? 1;
   return { intermediates, headers: readHeaders(annotations), ...readErrorPage(annotations) };
 }
 
-function readHeaders(annotations: AnnotationReader): NonNullable<Demand['headers']> {
+function readHeaders(annotations: AnnotationReader): NonNullable<ClientCertificateRequirement['headers']> {
   const isPassedOn = annotations.flag('auth-tls-pass-certificate-to-upstream') === true;
   return { ...HEADERS, ...(isPassedOn && { certificate: 'ssl-client-cert' }) };
 }
 
 /** The URL must be absolute, because refused clients could not open a page on the same host. */
-function readErrorPage(annotations: AnnotationReader): Pick<Demand, 'refusalURL'> {
+function readErrorPage(annotations: AnnotationReader): Pick<ClientCertificateRequirement, 'refusalURL'> {
   const refusalURL = annotations.matching('auth-tls-error-page', {
     form: /^https?:\/\/[!-~]{1,2000}$/,
     what: 'absolute URL, so refused clients get 400',

@@ -3,7 +3,7 @@ import type { IngressTraits } from '../ingress-traits.js';
 
 /** The default of ingress-nginx. */
 const DEFAULT_TRIES = 3;
-const MOST_ATTEMPTS = 10;
+const MAX_ATTEMPTS = 10;
 const WORDS = new Set(['error', 'timeout', 'invalid_header', 'non_idempotent', 'off']);
 
 /** `proxy-next-upstream` and its limits: when a request is retried, on another endpoint if there is one. */
@@ -17,7 +17,7 @@ export function readNextUpstream(annotations: AnnotationReader): IngressTraits {
   const attempts = conditions.includes('off')
     ? 0
     : // Without a limit there a request goes on until every endpoint has had it.
-      Math.min((tries ?? DEFAULT_TRIES) || Infinity, MOST_ATTEMPTS + 1) - 1;
+      Math.min((tries ?? DEFAULT_TRIES) || Infinity, MAX_ATTEMPTS + 1) - 1;
   return {
     traffic: {
       backends: {

@@ -4,7 +4,7 @@ import { PlainResponseHead } from '../../../../src/engine/exchange/message/heads
 import { BodyChunk } from '../../../../src/engine/exchange/body/body-chunk.js';
 import { frameOf, RawPeer, uint32 } from '../../../support/engine/raw-http2.js';
 import { describeHttp2 } from '../../../support/engine/http2-server.js';
-import { AnsweringRunner } from '../../../support/engine/relay-runner.js';
+import { RespondingRunner } from '../../../support/engine/relay-runner.js';
 import { until } from '../../../support/until.js';
 
 describeHttp2('HTTP/2 client connection', (server) => {
@@ -238,7 +238,7 @@ describeHttp2('HTTP/2 client connection', (server) => {
   });
 
   it('ends a response before the request is complete by RST_STREAM(NO_ERROR)', async () => {
-    const early = new AnsweringRunner(() => server().response);
+    const early = new RespondingRunner(() => server().response);
     const other = await server().bench.serve({
       begin: (stream, head) => {
         stream.sendHead(new PlainResponseHead(413), new BodyChunk().clear(true));

@@ -1,7 +1,7 @@
 import * as grpc from '@grpc/grpc-js';
 import { expect } from 'chai';
 import { Http2Bench } from '../../../support/engine/http2-bench.js';
-import { AnsweringRunner, RelayRunner } from '../../../support/engine/relay-runner.js';
+import { RespondingRunner, RelayRunner } from '../../../support/engine/relay-runner.js';
 
 const same = {
   requestSerialize: (value: Buffer): Buffer => value,
@@ -225,7 +225,7 @@ describe('gRPC through the gateway, h2c', () => {
 describe('gRPC answers of the gateway', () => {
   it('ends a call by a head with grpc-status and nothing else', async () => {
     const bench = new Http2Bench();
-    const runner = new AnsweringRunner(() => ({
+    const runner = new RespondingRunner(() => ({
       status: 200,
       fields: ['content-type', 'application/grpc', 'grpc-status', '12', 'grpc-message', 'no such route'],
     }));

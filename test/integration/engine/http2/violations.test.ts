@@ -3,7 +3,7 @@ import * as frame from '../../../../src/engine/http2/frame.js';
 import { CLIENT_PREFACE } from '../../../../src/engine/http/preface.js';
 import { frameOf, RawPeer, settingsOf, uint32 } from '../../../support/engine/raw-http2.js';
 import { Http2Bench } from '../../../support/engine/http2-bench.js';
-import { AnsweringRunner } from '../../../support/engine/relay-runner.js';
+import { RespondingRunner } from '../../../support/engine/relay-runner.js';
 
 const { DATA, HEADERS, PRIORITY, RST_STREAM, SETTINGS, PING, GOAWAY, WINDOW_UPDATE, CONTINUATION } = frame;
 
@@ -62,7 +62,7 @@ describe('HTTP/2 violations', () => {
 
   beforeEach(async () => {
     bench = new Http2Bench();
-    const port = await bench.serve(new AnsweringRunner(() => ({ status: 200 })));
+    const port = await bench.serve(new RespondingRunner(() => ({ status: 200 })));
     peer = new RawPeer(bench.socket(port));
   });
 

@@ -7,10 +7,10 @@ export interface Change {
   readonly isDone: boolean;
 }
 
-const MOST_BYTES = 100_000;
+const MAX_BYTES = 100_000;
 
 /** No other key or version has the same, nor any part of it. */
 export function versionedBody(key: string, version: number): Buffer {
-  const length = (version * 7_919) % MOST_BYTES;
+  const length = (version * 7_919) % MAX_BYTES;
   return Buffer.alloc(length, `${key} ${String(version)} `);
 }

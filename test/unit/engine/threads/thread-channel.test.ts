@@ -67,7 +67,7 @@ describe('ThreadChannel', () => {
   it('drops what is late: a response that came already, and all that a closed end receives', async () => {
     responding.respond(DOUBLE, (value) => value * 2);
     const heard: unknown[] = [];
-    asking.onNotice(({ value }) => heard.push(value));
+    asking.onBusMessage(({ value }) => heard.push(value));
     const first = asking.ask(DOUBLE, 1);
     mine.posted.splice(0).forEach((message) => {
       theirs.receive(message);

@@ -18,7 +18,7 @@ function explain(path: string, policy: Partial<CachePolicy> = {}): string | unde
     fields: new FieldList(),
   });
   return explainQuery({ ...CACHING_POLICY, provider: 'prometheus', ...policy }, head, {
-    askedAtMs: NOW_MS,
+    requestedAtMs: NOW_MS,
     describeReason: (word) => word,
   });
 }

@@ -103,7 +103,7 @@ describe('the time to read hostile input grows linearly', function () {
       path: '/api/v1/query_range',
       contentType: '',
       body: undefined,
-      askedAtMs: 0,
+      requestedAtMs: 0,
     };
     expectLinear('query=up&start=1&end=2&step=1x', /=/g, (search) =>
       readQuery(PROMETHEUS, { ...request, search }),
@@ -162,7 +162,14 @@ describe('a query past the limits of the readers goes to the backend', () => {
     const read = (): never => {
       throw new RangeError('Maximum call stack size exceeded');
     };
-    const request = { method: 'GET', path: '/', search: '', contentType: '', body: undefined, askedAtMs: 0 };
+    const request = {
+      method: 'GET',
+      path: '/',
+      search: '',
+      contentType: '',
+      body: undefined,
+      requestedAtMs: 0,
+    };
     expect(readQuery({ concerns: () => true, read }, request)).to.deep.equal({
       type: 'backend',
       reason: 'query-not-understood',

@@ -6,7 +6,7 @@ import { DescriptorSet } from '../../../../src/engine/transport/epoll/descriptor
 import { EpollTransport } from '../../../../src/engine/transport/epoll/epoll-transport.js';
 import { AHEAD_BYTES } from '../../../../src/engine/transport/epoll/read-ahead.js';
 import { hasEpoll, loadSystemCalls } from '../../../../src/engine/transport/epoll/system-calls.js';
-import { MOST_TRANSFERS } from '../../../../src/engine/transport/epoll/transfers.js';
+import { MAX_TRANSFERS } from '../../../../src/engine/transport/epoll/transfers.js';
 import { Forwarder, SENT } from '../../../../src/engine/transport/forwarder.js';
 import { PENDING } from '../../../../src/engine/transport/transport.js';
 import { until } from '../../../support/until.js';
@@ -76,7 +76,7 @@ function speakTls(client: Probe, text: string): void {
         probe.attach(connection, Buffer.alloc(1_000));
       });
       pairs = [];
-      for (let seed = 0; seed < MOST_TRANSFERS + 10; seed++) {
+      for (let seed = 0; seed < MAX_TRANSFERS + 10; seed++) {
         const client = bench.connect(acceptor.port, Buffer.alloc(16_384));
         pairs.push({ client, server: await next(), seed });
         await client.until(() => client.connected, 'connect');

@@ -58,8 +58,8 @@ export interface ResponseMemory {
 type Outcome = ServiceResponse | ServiceFault;
 
 /** What of a denial's body the client is sent. */
-const MOST_DENIAL_BYTES = 64 * 1024;
-const MOST_REMEMBERED = 20_000;
+const MAX_DENIAL_BYTES = 64 * 1024;
+const MAX_REMEMBERED = 20_000;
 
 /**
  * Asks a service about each request as nginx's `auth_request` does: any 2xx lets it pass, 5xx is no response, and with
@@ -68,7 +68,7 @@ const MOST_REMEMBERED = 20_000;
 export class AuthRequest implements Authenticator {
   readonly identityFields: IdentityFields;
   readonly #options: AuthRequestOptions;
-  readonly #known = new ExpiringMap<Outcome>(MOST_REMEMBERED);
+  readonly #known = new ExpiringMap<Outcome>(MAX_REMEMBERED);
   readonly #pending = new Map<string, Promise<Outcome>>();
   readonly #responseHeaders: readonly string[];
   readonly #clientHeaders: readonly string[];
@@ -127,7 +127,7 @@ export class AuthRequest implements Authenticator {
       wheel,
       timeoutMs,
       namespace: exchange.rule?.namespace,
-      mostBytes: MOST_DENIAL_BYTES,
+      maxBytes: MAX_DENIAL_BYTES,
       needsBody,
     });
   }

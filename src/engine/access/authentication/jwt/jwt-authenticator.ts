@@ -30,7 +30,7 @@ export interface JwtOptions extends TrustedIssuer, ClaimRules {
   readonly now: () => number;
 }
 
-const MOST_REMEMBERED = 20_000;
+const MAX_REMEMBERED = 20_000;
 /** In characters. */
 const LONGEST_DIGEST = 44;
 const LONGEST_KEY = 1_500;
@@ -44,7 +44,7 @@ export class JwtAuthenticator implements Authenticator {
   readonly #options: JwtOptions;
   readonly #challenge: string;
   readonly #keySets: readonly SigningKeys[];
-  readonly #known = new ExpiringMap<Verdict>(MOST_REMEMBERED);
+  readonly #known = new ExpiringMap<Verdict>(MAX_REMEMBERED);
   #revision = 0;
 
   constructor(options: JwtOptions) {

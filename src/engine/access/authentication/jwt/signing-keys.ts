@@ -63,7 +63,7 @@ export class RemoteKeys implements SigningKeys {
   #text = '';
   #known: JWTVerifyGetKey | undefined;
   #loading: Promise<void> | undefined;
-  #askAgainAt = -Infinity;
+  #refetchAt = -Infinity;
   #refreshAt = -Infinity;
 
   constructor(options: RemoteKeysOptions) {
@@ -92,7 +92,7 @@ export class RemoteKeys implements SigningKeys {
 
   #load(): Promise<void> {
     if (this.#loading) return this.#loading;
-    if (this.#options.now() < this.#askAgainAt) return Promise.resolve();
+    if (this.#options.now() < this.#refetchAt) return Promise.resolve();
     this.#loading = this.#fetch().finally(() => {
       this.#loading = undefined;
     });
@@ -115,7 +115,7 @@ export class RemoteKeys implements SigningKeys {
     } catch (error) {
       onFault(messageOf(error));
     }
-    this.#askAgainAt = now() + pauseMs;
+    this.#refetchAt = now() + pauseMs;
     this.#refreshAt = now() + (pauseMs === RETRY_MS ? PAUSE_MS : REFRESH_MS);
   }
 }

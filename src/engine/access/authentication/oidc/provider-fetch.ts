@@ -51,7 +51,7 @@ export function providerFetch(
     const options = {
       wheel,
       timeoutMs: PROVIDER_TIMEOUT_MS,
-      mostBytes: MAX_RESPONSE_BYTES,
+      maxBytes: MAX_RESPONSE_BYTES,
       needsBody: () => true,
     };
     const response = await callService(upstream(service.upstream), head, options, body);

@@ -6,8 +6,8 @@ import { EVICTIONS, LIVE, STATE_BITS, type StoreMemory } from './store-memory.js
 /** Share of the slab from which on a body that grows is rather not moved. */
 const LARGE_SHARE = 1 / 128;
 /** What is thrown out lies scattered: after so many the place for a large body is cleared in one chunk. */
-const MOST_EVICTIONS = 64;
-const MOST_LOOKS_BY_UNIT = 4;
+const MAX_EVICTIONS = 64;
+const MAX_LOOKS_BY_UNIT = 4;
 /** No place. */
 export const NONE = -1;
 
@@ -40,7 +40,7 @@ export class Evictor {
 
   /** The first unit of a run that the slot has now; throws out what has to go next until there is one. */
   take(units: number, slot: number): number {
-    for (let evictions = 0; evictions <= MOST_EVICTIONS; evictions++) {
+    for (let evictions = 0; evictions <= MAX_EVICTIONS; evictions++) {
       const at = this.#space.take(units, slot);
       if (at !== NONE) return at;
       if (!this.#objects.reap() && this.evict() === 0) return NONE;
@@ -80,7 +80,7 @@ export class Evictor {
   #clear(units: number): boolean {
     let start = this.#space.largest();
     let at = start;
-    for (let looks = 0; at - start < units && looks < MOST_LOOKS_BY_UNIT * units; looks++) {
+    for (let looks = 0; at - start < units && looks < MAX_LOOKS_BY_UNIT * units; looks++) {
       const found = this.#space.lookAt(at);
       const isFree = 'free' in found;
       const size = isFree ? found.free : this.#sizeAt(at, found.slot);

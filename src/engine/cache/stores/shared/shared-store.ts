@@ -8,7 +8,7 @@ import type {
   StoredObject,
   StoreStatistics,
 } from '../cache-store.js';
-import { MOST_USES } from '../eviction-order.js';
+import { MAX_USES } from '../eviction-order.js';
 import { PurgeLog } from '../purge-log.js';
 import type { Purge } from '../purge.js';
 import { inTurns, runsOf } from '../turns.js';
@@ -33,7 +33,7 @@ export interface SharedStoreOptions {
 /** Place for a body whose length is not known, to begin with. */
 const FIRST_BYTES = 16 * 1024;
 /** Of objects with one tag: when there are more, it is as fast to look at all objects. */
-const MOST_BY_TAG = 16_384;
+const MAX_BY_TAG = 16_384;
 const NOTHING: readonly SharedObject[] = [];
 
 /** Responses in memory that all threads of the process share; each thread has one of these. */
@@ -100,7 +100,7 @@ export class SharedStore implements CacheStore {
   lease(object: StoredObject): Buffer | undefined {
     if (!(object instanceof SharedObject) || !this.#hold(object)) return undefined;
     const uses = this.#memory.uses.get(object.slot);
-    if (uses < MOST_USES) this.#memory.uses.set(object.slot, uses + 1);
+    if (uses < MAX_USES) this.#memory.uses.set(object.slot, uses + 1);
     this.#memory.hits.add(object.slot, 1);
     return this.#bodyOf(object);
   }
@@ -166,7 +166,7 @@ export class SharedStore implements CacheStore {
     const slots = this.#index.change((index) => {
       this.#purges.note(purge);
       if (purge.by === 'uri') return index.uris.inBucket(hashOf(purge.value));
-      return purge.by === 'tag' ? index.tags.find(hashOf(purge.value) | 0, MOST_BY_TAG) : undefined;
+      return purge.by === 'tag' ? index.tags.find(hashOf(purge.value) | 0, MAX_BY_TAG) : undefined;
     });
     // By URI it is done in one run, before this returns.
     const runs = slots && purge.by === 'uri' ? [slots] : runsOf(slots ?? this.#usedSlots());

@@ -3,7 +3,7 @@ import { SIZE_CLASSES, type StoreMemory, UNIT, USED_UNITS } from './store-memory
 const NONE = -1;
 const WORDS_PER_UNIT = UNIT / Int32Array.BYTES_PER_ELEMENT;
 /** Free runs of about the right size that are looked at before a larger one is cut. */
-const MOST_LOOKS = 16;
+const MAX_LOOKS = 16;
 
 /** A run of units that a slot has. */
 export interface Region {
@@ -120,7 +120,7 @@ export class SlabSpace {
     const { spaces, tags } = this.#memory;
     let size = classOf(units);
     let at = spaces.get(size) - 1;
-    for (let looks = 0; at !== NONE && looks < MOST_LOOKS; looks++) {
+    for (let looks = 0; at !== NONE && looks < MAX_LOOKS; looks++) {
       if (tags.get(at) >= units) return at;
       at = this.#next(at);
     }

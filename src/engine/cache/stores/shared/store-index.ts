@@ -1,5 +1,5 @@
 import { enqueue, type EvictionLists } from '../eviction-order.js';
-import { MOST_VARIANTS, PENDING_SHARE } from '../limits.js';
+import { MAX_VARIANTS, PENDING_SHARE } from '../limits.js';
 import type { EncodedDescription } from './description-codec.js';
 import { HashChains } from './hash-chains.js';
 import { NONE, Evictor } from './evictor.js';
@@ -24,7 +24,7 @@ import {
 } from './store-memory.js';
 
 /** Keys of other hashes share a bucket; a chain of them must not grow with what clients ask for. */
-const MOST_IN_BUCKET = 8 * MOST_VARIANTS;
+const MAX_IN_BUCKET = 8 * MAX_VARIANTS;
 /** Taken with each body, so that its description lies beside it. */
 const TEXT_UNITS = 8;
 /**
@@ -234,8 +234,8 @@ export class StoreIndex {
     if (bucket.length === 0) return;
     const variants = bucket.filter((slot) => keyHash.get(slot) === key);
     const same = variants.filter((slot) => variantHash.get(slot) === variant);
-    const isFull = same.length === 0 && variants.length >= MOST_VARIANTS;
-    const surplus = isFull ? variants.slice(MOST_VARIANTS - 1) : bucket.slice(MOST_IN_BUCKET);
+    const isFull = same.length === 0 && variants.length >= MAX_VARIANTS;
+    const surplus = isFull ? variants.slice(MAX_VARIANTS - 1) : bucket.slice(MAX_IN_BUCKET);
     for (const slot of new Set([...same, ...surplus])) this.remove(slot);
   }
 

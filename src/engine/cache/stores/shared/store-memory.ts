@@ -7,7 +7,7 @@ export const UNIT = 128;
 export const SIZE_CLASSES = 32;
 /** One place for an object for so many bytes of the budget. */
 const BYTES_PER_SLOT = 1536;
-const MOST_SLOTS = 2 ** 22;
+const MAX_SLOTS = 2 ** 22;
 const CELL = Int32Array.BYTES_PER_ELEMENT;
 
 /** Without the leases. */
@@ -171,7 +171,7 @@ function sizesOf(
   bytes: number,
   leaseCells: number,
 ): { readonly slots: number; readonly buckets: number; readonly units: number } {
-  const slots = Math.min(MOST_SLOTS, Math.floor(bytes / BYTES_PER_SLOT));
+  const slots = Math.min(MAX_SLOTS, Math.floor(bytes / BYTES_PER_SLOT));
   const buckets = 2 ** Math.ceil(Math.log2(slots));
   const perSlot = (SLOT_COLUMNS + leaseCells) * (slots + 1);
   const cells = HEADER_CELLS + SIZE_CLASSES + PURGE_LOG_CELLS + perSlot + BUCKET_COLUMNS * buckets;

@@ -21,13 +21,13 @@ export const FILE_VERSION = 1;
 
 const PAGE_BYTES = 16 * 1024;
 /** Of the log that is written before the tables are: as large as this, or an eighth of the budget. */
-const MOST_LOG_PAGES = 1_000;
+const MAX_LOG_PAGES = 1_000;
 /** For indexes and the tree above a record. */
 const SPARE_PAGES = 16;
 const VICTIMS_AT_ONCE = 32;
 /** What memory has is spared, but not for ever: memory may be larger than the file. */
-const MOST_SPARED = 256;
-const MOST_PURGES = 20_000;
+const MAX_SPARED = 256;
+const MAX_PURGES = 20_000;
 /** When an object was used last is written down when it has changed by so much. */
 const USE_MS = 10 * 60_000;
 
@@ -85,7 +85,7 @@ export class ObjectFile {
   constructor({ path, maxBytes, isInMemory }: ObjectFileOptions) {
     this.#isInMemory = isInMemory;
     this.#path = path;
-    const logPages = Math.min(MOST_LOG_PAGES, Math.floor(maxBytes / PAGE_BYTES / 8));
+    const logPages = Math.min(MAX_LOG_PAGES, Math.floor(maxBytes / PAGE_BYTES / 8));
     // One change may be as large as the log before it.
     this.#maxPages = Math.floor(maxBytes / PAGE_BYTES) - 2 * logPages;
     makeFolder(dirname(path));
@@ -175,7 +175,7 @@ export class ObjectFile {
     } else {
       this.#makeRoom(1);
       this.#note(purge);
-      if (++this.#purgesNoted % MOST_PURGES === 0) this.#forgetPurges();
+      if (++this.#purgesNoted % MAX_PURGES === 0) this.#forgetPurges();
     }
     // SQLite silently drops the end of a damaged log, which would undo the purge.
     this.#database.exec('PRAGMA wal_checkpoint(TRUNCATE)');
@@ -187,7 +187,7 @@ export class ObjectFile {
 
   /** What the oldest ones meant must not come back: everything from before then is gone. */
   #forgetPurges(): void {
-    const at = this.#get('surplus', MOST_PURGES)?.['at'];
+    const at = this.#get('surplus', MAX_PURGES)?.['at'];
     if (at === undefined) return;
     this.#atOnce(() => {
       this.#run('forget', Number(at));
@@ -207,7 +207,7 @@ export class ObjectFile {
       if (victims.length === 0) return;
       this.#atOnce(() => {
         for (const { id, key } of victims) {
-          if (spared < MOST_SPARED && this.#isInMemory(String(key))) {
+          if (spared < MAX_SPARED && this.#isInMemory(String(key))) {
             spared++;
             this.#run('use', Date.now(), Number(id));
           } else {

@@ -68,7 +68,7 @@ function createSingle(options: RedisOptions): Redis {
       return pauseOf(options, times);
     },
   });
-  if (options.client === 'sentinel') followSentinelCredentials(redis, options);
+  if (options.client === 'sentinel') watchSentinelCredentials(redis, options);
   return redis;
 }
 
@@ -145,7 +145,7 @@ function sentinelSettings(options: RedisOptions): PlaceSettings {
 }
 
 /** A Sentinel without a password rejects AUTH, so the server's credentials are sent only after a Sentinel has asked for some. */
-function followSentinelCredentials(redis: Redis, options: RedisOptions): void {
+function watchSentinelCredentials(redis: Redis, options: RedisOptions): void {
   redis.on('sentinelError', ({ message }: Error) => {
     if (!message.includes('NOAUTH') && !message.includes('WRONGPASS')) return;
     const { sentinelPassword, sentinelUsername, password, username } = options;

@@ -2,7 +2,7 @@ import type { QueryRequest, RangeQuery } from '../../provider.js';
 import { alignmentOf, statementHints } from '../../query/query-hints.js';
 import { type StepRange, timeOf } from '../../step-grid.js';
 import { boundsFor, type InfluxWindow, windowOf } from '../influx-window.js';
-import { askFlux, readFluxRequest } from './flux-request.js';
+import { fluxSubQuery, readFluxRequest } from './flux-request.js';
 import { FLUX, readScript } from './flux-script.js';
 import { FLUX_POINTS } from './flux-table.js';
 import { printMoment } from './flux-time.js';
@@ -15,10 +15,10 @@ import { writeFluxResponse } from './write-flux-response.js';
  */
 export function fluxQueryOf(request: QueryRequest): RangeQuery {
   const { script: text, annotations } = readFluxRequest(request);
-  const script = readScript(text, request.askedAtMs);
+  const script = readScript(text, request.requestedAtMs);
   const { before, after, empty } = script;
   const hints = statementHints(text, FLUX);
-  const window = windowOf([script], { nowMs: request.askedAtMs, alignment: alignmentOf(hints, request) });
+  const window = windowOf([script], { nowMs: request.requestedAtMs, alignment: alignmentOf(hints, request) });
   return {
     key: JSON.stringify([request.search, before, after]),
     text,
@@ -31,7 +31,7 @@ export function fluxQueryOf(request: QueryRequest): RangeQuery {
     hints,
     ask: (steps) => {
       const { start, stop } = rangeFor(window, steps);
-      return askFlux(request, `${before}range(start: ${start}, stop: ${stop})${after}`);
+      return fluxSubQuery(request, `${before}range(start: ${start}, stop: ${stop})${after}`);
     },
     parse: (body, steps) => readFluxResponse(body, { starts: startsOf(window, steps), empty }),
     compare: (metric, other) => (metric < other ? -1 : 1),

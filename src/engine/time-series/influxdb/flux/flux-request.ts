@@ -38,7 +38,7 @@ export function readFluxRequest({ contentType, body }: QueryRequest): FluxReques
 }
 
 /** The same request with another script. */
-export function askFlux({ path, search }: QueryRequest, query: string): SubQuery {
+export function fluxSubQuery({ path, search }: QueryRequest, query: string): SubQuery {
   return {
     path: search === '' ? path : `${path}?${search}`,
     contentType: 'application/json',

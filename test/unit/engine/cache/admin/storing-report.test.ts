@@ -11,7 +11,7 @@ describe('the report of storing', () => {
     const bus = new BusNode();
     bus.join({
       notify: () => undefined,
-      onNotice: (listener) =>
+      onBusMessage: (listener) =>
         listeners.push((value) => {
           listener({ topic: STORING.name, value: structuredClone(value), keepsLast: false });
         }),

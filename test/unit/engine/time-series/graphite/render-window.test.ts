@@ -14,7 +14,7 @@ const read = (search: string): ReturnType<typeof readRenderRequest> =>
     search,
     contentType: '',
     body: undefined,
-    askedAtMs: NOW * 1000 + 999,
+    requestedAtMs: NOW * 1000 + 999,
   });
 
 function reasonOf(search: string): string {

@@ -16,7 +16,7 @@ function read(query: string, more: object = {}): Reading {
     search: '',
     contentType: 'application/json',
     body,
-    askedAtMs: 120_000,
+    requestedAtMs: 120_000,
   });
 }
 

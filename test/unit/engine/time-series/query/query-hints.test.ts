@@ -15,7 +15,7 @@ function hintsOf(
     search: new URLSearchParams(parameters).toString(),
     contentType: '',
     body: undefined,
-    askedAtMs: 1_800_000_000_000,
+    requestedAtMs: 1_800_000_000_000,
   });
   return reading?.type === 'range' ? reading.seriesQuery.hints : undefined;
 }
