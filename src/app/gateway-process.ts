@@ -10,7 +10,7 @@ import { loadClientOf } from './environment/client-library.js';
 import type { Logger } from '../telemetry/logger.js';
 import { TOKENS } from '../tokens.js';
 import { createTranslator, type TranslationSettings, type Translator } from '../translation/translate.js';
-import { watchControls } from '../options/access-controls/follow-controls.js';
+import { watchControls } from '../options/access-controls/watch-controls.js';
 import { readUsableControls } from '../options/access-controls/read-usable-controls.js';
 import { ClassSessionKeys } from '../secrets/class-session-keys.js';
 import { connectFiles } from './environment/connect-files.js';

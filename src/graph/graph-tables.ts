@@ -3,7 +3,7 @@ import type { BackendTrafficPolicy } from '../apis/gateway/backend-traffic-polic
 import type { ReferenceGrant } from '../apis/gateway/reference-grant.js';
 import type { Kind } from '../apis/kinds.js';
 import type { GraphContext } from './context.js';
-import { reuseMap } from './memory/keep-map.js';
+import { reuseMap } from './memory/reuse-map.js';
 import { RecordedMemo, type Tables } from './memory/lookup.js';
 import { Memories } from './memory/memories.js';
 import { sameItems } from './memory/memo.js';

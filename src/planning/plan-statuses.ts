@@ -1,7 +1,7 @@
 import type { Kind } from '../apis/kinds.js';
 import { groupBy } from '../util/collections/collections.js';
 import { shareStructure } from '../util/collections/share-structure.js';
-import { reuseMap } from '../graph/memory/keep-map.js';
+import { reuseMap } from '../graph/memory/reuse-map.js';
 import { KeptOrder } from '../util/collections/kept-order.js';
 import { planEvents } from './plan-events.js';
 import { PolicyStatusPlanner } from './plan-policy-statuses.js';

@@ -1,7 +1,7 @@
 import { controlsOfClass } from '../graph/nodes/class-controls.js';
 import { DEFAULT_CLASS_PARAMETERS } from '../graph/nodes/class-parameters.js';
 import type { Graph } from '../graph/graph.js';
-import { reuseMap } from '../graph/memory/keep-map.js';
+import { reuseMap } from '../graph/memory/reuse-map.js';
 import { StableValues } from '../graph/memory/memo.js';
 import type { TelemetryNode } from '../graph/policies/telemetry-policy.js';
 import type { PolicyTracing } from './policy-tracing.js';

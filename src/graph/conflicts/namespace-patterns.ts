@@ -3,7 +3,7 @@ import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
 import type { KubernetesObject } from '../../apis/meta.js';
 import { changedKeys } from '../../util/collections/differences.js';
 import type { GraphContext } from '../context.js';
-import { reuseMap } from '../memory/keep-map.js';
+import { reuseMap } from '../memory/reuse-map.js';
 import { patternsOfPolicy, patternsOfRoute } from '../nodes/patterns-of.js';
 import { type Aged, compareAge, createdAtOf } from './precedence.js';
 

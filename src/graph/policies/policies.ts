@@ -4,7 +4,7 @@ import { BackendUseFinder, type BackendUse } from './backend-use.js';
 import { examineCachePolicy, type CachePolicyNode } from './cache-policy.js';
 import type { GraphContext } from '../context.js';
 import type { Tables } from '../memory/lookup.js';
-import { reuseMap } from '../memory/keep-map.js';
+import { reuseMap } from '../memory/reuse-map.js';
 import { DerivedMap } from '../memory/derived-map.js';
 import { StableValues } from '../memory/memo.js';
 import type { RouteNode, ResolvedRoute } from '../nodes/route.js';

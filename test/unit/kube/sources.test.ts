@@ -2,8 +2,8 @@ import { expect } from 'chai';
 import { map, NEVER, of, type Observable } from 'rxjs';
 
 import { filterObjects, narrowToNamespaces } from '../../../src/kube/watch/filter-objects.js';
-import { watchDiscovery } from '../../../src/kube/discovery/follow-discovery.js';
-import { watchKeys } from '../../../src/kube/keys/follow-keys.js';
+import { watchDiscovery } from '../../../src/kube/discovery/watch-discovery.js';
+import { watchKeys } from '../../../src/kube/keys/watch-keys.js';
 import { mergeSnapshots } from '../../../src/kube/watch/merge-snapshots.js';
 import type { ServedKinds } from '../../../src/kube/discovery/discovery.js';
 import type { ResourceSnapshot } from '../../../src/kube/watch/resource-source.js';

@@ -20,7 +20,7 @@ import { acceptedCodings } from '../query/accepted-codings.js';
 import { type ClientQuery, forwardUncached, identityOf, type SeriesIdentity } from '../query/client-query.js';
 import { stripConditionalHeaders, subRequestHead } from '../query/query-request.js';
 import { blockKey } from '../store/block-store.js';
-import { loadFromTier } from '../store/recall.js';
+import { loadFromTier } from '../store/load-from-tier.js';
 import { DEFAULT_VOLATILE_MS } from '../store/volatile-window.js';
 import { crossOriginFields } from './cross-origin-fields.js';
 import { sendChunks } from './send-response.js';

@@ -12,7 +12,7 @@ import { acceptedCodings, type Coding } from '../query/accepted-codings.js';
 import { BlockStore } from '../store/block-store.js';
 import { type ClientQuery, forwardUncached, identityOf, pass } from '../query/client-query.js';
 import type { FetchServices } from '../fetch/collapsed-fetch.js';
-import { loadMissing } from './recall-missing.js';
+import { loadMissing } from './load-missing.js';
 import type { SeriesFrame } from '../series.js';
 import { relayResponse } from '../fetch/relay-response.js';
 import type { KnownQuery } from '../query/known-queries.js';

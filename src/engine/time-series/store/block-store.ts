@@ -2,7 +2,7 @@ import { cacheKeyOf, type CacheKey } from '../../cache/stores/cache-key.js';
 import type { CacheStore, StoredObject } from '../../cache/stores/cache-store.js';
 import type { SeriesIdentity } from '../query/client-query.js';
 import { describeStored, SERIES_VERSION } from '../describe-stored.js';
-import { loadFromTier } from './recall.js';
+import { loadFromTier } from './load-from-tier.js';
 import { decodeBlock, encodeBlock, type SeriesBlock } from './series-block.js';
 import type { JoinedPart } from './series-part.js';
 
