@@ -20,7 +20,7 @@ commands:
     retry: true
     timeout: 15
   - run: k get tricksterCachePolicy aimless
-    expect: ['KIND +TARGET +HANDLER +CACHE +EFFECTIVE', 'HTTPRoute +nobody +proxycache +False']
+    expect: ['KIND +TARGET +HANDLER +PROVIDER +CACHE +EFFECTIVE', 'HTTPRoute +nobody +proxycache +False']
   # A missing Service is the gateway's own error, for its route only.
   - run: request "http://$(address)/" --host ghost.$CASE.test --at leader --status 500
   - run: k create service clusterip ghost --tcp=80:8080 && k set selector service ghost app=origin

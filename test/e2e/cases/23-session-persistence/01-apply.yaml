@@ -6,4 +6,4 @@ spec:
   hostnames: ['shop.${CASE}.test']
   rules:
     - backendRefs: [{ name: origin, port: 80 }]
-      sessionPersistence: { sessionName: sid }
+      sessionPersistence: { cookie: { name: sid } }
