@@ -121,7 +121,7 @@ describe('trickster-gateway validate', () => {
       [
         'standard input:7: warning: HTTPRoute team/web: spec.parentRefs[0]: Gateway infra/gw is not in these files (referenced by 1 more)',
         'standard input:9: warning: HTTPRoute team/web: spec.rules[0].backendRefs[0]: Service team/web is not in these files',
-        'standard input:18: HTTPRoute team/bad: ResolvedRefs would be False (InvalidKind): spec.rules[0].backendRefs[0]: Widget of group "" is not a supported backend; use a core Service',
+        'standard input:18: HTTPRoute team/bad: ResolvedRefs would be False (InvalidKind): spec.rules[0].backendRefs[0]: Widget of group "" is not a supported backend; use a core Service or an XBackend',
         '2 objects, 1 problem, 2 warnings',
         '',
       ].join('\n'),
