@@ -14,8 +14,9 @@ const SLICES = [
 const MAX_STEPS = 250;
 
 /**
- * Clusters on the way from one to another, each with some more of the objects in which they differ. Who remembers what it has
- * seen takes up a large change chunk by chunk with them. What is left is for the cluster itself.
+ * Yields intermediate snapshots between two cluster snapshots, each with some more of the changed objects. An
+ * incremental consumer uses them to process a large change in batches. The final snapshot covers the
+ * remainder.
  */
 export function* approach(before: ClusterSnapshot, after: ClusterSnapshot): Generator<ClusterSnapshot> {
   let cluster = after;

@@ -28,7 +28,7 @@ export interface PassInput {
 /** What there is in, what to serve and to say out; pure but for its memory of unchanged parts. */
 export type Translate = (input: PassInput) => Translation;
 
-/** What a pass came to. `statuses` say what is served, not what was asked for. */
+/** The outcome of a pass. `statuses` describe what is served, not what was requested. */
 export interface PassOutcome {
   /** What it was made from. */
   readonly cluster: ClusterSnapshot;
@@ -123,7 +123,7 @@ export class ControlPass {
       const known = this.#translated?.settings === input.settings ? this.#translated.cluster : EMPTY_CLUSTER;
       for (const cluster of approach(known, input.cluster)) {
         translate({ ...input, cluster });
-        // Whoever asks for something meanwhile, such as a probe, has a turn.
+        // Yield to the event loop, so that pending requests such as probes are served.
         await setImmediate();
       }
       this.#translated = input;

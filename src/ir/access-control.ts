@@ -3,8 +3,9 @@ import type { RequestRuleContent } from './request-rule.js';
 import type { SnippetProgram } from './snippet.js';
 
 /**
- * What stands between a client and a rule: each of a rule's controls is asked, in order, before its filters and the cache. A
- * control is sent to the workers once, however many rules name it, and its content can change without them.
+ * A check between a client and a rule. The controls of a rule run in order, before its filters and the cache.
+ * A control is sent to the workers once, however many rules refer to it, and its content can change
+ * independently of those rules.
  */
 export type AccessControl =
   | IpAcl
@@ -38,9 +39,9 @@ export interface IpAcl extends KeyedControl {
   readonly match: 'longest' | 'ordered';
   /** For addresses in no range. */
   readonly default: 'allow' | 'deny';
-  /** The client behind trusted proxies, or whoever has connected. */
+  /** The client IP behind trusted proxies, or the address of the connected peer. */
   readonly source: 'client_ip' | 'peer';
-  /** What is answered to those that are kept out; `drop` ends the connection instead. */
+  /** The action for denied clients: `reject` sends a response, and `drop` closes the connection. */
   readonly action: 'reject' | 'drop';
   readonly status: number;
 }
@@ -52,14 +53,14 @@ export interface HeaderAcl extends KeyedControl {
   readonly deny: readonly { readonly name: string; readonly patterns: readonly string[] }[];
 }
 
-/** Wants to know who asks. */
+/** Requires the client to authenticate. */
 export interface Authentication extends KeyedControl {
   readonly type: 'authentication';
   /** Whether every way has to let a request in, or one is enough. */
   readonly satisfy: 'all' | 'any';
-  /** In the order in which they are asked. None lets nobody in. */
+  /** The methods, in the order in which they are tried. An empty list denies every request. */
   readonly ways: readonly (Identification | IpAcl)[];
-  /** Nobody is kept out: who it is is found out for log and backend. */
+  /** No request is denied. The user is identified only for the access log and the backend. */
   readonly observeOnly?: boolean;
 }
 
@@ -77,8 +78,8 @@ export interface RateLimit extends KeyedControl {
   /** For clients, in `RateLimit`. */
   readonly name: string;
   /**
-   * What tells requests apart that are counted each for itself: `client_ip`, `host`, `route`, `user`, `claim:NAME`, `header:NAME`, `cookie:NAME`,
-   * `query:NAME`. None: all requests are counted together.
+   * Each combination of key values has its own counter. Keys: `client_ip`, `host`, `route`, `user`,
+   * `claim:NAME`, `header:NAME`, `cookie:NAME`, `query:NAME`. Without keys, all requests share one counter.
    */
   readonly keys: readonly string[];
   /** In a window that slides; 0: no limit. */
@@ -89,7 +90,7 @@ export interface RateLimit extends KeyedControl {
   /** Addresses and CIDRs of clients that are not counted. */
   readonly exceptAddresses?: readonly string[];
   readonly status: number;
-  /** Whether clients are told what is left to them (`RateLimit`, `RateLimit-Policy`). */
+  /** Whether responses report the remaining quota (`RateLimit`, `RateLimit-Policy`). */
   readonly headers: boolean;
 }
 
@@ -99,7 +100,7 @@ export interface BodyLimit extends KeyedControl {
   readonly maxBytes: number;
 }
 
-/** Limits how fast each response is, whoever makes it: backend or cache. Tunnels are not responses. */
+/** Limits the bandwidth of each response, from a backend or from the cache. Tunnels are not limited. */
 export interface ResponseRate extends KeyedControl {
   readonly type: 'response-rate';
   readonly bytesPerSecond: number;
@@ -108,8 +109,8 @@ export interface ResponseRate extends KeyedControl {
 }
 
 /**
- * Keeps nobody out, but says what those get that others keep out: so it stands before them. Of several each has a say about
- * its own statuses, the last one first.
+ * Denies no request, but defines the responses to requests that other controls deny, so it runs before them.
+ * With several sets, each applies to its own statuses, and the last one takes precedence.
  */
 export interface ErrorPageSet extends KeyedControl {
   readonly type: 'error-pages';
@@ -117,12 +118,15 @@ export interface ErrorPageSet extends KeyedControl {
 }
 
 export interface ErrorPage {
-  /** `404`, or `4xx` for those without a page of their own; `unavailable`, whatever its status, when no backend could be asked. */
+  /**
+   * An exact status (`404`), a class for statuses without their own page (`4xx`), or `unavailable` for any
+   * status when no backend could be reached.
+   */
   readonly statuses: readonly string[];
-  /** Who is asked for the page; the text is for when there is no response. */
+  /** The service that provides the page. `body` is the fallback if the service does not respond. */
   readonly service?: ErrorPageSource;
   readonly contentType: string;
-  /** Only with `service` it may be absent: the plain answer. */
+  /** Optional only if `service` is set. The fallback is then the gateway's plain response. */
   readonly body?: string;
   /** Also in place of what a backend says with the status. */
   readonly replacesBackends: boolean;
@@ -131,7 +135,7 @@ export interface ErrorPage {
 export interface ErrorPageSource {
   /** Key into `ProxyConfiguration.upstreams`. */
   readonly upstream: string;
-  /** What it is told besides the error. */
+  /** Headers sent to the service in addition to the details of the error. */
   readonly setHeaders: readonly { readonly name: string; readonly value: string }[];
 }
 
@@ -148,7 +152,7 @@ interface NginxStep extends KeyedControl {
   readonly type: 'underscore-headers' | 'snippet-proxy-headers';
 }
 
-/** Changes requests that were let in. */
+/** Rewrites requests that passed access control. */
 export interface Rewriter extends KeyedControl {
   readonly type: 'rewriter';
   /** Trickster's, such as `['path', 'replace', '/old/', '/new/']`; none of them names another rewriter. */
@@ -168,7 +172,7 @@ export interface ResponseChange {
   readonly to: string;
 }
 
-/** Somebody gets a copy of each request that was let in. */
+/** Mirrors each request that passed access control. */
 export interface RequestMirrors extends KeyedControl {
   readonly type: 'request-copies';
   /** Its `path` stands before that of the request. */
@@ -178,7 +182,7 @@ export interface RequestMirrors extends KeyedControl {
   readonly hasBody: boolean;
 }
 
-/** Everybody who was let in gets the same response. */
+/** Sends a fixed response to every request that passed access control. */
 export interface DirectResponse extends KeyedControl {
   readonly type: 'fixed-answer';
   readonly status: number;
@@ -186,7 +190,7 @@ export interface DirectResponse extends KeyedControl {
   readonly body: string;
 }
 
-/** Decides what becomes of requests that were let in. */
+/** Decides how to handle requests that passed access control. */
 export interface RequestRule extends KeyedControl, RequestRuleContent {
   readonly type: 'request-rule';
 }

@@ -2,7 +2,7 @@ import type { SecretBytes } from '../util/secret-bytes.js';
 import type { Block } from './snippet.js';
 import type { Upstream } from './upstream.js';
 
-/** A way to find out who asks. */
+/** A method of identifying the client. */
 export type Identification =
   BasicAuth | DigestAuth | JwtAuth | OidcAuth | AuthRequest | ClientCertificateAuth;
 
@@ -12,10 +12,10 @@ export interface BasicAuth {
   readonly realm: string;
   /** A JSON object: user → stored password. */
   readonly users: SecretBytes;
-  /** Whether browsers are to ask for a password. */
+  /** Whether browsers should prompt for a password. */
   readonly prompt: boolean;
   readonly forwardCredentials: boolean;
-  /** Request header that tells the backend the user's name. */
+  /** The request header that passes the user name to the backend. */
   readonly userHeader?: string;
 }
 
@@ -32,11 +32,11 @@ export interface JwtAuth {
   readonly type: 'jwt';
   readonly realm: string;
   readonly issuer?: string;
-  /** The token has to be for one of them; empty: for anybody. */
+  /** The token must name one of these audiences. An empty list accepts any audience. */
   readonly audiences: readonly string[];
   readonly algorithms: readonly string[];
   readonly leewayMs: number;
-  /** A JSON Web Key Set of public keys, or who has it. */
+  /** A JSON Web Key Set of public keys, or the address to fetch it from. */
   readonly keys: string | ServiceAddress;
   readonly additionalIssuers?: readonly AdditionalIssuer[];
   readonly places: readonly TokenPlace[];
@@ -94,7 +94,7 @@ export interface RequiredClaim {
   readonly values: readonly string[];
 }
 
-/** Something that the gateway itself asks for over HTTP. */
+/** An HTTP resource that the gateway itself requests. */
 export interface ServiceAddress {
   /** Key into `ProxyConfiguration.upstreams`. */
   readonly upstream: string;
@@ -107,16 +107,16 @@ export interface ServiceAddress {
   readonly outside?: Pick<Upstream, 'endpoints' | 'tls'>;
 }
 
-/** A service that is asked about each request, as nginx's `auth_request` does. */
+/** External authentication: a service checks each request, as with nginx's `auth_request`. */
 export interface AuthRequest {
   readonly type: 'auth-request';
   readonly service: ServiceAddress;
   /** Absent: that of the request. */
   readonly method?: string;
   readonly timeoutMs: number;
-  /** Headers of the request that the service is told; absent: all. */
+  /** The request headers that are forwarded to the service. Default: all. */
   readonly requestHeaders?: readonly string[];
-  /** What it is told besides. */
+  /** Additional headers sent to the service. */
   readonly setHeaders: readonly { readonly name: string; readonly value: SecretBytes }[];
   /** Headers of its response that the backend gets. */
   readonly responseHeaders: readonly string[];
@@ -128,14 +128,14 @@ export interface AuthRequest {
   /** nginx directives for the request to the service. */
   readonly snippet?: Block;
   readonly memory?: ResponseMemory;
-  /** Whether requests pass while the service does not answer. */
+  /** Whether requests are allowed while the service does not respond. */
   readonly failOpen: boolean;
 }
 
 export interface SignIn {
   /**
-   * Where users sign in: absolute, or a path on the host that they asked. `{host}`, `{scheme}`, and encoded for a query
-   * `{path}` and `{url}` stand for those of the request.
+   * The sign-in URL: absolute, or a path on the requested host. `{host}`, `{scheme}`, `{path}` and `{url}`
+   * are replaced with the values of the request. The last two are encoded for use in a query string.
    */
   readonly url: string;
   /** Parameter that is given the address to come back to, unless `url` has it already. */
@@ -160,11 +160,11 @@ export interface ClientCertificateAuth {
   readonly type: 'client-certificate';
   /** Requests without a certificate that verifies are refused. */
   readonly isRequired: boolean;
-  /** Who shows a certificate that does not verify is refused, even where none is required. */
+  /** Rejects a client whose certificate fails verification, even if a certificate is optional. */
   readonly refusesInvalid: boolean;
   /** Of refusals because there is no certificate that verifies. */
   readonly unverifiedStatus: number;
-  /** PEM bundle of those who issue them, where the handshake has not asked for that. */
+  /** The PEM bundle of the issuing CAs, for when the handshake did not verify against them. */
   readonly caBundle?: string;
   /** Their revocation lists, PEM. */
   readonly crl?: string;
@@ -175,11 +175,11 @@ export interface ClientCertificateAuth {
   /** RE2 for the whole subject, as RFC 4514 writes it. */
   readonly subject?: string;
   readonly headers: readonly { readonly part: CertificatePart; readonly header: string }[];
-  /** Where those are sent who are refused; absent: 403. */
+  /** The URL that rejected clients are redirected to. Default: respond with 403. */
   readonly refusalUrl?: string;
 }
 
-/** What a backend can be told of a certificate. */
+/** A part of the client certificate that can be passed to a backend. */
 export type CertificatePart =
   | 'verification'
   | 'subject'

@@ -2,8 +2,8 @@
 export type ProviderName = 'prometheus' | 'influxdb' | 'clickhouse' | 'graphite';
 
 /**
- * Trickster's words for windows that are not on the steps: both ends are moved to the step before (`truncate`) or only whole steps
- * are answered (`drop`); with the others nobody gets another window than asked for.
+ * Trickster's modes for time ranges that are not aligned to the step. `truncate` moves both ends back to the
+ * previous step, and `drop` returns only whole steps. The other modes return exactly the requested range.
  */
 export type StepAlignment = 'truncate' | 'drop' | 'partial' | 'partial_start' | 'partial_end' | 'off';
 
@@ -15,7 +15,7 @@ export interface CachePolicy {
   /** Derived from its content, so equal policies are one. */
   readonly key: string;
   readonly handler: 'proxy' | 'proxycache';
-  /** What the backend speaks: its range queries are answered from stored series. */
+  /** The query API of the backend. Its range queries are served from cached series. */
   readonly provider?: ProviderName;
   /** How long the newest points of a series may still change, in ms. */
   readonly volatileMs?: number;
@@ -24,7 +24,7 @@ export interface CachePolicy {
   /** Older points are not stored: by their age in ms, and by how many steps they are before now. */
   readonly retentionMs?: number;
   readonly retentionPoints?: number;
-  /** With the backend down what is stored is answered, with a warning. */
+  /** While the backend is down, serve the cached part with a warning. */
   readonly servePartial?: boolean;
   /** Longer range queries, or those with more steps, are refused; 0: none. */
   readonly maxQueryRangeMs?: number;
@@ -70,7 +70,7 @@ export interface CachePolicy {
   /** Request fields in the key, lower case. */
   readonly keyHeaders: readonly string[];
   readonly keyCookies?: readonly string[];
-  /** Who shares responses to authenticated requests. Default: `private`. */
+  /** The scope in which responses to authenticated requests are shared. Default: `private`. */
   readonly keyAuthenticated?: 'private' | 'per-user' | 'shared';
   /** `ignore`: of the request fields that Vary names only Accept-Encoding makes variants. */
   readonly vary?: 'honor' | 'ignore';
@@ -81,11 +81,14 @@ export interface CachePolicy {
   readonly corsMode?: 'preserve' | 'merge' | 'replace' | 'disable';
   readonly corsHeaders?: readonly HeaderOperation[];
   readonly collapsedForwarding: 'basic' | 'progressive' | 'off';
-  /** How long a request waits for another one's answer before it asks itself, in ms; absent: as long as for its own. */
+  /**
+   * How long a collapsed request waits for the shared response before it fetches its own, in ms. Default: as
+   * long as it would wait for its own response.
+   */
   readonly collapseWaitMs?: number;
-  /** How long nobody waits for a key whose response could not be stored, in ms. */
+  /** How long requests for a key are not collapsed after an uncacheable response, in ms. */
   readonly hitForMissMs?: number;
-  /** Larger answers are not stored. */
+  /** Larger responses are not stored. */
   readonly maxObjectBytes?: number;
   /** Response fields that have tags, in lower case; absent: those of the cache. */
   readonly tagHeaders?: readonly string[];

@@ -7,7 +7,7 @@ export interface CacheSurvey {
   readonly hottest: readonly StoredAddress[];
 }
 
-/** What an operator is told: beside what is stored, how much of it is of use. */
+/** The cache report for operators: what is stored, and how much of it is used. */
 export interface CacheOverview extends CacheSurvey {
   /** Those with the most requests first. */
   readonly routes: readonly RouteHits[];
@@ -53,14 +53,16 @@ export interface SurveyRequest {
   readonly most: number;
 }
 
-/** Why an address is a hit, or is none. */
+/** Explains why a URL is or is not a cache hit. */
 export interface AddressReport {
   readonly stored: readonly StoredVariant[];
-  /** Parts of time series that answer queries to this address; absent when there are none. */
+  /** The time series blocks that serve queries to this URL. Absent if there are none. */
   readonly series?: { readonly objects: number; readonly bytes: number };
-  /** What lies below memory, and is looked through when somebody asks for an address: `redis`; absent when there is nothing. */
+  /** The second tiers that are searched on a request for a URL, such as `redis`. Absent if there are none. */
   readonly below?: readonly string[];
-  /** What the cache said of the last request for it, as in `Cache-Status`; absent when nobody has asked lately. */
+  /**
+   * The cache result of the last request for the URL, as in `Cache-Status`. Absent without a recent request.
+   */
   readonly last?: { readonly said: string; readonly atMs: number };
 }
 

@@ -48,7 +48,9 @@ export interface HeaderValue {
   readonly value: string;
 }
 
-/** Answers without a backend. Absent parts come from the request; the port rule is HTTPRequestRedirectFilter's. */
+/**
+ * Responds without a backend. Absent parts come from the request. The port follows HTTPRequestRedirectFilter.
+ */
 export interface RequestRedirect {
   readonly type: 'redirect';
   readonly scheme?: 'http' | 'https';
@@ -104,6 +106,6 @@ export interface ExternalAuth {
   readonly path: string;
   readonly allowedRequestHeaders: readonly string[];
   readonly allowedResponseHeaders: readonly string[];
-  /** Most bytes of the body that are sent along; 0 is none. */
+  /** The maximum number of body bytes to forward. 0 forwards no body. */
   readonly forwardBodyBytes: number;
 }

@@ -1,11 +1,11 @@
 import type { HttpFilter } from './http-filter.js';
 import type { Refusal, RequestKey } from './upstream.js';
 
-/** A hostname of a server with the routes that answer for it. */
+/** A hostname of a server with the routes that serve it. */
 export interface VirtualHost {
   /** `<listener key>|<server hostname or *>|<hostname or *>`; unique. */
   readonly key: string;
-  /** `''` any, exact, or `*.suffix`; lower case. The most specific one that matches is the only one asked. */
+  /** `''` (any), an exact name, or `*.suffix`, in lower case. Only the most specific match is used. */
   readonly hostname: string;
   /** Keys into `ProxyConfiguration.routes`, sorted. */
   readonly routes: readonly string[];
@@ -40,13 +40,13 @@ export interface HttpRule {
   readonly name?: string;
   /** Never empty: a rule without matches has one that matches the prefix `/`. */
   readonly matches: readonly HttpMatch[];
-  /** Keys into `ProxyConfiguration.accessControls`: all are asked, in this order, before anything else is done. */
+  /** Keys into `ProxyConfiguration.accessControls`. All of them run, in this order, before anything else. */
   readonly accessControls?: readonly string[];
   /** In the order in which they are applied. */
   readonly filters: readonly HttpFilter[];
   /** Weights are relative to their sum, invalid ones included. Empty, or all zero: 500. */
   readonly backends: readonly WeightedBackend[];
-  /** Who has the same key gets the same one of several backends; absent: they take turns. */
+  /** Requests with the same key go to the same backend. Default: round-robin. */
   readonly balancingKey?: RequestKey;
   readonly timeouts: HttpTimeouts;
   readonly retry?: RetryPolicy;
@@ -56,7 +56,7 @@ export interface HttpRule {
   readonly sessionPersistence?: SessionPersistence;
   /** Key into `ProxyConfiguration.policies`; a backend's own wins. */
   readonly policy?: string;
-  /** Set when the rule cannot be supported: its matches answer this and never fall through. */
+  /** Set if the rule cannot be supported. Matching requests get this response and never fall through. */
   readonly refusal?: Refusal;
 }
 
@@ -118,7 +118,7 @@ export interface HttpTimeouts {
   readonly answerMs?: number;
 }
 
-/** GEP-1731. Connection errors and timeouts of an attempt are always retried; answers only with these codes. */
+/** GEP-1731. Connection errors and attempt timeouts are always retried, responses only with these codes. */
 export interface RetryPolicy {
   /** Tries after the first. */
   readonly attempts: number;
@@ -159,7 +159,7 @@ export interface SessionCookie {
   readonly secure?: boolean;
 }
 
-/** The process remembers where clients are, by what tells them apart. */
+/** Session persistence through an in-process table from client key to endpoint. */
 export interface TablePersistence extends SessionTimes {
   readonly type: 'table';
   readonly key: RequestKey;

@@ -32,11 +32,11 @@ export interface ListenerSettings {
   readonly readHeaderTimeoutMs: number;
   /** Time in ms that a client may keep a connection open between two requests. */
   readonly keepAliveTimeoutMs: number;
-  /** What lasts ends after so long without a byte, in ms: answers, tunnels, relays; 0 is never. */
+  /** The idle timeout of responses, tunnels and relays, in ms. 0 disables it. */
   readonly streamIdleTimeoutMs: number;
   /** Most clients of a UDP socket that each worker knows at a time. */
   readonly udpSessionsLimit: number;
-  /** A client of a UDP socket is forgotten after so long without a datagram, in ms. */
+  /** A UDP client session expires after this long without a datagram, in ms. */
   readonly udpIdleTimeoutMs: number;
   /** Largest request body in bytes; negative is no limit. */
   readonly maxRequestBodyBytes: number;
@@ -63,8 +63,8 @@ export const DEFAULT_LISTENER_SETTINGS: ListenerSettings = {
 };
 
 /**
- * What answers for a hostname on a socket. The most specific server whose hostname matches (SNI on `tls`, Host
- * on `http`) is the only one asked: GatewayHTTPListenerIsolation.
+ * Serves a hostname on a socket. Only the most specific server whose hostname matches (SNI on `tls`, Host on
+ * `http`) is used: GatewayHTTPListenerIsolation.
  */
 export interface Server {
   /** `''` any, `a.example.com`, or `*.example.com` (any number of labels on the left); lower case. */

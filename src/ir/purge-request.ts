@@ -1,4 +1,4 @@
-/** What is to go from the cache, as people ask for it. Whatever one of the lists means is meant. */
+/** What to purge from the cache, as users specify it. An object is purged if any of the lists matches it. */
 export interface PurgeRequest {
   /** Whole addresses, query included; all variants of each. */
   readonly urls: readonly string[];
@@ -17,7 +17,7 @@ export interface PurgeRequest {
 }
 
 export interface PurgeResult {
-  /** Responses that were forgotten or, softly, marked as stale. */
+  /** The number of responses that were removed or, in a soft purge, marked as stale. */
   readonly objects: number;
 }
 

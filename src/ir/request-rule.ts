@@ -1,4 +1,4 @@
-/** What becomes of requests that were let in, by something that they say. In Trickster's words. */
+/** Selects how to handle an allowed request by one of its attributes. Uses Trickster's terms. */
 export interface RequestRuleContent {
   readonly input: RuleInput;
   readonly operation: RuleOperation;

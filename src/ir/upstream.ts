@@ -12,7 +12,10 @@ export interface Upstream extends BackendSettings {
   /** Sorted by address, then port. Empty: 503. */
   readonly endpoints: readonly UpstreamEndpoint[];
   readonly tls?: UpstreamTls;
-  /** Set when no request may be sent, for example because its BackendTLSPolicy is unusable: answer this. */
+  /**
+   * Set if no request may be sent, for example because the BackendTLSPolicy is unusable. Requests get this
+   * response instead.
+   */
   readonly refusal?: Refusal;
   /** Time in ms to open a connection. */
   readonly connectTimeoutMs: number;
@@ -29,7 +32,7 @@ export interface UpstreamEndpoint {
   readonly allowedLocalNetworks?: readonly string[];
 }
 
-/** A response the gateway makes itself because something that was asked for cannot be supported. */
+/** A response that the gateway generates because part of the configuration cannot be supported. */
 export interface Refusal {
   readonly status: 500 | 502 | 503;
   /** One sentence for the access log and `explain`; never sent to the client. */
@@ -56,7 +59,7 @@ export interface BackendSettings {
   readonly fastCgi?: FastCgi;
 }
 
-/** What a FastCGI application is told besides the request. */
+/** The parameters passed to a FastCGI application in addition to the request. */
 export interface FastCgi {
   /** The script for paths that end with a slash. */
   readonly index?: string;
@@ -79,12 +82,15 @@ export interface Balancing {
   readonly subsetSize?: number;
 }
 
-/** What tells clients apart. Without the field, or where there are no fields, it is the client's address. */
+/**
+ * The key that distinguishes clients. If the header is missing, or the protocol has no headers, the client IP
+ * is used.
+ */
 export type RequestKey =
   | { readonly source: 'client-ip' | 'host' | 'uri' }
   | { readonly source: 'header' | 'cookie' | 'query'; readonly name: string };
 
-/** Asks every endpoint the same, again and again. */
+/** Sends the same probe to every endpoint periodically. */
 export interface HealthCheck {
   readonly probe: HttpProbe | TcpProbe | GrpcProbe;
   readonly intervalMs: number;

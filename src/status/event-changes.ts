@@ -42,7 +42,7 @@ function problemKey({ object, reason }: PlannedEvent): string {
 /** Events that last are the same objects in every plan. */
 const keys = new WeakMap<PlannedEvent, string>();
 
-/** Equal for what need not be told twice. */
+/** Events with equal keys are duplicates and are published once. */
 export function eventKey(event: PlannedEvent): string {
   let key = keys.get(event);
   if (key === undefined)

@@ -5,7 +5,7 @@ import { backendNameOf } from '../ir/upstream.js';
 import { warning, type PlannedEvent } from '../planning/events.js';
 import { inOrder } from '../planning/event-set.js';
 
-/** A Warning on each Service that has no endpoint left that is well. */
+/** A Warning on each Service that has no healthy endpoint left. */
 export function failingBackendEvents(
   impaired: readonly UpstreamHealth[],
   { Service: services }: Pick<ClusterSnapshot, 'Service'>,

@@ -35,8 +35,8 @@ export function infrastructureService(
 }
 
 /**
- * The Service that is the address of one Gateway. It is where the pods are, so the Gateway cannot own it: whoever leads
- * deletes it when its Gateway is gone.
+ * The Service that provides the address of one Gateway. It is in the namespace of the pods, so the Gateway
+ * cannot own it. The leader deletes it when its Gateway is deleted.
  */
 export function addressService(
   { gateway, labels }: PlannedInfrastructure,

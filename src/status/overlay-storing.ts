@@ -28,7 +28,7 @@ function overlayAncestor(ancestor: AncestorStatus, states: readonly StoringState
   return { ...ancestor, conditions: ancestor.conditions.map(replace) };
 }
 
-/** Undefined when something is stored of what the target governs, or nobody knows. */
+/** Undefined if some responses under the target are cached, or if that is unknown. */
 function refusalFor(target: ParentReference, states: readonly StoringState[]): string | undefined {
   const governed = states.filter((state) => isGoverned(state, target));
   return governed.some(({ refusal }) => refusal === undefined) ? undefined : governed[0]?.refusal;

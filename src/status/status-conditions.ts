@@ -1,7 +1,7 @@
 import type { Condition } from '../apis/meta.js';
 import { condition } from '../graph/conditions/condition.js';
 
-/** Conditions that only the status layer can conclude, because they depend on the engine's answer. */
+/** Conditions that only the status layer can determine, because they depend on the result from the engine. */
 export const servingConditions = {
   portUnavailable: (socket: string, problem: string): Condition =>
     condition('Programmed', 'False', 'PortUnavailable', `${socket} cannot be opened: ${problem}`),

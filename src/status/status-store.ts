@@ -24,9 +24,9 @@ interface Unmerged {
 }
 
 /**
- * Statuses in memory: the only ones of the standalone mode, and in a cluster what this replica would say. They are
- * merged as the API server's are, so `lastTransitionTime` means the same. Most are never asked for, so that waits until one
- * is, or changes again.
+ * Statuses in memory. In standalone mode they are the only copy, and in a cluster they are what this replica
+ * would write. They are merged like those of the API server, so `lastTransitionTime` means the same. Most are
+ * never read, so the merge is deferred until a status is read or changes again.
  */
 export class StatusStore implements StatusSink {
   readonly #controllerName: string;

@@ -71,7 +71,7 @@ export class StatusWrite {
 
     const metadata = WITH_METADATA.has(key.kind) ? await this.#metadataAt(path, term) : undefined;
     await this.#limiter.take(term.signal);
-    // The last look before the write: whoever lost the Lease meanwhile says nothing more.
+    // Last check before the write: a replica that has lost the Lease meanwhile must not write.
     if (!term.isCurrent()) return DROPPED;
     const body = toBody(planned, current, { status, metadata });
     const stored = await statuses.learn(key, client.replace(`${path}/status`, body, term.signal));
@@ -127,7 +127,7 @@ export class StatusWrite {
   }
 }
 
-/** A verdict about an object is none about its successor, of the same name or of the next generation. */
+/** A status does not apply to a new object of the same name, or to a later generation. */
 function isAbout({ object, generation }: PlannedStatus, current: ObservedStatus): boolean {
   return current.uid === object.uid && current.generation === generation;
 }

@@ -175,7 +175,9 @@ export class StatusWriter implements StatusSink {
     }
   }
 
-  /** Somebody else changed a status that was as planned: when ours is damaged, it is written again. */
+  /**
+   * Another writer changed an up-to-date status. If this controller's part was altered, it is written again.
+   */
   #observed(key: StatusKey): void {
     const text = textOf(key);
     if (this.#term !== undefined && !this.#plan.byObject.has(text)) this.#strangers.set(text, key);
@@ -202,7 +204,7 @@ export class StatusWriter implements StatusSink {
     const key = { kind: newest.object.kind, key: objectKey(newest.object) };
     const outcome = await this.#write.attempt(key, newest, term);
     if (outcome.result === 'retry') return outcome.afterMs;
-    // A change of leader meanwhile has forgotten everything, and so has this.
+    // A change of leader meanwhile has discarded all state, including this write.
     if (this.#term !== term) return undefined;
     if (outcome.result === 'absent') this.#strangers.delete(text);
     if (outcome.result === 'synced') this.#markSynced(key, newest, outcome);
@@ -230,7 +232,7 @@ export class StatusWriter implements StatusSink {
       this.#written.set(text, { at: this.#options.clock.now(), generation: planned.generation });
     if (newest !== planned) return;
     this.#synced.set(text, { planned, stored });
-    // The watch may have told of a later change before the response came.
+    // The watch may have reported a later change before the response arrived.
     if (wrote) this.#observed(key);
   }
 }

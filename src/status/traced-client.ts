@@ -5,7 +5,7 @@ import type { StatusWriterOptions } from './status-writer-options.js';
 
 type Client = StatusWriterOptions['client'];
 
-/** The same client, with a trace for each status that is written while somebody wants it. */
+/** Wraps the client so that each status write is traced while tracing is enabled. */
 export function tracedClient(client: Client, clock: Clock, taker: SpanConsumer): Client {
   return {
     recovered$: client.recovered$,

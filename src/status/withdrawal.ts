@@ -2,7 +2,10 @@ import type { DesiredStatus, PlannedStatus } from '../planning/status-plan.js';
 import type { ObservedStatus, StatusKey } from '../kube/watch/status-cache.js';
 import { isJsonObject } from '../kube/client/json.js';
 
-/** The status of an object that is none of ours any more: no entry of this controller. Undefined when it has no lists. */
+/**
+ * The status of an object that this controller no longer manages, without this controller's entries.
+ * Undefined if the status has no lists.
+ */
 export function withdrawal({ kind, key }: StatusKey, observed: ObservedStatus): PlannedStatus | undefined {
   const status = nothing(observed.status);
   if (status === undefined) return undefined;

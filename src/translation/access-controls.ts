@@ -20,7 +20,7 @@ export interface GuardedRules {
   readonly rules: readonly HttpRule[];
   /** Those that policies have made; one may be there several times. */
   readonly controls: readonly AccessControl[];
-  /** Services that those ask. */
+  /** The Services that these controls call. */
   readonly requests: readonly UpstreamRequest[];
 }
 
@@ -35,18 +35,21 @@ interface Guards {
 }
 
 const PAGES = 'error_pages';
-/** They act on what was let in. */
+/** These controls act on requests that passed access control. */
 const LAST = new Set(['request_rewriters', 'rules']);
 const AUTHENTICATORS = 'authenticators';
 
-/** Rules with the keys of all that is asked before them: class, Gateway, route, rule. None replaces another. */
+/**
+ * Adds to each rule the keys of all controls that run before it: class, Gateway, route, rule. No level
+ * overrides another.
+ */
 export function guardRules(
   rules: readonly HttpRule[],
   { ofClass = [], ofPolicies, optionalTelemetry = false, isChallengeSolver = false }: Guards,
 ): GuardedRules {
   if (ofClass.length === 0 && ofPolicies.length === 0) return { rules, controls: [], requests: [] };
   const controls: AccessControl[] = [];
-  // A control is the same one behind every Gateway, so nothing of them shapes whom it asks.
+  // A control is shared by all Gateways, so no Gateway setting affects the upstreams that it calls.
   const upstreams = new UpstreamNames({ routingMode: 'endpoint' });
   const policiesOf = new Map(ofPolicies.map(({ index, policies }) => [index, policies]));
   const guarded = rules.map((rule): HttpRule => {
@@ -55,7 +58,8 @@ export function guardRules(
     const closing = policies.find(({ closes }) => closes);
     if (closing) return closeRule(rule, closing);
     const pages = policies.flatMap((policy) => toErrorPages(policy, upstreams));
-    // Nobody signs in to be sent elsewhere, least of all to https: the password would have been sent before.
+    // A redirect requires no authentication, least of all one to https: the password would be sent in clear
+    // text first.
     const isRedirect = rule.filters.some(({ type }) => type === 'redirect');
     // A certificate authority has no credentials. A policy of the route's own could rewrite the path, so it ends the exemption.
     const isChallenge = isChallengeSolver && policies.every(targetsOnlyListeners);
@@ -110,7 +114,7 @@ function isExempt({ matches }: HttpRule, { settings }: TricksterTrafficNode): bo
   return matches.every((match) => paths.some((path) => liesBelow(match.path.value, path)));
 }
 
-/** Addresses that stand for credentials still count where none are asked for. */
+/** An address list that can replace credentials still applies where no credentials are required. */
 function withoutCredentials(control: AccessControl): readonly AccessControl[] {
   if (control.type !== 'authentication') return [control];
   const addresses = control.ways.filter((way) => way.type === 'ip-acl');
@@ -121,7 +125,10 @@ function withoutCredentials(control: AccessControl): readonly AccessControl[] {
   return headers.length === 0 ? addresses : [...addresses, { key, type: 'identity-removal', headers }];
 }
 
-/** Invariant 6: who would have been kept out must not get in because nobody can tell any more. */
+/**
+ * Invariant 6: fail closed. A client that would have been denied must not get in because the control is
+ * unusable.
+ */
 function closeRule({ index, name, matches }: HttpRule, { id, refused }: TricksterTrafficNode): HttpRule {
   const reason = `TricksterTrafficPolicy ${id} cannot be applied: ${refused?.message ?? ''}`;
   return {

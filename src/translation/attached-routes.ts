@@ -7,7 +7,7 @@ import { listDifference } from '../util/collections/differences.js';
 import { amendMap } from '../util/collections/versioned-map.js';
 import type { List } from '../util/collections/list.js';
 
-/** Routes of a listener by the hostname for which they answer; the oldest first. */
+/** The routes of a listener by the hostname that they serve, oldest first. */
 export type RoutesByHostname = ReadonlyMap<string, readonly RouteNode[]>;
 
 /**
@@ -18,7 +18,7 @@ export class AttachedRoutes {
   #routes: List<ResolvedRoute> = [];
   #listeners: ReadonlyMap<string, RoutesByHostname> = new Map();
 
-  /** By listener key. Routes whose rules are all bad are there too: their matches answer 500. */
+  /** By listener key. Includes routes whose rules are all invalid: their matches get 500. */
   collect({ routes }: Graph): ReadonlyMap<string, RoutesByHostname> {
     const changes = new Map<string, Map<string, HostChange>>();
     const { removed, added } = listDifference(this.#routes, routes);

@@ -35,7 +35,7 @@ interface AuthenticationParts {
   readonly key: string;
   /** Names the upstreams of Services. */
   readonly upstreams: Pick<UpstreamNames, 'http'>;
-  /** Addresses that are let in as well. */
+  /** Addresses that are allowed without credentials. */
   readonly addresses?: IpAcl | undefined;
   /** nginx directives for the request to the service. */
   readonly snippet?: Block | undefined;

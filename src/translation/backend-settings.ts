@@ -7,7 +7,7 @@ import { hash, sessionName } from './session-name.js';
 /** Health checks of the configuration file. */
 export interface ConfiguredHealthChecks {
   readonly healthChecks: ReadonlyMap<string, ir.HealthCheck>;
-  /** What is asked where nobody says how. */
+  /** The health check to use if none is configured. */
   readonly defaultHealthCheck?: ir.HealthCheck;
 }
 
@@ -80,8 +80,8 @@ function toProxyProtocol(
 }
 
 /**
- * Where a table keeps clients, and nobody says how they get their first endpoint, it is the same one at every replica and
- * worker.
+ * With table persistence and no configured algorithm, a client gets the same first endpoint at every replica
+ * and worker.
  */
 export function balancingOf({
   balancing,
@@ -120,7 +120,7 @@ function toHealthCheck(
   { healthChecks, defaultHealthCheck }: ConfiguredHealthChecks,
 ): ir.HealthCheck | undefined {
   const isProbed = healthMode === undefined ? healthCheckName !== undefined : healthMode === 'probe';
-  // Nobody can tell whether a UDP port is open.
+  // A probe cannot determine whether a UDP port is open.
   if (!isProbed || isUdp) return undefined;
   const check = healthCheck
     ? toCheckOfPolicy(healthCheck)

@@ -6,7 +6,7 @@ import type { DefaultCertificate } from '../ingress/default-certificate.js';
 import type { Server } from '../ir/listener.js';
 import { warning, type PlannedEvent } from '../planning/events.js';
 
-/** It answers handshakes that no listener does. Requests over it get what an unknown host gets. */
+/** Serves TLS handshakes that match no listener. Its requests get the same response as an unknown host. */
 export interface DefaultServer {
   readonly server: Server;
   readonly certificate: CertificateNode;
@@ -24,7 +24,7 @@ export class DefaultServers {
     this.#libraries = libraries;
   }
 
-  /** Undefined when there is none, or it cannot be used. */
+  /** Undefined if there is no default certificate, or if it is unusable. */
   of(secrets: ReadonlyMap<string, Secret>): DefaultServer | undefined {
     const certificate = this.#examine(secrets);
     if (!certificate?.pair) return undefined;
@@ -37,7 +37,7 @@ export class DefaultServers {
     return { server: this.#server, certificate };
   }
 
-  /** Nobody else is told of it: it belongs to no Gateway. */
+  /** Events are the only report of a problem, because the certificate belongs to no Gateway. */
   events(
     secrets: ReadonlyMap<string, Secret>,
     classes: readonly Pick<ClassNode, 'ref'>[],

@@ -18,13 +18,13 @@ interface RankedEndpoint extends Pick<UpstreamEndpoint, 'address' | 'port'> {
   readonly family: Family;
   readonly source: Endpoint;
   readonly isReady: boolean;
-  /** Still answers while it ends. */
+  /** Still serving while it terminates. */
   readonly isLeaving: boolean;
 }
 
 /**
- * The endpoints of a Service port: the ready ones, and for their sessions those that still serve while they terminate. When
- * none is ready, these serve everybody.
+ * The endpoints of a Service port: the ready ones, plus terminating ones that still serve, for their existing
+ * sessions. If none is ready, the terminating endpoints serve all requests.
  */
 export function selectEndpoints(
   target: BackendTarget,

@@ -6,8 +6,8 @@ import type * as ir from '../ir/http-filter.js';
 import type { UpstreamNames } from './upstream-request.js';
 
 /**
- * The order of application: who may ask at all comes first, then what the request becomes (a mirror gets it as
- * changed by the header filters), then where it goes, last what the response becomes.
+ * Filters apply in this order: access control, request changes (a mirror sees the result of the header
+ * filters), the destination, and response changes.
  */
 const ORDER: Readonly<Record<ir.HttpFilter['type'], number>> = {
   trace: -1,

@@ -100,7 +100,10 @@ function describe(rule: HttpRuleNode | GrpcRuleNode, matches: readonly ir.HttpMa
   return { index, ...(name !== undefined && { name }), matches };
 }
 
-/** A rule that cannot be supported is not dropped: a broader rule would serve its requests without what it asked for. */
+/**
+ * An unsupported rule is not dropped, because a broader rule would then serve its requests without its
+ * settings.
+ */
 function refuse(rule: RuleBase, fault: RuleFault, { regexProblem }: RuleTraits): ir.HttpRule {
   const isBad = (pattern: string): boolean =>
     fault.dropsPatterns === true || regexProblem(pattern) !== undefined;
@@ -130,7 +133,7 @@ function settingsAt(settings: RuleBackendSettings | undefined, index: number): B
   return settings?.backends.get(index) ?? settings?.rule;
 }
 
-/** Who keeps an endpoint keeps the backend that it is of. */
+/** Affinity to an endpoint implies affinity to the backend of that endpoint. */
 function toBalancingKey(
   { backends }: { readonly backends: readonly BackendNode[] },
   settings: RuleBackendSettings | undefined,

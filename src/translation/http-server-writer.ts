@@ -24,7 +24,7 @@ export interface WrittenServer {
   readonly events: readonly PlannedEvent[];
 }
 
-/** A host with the routes that answer for it. */
+/** A host with the routes that serve it. */
 export interface HostWithRoutes {
   readonly hostRoutes: readonly HostRoutes[];
 }
@@ -46,7 +46,7 @@ export class HttpServerWriter {
   readonly #sockets = new Map<string, GenerationCache<RememberedServer>>();
 
   readonly #conflicts = new PathConflicts();
-  /** What maps of routes have otherwise than those before them; forgotten with the pass. */
+  /** The differences between route maps and their previous versions. Discarded after each pass. */
   readonly #changes = new Map<
     RoutesByHostname,
     { readonly before: RoutesByHostname; readonly hostnames: readonly string[] }
@@ -68,7 +68,10 @@ export class HttpServerWriter {
     return entry;
   }
 
-  /** Whether the same is asked for every host of the server, although its listeners may have other routes for others. */
+  /**
+   * Whether every host of the server uses the same routes as before. Its listeners may have changed routes
+   * for other hosts.
+   */
   #isSame(before: ServerDraft, { hostname, listeners, responding }: ServerDraft): boolean {
     return (
       sameItems(before.listeners, listeners) &&
@@ -105,8 +108,9 @@ export class HttpServerWriter {
   }
 
   /**
-   * Writes only the hosts that ask other routes than before. Undefined when that would not do: other listeners answer, or
-   * one whose hostname is not the server's, which has a say in some of the hosts only.
+   * Rewrites only the hosts whose routes changed. Returns undefined if that is not enough: the serving
+   * listeners changed, or the hostname of one differs from the server's, so that it applies to only some of
+   * the hosts.
    */
   #amend(
     socket: string,
@@ -267,7 +271,7 @@ function amendServer(
     hosts,
     virtualHosts: amendSorted(before.virtualHosts, virtualHosts, ({ hostname }) => hostname),
     events: haveEvents ? hosts.flatMap(({ events }) => events) : before.events,
-    // What a host asks changes more often than which hosts there are.
+    // The routes of a host change more often than the set of hosts.
     server: keys.size === 0 ? server : withHosts(server, keys),
   };
 }

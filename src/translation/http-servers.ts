@@ -15,11 +15,11 @@ export interface ServerDraft {
   readonly hostname: string;
   /** Those with the hostname, the oldest first; TLS is that of the first. */
   readonly listeners: readonly ListenerNode[];
-  /** Those whose routes are asked: of each Gateway one. */
+  /** The listeners whose routes are used, one per Gateway. */
   readonly responding: readonly RoutesOfListener[];
 }
 
-/** The routes that answer for a host, as one Gateway serves them. */
+/** The routes that serve a host in one Gateway. */
 export interface HostRoutes extends Omit<RoutesOfListener, 'routes'> {
   readonly routes: readonly RouteNode[];
 }
@@ -32,9 +32,10 @@ export interface RoutesOfListener {
 }
 
 /**
- * The servers of a socket that carries HTTP. A server answers for the hosts whose most specific server it is; for
- * such a host each Gateway on the socket answers with its own most specific listener (listener isolation is a matter
- * of one Gateway), and among the hostnames of those listeners' routes only the most specific one is asked.
+ * The servers of a socket that carries HTTP. A server serves the hosts for which it is the most specific
+ * server. For such a host, each Gateway on the socket uses its own most specific listener, because listener
+ * isolation applies within one Gateway. Among the hostnames of those listeners' routes, only the most
+ * specific one is used.
  */
 export function draftHttpServers(
   socket: Socket,
@@ -65,8 +66,8 @@ function groupByHostname(members: readonly RoutesOfListener[]): Map<string, Rout
 }
 
 /**
- * Gateways of several namespaces may each have an HTTPS listener without a hostname. The oldest shows its certificate
- * to whoever asks for an unknown name; the others theirs for the hosts of their routes.
+ * Gateways in several namespaces may each have an HTTPS listener without a hostname. The oldest presents its
+ * certificate for unknown names. The others present theirs for the hosts of their routes.
  */
 function ownServersOfHosts([oldest, ...others]: readonly RoutesOfListener[]): Map<string, RoutesOfListener> {
   const servers = new Map<string, RoutesOfListener>();
@@ -101,7 +102,7 @@ interface HostDraft {
   readonly hostRoutes: HostRoutes[];
 }
 
-/** What each hostname of a server asks. */
+/** The routes that each hostname of a server uses. */
 export function mergeVirtualHosts({
   hostname: server,
   responding,
@@ -135,7 +136,7 @@ function hostnamesWithin(
   listener: ListenerNode,
   routes: RoutesByHostname,
 ): readonly string[] {
-  // Everything a listener's routes answer for is within the listener.
+  // Every hostname that the routes of a listener serve is within the hostname of the listener.
   if (listener.hostname === server) return [...routes.keys()];
   const above = hostnameChain(server).find((hostname) => routes.has(hostname));
   const below = server.startsWith('*.')

@@ -30,7 +30,7 @@ interface ListenerParts {
   readonly isTargeted: (listener: ListenerNode) => boolean;
   readonly traitsOf: (gateway: string) => UpstreamTraits;
   readonly settingsOf: (socket: Socket) => ListenerSettings;
-  /** For clients of HTTPS ports who ask for no name that a listener has. */
+  /** For clients of HTTPS ports whose SNI name matches no listener. */
   readonly defaultServer: Server | undefined;
   /** Restricts the default server to this port. */
   readonly defaultServerPort?: number;
@@ -41,7 +41,7 @@ interface ListenerParts {
 interface WrittenListeners {
   readonly listeners: readonly Listener[];
   readonly virtualHosts: List<VirtualHost>;
-  /** Those that ask routes. */
+  /** The hosts that have routes. */
   readonly hosts: List<HostWithRoutes>;
   /** Upstreams of stream applications and of listener filters. */
   readonly requests: readonly UpstreamRequest[];

@@ -13,7 +13,10 @@ export interface Locality {
   readonly node: string | undefined;
 }
 
-/** The pod is an endpoint of its own Service, which tells its zone and node without a permission to read Nodes. */
+/**
+ * The pod is an endpoint of its own Service, which reveals its zone and node without permission to read
+ * Nodes.
+ */
 export function findLocality(
   { zone, pod }: ReplicaIdentity,
   slices: ReadonlyMap<string, readonly EndpointSlice[]>,

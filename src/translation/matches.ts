@@ -7,7 +7,7 @@ import { trimEnd } from '../util/text/trim-end.js';
 
 const EVERYTHING: PathMatch = { type: 'prefix', value: '' };
 
-/** One for all: tens of thousands of matches ask for nothing but a path. */
+/** Shared, because tens of thousands of matches specify only a path. */
 const NO_VALUES: readonly ValueMatch[] = [];
 
 export function toHttpMatches(matches: readonly HttpRouteMatch[]): readonly HttpMatch[] {
@@ -44,7 +44,7 @@ function toPath({ type, value }: HttpPathMatch): PathMatch {
       // "A trailing slash is ignored": whole elements are compared (HTTPPathMatch, PathMatchPathPrefix).
       return { type: 'prefix', value: trimEnd(value, '/') };
     default:
-      // Its rule answers 500, and what it was meant to catch is not known: see {@link withoutBadRegex}.
+      // The rule responds with 500, and the intended match is unknown: see {@link withoutBadRegex}.
       return EVERYTHING;
   }
 }
@@ -84,8 +84,8 @@ function toValues(
 }
 
 /**
- * The match that stands for one that cannot be compiled, so that what it was meant to catch answers 500 and does not
- * fall through to a broader rule. It may catch more than was meant, never less.
+ * A substitute for a match that cannot be compiled, so that its requests get 500 and do not fall through to a
+ * broader rule. It may match more than intended, never less.
  */
 export function withoutBadRegex(match: HttpMatch, isBad: (pattern: string) => boolean): HttpMatch {
   const isGood = ({ type, value }: ValueMatch): boolean => type !== 'regex' || !isBad(value);

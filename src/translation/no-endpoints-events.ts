@@ -5,7 +5,7 @@ import type { WrittenRoute } from './routes.js';
 import type { List } from '../util/collections/list.js';
 import { EventSet } from '../planning/event-set.js';
 
-/** Who needs an upstream, by its key. */
+/** The users of each upstream, by upstream key. */
 interface Users {
   usersOf(upstream: string): readonly WrittenRoute[];
   takeUsedOtherwise(): Iterable<string>;

@@ -6,7 +6,7 @@ import type { List } from '../util/collections/list.js';
 
 const CONNECT_TIMEOUT_MS = 5_000;
 
-/** Upstreams for whom access controls ask that is no Service. */
+/** Upstreams for the external hosts that access controls call, which are not Services. */
 export class OutsideUpstreams {
   readonly #stable = new StableValues<Upstream>();
 

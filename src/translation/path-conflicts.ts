@@ -11,7 +11,7 @@ interface SignedMatch {
   readonly rule: number;
 }
 
-/** Who had a match first. */
+/** The first claimant of a match. */
 interface Holder {
   readonly route: RouteNode;
   readonly rule: number;

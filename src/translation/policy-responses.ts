@@ -5,7 +5,7 @@ import type { UpstreamNames } from './upstream-request.js';
 
 export const PLAIN_TEXT = 'text/plain; charset=utf-8';
 
-/** Who gets copies of requests that were let in. */
+/** The mirror targets for requests that passed access control. */
 export function toCopies(
   { id, settings }: TricksterTrafficNode,
   upstreams: UpstreamNames,
@@ -26,7 +26,7 @@ export function toCopies(
   ];
 }
 
-/** What everybody gets who was let in. */
+/** The fixed response for requests that passed access control. */
 export function toResponse({ id, settings }: TricksterTrafficNode): readonly DirectResponse[] {
   if (!settings.answer) return [];
   const { status = 200, contentType = PLAIN_TEXT, body = '' } = settings.answer;

@@ -3,7 +3,7 @@ import type { RuleBackendSettings } from '../graph/policies/backends/backend-set
 import type * as ir from '../ir/http.js';
 import { parseDuration } from '../util/text/duration.js';
 
-/** A route that asks for more would turn one request into a flood at a backend that is down. */
+/** With more attempts, one request would flood a backend that is down. */
 const MAX_ATTEMPTS = 10;
 
 type Retry = HttpRuleNode['options']['retry'];

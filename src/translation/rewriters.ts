@@ -3,8 +3,8 @@ import type { AccessControl } from '../ir/access-control.js';
 import type { HttpRule } from '../ir/http.js';
 
 /**
- * What a policy changes of requests that were let in, and of their responses. These come after everything that refuses:
- * routes match, and controls see, what the client has sent.
+ * The rewrites that a policy applies to allowed requests and their responses. They run after all controls
+ * that can deny, so route matches and controls see the request as the client sent it.
  */
 export function toRewriters(
   { id, settings }: TricksterTrafficNode,
@@ -23,7 +23,7 @@ export function toRewriters(
   ];
 }
 
-/** Whoever is sent to the same host and path, by https, is rewritten there. */
+/** A client that is redirected to the same host and path over https is rewritten on that second request. */
 export function comesBack({ filters }: Pick<HttpRule, 'filters'>): boolean {
   return filters.some(
     (filter) => filter.type === 'redirect' && !filter.path && filter.hostname === undefined,

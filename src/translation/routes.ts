@@ -63,7 +63,7 @@ interface Governance {
   readonly traits: ReadonlyMap<string, GatewayTrait>;
 }
 
-/** A route at a Gateway that has hosts which ask it. */
+/** A route at a Gateway, used by at least one host. */
 interface ServedRoute {
   readonly gateway: string;
   readonly section: string | undefined;
@@ -79,7 +79,10 @@ const NO_TRAFFIC: readonly RuleTraffic[] = [];
 
 const NO_TRAIT: GatewayTrait = { routingMode: 'endpoint' };
 
-/** Writes routes down, once for each Gateway that serves them; what hosts ask and ask no longer says which to look at. */
+/**
+ * Translates each route once per Gateway that serves it. The routes that hosts start or stop using determine
+ * which ones to revisit.
+ */
 export class RouteWriter {
   readonly #libraries: Libraries;
   readonly #healthChecks: ConfiguredHealthChecks;
@@ -107,7 +110,7 @@ export class RouteWriter {
     this.#healthChecks = healthChecks;
   }
 
-  /** Everything that virtual hosts ask, sorted by key; requests of one upstream once. */
+  /** All routes that virtual hosts use, sorted by key. Upstream requests are deduplicated. */
   write(hosts: List<HostWithRoutes>, governance: Governance): WrittenRoutes {
     const touched = this.#follow(hosts);
     for (const key of this.#governedAnew(governance))
@@ -133,14 +136,14 @@ export class RouteWriter {
     return [...this.#requests.usersOf(upstream)].flatMap((key) => this.#served.get(key)?.written ?? []);
   }
 
-  /** Keys of the upstreams for which `usersOf` may answer otherwise than when this was called last. */
+  /** The keys of the upstreams for which `usersOf` may have changed since the last call. */
   takeUsedOtherwise(): ReadonlySet<string> {
     const keys = this.#usedOtherwise;
     this.#usedOtherwise = new Set();
     return keys;
   }
 
-  /** Keys of the routes that a host begins or ceases to ask. */
+  /** The keys of the routes that a host starts or stops using. */
   #follow(hosts: List<HostWithRoutes>): Set<string> {
     const { removed, added } = listDifference(this.#hosts, hosts);
     this.#hosts = hosts;

@@ -12,7 +12,10 @@ const COMPRESSED_TYPES =
   application/x-web-app-manifest+json application/vnd.ms-fontobject application/x-font-ttf font/opentype image/svg+xml
   image/x-icon`.split(/\s+/);
 
-/** A rule with what its policies, the least specific first, say that keeps nobody out: of each field the last one wins. */
+/**
+ * Applies the policy settings other than access control to a rule. Policies are ordered least specific first,
+ * and the last value of each field wins.
+ */
 export function withRuleSettings(
   rule: HttpRule,
   policies: readonly TricksterTrafficNode[],

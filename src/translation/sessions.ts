@@ -12,7 +12,7 @@ function stickySettings({ rule, backends }: RuleBackendSettings): BackendSetting
   return [...backends.values()].find(({ sticky }) => sticky !== undefined) ?? rule;
 }
 
-/** What policies say of the cookie, whoever wants it. */
+/** Applies the cookie settings of policies, whichever object enabled the cookie. */
 function withCookie(
   session: ir.SessionPersistence,
   settings: RuleBackendSettings | undefined,
@@ -55,7 +55,7 @@ function ofPolicies(
   const chosen = stickySettings(settings);
   const sticky = toStickySession(chosen, `${route}/${index}`);
   if (!sticky || sticky.type === 'table') return sticky ? { sessionPersistence: sticky } : {};
-  // Whoever names a cookie has one for all rules, so its sessions are those of the route.
+  // A named cookie is shared by all rules, so its sessions are scoped to the route.
   const scope = chosen.stickyKey === undefined ? {} : { scope: route };
   return { sessionPersistence: withCookie({ ...sticky, ...scope }, settings) };
 }

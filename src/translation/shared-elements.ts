@@ -8,8 +8,8 @@ interface Keyed {
 }
 
 /**
- * What several routes need, each thing once and sorted by key, for as long as somebody needs it. Who is told of every
- * change need not look at thousands of routes for what they have in common.
+ * Elements that several routes share, deduplicated, sorted by key, and kept while any route uses them.
+ * Incremental updates avoid scanning thousands of routes for their common elements.
  */
 export class SharedElements<V extends Keyed> {
   readonly #users = new Links();

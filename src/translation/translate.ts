@@ -228,7 +228,7 @@ class TranslatorState {
     };
   }
 
-  /** Those that a class has chosen: a long list that nobody uses is no worker's business. */
+  /** Only the controls that a class selects, so that a long unused list is not sent to the workers. */
   #operatorControls(
     { gateways }: Graph,
     configured: TranslationInput['accessControls'],
@@ -237,7 +237,10 @@ class TranslatorState {
     return [...chosen].flatMap((key) => configured.get(key) ?? []);
   }
 
-  /** Of all listeners that are served, those that Gateways and policies show to backends, and one for everybody else. */
+  /**
+   * The certificates of all served listeners, the client certificates that Gateways and policies present to
+   * backends, and the default certificate.
+   */
   #writeCertificates(graph: Graph, another: CertificateNode | undefined): readonly Certificate[] {
     const nodes = new Map<string, CertificateNode>();
     const add = (node: CertificateNode): void => {

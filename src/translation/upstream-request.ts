@@ -103,7 +103,7 @@ export class UpstreamNames {
   }
 }
 
-/** Without the suffixes that tell the users of a backend apart. */
+/** The key without the suffixes that distinguish the users of a backend. */
 function baseKeyOf({ namespace, service, port, backend }: BackendTarget): string {
   return backend ? `XBackend/${namespace}/${backend.name}` : `Service/${namespace}/${service}/${port}`;
 }

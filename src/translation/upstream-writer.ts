@@ -23,7 +23,7 @@ interface Parts {
 
 const NOTHING: Omit<Parts, 'locality'> = { services: new Map(), slices: new Map(), winners: new Map() };
 
-/** Writes upstreams: those that are asked for anew, and those of Services of which something changed. */
+/** Translates the upstreams that are newly requested, and those whose Service changed. */
 export class UpstreamWriter {
   readonly #slices = new ObjectIndex<EndpointSlice>(serviceOf);
   /** By key of the upstream. */
@@ -76,7 +76,7 @@ export class UpstreamWriter {
     return mayDiffer ? shareStructure(locality, findLocality(this.#replica, slices)) : locality;
   }
 
-  /** Keys of what is asked for otherwise than before. */
+  /** The keys of the upstreams whose requests changed. */
   #follow(requests: List<UpstreamRequest>): Set<string> {
     const { removed, added } = listDifference(this.#requests, requests);
     for (const request of removed) {

@@ -35,8 +35,8 @@ interface Call {
 }
 
 /**
- * Talks JSON over HTTP/2 (or 1.1) with undici. In: API paths; out: parsed bodies. It keeps no state but connections and whether
- * the last request was answered.
+ * Sends JSON requests to API paths over HTTP/2 (or 1.1) with undici, and returns parsed bodies. Its only
+ * state is its connections and whether the last request got a response.
  */
 export class HttpKubeClient implements KubeClient {
   readonly recovered$: Observable<void>;
@@ -197,7 +197,7 @@ function parseStatus(text: string): unknown {
   try {
     return JSON.parse(text.slice(0, MAX_STATUS_LENGTH));
   } catch {
-    // Something between us and the API server may answer in its own words.
+    // A proxy in front of the API server may respond in another format.
     return { message: text.slice(0, 200) };
   }
 }

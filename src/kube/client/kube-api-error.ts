@@ -13,7 +13,7 @@ export interface KubeApiFailure {
   readonly cause?: unknown;
 }
 
-/** A request that the API server refused or never answered. */
+/** A request that the API server rejected or never responded to. */
 export class KubeApiError extends OperatorError {
   readonly status: number;
   readonly reason: string;

@@ -18,7 +18,9 @@ export interface ApiAccess {
   readonly dispatcher: Dispatcher | undefined;
 }
 
-/** How long credentials are used before the library is asked again (it re-reads tokens and runs exec plugins). */
+/**
+ * How long credentials are cached before the library reloads them (it re-reads tokens and runs exec plugins).
+ */
 const FRESH_MS = 10_000;
 /** A refused credential makes the configuration be read again, but not by every one of many requests. */
 const RELOAD_EVERY_MS = 5_000;
@@ -50,7 +52,7 @@ export class KubeAuthentication {
       this.#accessUntil = this.#clock.now() + FRESH_MS;
       const access = this.#ask();
       this.#access = access;
-      // The caller sees the rejection; the next call asks again.
+      // The caller sees the rejection. The next call tries again.
       access.catch(() => {
         if (this.#access === access) this.#access = undefined;
       });
@@ -58,7 +60,7 @@ export class KubeAuthentication {
     return this.#access;
   }
 
-  /** The API server answered 401: a token may have been rotated. */
+  /** The API server responded with 401: a token may have been rotated. */
   refused(): void {
     if (this.#clock.now() - this.#reloadedAt < RELOAD_EVERY_MS) return;
     this.#reloadedAt = this.#clock.now();

@@ -5,7 +5,7 @@ import type { Observable } from 'rxjs';
  * Every call rejects with a `KubeApiError`; nothing is retried here.
  */
 export interface KubeClient {
-  /** A request has been answered, the first one after others had no response. Hot. */
+  /** Emits on the first response after requests that got none. Hot. */
   readonly recovered$: Observable<void>;
   /** One page. */
   list(path: string, query: ListQuery, signal?: AbortSignal): Promise<ListPage>;

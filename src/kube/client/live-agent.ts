@@ -4,7 +4,7 @@ import type { Socket } from 'node:net';
 import { Agent, buildConnector, type Dispatcher } from 'undici';
 
 export interface LivenessTimes {
-  /** How often HTTP/2 connections are asked for a sign of life; in ms. */
+  /** The interval between pings on HTTP/2 connections, in ms. */
   readonly pingMs: number;
   /** A connection from which nothing came for so long is dead. */
   readonly silenceMs: number;
@@ -14,9 +14,10 @@ export interface LivenessTimes {
 export const DEFAULT_LIVENESS: LivenessTimes = { pingMs: 8_000, silenceMs: 20_000 };
 
 /**
- * Connections to the API server that end when the other side is gone without a word: a firewall or load balancer that
- * forgot them, a machine that lost its power. Requests and watches on them fail then and go on over new ones. undici
- * sends pings (RFC 9113 section 6.7), but does not mind when they are not answered.
+ * Creates an agent whose connections to the API server close when the peer disappears silently, for example
+ * when a firewall or load balancer drops the connection or a machine loses power. Requests and watches then
+ * fail and continue on new connections. undici sends pings (RFC 9113 section 6.7), but ignores missing
+ * acknowledgements.
  */
 export function createLiveAgent(tls: RequestOptions, times = DEFAULT_LIVENESS): Dispatcher {
   const { ca, cert, key, pfx, passphrase, rejectUnauthorized, servername } = tls;
@@ -45,7 +46,8 @@ function endWhenSilent(
   if (socket.alpnProtocol !== 'h2') return;
   let read = socket.bytesRead;
   let quietTurns = 0;
-  // Turns are counted, not time: after a pause of this process what has arrived meanwhile is still to be read.
+  // Count timer ticks, not elapsed time: after a stall of this process, data that arrived meanwhile is still
+  // unread.
   const timer = setInterval(() => {
     quietTurns = socket.bytesRead === read ? quietTurns + 1 : 0;
     read = socket.bytesRead;

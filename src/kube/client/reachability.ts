@@ -1,8 +1,8 @@
 import { Subject, type Observable } from 'rxjs';
 
-/** Whether the API server answers, as all requests of one client see it. */
+/** Tracks whether the API server is reachable, across all requests of one client. */
 export class Reachability {
-  /** A request has been answered, the first one after others had no response. Hot. */
+  /** Emits on the first response after requests that got none. Hot. */
   readonly recovered$: Observable<void>;
   readonly #recovered$ = new Subject<void>();
   #lost = false;
@@ -19,7 +19,7 @@ export class Reachability {
   }
 }
 
-/** Whether a status does not tell that the API server was reached. */
+/** Whether a status code leaves open that the API server was not reached. */
 export function isUnreached(status: number): boolean {
   return status === 0 || status >= 500;
 }

@@ -7,8 +7,8 @@ export type TokenAccess =
   { readonly caller: string } | { readonly status: 401 | 403; readonly reason: string };
 
 /**
- * Lets in whoever may create CachePurges: in one namespace, or in all of them. So the roles that decide about the resource decide about
- * the management port as well. Rejects when the API server does not answer.
+ * Allows users who may create CachePurges, in one namespace or in all. The roles that govern the resource
+ * thus also govern the management port. Rejects if the API server does not respond.
  */
 export async function reviewToken(
   client: Pick<KubeClient, 'create'>,

@@ -30,7 +30,7 @@ export class TokenBucket {
   /** Resolves in the order of the calls, when there is a token, or when the signal is aborted. */
   async take(signal: AbortSignal): Promise<void> {
     this.#fill();
-    // Taken on credit: who comes later waits for longer.
+    // The balance may go negative, so later callers wait longer.
     this.#tokens -= 1;
     if (this.#tokens < 0) await this.#clock.sleep((-this.#tokens / this.#limit.perSecond) * 1000, signal);
   }

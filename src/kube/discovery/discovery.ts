@@ -38,15 +38,16 @@ export interface DiscoveryOptions {
 const INTERVAL_MS = 60_000;
 /** While something that must be there is missing, or something seems to have gone. */
 const HURRIED_MS = 5_000;
-/** Several watches that end at once ask once. */
+/** Several watches that end together trigger only one discovery. */
 const SOON_MS = 500;
 
 /**
- * Learns which kinds there are, again and again. A group version that does not answer keeps its last response; a kind
- * counts as gone only when two probes in a row do not see it, since an API server that starts may not know its CRDs yet.
+ * Periodically discovers the kinds that the API server serves. A group version that does not respond keeps
+ * its last result. A kind counts as removed only after two consecutive probes miss it, because a starting API
+ * server may not know its CRDs yet.
  */
 export class Discovery {
-  /** State: starts when every group version has answered once; then only changes. Never fails. */
+  /** State: first emits when every group version has responded once, then only on changes. Never fails. */
   readonly served$: Observable<ServedKinds>;
   readonly #options: DiscoveryOptions;
   readonly #kinds: readonly KindDescription[];
@@ -78,7 +79,7 @@ export class Discovery {
     );
   }
 
-  /** What was found last; for those who write. */
+  /** Looks up a kind in the latest result, for callers that write objects. */
   find(kind: Kind): ServedKind | undefined {
     return this.#served?.get(kind);
   }

@@ -40,9 +40,9 @@ interface ActiveTerm {
 }
 
 /**
- * Leader election over a Lease, as client-go does it. Expiry is measured on the own clock from when a change of the
- * Lease was seen, so clocks of machines need not agree. The term ends exactly at the renew deadline, even while a
- * request hangs, and thereby before anybody else can begin one.
+ * Leader election over a Lease, as in client-go. Expiry is measured on the local clock from the moment a
+ * change of the Lease was observed, so the clocks of different machines need not agree. The term ends exactly
+ * at the renew deadline, even while a request hangs, and therefore before another replica can begin one.
  */
 export class LeaderElector implements LeaderElection {
   readonly leadership$: Observable<Leadership>;
@@ -173,11 +173,12 @@ export class LeaderElector implements LeaderElection {
     };
   }
 
-  /** Counts from before the request: nobody else can have seen an earlier time. */
+  /** Counts from before the request was sent: no other replica can have observed an earlier time. */
   #claimed(at: number, renewed: ActiveTerm | undefined): void {
     if (this.#stop.signal.aborted) return;
     if (renewed === undefined) this.#begin(at);
-    // Else the deadline ended the term while the answer was on its way: the next attempt begins another.
+    // Otherwise the deadline ended the term while the response was in flight, and the next attempt begins a
+    // new term.
     else if (this.#activeTerm === renewed) renewed.renewedAt = at;
   }
 

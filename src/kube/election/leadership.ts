@@ -1,6 +1,6 @@
 import { NEVER, of, startWith, type Observable } from 'rxjs';
 
-/** One reign of this process. Everything that is written under it asks before each write whether it still lasts. */
+/** One leadership term of this process. Writers check before each write that the term is still current. */
 export interface LeadershipTerm {
   /** Grows with every term of any process. */
   readonly number: number;
@@ -15,7 +15,7 @@ export type Leadership =
 
 export const NOT_LEADING: Leadership = { leading: false };
 
-/** Who decides which replica writes. */
+/** Decides which replica writes. */
 export interface LeaderElection {
   /** State: starts with the present one. */
   readonly leadership$: Observable<Leadership>;
@@ -39,7 +39,7 @@ export function withoutElection(): LeaderElection {
   };
 }
 
-/** For `read_only`: nobody writes. */
+/** For `read_only`: this replica never leads, so it never writes. */
 export function neverLeading(): LeaderElection {
   return { leadership$: of(NOT_LEADING), start: () => undefined, stop: () => Promise.resolve() };
 }

@@ -4,7 +4,7 @@ import { isJsonObject, numberAt, textAt, valueAt, type JsonObject } from '../cli
 export interface Lease {
   /** As read: written back with its resourceVersion, so that of two candidates one gets a conflict. */
   readonly metadata: JsonObject;
-  /** `''`: nobody. */
+  /** `''` if the Lease has no holder. */
   readonly holder: string;
   readonly durationMs: number;
   readonly acquireTime: string | undefined;

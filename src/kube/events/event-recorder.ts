@@ -46,9 +46,9 @@ const MAX_NAME = 253;
 const MAX_MESSAGE = 1024;
 
 /**
- * Writes core/v1 Events, which `kubectl describe` shows. An event that repeats is one object with a count: its name
- * is made from what it says, so also the next leader finds it. Events are updates, not state: one that the API
- * server answers some times without taking it is dropped and logged.
+ * Writes core/v1 Events, which `kubectl describe` shows. A repeated event is one object with a count. Its
+ * name is derived from its content, so the next leader finds it too. Events are not state: an event that the
+ * API server rejects several times is dropped and logged.
  */
 export class EventRecorder {
   readonly #options: EventRecorderOptions;
@@ -176,7 +176,7 @@ function timestamp(ms: number): string {
   return new Date(ms).toISOString().replace(/\.\d+Z$/, 'Z');
 }
 
-/** Where everything is being deleted nobody misses an Event. */
+/** A lost Event does not matter in a namespace that is being deleted. */
 function levelOf(error: unknown): 'debug' | 'warn' {
   return error instanceof KubeApiError && error.isOfLeavingNamespace ? 'debug' : 'warn';
 }

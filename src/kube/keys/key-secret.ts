@@ -38,9 +38,10 @@ type DatedKey = readonly [sinceMs: number, key: Buffer];
 export type SharedKeys = readonly [Buffer, ...Buffer[]];
 
 /**
- * Keys that all replicas share, in a Secret of their namespace; nothing until they are known. Whoever comes first makes
- * it, and whoever finds the newest key old adds the next; the resourceVersion sees to it that only one does. An entry is
- * named by the second from which on its key is the one to use.
+ * The keys that all replicas share, stored in a Secret of their namespace. Emits nothing until they are
+ * known. The first replica creates the Secret, and any replica that finds the newest key too old adds the
+ * next one. The resourceVersion ensures that only one succeeds. Each entry is named after the second at which
+ * its key becomes current.
  */
 export function sharedKeys(options: KeySecretOptions): Observable<SharedKeys> {
   return new Observable((subscriber) => {
@@ -72,7 +73,7 @@ class KeySecret {
     }
   }
 
-  /** Answers the time until the next look. */
+  /** Returns the time until the next check. */
   async #check(publish: (keys: SharedKeys) => void): Promise<number> {
     const { clock, logger, name, namespace } = this.#options;
     try {

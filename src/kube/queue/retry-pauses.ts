@@ -6,7 +6,7 @@ import { isUnreached } from '../client/reachability.js';
 
 export interface RetryPausesOptions {
   readonly backoff?: BackoffLimits;
-  /** Somebody's request was answered again: what waits because it had no response need not wait any longer. */
+  /** Emits when the API server responds again, so that retries after a missing response can start at once. */
   readonly recovered$?: Observable<unknown>;
   readonly scheduler: SchedulerLike;
   readonly random: () => number;
@@ -21,7 +21,9 @@ const SHORT_MS = 1000;
 export class RetryPauses {
   readonly #options: RetryPausesOptions;
   #failures = 0;
-  /** Once in a row of failures, lest kinds that fail by turns wake each other for ever. */
+  /**
+   * At most once per series of failures. Otherwise kinds that fail alternately would wake each other forever.
+   */
   #wokenEarly = false;
   /** The last failure was that of a version that is too old. */
   #expired = false;
@@ -39,7 +41,7 @@ export class RetryPauses {
     this.#watchingSince = this.#now();
   }
 
-  /** Counts a failure; answers how many there are in a row. */
+  /** Counts a failure and returns the number of consecutive failures. */
   failed(): number {
     this.#forgetAfterHealthyWatch();
     this.#failures += 1;
@@ -70,7 +72,7 @@ export class RetryPauses {
     const watchedMs = this.#now() - (this.#watchingSince ?? -Infinity);
     const shortLived = byServer && watchedMs < SHORT_MS;
     this.#forgetAfterHealthyWatch();
-    // A proxy that ends every stream at once must not be asked in a tight loop.
+    // Avoid a tight loop against a proxy that closes every stream at once.
     if (!shortLived) return timer(0, scheduler);
     this.#failures += 1;
     return timer(this.#pause(), scheduler);

@@ -3,7 +3,7 @@ import type { Observable, Subscription } from 'rxjs';
 import type { Clock } from '../../util/async/clock.js';
 
 export interface WorkQueueOptions<V> {
-  /** Answers when to try again, in milliseconds, or nothing when it is done. It must not reject. */
+  /** Resolves with the retry delay in milliseconds, or with nothing when done. Must not reject. */
   readonly handle: (key: string, value: V) => Promise<number | undefined>;
   readonly concurrency: number;
   /** Keys that go before all others. */
@@ -56,7 +56,7 @@ export class WorkQueue<V> {
     this.#next();
   }
 
-  /** Forgets work that has not begun. */
+  /** Drops work that has not started. */
   remove(key: string): void {
     this.#forget(key);
     this.#next();
@@ -66,7 +66,7 @@ export class WorkQueue<V> {
     this.retain(() => false);
   }
 
-  /** Forgets work of other keys that has not begun. */
+  /** Drops work that has not started, except for the keys that `keeps` accepts. */
   retain(keeps: (key: string) => boolean): void {
     for (const lane of [this.#urgent, this.#waiting, this.#delayed]) {
       for (const key of [...lane.keys()]) {

@@ -14,8 +14,8 @@ import { sameSnapshot } from './merge-snapshots.js';
 import type { ResourceSnapshot } from './resource-source.js';
 
 /**
- * Keeps the objects that a predicate accepts. The predicate may read nothing but the object, so each version of an
- * object is asked about once. Emits nothing when what is kept did not change.
+ * Keeps the objects that a predicate accepts. The predicate may read only the object, so it runs once per
+ * object version. Emits nothing if the result did not change.
  */
 export function filterObjects<T extends KubernetesObject>(
   accepts: (object: T) => boolean,

@@ -21,8 +21,8 @@ const OURS: ReadonlySet<string> = new Set(KINDS.map(({ group }) => group));
 const PAGE_SIZE = 500;
 
 /**
- * Objects of other products' kinds, again and again. Which kinds is up to the platform: those that a role lets this
- * process list by name, as config/rbac does for policies. Nothing else is asked for. Never fails.
+ * Periodically lists objects of other products' kinds. The platform chooses the kinds: those that a role lets
+ * this process list by name, as config/rbac does for policies. No other kind is requested. Never fails.
  */
 export function foreignPolicies(options: ForeignPoliciesOptions): Observable<readonly unknown[]> {
   const { logger, intervalMs = INTERVAL_MS } = options;

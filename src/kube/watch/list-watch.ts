@@ -12,7 +12,10 @@ export interface RawList {
   readonly resourceVersion: string;
 }
 
-/** The two queries a Reflector asks. Both Observables start their request when subscribed and end it when unsubscribed. */
+/**
+ * The two requests of a Reflector. Both Observables start their request on subscription and abort it on
+ * unsubscription.
+ */
 export interface ListWatch {
   /** All pages as one value. */
   list(): Observable<RawList>;
@@ -72,7 +75,7 @@ export class KubeListWatch implements ListWatch {
           for (const part of chunksOf(batch, FEW_LINES)) {
             subscriber.next(part);
             if ((unbroken += part.length) < FEW_LINES) continue;
-            // What has arrived together would be read without a turn for anybody else.
+            // Without a pause, events that arrived together would be read without yielding to the event loop.
             unbroken = 0;
             await setImmediate();
           }

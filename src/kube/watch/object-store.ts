@@ -34,7 +34,7 @@ export const FEW_ITEMS = 50;
 
 const ABSENT: StoredVersion<never> = { version: '', uid: '', object: undefined, fault: undefined };
 
-/** The objects of one kind as last heard. Not a stream: the Reflector asks it after every list and event. */
+/** The last known objects of one kind. Not a stream: the Reflector reads it after every list and event. */
 export class ObjectStore<T extends KubernetesObject> {
   readonly #decode: Decode<T>;
   readonly #observer: RawObserver | undefined;
@@ -50,7 +50,7 @@ export class ObjectStore<T extends KubernetesObject> {
     this.#observer = observer;
   }
 
-  /** Makes a full list the content. Tells whether the snapshot or the faults differ from before. */
+  /** Replaces the content with a full list. Returns whether the snapshot or the faults changed. */
   replace(items: readonly unknown[]): boolean {
     return doAtOnce(this.#replace(items));
   }
@@ -70,14 +70,14 @@ export class ObjectStore<T extends KubernetesObject> {
       listed.add(key);
       if (this.#put(key, item)) changed = true;
     }
-    // What vanished while nobody watched.
+    // Remove objects that were deleted while no watch was running.
     for (const key of [...this.#entries.keys()]) {
       if (!listed.has(key) && this.#remove(key)) changed = true;
     }
     return changed;
   }
 
-  /** Tells whether the snapshot or the faults differ from before. */
+  /** Returns whether the snapshot or the faults changed. */
   apply(event: Exclude<WatchEvent, { readonly type: 'bookmark' }>): boolean {
     const key = rawKey(event.object);
     if (key === undefined) return false;

@@ -51,7 +51,7 @@ export interface ReflectorOptions<T extends KubernetesObject> {
   /** After how long without an event or a bookmark a watch is given up. 90 s: bookmarks come about once a minute. */
   readonly silenceMs?: number;
   readonly backoff?: BackoffLimits;
-  /** The API server answers again, as others have seen. */
+  /** Emits when other requests show that the API server responds again. */
   readonly recovered$?: Observable<unknown>;
   readonly scheduler?: SchedulerLike;
   readonly random?: () => number;
@@ -132,7 +132,7 @@ class ReflectorRun<T extends KubernetesObject> {
     return this.#cursor === undefined ? this.#list() : this.#watch(this.#cursor);
   }
 
-  /** After an error: what to do next is set; answers when. */
+  /** Sets the next action after an error. The result emits when that action is due. */
   failed(error: unknown): Observable<unknown> {
     const { kind, metrics, logger, onMissing } = this.#options;
     const reason = reasonOf(error);
@@ -148,7 +148,7 @@ class ReflectorRun<T extends KubernetesObject> {
     return this.#pauses.afterFailure(error);
   }
 
-  /** After a list or an orderly end of a watch: answers when to go on. */
+  /** Called after a list or the orderly end of a watch. The result emits when to continue. */
   ended(): Observable<unknown> {
     // We end a watch only in order to list again.
     return this.#pauses.afterEnd(this.#cursor !== undefined);
@@ -261,8 +261,8 @@ class ReflectorRun<T extends KubernetesObject> {
 }
 
 /**
- * A long outage says so at its start and then ever more rarely. Bookmarks come about once a minute, so a quiet kind is
- * reconnected now and then, and nobody needs to act.
+ * A long outage is logged at its start and then at growing intervals. Bookmarks arrive about once a minute,
+ * so the watch of a quiet kind reconnects occasionally, which needs no action.
  */
 function levelOf(reason: string, failures: number): 'warn' | 'debug' {
   return reason !== 'silent' && isPowerOfTwo(failures) ? 'warn' : 'debug';

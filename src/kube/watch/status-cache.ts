@@ -32,8 +32,8 @@ export function textOf({ kind, key }: StatusKey): string {
 }
 
 /**
- * The statuses that the watches bring along. With them, a status is written without being read first, a change by
- * somebody else is noticed, and entries that this controller left on objects it no longer knows are found.
+ * The statuses received through the watches. They let the controller write a status without reading it first,
+ * detect changes by other writers, and find entries that it left on objects it no longer manages.
  */
 export class StatusCache {
   readonly #controllerName: string;

@@ -9,14 +9,15 @@ import { toIpAcl } from './ip-acl.js';
 import { toRateLimit } from './rate-limit.js';
 import { toResponseRate } from './response-rate.js';
 
-/** The access controls that a policy makes, in the order in which they are asked. */
+/** The access controls of a policy, in the order in which they run. */
 export function toAccessControls(
   { id, settings }: TricksterTrafficNode,
   upstreams: UpstreamNames,
 ): readonly AccessControl[] {
   const { ipAcl, denyHeaders, authentication, nginx } = settings;
   const isEnough = authentication?.satisfy === 'any';
-  // With `any` an address can stand for credentials. Not one that no list names: nobody would have to show any.
+  // With `any`, a listed address can replace credentials. An unlisted one cannot, or no client would need
+  // credentials.
   const acl = ipAcl && toIpAcl(`ip-acl/${id}`, isEnough ? { default: 'deny', ...ipAcl } : ipAcl);
   const parts = {
     key: `authentication/${id}`,
@@ -27,7 +28,7 @@ export function toAccessControls(
   return [
     ...(acl && !isEnough ? [acl] : []),
     ...(denyHeaders ? [{ key: `header-acl/${id}`, type: 'header-acl', deny: denyHeaders } as const] : []),
-    // Before authentication: who guesses passwords is slowed down.
+    // Limits run before authentication, to slow down password guessing.
     ...toLimits(id, settings),
     ...(authentication ? [toAuthentication(authentication, parts)] : []),
   ];
