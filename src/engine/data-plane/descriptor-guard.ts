@@ -57,7 +57,7 @@ export class DescriptorGuard {
   /** Namespace → the descriptors below which it is served again. */
   readonly #throttled = new Map<string, number>();
   #nextPassAt = 0;
-  #loggedAt = -Infinity;
+  readonly #loggedAt = new Map<string, number>();
   #recount: NodeJS.Timeout | undefined;
 
   constructor(options: DescriptorGuardOptions) {
@@ -92,7 +92,7 @@ export class DescriptorGuard {
     if (closed < this.#batch) this.#throttleLargest(descriptor);
     const now = this.#now();
     this.#nextPassAt = now + Math.max(PAUSE.minMs, (now - startedAt) * PAUSE.timesCost);
-    this.#log(now);
+    this.#log('close to the limit of open files, closing idle connections');
     return true;
   }
 
@@ -105,6 +105,7 @@ export class DescriptorGuard {
     const [largest] = [...held].filter(([name]) => !this.#throttled.has(name)).sort((a, b) => b[1] - a[1]);
     if (!largest || largest[1] <= fairShare) return;
     this.#throttled.set(largest[0], largest[1] * RELEASE_SHARE);
+    this.#log('namespace holds too many open files, rejecting its new requests', { namespace: largest[0] });
     this.#applyThrottles();
   }
 
@@ -124,13 +125,10 @@ export class DescriptorGuard {
     }, RECOUNT_MS).unref();
   }
 
-  #log(now: number): void {
-    if (now - this.#loggedAt < LOG_INTERVAL_MS) return;
-    this.#loggedAt = now;
-    const { logger, limit } = this.#options;
-    logger.warn(
-      { limit, throttledNamespaces: [...this.#throttled.keys()] },
-      'close to the limit of open files, closing idle connections',
-    );
+  #log(message: string, fields: object = {}): void {
+    const now = this.#now();
+    if (now - (this.#loggedAt.get(message) ?? -Infinity) < LOG_INTERVAL_MS) return;
+    this.#loggedAt.set(message, now);
+    this.#options.logger.warn({ limit: this.#options.limit, ...fields }, message);
   }
 }
