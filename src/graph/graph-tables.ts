@@ -130,7 +130,10 @@ export class GraphTables {
   }
 }
 
-/** The tables of the pass before when nothing in them is another object: whoever depends on them need not look. */
+/**
+ * Returns the tables of the previous pass if they hold the same objects, so that dependents can skip their
+ * work.
+ */
 function keepTables(before: Tables<Rows> | undefined, after: Tables<Rows>): Tables<Rows> {
   if (!before) return after;
   const kept: Tables<Rows> = {

@@ -13,9 +13,9 @@ export interface Libraries {
   regexSize(pattern: string): number;
   /** If the problem of a pattern is its size: the phrase that says so, which does not quote the pattern. */
   regexSizeProblem(pattern: string): string | undefined;
-  /** A CIDR, a range `first-last` or one address; undefined when the text is none of them. */
+  /** Parses a CIDR, a range `first-last` or a single address. Undefined if the text is invalid. */
   parseAddressRange(text: string): AddressRange | undefined;
-  /** The one spelling of an IP address that is compared; undefined when it is none. */
+  /** The canonical form of an IP address, for comparisons. Undefined if the text is not an IP address. */
   canonicalAddress(text: string): string | undefined;
   /**
    * The last pair of this Secret (`namespace/name`) that was usable: it stays in service while its successor is broken
@@ -38,7 +38,7 @@ export type CertificateCheck =
       readonly names: readonly string[];
       /** The chain with the leaf first, when it was given in another order. */
       readonly chain?: string;
-      /** Tells it from its predecessor and successor, for people. */
+      /** A human-readable identity that distinguishes it from earlier and later versions. */
       readonly identity: string;
       /** Does not keep it from being served, for example that it has expired. */
       readonly warning?: string;

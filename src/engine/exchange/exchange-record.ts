@@ -8,9 +8,9 @@ import type { BackendEntry, RuleEntry } from './contracts/route-entry.js';
 import type { TraceContext } from './message/trace-context.js';
 
 /**
- * What is known of an exchange when it is over. The exchange itself is the record, so nothing is built for a
- * request that nobody logs; it is valid during {@link ExchangeObserver.onExchangeEnd} only. Times are those of
- * `performance.now()`, in ms; 0 means it did not happen.
+ * The facts about a finished exchange. The exchange itself is the record, so nothing is allocated for a
+ * request that is not logged. It is valid only during {@link ExchangeObserver.onExchangeEnd}. Times come from
+ * `performance.now()`, in ms, and 0 means that the event did not happen.
  */
 export interface ExchangeRecord {
   readonly context: DownstreamContext;
@@ -20,7 +20,7 @@ export interface ExchangeRecord {
   readonly originalMethod: string;
   readonly originalAuthority: string;
   readonly originalPath: string;
-  /** Undefined when nobody has asked. */
+  /** Undefined if no authentication ran. */
   readonly caller: Caller | undefined;
   /** Undefined when nothing matched. */
   readonly rule: RuleEntry | undefined;
@@ -38,7 +38,7 @@ export interface ExchangeRecord {
   readonly upstreamHeadAt: number;
   readonly responseHeadAt: number;
   readonly endedAt: number;
-  /** Status word of `X-Trickster-Result` (`hit`, `kmiss`, …), or `''` when the cache was not asked. */
+  /** The status in `X-Trickster-Result` (`hit`, `kmiss`, …), or `''` if the cache was not consulted. */
   readonly cacheResult: string;
   /** Set when spans are wanted. */
   readonly trace: TraceContext | undefined;
@@ -68,7 +68,7 @@ export interface ExchangeObserver {
   onRequestRefused(context: DownstreamContext, status: number, problem: string): void;
 }
 
-/** Whether the gateway has authenticated the request, or tells the backend who sent it. */
+/** Whether the gateway has authenticated the request, or passes the caller's identity to the backend. */
 export function isIdentified({ caller }: ExchangeRecord): boolean {
   return caller !== undefined && (caller.principal !== undefined || caller.identity.length > 0);
 }

@@ -6,11 +6,12 @@ import type { BodyChunk } from './body/body-chunk.js';
 /** Where downstream codecs hand in requests. */
 export interface ExchangeRunner {
   /**
-   * Begins an exchange. `chunk` is what is there of the body already; `last` means that is all of it. It may answer
-   * through `stream` before it returns, and then the result is of no further use. The head must stay valid until the
-   * codec returns to the event loop and is then retained by the codec if the exchange is not over.
+   * Begins an exchange. `chunk` is the part of the body received so far, and `last` means that it is the
+   * whole body. The exchange may respond through `stream` before this returns, and the result is then of no
+   * further use. The head must stay valid until the codec returns to the event loop. If the exchange is not
+   * over by then, the codec retains the head.
    */
   begin(stream: DownstreamStream, head: RequestHead, chunk: BodyChunk): InboundExchange;
-  /** A request that the codec refused (and answered with `status`) before there was an exchange: counted and logged. */
+  /** Counts and logs a request that the codec rejected with `status` before an exchange existed. */
   reject(context: DownstreamContext, status: number, problem: string): void;
 }

@@ -7,7 +7,10 @@ import type { Exchange } from './exchange.js';
 
 /** What the exchanges of a worker share. */
 export interface ExchangeServices {
-  /** The tables of the newest revision: replaced as a whole; an exchange asks once, when it begins. */
+  /**
+   * The routing tables of the newest revision, replaced as a whole. An exchange reads them once, when it
+   * begins.
+   */
   router: Router;
   /** Undefined: nothing is cached. */
   readonly cache: ResponseCache | undefined;

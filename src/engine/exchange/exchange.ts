@@ -26,7 +26,7 @@ export interface Exchange extends ExchangeRecord {
   readonly context: DownstreamContext;
   /** Changed only to take a secret out of it. */
   originalPath: string;
-  /** Set by whoever has found out. */
+  /** Set by the step that authenticates the request. */
   caller: Caller | undefined;
   /** The head as it will be forwarded: steps change it. */
   readonly request: RequestHead;
@@ -61,9 +61,9 @@ export interface Exchange extends ExchangeRecord {
   reroute(): boolean;
   /** Calls back once, when the exchange is over, however it ends. */
   atEnd(callback: () => void): void;
-  /** Goes on after a step answered `SUSPENDED`. */
+  /** Continues after a step returned `SUSPENDED`. */
   proceed(): void;
-  /** After the cache answered `TAKEN`: asks the backend after all. */
+  /** Sends the request to the backend although the cache returned `TAKEN`. */
   forward(): void;
 
   /** Sends a response that the gateway generates, through the rule's response steps. They cannot make an error cacheable. */
@@ -96,13 +96,13 @@ export interface Exchange extends ExchangeRecord {
   tapBody(tap: RequestBodyTap): void;
 }
 
-/** Whoever produces a streamed answer. */
+/** The producer of a streamed response. */
 export interface ResponseSource {
   /** The client took everything: go on. */
   resume(): void;
-  /** Nobody wants the rest. */
+  /** The rest of the response is no longer needed. */
   cancel(): void;
-  /** Set if the whole body lies in a cache. */
+  /** Set if the whole body is in a cache. */
   readonly stored?: StoredBody;
 }
 

@@ -34,9 +34,9 @@ const scratch = new BodyChunk();
 /** The exchange of {@link Exchange}; made for one request by `HttpExchangeRunner`. */
 export class HttpExchange extends StagedExchange implements InboundExchange, UpstreamHandler {
   #upstream: UpstreamStream | undefined = undefined;
-  /** The codec holds the body back, or waits to be told to send it. */
+  /** The codec has paused the body, or waits for the signal to deliver it. */
   #held: boolean;
-  /** The codec was told `PENDING`. */
+  /** The codec received `PENDING` and must be resumed. */
   #owesResume = false;
   #beginning = false;
   /** A dead connection was replaced, and how often that cost an attempt that does not count. */
@@ -59,7 +59,7 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
     if (!this.closed && !this.#upstream && !this.responded) this.hold();
   }
 
-  /** Asks the backend of another exchange, for the cache's sake. */
+  /** Sends a request to the backend of another exchange, on behalf of the cache. */
   beginLike(like: Exchange, tap: ResponseTap): void {
     this.client = like.client;
     this.route = like.route;
@@ -141,7 +141,7 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
     } else this.#failover(failure);
   }
 
-  /** Another endpoint, unless there is none: then the first failure is the response. */
+  /** Tries another endpoint. If there is none, the first failure determines the response. */
   #failover(failure: UpstreamFailure): void {
     const failed = this.endpoint;
     this.preferred = undefined;

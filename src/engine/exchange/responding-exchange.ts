@@ -38,11 +38,14 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
   protected source: ResponseSource | undefined = undefined;
   /** A response was begun towards the client. */
   protected responded = false;
-  /** Everything was sent, and the client has not taken the end yet: it still lies with the source. */
+  /** Everything was written, but the client has not accepted the last chunk, which the source still owns. */
   protected isSent = false;
-  /** No backend could be asked at all. */
+  /** No backend could be reached. */
   protected isUnavailable = false;
-  /** The error is known, and a service is asked for its page: what else comes of the request is not wanted. */
+  /**
+   * The error is known, and its page is being fetched from a service. Other results of the request are
+   * ignored.
+   */
   protected awaitsPage = false;
   /** Set with 101: what follows has two ends. */
   protected tunnel: Tunnel | undefined = undefined;
@@ -65,7 +68,7 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
   /** The client has left. */
   abstract onRequestAbort(detail: string): void;
   abstract onResponseDrain(): void;
-  /** Nobody wants to hear of the backend any more. */
+  /** Abandons the backend request. */
   protected abstract abortUpstream(): void;
 
   limitPace(pace: ResponsePace): void {
@@ -117,7 +120,10 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
     return this.isUnavailable ? 'no-endpoint' : 'request';
   }
 
-  /** The page is sent when its service has given it. It is never asked about its own response. */
+  /**
+   * Sends the page once its service has returned it. A failure of that service never triggers another page
+   * request.
+   */
   #awaitPage(page: ErrorResponse, cause: PageCause, send: (page: ErrorResponse) => void): void {
     if (this.closed || this.responded) return;
     this.responded = true;
@@ -386,7 +392,7 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
     this.finish(termination, detail);
   }
 
-  /** Whoever makes a response is told that nobody wants the rest. */
+  /** Cancels the producer of the response, because the rest is not needed. */
   protected abandon(): void {
     this.abortUpstream();
     this.source?.cancel();

@@ -19,12 +19,12 @@ import { matchMeter, MatchTimeout } from '../../formats/regex/match-meter.js';
 
 const RULE_STEPS = 0;
 const BACKEND_STEPS = 1;
-/** The cache was asked, or is not concerned. */
+/** The cache was consulted, or does not apply. */
 const ADMITTED = 2;
 
 /** The way of a request from its route to its backend: steps, choice of the backend, cache. */
 export abstract class StagedExchange extends RespondingExchange {
-  /** Endpoint that session persistence or a second try asks for. */
+  /** The endpoint that session persistence or a retry prefers. */
   protected preferred: string | undefined = undefined;
   #stage = RULE_STEPS;
   #step = 0;
@@ -167,7 +167,7 @@ export abstract class StagedExchange extends RespondingExchange {
     this.forward();
   }
 
-  /** False: a step answered or waits. */
+  /** Returns false if a step sent a response or suspended the request. */
   #runSteps(steps: readonly RequestStep[]): boolean {
     while (this.#step < steps.length) {
       const step = steps[this.#step++];
@@ -206,7 +206,7 @@ export abstract class StagedExchange extends RespondingExchange {
     return false;
   }
 
-  /** False: the cache answers, or will say when to go on. */
+  /** Returns false if the cache responds, or resumes the exchange later. */
   #admit(): boolean {
     const { cache, sampler } = this.services;
     if (sampler?.isActive === true) sampler.observe(this);

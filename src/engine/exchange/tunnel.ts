@@ -48,13 +48,16 @@ export interface TunnelEnd {
 
 /** Goes on hearing of ends, drains and failures of the connection, and its limits hold. */
 export interface TunnelCodec extends ConnectionHandler {
-  /** The other end has not taken what was read here: nothing more is read until the exchange asks for it. */
+  /**
+   * Pauses reading until the exchange resumes it, because the other end has not accepted the bytes read so
+   * far.
+   */
   holdReading(): void;
   /** Bytes for the connection wait in it: `onDrain` is awaited. */
   awaitDrain(): void;
 }
 
-/** From now on bytes pass between the connections of both ends; answers where they are counted. */
+/** Starts relaying bytes between the connections of both ends. Returns the byte counters. */
 export function joinEnds(client: TunnelEnd, backend: TunnelEnd): ForwardedBytes {
   const bytes = new Float64Array(2);
   client.connection.handler = new TunnelForwarder(client.codec, backend, bytes, RECEIVED);

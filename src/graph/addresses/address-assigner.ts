@@ -24,7 +24,7 @@ interface AddressInput {
 
 const NOTHING_HELD: readonly { readonly value: string }[] = [];
 
-/** Gives Gateways their addresses, each by the mode of its class, and remembers who has which. */
+/** Assigns addresses to Gateways according to the mode of their class, and remembers the assignments. */
 export class AddressAssigner {
   readonly #libraries: Libraries;
   readonly #assigned = new Memo<ReadonlyMap<string, AddressOutcome>>();

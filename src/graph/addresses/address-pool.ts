@@ -19,8 +19,9 @@ interface Pool {
 }
 
 /**
- * Mode `pool`: every Gateway gets an address of its own. First everybody keeps what they hold, then requests of
- * `spec.addresses` are met, then the first free address is given out; within each step the older Gateway first.
+ * Mode `pool`: every Gateway gets its own address. First each Gateway keeps its current addresses, then
+ * requests in `spec.addresses` are met, then the first free address is assigned. Within each step, older
+ * Gateways come first.
  */
 export function assignPoolAddresses(
   gateways: readonly GatewayNode[],
@@ -119,13 +120,16 @@ class Allocation {
     return { bind, addresses, problem: notUsable(isShort ? withoutValue : impossible, '') };
   }
 
-  /** How many addresses it should have: one when it asks for nothing, else one for each entry that a pool can meet. */
+  /**
+   * How many addresses the Gateway should have: one if it requests none, otherwise one per entry that a pool
+   * can meet.
+   */
   #openPlaces(gateway: GatewayNode): number {
     const met = this.#requestedValues(gateway).filter((one) => this.#holders.get(one) === gateway.id).length;
     return placesWithoutValue(gateway) + met;
   }
 
-  /** Whether it may keep an address that it holds: it asks for just this, or it takes any. */
+  /** Whether the Gateway may keep a current address: it requests exactly this address, or accepts any. */
   #isWanted(gateway: GatewayNode, address: string, requested: readonly string[]): boolean {
     const pools = this.#poolsOf(gateway).filter(({ ranges }) => contains(ranges, address));
     if (pools.length === 0) return false;
@@ -163,7 +167,7 @@ class Allocation {
   }
 }
 
-/** How many addresses it takes as they come: one when it asks for nothing at all. */
+/** How many arbitrary addresses the Gateway accepts: one if it requests no address at all. */
 function placesWithoutValue({ requestedAddresses }: GatewayNode): number {
   if (requestedAddresses.length === 0) return 1;
   return requestedAddresses.filter(({ type, value = '' }) => type === 'IPAddress' && value === '').length;

@@ -41,7 +41,7 @@ function findFault(
     : `routability "${routability}" is not supported`;
 }
 
-/** Whether the Gateway asks for ClusterIPs alone, so that no address outside the cluster may lead to it. */
+/** Whether the Gateway requests only ClusterIPs, so that no external address may route to it. */
 export function isClusterInternal({ requestedAddresses, clusterAddresses }: AddressRequests): boolean {
   return clusterAddresses.length > 0 && requestedAddresses.length === 0;
 }

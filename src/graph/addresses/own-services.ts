@@ -18,7 +18,7 @@ export interface OwnService extends ServiceTemplate {
   readonly name: string;
   readonly selector: Readonly<Record<string, string>>;
   readonly ports: readonly OwnPort[];
-  /** Whether it leads to all of these ports now: what somebody deletes is made again. */
+  /** Whether the Service currently exposes all of these ports. Deleted parts are recreated. */
   readonly isComplete: boolean;
 }
 

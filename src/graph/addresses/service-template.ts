@@ -59,7 +59,9 @@ export function serviceTemplateOf(
   };
 }
 
-/** On a Service in the controller's namespace, external-dns would publish any name that a Gateway asks for. */
+/**
+ * On a Service in the controller's namespace, external-dns would publish any name that a Gateway requests.
+ */
 export function isWithheld(key: string, { parameters }: GatewayNode): boolean {
   return parameters.serviceAnnotations === undefined && key.startsWith(EXTERNAL_DNS);
 }

@@ -53,7 +53,9 @@ export const listenerConditions = {
       'Programmed',
       `The listener is serving the last valid certificate (${certificates.join('; ')}); fix the Secret`,
     ),
-  /** The suite asks for the reason of the conflict in all three conditions (ListenerSetHostnameConflict). */
+  /**
+   * The conformance suite expects the conflict reason in all three conditions (ListenerSetHostnameConflict).
+   */
   notProgrammedHostname: (problem: string): Condition =>
     condition('Programmed', 'False', 'HostnameConflict', problem),
   notProgrammedProtocol: (problem: string): Condition =>

@@ -3,8 +3,8 @@ import type { RouteNode } from '../nodes/route.js';
 const CHALLENGES = '/.well-known/acme-challenge/';
 
 /**
- * Whether a route does nothing but answer ACME challenges (RFC 8555 section 8.3), each at its exact path. Who issues the
- * certificates of a Gateway makes such routes in the Gateway's namespace, for hostnames that routes of others serve.
+ * Whether a route only serves ACME challenges (RFC 8555 section 8.3), each at its exact path. The certificate
+ * issuer of a Gateway creates such routes in the Gateway's namespace, for hostnames that other routes serve.
  */
 export function servesChallenges(route: RouteNode): boolean {
   return (

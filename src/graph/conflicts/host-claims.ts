@@ -10,7 +10,7 @@ import {
   refusalByWildcard,
 } from './host-owner.js';
 
-/** Who wants a hostname on a port, and who has it. */
+/** The claims to a hostname on a port, and its owner. */
 interface ClaimedHost<C extends HostClaim> {
   readonly claims: Set<C>;
   owner: Owner | undefined;
@@ -19,8 +19,9 @@ interface ClaimedHost<C extends HostClaim> {
 type Hosts<C extends HostClaim> = Map<string, ClaimedHost<C>>;
 
 /**
- * Grants hostnames, to the oldest claims first, while claims come and go. A claim concerns the others of its hostname, and
- * the owner of a wildcard those below it: nobody else is looked at.
+ * Grants hostnames to the oldest claims, and updates the grants as claims come and go. A claim affects only
+ * the other claims to its hostname, and the owner of a wildcard only the hostnames below it. No others are
+ * revisited.
  */
 export class HostClaims<C extends HostClaim> {
   /** By port and address. */
@@ -73,7 +74,7 @@ export class HostClaims<C extends HostClaim> {
     return host;
   }
 
-  /** Tells whether those below see another owner than before. */
+  /** Returns whether the owner changed for the hostnames below. */
   #decide(hostname: string, hosts: Hosts<C>, changed: C[]): boolean {
     const host = hosts.get(hostname);
     if (!host) return false;
@@ -89,7 +90,7 @@ export class HostClaims<C extends HostClaim> {
     return !isSameOwner(before, host.owner);
   }
 
-  /** Tells whether the refusal is another one than before. */
+  /** Returns whether the refusal changed. */
   #keep(claim: C, refusal: ClaimRefusal | undefined): boolean {
     const before = this.#refusals.get(claim);
     if (before?.message === refusal?.message) return false;

@@ -3,9 +3,9 @@ import { compareText } from '../../util/collections/collections.js';
 import { coversHostname } from '../references/hostname.js';
 
 /**
- * Who wants a hostname on a port of an address that several have. Nothing in a request says which object it was meant for, so a
- * hostname belongs to the namespace that claimed it first, and a wildcard keeps newer claims of other namespaces from
- * the hostnames below it.
+ * A claim to a hostname on a port of a shared address. A request does not say which object it is meant for,
+ * so a hostname belongs to the namespace that claimed it first. A wildcard blocks newer claims from other
+ * namespaces to the hostnames below it.
  */
 export interface HostClaim {
   readonly port: number;
@@ -16,11 +16,14 @@ export interface HostClaim {
   readonly gatewayNamespace: string;
   /** Namespace of the routes that serve the hostname; absent while only a listener claims it. */
   readonly routeNamespace?: string;
-  /** The hostname within which the Gateway decides who serves: its owner has claimed it before. `''`: none. */
+  /**
+   * The hostname within which the Gateway decides which routes serve, because its owner claimed it earlier.
+   * `''` if none.
+   */
   readonly delegatedBelow: string;
   /** Whether routes of several namespaces may serve a hostname together. */
   readonly mayShare: boolean;
-  /** Serves beside the owner and never becomes it: whoever comes later finds the hostname free. */
+  /** Serves beside the owner and never becomes the owner, so a later claim finds the hostname free. */
   readonly isGuest?: boolean;
   readonly createdAt: number;
   /** Decides between claims of one age. */
@@ -35,7 +38,7 @@ export interface ClaimRefusal {
   readonly message: string;
 }
 
-/** Who has a hostname, by the claims that settled it: an older claim sees nothing of them. */
+/** The owner of a hostname, with the claims that established it. These claims do not affect older ones. */
 export interface Owner {
   readonly first: HostClaim;
   /** Whose namespace is that of the routes. */
@@ -64,7 +67,7 @@ function isSameClaim(a: HostClaim | undefined, b: HostClaim | undefined): boolea
   return isSameTenant && byPrecedence(a, b) === 0;
 }
 
-/** Because of who has the hostname itself. */
+/** The refusal caused by the owner of the hostname itself. */
 export function refusalByOwner(owner: Owner | undefined, claim: HostClaim): ClaimRefusal | undefined {
   if (!owner) return undefined;
   const { gatewayNamespace, routeNamespace, mayShare, isGuest } = claim;
@@ -83,7 +86,7 @@ function conflict(message: string): ClaimRefusal {
   return { reason: 'HostnameConflict', message };
 }
 
-/** Because of who has a wildcard above the hostname. */
+/** The refusal caused by the owner of a wildcard above the hostname. */
 export function refusalByWildcard(
   wildcard: string,
   owner: Owner,
@@ -110,7 +113,7 @@ function tenantOf(owner: Owner, claim: HostClaim): string | undefined {
   return tenant(owner.first.gatewayNamespace, routesSeenBy(owner, claim));
 }
 
-/** Who an owner is to others: behind an Ingress there is no Gateway of somebody else. */
+/** The identity of an owner towards other claims. An Ingress has no Gateway of another tenant behind it. */
 function tenant(gatewayNamespace: string, routeNamespace: string | undefined): string | undefined {
   return gatewayNamespace === GATEWAY_NAMESPACE ? routeNamespace : gatewayNamespace;
 }

@@ -40,7 +40,7 @@ export class HostOwnership {
     return this.#lost;
   }
 
-  /** Takes up what changed; gives the keys of routes for which something else may hold than before. */
+  /** Applies the changes, and returns the keys of the routes whose result may have changed. */
   follow(
     listeners: SharedListeners,
     routes: List<RouteNode>,
@@ -108,7 +108,8 @@ export class HostOwnership {
     const attached = route.parents.flatMap((parent) => parent.attached);
     const wanted = attached.flatMap(({ listener, hostnames }) => {
       const member = this.#listeners.get(listener.key);
-      // Where a more specific listener of the Gateway answers the hostname is never served, so nothing is claimed.
+      // A hostname that a more specific listener of the Gateway covers is never served here, so it is not
+      // claimed.
       const served = hostnames.filter((hostname) => member && this.#isolation.answers(listener, hostname));
       return member ? served.map((hostname) => ({ member, hostname })) : [];
     });

@@ -2,7 +2,7 @@ import { Links } from '../../util/collections/links.js';
 import type { ListenerNode } from '../nodes/listener.js';
 import { hostnameChain } from '../references/hostname.js';
 
-/** The listeners of each Gateway and port: the most specific one answers for a host alone. */
+/** The listeners of each Gateway and port. Only the most specific one serves a host. */
 export class Isolation {
   /** Their keys by Gateway, port and hostname. */
   readonly #listeners = new Links();

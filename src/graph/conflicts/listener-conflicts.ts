@@ -31,8 +31,8 @@ export function protocolConflict(problem: string): Verdict {
 }
 
 /**
- * Conflicts among the listeners of one object. Nobody wins: "The implementation MUST NOT pick one conflicting
- * Listener as the winner" (GatewaySpec.Listeners, handling indistinct listeners).
+ * Conflicts among the listeners of one object. No listener wins: "The implementation MUST NOT pick one
+ * conflicting Listener as the winner" (GatewaySpec.Listeners, handling indistinct listeners).
  */
 export function conflictsWithin(listeners: readonly ListenerNode[]): ReadonlyMap<string, Verdict> {
   const verdicts = new Map<string, Verdict>();
@@ -71,21 +71,21 @@ function transportPortOf({ protocol, port }: ListenerNode): string {
 }
 
 /**
- * Who holds what on the ports of one address. Listeners are admitted one after the other, in order of precedence:
- * Gateways before ListenerSets, then the older, then `namespace/name`.
+ * The claims on the ports of one address. Listeners are admitted one by one in order of precedence: Gateways
+ * before ListenerSets, then by age, then by `namespace/name`.
  */
 export class PortClaims {
   /** By transport and port. */
   readonly #ports = new Map<string, PortHolder>();
 
-  /** Why the listener cannot be admitted: somebody was first. */
+  /** The conflict with an earlier listener that prevents this one from being admitted. */
   refuse(listener: ListenerNode): Verdict | undefined {
     const holder = this.#ports.get(placeOf(listener));
     if (!holder) return undefined;
     // That the port is taken is true whether or not we serve the protocol.
     const conflicts =
       holder.first.protocol !== (listener.protocol ?? listener.unserved ?? holder.first.protocol);
-    // What is refused anyway holds nothing and is in nobody's way.
+    // A listener that is rejected anyway claims nothing and blocks no other.
     if (listener.notAccepted && !(conflicts && listener.unserved)) return undefined;
     if (conflicts) {
       return protocolConflict(

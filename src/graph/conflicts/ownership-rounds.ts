@@ -6,8 +6,9 @@ import type { List } from '../../util/collections/list.js';
 const NONE: ReadonlyMap<string, string> = new Map();
 
 /**
- * Who owns the hosts of the shared address. A listener that loses its hostname is gone, and with it what it kept from the
- * Gateway's broader listeners: their routes then claim as well, so there is another round without it.
+ * Determines the owners of the hosts on the shared address. A listener that loses its hostname is removed,
+ * and no longer shadows the Gateway's broader listeners. Their routes then make claims too, so another round
+ * runs without it.
  */
 export class OwnershipRounds {
   #rounds: readonly HostOwnership[] = [];
@@ -18,7 +19,7 @@ export class OwnershipRounds {
     return this.#lost;
   }
 
-  /** Takes up what changed; gives the keys of routes for which something else holds than before. */
+  /** Applies the changes, and returns the keys of the routes whose result changed. */
   follow(
     listeners: SharedListeners,
     routes: List<RouteNode>,

@@ -23,7 +23,7 @@ function agedOf({ owner, key }: ListenerNode): Aged {
   return { createdAt: owner.createdAt, id: `${owner.namespace}/${owner.name}/${key}` };
 }
 
-/** The last moment there is: what is being deleted keeps nothing from anybody. */
+/** The latest possible time, so that an object that is being deleted loses every conflict. */
 const LEAVING = 8.64e15;
 
 /** Creation time in ms since 1970; 0 when the object carries none, so such objects are the oldest. */

@@ -44,7 +44,10 @@ export function resolveListeners(
   return { gateways, listenerSets, verdicts, joined };
 }
 
-/** Who loses against an older one is out; of the others those that are not distinct lose, all of them. */
+/**
+ * A listener that conflicts with an older one is rejected. Of the rest, all that are not distinct are
+ * rejected.
+ */
 function admitAll(
   listeners: readonly ListenerNode[],
   claims: PortClaims,

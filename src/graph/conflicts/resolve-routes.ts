@@ -32,7 +32,10 @@ interface ListenerConflicts {
   readonly mixing: ReadonlySet<string>;
 }
 
-/** Compares routes with each other: who owns a hostname, which kind answers for it. Only who meets a changed route is. */
+/**
+ * Resolves conflicts between routes: the owner of a hostname, and the route kind that serves it. Only routes
+ * that overlap with a changed route are compared.
+ */
 export class RouteResolver {
   readonly #counts = new AttachedCounts();
   readonly #ownership = new OwnershipRounds();
@@ -121,7 +124,10 @@ export class RouteResolver {
   }
 }
 
-/** Of their rules only whether routes are for challenges counts: who wants the same as before needs no comparison. */
+/**
+ * The rules matter only for whether a route serves ACME challenges. A route with unchanged claims needs no
+ * comparison.
+ */
 function withoutSameWants({ removed, added }: ListDifference<RouteNode>): ListDifference<RouteNode> {
   const before = new Map(removed.map((route) => [route.key, route]));
   const same = new Set(
@@ -145,8 +151,8 @@ function listenerConflictsOf(resolution: ListenerResolution): ListenerConflicts 
 }
 
 /**
- * The listeners that are served on the shared address, in a stable order; those of Ingresses also elsewhere, for whoever owns
- * the address has named nobody who may serve there.
+ * The listeners served on the shared address, in a stable order. Ingress listeners on other addresses are
+ * included, because the owner of such an address has not specified which tenants may serve there.
  */
 function sharedListeners({
   gateways,

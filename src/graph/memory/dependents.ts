@@ -2,7 +2,10 @@ import { changedKeys } from '../../util/collections/differences.js';
 import { Links } from '../../util/collections/links.js';
 import type { Recorded, Tables } from './lookup.js';
 
-/** Who looked what up: a change of an object leads to what was made from it, without a look at everybody else. */
+/**
+ * A reverse index of lookups. It maps a changed object to the results derived from it, without a scan of all
+ * results.
+ */
 export class Dependents<Rows> {
   readonly #tables = new Map<keyof Rows, Links>();
 
@@ -18,7 +21,7 @@ export class Dependents<Rows> {
     for (const { table, key } of recorded?.answers ?? []) this.#tables.get(table)?.remove(key, id);
   }
 
-  /** Everybody who looked up something that is another object now. */
+  /** All dependents that looked up an object that has since changed. */
   affected(before: Tables<Rows>, after: Tables<Rows>): ReadonlySet<string> {
     const affected = new Set<string>();
     if (before === after) return affected;

@@ -2,9 +2,9 @@ import { GenerationCache, sameItems } from './memo.js';
 import { shareStructure } from '../../util/collections/share-structure.js';
 
 /**
- * Answers queries about the cluster by table and key. Every computation over objects asks through this interface,
- * which makes what it depends on known: {@link renew} keeps a result while every response it was made from
- * is still the same object.
+ * Looks up cluster objects by table and key. Every computation over objects reads through this interface,
+ * which records its dependencies: {@link renew} keeps a result while every lookup that it used still returns
+ * the same object.
  */
 export interface Lookup<Rows> {
   find<K extends keyof Rows>(table: K, key: string): Rows[K] | undefined;
@@ -12,7 +12,7 @@ export interface Lookup<Rows> {
 
 export type Tables<Rows> = { readonly [K in keyof Rows]: ReadonlyMap<string, Rows[K]> };
 
-/** Tables that can be asked, and not walked. */
+/** Tables that support lookups but not iteration. */
 export type Views<Rows> = { readonly [K in keyof Rows]: Pick<ReadonlyMap<string, Rows[K]>, 'get'> };
 
 /** One table, for what takes it by itself. */
@@ -42,7 +42,7 @@ export function renew<Rows, T>(
   compute: (lookup: Lookup<Rows>) => T,
 ): Recorded<Rows, T> {
   if (known && sameItems(known.inputs, inputs) && stillTrue(known.answers, tables)) return known;
-  // The rules of a route mostly ask the same: each query is kept once.
+  // The rules of a route mostly make the same lookups, so each is recorded once.
   const responses = new Map<string, Response<Rows>>();
   const result = compute({
     find: (table, key) => {

@@ -1,19 +1,19 @@
 import { shareStructure } from '../../util/collections/share-structure.js';
 
 /**
- * What one computation gave for each key. While an entry is asked for in every pass it is kept; what nobody asked
- * for during a pass is forgotten at its end. A pass mostly asks for the same keys in the same order as the one
- * before, so each entry knows which followed it: of thousands of entries hardly any has to be looked up.
+ * Caches the result of one computation by key. An entry is kept while every pass uses it, and is evicted at
+ * the end of a pass that did not. A pass mostly uses the same keys in the same order as the previous one, so
+ * each entry links to its successor, and hardly any of thousands of entries needs a map lookup.
  */
 export class GenerationCache<E extends object> {
   readonly #entries = new Map<string, Stamped<E>>();
   #pass = 1;
   #used = 0;
   #first: Stamped<E> | undefined;
-  /** Asked for last in this pass. */
+  /** The entry used most recently in this pass. */
   #last: Stamped<E> | undefined;
 
-  /** The entry of the pass before (or of this one), which counts as asked for. */
+  /** Returns the entry from the previous pass or this one, and marks it as used. */
   find(key: string): E | undefined {
     const expected = this.#last ? this.#last.next : this.#first;
     const isExpected = expected?.key === key && expected.pass !== FORGOTTEN;
@@ -65,9 +65,9 @@ const FORGOTTEN = -1;
 interface Stamped<E> {
   readonly key: string;
   entry: E;
-  /** When it was asked for last. */
+  /** The pass that last used the entry. */
   pass: number;
-  /** What was asked for after it. */
+  /** The entry that was used next. */
   next?: Stamped<E>;
 }
 
@@ -79,7 +79,10 @@ export class Memo<T> {
   readonly #cache = new GenerationCache<Remembered<T>>();
   readonly #share: (before: T | undefined, after: T) => T;
 
-  /** `share` looks for parts that equal those of before. Who makes results of parts that are kept anyway need not. */
+  /**
+   * `share` reuses the parts of a result that equal the previous ones. It is unnecessary if the parts are
+   * cached anyway.
+   */
   constructor(share: (before: T | undefined, after: T) => T = shareStructure) {
     this.#share = share;
   }

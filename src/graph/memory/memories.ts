@@ -1,9 +1,9 @@
-/** Forgets at the end of a pass what nobody asked for during it. */
+/** A cache that evicts, at the end of a pass, the entries that the pass did not use. */
 export interface Memory {
   endGeneration(): void;
 }
 
-/** Memories that end their passes together: who is kept here is never left out, which would be a leak. */
+/** Caches that end their passes together, so that none is missed, which would leak memory. */
 export class Memories implements Memory {
   readonly #members: Memory[] = [];
 

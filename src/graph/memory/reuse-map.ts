@@ -1,4 +1,4 @@
-/** The map before when the next one has the very same values: who depends on it need not look. */
+/** Returns the previous map if the next one has identical values, so that dependents can skip their work. */
 export function reuseMap<V>(
   before: ReadonlyMap<string, V>,
   after: ReadonlyMap<string, V>,

@@ -22,7 +22,7 @@ export interface Rows {
   readonly grants: readonly ReferenceGrant[];
   /** Those that govern a Service, the winner of each setting first; by `namespace/name` of the Service. */
   readonly trafficPolicies: readonly BackendTrafficPolicy[];
-  /** Who governs TLS to a Service, by its `namespace/name`. */
+  /** The policies that govern TLS to a Service, by its `namespace/name`. */
   readonly backendTls: ServiceTls;
   /** By name. */
   readonly trustBundles: ClusterTrustBundle;

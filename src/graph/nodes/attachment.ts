@@ -38,7 +38,10 @@ interface AttachingRoute {
   readonly hostnames?: readonly string[] | undefined;
 }
 
-/** One node for each parentRef that is ours. Others get no status: they belong to somebody else. */
+/**
+ * One node for each parentRef that this controller manages. The others belong to other controllers and get no
+ * status.
+ */
 export function attachRoute(route: AttachingRoute, scope: Scope): readonly ParentNode[] {
   const parents: ParentNode[] = [];
   for (const parentRef of route.parentRefs) {
@@ -83,7 +86,7 @@ function findParent(
   const listenerSet = lookup.find('listenerSets', key);
   if (!listenerSet) return undefined;
   const { refused } = asParent(lookup.find('gateways', listenerSet.gateway)) ?? {};
-  // A set that its Gateway does not let in is part of nothing.
+  // A ListenerSet that its Gateway does not allow has no listeners to attach to.
   return { listeners: listenerSet.allowed ? listenerSet.listeners : [], ...(refused && { refused }) };
 }
 
@@ -123,7 +126,7 @@ function attach(
     : routeConditions.notAllowedByListeners(describeRefusal(selected, route));
 }
 
-/** Every hostname for which the route answers through the listener, sorted, each once. */
+/** The hostnames that the route serves through the listener, sorted and deduplicated. */
 function commonHostnames(
   listenerHostname: string,
   routeHostnames: readonly string[] | undefined,

@@ -44,7 +44,7 @@ export function examineBackend(backend: Checked<Backend, PolicyCheck>, scope: Sc
   const { metadata, spec } = backend;
   const { namespace, name } = metadata;
   const id = `${namespace}/${name}`;
-  // With the UID in it, nobody can rely on this name in DNS.
+  // The name contains the UID, so it cannot be relied on in DNS.
   const service = `xbackend-${fingerprint(`${id}/${metadata.uid ?? ''}`).slice(0, 10)}`;
   const { problem, certificate, ...tls } = resolveTls(backend, scope);
   const fault =

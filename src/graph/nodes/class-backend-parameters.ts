@@ -17,7 +17,7 @@ interface BackendParameter {
   readonly meaning: string;
 }
 
-/** Keys that say which endpoint of a backend answers. */
+/** The keys that configure the choice of a backend's endpoint. */
 export const BACKEND_PARAMETERS: readonly (readonly [string, BackendParameter])[] = [
   [
     'health_mode',

@@ -1,6 +1,6 @@
 /**
- * Sections of the configuration file whose entries a class can put before all its routes, by what names them among its
- * parameters; in the order in which they are asked.
+ * The sections of the configuration file whose entries a class can apply to all its routes, by the class
+ * parameter that selects them. Listed in the order in which the controls run.
  */
 export const CLASS_CONTROLS = [
   {

@@ -25,9 +25,9 @@ export interface ClassParameters extends ClassControls, ClassBackendSettings, Se
   readonly optionalTelemetry: boolean;
   readonly cacheName?: string;
   readonly negativeCacheName?: string;
-  /** Time in ms an upstream has to answer. */
+  /** The time that an upstream has to respond, in ms. */
   readonly timeoutMs: number;
-  /** Who gets the spans of requests; as a default also those of passes. */
+  /** The tracing destination for request spans. By default it also gets the spans of passes. */
   readonly tracingName?: string;
 }
 

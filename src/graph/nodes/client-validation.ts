@@ -26,7 +26,7 @@ interface ResolvedClientValidation {
   readonly accepted?: Condition;
 }
 
-/** What the clients of a listener are asked for. */
+/** The client certificate that a listener requires. */
 interface ClientCertificateRequirement extends NonNullable<FrontendTlsConfig['validation']> {
   readonly field: string;
 }

@@ -83,7 +83,7 @@ export function examineGateway(
   };
 }
 
-/** With a condition that is not known here no ListenerSet is let in: it may be one that was to be kept out. */
+/** An unknown condition allows no ListenerSet, because it may have been meant to exclude some. */
 function allowedListenersOf(gateway: Gateway): GatewayNode['allowedListeners'] {
   const isKnown = narrowingFields(gateway, 'spec.allowedListeners').length === 0;
   return (isKnown ? gateway.spec.allowedListeners?.namespaces : undefined) ?? { from: 'None' };

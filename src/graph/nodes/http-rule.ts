@@ -15,7 +15,7 @@ export interface RuleNode<Match, Options> {
   readonly options: Options;
   readonly sessionPersistence?: SessionPersistence;
   readonly retryBudget?: RetryBudgetSpec;
-  /** Why its matches must answer 500. */
+  /** Why matching requests must get 500. */
   readonly fault?: RuleFault;
 }
 

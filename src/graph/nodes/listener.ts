@@ -149,7 +149,7 @@ const EVERYWHERE: ReadonlySet<string | undefined> = new Set([undefined, '0.0.0.0
 function isReserved(port: number, { settings, parameters }: GatewayScope): boolean {
   // The pod's port is another one.
   if (parameters.addressing === 'service') return false;
-  // A pool's addresses are bound one by one, so only who listens on all addresses is in the way.
+  // The addresses of a pool are bound individually, so only a socket on all addresses conflicts with them.
   return settings.reservedPorts.some(
     (reserved) =>
       reserved.port === port && (parameters.addressing === 'shared' || EVERYWHERE.has(reserved.address)),

@@ -4,7 +4,10 @@ import type { ListenerNode } from './listener.js';
 /** Fewer are looked at one by one. */
 const MANY = 16;
 
-/** Places of listeners by their hostname; an object with thousands of them has thousands of routes that ask. */
+/**
+ * The indexes of listeners by hostname. An object with thousands of listeners has thousands of routes that
+ * look them up.
+ */
 const places = new WeakMap<readonly ListenerNode[], ReadonlyMap<string, readonly number[]>>();
 
 /** Those that may have hosts in common with these hostnames, in their order. */

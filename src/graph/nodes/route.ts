@@ -51,7 +51,7 @@ interface ResolvedParent {
   readonly ref: ParentReference;
   readonly accepted: boolean;
   readonly conditions: readonly Condition[];
-  /** Where its rules are served: also when they are all bad and answer 500. */
+  /** The listeners that serve its rules, even if all rules are invalid and respond with 500. */
   readonly attached: readonly AttachedListener[];
 }
 
@@ -103,7 +103,7 @@ function lostAll({ attached }: ParentNode, refusals: readonly HostRefusal[]): Co
     : routeConditions.hostnameConflict(message);
 }
 
-/** Each hostname once, with who has it. */
+/** Lists each hostname once, with its owner. */
 export function describeRefusals(refusals: readonly HostRefusal[]): string {
   return [
     ...new Set(refusals.map(({ hostname, message }) => `Hostname ${printHostname(hostname)} ${message}`)),

@@ -10,7 +10,7 @@ import type { BackendNode, FilterNode, RuleFault, RulesVerdict } from './http-ru
 import type { RouteKind } from './route-kind.js';
 import { describeUnsupported, narrowingFields } from './unsupported-fields.js';
 
-/** Who a rule belongs to and where it stands. */
+/** The route that a rule belongs to, and the rule's position. */
 interface RuleOwner {
   readonly kind: RouteKind;
   readonly namespace: string;

@@ -10,7 +10,7 @@ import { checkStreamRoute } from '../checks/stream-route.js';
 
 /** The rules of a TLSRoute, TCPRoute or UDPRoute: there is exactly one, and it only has backends. */
 export interface StreamRulesNode extends RulesVerdict {
-  /** None when the rule asks for something that cannot be supported. */
+  /** Empty if the rule uses something that cannot be supported. */
   readonly backends: readonly BackendNode[];
 }
 

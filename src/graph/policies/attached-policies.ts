@@ -29,7 +29,10 @@ export interface AttachedPolicy<Node> {
 export interface PolicyAttachments<Node> {
   /** By `namespace/name`. */
   readonly policies: ReadonlyMap<string, AttachedPolicy<Node>>;
-  /** By {@link PolicyTarget.key}, youngest first: those that can hold there. A faulty one is in nobody's way. */
+  /**
+   * The policies that can apply to each {@link PolicyTarget.key}, newest first. An invalid policy blocks no
+   * other.
+   */
   readonly byTarget: ReadonlyMap<string, readonly Node[]>;
 }
 

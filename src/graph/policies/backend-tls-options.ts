@@ -21,7 +21,7 @@ export interface HandshakeSettings {
 
 interface BackendTlsOptions extends HandshakeSettings {
   readonly certificate?: CertificateNode;
-  /** An option may ask for more safety than is given without it, so nothing is sent then. */
+  /** An unusable option may have required stricter security than the default, so no request is sent. */
   readonly problem?: string;
 }
 
@@ -60,7 +60,7 @@ function readCertificate(namespace: string, name: string, scope: Scope): Backend
   return certificate && !problem ? { certificate } : { problem: problem?.message ?? '' };
 }
 
-/** One Secret may serve for both sides: whoever has no certificate there shows none. */
+/** One Secret may serve both purposes. If it has no certificate, no client certificate is presented. */
 function holdsOnlyCa(secret: Secret | undefined): boolean {
   const { data = {} } = secret ?? {};
   return data['ca.crt'] !== undefined && data['tls.crt'] === undefined && data['tls.key'] === undefined;

@@ -82,7 +82,7 @@ export function examineBackendTlsPolicy(
   };
 }
 
-/** Other kinds are somebody else's: they are no backends here. */
+/** Other kinds are not backends here, and are left to other controllers. */
 function targetsOf({ metadata, spec }: BackendTlsPolicy): readonly BackendTlsTarget[] {
   return spec.targetRefs.flatMap(({ group, kind, name, sectionName }) =>
     group === '' && kind === 'Service'

@@ -21,8 +21,9 @@ interface TrafficSettings {
 }
 
 /**
- * What the XBackendTrafficPolicies of a rule's Services ask for. A rule has one budget and one persistence, so the
- * first backend that sets one decides; the rule's own sessionPersistence wins over all (GEP-1619).
+ * The settings from the XBackendTrafficPolicies of a rule's Services. A rule has one retry budget and one
+ * session persistence, so the first backend that sets one decides. The rule's own sessionPersistence
+ * overrides all (GEP-1619).
  */
 export function trafficSettingsOf(backends: readonly BackendNode[], { lookup }: Scope): TrafficSettings {
   let found: TrafficSettings = {};

@@ -30,7 +30,7 @@ export interface CacheSettings {
   /** Lower case. */
   readonly keyHeaders?: readonly string[];
   readonly keyCookies?: readonly string[];
-  /** Who shares responses to authenticated requests. Default: `private`. */
+  /** The scope in which responses to authenticated requests are shared. Default: `private`. */
   readonly keyAuthenticated?: 'private' | 'per-user' | 'shared';
   readonly vary?: 'honor' | 'ignore';
   readonly maxTtlMs?: number;
@@ -44,7 +44,7 @@ export interface CacheSettings {
   readonly staleIfErrorMs?: number;
   readonly staleIfErrorCodes?: readonly number[];
   readonly serveOnOriginDown?: boolean;
-  /** Whose Cache-Control counts: everybody's, or that of these addresses. */
+  /** The clients whose Cache-Control applies: all, or those with these addresses. */
   readonly reloadsFrom?: 'all' | readonly string[];
   readonly bypassCookies?: readonly string[];
   readonly bypassHeaders?: readonly string[];

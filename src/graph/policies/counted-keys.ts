@@ -6,10 +6,10 @@ const NONE: readonly string[] = [];
 /** A set, as a map whose versions can be compared. */
 export type KeySet = ReadonlyMap<string, true>;
 
-/** Keys that somebody needs, each for as long as anybody does; the same set while none comes or goes. */
+/** Reference-counted keys. The set keeps its identity while no key is added or removed. */
 export class CountedKeys {
   readonly #counts = new Map<string, number>();
-  /** Since `keys` was last asked for. */
+  /** The changes since `keys` was last read. */
   readonly #changes = new Map<string, true | undefined>();
   #keys: KeySet = new Map();
 

@@ -28,7 +28,10 @@ interface ResolutionInputs {
   readonly parameters?: ReadonlyMap<string, unknown>;
 }
 
-/** What governs routes at the Gateways that serve them: who changed is asked, and who is at a target of which other things are said. */
+/**
+ * The policies that govern routes at the Gateways that serve them. Only changed routes, and routes at a
+ * target whose policies changed, are recomputed.
+ */
 export class GovernedRoutes<Rule, Reach extends string> {
   readonly #names: readonly Reach[];
   readonly #targets: Readonly<Record<Reach, CountedKeys>>;
@@ -116,6 +119,6 @@ function amendRules<Rule>(
 }
 
 function recordOf<K extends string, V>(names: readonly K[], valueOf: (name: K) => V): Record<K, V> {
-  // Each name gets its value: what `fromEntries` cannot tell the compiler.
+  // Every name gets its value, which the type of `fromEntries` cannot express.
   return Object.fromEntries(names.map((name) => [name, valueOf(name)])) as Record<K, V>;
 }

@@ -50,8 +50,8 @@ export class BackendTlsResolver {
 }
 
 /**
- * One policy for each target: the oldest. A faulty policy keeps its target, because giving it to a younger one would
- * trust whom the older one does not.
+ * The oldest policy wins each target. An invalid policy keeps its target, because a newer one might trust
+ * servers that the older one does not.
  */
 function findWinners(nodes: readonly BackendTlsNode[]): BackendTlsResolution['winners'] {
   const winners = new Map<string, ServiceTls>();

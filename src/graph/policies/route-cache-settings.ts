@@ -12,7 +12,7 @@ type PoliciesByTarget = ReadonlyMap<string, readonly CachePolicyNode[]>;
 /** The settings that all policies together give for one rule of a route as one Gateway serves it. */
 export interface RuleCacheSettings {
   readonly index: number;
-  /** Of the rule, and of each backend that has none of its own; absent when nobody said anything. */
+  /** The settings of the rule, and of each backend without its own. Absent if no policy sets any. */
   readonly rule?: CacheSettings;
   /** Of the backends whose Service has a policy. */
   readonly backends: readonly { readonly index: number; readonly settings: CacheSettings }[];
@@ -30,7 +30,7 @@ export interface GovernedRoute {
 export interface RouteCacheSettings {
   /** Rules that nothing governs are not there. */
   readonly rules: readonly RuleCacheSettings[];
-  /** Keys of the targets whose policies were asked, sorted. */
+  /** The sorted keys of the targets whose policies were consulted. */
   readonly reached: readonly string[];
   /** Those of which a setting was left. */
   readonly effective: readonly string[];

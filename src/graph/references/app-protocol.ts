@@ -35,8 +35,8 @@ export function httpProtocolOf(port: ServicePort): AppProtocol['protocol'] {
 }
 
 /**
- * Why nothing may be sent to a port after TLS has ended at the gateway: it would be in clear text to who expects TLS,
- * to whom nobody trusts, or in a protocol that the backend does not speak.
+ * Why no traffic may be sent to a port after TLS termination: the backend expects TLS but would get clear
+ * text, no trust is configured for it, or it does not support the protocol.
  */
 export function findTransportFault(
   port: ServicePort,

@@ -43,7 +43,7 @@ interface BackendTraits {
 export type ResolvedBackend =
   { readonly target: BackendTarget; readonly problem?: Condition } | { readonly problem: Condition };
 
-/** Who refers to a backend, and in which field. */
+/** The object and field that refer to a backend. */
 interface BackendReferrer {
   /** What is sent is what such a route sends. */
   readonly kind: RouteKind;

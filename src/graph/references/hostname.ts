@@ -7,7 +7,7 @@ export function normalizeHostname(hostname: string | undefined): string {
   return hostname === undefined || hostname === '*' ? '' : hostname.toLowerCase();
 }
 
-/** The hostname that exactly those hosts match which match both; undefined when there is none. */
+/** The hostname that matches exactly the hosts that both match. Undefined if they do not overlap. */
 export function intersectHostnames(a: string, b: string): string | undefined {
   if (coversHostname(a, b)) return b;
   return coversHostname(b, a) ? a : undefined;

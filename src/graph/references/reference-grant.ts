@@ -1,7 +1,7 @@
 import type { ReferenceGrant } from '../../apis/gateway/reference-grant.js';
 import { narrowingFields } from '../nodes/unsupported-fields.js';
 
-/** Who points. */
+/** The object that holds the reference. */
 export interface Referrer {
   readonly group: string;
   readonly kind: string;

@@ -33,7 +33,10 @@ const OF_SERVERS = new Map([
   [SESSION_RESUMPTION, flag('resumesSessions')],
 ]);
 
-/** Options usually tighten TLS, so nothing is served where one has a problem: it would be weaker than asked for. */
+/**
+ * Options usually tighten TLS, so an invalid option fails closed: TLS would otherwise be weaker than
+ * requested.
+ */
 export function readTlsParameters(
   options: TlsOptions | undefined,
   role: 'client' | 'server',

@@ -8,12 +8,13 @@ const INTERVAL = 0;
 const REQUESTS = 1;
 const RETRIES = 2;
 const INTERVAL_CELLS = 3;
-/** The current one, the one before, and one that nobody reads while it is begun. */
+/** The current interval, the previous one, and a spare that is not read while it is reset. */
 const INTERVALS = 3;
 
 /**
- * Bounds the retries of a rule to a share of its requests, in all workers together, so that a failing backend is not asked
- * even more. Counts are those of the current interval and the one before, weighted by how much of it still counts.
+ * Limits the retries of a rule to a share of its requests across all workers, so that a failing backend does
+ * not get even more load. It counts the current interval plus the previous one, weighted by its overlap with
+ * the window.
  */
 export class RetryBudget {
   readonly #policy: BudgetPolicy;
@@ -55,7 +56,10 @@ export class RetryBudget {
       : 0;
   }
 
-  /** The cells of an interval. Whoever comes first clears them; what another counts in that moment is lost. */
+  /**
+   * The cells of an interval. The first worker to arrive clears them, and a concurrent count by another is
+   * lost.
+   */
   #begin(interval: number): number {
     const at = cellOf(interval);
     const before = Atomics.load(this.#cells, at + INTERVAL);

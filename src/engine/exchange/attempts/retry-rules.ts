@@ -66,15 +66,17 @@ export function decideRetry(policy: RetryPolicy | undefined, outcome: AttemptOut
 }
 
 /**
- * GEP-1731: connection errors and timeouts are retried whatever the codes are. But a backend that has not answered may have
- * acted all the same (RFC 9110 section 9.2.2).
+ * GEP-1731: connection errors and timeouts are retried regardless of the codes. However, a backend that has
+ * not responded may still have processed the request (RFC 9110 section 9.2.2).
  */
 function isRetriable({ failure: { kind }, method }: AttemptOutcome): boolean {
   if (kind === 'connect' || kind === 'exhausted') return true;
   return (kind === 'early' || kind === 'timeout') && isIdempotent(method);
 }
 
-/** Whether a response with this status is to be asked for again: by any method, when the author of a route names it. */
+/**
+ * Whether a response with this status is retried. A status that the route lists is retried for any method.
+ */
 export function isRetriedStatus(
   policy: RetryPolicy | undefined,
   {

@@ -62,7 +62,7 @@ export abstract class ServiceCall extends Timer implements UpstreamHandler {
     this.#fail(503, detail);
   }
 
-  /** Nobody reads the rest of the response. */
+  /** Discards the rest of the response. */
   protected abandon(): void {
     this.#stream?.abort();
   }
@@ -99,7 +99,7 @@ export interface BufferedCallOptions extends ServiceCallOptions {
   readonly maxBytes: number;
   /** Whose share of the memory budget the response counts towards. */
   readonly namespace?: string | undefined;
-  /** Whether anybody reads the body of a response with this status. */
+  /** Whether the caller needs the body of a response with this status. */
   readonly needsBody: (status: number) => boolean;
   /** Called once, never within `begin`. */
   readonly done: (outcome: ServiceResponse | ServiceFault) => void;

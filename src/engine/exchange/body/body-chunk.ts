@@ -23,8 +23,8 @@ export class BodyChunk {
   /** Nothing follows: no byte and no trailer section. */
   last = false;
   /**
-   * What the bytes of a last chunk lie in, when it comes from the pool: whoever answers `PENDING` to it owns this and may
-   * give it back to the pool when they have left.
+   * The pooled buffer that holds the bytes of a last chunk. A consumer that returns `PENDING` for the chunk
+   * owns the buffer, and may release it to the pool once the bytes are sent.
    */
   pooled: PooledBuffer | undefined = undefined;
 
@@ -44,7 +44,7 @@ export class BodyChunk {
     return this;
   }
 
-  /** Makes the chunk a part of a buffer of the pool in which nobody needs anything else. */
+  /** Points the chunk at a part of a pooled buffer whose other content is no longer needed. */
   setPooled(pooled: PooledBuffer, start: number, end: number, last: boolean): this {
     const { full } = pooled;
     this.set(full, start, end, last);
@@ -67,8 +67,9 @@ export class BodyChunk {
   }
 
   /**
-   * Copies the bytes to where the caller writes, and answers how many. The last one by itself: `Buffer.copy` of a whole buffer
-   * goes through `TypedArray.prototype.set`, which takes 40 times as long when the memory is shared by threads.
+   * Copies the bytes to the target and returns their number. The last byte is copied separately:
+   * `Buffer.copy` of a whole buffer uses `TypedArray.prototype.set`, which takes 40 times as long on memory
+   * shared between threads.
    */
   copyTo(target: Buffer, at: number): number {
     const { buffer, start, end } = this;
@@ -78,7 +79,7 @@ export class BodyChunk {
     return end - start;
   }
 
-  /** The bytes, copied: for those who keep them. */
+  /** A copy of the bytes, for callers that retain them. */
   copy(): Buffer {
     return Buffer.from(this.view());
   }

@@ -1,7 +1,10 @@
 import { WRITTEN, type WriteOutcome } from '../../transport/transport.js';
 import type { DownstreamContext, DownstreamStream } from '../contracts/downstream.js';
 
-/** Nobody: the client has left, or there never was one. It takes everything at once. */
+/**
+ * A stream without a client: the client has disconnected, or there never was one. It accepts every write at
+ * once.
+ */
 export class DetachedStream implements DownstreamStream {
   readonly context: DownstreamContext;
 
@@ -10,7 +13,7 @@ export class DetachedStream implements DownstreamStream {
   }
 
   sendInformational(): void {
-    // Nobody listens.
+    // There is no client.
   }
 
   sendHead(): WriteOutcome {
@@ -22,7 +25,7 @@ export class DetachedStream implements DownstreamStream {
   }
 
   sendTrailers(): void {
-    // Nobody listens.
+    // There is no client.
   }
 
   abort(): void {

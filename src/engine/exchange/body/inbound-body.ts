@@ -17,8 +17,8 @@ interface BodyOwner {
 export type Retention = 'required' | 'for-retry' | 'none';
 
 /**
- * The body of one request on its way in: what was received while no backend was there to take it, what is kept to be sent
- * again, and who else listens. It never holds more than its limits and what one read brings.
+ * The incoming body of one request: the bytes received before a backend was ready, the bytes retained for a
+ * retry, and any other listeners. It never buffers more than its limits plus one read.
  */
 export class InboundBody {
   /** Payload received. */
@@ -46,7 +46,7 @@ export class InboundBody {
     return this.bytes === 0 || this.#first !== undefined || this.#store?.bytes === this.bytes;
   }
 
-  /** `begin` returns: what nobody took is copied. */
+  /** Called when `begin` returns. Copies the bytes that were not consumed. */
   detach(): void {
     if (!this.#first) return;
     if (this.#first.length > 0) this.keepFirst();

@@ -5,8 +5,8 @@ export interface Caller {
   /** name, value, …: the identity headers that the backend gets. */
   readonly identity: readonly string[];
   /**
-   * Tells this user from all others. Absent if no credentials were accepted, and `''` if they were accepted but nothing says
-   * whose they are.
+   * Uniquely identifies the user. Absent if no credentials were accepted, and `''` if they were accepted but
+   * do not identify a user.
    */
   readonly principal?: string | undefined;
   /** The request header that carried the credentials, if there is exactly one. */

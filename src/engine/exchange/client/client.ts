@@ -1,6 +1,7 @@
 /**
- * Who sent a request, and to which origin. It is resolved once per request from the socket, the PROXY header and trusted
- * proxies. Every feature reads it from the exchange; none reads the connection's address or `X-Forwarded-*` itself.
+ * The sender of a request and the origin that it addressed. It is resolved once per request from the socket,
+ * the PROXY header and trusted proxies. Every feature reads it from the exchange; none reads the connection's
+ * address or `X-Forwarded-*` itself.
  */
 export interface Client {
   /** In canonical form. An IPv4-mapped address is IPv4. */
@@ -11,8 +12,8 @@ export interface Client {
   /** The port that the client connected to. */
   readonly port: number;
   /**
-   * What the backend is told about the origin beyond the connection and `Host`; `''` if there is nothing. A response may depend
-   * on it, so it is part of cache keys.
+   * The origin information forwarded to the backend beyond the connection and `Host`, or `''`. A response may
+   * depend on it, so it is part of cache keys.
    */
   readonly forwardedOrigin: string;
 }

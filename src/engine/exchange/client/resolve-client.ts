@@ -5,7 +5,7 @@ import type { Client } from './client.js';
 import { alignForwardedFields, forwardedClient, type ProxyTrust } from './forwarded-client.js';
 import { TrustedProxies } from './trusted-proxies.js';
 
-/** The only place that decides who the client is. Call it before any step changes the request. */
+/** The only place that determines the client. Call it before any step changes the request. */
 export function resolveClient(context: DownstreamContext, request: RequestHead): Client {
   const peer: Client = {
     address: context.remoteAddress,

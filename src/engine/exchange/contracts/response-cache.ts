@@ -5,13 +5,16 @@ import type { BodyChunk } from '../body/body-chunk.js';
 
 /** The cache is not concerned. */
 export const PASS = 0;
-/** The cache has set `exchange.tap` and wants the backend asked. */
+/** The cache has set `exchange.tap`, and the request goes to the backend. */
 export const FETCH = 1;
-/** The cache has answered, or will: by `respondHead` and so on, `answer`, `refuse`, or `forward` after waiting. */
+/**
+ * The cache has taken over the request. It calls the `respond…` methods, `sendResponse` or `refuse`, or calls
+ * `forward` after waiting.
+ */
 export const TAKEN = 2;
 export type CacheVerdict = typeof PASS | typeof FETCH | typeof TAKEN;
 
-/** The cache as the exchange sees it: asked when the backend's policy says `proxycache`. */
+/** The cache as the exchange sees it. It is consulted if the backend's policy is `proxycache`. */
 export interface ResponseCache {
   /** Before the first attempt, after all request steps. May change `exchange.request` (add a condition). */
   admit(exchange: Exchange): CacheVerdict;
@@ -20,8 +23,8 @@ export interface ResponseCache {
 /** The response goes on to the client. */
 export const RELAY = 0;
 /**
- * The response is for the tap alone (a 304 to its own condition); the tap answers the client through the exchange's
- * `respond…` methods, at the earliest within `onHead` itself.
+ * The response is for the tap alone (a 304 to its own conditional request). The tap responds to the client
+ * through the exchange's `respond…` methods, at the earliest within `onHead`.
  */
 export const SWALLOW = 1;
 export type TapVerdict = typeof RELAY | typeof SWALLOW;
@@ -37,8 +40,8 @@ export interface ResponseTap {
   /** No (complete) response: connect failures, timeouts, truncation, refusals. */
   onAbort(): void;
   /**
-   * No attempt gave a head: the gateway is about to refuse with `status`. Answering true means the tap has answered
-   * the client itself (stale-if-error). `onAbort` is called after it.
+   * No attempt produced a response head, and the gateway is about to respond with `status`. Returns true if
+   * the tap has responded to the client itself (stale-if-error). `onAbort` is called afterwards.
    */
   onFailure(exchange: Exchange, status: number): boolean;
   /** The client has left: true keeps the fetch going for the store's sake. */
@@ -47,6 +50,9 @@ export interface ResponseTap {
 
 /** Fetches for the cache's own sake (stale-while-revalidate). */
 export interface BackgroundFetcher {
-  /** Asks the backend of `like` for `head`, with a body or none, without a client; the tap observes the response. */
+  /**
+   * Sends `head` and an optional body to the backend of `like`, without a client. The tap observes the
+   * response.
+   */
   fetch(like: Exchange, head: RequestHead, tap: ResponseTap, body?: Buffer): void;
 }

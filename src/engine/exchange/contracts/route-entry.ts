@@ -31,7 +31,7 @@ export interface RouteEntry {
   readonly next?: (head: RequestHead) => RouteEntry | typeof NO_ROUTE;
 }
 
-/** What the group of a number or name has caught; `''` when nothing, or when there is none. */
+/** Returns the capture group with this number or name, or `''` if it is empty or does not exist. */
 export type Captures = (group: string) => string;
 
 export interface PathCaptures {
@@ -46,14 +46,14 @@ export interface RuleEntry {
   readonly namespace: string;
   readonly index: number;
   readonly name: string | undefined;
-  /** Answer this, whatever else is set. */
+  /** If set, this response is sent regardless of the other fields. */
   readonly refusal: Refusal | undefined;
   /** In order; empty for a plain rule. */
   readonly requestSteps: readonly RequestStep[];
   readonly responseSteps: readonly ResponseStep[];
   /** Stands in for `BackendEntry.ownResponseSteps` if the gateway responds before a backend is chosen. */
   readonly ownResponseSteps?: readonly ResponseStep[] | undefined;
-  /** Empty when a step always answers (redirect). Otherwise an empty list answers 500. */
+  /** Empty if a step always responds (a redirect). Otherwise an empty list results in 500. */
   readonly backends: BackendChoice;
   /** 0: none. */
   readonly requestMs: number;
@@ -81,26 +81,34 @@ export interface BackendEntry {
   readonly ownResponseSteps?: readonly ResponseStep[] | undefined;
   /** Instead of the rule's, where the backend has a policy of its own. */
   readonly awaitHeadMs?: number | undefined;
-  /** The effective policy: the backend's, else the rule's. Undefined or `handler: 'proxy'`: the cache is not asked. */
+  /**
+   * The effective policy: the backend's, otherwise the rule's. Undefined or `handler: 'proxy'` bypasses the
+   * cache.
+   */
   readonly policy: CachePolicy | undefined;
 }
 
-/** Chooses among a rule's backends by weight: in turn (`WeightedBackends` in upstream/), or by who asks (`KeyedBackends`). */
+/**
+ * Chooses among the backends of a rule by weight: round-robin (`WeightedBackends` in upstream/) or by a
+ * request key (`KeyedBackends`).
+ */
 export interface BackendChoice {
   readonly entries: readonly BackendEntry[];
-  /** Undefined when there is none or all weights are zero: 500. */
+  /** Undefined if there is no backend or all weights are zero, which results in 500. */
   next(subject: BalancingSubject): BackendEntry | undefined;
 }
 
 /** Go on with the next step. */
 export const CONTINUE = 0;
-/** The step has answered (`exchange.answer`, `exchange.refuse`): nothing more runs. */
+/** The step has responded (`exchange.sendResponse`, `exchange.refuse`). No further step runs. */
 export const RESPONDED = 1;
-/** The step waits for something and calls `exchange.proceed()` (or answers) later. The body is held back. */
+/** The step is waiting, and later calls `exchange.proceed()` or responds. The request body is paused. */
 export const SUSPENDED = 2;
 export type StepOutcome = typeof CONTINUE | typeof RESPONDED | typeof SUSPENDED;
 
-/** Changes `exchange.request`, answers, or suspends. Made once per rule; keeps no state of a request. */
+/**
+ * Changes `exchange.request`, responds, or suspends. Created once per rule, so it keeps no per-request state.
+ */
 export interface RequestStep {
   run(exchange: Exchange): StepOutcome;
 }
@@ -116,6 +124,6 @@ export interface ResponseStep {
 export interface Affinity {
   /** Before the choice by weight. The entry must be one of the rule's; `endpoint` is `address:port`. */
   find(exchange: Exchange): { readonly backend: BackendEntry; readonly endpoint: string } | undefined;
-  /** With the head of the response; `exchange.endpoint` says who answered. */
+  /** Called with the response head. `exchange.endpoint` is the endpoint that responded. */
   remember(exchange: Exchange, head: ResponseHead): void;
 }

@@ -43,7 +43,7 @@ export interface OutboundRequest {
   /** First part of the body; `last` when it is the whole. */
   readonly chunk: BodyChunk;
   readonly reuse: Reuse;
-  /** Absent: the gateway itself asks. */
+  /** Absent if the gateway itself originates the request. */
   readonly sender?: RequestSender;
 }
 
@@ -61,8 +61,8 @@ export interface UpstreamStream {
   /** As that of the downstream. */
   tunnelEnd(): TunnelEnd | undefined;
   /**
-   * Nobody wants the response: give it up at once. The handler hears nothing more. `isLate`: because it took too long,
-   * which speaks against the endpoint.
+   * Abandons the request at once. The handler gets no further calls. `isLate` means that it timed out, which
+   * counts against the endpoint.
    */
   abort(isLate?: boolean): void;
 }
@@ -102,7 +102,10 @@ export interface UpstreamFailure {
   readonly detail: string;
 }
 
-/** Whom an endpoint is chosen for: one may always get the same. Where nobody looks at the bytes only the address is known. */
+/**
+ * The input for choosing an endpoint, which lets a client stay on the same one. For L4 traffic only the
+ * address is known.
+ */
 export type BalancingSubject =
   { readonly client: Client; readonly request: RequestHead } | { readonly address: string };
 

@@ -1,6 +1,9 @@
 import type { Fields } from './fields.js';
 
-/** Backends that read headers as CGI variables (RFC 3875 section 4.1.18) cannot tell `x_user` from `x-user`. */
+/**
+ * Backends that read headers as CGI variables (RFC 3875 section 4.1.18) cannot distinguish `x_user` from
+ * `x-user`.
+ */
 export function withHyphens(name: string): string {
   return name.replaceAll('_', '-');
 }

@@ -1,13 +1,14 @@
 /**
- * The fields of a message's header or trailer section, in order, independent of the codec they came with.
+ * The header or trailer fields of a message, in order, independent of the codec that received them.
  *
- * Names are given and visited in lower case. Values are latin-1 text without leading or trailing white space.
- * `host` is not among the fields of a request (it is `RequestHead.authority`), nor are pseudo-header fields.
- * Framing and connection-specific fields (`transfer-encoding`, `connection`, …) are removed by the codec that
- * received them; `content-length` is present when the sender sent it and is checked by the codecs.
+ * Names are passed and visited in lower case. Values are latin-1 text without leading or trailing white
+ * space. The fields of a request include neither `host` (see `RequestHead.authority`) nor pseudo-headers. The
+ * receiving codec removes framing and connection-specific headers (`transfer-encoding`, `connection`, …).
+ * `content-length` is present if the sender sent it, and the codecs check it.
  *
- * Implementations: {@link FieldList} (strings; HTTP/2, cache, answers of the gateway) and `RawFields` in http1/
- * (a view of received bytes with the changes noted beside it, so that nothing untouched becomes a string).
+ * Implementations: {@link FieldList} (strings, for HTTP/2, the cache and the gateway's own responses) and
+ * `RawFields` in http1/ (a view of the received bytes plus a list of changes, so that untouched headers never
+ * become strings).
  */
 export interface Fields {
   /** The first value, or undefined. */
@@ -19,7 +20,10 @@ export interface Fields {
   hasAny(names: FieldNames): boolean;
   /** Whether the field is there once and has this value. */
   isExactly(name: string, value: string): boolean;
-  /** Appends one field. The value must be free of CR, LF and NUL: whoever has it from outside checks it. */
+  /**
+   * Appends one header. The value must not contain CR, LF or NUL. Callers validate values from external
+   * input.
+   */
   add(name: string, value: string): void;
   /** Appends prepared fields: cheaper than {@link add} for what is known before the request. */
   addBlock(block: FieldBlock): void;
@@ -34,13 +38,13 @@ export interface Fields {
   /** An independent copy. */
   toList(): FieldList;
   /**
-   * Writes `name: value\r\n` for every field at `offset` of `target` and answers the offset behind them, or -1
-   * when they do not fit.
+   * Writes `name: value\r\n` for every header at `offset` of `target`. Returns the offset after them, or -1
+   * if they do not fit.
    */
   writeHttp1(target: Buffer, offset: number): number;
 }
 
-/** Names that are asked for together, in lower case. Made once. */
+/** A set of lower-case header names that are looked up together. Create it once. */
 export class FieldNames {
   readonly all: ReadonlySet<string>;
   /** What an implementation has found out about the names, once. */
@@ -88,7 +92,7 @@ export class FieldBlock {
     return offset + length;
   }
 
-  /** The last query's answer is kept: a block lives long and is asked the same each time. */
+  /** The last result is cached, because a block is long-lived and gets the same query each time. */
   hasAny(names: FieldNames): boolean {
     if (names !== this.#askedFor) {
       this.#askedFor = names;
@@ -270,7 +274,7 @@ export class FieldList implements Fields {
   }
 }
 
-/** Writes `name: value\r\n`; answers the offset behind it, or -1 when it does not fit. */
+/** Writes `name: value\r\n`. Returns the offset after it, or -1 if it does not fit. */
 export function writeFieldLine(target: Buffer, offset: number, name: string, value: string): number {
   let at = offset;
   if (at + name.length + value.length + 4 > target.length) return -1;
@@ -284,8 +288,9 @@ export function writeFieldLine(target: Buffer, offset: number, name: string, val
 }
 
 /**
- * Writes text that is known to fit; answers the offset behind it. What could end a line or a message early, or has no
- * latin-1 form, becomes `?`: whatever let it come this far, it never splits a message.
+ * Writes text that is known to fit, and returns the offset after it. Characters that could end a line or a
+ * message early, or have no latin-1 form, become `?`. A value that escaped validation thus never splits a
+ * message.
  */
 export function writeLatin1(target: Buffer, offset: number, text: string): number {
   const { length } = text;

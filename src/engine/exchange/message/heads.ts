@@ -1,13 +1,13 @@
 import { FieldList, type Fields } from './fields.js';
 
 /**
- * The head of a request, as routing, filters, cache and upstream codecs see it.
+ * The head of a request, as routing, filters, the cache and upstream codecs see it.
  *
- * An upgrade has one form whatever carried it: `method` is `GET`, `upgrade` names the protocol and the fields
- * that carry it are gone (RFC 8441 extended CONNECT is translated by the HTTP/2 codecs, `Connection`/`Upgrade` by
- * the HTTP/1.1 ones); success is status 101.
+ * An upgrade has the same form in every protocol: `method` is `GET`, `upgrade` names the protocol, and the
+ * headers that carried it are removed. The HTTP/2 codecs translate RFC 8441 extended CONNECT, and the
+ * HTTP/1.1 codecs translate `Connection` and `Upgrade`. Success is status 101.
  *
- * A head is valid until its exchange ends; whoever needs it longer takes {@link PlainRequestHead.of} it.
+ * A head is valid until its exchange ends. To retain it, copy it with {@link PlainRequestHead.of}.
  */
 export interface RequestHead {
   /** Case matters; `GET`, `POST`, … */
@@ -29,7 +29,7 @@ export interface RequestHead {
   readonly contentLength: number;
   /** `1.0`, `1.1` or `2.0`: what the client spoke. */
   readonly protocol: string;
-  /** `''`, or the protocol asked for, in lower case (`websocket`). */
+  /** The requested upgrade protocol in lower case (`websocket`), or `''`. */
   readonly upgrade: string;
   /** The client waits for `100 Continue` before it sends the body. */
   readonly expectContinue: boolean;
@@ -47,7 +47,7 @@ export interface ResponseHead {
   readonly fields: Fields;
   /** Bytes of the body if one were sent (HEAD, 304); -1: unknown until it ends. */
   readonly contentLength: number;
-  /** What the server spoke; our own answers say `1.1`. */
+  /** The HTTP version of the server. The gateway's own responses have `1.1`. */
   readonly protocol: string;
   /** Set when other exchanges send the same head: what codecs keep of it. */
   readonly shared: SharedForm | undefined;
@@ -139,13 +139,13 @@ export class PlainRequestHead implements RequestHead {
   }
 }
 
-/** What a codec has made of a response, for the next who sends it. */
+/** The form in which a codec encoded a response, cached for the next sender of that response. */
 class SharedForm {
   /** The head as HTTP/1.1 has it on a connection that stays open, with the body behind it when that is small. */
   http1: Buffer | undefined = undefined;
 }
 
-/** A response head of strings: HTTP/2 upstreams, cache, answers of the gateway itself. */
+/** A response head made of strings, for HTTP/2 upstreams, the cache and the gateway's own responses. */
 export class PlainResponseHead implements ResponseHead {
   readonly shared: SharedForm | undefined = undefined;
 

@@ -6,7 +6,7 @@ export interface TraceContext {
   readonly parentId: string | undefined;
   /** Of the request as a whole. */
   readonly spanId: string;
-  /** Of what the backend is asked: the parent of the backend's own span. */
+  /** The span of the backend request, which is the parent of the backend's own span. */
   readonly backendSpanId: string;
   /** The client's `tracestate`, or `''`. */
   readonly state: string;

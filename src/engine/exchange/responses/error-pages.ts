@@ -7,7 +7,7 @@ import { PlainResponseHead, type ResponseHead } from '../message/heads.js';
 /** What went wrong. */
 export interface PageCause {
   readonly status: number;
-  /** Nobody could be asked. */
+  /** No backend could be reached. */
   readonly isUnavailable: boolean;
 }
 
@@ -17,18 +17,18 @@ export interface PageService {
   ask(exchange: Exchange, cause: PageCause): Promise<GatewayResponse | undefined>;
 }
 
-/** A page, or whom to ask for it: then the response is for when there is none. */
+/** An error page. If it names a service to fetch the page from, this response is the fallback. */
 export interface ErrorResponse extends GatewayResponse {
   readonly service?: PageService | undefined;
 }
 
-/** A page with whoever is asked for it. */
+/** An error page with the service that provides it, if any. */
 export interface GivenPage extends Omit<ErrorPage, 'service'> {
   readonly service: PageService | undefined;
 }
 
 interface PreparedPage {
-  /** Undefined: the plain answer. */
+  /** Undefined for the gateway's plain response. */
   readonly text: { readonly type: FieldBlock; readonly body: Buffer } | undefined;
   readonly service: PageService | undefined;
   readonly replacesBackends: boolean;

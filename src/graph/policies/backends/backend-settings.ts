@@ -84,7 +84,7 @@ function isToken(text: string): boolean {
   return /^[A-Za-z0-9!#$%&'*+\-.^_`|~]+$/.test(text);
 }
 
-/** Of the group `backends` of a TricksterTrafficPolicy. Whoever gives a health check wants it. */
+/** Reads the `backends` group of a TricksterTrafficPolicy. Specifying a health check enables it. */
 export function settingsOfBackends(spec: BackendsSpec): BackendSettings {
   const { balancing, healthCheck, connectTimeout, slowStart, panicThreshold, ...same } = spec;
   const connectTimeoutMs = parseDuration(connectTimeout ?? '');

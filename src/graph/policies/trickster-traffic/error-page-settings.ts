@@ -7,7 +7,7 @@ import type { SettingsReading } from './traffic-settings.js';
 
 type ErrorPageSpec = NonNullable<TricksterTrafficPolicy['spec']['errorPages']>[number];
 
-/** An element of `spec.errorPages` with its text, wherever that is, and whoever is asked for it. */
+/** An element of `spec.errorPages`, with its text and its service resolved. */
 export interface ErrorPageSettings extends Omit<ErrorPageSpec, 'bodyFrom' | 'backendRef'> {
   readonly service?: BackendTarget;
 }

@@ -29,7 +29,7 @@ export function readIpAcl(
 
 type Networks = readonly string[] | undefined;
 
-/** A list that names nobody is one as well: who allows nobody keeps everybody out. */
+/** An empty list is still a list: an empty allow list denies every client. */
 function joined(name: 'allow' | 'deny', own: Networks, named: Networks): IpAclSettings {
   return own || named ? { [name]: [...(own ?? []), ...(named ?? [])] } : {};
 }

@@ -27,7 +27,7 @@ const OWN_FIELDS: ReadonlySet<string> = new Set(
   ROUTE_FIELDS.filter((name) => !RESOLVED_FIELDS.some((one) => one === name)),
 );
 
-/** What a policy asks for, with everything that it refers to. Absent: nothing. */
+/** The settings of a policy, with all references resolved. An absent field sets nothing. */
 export interface TrafficSettings extends Omit<Spec, (typeof RESOLVED_FIELDS)[number]> {
   readonly ipAcl?: IpAclSettings;
   readonly authentication?: AuthenticationSettings;

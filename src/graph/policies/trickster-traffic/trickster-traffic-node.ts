@@ -25,7 +25,10 @@ export interface TricksterTrafficNode extends Aged {
   readonly resolvedRefs: Condition;
   /** The policy is valid, but probably allows more than its author intends. */
   readonly warnings: readonly Condition[];
-  /** It restricts access and cannot be supported: what it governs answers 500 (invariant 6). */
+  /**
+   * The policy restricts access and cannot be supported, so it fails closed: its targets respond with 500
+   * (invariant 6).
+   */
   readonly closes: boolean;
   /** It has an access control, or an unknown field that may be one. */
   readonly restricts: boolean;

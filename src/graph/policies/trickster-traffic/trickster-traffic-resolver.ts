@@ -67,8 +67,8 @@ export class TricksterTrafficResolver {
 }
 
 /**
- * An access policy fails closed. If it names a section that does not exist, nobody can tell which one it meant, so it
- * closes the whole object.
+ * An access policy fails closed. If it names a section that does not exist, the intended one is unknown, so
+ * it closes the whole object.
  */
 function placementsOf(
   node: TricksterTrafficNode,
@@ -92,7 +92,8 @@ function governRoute(
 ): Governed<RuleTraffic, 'reached'> | undefined {
   const reached = new Set<string>();
   const policiesAt = (key: string): readonly TricksterTrafficNode[] => {
-    // A Service has no access controls. A policy that asks for some closes the rules that send to it.
+    // A Service has no access controls. A policy that sets any fails closed for the rules that send to the
+    // Service.
     const found = (governing.get(key) ?? []).filter(({ closes }) => closes || !key.startsWith('Service/'));
     if (found.length > 0) reached.add(key);
     return found;

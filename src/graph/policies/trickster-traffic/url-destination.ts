@@ -25,8 +25,8 @@ export function resolveUrl(url: URL, namespace: string, scope: Scope): UrlDestin
 }
 
 /**
- * Plain HTTP is for Services only. Anybody can register `a.b.svc.example.com`, so an unknown domain is cut off: the
- * search path adds the real cluster domain.
+ * Plain HTTP is for Services only. Anyone can register `a.b.svc.example.com`, so an unknown domain is cut
+ * off, and the search path adds the real cluster domain.
  */
 function withinCluster(host: string): string {
   const labels = host.split('.');

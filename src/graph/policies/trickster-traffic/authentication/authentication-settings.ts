@@ -7,7 +7,9 @@ type Given<AuthenticationMethod extends keyof AuthenticationSpec> = NonNullable<
   AuthenticationSpec[AuthenticationMethod]
 >;
 
-/** What is asked of clients, with everything that it refers to. What is left out has its default. */
+/**
+ * The authentication required of clients, with all references resolved. Omitted fields have their defaults.
+ */
 export interface AuthenticationSettings extends Pick<AuthenticationSpec, 'satisfy' | 'exceptPaths'> {
   readonly clientCertificate?: ClientCertificateSettings;
   readonly jwt?: JwtSettings;
@@ -20,9 +22,9 @@ export interface AuthenticationSettings extends Pick<AuthenticationSpec, 'satisf
 export interface BasicSettings extends Omit<Given<'basic'>, 'usersFrom'> {
   /** A JSON object: user → stored password. */
   readonly users: SecretBytes;
-  /** Whom nobody lets in, because the stored password cannot be used. */
+  /** Names the users that cannot sign in because their stored password is unusable. */
   readonly warning?: string;
-  /** Whether browsers are to ask for a password; true when omitted. */
+  /** Whether browsers should prompt for a password. Default: true. */
   readonly prompt?: boolean;
 }
 
@@ -33,7 +35,7 @@ export interface DigestSettings {
 }
 
 export interface JwtSettings extends Omit<Given<'jwt'>, 'keys' | 'leeway' | 'additionalIssuers'> {
-  /** A key set of public keys, or who publishes it. */
+  /** A key set of public keys, or the service that publishes it. */
   readonly keys: string | ServiceSettings;
   readonly leewayMs?: number;
   readonly additionalIssuers?: readonly {

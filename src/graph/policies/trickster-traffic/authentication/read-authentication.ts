@@ -81,7 +81,7 @@ class AuthenticationReader {
       : passwordsOf(data, rules);
     const [problem = 'contains no users'] = problems;
     const warning = `${field}: Secret ${this.#namespace}/${usersFrom.name}: ${problem}`;
-    // Who cannot be let in by a damaged line is not let in; the others are, unless nobody is left.
+    // A malformed line denies only its own user. The file is invalid only if no user is left.
     if (users.size === 0) throw new Unresolved(warning);
     return {
       ...rest,
