@@ -39,7 +39,10 @@ describe('identity and the responses of the gateway', function () {
   lab.service('auth', ({ headers }, response) => {
     const user = headers.authorization ?? (headers['x-real-ip'] === '192.0.2.10' ? 'office' : undefined);
     response
-      .writeHead(user === undefined ? 401 : 200, { 'x-user': user ?? '', 'set-cookie': 'session=renewed' })
+      .writeHead(user === undefined ? 401 : 200, {
+        'x-user': user ?? '',
+        'set-cookie': `session=${user ?? ''}`,
+      })
       .end();
   });
   lab.service('by-address', ({ headers }, response) =>
@@ -58,6 +61,17 @@ describe('identity and the responses of the gateway', function () {
       'x-forwarded-for': address,
     }));
     expect(await statusesOf('remembered.test', clients)).to.equal('200 401 200');
+  });
+
+  guarded('office', { authentication: { service: { backendRef: auth, cache: { key: ['client_ip'] } } } });
+  it('concurrent clients at one address do not share a decision that sets a cookie', async () => {
+    const users = ['ann', 'bob', 'eve', 'joe'];
+    const responses = await Promise.all(
+      users.map((authorization) => lab.send({ host: 'office.test', headers: { authorization } })),
+    );
+    expect(responses.map(({ headers }) => headers['set-cookie']?.[0])).to.deep.equal(
+      users.map((user) => `session=${user}`),
+    );
   });
 
   lab.route('moved', [
@@ -244,7 +258,9 @@ describe('identity and the responses of the gateway', function () {
         'x-frame-options': 'DENY',
         'cache-control': 'no-store',
       });
-      expect(headers['set-cookie']).to.deep.equal(status >= 500 ? ['session=renewed'] : undefined);
+      expect(headers['set-cookie']).to.deep.equal(
+        status >= 500 ? [`session=${passwordOf('eve').authorization}`] : undefined,
+      );
     });
 
   guarded('misspelled', { ipAcl: { allow: ['192.0.2.0/24'] } });

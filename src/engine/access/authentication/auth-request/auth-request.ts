@@ -99,7 +99,12 @@ export class AuthRequest implements Authenticator {
     const key = requestKey(memory.key, exchange);
     return (
       this.#known.get(key, now()) ??
-      this.#pending.get(key) ??
+      this.#pending.get(key)?.then((outcome) =>
+        // Clients that merely share an address or a path must not get each other's session cookie.
+        setsCookie(outcome) && !namesCredentials(memory.key) && !exchange.closed
+          ? this.#ask(exchange, run)
+          : outcome,
+      ) ??
       this.#learn(key, this.#ask(exchange, run), memory.durations)
     );
   }
@@ -110,7 +115,7 @@ export class AuthRequest implements Authenticator {
       this.#pending.delete(key);
       const durationMs = durations.get(outcome.status) ?? 0;
       // A cookie is for the one response that it came with.
-      if (durationMs > 0 && 'fields' in outcome && !outcome.fields.has('set-cookie'))
+      if (durationMs > 0 && 'fields' in outcome && !setsCookie(outcome))
         this.#known.set(key, outcome, this.#options.now() + durationMs);
       return outcome;
     });
@@ -221,6 +226,14 @@ function redirection(location: string, response: Fields): Verdict {
   const fields = new FieldList(['location', location, 'cache-control', 'no-store']);
   for (const cookie of response.getAll('set-cookie')) fields.add('set-cookie', cookie);
   return { ...denial(302, 'the user must sign in'), response: { fields, body: Buffer.alloc(0) } };
+}
+
+function setsCookie(outcome: Outcome): boolean {
+  return 'fields' in outcome && outcome.fields.has('set-cookie');
+}
+
+function namesCredentials(key: readonly RequestPart[]): boolean {
+  return key.some(({ type }) => type === 'cookie' || type === 'header' || type === 'query');
 }
 
 function chosen(fields: Fields, names: readonly string[]): readonly string[] {
