@@ -64,7 +64,7 @@ export class ArrivingResponse {
     const maxBytes = plan.policy.maxObjectBytes ?? Infinity;
     const length = contentLength < 0 ? undefined : contentLength;
     if (length !== undefined && length > maxBytes) return 'size';
-    const writer = store.begin(variantKeyOf(uriKey, description.selectors), { length, since });
+    const writer = store.begin(variantKeyOf(uriKey, description.selectors), { length, since, description });
     return writer ? new ArrivingResponse(request, description, writer, maxBytes) : 'size';
   }
 

@@ -74,6 +74,8 @@ export interface ExpectedBody {
   readonly length: number | undefined;
   /** The store's moment when its fetch began: it is not stored when it was purged since. */
   readonly since: number;
+  /** With it, the store allocates no more than the object needs, so that it fits where one of the same size was evicted. */
+  readonly description?: Omit<StoredResponse, 'length'>;
 }
 
 /** Exactly one of `commit` and `discard` ends it. */

@@ -52,10 +52,8 @@ export class EncodedDescription {
   readonly #textAt: number;
 
   constructor(key: CacheKey, response: StoredResponse) {
-    const { namespace, uri, tags, etag, lastModified, fields, selectors, terms } = response;
-    const strings = [namespace, uri, ...tags, key.text, etag, lastModified, ...fields];
-    for (const { name, value, line } of selectors) strings.push(name, value, line);
-    for (const name of terms.withheld) strings.push(name);
+    const { uri, tags, selectors } = response;
+    const strings = stringsOf(key, response);
     this.#response = response;
     this.#strings = strings;
     this.#text = strings.join('');
@@ -84,6 +82,24 @@ export class EncodedDescription {
     for (const text of this.#strings) words.set(at++, text === undefined ? -1 : text.length);
     memory.viewOf(start * CELL_BYTES + this.#textAt, this.bytes - this.#textAt).write(this.#text);
   }
+}
+
+/** The size of an encoded description. It is exact for ASCII; a description that turns out larger is stored apart from its body. */
+export function descriptionBytesOf(key: CacheKey, response: Omit<StoredResponse, 'length'>): number {
+  const strings = stringsOf(key, response);
+  let bytes = textOffsetOf(response.tags.length, strings.length);
+  for (const text of strings) bytes += text?.length ?? 0;
+  return bytes;
+}
+
+function stringsOf(key: CacheKey, response: Omit<StoredResponse, 'length'>): readonly (string | undefined)[] {
+  const strings: (string | undefined)[] = [response.namespace, response.uri];
+  for (const tag of response.tags) strings.push(tag);
+  strings.push(key.text, response.etag, response.lastModified);
+  for (const text of response.fields) strings.push(text);
+  for (const { name, value, line } of response.selectors) strings.push(name, value, line);
+  for (const name of response.terms.withheld) strings.push(name);
+  return strings;
 }
 
 function textOffsetOf(tags: number, strings: number): number {

@@ -57,12 +57,16 @@ export class Evictor {
     if (this.#space.extend(region, more)) return true;
     if (region.units < this.#memory.units * LARGE_SHARE) return false;
     const end = region.at + region.units;
+    const victims = new Set<number>();
     for (let at = end; at - end < more;) {
       if (at >= this.#memory.units) return false;
       const found = this.#space.lookAt(at);
       at += 'free' in found ? found.free : this.#sizeAt(at, found.slot);
-      if (!('free' in found) && !this.#throwOut(found.slot)) return false;
+      if ('free' in found) continue;
+      if (!this.#isEvictable(found.slot)) return false;
+      victims.add(found.slot);
     }
+    this.#evictAll(victims);
     return this.#space.extend(region, more);
   }
 
@@ -76,19 +80,23 @@ export class Evictor {
     return victim;
   }
 
-  /** Throws out what lies behind the largest free run, until that has the size. */
+  /** Evicts what lies behind the largest free run, until that run has the size. */
   #clear(units: number): boolean {
     let start = this.#space.largest();
     let at = start;
+    const victims = new Set<number>();
     for (let looks = 0; at - start < units && looks < MAX_LOOKS_BY_UNIT * units; looks++) {
       const found = this.#space.lookAt(at);
-      const isFree = 'free' in found;
-      const size = isFree ? found.free : this.#sizeAt(at, found.slot);
-      at += size;
-      if (!isFree && !this.#throwOut(found.slot)) start = at;
-      if (at >= this.#memory.units && at - start < units) start = at = 0;
+      at += 'free' in found ? found.free : this.#sizeAt(at, found.slot);
+      const isBlocked = 'slot' in found && !this.#isEvictable(found.slot);
+      if (isBlocked || (at >= this.#memory.units && at - start < units)) {
+        start = at %= this.#memory.units;
+        victims.clear();
+      } else if ('slot' in found) victims.add(found.slot);
     }
-    return at - start >= units;
+    if (at - start < units) return false;
+    this.#evictAll(victims);
+    return true;
   }
 
   #sizeAt(at: number, slot: number): number {
@@ -97,11 +105,14 @@ export class Evictor {
     return isBody ? bodyUnits.get(slot) : textUnits.get(slot);
   }
 
-  /** False: somebody writes or reads it. */
-  #throwOut(slot: number): boolean {
-    if ((this.#memory.stamp.get(slot) & STATE_BITS) !== LIVE || this.#leases.isLeased(slot)) return false;
-    this.#objects.remove(slot);
-    this.#memory.header.add(EVICTIONS, 1);
-    return true;
+  /** An object that is being written or read has to stay. */
+  #isEvictable(slot: number): boolean {
+    return (this.#memory.stamp.get(slot) & STATE_BITS) === LIVE && !this.#leases.isLeased(slot);
+  }
+
+  /** Only after a walk over the slab, because freeing merges runs and rewrites the tags that the walk reads. */
+  #evictAll(slots: ReadonlySet<number>): void {
+    for (const slot of slots) this.#objects.remove(slot);
+    this.#memory.header.add(EVICTIONS, slots.size);
   }
 }

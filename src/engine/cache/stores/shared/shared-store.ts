@@ -13,7 +13,7 @@ import { PurgeLog } from '../purge-log.js';
 import type { Purge } from '../purge.js';
 import { inTurns, runsOf } from '../turns.js';
 import { copyBytes } from './copy-bytes.js';
-import { DescriptionReader, EncodedDescription } from './description-codec.js';
+import { descriptionBytesOf, DescriptionReader, EncodedDescription } from './description-codec.js';
 import { GuardedIndex } from './guarded-index.js';
 import { purgeSlots } from './purge-slots.js';
 import { RecentViews } from './recent-views.js';
@@ -138,11 +138,12 @@ export class SharedStore implements CacheStore {
     if (readers === 0) this.#index.leases.give(object.slot);
   }
 
-  begin(key: CacheKey, { length, since }: ExpectedBody): BodyWriter | undefined {
+  begin(key: CacheKey, { length, since, description }: ExpectedBody): BodyWriter | undefined {
     const maxBytes = length ?? this.maxObjectBytes;
     if (maxBytes > this.maxObjectBytes) return undefined;
     const firstBytes = length ?? Math.min(FIRST_BYTES, maxBytes);
-    const slot = this.#index.change((index) => index.open(firstBytes, this.#thread));
+    const textBytes = description && descriptionBytesOf(key, description);
+    const slot = this.#index.change((index) => index.open(firstBytes, this.#thread, textBytes));
     return slot === 0 ? undefined : new SharedWriter(this.#host, { key, slot, since }, maxBytes);
   }
 

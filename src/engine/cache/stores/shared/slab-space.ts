@@ -53,8 +53,6 @@ export class SlabSpace {
     if (units === 0) return;
     const { tags, header } = this.#memory;
     header.add(USED_UNITS, -units);
-    // Right also when it becomes the middle of a larger run: who walks over runs may have seen it taken.
-    tags.set(at, units);
     let from = at;
     let size = units;
     const before = at > 0 ? tags.get(at - 1) : 0;
@@ -159,7 +157,9 @@ export class SlabSpace {
   }
 }
 
-/** Runs of a class have at least 2 to the power of it. */
+/** Sizes in one class differ by an eighth at most, so a run that fits is found without splitting a much larger one. */
 function classOf(units: number): number {
-  return 31 - Math.clz32(units);
+  if (units < 8) return units;
+  const shift = 28 - Math.clz32(units);
+  return 8 * shift + (units >> shift);
 }

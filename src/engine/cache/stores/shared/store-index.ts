@@ -76,9 +76,9 @@ export class StoreIndex {
   }
 
   /** A slot whose body can be written, with place for `bytes`; 0 when there is none. */
-  open(bytes: number, thread: number): number {
+  open(bytes: number, thread: number, textBytes = TEXT_UNITS * UNIT): number {
     const { header, place } = this.#memory;
-    const units = unitsFor(bytes) + TEXT_UNITS;
+    const units = unitsFor(bytes) + unitsFor(textBytes);
     if (header.get(PENDING_UNITS) + units > this.#memory.units * PENDING_SHARE) return 0;
     const slot = this.#takeSlot();
     const at = slot > 0 ? this.#places.take(units, slot) : NONE;

@@ -3,8 +3,8 @@ import { Cells } from '../cells.js';
 
 /** Bytes that are handed out at once. */
 export const UNIT = 128;
-/** Sizes of free space that are told apart: powers of two, in units. */
-export const SIZE_CLASSES = 32;
+/** Lists of free space: eight for each power of two of units. */
+export const SIZE_CLASSES = 256;
 /** One place for an object for so many bytes of the budget. */
 const BYTES_PER_SLOT = 1536;
 const MAX_SLOTS = 2 ** 22;
