@@ -16,6 +16,8 @@ export interface ServerTls {
   readonly certificates: readonly string[];
   readonly clientValidation?: ClientValidation;
   readonly parameters?: TlsParameters;
+  /** The server also takes QUIC connections, on the UDP port with the number of its socket. */
+  readonly http3?: true;
 }
 
 /** Client certificates of the Gateway's `tls.frontend` (GEP-91). */

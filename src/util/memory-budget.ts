@@ -16,6 +16,7 @@ export const MEMORY_USES = [
   'mirror',
   'request-body',
   'subrequest',
+  'http3',
 ] as const;
 export type MemoryUse = (typeof MEMORY_USES)[number];
 

@@ -35,6 +35,8 @@ import { TrafficObserver } from './traffic-observer.js';
 import { DescriptorGuard } from './descriptor-guard.js';
 import { evictIdle } from '../time/idle-connections.js';
 import { GuardedTransport } from '../transport/guarded-transport.js';
+import { Http3Plane } from './http3-plane.js';
+import { HTTP3_UNAVAILABLE } from './http3-problems.js';
 
 /** How often a draining worker looks whether everybody has left, in ms. */
 const DRAIN_CHECK_MS = 20;
@@ -48,6 +50,7 @@ export class DataPlane {
   readonly #observer: TrafficObserver;
   readonly #caches: ThreadCaches;
   readonly #http: HttpPlane;
+  readonly #http3: Http3Plane;
   readonly #streams: StreamPlane;
   readonly #listeners: ListenerManager;
   readonly #revisions: Revisions;
@@ -93,6 +96,7 @@ export class DataPlane {
         logger.warn({ listener, err: error }, 'UDP socket failed');
       },
     });
+    this.#http3 = this.#createHttp3(shared.counts);
     this.#listeners = this.#createListeners(shared.counts);
     const runtimes = new ListenerRuntimes({
       contexts,
@@ -104,7 +108,7 @@ export class DataPlane {
       http: this.#http,
       streams: this.#streams,
       runtimes,
-      listeners: this.#listeners,
+      listeners: { update: (listeners) => this.#http3.update(listeners, this.#listeners) },
     });
     this.#wheel.start();
     this.#levels = setInterval(() => {
@@ -156,8 +160,9 @@ export class DataPlane {
     const deadline = performance.now() + timeoutMs;
     const { protocols } = this.#http;
     protocols.drain();
+    this.#http3.drain();
     await this.#listeners.close();
-    while (protocols.size + this.#streams.size > 0 && performance.now() < deadline) {
+    while (protocols.size + this.#http3.size + this.#streams.size > 0 && performance.now() < deadline) {
       await new Promise((resolve) => setTimeout(resolve, DRAIN_CHECK_MS));
     }
     await this.close();
@@ -167,6 +172,7 @@ export class DataPlane {
     clearInterval(this.#levels);
     this.#guard?.close();
     await this.#listeners.close();
+    this.#http3.close();
     this.#streams.close();
     await this.#http.close();
     this.#wheel.stop();
@@ -199,6 +205,21 @@ export class DataPlane {
     return { ...init, transport: new GuardedTransport(transport, (descriptor) => guard.admits(descriptor)) };
   }
 
+  #createHttp3(counts: ConnectionCounts): Http3Plane {
+    const { transport, options, logger, bus } = this.#init;
+    return new Http3Plane({
+      transport,
+      reusePort: options.reusePort,
+      runner: this.#http.protocols.runner,
+      runtime: (listener) => this.#revisions.runtimeOf(listener),
+      counts,
+      logger,
+      report: (listener, problem) => {
+        bus.publish(HTTP3_UNAVAILABLE, { listener, problem });
+      },
+    });
+  }
+
   #createListeners(counts: ConnectionCounts): ListenerManager {
     const { transport, options } = this.#init;
     const acceptor = new ConnectionAcceptor({
@@ -207,6 +228,7 @@ export class DataPlane {
       streams: this.#streams,
       counts,
       handshakes: new HandshakeGate(transport),
+      altSvc: (listener) => this.#http3.altSvc(listener),
       wheel: this.#wheel,
     });
     return new ListenerManager({

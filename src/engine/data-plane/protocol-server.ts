@@ -13,6 +13,7 @@ const QUIET_MS = 60_000;
 
 /** HTTP/1.1 and HTTP/2 towards clients, side by side. */
 export class ProtocolServer implements ProtocolServers {
+  readonly runner: Http1ServerOptions['runner'];
   readonly #http1: Http1Server;
   readonly #http2 = new Set<Http2DownstreamConnection>();
   readonly #http2Options: Http2DownstreamOptions;
@@ -20,6 +21,7 @@ export class ProtocolServer implements ProtocolServers {
   #draining = false;
 
   constructor(options: Http1ServerOptions, counts: ConnectionCounts) {
+    this.runner = options.runner;
     this.#counts = counts;
     this.#http2Options = {
       runner: options.runner,

@@ -30,7 +30,7 @@ interface RevisionServices {
   readonly http: HttpPlane;
   readonly streams: StreamPlane;
   readonly runtimes: ListenerRuntimes;
-  readonly listeners: ListenerManager;
+  readonly listeners: Pick<ListenerManager, 'update'>;
 }
 
 /** The revision that is served, and the way to the next one: prepared first, then committed or discarded. */

@@ -7,6 +7,7 @@ import type { RequestHead } from './message/heads.js';
 import { HttpExchange } from './http-exchange.js';
 import { BodyChunk } from './body/body-chunk.js';
 import type { BackgroundFetcher, ResponseTap } from './contracts/response-cache.js';
+import { AdvertisingStream } from './body/advertising-stream.js';
 
 const NO_BODY = Buffer.alloc(0);
 
@@ -22,7 +23,8 @@ export class HttpExchangeRunner implements ExchangeRunner, BackgroundFetcher {
   }
 
   begin(stream: DownstreamStream, head: RequestHead, chunk: BodyChunk): InboundExchange {
-    const exchange = new HttpExchange(this.#services, stream, head, chunk);
+    const client = stream.context.altSvc === undefined ? stream : new AdvertisingStream(stream);
+    const exchange = new HttpExchange(this.#services, client, head, chunk);
     exchange.begin();
     return exchange;
   }

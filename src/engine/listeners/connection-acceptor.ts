@@ -74,10 +74,13 @@ export interface AcceptorServices {
   readonly counts: ConnectionCounts;
   readonly handshakes: HandshakeGate;
   readonly wheel: TimerWheel;
+  /** The value of `Alt-Svc`, while the listener accepts QUIC connections. */
+  readonly altSvc?: (listener: string) => string | undefined;
 }
 
 const HANDSHAKE_TIMEOUT_MS = 10_000;
 const NOTHING = Buffer.alloc(0);
+const PLAIN = {};
 
 /**
  * Takes accepted connections up to the point where a protocol serves them.
@@ -133,7 +136,7 @@ export class ConnectionAcceptor {
   #greet(connection: Connection, runtime: ListenerRuntime, peer: Peer, received: Buffer): void {
     const { protocol } = runtime.listener;
     if (protocol === 'http') {
-      this.#services.servers.http1(connection, contextOf(runtime, connection, peer, undefined), received);
+      this.#services.servers.http1(connection, contextOf(runtime, connection, peer, PLAIN), received);
       return;
     }
     if (protocol !== 'tls') {
@@ -173,7 +176,7 @@ function contextOf(
   { listener, trusted }: ListenerRuntime,
   connection: Connection,
   peer: Peer,
-  server: Server | undefined,
+  { server, altSvc }: { readonly server?: Server | undefined } & Pick<DownstreamContext, 'altSvc'>,
 ): ConnectionContext {
   return new ConnectionContext({
     listener: listener.key,
@@ -189,7 +192,26 @@ function contextOf(
     forwarded: 'x',
     connection,
     isClientVerified: server?.tls?.clientValidation?.mode === 'require',
+    altSvc,
   });
+}
+
+/** The server that a ClientHello with this name gets; `''` if it has none. */
+export function tlsServerFor(
+  { tlsServers, tlsWithoutName }: ListenerRuntime,
+  name: string,
+): TlsServer | undefined {
+  return tlsServers.find(name) ?? (name === '' ? tlsWithoutName : undefined);
+}
+
+/** A connection may outlive the revision that offered HTTP/3, so the current one is asked for each response. */
+function altSvcOf(
+  { runtime, altSvc }: AcceptorServices,
+  listener: string,
+  { hostname }: Server,
+): () => string | undefined {
+  return () =>
+    runtime(listener)?.tlsServers.find(hostname)?.server.tls?.http3 ? altSvc?.(listener) : undefined;
 }
 
 /** A TLS connection until its handshake has ended. */
@@ -236,16 +258,11 @@ class TlsGreeting extends Timer implements ConnectionHandler, Evictable {
   }
 
   #choose(serverName: string, received: Buffer): void {
-    const server = this.#serverFor(serverName);
+    const server = tlsServerFor(this.#runtime, serverName);
     if (server?.tls) this.#secure(server, server.tls.find(serverName), received);
     // Not when TLS should end here and cannot.
     else if (server?.stream && !server.server.tls) this.#passThrough(server.stream, Buffer.from(received));
     else this.#fail();
-  }
-
-  #serverFor(name: string): TlsServer | undefined {
-    const { tlsServers, tlsWithoutName } = this.#runtime;
-    return tlsServers.find(name) ?? (name === '' ? tlsWithoutName : undefined);
   }
 
   onSecure(): void {
@@ -255,7 +272,9 @@ class TlsGreeting extends Timer implements ConnectionHandler, Evictable {
       this.#relay(this.#chosen.stream, NOTHING);
       return;
     }
-    const context = contextOf(this.#runtime, this.#connection, this.#peer, this.#chosen?.server);
+    const server = this.#chosen?.server;
+    const altSvc = server?.tls?.http3 && altSvcOf(this.#services, this.#runtime.listener.key, server);
+    const context = contextOf(this.#runtime, this.#connection, this.#peer, { server, altSvc });
     if (this.#connection.alpn === 'h2') servers.http2(this.#connection, context, NOTHING);
     else servers.http1(this.#connection, context, NOTHING);
   }

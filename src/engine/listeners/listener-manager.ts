@@ -51,22 +51,12 @@ export class ListenerManager {
   async #ensure(listener: Listener): Promise<ListenerOutcome> {
     const { key } = listener;
     try {
-      const socket = this.#open.get(key) ?? (await this.#openEverywhere(listener));
+      const socket = this.#open.get(key) ?? (await openEverywhere(listener, (at) => this.#openSocket(at)));
       this.#open.set(key, socket);
       socket.deferAccept?.(mayAcceptLate(listener));
       return { state: 'serving' };
     } catch (error) {
       return { state: 'failed', code: codeOf(error), message: messageOf(error) };
-    }
-  }
-
-  /** `::` is every address of both families, also where there is only one: a kernel may have no IPv6. */
-  async #openEverywhere(listener: Listener): Promise<OpenSocket> {
-    try {
-      return await this.#openSocket(listener);
-    } catch (error) {
-      if (listener.address !== '::' || !NO_IPV6.has(codeOf(error))) throw error;
-      return this.#openSocket({ ...listener, address: '0.0.0.0' });
     }
   }
 
@@ -95,6 +85,19 @@ export class ListenerManager {
 function mayAcceptLate({ protocol, settings: { connectionsLimit, readHeaderTimeoutMs } }: Listener): boolean {
   const isPatient = readHeaderTimeoutMs === 0 || readHeaderTimeoutMs >= 10 * SILENT_ACCEPT_MS;
   return (protocol === 'http' || protocol === 'tls') && connectionsLimit === 0 && isPatient;
+}
+
+/** `::` is every address of both families, also where there is only one: a kernel may have no IPv6. */
+export async function openEverywhere<T>(
+  listener: Listener,
+  open: (listener: Listener) => Promise<T>,
+): Promise<T> {
+  try {
+    return await open(listener);
+  } catch (error) {
+    if (listener.address !== '::' || !NO_IPV6.has(codeOf(error))) throw error;
+    return open({ ...listener, address: '0.0.0.0' });
+  }
 }
 
 const NO_IPV6: ReadonlySet<string> = new Set(['EAFNOSUPPORT', 'EADDRNOTAVAIL']);

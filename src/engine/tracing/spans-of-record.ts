@@ -5,6 +5,7 @@ import type { Span } from '../../telemetry/tracing/span.js';
 import type { ExchangeRecord } from '../exchange/exchange-record.js';
 import type { TraceContext } from '../exchange/message/trace-context.js';
 import { hostnameOf } from '../exchange/message/heads.js';
+import { shortVersion } from '../exchange/message/short-version.js';
 
 /** Clients choose the method, so any other one must not become part of a span name. */
 const KNOWN_METHODS: ReadonlySet<string> = new Set([
@@ -44,7 +45,7 @@ function serverSpan(record: ExchangeRecord, trace: TraceContext): Span {
       'server.port': client.port,
       'client.address': client.address,
       'network.peer.address': context.remoteAddress,
-      'network.protocol.version': request.protocol === '2.0' ? '2' : request.protocol,
+      'network.protocol.version': shortVersion(request.protocol),
       ...(userAgent !== undefined && { 'user_agent.original': userAgent }),
       ...(status !== 0 && { 'http.response.status_code': status }),
       ...(errorType !== undefined && { 'error.type': errorType }),

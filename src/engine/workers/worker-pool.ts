@@ -31,6 +31,7 @@ import { routeHitsOf } from './route-hits.js';
 import { SharedMemories } from './shared-memories.js';
 import { WorkerHandle } from './worker-handle.js';
 import { Watchdog, WATCHDOG_TICK_MS } from './watchdog.js';
+import { logHttp3Problems } from '../data-plane/http3-problems.js';
 
 /** A worker that dies within this time of its start is started again later and later, at most after the other. */
 const SHORT_LIFE_MS = 5_000;
@@ -102,6 +103,7 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
       startedAt: 0,
       shortLives: 0,
     }));
+    logHttp3Problems(this.#bus, options.logger);
     this.#bus.subscribe(MEMORY_STATE, (state) => {
       this.#cacheStates.set(state.cache, state);
     });

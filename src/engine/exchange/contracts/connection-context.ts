@@ -24,6 +24,7 @@ export interface ConnectionContextInit {
   /** Who knows the client's certificate: it is read when somebody asks. */
   readonly connection?: Pick<Connection, 'peerCertificate'>;
   readonly isClientVerified?: boolean;
+  readonly altSvc?: DownstreamContext['altSvc'];
 }
 
 /** The plain implementation of {@link DownstreamContext}. */
@@ -38,6 +39,7 @@ export class ConnectionContext implements DownstreamContext {
   readonly publicPort: number;
   readonly trusted: boolean;
   readonly isClientVerified: boolean;
+  readonly altSvc: DownstreamContext['altSvc'];
   readonly #connection: Pick<Connection, 'peerCertificate'> | undefined;
   readonly #form: ForwardedForm;
   #lastAuthority: string | undefined = undefined;
@@ -56,6 +58,7 @@ export class ConnectionContext implements DownstreamContext {
     this.#form = init.forwarded;
     this.#connection = init.connection;
     this.isClientVerified = init.isClientVerified ?? false;
+    this.altSvc = init.altSvc;
   }
 
   get clientCertificate(): PeerCertificate | undefined {

@@ -26,6 +26,8 @@ export interface DownstreamContext {
   readonly clientCertificate: PeerCertificate | undefined;
   /** The handshake has verified it. Otherwise everybody could have made it up. */
   readonly isClientVerified: boolean;
+  /** On TCP connections of a server with HTTP/3: the value of `Alt-Svc`, while there is one. */
+  readonly altSvc?: (() => string | undefined) | undefined;
   /** Adds `X-Forwarded-*` or `Forwarded` to a request to this authority. */
   addForwarded(fields: Fields, authority: string): void;
 }

@@ -15,6 +15,7 @@ interface OwnNames {
 const NAMES_10 = namesFor('1.0');
 const NAMES_11 = namesFor('1.1');
 const NAMES_20 = namesFor('2.0');
+const NAMES_30 = namesFor('3.0');
 
 function namesFor(protocol: string): OwnNames {
   const via = ['via', `${protocol} ${PSEUDONYM}`];
@@ -22,7 +23,9 @@ function namesFor(protocol: string): OwnNames {
 }
 
 function namesOf(protocol: string): OwnNames {
+  if (protocol === '1.1') return NAMES_11;
   if (protocol === '2.0') return NAMES_20;
+  if (protocol === '3.0') return NAMES_30;
   return protocol === '1.0' ? NAMES_10 : NAMES_11;
 }
 

@@ -1,6 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import type { Exchange } from '../../exchange/exchange.js';
 import { lastOf, ProtoWriter, readMessage, type ProtoField } from './protobuf.js';
+import { shortVersion } from '../../exchange/message/short-version.js';
 
 /**
  * The messages of `envoy.service.auth.v3.Authorization/Check`, which GEP-1494 takes for authorization over gRPC: the
@@ -45,9 +46,7 @@ export function encodeCheckRequest(
   }
   http.text(4, request.path).text(5, request.authority).text(6, request.scheme);
   // -1 where it is not known, as the protocol wants it.
-  http
-    .number(9, request.contentLength)
-    .text(10, request.protocol === '2.0' ? 'HTTP/2' : `HTTP/${request.protocol}`);
+  http.number(9, request.contentLength).text(10, `HTTP/${shortVersion(request.protocol)}`);
   // A protobuf string is UTF-8; anything else has a field of its own.
   if (body) http.bytes(isUtf8(body) ? 11 : 12, body);
   const attributes = new ProtoWriter()

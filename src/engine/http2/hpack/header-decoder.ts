@@ -1,20 +1,12 @@
 import { latin1Slice } from '../../text/latin1.js';
 import { decodeHuffman } from './huffman.js';
 import { ENTRY_OVERHEAD, STATIC_FIELDS, STATIC_LENGTH } from './static-table.js';
+import { isBad, NAME_BYTES, VALUE_BYTES } from './field-bytes.js';
 
 /** Size in bytes of the table we let the peer use: the initial SETTINGS_HEADER_TABLE_SIZE, never changed. */
 const MAX_TABLE_SIZE = 4096;
 /** A power of two that holds every entry of a full table: 4096 / 32. */
 const RING = 128;
-
-const NAME_BYTES = Uint8Array.from({ length: 256 }, (_, byte) =>
-  /[!#$%&'*+\-.^_`|~0-9a-z]/.test(String.fromCharCode(byte)) ? 1 : 0,
-);
-/** RFC 9113 §8.2.1 forbids NUL, CR and LF; the other control characters are refused as in HTTP/1.1. */
-const VALUE_BYTES = Uint8Array.from({ length: 256 }, (_, byte) =>
-  byte === 9 || (byte >= 32 && byte !== 127) ? 1 : 0,
-);
-const COLON = 58;
 
 /** Strings decoded from Huffman code; grows to the longest one seen, which the bound on blocks limits. */
 let scratch = Buffer.allocUnsafeSlow(4096);
@@ -180,19 +172,4 @@ export class HeaderDecoder {
     this.#stringBad = isBad(scratch, 0, decoded, allowed);
     return latin1Slice(scratch, 0, decoded);
   }
-}
-
-function isBad(bytes: Uint8Array, start: number, end: number, allowed: Uint8Array): boolean {
-  if (start === end) return false;
-  let at = start;
-  if (allowed === NAME_BYTES) {
-    // Only pseudo-header fields begin with a colon; whether one is known is checked with the whole list.
-    if (bytes[at] === COLON) at++;
-  } else if (isBlank(bytes[start]) || isBlank(bytes[end - 1])) return true;
-  for (; at < end; at++) if (allowed[bytes[at] ?? 0] === 0) return true;
-  return false;
-}
-
-function isBlank(byte: number | undefined): boolean {
-  return byte === 32 || byte === 9;
 }

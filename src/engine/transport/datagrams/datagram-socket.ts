@@ -26,6 +26,10 @@ export interface DatagramSocket {
   send(datagram: Buffer): boolean;
   /** Whether the peer can be reached does not matter. */
   sendTo(datagram: Buffer, peer: DatagramPeer): void;
+  /** Sends `bytes` as datagrams of `size` bytes, with one system call. False: the system cannot, and nothing was sent. */
+  sendSegments?(bytes: Buffer, size: number, peer: DatagramPeer): boolean;
+  /** Asks for a receive queue of this size. The system may grant less. */
+  reserveReceiveQueue?(bytes: number): void;
   /** Resolves when the port is free. No call of the handler follows. */
   close(): Promise<void>;
 }

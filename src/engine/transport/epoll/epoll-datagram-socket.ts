@@ -24,6 +24,8 @@ export class EpollDatagramSocket implements DatagramSocket, Watcher {
   readonly #handler: DatagramHandler;
   readonly #allowance = new ReadAllowance();
   #fd = -1;
+  #canSegment = true;
+  #segmentSize = 0;
   #peer: DatagramPeer | undefined = undefined;
 
   constructor(reactor: Reactor, handler: DatagramHandler) {
@@ -50,10 +52,34 @@ export class EpollDatagramSocket implements DatagramSocket, Watcher {
   }
 
   sendTo(datagram: Buffer, peer: DatagramPeer): void {
+    if (this.#segmentSize > 0 && datagram.length > this.#segmentSize) this.#setSegmentSize(0);
+    this.#sendTo(datagram, peer);
+  }
+
+  sendSegments(bytes: Buffer, size: number, peer: DatagramPeer): boolean {
+    if (!this.#canSegment || (size !== this.#segmentSize && !this.#setSegmentSize(size))) return false;
+    const status = this.#sendTo(bytes, peer);
+    // The network device cannot compute checksums. Such a socket would refuse single datagrams too.
+    if (status === -constants.errno.EIO) this.#canSegment = !this.#setSegmentSize(0);
+    return status >= 0 || status === WOULD_BLOCK;
+  }
+
+  reserveReceiveQueue(bytes: number): void {
+    this.#reactor.system.setOption(this.#fd, 'SO_RCVBUF', bytes);
+  }
+
+  #setSegmentSize(size: number): boolean {
+    const isSet = this.#reactor.system.setOption(this.#fd, 'UDP_SEGMENT', size) === 0;
+    if (isSet) this.#segmentSize = size;
+    else this.#canSegment = false;
+    return isSet;
+  }
+
+  #sendTo(bytes: Buffer, peer: DatagramPeer): number {
     const { system } = this.#reactor;
     let address = encoded.get(peer);
     if (address === undefined) encoded.set(peer, (address = encodeAddress(system, peer)));
-    if (address !== undefined) system.sendTo(this.#fd, datagram, address);
+    return address === undefined ? 0 : system.sendTo(this.#fd, bytes, address);
   }
 
   close(): Promise<void> {

@@ -20,6 +20,7 @@ const OPTIONS = {
   SO_REUSEADDR: [1, 2],
   SO_ERROR: [1, 4],
   SO_SNDBUF: [1, 7],
+  SO_RCVBUF: [1, 8],
   SO_KEEPALIVE: [1, 9],
   SO_LINGER: [1, 13],
   SO_REUSEPORT: [1, 15],
@@ -28,6 +29,7 @@ const OPTIONS = {
   TCP_KEEPINTVL: [6, 5],
   TCP_KEEPCNT: [6, 6],
   TCP_DEFER_ACCEPT: [6, 9],
+  UDP_SEGMENT: [17, 103],
   IPV6_V6ONLY: [41, 26],
 } as const;
 

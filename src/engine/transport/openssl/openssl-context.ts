@@ -59,6 +59,11 @@ export class OpenSslContext implements ServerContext {
     if (clientCa !== undefined) this.#trust(clientCa);
   }
 
+  /** The `SSL_CTX`, for QUIC to copy from. It is valid while this object is reachable. */
+  get pointer(): number {
+    return this.#context;
+  }
+
   setTicketKeys(keys: Buffer): void {
     const own = Buffer.from(hkdfSync('sha256', keys, '', 'session tickets', OWN_KEY_BYTES));
     this.#check(

@@ -1,10 +1,10 @@
-import { X509Certificate } from 'node:crypto';
 import { toAlpnList } from '../tls/alpn.js';
 import { NO_CLIENT_CERTIFICATE } from '../transport-faults.js';
 import type { PeerCertificate, ServerTlsOptions, TlsSession, TransportError } from '../transport.js';
 import type { OpenSsl } from './library.js';
 import { OpenSslContext } from './openssl-context.js';
 import { CHUNK_BYTES, RECORD_BYTES, type RecordQueues } from './record-queues.js';
+import { readPeerCertificate } from './peer-certificate.js';
 
 const VERIFY_PEER = 1;
 const FAIL_WITHOUT_CERTIFICATE = 2;
@@ -109,18 +109,7 @@ export class ServerSession {
   }
 
   peerCertificate(): PeerCertificate | undefined {
-    if (this.#peer !== undefined) return this.#peer;
-    const { c } = this.#openssl;
-    const own = c.SSL_get0_peer_certificate(this.#alive());
-    if (own === 0) return undefined;
-    const raw = this.#toDer(own);
-    const { subject, subjectAltName = '' } = new X509Certificate(raw);
-    // As far as OpenSSL got from one to its issuer, whether it believed them or not. It counts -1 without a chain.
-    const chain = c.SSL_get0_verified_chain(this.#ssl);
-    const issuers = Array.from({ length: c.OPENSSL_sk_num(chain) - 1 }, (_, index) =>
-      this.#toDer(c.OPENSSL_sk_value(chain, index + 1)),
-    );
-    return (this.#peer = { subject, subjectAltName, raw, issuers });
+    return (this.#peer ??= readPeerCertificate(this.#openssl, this.#alive()));
   }
 
   describe(): TlsSession {
@@ -189,15 +178,6 @@ export class ServerSession {
     while (length < joined.length && queue.length > 0)
       length += takeFront(queue, joined.length - length).copy(joined, length);
     return length;
-  }
-
-  #toDer(certificate: number): Buffer {
-    const openssl = this.#openssl;
-    const bio = openssl.createBio();
-    openssl.c.i2d_X509_bio(bio, certificate);
-    const der = openssl.takeAll(bio);
-    openssl.c.BIO_free(bio);
-    return der;
   }
 }
 

@@ -1,0 +1,123 @@
+import type { Listener } from '../../ir/listener.js';
+import type { ListenerOutcome } from '../../ir/proxy-engine.js';
+import { messageOf } from '../../util/errors.js';
+import { type ListenerManager, openEverywhere } from '../listeners/listener-manager.js';
+import { QuicEndpoint } from '../quic/quic-endpoint.js';
+import type { Transport } from '../transport/transport.js';
+import { Http3Listener, type Http3Server, type Http3Services } from './http3-listener.js';
+
+/** How long clients may remember `Alt-Svc`, in seconds. */
+const MAX_AGE = 86_400;
+const EVERYWHERE: ReadonlySet<string> = new Set(['::', '0.0.0.0']);
+
+interface Http3PlaneInit extends Http3Services {
+  readonly transport: Transport;
+  readonly reusePort: boolean;
+  /** Tells the operator why a listener has no HTTP/3. */
+  readonly report: (listener: string, problem: string) => void;
+}
+
+interface Open {
+  readonly listener: Listener;
+  readonly service: Http3Listener;
+  readonly endpoint: QuicEndpoint<Http3Server>;
+}
+
+/** The UDP sockets beside the HTTPS listeners that offer HTTP/3. One that cannot be opened never affects its listener. */
+export class Http3Plane {
+  readonly #init: Http3PlaneInit;
+  readonly #open = new Map<string, Open>();
+  readonly #advertised = new Map<string, string>();
+
+  constructor(init: Http3PlaneInit) {
+    this.#init = init;
+  }
+
+  /** Connections that are open. */
+  get size(): number {
+    return [...this.#open.values()].reduce((sum, { endpoint }) => sum + endpoint.size, 0);
+  }
+
+  /** The value of `Alt-Svc`, while the listener accepts QUIC connections. */
+  altSvc(listener: string): string | undefined {
+    return this.#advertised.get(listener);
+  }
+
+  /** Updates `sockets`, and follows them: UDP is given up before they open, and opened only where TCP is served. */
+  async update(
+    listeners: Iterable<Listener>,
+    sockets: ListenerManager,
+  ): Promise<(readonly [string, ListenerOutcome])[]> {
+    const all = [...listeners];
+    const udp = all.filter(({ transport }) => transport === 'udp');
+    const isTaken = (listener: Listener): boolean => udp.some((other) => overlap(listener, other));
+    const wanted = new Map(
+      all.filter((each) => offersHttp3(each) && !isTaken(each)).map((each) => [each.key, each]),
+    );
+    for (const [key, open] of this.#open) {
+      // Two sockets on one port would share its datagrams.
+      const isReplaced =
+        !wanted.has(key) && [...wanted.values()].some((other) => overlap(open.listener, other));
+      if (isReplaced || isTaken(open.listener)) open.endpoint.close();
+      if (!wanted.has(key)) this.#retire(open);
+      else open.endpoint.drain(({ name }) => !open.service.select(name));
+      if (open.endpoint.isClosed) this.#open.delete(key);
+    }
+    const outcomes = await sockets.update(all);
+    for (const [key, { state }] of outcomes) {
+      const listener = wanted.get(key);
+      if (listener && state === 'serving') await this.#ensure(listener);
+    }
+    return outcomes;
+  }
+
+  /** Sends GOAWAY everywhere. Each socket stays open for its last connections. */
+  drain(): void {
+    for (const open of this.#open.values()) this.#retire(open);
+  }
+
+  close(): void {
+    for (const { endpoint } of this.#open.values()) endpoint.close();
+    this.#open.clear();
+    this.#advertised.clear();
+  }
+
+  #retire({ listener, endpoint }: Open): void {
+    this.#advertised.delete(listener.key);
+    endpoint.isAccepting = false;
+    endpoint.drain();
+    if (endpoint.size === 0) endpoint.close();
+  }
+
+  async #ensure(listener: Listener): Promise<void> {
+    const { key, port, publicPort = port } = listener;
+    try {
+      const known = this.#open.get(key);
+      const open =
+        known && !known.endpoint.isClosed ? known : await openEverywhere(listener, (at) => this.#bind(at));
+      open.endpoint.isAccepting = true;
+      this.#open.set(key, open);
+      this.#advertised.set(key, `h3=":${publicPort}"; ma=${MAX_AGE}`);
+    } catch (error) {
+      this.#init.report(key, messageOf(error));
+    }
+  }
+
+  async #bind(listener: Listener): Promise<Open> {
+    const service = new Http3Listener(listener.key, this.#init);
+    const endpoint = new QuicEndpoint(this.#init.transport, service);
+    await endpoint.bind(listener, this.#init.reusePort);
+    return { listener, service, endpoint };
+  }
+}
+
+/** UDP has no PROXY header, so the address of every client would be that of the load balancer. */
+function offersHttp3({ servers, settings }: Listener): boolean {
+  return !settings.proxyProtocol && servers.some(({ tls }) => tls?.http3);
+}
+
+function overlap(a: Listener, b: Listener): boolean {
+  return (
+    a.port === b.port && (a.address === b.address || EVERYWHERE.has(a.address) || EVERYWHERE.has(b.address))
+  );
+}

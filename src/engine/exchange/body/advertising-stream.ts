@@ -1,0 +1,59 @@
+import type { WriteOutcome } from '../../transport/transport.js';
+import type { DownstreamContext, DownstreamStream } from '../contracts/downstream.js';
+import type { Fields } from '../message/fields.js';
+import { PlainResponseHead, type ResponseHead } from '../message/heads.js';
+import type { TunnelEnd } from '../tunnel.js';
+import type { BodyChunk } from './body-chunk.js';
+
+/** Adds `Alt-Svc` (RFC 7838) as the last step before the codec, so that the cache never stores it. */
+export class AdvertisingStream implements DownstreamStream {
+  readonly context: DownstreamContext;
+  readonly #stream: DownstreamStream;
+
+  constructor(stream: DownstreamStream) {
+    this.context = stream.context;
+    this.#stream = stream;
+  }
+
+  sendInformational(head: ResponseHead): void {
+    this.#stream.sendInformational(head);
+  }
+
+  /** A value of the route or the backend wins: it may know of a port mapping that the gateway does not. */
+  sendHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
+    const value = this.context.altSvc?.();
+    if (value === undefined || head.status === 101 || head.fields.has('alt-svc'))
+      return this.#stream.sendHead(head, chunk);
+    const own = PlainResponseHead.of(head);
+    own.fields.add('alt-svc', value);
+    return this.#stream.sendHead(own, chunk);
+  }
+
+  sendData(chunk: BodyChunk): WriteOutcome {
+    return this.#stream.sendData(chunk);
+  }
+
+  sendTrailers(fields: Fields): void {
+    this.#stream.sendTrailers(fields);
+  }
+
+  abort(): void {
+    this.#stream.abort();
+  }
+
+  resumeBody(): void {
+    this.#stream.resumeBody();
+  }
+
+  pauseBody(): void {
+    this.#stream.pauseBody();
+  }
+
+  tunnelEnd(): TunnelEnd | undefined {
+    return this.#stream.tunnelEnd();
+  }
+
+  release(): void {
+    this.#stream.release();
+  }
+}

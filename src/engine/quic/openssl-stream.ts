@@ -1,0 +1,101 @@
+import { MemoryLease } from '../../util/memory-budget.js';
+import type { QuicLibrary } from './library.js';
+import { BROKEN, FINISHED, NOTHING_YET, type QuicStream } from './quic.js';
+
+/** Most bytes of a stream that may be unacknowledged. */
+const MAX_SEND_BYTES = 1024 * 1024;
+/** What a stream may have unacknowledged even when the memory budget is used up. */
+const MIN_SEND_BYTES = 16 * 1024;
+
+const SET_MODE = 33;
+const PARTIAL_WRITES = 1;
+const CONCLUDE = 1;
+const WRITE_BUFFER_USED = 8;
+const ERROR = { wantsRead: 2, wantsWrite: 3, ended: 6 } as const;
+/** Stream states from this one on: reset by us, which is how OpenSSL answers STOP_SENDING; reset by the peer; closed. */
+const RESET = 4;
+
+/** Owns one stream object of OpenSSL. After `release` every method is harmless. */
+export class OpenSslStream implements QuicStream {
+  readonly id: number;
+  readonly #library: QuicLibrary;
+  readonly #open: Set<OpenSslStream>;
+  /** OpenSSL's send buffer grows and never shrinks, so the lease follows its high-water mark. */
+  readonly #memory = new MemoryLease('http3');
+  #ssl: number;
+  #hasWritten = false;
+
+  /** @param open the streams of the connection, which must be freed before it. */
+  constructor(library: QuicLibrary, ssl: number, open: Set<OpenSslStream>) {
+    this.#library = library;
+    this.#ssl = ssl;
+    this.#open = open.add(this);
+    this.id = library.q.SSL_get_stream_id(ssl);
+  }
+
+  get isStopped(): boolean {
+    return this.#ssl === 0 || this.#library.q.SSL_get_stream_write_state(this.#ssl) >= RESET;
+  }
+
+  get isReset(): boolean {
+    return this.#ssl === 0 || this.#library.q.SSL_get_stream_read_state(this.#ssl) >= RESET;
+  }
+
+  get unacknowledged(): number {
+    const { q, scratch } = this.#library;
+    if (this.#ssl === 0 || !this.#hasWritten) return 0;
+    return q.SSL_get_value_uint(this.#ssl, 0, WRITE_BUFFER_USED, scratch.address) === 1 ? scratch.get(0) : 0;
+  }
+
+  read(buffer: Buffer): number {
+    const { q, scratch, openssl } = this.#library;
+    if (this.#ssl === 0) return BROKEN;
+    if (q.SSL_read_ex(this.#ssl, buffer, buffer.length, scratch.address) === 1) return scratch.get(0);
+    const reason = openssl.c.SSL_get_error(this.#ssl, 0);
+    if (reason === ERROR.wantsRead) return NOTHING_YET;
+    return reason === ERROR.ended ? FINISHED : this.#broken();
+  }
+
+  write(bytes: Buffer, ends: boolean): number {
+    const { q, scratch, openssl } = this.#library;
+    const ssl = this.#ssl;
+    if (ssl === 0) return BROKEN;
+    if (bytes.length === 0) return !ends || q.SSL_stream_conclude(ssl, 0) === 1 ? 0 : this.#broken();
+    const length = this.#reserve(bytes.length);
+    if (length <= 0) return 0;
+    if (!this.#hasWritten) q.SSL_ctrl(ssl, SET_MODE, PARTIAL_WRITES, 0);
+    this.#hasWritten = true;
+    const flags = ends && length === bytes.length ? CONCLUDE : 0;
+    if (q.SSL_write_ex2(ssl, bytes, length, flags, scratch.address) === 1) return scratch.get(0);
+    return openssl.c.SSL_get_error(ssl, 0) === ERROR.wantsWrite ? 0 : this.#broken();
+  }
+
+  reset(code: number): void {
+    const { q, scratch } = this.#library;
+    scratch.set(0, code);
+    if (this.#ssl !== 0 && q.SSL_stream_reset(this.#ssl, scratch.address, 8) !== 1) this.#broken();
+  }
+
+  release(): void {
+    this.#library.openssl.c.SSL_free(this.#ssl);
+    this.#ssl = 0;
+    this.#memory.release();
+    this.#open.delete(this);
+  }
+
+  /** Returns how many of the bytes may be written now. */
+  #reserve(length: number): number {
+    const memory = this.#memory;
+    const used = this.unacknowledged;
+    const wanted = Math.min(used + length, MAX_SEND_BYTES);
+    if (wanted > memory.bytes && (wanted <= MIN_SEND_BYTES || !memory.grow(wanted - memory.bytes)))
+      memory.force(Math.max(Math.min(wanted, MIN_SEND_BYTES) - memory.bytes, 0));
+    return Math.min(length, memory.bytes - used);
+  }
+
+  /** Node shares the thread's error queue, so it is left empty. */
+  #broken(): typeof BROKEN {
+    this.#library.openssl.c.ERR_clear_error();
+    return BROKEN;
+  }
+}

@@ -1,0 +1,52 @@
+/**
+ * QUIC for clients, by the OpenSSL inside Node, which also does loss recovery and congestion control.
+ *
+ * In: datagrams of a UDP socket. Out: connections and their streams. It must not know the protocol on the streams.
+ * Streams are polled: a handler reads and writes what it can whenever its connection had activity.
+ */
+
+/** Results of {@link QuicStream.read} other than a length. */
+export const NOTHING_YET = 0;
+export const FINISHED = -1;
+/** Also a result of {@link QuicStream.write}. */
+export const BROKEN = -2;
+
+export interface QuicStream {
+  readonly id: number;
+  /** The peer has asked us to stop sending. */
+  readonly isStopped: boolean;
+  /** The peer has reset its direction. */
+  readonly isReset: boolean;
+  /** Bytes that were written and that the peer has not acknowledged. */
+  readonly unacknowledged: number;
+  /** Returns how many bytes are now at the start of `buffer`, `NOTHING_YET`, `FINISHED` or `BROKEN`. */
+  read(buffer: Buffer): number;
+  /** Returns how many bytes were copied, or `BROKEN`. With `ends`, the stream ends if all were. */
+  write(bytes: Buffer, ends: boolean): number;
+  /** Aborts our direction. */
+  reset(code: number): void;
+  /** The last call. Directions that have not ended are aborted. */
+  release(): void;
+}
+
+export interface QuicConnection {
+  /** The next stream that the peer has opened. A peer gets credit for more streams only as they are accepted. */
+  acceptStream(): QuicStream | undefined;
+  /** Undefined if the peer allows none. */
+  openUnidirectional(): QuicStream | undefined;
+  /** Asks for `onActivity` at the end of this turn of the event loop. What was written is sent after it. */
+  wake(): void;
+  /** Sends CONNECTION_CLOSE. `onClose` follows later. */
+  close(code: number): void;
+}
+
+export interface QuicHandler {
+  /** Streams may have arrived, or become readable or writable. */
+  onActivity(): void;
+  /** Called about twice a second, with `performance.now()`. */
+  onClock(now: number): void;
+  /** The connection should end once its work is done. */
+  drain(): void;
+  /** Called once, last. The streams are released by then. */
+  onClose(): void;
+}

@@ -1,0 +1,147 @@
+import { createSocket } from 'node:dgram';
+import { DatagramQueues } from '../../../src/engine/quic/datagram-queues.js';
+import { loadQuic, NativeMemory } from '../../../src/engine/quic/library.js';
+import { OpenSslStream } from '../../../src/engine/quic/openssl-stream.js';
+import { encodeAddress } from '../../../src/engine/transport/epoll/socket-addresses.js';
+import { loadSystemCalls } from '../../../src/engine/transport/epoll/system-calls.js';
+import { loadKoffi } from '../../../src/engine/transport/load-koffi.js';
+import { OpenSslContext } from '../../../src/engine/transport/openssl/openssl-context.js';
+import { readPeerCertificate } from '../../../src/engine/transport/openssl/peer-certificate.js';
+import type { IssuedCertificate } from '../certificates.js';
+
+export interface QuicClientOptions {
+  readonly serverName?: string;
+  readonly certificate?: IssuedCertificate;
+  /** Whether to lose a datagram, in either direction. */
+  readonly loses?: (datagram: Buffer, isIncoming: boolean) => boolean;
+}
+
+const SET_SERVER_NAME = 55;
+const POLL_MS = 5;
+
+function bind(prototype: string): (...values: unknown[]) => number {
+  return loadKoffi().load(null).func(prototype);
+}
+
+/** OpenSSL's QUIC client, on a UDP socket towards a loopback port. It accepts every certificate. */
+export class QuicClient {
+  readonly #library = loadQuic();
+  readonly #queues = new DatagramQueues(this.#library);
+  readonly #input = this.#queues.create();
+  readonly #output = this.#queues.create();
+  readonly #socket = createSocket('udp4');
+  readonly #streams = new Set<OpenSslStream>();
+  readonly #port: number;
+  readonly #options: QuicClientOptions;
+  readonly #connect = bind('int SSL_connect(uintptr_t)');
+  readonly #timer: NodeJS.Timeout;
+  readonly #waiters = new Set<() => void>();
+  #ssl: number;
+
+  constructor(port: number, options: QuicClientOptions = {}) {
+    const { openssl, q } = this.#library;
+    const { c } = openssl;
+    const address = encodeAddress(loadSystemCalls(), { address: '127.0.0.1', port }) ?? Buffer.alloc(0);
+    const context = c.SSL_CTX_new(bind('uintptr_t OSSL_QUIC_client_method()')());
+    const ssl = (this.#ssl = c.SSL_new(context));
+    c.SSL_CTX_free(context);
+    this.#port = port;
+    this.#options = options;
+    c.SSL_set_bio(ssl, this.#input, this.#output);
+    q.SSL_set_blocking_mode(ssl, 0);
+    q.SSL_set_default_stream_mode(ssl, 0);
+    bind('int SSL_set_alpn_protos(uintptr_t, const char *, unsigned int)')(ssl, '\x02h3', 3);
+    bind('int SSL_set1_initial_peer_addr(uintptr_t, void *)')(ssl, Buffer.concat([address], 128));
+    if (options.serverName !== undefined)
+      bind('long SSL_ctrl(uintptr_t, int, long, const char *)')(ssl, SET_SERVER_NAME, 0, options.serverName);
+    if (options.certificate) this.#show(options.certificate);
+    this.#socket.on('message', (datagram) => {
+      if (this.#ssl === 0 || options.loses?.(datagram, true)) return;
+      this.#queues.put(this.#input, datagram, address);
+      this.#pump();
+    });
+    this.#timer = setInterval(() => {
+      this.#pump();
+    }, POLL_MS);
+  }
+
+  get isSecure(): boolean {
+    return this.#library.q.SSL_is_init_finished(this.#ssl) === 1;
+  }
+
+  /** The code that the connection was closed with. */
+  get closeCode(): number | undefined {
+    const info = new NativeMemory(this.#library.openssl, 64);
+    return this.#library.q.SSL_get_conn_close_info(this.#ssl, info.address, 64) === 1
+      ? info.get(0)
+      : undefined;
+  }
+
+  get serverSubject(): string | undefined {
+    return readPeerCertificate(this.#library.openssl, this.#ssl)?.subject;
+  }
+
+  /** Undefined while the server allows no more. */
+  openStream(isUnidirectional = false): OpenSslStream | undefined {
+    return this.#adopt(this.#library.q.SSL_new_stream(this.#ssl, isUnidirectional ? 3 : 2));
+  }
+
+  acceptStream(): OpenSslStream | undefined {
+    return this.#adopt(this.#library.q.SSL_accept_stream(this.#ssl, 1));
+  }
+
+  /** Calls `step` after every event until it returns something. */
+  until<T>(step: () => T | undefined | false): Promise<T> {
+    return new Promise((resolve) => {
+      const waiter = (): void => {
+        const result = step();
+        if (result === undefined || result === false) return;
+        this.#waiters.delete(waiter);
+        resolve(result);
+      };
+      this.#waiters.add(waiter);
+    });
+  }
+
+  close(): void {
+    if (this.#ssl === 0) return;
+    this.#waiters.clear();
+    this.#library.q.SSL_shutdown_ex(this.#ssl, 7, 0, 0);
+    this.#pump();
+    clearInterval(this.#timer);
+    for (const stream of this.#streams) stream.release();
+    this.#library.openssl.c.SSL_free(this.#ssl);
+    this.#ssl = 0;
+    setTimeout(() => this.#socket.close(), POLL_MS);
+  }
+
+  #show({ certificate, privateKey }: IssuedCertificate): void {
+    const { openssl, q } = this.#library;
+    const keyPairs = [{ chain: certificate, privateKey }];
+    const { pointer } = new OpenSslContext(openssl, { keyPairs, ticketKeys: Buffer.alloc(48) });
+    q.SSL_use_cert_and_key(
+      this.#ssl,
+      q.SSL_CTX_get0_certificate(pointer),
+      q.SSL_CTX_get0_privatekey(pointer),
+      0,
+      1,
+    );
+  }
+
+  #adopt(ssl: number): OpenSslStream | undefined {
+    return ssl === 0 ? undefined : new OpenSslStream(this.#library, ssl, this.#streams);
+  }
+
+  #pump(): void {
+    if (!this.isSecure) this.#connect(this.#ssl);
+    this.#library.q.SSL_handle_events(this.#ssl);
+    for (const waiter of this.#waiters) waiter();
+    this.#library.openssl.c.ERR_clear_error();
+    this.#queues.take(this.#output, (bytes) => {
+      for (let at = 0; at < bytes.length; at += 1200) {
+        const datagram = Buffer.from(bytes.subarray(at, at + 1200));
+        if (!this.#options.loses?.(datagram, false)) this.#socket.send(datagram, this.#port, '127.0.0.1');
+      }
+    });
+  }
+}
