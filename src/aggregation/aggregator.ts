@@ -1,7 +1,8 @@
 /**
- * Folds the snapshots of all kinds into one configuration at a time.
+ * Combines the snapshots of all kinds into one configuration per pass.
  *
- * In: every source's snapshots. Out: the outcome of each pass. It must not write anything or know a protocol.
+ * Input: the snapshots of every source. Output: the outcome of each pass. It must not write anything or
+ * depend on a protocol.
  */
 import {
   asyncScheduler,
@@ -27,15 +28,15 @@ import { processLatest } from '../kube/queue/process-latest.js';
 import type { PassInput, PassOutcome } from './control-pass.js';
 import { debounce } from './debounce.js';
 
-/** A port that was taken, or an address that was missing, is tried again after this. */
+/** The delay before a port that was in use, or an address that was missing, is tried again. */
 const RETRY_MS = 5_000;
 
-/** Runs the pipeline once; gives one outcome, or undefined, and never fails. `ControlPass` is the one. */
+/** Runs the pipeline once. Yields an outcome or undefined, and never fails. Implemented by `ControlPass`. */
 export interface Pass {
   run(input: PassInput): ObservableInput<PassOutcome | undefined>;
 }
 
-/** What there is, each as state. */
+/** The inputs of the aggregator, each a stream of state. */
 export interface AggregatorInputs {
   readonly sources: readonly ResourceSource[];
   readonly installedKinds$: Observable<PassInput['installedKinds']>;
@@ -44,7 +45,10 @@ export interface AggregatorInputs {
 }
 
 export interface AggregatorSettings {
-  /** Changes that arrive within this many ms become one pass; 0: those that arrive in one turn. */
+  /**
+   * Changes that arrive within this many ms are handled in one pass. 0 groups those of one event-loop
+   * iteration.
+   */
   readonly debounceMs: number;
   readonly scheduler?: SchedulerLike;
 }
@@ -76,7 +80,7 @@ export class Aggregator {
     const again$ = unserved$.pipe(
       switchMap((input) => (input === undefined ? EMPTY : timer(RETRY_MS, scheduler).pipe(map(() => input)))),
     );
-    // A newer snapshot is worth more than another try of an older one.
+    // A newer snapshot replaces the retry of an older one.
     const newest$ = input$.pipe(
       tap(() => {
         unserved$.next(undefined);
@@ -101,6 +105,6 @@ function isServed({ result }: PassOutcome): boolean {
 }
 
 function toCluster(snapshots: readonly (readonly [string, ReadonlyMap<string, unknown>])[]): ClusterSnapshot {
-  // Each source gives objects of its own kind: that is what its validation is for.
+  // Each source emits only objects of its own kind, which its validation guarantees.
   return { ...EMPTY_CLUSTER, ...(Object.fromEntries(snapshots) as Partial<ClusterSnapshot>) };
 }

@@ -3,14 +3,14 @@ import { chunksOf } from '../util/collections/collections.js';
 import { changedKeys } from '../util/collections/differences.js';
 import { amendMap } from '../util/collections/versioned-map.js';
 
-/** Kinds of which a cluster has thousands, and how many of them are a few ms of work. */
+/** The kinds of which a cluster has thousands of objects, with a batch size that takes a few ms. */
 const SLICES = [
   ['Service', 500],
   ['EndpointSlice', 500],
   ['HTTPRoute', 20],
   ['GRPCRoute', 20],
 ] as const;
-/** For each kind: a step costs something by itself. */
+/** The limit per kind, because each step has a fixed cost. */
 const MAX_STEPS = 250;
 
 /**

@@ -25,19 +25,22 @@ export interface PassInput {
   readonly accessControls: TranslationInput['accessControls'];
 }
 
-/** What there is in, what to serve and to say out; pure but for its memory of unchanged parts. */
+/**
+ * Translates the cluster state into a configuration and statuses. Pure, except that it caches unchanged
+ * parts.
+ */
 export type Translate = (input: PassInput) => Translation;
 
 /** The outcome of a pass. `statuses` describe what is served, not what was requested. */
 export interface PassOutcome {
-  /** What it was made from. */
+  /** The snapshot that the pass translated. */
   readonly cluster: ClusterSnapshot;
   readonly configuration: ProxyConfiguration;
   readonly statuses: StatusPlan;
   readonly events: readonly PlannedEvent[];
   readonly infrastructure: readonly PlannedService[];
   readonly obsoleteServices: readonly string[];
-  /** Undefined when the engine refused the configuration: the last good one stays in service. */
+  /** Undefined if the engine rejected the configuration. The last good one then stays in service. */
   readonly result: ApplyResult | undefined;
 }
 
@@ -49,7 +52,7 @@ export interface ControlPassDependencies {
   readonly clock: Clock;
 }
 
-/** One run of the pipeline: translate, apply, and lay what the engine says over the planned status. */
+/** One run of the pipeline: translate, apply, and overlay the engine's result on the planned statuses. */
 export class ControlPass {
   readonly #dependencies: ControlPassDependencies;
   #served = EMPTY_CONFIGURATION;
@@ -61,7 +64,10 @@ export class ControlPass {
     this.#dependencies = dependencies;
   }
 
-  /** Never rejects. Undefined when translation itself failed, which is a bug: what was served stays in service. */
+  /**
+   * Never rejects. Resolves with undefined if translation failed, which is a bug. The previous configuration
+   * then stays in service.
+   */
   async run(input: PassInput): Promise<PassOutcome | undefined> {
     const { metrics, logger, clock } = this.#dependencies;
     const started = clock.now();
@@ -119,7 +125,7 @@ export class ControlPass {
     const { translate, metrics, logger, clock } = this.#dependencies;
     const started = clock.now();
     try {
-      // Other settings are translated without a memory.
+      // After a change of the settings, translation starts without cached results.
       const known = this.#translated?.settings === input.settings ? this.#translated.cluster : EMPTY_CLUSTER;
       for (const cluster of approach(known, input.cluster)) {
         translate({ ...input, cluster });
@@ -157,7 +163,7 @@ export class ControlPass {
   }
 }
 
-/** Invariant 3: a failed apply says so on every Gateway. */
+/** Invariant 3: a failed apply is reported on every Gateway. */
 function rejections(statuses: StatusPlan, problem: string): PlannedEvent[] {
   return statuses.flatMap(({ object }) =>
     object.kind === 'Gateway'

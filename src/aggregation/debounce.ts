@@ -2,7 +2,7 @@ import { map, type MonoTypeOperatorFunction, type SchedulerLike } from 'rxjs';
 
 import { gatherBursts, type BurstTimes } from '../util/async/gather-bursts.js';
 
-/** Passes on the newest state of a burst. */
+/** Emits only the newest state of a burst. */
 export function debounce<T>(times: BurstTimes, scheduler?: SchedulerLike): MonoTypeOperatorFunction<T> {
   return (source) =>
     source.pipe(

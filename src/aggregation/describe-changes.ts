@@ -2,13 +2,13 @@ import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import { KINDS, type Kind } from '../apis/kinds.js';
 import { changedKeys } from '../util/collections/differences.js';
 
-/** More would not be read. */
+/** A longer list would not be read. */
 const MAX_LISTED = 5;
 
-/** These follow from others, or change by themselves all the time. */
+/** These kinds derive from others, or change constantly on their own. */
 const UNMENTIONED: ReadonlySet<Kind> = new Set(['EndpointSlice', 'Namespace']);
 
-/** For people: which objects are others than before; what is new and gone is said so. */
+/** Describes for humans which objects changed, and marks added and deleted ones. */
 export function describeChanges(before: ClusterSnapshot, after: ClusterSnapshot): readonly string[] {
   const changes: string[] = [];
   for (const { kind } of KINDS) {

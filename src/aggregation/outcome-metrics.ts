@@ -13,7 +13,7 @@ import { addCount } from '../util/collections/collections.js';
 import { listDifference } from '../util/collections/differences.js';
 import type { List } from '../util/collections/list.js';
 
-/** Publishes what the last pass came to; it is looked at when metrics are scraped. */
+/** Publishes the outcome of the last pass as metrics. It is read at scrape time. */
 export function registerOutcome(
   registry: Registry,
   outcome: () => Pick<PassOutcome, 'configuration' | 'statuses'> | undefined,
@@ -25,7 +25,7 @@ export function registerOutcome(
   );
 }
 
-/** Counts the objects of one plan after the other: only statuses that have changed since the last scrape are looked at. */
+/** Counts objects by state incrementally: only statuses that changed since the last scrape are examined. */
 function watchStates(): (statuses: List<PlannedStatus>) => readonly Series[] {
   const counts = new Map<string, number>();
   let counted: List<PlannedStatus> = [];
@@ -41,7 +41,7 @@ function watchStates(): (statuses: List<PlannedStatus>) => readonly Series[] {
   };
 }
 
-/** Of the object and its listeners. */
+/** The states of the object and its listeners. */
 function statesOf({ object, status }: PlannedStatus): readonly string[] {
   const nameOf = (kind: string, conditions: readonly Condition[]): string =>
     `${kind} ${conditions.some(isBad) ? 'bad' : 'ok'}`;
@@ -63,7 +63,7 @@ function conditionsOf(status: PlannedStatus['status']): readonly Condition[] {
   }
 }
 
-/** In seconds since 1970; a certificate is parsed once. */
+/** Expiry times in seconds since 1970. Each certificate is parsed once. */
 const expirations = new WeakMap<Certificate, number>();
 
 function expirationOf(certificate: Certificate): readonly Series[] {
@@ -73,7 +73,7 @@ function expirationOf(certificate: Certificate): readonly Series[] {
   return [{ labels: { certificate: certificate.key.replace(/^Secret\//, '') }, value: seconds }];
 }
 
-/** Undefined for what TLS cannot use either, which its listener says. */
+/** Undefined for a certificate that TLS cannot use either, which its listener's status reports. */
 function parseExpiration(chain: string): number | undefined {
   try {
     return new X509Certificate(chain).validToDate.getTime() / 1000;

@@ -9,7 +9,7 @@ interface TracedParts {
   readonly engine: Pick<ProxyEngine, 'apply'>;
 }
 
-/** A pass whose parts are timed from outside: each run is a trace of its own. One runs at a time. */
+/** Wraps a pass and times its phases. Each run is a separate trace, and only one runs at a time. */
 export class TracedPass implements Pass {
   readonly #pass: { run(input: PassInput): Promise<PassOutcome | undefined> };
   readonly #clock: Clock;

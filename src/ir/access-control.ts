@@ -25,19 +25,25 @@ export type AccessControl =
   | NginxStep;
 
 interface KeyedControl {
-  /** `ip_acls/office` of the configuration file, or `ip-acl/namespace/policy`; unique, and of one `type` for ever. */
+  /**
+   * `ip_acls/office` for the configuration file, or `ip-acl/namespace/policy`. Unique, and its `type` never
+   * changes.
+   */
   readonly key: string;
 }
 
-/** Lets addresses in or keeps them out. */
+/** Allows or denies clients by IP address. */
 export interface IpAcl extends KeyedControl {
   readonly type: 'ip-acl';
   /** Addresses and CIDRs. */
   readonly allow: readonly string[];
   readonly deny: readonly string[];
-  /** What decides about an address in several ranges: the smallest one, or any of `deny` before any of `allow`. */
+  /**
+   * For an address in several ranges: `longest` uses the smallest range, and `ordered` checks `deny` before
+   * `allow`.
+   */
   readonly match: 'longest' | 'ordered';
-  /** For addresses in no range. */
+  /** The action for addresses in no range. */
   readonly default: 'allow' | 'deny';
   /** The client IP behind trusted proxies, or the address of the connected peer. */
   readonly source: 'client_ip' | 'peer';
@@ -46,17 +52,17 @@ export interface IpAcl extends KeyedControl {
   readonly status: number;
 }
 
-/** Keeps requests out by their headers. */
+/** Denies requests by their headers. */
 export interface HeaderAcl extends KeyedControl {
   readonly type: 'header-acl';
-  /** Patterns are RE2, for a whole value. */
+  /** Patterns are RE2, and must match the whole value. */
   readonly deny: readonly { readonly name: string; readonly patterns: readonly string[] }[];
 }
 
 /** Requires the client to authenticate. */
 export interface Authentication extends KeyedControl {
   readonly type: 'authentication';
-  /** Whether every way has to let a request in, or one is enough. */
+  /** Whether all methods must allow a request, or any one of them. */
   readonly satisfy: 'all' | 'any';
   /** The methods, in the order in which they are tried. An empty list denies every request. */
   readonly ways: readonly (Identification | IpAcl)[];
@@ -72,20 +78,20 @@ export interface IdentityRemoval extends KeyedControl {
   readonly headers: readonly string[];
 }
 
-/** Limits how many requests there are. */
+/** Limits the request rate and the number of concurrent requests. */
 export interface RateLimit extends KeyedControl {
   readonly type: 'rate-limit';
-  /** For clients, in `RateLimit`. */
+  /** The name that clients see in `RateLimit`. */
   readonly name: string;
   /**
    * Each combination of key values has its own counter. Keys: `client_ip`, `host`, `route`, `user`,
    * `claim:NAME`, `header:NAME`, `cookie:NAME`, `query:NAME`. Without keys, all requests share one counter.
    */
   readonly keys: readonly string[];
-  /** In a window that slides; 0: no limit. */
+  /** Requests per sliding window. 0 means no limit. */
   readonly requests: number;
   readonly windowMs: number;
-  /** Requests in progress at a time, tunnels included; 0: no limit. */
+  /** Concurrent requests, including tunnels. 0 means no limit. */
   readonly connections: number;
   /** Addresses and CIDRs of clients that are not counted. */
   readonly exceptAddresses?: readonly string[];
@@ -94,7 +100,7 @@ export interface RateLimit extends KeyedControl {
   readonly headers: boolean;
 }
 
-/** Limits how large bodies of requests are; the limit of the listener holds as well. */
+/** Limits the size of request bodies. The limit of the listener also applies. */
 export interface BodyLimit extends KeyedControl {
   readonly type: 'body-limit';
   readonly maxBytes: number;
@@ -104,7 +110,7 @@ export interface BodyLimit extends KeyedControl {
 export interface ResponseRate extends KeyedControl {
   readonly type: 'response-rate';
   readonly bytesPerSecond: number;
-  /** So many bytes go as fast as they can before that. */
+  /** The limit starts after this many bytes. */
   readonly afterBytes: number;
 }
 
@@ -128,7 +134,7 @@ export interface ErrorPage {
   readonly contentType: string;
   /** Optional only if `service` is set. The fallback is then the gateway's plain response. */
   readonly body?: string;
-  /** Also in place of what a backend says with the status. */
+  /** Whether the page also replaces backend responses with this status. */
   readonly replacesBackends: boolean;
 }
 
@@ -155,11 +161,14 @@ interface NginxStep extends KeyedControl {
 /** Rewrites requests that passed access control. */
 export interface Rewriter extends KeyedControl {
   readonly type: 'rewriter';
-  /** Trickster's, such as `['path', 'replace', '/old/', '/new/']`; none of them names another rewriter. */
+  /**
+   * Instructions in Trickster's format, such as `['path', 'replace', '/old/', '/new/']`. None refers to
+   * another rewriter.
+   */
   readonly instructions: readonly (readonly string[])[];
 }
 
-/** Changes what backends say of places that clients know by another name. */
+/** Rewrites the locations in backend responses to the names that clients use. */
 export interface ResponseRewriter extends KeyedControl {
   readonly type: 'response-rewriter';
   readonly changes: readonly ResponseChange[];
@@ -167,7 +176,7 @@ export interface ResponseRewriter extends KeyedControl {
 
 export interface ResponseChange {
   readonly part: 'location' | 'cookieDomain' | 'cookiePath';
-  /** What it begins with; of a domain all of it. */
+  /** The prefix to replace. A domain must match as a whole. */
   readonly from: string;
   readonly to: string;
 }
@@ -175,9 +184,9 @@ export interface ResponseChange {
 /** Mirrors each request that passed access control. */
 export interface RequestMirrors extends KeyedControl {
   readonly type: 'request-copies';
-  /** Its `path` stands before that of the request. */
+  /** Its `path` is prepended to the request path. */
   readonly service: ServiceAddress;
-  /** Absent: that of the request. */
+  /** Default: the host of the request. */
   readonly host?: string;
   readonly hasBody: boolean;
 }

@@ -6,7 +6,7 @@ import type { Upstream } from './upstream.js';
 export type Identification =
   BasicAuth | DigestAuth | JwtAuth | OidcAuth | AuthRequest | ClientCertificateAuth;
 
-/** User and password (RFC 7617). */
+/** Basic authentication with user name and password (RFC 7617). */
 export interface BasicAuth {
   readonly type: 'basic-auth';
   readonly realm: string;
@@ -19,7 +19,7 @@ export interface BasicAuth {
   readonly userHeader?: string;
 }
 
-/** Proof of a password (RFC 7616). */
+/** Digest authentication (RFC 7616). */
 export interface DigestAuth {
   readonly type: 'digest-auth';
   readonly realm: string;
@@ -82,15 +82,20 @@ export interface AdditionalIssuer {
   readonly keys?: string | ServiceAddress;
 }
 
-/** Where a request carries its token. `prefix` is compared without regard to case, as schemes are. */
+/**
+ * Where a request carries its token. `prefix` is compared case-insensitively, like authentication schemes.
+ */
 export type TokenPlace =
   | { readonly type: 'header'; readonly name: string; readonly prefix: string }
   | { readonly type: 'cookie' | 'query'; readonly name: string };
 
-/** `claim` is its name, or a path to a member of it: `realm_access.roles`. */
+/** `claim` is the name of a claim, or a path into it, such as `realm_access.roles`. */
 export interface RequiredClaim {
   readonly claim: string;
-  /** One of them has to be the claim, or in it when it is a list. Empty: any value will do. */
+  /**
+   * The claim must equal one of these values, or contain one if it is a list. An empty list accepts any
+   * value.
+   */
   readonly values: readonly string[];
 }
 
@@ -99,11 +104,11 @@ export interface ServiceAddress {
   /** Key into `ProxyConfiguration.upstreams`. */
   readonly upstream: string;
   readonly scheme: 'http' | 'https';
-  /** `Host`; absent: that of the request. */
+  /** The `Host` header. Default: that of the client's request. */
   readonly authority?: string;
   /** Path and query. */
   readonly path: string;
-  /** Given where it is no Service: the upstream consists of this. */
+  /** Set for a host that is not a Service. The upstream is built from it. */
   readonly outside?: Pick<Upstream, 'endpoints' | 'tls'>;
 }
 
@@ -111,18 +116,18 @@ export interface ServiceAddress {
 export interface AuthRequest {
   readonly type: 'auth-request';
   readonly service: ServiceAddress;
-  /** Absent: that of the request. */
+  /** Default: the method of the client's request. */
   readonly method?: string;
   readonly timeoutMs: number;
   /** The request headers that are forwarded to the service. Default: all. */
   readonly requestHeaders?: readonly string[];
   /** Additional headers sent to the service. */
   readonly setHeaders: readonly { readonly name: string; readonly value: SecretBytes }[];
-  /** Headers of its response that the backend gets. */
+  /** The headers of the service's response that are passed to the backend. */
   readonly responseHeaders: readonly string[];
-  /** Headers of its response that the client gets with the backend's response. */
+  /** The headers of the service's response that are added to the response to the client. */
   readonly clientHeaders: readonly string[];
-  /** Header of its response that names the user. */
+  /** The header of the service's response that names the user. */
   readonly userHeader?: string;
   readonly signIn?: SignIn;
   /** nginx directives for the request to the service. */
@@ -138,41 +143,44 @@ export interface SignIn {
    * are replaced with the values of the request. The last two are encoded for use in a query string.
    */
   readonly url: string;
-  /** Parameter that is given the address to come back to, unless `url` has it already. */
+  /** The query parameter that carries the return URL, unless `url` already contains it. */
   readonly parameter: string;
 }
 
 export interface ResponseMemory {
-  /** Requests that have all of these in common get the same response. */
+  /** The cache key: requests that agree in all of these parts share a response. */
   readonly key: readonly RequestPart[];
-  /** How long a response counts, by its status. */
+  /** How long a response is cached, by status. */
   readonly durations: readonly { readonly status: number; readonly durationMs: number }[];
 }
 
 export interface RequestPart {
   readonly type: 'address' | 'host' | 'method' | 'path' | 'header' | 'cookie' | 'query';
-  /** Of header, cookie or parameter. */
+  /** The name of the header, cookie or parameter. */
   readonly name: string;
 }
 
 /** The certificate of the client's TLS connection. */
 export interface ClientCertificateAuth {
   readonly type: 'client-certificate';
-  /** Requests without a certificate that verifies are refused. */
+  /** Rejects requests without a valid certificate. */
   readonly isRequired: boolean;
   /** Rejects a client whose certificate fails verification, even if a certificate is optional. */
   readonly refusesInvalid: boolean;
-  /** Of refusals because there is no certificate that verifies. */
+  /** The status for requests that are rejected because they have no valid certificate. */
   readonly unverifiedStatus: number;
   /** The PEM bundle of the issuing CAs, for when the handshake did not verify against them. */
   readonly caBundle?: string;
-  /** Their revocation lists, PEM. */
+  /** The revocation lists of those CAs, in PEM. */
   readonly crl?: string;
-  /** How many certificates of the client may stand between its own and those; none when absent. */
+  /** The maximum number of intermediate certificates between the client's and the CAs. Default: 0. */
   readonly intermediates?: number;
-  /** One of these alternative names has to be in it; `*.a.test` is any name below. Empty: any. */
+  /**
+   * The certificate must have one of these subject alternative names. `*.a.test` matches any name below
+   * `a.test`. An empty list accepts any.
+   */
   readonly names: readonly string[];
-  /** RE2 for the whole subject, as RFC 4514 writes it. */
+  /** An RE2 pattern for the whole subject in RFC 4514 format. */
   readonly subject?: string;
   readonly headers: readonly { readonly part: CertificatePart; readonly header: string }[];
   /** The URL that rejected clients are redirected to. Default: respond with 403. */

@@ -1,4 +1,4 @@
-/** What a backend speaks. */
+/** The query API of a time series backend. */
 export type ProviderName = 'prometheus' | 'influxdb' | 'clickhouse' | 'graphite';
 
 /**
@@ -12,7 +12,7 @@ export type StepAlignment = 'truncate' | 'drop' | 'partial' | 'partial_start' | 
  * and port were merged field by field.
  */
 export interface CachePolicy {
-  /** Derived from its content, so equal policies are one. */
+  /** Derived from the content, so equal policies share a key. */
   readonly key: string;
   readonly handler: 'proxy' | 'proxycache';
   /** The query API of the backend. Its range queries are served from cached series. */
@@ -21,15 +21,15 @@ export interface CachePolicy {
   readonly volatileMs?: number;
   /** How long stored points are used, in ms. */
   readonly seriesTtlMs?: number;
-  /** Older points are not stored: by their age in ms, and by how many steps they are before now. */
+  /** Older points are not stored. The limits are an age in ms and a number of steps before now. */
   readonly retentionMs?: number;
   readonly retentionPoints?: number;
   /** While the backend is down, serve the cached part with a warning. */
   readonly servePartial?: boolean;
-  /** Longer range queries, or those with more steps, are refused; 0: none. */
+  /** Range queries that are longer, or have more steps, are rejected. 0 means no limit. */
   readonly maxQueryRangeMs?: number;
   readonly maxQueryPoints?: number;
-  /** Whether start and end of a range query are moved to whole steps; absent: `off`. */
+  /** Whether the start and end of a range query are aligned to the step. Default: `off`. */
   readonly stepAlignment?: StepAlignment;
   /** Name of a cache of the configuration file. */
   readonly cacheName: string;
@@ -37,13 +37,13 @@ export interface CachePolicy {
   readonly negativeCacheName?: string;
   /** Upper bound of a stored response's freshness, in ms. */
   readonly maxTtlMs?: number;
-  /** Lifetime in ms of good responses that give none. */
+  /** The TTL in ms of successful responses that specify none. */
   readonly defaultTtlMs?: number;
-  /** Lifetime in ms of good responses, whatever lifetime they give. */
+  /** The TTL in ms of successful responses, regardless of what they specify. */
   readonly overrideTtlMs?: number;
-  /** Lower bound in ms of the lifetime that good responses give themselves. */
+  /** The lower bound in ms for the TTL that successful responses specify. */
   readonly minTtlMs?: number;
-  /** Status → lifetime in ms, whatever lifetime the response gives. */
+  /** Status → TTL in ms, regardless of what the response specifies. */
   readonly statusTtls?: Readonly<Record<string, number>>;
   /** Share of the time since Last-Modified that a response without a lifetime is fresh for; absent or 0: none. */
   readonly heuristicPercent?: number;

@@ -71,7 +71,7 @@ export interface Server {
   readonly hostname: string;
   /** Names of the Gateway API listeners behind it, for logs and metrics: `Gateway/ns/name/listener`. */
   readonly listeners: readonly string[];
-  /** Present when TLS ends here. Absent on `http`, `tcp`, `udp` and for TLS passthrough. */
+  /** Present if TLS terminates here. Absent on `http`, `tcp` and `udp`, and for TLS passthrough. */
   readonly tls?: ServerTls;
   readonly application: HttpApplication | StreamApplication;
 }
@@ -90,6 +90,9 @@ export interface StreamApplication {
   readonly route?: string;
   /** Empty: every connection is closed at once. */
   readonly backends: readonly WeightedBackend[];
-  /** Clients keep their backend, as long as it is there; otherwise they are distributed in turn. */
+  /**
+   * A client stays on its backend for as long as that exists. Otherwise connections are distributed
+   * round-robin.
+   */
   readonly isByClient?: boolean;
 }

@@ -1,10 +1,10 @@
 /**
  * The intermediate representation: everything the engine needs to serve, as plain readonly data.
  *
- * In: translation writes it. Out: the engine reads it, `translate -o yaml` prints it.
- * It must not know Kubernetes types, hold functions, or depend on the order in which objects arrived:
- * every list is sorted by `key`, and an element whose inputs did not change is the same object (`===`)
- * as in the configuration before, which is how the engine finds out what to send to its workers.
+ * Translation writes it, the engine reads it, and `translate -o yaml` prints it. It must not refer to
+ * Kubernetes types, hold functions, or depend on the order in which objects arrived. Every list is sorted by
+ * `key`. An element whose inputs did not change is the same object (`===`) as in the previous configuration,
+ * which is how the engine determines what to send to its workers.
  */
 import type { AccessControl } from './access-control.js';
 import type { CachePolicy } from './cache-policy.js';

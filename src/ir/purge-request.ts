@@ -1,18 +1,18 @@
 /** What to purge from the cache, as users specify it. An object is purged if any of the lists matches it. */
 export interface PurgeRequest {
-  /** Whole addresses, query included; all variants of each. */
+  /** Full URLs, including the query. All variants of each are purged. */
   readonly urls: readonly string[];
-  /** Beginnings of addresses. */
+  /** URL prefixes. */
   readonly prefixes: readonly string[];
-  /** With a port: only that one. */
+  /** A host with a port matches only that port. */
   readonly hosts: readonly string[];
   readonly tags: readonly string[];
   readonly everything: boolean;
-  /** Stale from now on instead of gone. */
+  /** Marks objects as stale instead of removing them. */
   readonly soft: boolean;
-  /** Only what routes of this namespace have fetched. */
+  /** Purges only objects that routes of this namespace fetched. */
   readonly namespace?: string;
-  /** Only what arrived up to then, in ms since 1970; absent: up to now. */
+  /** Purges only objects that arrived up to this time, in ms since 1970. Default: now. */
   readonly atMs?: number;
 }
 
@@ -22,13 +22,13 @@ export interface PurgeResult {
 }
 
 export interface CachePurger {
-  /** For a request without problems. Resolves when nothing that is meant is served any more. */
+  /** The request must be valid. Resolves when no matching object is served any more. */
   purge(request: PurgeRequest): Promise<PurgeResult>;
 }
 
 const MAX_TEXT = 100;
 
-/** What is wrong with a request, each with the place of it; empty when it can be carried out. */
+/** The problems of a request, each with its location. Empty if the request is valid. */
 export function purgeProblems({ urls, prefixes, hosts, tags, everything }: PurgeRequest): readonly string[] {
   if (!everything && urls.length + prefixes.length + hosts.length + tags.length === 0)
     return ['nothing to purge: specify a URL, prefix, host or tag, or everything'];
@@ -47,7 +47,10 @@ export function purgeProblems({ urls, prefixes, hosts, tags, everything }: Purge
 
 const MAX_NAMED = 3;
 
-/** For people and logs: `tag product-7, host a.test and 12 more, softly`. Queries can have secrets in them. */
+/**
+ * A summary for users and logs: `tag product-7, host a.test and 12 more, softly`. Query strings can contain
+ * secrets.
+ */
 export function describePurge(request: PurgeRequest): string {
   const { urls, prefixes, hosts, tags, everything, soft, namespace } = request;
   const named = [

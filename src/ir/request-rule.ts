@@ -2,13 +2,13 @@
 export interface RequestRuleContent {
   readonly input: RuleInput;
   readonly operation: RuleOperation;
-  /** What `modulo` divides by. */
+  /** The divisor for `modulo`. */
   readonly operand: number;
-  /** Changes before the input is read. */
+  /** Rewrites applied before the input is read. */
   readonly before: readonly (readonly string[])[];
   /** The first one that matches decides. */
   readonly cases: readonly RuleCase[];
-  /** Without a match. */
+  /** The outcome if no case matches. */
   readonly otherwise: RuleOutcome;
 }
 
@@ -28,12 +28,12 @@ export const RULE_SOURCES = [
 
 export interface RuleInput {
   readonly source: (typeof RULE_SOURCES)[number];
-  /** Of the parameter or header. */
+  /** The name of the parameter or header. */
   readonly name: string;
   /** How the input and the matches are compared. */
   readonly type: 'string' | 'num' | 'bool';
   readonly isBase64: boolean;
-  /** One of its parts, counted from 0 on, or from the end with -1; absent: all of it. */
+  /** Selects one part of the input, counted from 0, or from the end with -1. Default: the whole input. */
   readonly part?: { readonly delimiter: string; readonly index: number };
 }
 
@@ -54,9 +54,9 @@ export const RULE_OPERATIONS = [
 export type RuleOperation = (typeof RULE_OPERATIONS)[number];
 
 export interface RuleOutcome {
-  /** Changes of the request, as those of a rewriter. */
+  /** Changes to the request, in the format of a rewriter. */
   readonly instructions: readonly (readonly string[])[];
-  /** The client is sent there instead. */
+  /** Redirects the client to this URL instead. */
   readonly redirectUrl?: string;
 }
 

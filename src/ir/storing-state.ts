@@ -1,4 +1,4 @@
-/** How it goes with the responses of a backend whose policy wants them stored. */
+/** Whether the responses of a backend with a cache policy are being stored. */
 export interface StoringState {
   /** `HttpRoute.key`. */
   readonly route: string;
@@ -6,6 +6,6 @@ export interface StoringState {
   readonly ruleName: string | undefined;
   /** `Upstream.key`. */
   readonly upstream: string;
-  /** Why none was stored so far, in the word that was seen most; undefined once one was. */
+  /** The most frequent reason why no response has been stored so far. Undefined once one was stored. */
   readonly refusal: string | undefined;
 }

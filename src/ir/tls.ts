@@ -10,9 +10,12 @@ export interface Certificate {
   readonly privateKey: SecretBytes;
 }
 
-/** How TLS ends at a server. */
+/** The TLS termination settings of a server. */
 export interface ServerTls {
-  /** Keys into `ProxyConfiguration.certificates`: of those for the name that the client asks for, the first whose key type suits it. */
+  /**
+   * Keys into `ProxyConfiguration.certificates`. Among the certificates for the client's SNI name, the first
+   * with a key type that the client supports is used.
+   */
   readonly certificates: readonly string[];
   readonly clientValidation?: ClientValidation;
   readonly parameters?: TlsParameters;
@@ -22,23 +25,26 @@ export interface ServerTls {
 
 /** Client certificates of the Gateway's `tls.frontend` (GEP-91). */
 export interface ClientValidation {
-  /** `require`: no or a wrong certificate ends the handshake. `insecure-fallback`: ask, accept everything. */
+  /**
+   * `require` fails the handshake on a missing or invalid certificate. `insecure-fallback` requests a
+   * certificate but accepts every client.
+   */
   readonly mode: 'require' | 'insecure-fallback';
   /** Bundle of trusted CAs, PEM. */
   readonly caBundle: string;
 }
 
-/** How TLS to an upstream is made: BackendTLSPolicy and the Gateway's `tls.backend`. */
+/** The settings for TLS to an upstream, from BackendTLSPolicy and the Gateway's `tls.backend`. */
 export interface UpstreamTls {
   /** SNI, and the name the certificate must have unless `subjectAltNames` is given. */
   readonly serverName: string;
-  /** PEM bundle; absent means the roots of the system. */
+  /** A PEM bundle. Default: the system's root CAs. */
   readonly caBundle?: string;
   /** When not empty the certificate must have one of these *instead of* `serverName`. */
   readonly subjectAltNames: readonly SubjectAltName[];
-  /** Whoever answers is believed. */
+  /** The certificate of the server is not verified. */
   readonly isUnverified?: boolean;
-  /** Requests that came without TLS go on without. */
+  /** Requests that arrived without TLS are forwarded without TLS. */
   readonly isForHttpsOnly?: boolean;
   readonly parameters?: TlsParameters;
   /** Key into `ProxyConfiguration.certificates` of the certificate to present. */

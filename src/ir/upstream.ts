@@ -1,10 +1,10 @@
 import type { UpstreamTls } from './tls.js';
 
-/** One port of a backend with its endpoints. Changes of endpoints touch this and nothing else. */
+/** One port of a backend with its endpoints. A change of endpoints affects only this element. */
 export interface Upstream extends BackendSettings {
   /**
-   * `Service/ns/name/port`, with a suffix where TLS or protocol of its users differ; unique. What follows a `~` stands for
-   * the settings, see {@link backendNameOf}: the settings of a key never change.
+   * `Service/ns/name/port`, with a suffix if its users differ in TLS or protocol. Unique. The part after a
+   * `~` identifies the settings (see {@link backendNameOf}), so the settings of a key never change.
    */
   readonly key: string;
   /** `http`: HTTP/1.1. `h2c`: HTTP/2 by prior knowledge, or by ALPN when `tls` is given. `stream`: bytes. */
@@ -24,7 +24,7 @@ export interface Upstream extends BackendSettings {
 export interface UpstreamEndpoint {
   readonly address: string;
   readonly port: number;
-  /** It is about to end: only sessions and connections that it has already stay with it. */
+  /** The endpoint is terminating. It keeps only its existing sessions and connections. */
   readonly isLeaving?: true;
   /** Zone-aware routing: it is used only when no endpoint at a smaller distance is healthy. Absent: 0. */
   readonly distance?: number;
@@ -39,22 +39,27 @@ export interface Refusal {
   readonly reason: string;
 }
 
-/** How endpoints are chosen and watched. Absent: in turn, and believed to be as their source says. */
+/**
+ * Load balancing and health checks. Default: round-robin, with readiness as the endpoint's source reports it.
+ */
 export interface BackendSettings {
   /** Time in ms to open a connection. */
   readonly connectTimeoutMs?: number;
-  /** Time in ms that an endpoint may take no more of a body; 0 or absent: any. */
+  /** How long an endpoint may accept no more of a request body, in ms. 0 or absent means no limit. */
   readonly sendTimeoutMs?: number;
-  /** A connection of HTTP/1.1 carries one request. */
+  /** Each HTTP/1.1 connection carries only one request. */
   readonly isSingleUse?: boolean;
   readonly balancing?: Balancing;
   readonly health?: HealthCheck;
   readonly ejection?: Ejection;
-  /** Time in ms in which an endpoint that comes (back) gets its full share. */
+  /** The time in ms over which a new or recovered endpoint ramps up to its full share. */
   readonly slowStartMs?: number;
   /** Version of the PROXY header that each relayed connection begins with. */
   readonly proxyProtocol?: 1 | 2;
-  /** With a smaller share of usable endpoints, in percent, all of them are used. With none they always are. */
+  /**
+   * If the percentage of usable endpoints falls below this, all endpoints are used. They always are if none
+   * is usable.
+   */
   readonly panicPercent?: number;
   readonly fastCgi?: FastCgi;
 }
@@ -63,7 +68,7 @@ export interface BackendSettings {
 export interface FastCgi {
   /** The script for paths that end with a slash. */
   readonly index?: string;
-  /** They win over the variables of the request, for which `${NAME}` stands in them. */
+  /** These override the variables of the request. A value can refer to such a variable as `${NAME}`. */
   readonly params?: Readonly<Record<string, string>>;
 }
 
@@ -76,9 +81,9 @@ export interface FastCgi {
  */
 export interface Balancing {
   readonly method: 'rr' | 'p2c' | 'lc' | 'lt' | 'hrw';
-  /** For `hrw`; absent: the client's address. */
+  /** For `hrw`. Default: the client IP. */
   readonly key?: RequestKey;
-  /** For `hrw`: so many endpoints share the requests of a key. */
+  /** For `hrw`: the number of endpoints that share the requests of a key. */
   readonly subsetSize?: number;
 }
 
@@ -95,7 +100,10 @@ export interface HealthCheck {
   readonly probe: HttpProbe | TcpProbe | GrpcProbe;
   readonly intervalMs: number;
   readonly timeoutMs: number;
-  /** Failures in a row after which an endpoint is out, and successes after which it is back. The first probe decides alone. */
+  /**
+   * The consecutive failures that make an endpoint unhealthy, and the successes that make it healthy again.
+   * The first probe decides alone.
+   */
   readonly failureThreshold: number;
   readonly recoveryThreshold: number;
 }
@@ -103,52 +111,54 @@ export interface HealthCheck {
 export interface HttpProbe {
   readonly type: 'http';
   readonly method: string;
-  /** With the query. */
+  /** Includes the query string. */
   readonly path: string;
   /** Absent: the endpoint's address and port. */
   readonly host?: string;
   readonly headers: readonly (readonly [name: string, value: string])[];
   readonly body?: string;
-  /** Of good responses: from the first to the last of each. */
+  /** The inclusive ranges of healthy statuses. */
   readonly statuses: readonly (readonly [first: number, last: number])[];
-  /** Each must be there with this value. */
+  /** Headers that the response must have, with these values. */
   readonly answerHeaders: readonly (readonly [name: string, value: string])[];
-  /** What a good response contains. */
+  /** Text that the response body must contain. */
   readonly answerBody?: string;
 }
 
-/** A connection can be made, TLS included. */
+/** Succeeds if a connection can be opened, including the TLS handshake. */
 export interface TcpProbe {
   readonly type: 'tcp';
 }
 
-/** The health protocol of gRPC. */
+/** The gRPC health checking protocol. */
 export interface GrpcProbe {
   readonly type: 'grpc';
   /** `''` is the whole server. */
   readonly service: string;
 }
 
-/** Takes endpoints out for a time that fail while they serve. */
+/** Outlier detection: temporarily ejects endpoints that fail on real requests. */
 export interface Ejection {
-  /** Errors in a row: 5xx, no connection, no response in time. */
+  /** The consecutive errors that eject an endpoint: 5xx responses, connection failures and timeouts. */
   readonly errors: number;
-  /** A response that takes longer to begin is an error. */
+  /** A response that takes longer to start counts as an error. */
   readonly slowMs?: number;
-  /** The first time out; each further one is twice as long, up to `maxMs`. */
+  /** The duration of the first ejection. Each further one doubles it, up to `maxMs`. */
   readonly baseMs: number;
   readonly maxMs: number;
-  /** Share of the endpoints that may be out at a time; one always may when there are others. */
+  /**
+   * The percentage of endpoints that may be ejected at once. One may always be ejected if there are others.
+   */
   readonly maxPercent: number;
 }
 
-/** The key without what stands for its settings: the same backend, however it is balanced. */
+/** The key without its settings suffix. It identifies the backend regardless of load balancing. */
 export function backendNameOf(upstream: string): string {
   const end = upstream.indexOf('~');
   return end < 0 ? upstream : upstream.slice(0, end);
 }
 
-/** Whether anything has to be known of its endpoints besides their addresses. */
+/** Whether the upstream needs per-endpoint state in addition to the addresses. */
 export function isWatched({ balancing, health, ejection, slowStartMs }: BackendSettings): boolean {
   return (balancing !== undefined && balancing.method !== 'rr') || !!health || !!ejection || !!slowStartMs;
 }

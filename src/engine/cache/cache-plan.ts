@@ -93,8 +93,9 @@ export class CachePlans {
 }
 
 /**
- * Who a response belongs to: nothing of one route, rule, backend or variation of headers is served for another
- * (another tenant may be behind it). Lifetimes are not in it, so changing one does not empty the cache.
+ * The owner part of a cache key. A response for one route, rule, backend or header variation is never served
+ * for another, which may belong to another tenant. TTLs are not included, so changing one does not empty the
+ * cache.
  */
 function keyOwner(rule: RuleEntry, backend: BackendEntry, policy: CachePolicy): string {
   const { corsMode, corsHeaders, keyCookies, vary } = policy;

@@ -12,7 +12,7 @@ import type { RequestTerms } from './semantics/request-terms.js';
 import type { StoredResponse } from './stored-response.js';
 import { type FreshnessContext, remainingMs } from './semantics/usability.js';
 
-/** A GET or HEAD that the store is asked for. */
+/** A GET or HEAD request that is looked up in the store. */
 export interface CacheRequest {
   readonly exchange: Exchange;
   readonly plan: CachePlan;
@@ -24,7 +24,9 @@ export interface CacheRequest {
   readonly authorized: Authorization;
   /** It has none of {@link SPECIAL}. */
   readonly isPlain: boolean;
-  /** The tier below memory was asked for this key; `from`: its name when it had something. */
+  /**
+   * Set once the second tier was searched for this key. `from` is the name of the tier if it had the object.
+   */
   readonly recalled?: { readonly key: string; readonly from: string | undefined };
   /** What the request has waited for already, so that it does not wait for it again. */
   readonly attempts?: readonly Attempt[];
@@ -40,7 +42,7 @@ export function withAttempt(request: CacheRequest, attempt: Attempt): CacheReque
   return { ...request, attempts: [...(request.attempts ?? []), attempt] };
 }
 
-/** A GET without any of these is answered by whatever is fresh. */
+/** A GET without any of these headers can be served by any fresh response. */
 export const SPECIAL = new FieldNames([
   'authorization',
   'cache-control',
@@ -55,7 +57,9 @@ export const SPECIAL = new FieldNames([
 
 const CONDITIONS = ['if-none-match', 'if-modified-since', 'range', 'if-range'] as const;
 
-/** Takes the client's conditions off the request: what the backend answers to it is for the store as well. */
+/**
+ * Removes the client's conditional headers from the request, so that the backend's response can be stored.
+ */
 export function takeConditions(request: Fields): FieldList {
   const taken = new FieldList();
   for (const name of CONDITIONS) {
@@ -65,7 +69,7 @@ export function takeConditions(request: Fields): FieldList {
   return taken;
 }
 
-/** What a request asks for, for the store alone. */
+/** An unconditional GET for the same resource, sent only to fill the store. */
 export function unconditionalGet({ request }: Exchange): PlainRequestHead {
   const head = PlainRequestHead.of(request);
   head.method = 'GET';
@@ -73,7 +77,7 @@ export function unconditionalGet({ request }: Exchange): PlainRequestHead {
   return head;
 }
 
-/** Asks the backend to say only whether the stored response is still the current one (RFC 9111 §4.3.1). */
+/** Makes the request conditional, so that the backend validates the stored response (RFC 9111 §4.3.1). */
 export function addValidators(request: Fields, { etag, lastModified }: StoredResponse): void {
   if (etag !== undefined) request.set('if-none-match', etag);
   if (lastModified !== undefined) request.set('if-modified-since', lastModified);

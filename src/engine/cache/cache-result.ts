@@ -2,7 +2,7 @@
 export type ResultStatus =
   'hit' | 'phit' | 'rhit' | 'rmiss' | 'kmiss' | 'nchit' | 'proxy-hit' | 'proxy-only' | 'proxy-error';
 
-/** What a client is told of how its response was made. */
+/** The cache status that is reported to the client. */
 export interface CacheResult {
   readonly status: ResultStatus;
   /** Parameters of our member of `Cache-Status` (RFC 9211 §2): `hit; ttl=5`, `fwd=uri-miss; stored`. */

@@ -1,9 +1,9 @@
 /**
  * The object cache: a shared HTTP cache (RFC 9111) between an exchange and its backend.
  *
- * In: exchanges whose backend has a caching policy. Out: answers from a store, or a tap that stores, renews or
- * invalidates while the backend's response passes. It knows exchanges and stores, never a codec or a socket, and
- * errors that the gateway makes itself never reach it, so an outage is not cached.
+ * It receives the exchanges whose backend has a cache policy. It either responds from a store, or sets a tap
+ * that stores, renews or invalidates while the backend's response passes. It depends on exchanges and stores,
+ * never on a codec or a socket. Errors that the gateway generates never reach it, so an outage is not cached.
  */
 import type { Exchange } from '../exchange/exchange.js';
 import type { RequestHead } from '../exchange/message/heads.js';
@@ -43,7 +43,7 @@ export interface ObjectCacheOptions extends CacheStores {
   readonly background?: BackgroundFetcher;
   /** In ms since 1970. */
   readonly now?: () => number;
-  /** Where workers agree about who fetches; without it this one is alone. */
+  /** Coordinates fetches between workers. Without it, requests are collapsed only within this worker. */
   readonly sharedTable?: FlightTable;
 }
 
@@ -119,7 +119,7 @@ export class ObjectCache implements ResponseCache {
     return this.#hits.serveAgain(exchange, { store, stored, policy, nowMs: this.#now() });
   }
 
-  /** `found` is what lies under the key, where that is known already. */
+  /** `found` holds the objects under the key, if they were already looked up. */
   #sendResponse(request: CacheRequest, found?: readonly StoredObject[]): CacheVerdict {
     const { exchange, uriKey, key } = request;
     const nowMs = this.#now();
@@ -151,8 +151,8 @@ export class ObjectCache implements ResponseCache {
   }
 
   /**
-   * Has the tier below memory looked through before anybody is asked to fetch; the request begins anew then. Those who want the same wait
-   * for one response, and whoever comes while it is fetched waits for that.
+   * Searches the second tier before any fetch, then restarts the request. Concurrent requests for the key
+   * share one lookup, and a request that arrives during a fetch waits for that fetch.
    */
   #loadFromTier(request: CacheRequest, stored: StoredObject | undefined): boolean {
     const { exchange, store, key, recalled } = request;
@@ -200,7 +200,7 @@ function isOdd({ contentLength, fields }: RequestHead, isPlain: boolean): boolea
   return !isPlain && (fields.has('if-match') || fields.has('if-unmodified-since'));
 }
 
-/** Who had to wait for a lower tier is told which. */
+/** A hit that waited for the second tier names that tier. */
 function hitWord({ recalled }: CacheRequest): string {
   return recalled?.from === undefined ? 'hit' : `hit; detail=${recalled.from}`;
 }

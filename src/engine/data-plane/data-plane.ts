@@ -38,7 +38,7 @@ import { GuardedTransport } from '../transport/guarded-transport.js';
 import { Http3Plane } from './http3-plane.js';
 import { HTTP3_UNAVAILABLE } from './http3-problems.js';
 
-/** How often a draining worker looks whether everybody has left, in ms. */
+/** How often a draining worker checks whether all clients have disconnected, in ms. */
 const DRAIN_CHECK_MS = 20;
 /** How often the levels of caches and heap are published, in ms. */
 const LEVELS_MS = 1_000;

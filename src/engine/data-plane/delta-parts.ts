@@ -1,7 +1,9 @@
 import { chunksOf } from '../../util/collections/collections.js';
 import type { ConfigurationDelta } from './configuration-delta.js';
 
-/** Sections that may have thousands of elements; who is named comes before who names it. */
+/**
+ * The sections that may have thousands of elements. A referenced section comes before those that refer to it.
+ */
 const LONG_SECTIONS = ['routes', 'virtualHosts', 'upstreams', 'certificates'] as const;
 /** Read from a message, or put into tables, within a ms or two. */
 const FEW = 100;

@@ -18,7 +18,7 @@ interface ConnectorServices {
   readonly buffers: BufferPool;
 }
 
-/** What reaches endpoints that answer requests, in the protocol of their upstream. */
+/** Creates connectors to HTTP endpoints, in the protocol of their upstream. */
 export function httpConnectors(services: ConnectorServices): ConnectorFactory {
   const { transport: network, wheel, counters } = services;
   const worker = new Http1UpstreamWorker(services);

@@ -172,7 +172,8 @@ export class HttpPlane {
     const { observer, wheel, caches } = this.#services;
     const services = {
       router: this.#router,
-      // The cache fetches in the background through the runner, which asks the cache: one of them has to be later.
+      // The cache uses the runner for background fetches, and the runner uses the cache, so one is assigned
+      // late.
       cache: undefined as ResponseCache | undefined,
       sampler: new TrafficSampler(bus),
       observer,

@@ -23,7 +23,9 @@ const FEW_SERVERS = 4;
 
 export interface ListenerRuntimeOptions {
   readonly contexts: SecureContexts;
-  /** Hears of servers whose certificates TLS does not take; they refuse handshakes and hinder nobody else. */
+  /**
+   * Called for servers whose certificates TLS rejects. They fail handshakes and do not affect other servers.
+   */
   readonly onFault: (server: string, problem: string) => void;
 }
 
@@ -87,7 +89,7 @@ export class ListenerRuntimes {
     const validation = tls.clientValidation;
     try {
       if (keyPairs.length === 0) throw new Error('all of its certificates are missing');
-      // Who accepts every certificate must not verify any.
+      // A server that accepts every certificate must not verify any.
       const clients = validation?.mode === 'require' ? { clientCa: validation.caBundle } : {};
       const alpn = application.type === 'http' ? ['h2', 'http/1.1'] : [];
       const clientCertificate = clientCertificateOf(validation?.mode);

@@ -17,14 +17,14 @@ import type { SessionTable } from '../upstream/session-table.js';
 import { TableAffinity } from '../upstream/table-affinity.js';
 import { WeightedBackends } from '../upstream/weighted-backends.js';
 
-/** Time in ms that a backend has to begin its response when nobody says otherwise. */
+/** The default time in ms that a backend has to start its response. */
 const DEFAULT_AWAIT_HEAD_MS = 60_000;
 
 export interface RuleServices extends FilterServices {
   readonly policy: (key: string) => CachePolicy | undefined;
   readonly sessions: SessionTokens;
   readonly sessionTable: SessionTable;
-  /** Steps that ask the access controls of these keys. */
+  /** Returns the steps that run the access controls with these keys. */
   readonly controls: (keys: readonly string[], filters: HttpRule['filters']) => CompiledFilters;
 }
 
@@ -47,7 +47,7 @@ export class RuleCompiler {
     const policy = rule.policy === undefined ? undefined : this.#services.policy(rule.policy);
     const backends = this.#backends(rule, policy);
     const { timeouts } = rule;
-    // What every request reads comes first and lies together.
+    // The fields that every request reads come first, so that they are adjacent in memory.
     return {
       refusal: rule.refusal,
       requestMs: timeouts.requestMs ?? 0,

@@ -15,7 +15,7 @@ interface ListenersDelta {
   readonly servers: readonly ServerChange[] | undefined;
 }
 
-/** Listeners that have other servers and nothing else changed are told apart from the rest. */
+/** Separates the listeners in which only the servers changed from the other changed listeners. */
 export function listenersDelta(
   delta: SectionDelta<Listener> | undefined,
   before: readonly Listener[],

@@ -19,7 +19,10 @@ import { CacheSelection } from './cache-selection.js';
 import type { DataPlaneInit } from './data-plane-init.js';
 import type { LiveOptions } from './data-plane-options.js';
 
-/** The named caches of one thread: what answers requests from them, and what the main thread asks and tells them. */
+/**
+ * The named caches of one thread: the objects that serve requests from them, and the handlers for the main
+ * thread's calls and messages.
+ */
 export class ThreadCaches {
   readonly administration: CacheAdministration;
   readonly #init: DataPlaneInit;
@@ -69,7 +72,7 @@ export class ThreadCaches {
     this.#opened.links.get(cache)?.connect(connection);
   }
 
-  /** Updates wake the main thread, so there are none while nothing happens. */
+  /** Updates wake the main thread, so none is sent while the caches are idle. */
   publishUsage(): void {
     const { bus, options } = this.#init;
     for (const [cache, { statistics }] of this.#opened.reported) {

@@ -43,7 +43,7 @@ export class TrafficObserver implements ExchangeObserver {
     this.#tracing = tracing;
   }
 
-  /** Undefined: there is none from now on. */
+  /** Undefined turns the access log off. */
   setAccessLog(accessLog: AccessLog | undefined): void {
     this.#accessLog = accessLog;
   }
@@ -96,7 +96,7 @@ export class TrafficObserver implements ExchangeObserver {
     if (this.#tail.isActive) this.#tail.add(record, status);
   }
 
-  /** By route, and by backend where one was asked. */
+  /** Counts by route, and by backend if one was used. */
   #countRoute(record: ExchangeRecord, route: string, status: number): void {
     if (route !== this.#lastRoute) {
       this.#lastRoute = route;

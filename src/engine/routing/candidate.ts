@@ -63,7 +63,7 @@ function compilePredicate({ rule, match }: MatchSource): Predicate | undefined {
   return first && others.length > 0 ? (request) => predicates.every((holds) => holds(request)) : first;
 }
 
-/** A preflight belongs to the rule of the request that it asks about, when that rule can answer it. */
+/** A preflight matches the rule of the request that it announces, if that rule can respond to it. */
 function methodPredicate(method: string, { filters }: HttpRule): Predicate {
   if (!filters.some(({ type }) => type === 'cors')) return (request) => request.method === method;
   return (request) =>
@@ -75,7 +75,7 @@ function headerPredicate(match: ValueMatch): Predicate {
   const { name, type, value } = match;
   const holds = compileValue(match);
   if (name === 'host') return ({ authority }) => holds(authority);
-  // One line is compared where it lies, without a text for it.
+  // A single header line is compared in place, without creating a string.
   if (type === 'exact' && !value.includes(',')) return ({ fields }) => fields.isExactly(name, value);
   return ({ fields }) => {
     const actual = combinedValue(fields, name);

@@ -3,7 +3,10 @@ import { type RoutingTables, serverBySni, type ServerTable } from './routing-tab
 
 /** What a request meets, by name; what is absent was not reached. */
 interface RouteExplanation {
-  /** `misdirected` is answered 421; all but `found` and that 404, or with TLS no handshake for `no-server`. */
+  /**
+   * `misdirected` results in 421. The other outcomes except `found` result in 404, but with TLS `no-server`
+   * fails the handshake.
+   */
   readonly outcome: 'found' | 'no-route' | 'no-host' | 'no-server' | 'misdirected' | 'no-listener';
   /** Hostname as it is matched. */
   readonly host: string;
@@ -27,7 +30,7 @@ interface EntryPoint {
   readonly sni?: string;
 }
 
-/** Answers from the very tables that serve, so that what is explained is what happens. */
+/** Uses the same tables that serve requests, so the explanation matches the real routing. */
 export function explainRoute<R>(
   tables: RoutingTables<R>,
   entryPoint: EntryPoint,

@@ -21,7 +21,7 @@ export interface HostLayout<R> {
   readonly used: number;
 }
 
-/** Of what is in use: so much may lie between, which nobody finds any more. */
+/** The maximum amount of unreachable entries, as a share of those in use. */
 const MAX_UNUSED = 0.5;
 
 export function layOut<R>(tables: readonly VirtualHostTable<R>[]): HostLayout<R> {
@@ -58,7 +58,7 @@ export function amendLayout<R>(
   return layOut([...rows.values()].flatMap((row) => tables[row] ?? []));
 }
 
-/** Answers its row. */
+/** Returns the row of the appended table. */
 function append<R>(layout: HostLayout<R>, table: VirtualHostTable<R>): number {
   const { paths } = table;
   const row = layout.tables.push(table) - 1;

@@ -113,7 +113,9 @@ class SpecialPaths<R> implements PathMatcher<R> {
   }
 }
 
-/** The matches of one path, most specific first; the first alone when it asks for nothing but the path. */
+/**
+ * The matches of one path, most specific first. Only the first is kept if it has no condition but the path.
+ */
 export type Leaf<R> = Candidate<R> | readonly Candidate<R>[];
 
 /** Without the query. */

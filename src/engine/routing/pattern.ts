@@ -19,7 +19,7 @@ export function compilePattern(source: string): Pattern {
   }
 }
 
-/** A pattern of which somebody wants to know what its groups catch. */
+/** A pattern whose capture groups are needed. */
 export class PathPattern implements PathCaptures {
   readonly source: string;
   #compiled: WholeTextRegex | undefined;

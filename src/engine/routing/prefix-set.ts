@@ -41,8 +41,8 @@ export class PrefixSet {
 const MAX_KEPT = 1024;
 
 /**
- * Gives equal prefixes the same set: what thousands of virtual hosts share stays in the processor's cache. It forgets
- * when there are many, which costs memory and nothing else.
+ * Interns equal prefix sets, so that what thousands of virtual hosts share stays in the CPU cache. It is
+ * cleared when it grows large, which only costs memory.
  */
 export class PrefixSets {
   readonly #kept = new Map<string, PrefixSet>();

@@ -61,22 +61,25 @@ const NOTHING: RoutingSections = { listeners: new Map(), virtualHosts: new Map()
 export class RoutingCompiler<R> {
   readonly #compileRule: (rule: HttpRule, route: HttpRoute) => R;
   readonly #candidates = new WeakMap<HttpRoute, readonly Candidate<R>[]>();
-  /** By first route: virtual hosts of several listeners mostly ask the same routes. */
+  /** Keyed by the first route, because the virtual hosts of several listeners mostly use the same routes. */
   readonly #paths = new WeakMap<HttpRoute, CompiledPaths<R>>();
   readonly #prefixSets = new PrefixSets();
   #last = NOTHING;
-  /** By key, of the last configuration; like who asks a route, changed in place when all has been compiled. */
+  /**
+   * The hosts of the last configuration by key. Like the users of each route, updated in place once
+   * everything has compiled.
+   */
   readonly #hosts = new Map<string, CompiledHost<R>>();
   /** Keys of virtual hosts by key of a route. */
   readonly #asking = new Links();
   #listeners: ReadonlyMap<string, ListenerTable<R>> = new Map();
 
-  /** `compileRule` is called once for each rule object; what it answers is `Candidate.rule`. */
+  /** `compileRule` is called once per rule object. Its result becomes `Candidate.rule`. */
   constructor(compileRule: (rule: HttpRule, route: HttpRoute) => R) {
     this.#compileRule = compileRule;
   }
 
-  /** When it throws, it was as if it had not been asked. */
+  /** If it throws, the state of the compiler is unchanged. */
   compile(sections: RoutingSections): RoutingTables<R> {
     return doAtOnce(this.compileInSteps(sections));
   }

@@ -5,7 +5,7 @@ import type { HostTable } from './host-table.js';
 import type { PathTable } from './path-table.js';
 import type { VirtualHosts } from './virtual-hosts.js';
 
-/** A virtual host, ready to be asked. */
+/** A compiled virtual host, ready for lookups. */
 export interface VirtualHostTable<R> {
   readonly virtualHost: VirtualHost;
   readonly paths: PathTable<R>;

@@ -50,8 +50,9 @@ export class VirtualHosts<R> {
   }
 
   /**
-   * What the paths of the host that is found answer. Backends take `//admin` for `/admin`, so what guards one guards both: of the
-   * paths with and without repeated slashes the one with the more specific match counts.
+   * Matches the request against the paths of its host. Backends treat `//admin` as `/admin`, so access
+   * controls must cover both: the path is matched with and without repeated slashes, and the more specific
+   * match wins.
    */
   match(request: RequestHead): Candidate<R> | undefined {
     const row = this.#layout.rows.find(request.hostname);

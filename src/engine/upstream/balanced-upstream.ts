@@ -11,8 +11,8 @@ import { type Watched, WatchedEndpoints } from './watched-endpoints.js';
 export type Connector = Pick<EndpointConnector, 'endpoint' | 'retire' | 'close'>;
 
 /**
- * Makes what reaches an endpoint in the protocol of its upstream. `report` wants to hear how requests go; nobody wants to
- * where it is undefined.
+ * Creates the connector to an endpoint in the protocol of its upstream. `report`, if defined, receives the
+ * outcome of each request.
  */
 export type ConnectorFactory<C extends Connector = EndpointConnector> = (
   upstream: Upstream,
@@ -25,7 +25,7 @@ export type ConnectorFactory<C extends Connector = EndpointConnector> = (
 export interface UpstreamState {
   readonly upstream: Upstream;
   readonly tls: ClientTlsOptions | undefined;
-  /** Set when TLS was asked for and cannot be made: nothing is ever sent in the clear instead. */
+  /** Set if TLS is required and cannot be set up. Nothing is ever sent in clear text instead. */
   readonly fault: string | undefined;
 }
 
@@ -38,7 +38,7 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> {
   readonly #create: ConnectorFactory<C>;
   #state: UpstreamState;
   readonly #states: EndpointStates;
-  /** Where endpoints are told apart by more than their addresses. */
+  /** Set if the upstream keeps per-endpoint state. */
   readonly #watched: WatchedEndpoints<C> | undefined;
   readonly #stateOf = new Map<C, EndpointState>();
   #connectors: readonly C[] = [];

@@ -36,7 +36,8 @@ export function createPicker<M extends Member>(
   const { slowStartMs, random } = options;
   const share = ({ state }: M): number => (slowStartMs > 0 ? state.warmth(slowStartMs) : 1);
   const inTurn = new RoundRobin(members, slowStartMs > 0 ? share : undefined, random);
-  // Who has just come gets its part of the turns, and in a turn as much as it may have beside the others.
+  // An endpoint in slow start takes part in only its share of the picks, and then competes with the others by
+  // load.
   const requests: Load<M> = (member) => {
     const part = share(member);
     const isLeftOut = part < 1 && random() >= part;
@@ -79,13 +80,16 @@ function finderOf<M extends Member>(
   return (hash, avoided) => (table ? table.find(hash, avoided) : highest(members, hash, avoided));
 }
 
-/** What is taken for the latency of who has not answered yet, in ms: nobody may get everything until the first response. */
+/**
+ * The latency in ms assumed for an endpoint that has not responded yet, so that it does not get all requests
+ * until its first response.
+ */
 function fastestOf(members: readonly Member[]): number {
   const known = members.map(({ state }) => state.latencyMs).filter((ms) => ms > 0);
   return known.length > 0 ? Math.min(...known) : 1;
 }
 
-/** More requests than anybody has in flight. */
+/** Larger than any real number of requests in flight. */
 const LEFT_OUT = 1e9;
 
 type Load<M> = (member: M) => number;

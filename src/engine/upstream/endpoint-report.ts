@@ -22,7 +22,7 @@ export class EndpointReport {
     this.#state.end();
   }
 
-  /** It has answered well, or as well as it is seen, after `ms`. */
+  /** The endpoint responded successfully, as far as can be seen, after `ms`. */
   succeeded(ms: number): void {
     const slowMs = this.#ejection?.slowMs ?? Infinity;
     if (ms > slowMs) this.failed(ms, 'too slow');

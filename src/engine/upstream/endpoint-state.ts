@@ -29,9 +29,12 @@ export type ErrorKind = Exclude<(typeof ERROR_KINDS)[number], ''>;
 /** Statuses of gRPC stand above those of HTTP. */
 export const GRPC_STATUS = 1_000;
 
-/** How fast the average of the latency forgets. */
+/** The decay time of the latency average. */
 const LATENCY_MEMORY_MS = 10_000;
-/** An error is no quick answer: who fails at once would get everything. */
+/**
+ * An error does not count as a fast response. Otherwise an endpoint that fails at once would get all
+ * requests.
+ */
 const ERROR_LATENCY_MS = 1_000;
 /** The least share of an endpoint that has just come. */
 const LEAST_WARMTH = 0.1;
@@ -58,7 +61,7 @@ export class EndpointState {
     return this.#read(IN_FLIGHT);
   }
 
-  /** In ms; 0: nobody knows. */
+  /** In ms. 0 means unknown. */
   get latencyMs(): number {
     return this.#read(LATENCY) / 1_000;
   }
@@ -93,7 +96,7 @@ export class EndpointState {
     return 1;
   }
 
-  /** It has just come: what was counted in its row was somebody else's. */
+  /** Resets the row for a new endpoint. Its previous counts belonged to another one. */
   reset(isWarm: boolean): void {
     const inFlight = this.inFlight;
     for (let cell = 0; cell <= LAST_ERROR; cell++) this.#write(cell, 0);
@@ -111,7 +114,7 @@ export class EndpointState {
     this.#sharedTable.own[this.row] = (this.#sharedTable.own[this.row] ?? 0) - 1;
   }
 
-  /** It has answered. */
+  /** Records a successful response. */
   succeeded(ms: number, ejection: Ejection | undefined): void {
     this.#noteLatency(ms);
     if (!ejection || this.#read(EJECTED) === 1) return;

@@ -1,7 +1,7 @@
 /**
- * What all threads know of endpoints, in memory that they share: requests in flight, how fast and how well they answer, who is
- * out. Each endpoint of a watched upstream has a row; the main thread gives rows out (`EndpointRows`) and sends their numbers
- * along with the upstream.
+ * Endpoint state in memory that all threads share: requests in flight, latency, errors and ejections. Each
+ * endpoint of a watched upstream has a row. The main thread assigns the rows (`EndpointRows`) and sends their
+ * numbers with the upstream.
  */
 import type { Upstream } from '../../ir/upstream.js';
 import { monotonicMs } from './monotonic.js';
@@ -31,7 +31,7 @@ export const MAX_ENDPOINTS = 32_768;
 
 /** The shared table's own cells, before the rows. */
 const HEAD = 16;
-/** Grows when somebody is out or back: lists of usable endpoints are made anew. */
+/** Increases when an endpoint is ejected or restored, so that the lists of usable endpoints are rebuilt. */
 const VERSION = 0;
 const LOCK = 1;
 
@@ -56,7 +56,7 @@ export class EndpointTable {
     this.own = new Int32Array(memory, ownAt, rowsOf(memory));
   }
 
-  /** Pages that nobody writes to take no memory. */
+  /** Pages that are never written take no memory. */
   static allocate(threads: number, rows = MAX_ENDPOINTS): SharedArrayBuffer {
     const cells = HEAD + rows * (CELLS + threads);
     const memory = new SharedArrayBuffer(cells * Int32Array.BYTES_PER_ELEMENT);

@@ -11,7 +11,7 @@ interface KeyedEntry {
   readonly entry: BackendEntry;
 }
 
-/** Gives who has the same key the same backend; over all keys each backend gets its weight's share. */
+/** Maps equal keys to the same backend. Across all keys, each backend gets the share of its weight. */
 export class KeyedBackends implements BackendChoice {
   readonly entries: readonly BackendEntry[];
   readonly #key: RequestKey;

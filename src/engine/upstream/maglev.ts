@@ -1,10 +1,13 @@
 /**
- * A table as of Maglev (Eisenbud et al., NSDI 2016), with weights: it gives each member its share of all keys, and who goes or
- * comes changes nothing between the others. Finding takes the same time for two members as for a thousand.
+ * A weighted Maglev table (Eisenbud et al., NSDI 2016). Each member gets its share of all keys, and adding or
+ * removing a member moves no keys between the others. A lookup takes the same time for two members as for a
+ * thousand.
  */
 import { hashText } from './hash.js';
 
-/** Prime, so that everybody comes to each place, and so large that a thousand members have fair shares. */
+/**
+ * Prime, so that every member visits every slot, and large enough for a thousand members to get fair shares.
+ */
 export const TABLE_SIZE = 65_537;
 
 export interface MaglevMember {
@@ -41,16 +44,17 @@ export class MaglevTable<T extends MaglevMember> {
 const NO_TABLE = new Uint16Array();
 /** After a round without end e⁻³ of the free places are still free. */
 const ROUND = 3;
-/** How far each step is, so that who is twice as fast wins twice as many places. */
+/** The length of each step, chosen so that a member that is twice as fast wins twice as many slots. */
 const DISTANCES = Float64Array.from(
   { length: TABLE_SIZE },
   (_, step) => -Math.log(1 - (step + 0.5) / TABLE_SIZE),
 );
 
 /**
- * All members walk through the places at once, each in an order of its own and as fast as its weight says: a place belongs to
- * who comes first. In Maglev's own way who comes later takes the next free place instead, which makes the shares more equal,
- * but then now and then over 2 % of the others' places change hands when one member goes.
+ * All members walk through the slots at once, each in its own order and at a speed given by its weight. A
+ * slot belongs to the first member to reach it. In the original Maglev, a later member takes the next free
+ * slot instead. That evens out the shares, but removing one member then sometimes moves over 2 % of the
+ * others' slots.
  */
 function fill(members: readonly MaglevMember[]): Uint16Array {
   const places = new Places();

@@ -4,7 +4,7 @@
  */
 import { combine } from './hash.js';
 
-/** Somebody that keys are given to. */
+/** A member that keys are assigned to. */
 export interface Ranked {
   /** Of the name, see `hashText`. */
   readonly hash: number;

@@ -7,7 +7,9 @@ import { hashText } from './hash.js';
 
 const BY_ADDRESS: RequestKey = { source: 'client-ip' };
 
-/** What tells the asker from others. Who lacks the header, cookie or parameter is known by the address. */
+/**
+ * The balancing key of a request. Falls back to the client IP if the header, cookie or parameter is missing.
+ */
 export function requestKeyOf(subject: BalancingSubject, key: RequestKey = BY_ADDRESS): string {
   if ('address' in subject) return subject.address;
   return valueOf(subject.request, key) ?? subject.client.address;

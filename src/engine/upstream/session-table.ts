@@ -68,7 +68,7 @@ export class SessionTable {
     cells[at + USED] = Math.floor(usedAtMs / 1_000);
     cells[at + LENGTH] = endpoint.length;
     this.#bytes.write(endpoint, (at + TEXT) * Int32Array.BYTES_PER_ELEMENT, 'latin1');
-    // Last: until then nobody finds it.
+    // Written last, so that no reader finds the entry before it is complete.
     Atomics.store(cells, at + TAG, tagOf(client));
   }
 

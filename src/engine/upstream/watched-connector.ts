@@ -84,7 +84,7 @@ class WatchedAttempt implements UpstreamHandler, UpstreamStream {
     this.#report.begin();
   }
 
-  // — what the exchange asks —
+  // — methods that the exchange calls —
 
   get reused(): boolean {
     return this.#stream?.reused ?? false;
@@ -170,7 +170,7 @@ class WatchedAttempt implements UpstreamHandler, UpstreamStream {
   }
 
   #inner(): UpstreamStream {
-    // `open` never calls the handler before it returns, so whoever calls has the stream.
+    // `open` never calls the handler before it returns, so the stream is set by the time of any call.
     if (!this.#stream) throw new Error('the attempt has not begun');
     return this.#stream;
   }
@@ -200,7 +200,7 @@ class WatchedAttempt implements UpstreamHandler, UpstreamStream {
     this.#report.failed(this.#headMs < 0 ? this.#clock.latencyMs(performance.now()) : this.#headMs, error);
   }
 
-  /** Nobody wants the rest: the codec gives it up without another word. */
+  /** The rest is not needed, and the codec abandons it without a further callback. */
   #heard(outcome: WriteOutcome): WriteOutcome {
     if (outcome === FAILED) this.#end();
     return outcome;

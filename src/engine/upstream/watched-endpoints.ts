@@ -34,7 +34,7 @@ interface WatchedMember<C> extends Watched<C>, Member {}
 export class WatchedEndpoints<C extends { readonly endpoint: UpstreamEndpoint }> {
   readonly #options: WatchedEndpointsOptions;
   readonly #now: () => number;
-  /** Those that anybody may get. */
+  /** The endpoints that may receive any request. */
   #members: readonly WatchedMember<C>[] = [];
   #leaving: readonly WatchedMember<C>[] = [];
   #byName: ReadonlyMap<string, WatchedMember<C>> = new Map();
@@ -79,7 +79,7 @@ export class WatchedEndpoints<C extends { readonly endpoint: UpstreamEndpoint }>
     this.#options.states.decide(() => {
       const out = this.#members.filter((one) => one.state.ejectedForMs > 0).length;
       const { length } = this.#members;
-      // Whoever is alone has nobody to take over.
+      // A single endpoint is never ejected, because no other could take over.
       const most = length < 2 ? 0 : Math.max(1, Math.floor((length * ejection.maxPercent) / 100));
       if (out < most && state.ejectedForMs === 0) state.eject(ejection);
     });
@@ -107,7 +107,7 @@ function isHealthy({ state }: { readonly state: EndpointState }): boolean {
   return !state.isProbedOut && state.ejectedForMs === 0;
 }
 
-/** Those that are not out; all, when too few are left for everybody's requests. */
+/** The healthy endpoints, or all endpoints if too few are left to carry the load. */
 export function usableOf<M extends { readonly state: EndpointState }>(
   members: readonly M[],
   panicPercent = 0,

@@ -1,9 +1,9 @@
 import type { BackendEntry } from '../exchange/contracts/route-entry.js';
 
 /**
- * Smooth weighted round robin: over any stretch as long as the sum of the weights each backend is chosen exactly its
- * weight's times, and its turns are spread evenly. A bad backendRef keeps
- * its share, which is answered 500, and leaves the others theirs.
+ * Smooth weighted round-robin. Over any sequence as long as the sum of the weights, each backend is chosen
+ * exactly as often as its weight, at even intervals. An invalid backendRef keeps its share, which gets 500,
+ * so the shares of the others do not change.
  */
 export class WeightedBackends<T extends { readonly weight: number } = BackendEntry> {
   readonly entries: readonly T[];

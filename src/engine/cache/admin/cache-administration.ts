@@ -24,7 +24,7 @@ interface AdministeredCaches {
   readonly policies: () => Iterable<CachePolicy>;
 }
 
-/** What operators ask of all caches of a thread. */
+/** Administrative operations on all caches of a thread. */
 export class CacheAdministration {
   readonly #stores: readonly CacheStore[];
   readonly #misses: MissReasons;
@@ -92,7 +92,9 @@ export class CacheAdministration {
   }
 }
 
-/** Never fresh, and nothing to validate with: only who has stored it knows how long it holds. */
+/**
+ * Such an object is never fresh and has no validators. Only the time series cache knows how long it is valid.
+ */
 function isOfSeries({ terms, etag, lastModified }: StoredResponse): boolean {
   const isValidated = etag !== undefined || lastModified !== undefined;
   return terms.lifetimeMs === 0 && terms.staleIfErrorMs === 0 && !terms.mustRevalidate && !isValidated;

@@ -4,8 +4,8 @@ import type { CachePlan } from '../cache-plan.js';
 import type { CacheKey } from '../stores/cache-key.js';
 
 /**
- * More of `X-Trickster-Result` for those who look for the reason of a miss: the word for it, the cache and the key. Requests with
- * one key have one response. Of the key only a digest is shown, for cookies may be part of it.
+ * Extra details in `X-Trickster-Result` for debugging a miss: the reason, the cache and the key. Requests
+ * with the same key share a response. Only a digest of the key is shown, because cookies may be part of it.
  */
 export function explanationOf(
   { policy: { explain = false, cacheName } }: CachePlan,

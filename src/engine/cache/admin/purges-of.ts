@@ -12,7 +12,7 @@ interface PurgeTerms {
   readonly policies: Iterable<CachePolicy>;
 }
 
-/** What stores are asked for, for a request without problems. */
+/** Converts a valid purge request into purges for the stores. */
 export function purgesOf(request: PurgeRequest, { nowMs, policies }: PurgeTerms): readonly Purge[] {
   const { soft: isSoft, namespace, atMs = nowMs } = request;
   return targetsOf(request, [...policies]).map((target) => ({
@@ -58,7 +58,7 @@ export function storedFormsOf(url: string, policies: Iterable<CachePolicy>): rea
   const uris = writtenFormsOf(url);
   const others = Array.from(policies, ({ keyQuery, provider }) => [
     ...uris.map((uri) => withChosenQuery(uri, queryChoiceOf(keyQuery))),
-    // Stored series answer many queries.
+    // One stored series serves many queries.
     ...(provider === undefined ? [] : uris.map((uri) => uri.replace(/\?.*/s, ''))),
   ]);
   return [...new Set([...uris, ...others.flat()])];

@@ -2,7 +2,7 @@ import type { StoringState } from '../../../ir/storing-state.js';
 import type { BackendEntry, RuleEntry } from '../../exchange/contracts/route-entry.js';
 import { Topic } from '../../threads/message-bus.js';
 
-/** What a worker has seen since it told last. */
+/** What a worker has observed since its last report. */
 export interface StoringUpdate extends Omit<StoringState, 'refusal'> {
   readonly isStored: boolean;
   readonly refusals: ReadonlyMap<string, number>;
@@ -11,8 +11,8 @@ export interface StoringUpdate extends Omit<StoringState, 'refusal'> {
 export const STORING = new Topic<StoringUpdate>('storing');
 
 /**
- * Notes whether anything of a backend was ever stored, and if not, why. It tells at the first, second, fourth, eighth … answer
- * that was not, and once when one was; from then on it costs nothing.
+ * Records whether any response of a backend was ever stored, and if not, why. It reports at the first,
+ * second, fourth, eighth … response that was not stored, and once when one is. After that it costs nothing.
  */
 export class StoringRecord {
   readonly #place: Omit<StoringState, 'refusal'>;

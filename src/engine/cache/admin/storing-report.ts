@@ -2,9 +2,9 @@ import type { StoringState } from '../../../ir/storing-state.js';
 import type { MessageBus } from '../../threads/message-bus.js';
 import { STORING, type StoringUpdate } from './storing-record.js';
 
-/** Fewer answers than that say nothing about a backend. */
+/** Fewer responses than this say nothing about a backend. */
 const ENOUGH_RESPONSES = 8;
-/** The backends heard of longest ago are forgotten first: routes come and go. */
+/** The least recently reported backends are evicted first, because routes come and go. */
 const MAX_BACKENDS = 10_000;
 
 interface Tally {

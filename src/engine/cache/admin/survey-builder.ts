@@ -8,7 +8,10 @@ interface Sum {
   hits: number;
 }
 
-/** Adds up what stores tell, and keeps the first of each list only: there may be millions. */
+/**
+ * Sums up the reports of stores. It keeps only the top of each list, because there may be millions of
+ * entries.
+ */
 export class SurveyBuilder {
   readonly #request: SurveyRequest;
   readonly #total: Sum = { objects: 0, bytes: 0, hits: 0 };
@@ -87,7 +90,7 @@ function authorityOf(uri: string): string {
   return uri.split('/', 3)[2] ?? '';
 }
 
-/** Who may look may not know the secrets that addresses carry. */
+/** Readers of the survey must not see the secrets that URLs can carry. */
 function withoutValues(uri: string): string {
   const at = uri.indexOf('?');
   return at < 0 ? uri : uri.slice(0, at) + uri.slice(at).replace(/=[^&]+/g, '=…');

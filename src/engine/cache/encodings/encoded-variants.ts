@@ -86,7 +86,7 @@ export class EncodedVariants {
 interface Renewal {
   readonly stale: StoredObject;
   readonly response: StoredResponse;
-  /** The store's moment when the backend was asked. */
+  /** The store's moment when the backend request was sent. */
   readonly since: number;
   readonly codings: readonly ContentCoding[];
 }

@@ -14,7 +14,7 @@ export interface ArrivalTerms {
   readonly tags: readonly string[];
   readonly requestedAtMs: number;
   readonly receivedAtMs: number;
-  /** The store's moment when the backend was asked. */
+  /** The store's moment when the backend request was sent. */
   readonly since: number;
 }
 

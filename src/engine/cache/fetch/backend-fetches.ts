@@ -8,7 +8,7 @@ import type { Flights } from '../flights/flights.js';
 import type { HitServer } from '../hits/hit-server.js';
 import type { StoredObject } from '../stores/cache-store.js';
 
-/** Why the backend is asked, and what it is to validate. */
+/** Why the request goes to the backend, and the response to validate. */
 export type FetchCause = Pick<Fetch, 'stale' | 'reason'>;
 
 interface FetchServices {
@@ -20,7 +20,7 @@ interface FetchServices {
   readonly background: BackgroundFetcher | undefined;
 }
 
-/** Has the backend asked for what the store cannot answer, in a form whose response is of use to the store as well. */
+/** Fetches from the backend what the store cannot serve, in a form whose response can also be stored. */
 export class BackendFetches {
   readonly #services: FetchServices;
 
@@ -47,7 +47,7 @@ export class BackendFetches {
     request.exchange.forward();
   }
 
-  /** RFC 5861 §3. Answers whether the fetch is on its way, by this request or another. */
+  /** RFC 5861 §3. Returns whether a revalidation is in flight, started by this request or another. */
   revalidateBehind(request: CacheRequest, stale: StoredObject): boolean {
     const { background, flights } = this.#services;
     if (!background) return false;

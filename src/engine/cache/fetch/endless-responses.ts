@@ -28,7 +28,10 @@ interface OpenBodyTerms {
   readonly waitMs: number | undefined;
 }
 
-/** Times a body of unknown length. Only time tells an endless response without a telling type from a slow one. */
+/**
+ * Times a body of unknown length. Without a streaming media type, only time distinguishes an endless response
+ * from a slow one.
+ */
 export class OpenBodyWatch extends Timer {
   isSlow = false;
   readonly #timers: TimerWheel;

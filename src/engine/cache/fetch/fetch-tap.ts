@@ -28,15 +28,15 @@ import { standsInForError } from '../semantics/usability.js';
 /** What a fetch is for. */
 export interface Fetch {
   readonly request: CacheRequest;
-  /** What the backend was asked to validate. */
+  /** The stale response that is being validated. */
   readonly stale: StoredObject | undefined;
   /** The client's conditions that were taken off the forwarded request. */
   readonly conditions: Fields;
-  /** Those who wait for it. */
+  /** The collapsed requests that wait for this fetch. */
   readonly flight: Flight | undefined;
-  /** Parameter `fwd` of Cache-Status: why the store could not answer. */
+  /** The `fwd` parameter of Cache-Status: why the store could not serve the request. */
   readonly reason: string;
-  /** Nobody but the store wants the response (stale-while-revalidate). */
+  /** The response is only for the store (stale-while-revalidate). */
   readonly isBackground: boolean;
 }
 
@@ -68,9 +68,9 @@ export class FetchTap implements ResponseTap {
   #arriving: ArrivingResponse | undefined;
   /** Leased, so that what is validated can be served even when it is evicted meanwhile. */
   #staleLease: Lease | undefined;
-  /** For those who get the body while it arrives. */
+  /** For clients that receive the body while it arrives. */
   #live: LiveBody | undefined;
-  /** Undefined once the others have been told. */
+  /** Undefined once the waiting requests have been notified. */
   #flight: Flight | undefined;
   /** Set while a body of unknown length is being stored. */
   #watch: OpenBodyWatch | undefined;
@@ -138,7 +138,7 @@ export class FetchTap implements ResponseTap {
     if (!stale || this.#fetch.isBackground) return false;
     const { serveOnOriginDown = true } = this.#fetch.request.plan.policy;
     if (serveOnOriginDown && this.#serveInstead(exchange, stale)) return true;
-    // RFC 9111 §5.2.2.2: a disconnected cache answers 504 for what it must not use.
+    // RFC 9111 §5.2.2.2: a disconnected cache responds with 504 instead of a response that it must not use.
     if (!stale.response.terms.mustRevalidate || status === 504) return false;
     exchange.refuse(504, 'the cached response must be revalidated, but the backend is unavailable');
     return true;
@@ -218,7 +218,10 @@ export class FetchTap implements ResponseTap {
     return this.#hasNoClient;
   }
 
-  /** Progressive: all who wait get the body while it arrives, the client of this fetch like the others. */
+  /**
+   * Progressive collapsed forwarding: all waiting clients, including the client of this fetch, receive the
+   * body while it arrives.
+   */
   #share(exchange: Exchange, head: ResponseHead, arriving: ArrivingResponse['description']): boolean {
     const { contentLength: length, status } = head;
     const isProgressive = this.#fetch.request.plan.policy.collapsedForwarding === 'progressive';
@@ -305,7 +308,7 @@ export class FetchTap implements ResponseTap {
     markMiss(exchange, head.fields, result, { plan, uri, key, nowMs: this.#services.now() });
   }
 
-  /** The client was told that it is stored, before anybody could know better. */
+  /** The response head already reported the object as stored, before the failure was known. */
   #noteLoss({ description: { uri, status } }: ArrivingResponse, refusal: string): void {
     const { request, reason } = this.#fetch;
     const { misses, record } = request.plan;

@@ -5,10 +5,10 @@ import { cacheUriOf } from '../keys/cache-keys.js';
 import { normalAuthority, normalTarget } from '../keys/normal-uri.js';
 import type { CachePlan } from '../cache-plan.js';
 
-/** A tier that could not be told says so itself, and hears of it later. */
+/** A tier that misses the purge reports that itself, and receives the purge later. */
 const ignore = (): void => undefined;
 
-/** Lets a request pass that is no GET or HEAD: what it may have changed is forgotten. */
+/** Forwards a request other than GET or HEAD, and invalidates what it may have changed. */
 export function methodTap(exchange: Exchange, plan: CachePlan, now: () => number): BypassTap {
   const { method } = exchange.request;
   if (method === 'OPTIONS' || method === 'TRACE') return new BypassTap(plan, 'method');

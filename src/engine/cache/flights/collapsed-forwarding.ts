@@ -21,7 +21,7 @@ interface CollapsingServices {
   readonly variants: Variants;
   readonly flights: Flights;
   readonly fetches: BackendFetches;
-  /** Answers as if the request came now. */
+  /** Restarts the request as if it had just arrived. */
   readonly again: (request: CacheRequest) => void;
 }
 
@@ -30,11 +30,11 @@ interface ArrivedTerms {
   readonly sinceMs: number;
   /** An error came, and what is stored stands in for it. */
   readonly isStale: boolean;
-  /** What the request was not to be answered with. */
+  /** The stored response that was found unusable for this request. */
   readonly seen?: StoredObject | undefined;
 }
 
-/** One fetch for all who ask for a key at the same time. */
+/** Collapses concurrent requests for a key into one fetch. */
 export class CollapsedForwarding {
   readonly #services: CollapsingServices;
 
@@ -42,7 +42,7 @@ export class CollapsedForwarding {
     this.#services = services;
   }
 
-  /** Asks the backend, or waits for the response to somebody who does. */
+  /** Fetches from the backend, or waits for the fetch of another request. */
   fetch(request: CacheRequest, cause: FetchCause): CacheVerdict {
     const { now, flights, fetches } = this.#services;
     const { exchange, key, plan } = request;
@@ -96,7 +96,7 @@ export class CollapsedForwarding {
   /** The response that this request waited for is not for it. */
   #fetchAlone(request: CacheRequest, reason: string): void {
     const { variants, again } = this.#services;
-    // It was another variant: all who want this one begin anew, and one of them fetches it.
+    // The response was another variant. All requests for this variant restart, and one of them fetches it.
     if (variants.keyNowOf(request).text !== request.key.text) again(request);
     else this.#forward(request, reason);
   }
@@ -105,7 +105,7 @@ export class CollapsedForwarding {
     this.#services.fetches.forward(request, { stale: wholeOnly(selectedOf(request)), reason }, flight);
   }
 
-  /** What another request's fetch has stored since this one came, if it may answer this one as well. */
+  /** Serves what another fetch has stored since this request arrived, if it is usable for this request. */
   #serveArrived(request: CacheRequest, { sinceMs, isStale, seen }: ArrivedTerms): boolean {
     const { now, hits, variants } = this.#services;
     const { exchange } = request;
@@ -121,7 +121,7 @@ export class CollapsedForwarding {
     return isUsable && hits.serve(exchange, hitOf(request, stored, result));
   }
 
-  /** Answers with what is arriving for another request, if it may answer this one as well. */
+  /** Serves the response that is arriving for another request, if it is usable for this request. */
   #follow(request: CacheRequest, sinceMs: number, { response, body, since }: Arriving): boolean {
     const { now, hits } = this.#services;
     const { exchange, store, isPlain } = request;
@@ -147,8 +147,8 @@ function wantsEvents({ request }: Exchange): boolean {
 const COLLAPSED = 'fwd=miss; collapsed';
 
 /**
- * Whether a response may answer a request that came before it did. One that is new enough may, however slow the backend was: an
- * answer of its own would be no newer, whatever the client asks for.
+ * Whether a response may serve a request that arrived before it. A recent enough response may, however slow
+ * the backend was: a separate fetch would be no newer, whatever the client demands.
  */
 function mayHave(
   request: CacheRequest,
@@ -164,7 +164,9 @@ function mayHave(
 /** A request that has passed a gateway may be the very fetch that it waits for, come back through a looping route. */
 const LOOP_WAIT_MS = 2_000;
 
-/** It waits for another one's answer as long as for its own, unless the policy says that it is to ask itself before. */
+/**
+ * A collapsed request waits as long as it would for its own response, unless the policy sets a shorter wait.
+ */
 function patienceOf(
   { exchange, plan }: CacheRequest,
   fetchAlone: () => void,

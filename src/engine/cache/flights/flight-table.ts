@@ -1,18 +1,18 @@
 import type { CacheKey } from '../stores/cache-key.js';
 
-/** What came of a fetch, for those who waited for it. */
+/** The outcome of a fetch, for the requests that waited for it. */
 export type FlightOutcome =
   /** The response is in the store. */
   | typeof STORED
   /** What is in the store may stand in for the error that the backend gave. */
   | typeof STALE
-  /** There is nothing to share: each asks for itself. */
+  /** The response cannot be shared, so each request fetches its own. */
   | typeof ALONE
   /** As `ALONE`, because the response is a stream that may never end. */
   | typeof ENDLESS
-  /** Nobody knows; another one has to ask. */
+  /** The outcome is unknown, so another request must fetch. */
   | typeof FAILED
-  /** The backend gave no answer: those who waited need not ask again. */
+  /** The backend did not respond, so the waiting requests need not try again. */
   | typeof NO_RESPONSE;
 export const STORED = 0;
 export const STALE = 1;
@@ -21,7 +21,7 @@ export const FAILED = 3;
 export const NO_RESPONSE = 4;
 export const ENDLESS = 5;
 
-/** Who fetches a key for everybody. */
+/** Tracks which request fetches each key on behalf of the others. */
 export interface FlightTable {
   /** Undefined when another thread fetches it: `ended` is called when it has ended. */
   claim(key: CacheKey, ended: (outcome: FlightOutcome) => void): FlightClaim | undefined;

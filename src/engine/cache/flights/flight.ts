@@ -13,28 +13,31 @@ import type { StoredResponse } from '../stored-response.js';
 import type { CacheKey } from '../stores/cache-key.js';
 import type { LiveBody } from './live-body.js';
 
-/** A response that is arriving, for those who can have it at once. */
+/** A response that is still arriving, for requests that can stream it at once. */
 export interface Arriving {
   readonly response: StoredResponse;
   readonly body: LiveBody;
-  /** The store's moment when it was asked for. */
+  /** The store's moment when the backend request was sent. */
   readonly since: number;
 }
 
-/** A request that waits for another's answer. */
+/** A request that waits for the response to another request. */
 export interface WaitingRequest {
   readonly exchange: Exchange;
   /** How long it waits, in ms; 0: for ever. */
   readonly waitMs: number;
   /** It has waited so long. */
   giveUp(): void;
-  /** Answers with what is arriving; false when that is not for this request. */
+  /** Serves the arriving response. Returns false if it is unusable for this request. */
   follow(arriving: Arriving): boolean;
-  /** Answers from what has arrived; false when that is not for this request. `isStale`: an error came, and it stands in. */
+  /**
+   * Serves the stored response. Returns false if it is unusable for this request. `isStale` means that the
+   * fetch failed and a stale response replaces the error.
+   */
   serve(isStale: boolean): boolean;
-  /** Asks the backend for this request alone. */
+  /** Fetches from the backend for this request alone. */
   fetchAlone(): void;
-  /** Asks the backend for all who wait. */
+  /** Fetches from the backend for all waiting requests. */
   lead(): void;
 }
 
@@ -54,7 +57,7 @@ class Waiter extends Timer {
   }
 }
 
-/** How often it is looked whether the leader's own client holds everybody up. */
+/** How often to check whether the leader's client stalls the other requests. */
 const CHECK_INTERVAL_MS = 1_000;
 
 class LeaderWatch extends Timer {
@@ -74,7 +77,7 @@ export interface FlightOptions {
   readonly key: CacheKey;
   readonly sharedTable: FlightTable;
   readonly timers: TimerWheel;
-  /** It is over: who comes now begins another one. */
+  /** Called when the flight ends. Later requests start a new one. */
   readonly onEnd: (outcome: FlightOutcome) => void;
 }
 
@@ -105,7 +108,7 @@ export class Flight {
     this.#claim = this.#tryClaim();
   }
 
-  /** Whoever has begun it has to ask the backend. */
+  /** Whether the flight started here, so that this thread must fetch. */
   get isLedHere(): boolean {
     return this.#claim !== undefined;
   }
@@ -114,14 +117,17 @@ export class Flight {
     return this.#next() !== undefined || this.#claim?.isAwaited === true;
   }
 
-  /** `exchange` asks the backend for all; undefined: a fetch without a client does. */
+  /**
+   * Makes `exchange` fetch for all waiting requests. Undefined stands for a background fetch without a
+   * client.
+   */
   beLedBy(exchange: Exchange | undefined): void {
     this.#leader = exchange;
     this.#leaderBytes = -1;
     if (exchange) this.#options.timers.arm(this.#watch, CHECK_INTERVAL_MS);
   }
 
-  /** Whoever can may have the response while it arrives. */
+  /** Streams the arriving response to the waiting requests that can use it. */
   share(arriving: Arriving): void {
     this.#arriving = arriving;
     // Each gets it as fast as it reads.
@@ -144,7 +150,7 @@ export class Flight {
 
   /** A leader is gone without a response for all: the one that waits longest takes its place, or another thread does. */
   handOver(leader: Exchange | undefined): void {
-    // Somebody else has taken its place already.
+    // Another leader has already replaced this one.
     if (leader !== this.#leader) return;
     this.#arriving = undefined;
     const next = ++this.#failures < MAX_FAILURES ? this.#next() : undefined;
@@ -193,7 +199,7 @@ export class Flight {
     this.#options.timers.remove(waiter);
   }
 
-  /** A client that does not read must not keep the others waiting: one of them asks again. */
+  /** A client that does not read must not stall the others, so one of them fetches again. */
   #look(): void {
     const leader = this.#leader;
     if (!leader || leader.closed) return;

@@ -11,7 +11,7 @@ interface Part {
   readonly bytes: Buffer;
 }
 
-/** Where a body lies once all of it is stored. */
+/** The location of a body once it is completely stored. */
 export interface StoredBody {
   readonly bytes: Buffer;
   readonly release: () => void;

@@ -59,11 +59,13 @@ export class SharedFlightTable implements FlightTable {
       void this.#wait(at, turn).then(ended);
       return undefined;
     }
-    // Too many at one time: who asks for this key elsewhere is not told.
+    // The table is full, so requests for this key in other threads are not collapsed with this one.
     return at === NONE ? OWN_CLAIM : new TableClaim(this.#cells, at, this.#release);
   }
 
-  /** Ends what a thread was fetching that has died. False: to be tried again later, see `GuardedIndex.forget`. */
+  /**
+   * Ends the fetches of a dead thread. Returns false if it must be retried later, see `GuardedIndex.forget`.
+   */
   forget(thread: number): boolean {
     if (!this.#lock.inherit(thread) && !this.#lock.tryTake()) return false;
     for (let place = 0; place < PLACES; place++) {

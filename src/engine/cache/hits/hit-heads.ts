@@ -33,8 +33,8 @@ const HITS_BEFORE_PREPARING = 3;
 const COUNTERS = 8192;
 
 /**
- * Heads of responses from the store. That of a plain hit changes once a second, with its Age: it is prepared then, for all
- * who ask within the second, and codecs keep its encoded form.
+ * The heads of cached responses. The head of a plain hit changes once a second, with its Age. It is prepared
+ * once for all requests within that second, and codecs cache its encoded form.
  */
 export class HitHeads {
   #second = 0;

@@ -12,7 +12,7 @@ export interface Hit extends CacheResult {
   readonly remainingMs: number;
   /** The client's conditions and range, which may have been taken off the forwarded request. */
   readonly conditions: Fields;
-  /** There are none of them. */
+  /** The request has no conditional headers. */
   readonly isUnconditional: boolean;
   /** The rule has compression settings. */
   readonly isNegotiated: boolean;

@@ -5,7 +5,7 @@ import type { StoredObject } from '../stores/cache-store.js';
 import { VARIANT_INDEX_STATUS } from '../keys/variants.js';
 import { isSelected } from '../keys/vary.js';
 
-/** Which of the stored responses a request selects (RFC 9111 §4.1); `found` is what lies under its key. */
+/** Selects the stored response for a request (RFC 9111 §4.1). `found` holds the objects under its key. */
 export function selectedOf(
   request: CacheRequest,
   found: readonly StoredObject[] = request.store.lookup(request.key),

@@ -9,7 +9,10 @@ import { type CacheKey, cacheKeyOf } from '../stores/cache-key.js';
 
 /** Hosts whose beginnings are kept. */
 const KEPT_HOSTS = 1024;
-/** Paths whose keys are kept, each for the host that asked last; longer ones are not. */
+/**
+ * The number of paths whose keys are cached, each for the host that requested it last. Long paths are not
+ * cached.
+ */
 const KEPT_PATHS = 1024;
 const LONGEST_KEPT_PATH = 256;
 
@@ -26,7 +29,7 @@ function isRepeated({ hash }: CacheKey): boolean {
 /** The name of where a request came in, the same in every process that serves the same objects. */
 export type EntryPointOf = (exchange: Exchange) => string;
 
-/** For who knows no names: sockets have other addresses elsewhere. */
+/** The fallback if no listener names are known. Sockets have different addresses on other replicas. */
 export const socketOf: EntryPointOf = ({ context }) => context.listener;
 
 type KeyPolicy = Pick<CachePolicy, 'keyQuery' | 'keyHeaders' | 'keyCookies' | 'corsMode'>;
@@ -37,11 +40,12 @@ interface KnownKey {
 }
 
 /**
- * The keys of what answers a GET, for one backend and policy: who it belongs to, the Gateway's listener, the URL as the client asked
- * for it, the path as it is forwarded when a filter changed it, and what the policy adds. Every part has its length
- * before it.
+ * Builds the cache keys of GET requests for one backend and policy. A key consists of the owner, the
+ * Gateway's listener, the URL as the client requested it, the forwarded path if a filter changed it, and the
+ * parts that the policy adds. Every part is prefixed with its length.
  *
- * A key is the same object as the last time where it can be: then it need not be joined, hashed and compared again.
+ * Where possible, the previous key object is reused, so that it need not be joined, hashed and compared
+ * again.
  */
 export class CacheKeys {
   readonly #owner: string;
@@ -129,7 +133,7 @@ export class CacheKeys {
     const parts = [this.#entryPointOf(exchange), scheme, authority, ...forwarded].map(keyPart).join('');
     let text = this.#beginnings.get(parts);
     if (text === undefined) {
-      // 132 bits: nobody finds two of one digest.
+      // 132 bits make a collision infeasible to find.
       text = createHash('sha256').update(this.#owner).update(parts).digest('base64url').slice(0, 22);
       if (this.#beginnings.size >= KEPT_HOSTS) this.#beginnings.clear();
       this.#beginnings.set(parts, text);
@@ -169,7 +173,7 @@ function cookiePart(fields: Fields, names: readonly string[]): string {
   return `c${parts.join('')}`;
 }
 
-/** Absent and empty are told apart. */
+/** An absent header and an empty one give different keys. */
 function headerPart(fields: Fields, name: string): string {
   return fields.has(name) ? `h${keyPart(fields.getAll(name).join(','))}` : 'a';
 }

@@ -1,6 +1,6 @@
 const MAX_KEYS = 4096;
 
-/** Keys that are remembered for a while; when there are too many the oldest are forgotten. */
+/** Remembers keys for a limited time. When it is full, the oldest are evicted. */
 export class RecentKeys {
   readonly #ttlMs: number;
   readonly #expiryByKey = new Map<string, number>();

@@ -14,14 +14,14 @@ const LOOKS_PER_USE = 16;
 const ACCEPT_ENCODING = 'accept-encoding';
 
 /**
- * Where the variants of a URI are (RFC 9111 §4.1). Each has a key of its own, so there may be any number. Under the key of
- * the URI there is a variant index then, which names the request fields that tell them apart.
+ * Locates the variants of a URI (RFC 9111 §4.1). Each variant has its own key, so their number is unlimited.
+ * The key of the URI then holds a variant index, which names the request headers that select a variant.
  */
 export class Variants {
   readonly #variantIndexes = new WeakMap<StoredObject, VariantIndex>();
   #looks = 0;
 
-  /** The key to look under for what answers this request; `found` is what lies under that of the URI. */
+  /** The key of the variant for this request. `found` holds the objects under the key of the URI. */
   keyOf(store: CacheStore, uriKey: CacheKey, request: Fields, [first]: readonly StoredObject[]): CacheKey {
     if (first?.response.status !== VARIANT_INDEX_STATUS) return uriKey;
     this.#use(store, first);
@@ -46,7 +46,7 @@ export class Variants {
   }
 }
 
-/** Keys of variants that were asked for, by what the request says where one field alone tells them apart. */
+/** Caches the keys of requested variants by header value, where a single header selects the variant. */
 class VariantIndex {
   readonly #uriKey: CacheKey;
   readonly #names: readonly string[];

@@ -1,7 +1,7 @@
 import type { Fields } from '../../exchange/message/fields.js';
 import type { Selector, StoredResponse } from '../stored-response.js';
 
-/** What a response's Vary makes of the request that it answers (RFC 9111 §4.1). */
+/** The values of the request headers that a response's Vary names (RFC 9111 §4.1). */
 export function selectorsOf(vary: readonly string[], request: Fields): readonly Selector[] {
   if (vary.length === 0) return [];
   const names = new Set(

@@ -8,8 +8,9 @@ export interface ByteRange {
 const MAX_RANGES = 16;
 
 /**
- * The ranges of a Range field that a body of `length` bytes can satisfy, in the order asked for: `ignored` when the
- * field is malformed or in another unit, an empty list when none is satisfiable (RFC 9110 §14.1.2, §14.2).
+ * The ranges of a Range header that a body of `length` bytes can satisfy, in request order. Returns `ignored`
+ * if the header is malformed or uses another unit, and an empty list if no range is satisfiable (RFC 9110
+ * §14.1.2, §14.2).
  */
 export function parseRanges(field: string, length: number): readonly ByteRange[] | 'ignored' {
   const spec = /^bytes=(.*)$/i.exec(field)?.[1];

@@ -34,7 +34,7 @@ function parseTargeted(text: string): Directives | undefined {
   }
 }
 
-/** A number that is written as a text is none. */
+/** A number written as a string does not count as a number. */
 function argumentOf(key: string, item: string | undefined): string | true {
   if (item === undefined || item === '?1') return true;
   const isNames = key === 'no-cache' || key === 'private';

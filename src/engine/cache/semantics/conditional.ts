@@ -10,7 +10,7 @@ interface Validators {
   readonly dateMs: number;
 }
 
-/** Whether a GET or HEAD is answered 304 (RFC 9110 §13.2.2, RFC 9111 §4.3.2). */
+/** Whether a GET or HEAD gets 304 (RFC 9110 §13.2.2, RFC 9111 §4.3.2). */
 export function isNotModified(request: Fields, validators: Validators, nowMs: number): boolean {
   if (request.has('if-none-match')) {
     const condition = request.getAll('if-none-match').join(',');

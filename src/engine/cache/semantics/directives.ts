@@ -26,7 +26,7 @@ function directivesOf(text: string): Directives {
   return directives;
 }
 
-/** Largest number of seconds that is told apart (RFC 9111 §1.2.2). */
+/** Larger numbers of seconds are clamped to this value (RFC 9111 §1.2.2). */
 const MAX_SECONDS = 2 ** 31;
 
 /** Text of digits as ms; undefined when it is anything else. */

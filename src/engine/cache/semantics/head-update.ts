@@ -7,7 +7,7 @@ import type { StoredObject } from '../stores/cache-store.js';
 
 interface HeadResponse extends RenewalTimes {
   readonly head: ResponseHead;
-  /** The store's moment when it was asked for. */
+  /** The store's moment when the backend request was sent. */
   readonly since: number;
 }
 

@@ -22,8 +22,9 @@ const GUESSABLE: ReadonlySet<number> = new Set([200, 203, 204, 206, 300, 301, 30
 const DEFAULT_LONGEST_GUESS_MS = 24 * 60 * 60 * 1000;
 
 /**
- * How long a response is fresh, in ms; undefined when nobody says. In this order: the policy's `overrideTTL`, the origin
- * (RFC 9111 §4.2.1), a guess, the policy's `defaultTTL`. The policy's own lifetimes are for good responses alone.
+ * The freshness lifetime of a response in ms, or undefined if nothing specifies one. Precedence: the policy's
+ * `overrideTTL`, the origin (RFC 9111 §4.2.1), a heuristic, the policy's `defaultTTL`. The policy's TTLs
+ * apply only to successful responses.
  */
 export function lifetimeOf(
   response: ArrivedResponse,

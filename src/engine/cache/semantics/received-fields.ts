@@ -6,13 +6,16 @@ import { explanationOf } from '../admin/explanation.js';
 import { tagsOf } from './response-tags.js';
 import type { CacheKey } from '../stores/cache-key.js';
 
-/** What the policy changes of a backend's response, before anybody looks at it. */
+/** Applies the policy's header changes to a backend response, before the cache examines it. */
 export function applyPolicy({ responseOperations }: CachePlan, fields: Fields): void {
   responseOperations?.apply(fields);
   fields.remove('x-trickster-result');
 }
 
-/** The same for a response that may be stored; answers its tags, which the policy may hide from clients. */
+/**
+ * Applies the policy to a response that may be stored. Returns its tags, which the policy may hide from
+ * clients.
+ */
 export function receiveFields(plan: CachePlan, fields: Fields, nowMs: number): readonly string[] {
   const tags = tagsOf(fields, plan.tagFields);
   applyPolicy(plan, fields);
@@ -21,7 +24,7 @@ export function receiveFields(plan: CachePlan, fields: Fields, nowMs: number): r
   return tags;
 }
 
-/** Tells the client, and whoever looks at the exchange, how its response was made. */
+/** Reports the cache status to the client and to observers of the exchange. */
 export function addResult(
   exchange: Exchange,
   fields: Fields,
@@ -51,7 +54,7 @@ function resultBlockOf(result: CacheResult, resultHeader: 'expose' | 'hide'): Fi
   return block;
 }
 
-/** Who asked for what. */
+/** The request that a cache status refers to. */
 interface RequestInfo {
   readonly plan: CachePlan;
   readonly uri: string;
@@ -59,7 +62,10 @@ interface RequestInfo {
   readonly nowMs: number;
 }
 
-/** The same when the backend was asked; the reason is kept for those who look for it later. */
+/**
+ * Reports the cache status of a request that went to the backend, and records the reason for later
+ * inspection.
+ */
 export function markMiss(exchange: Exchange, fields: Fields, result: CacheResult, asked: RequestInfo): void {
   asked.plan.misses.note(asked.uri, result.cacheStatus, asked.nowMs);
   addResult(exchange, fields, result, asked);

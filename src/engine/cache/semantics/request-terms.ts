@@ -1,12 +1,12 @@
 import type { Fields } from '../../exchange/message/fields.js';
 import { parseDirectives, secondsOf } from './directives.js';
 
-/** What a client asks of the cache (RFC 9111 §5.2.1). Durations in ms. */
+/** The cache directives of a request (RFC 9111 §5.2.1). Durations are in ms. */
 export interface RequestTerms {
   readonly noStore: boolean;
-  /** Ask the origin first. */
+  /** Validate with the origin first. */
   readonly noCache: boolean;
-  /** Answer from the store or not at all. */
+  /** Respond from the store or not at all. */
   readonly onlyIfCached: boolean;
   readonly maxAgeMs: number | undefined;
   readonly minFreshMs: number;

@@ -75,8 +75,8 @@ function staleTerms(
   const whileRevalidate = secondsOf(directives, 'stale-while-revalidate');
   const ifError = secondsOf(directives, 'stale-if-error');
   return {
-    // §5.2.2.10: `s-maxage` forbids stale answers as `proxy-revalidate` does, but an origin that adds the
-    // directives of RFC 5861 to it has said what it wants.
+    // §5.2.2.10: `s-maxage` forbids stale responses like `proxy-revalidate`, but explicit RFC 5861 directives
+    // from the origin take precedence.
     mustRevalidate: directives.has('s-maxage') && whileRevalidate === undefined && ifError === undefined,
     staleWhileRevalidateMs: whileRevalidate,
     staleIfErrorMs: ifError,

@@ -3,8 +3,9 @@ import type { RequestTerms } from './request-terms.js';
 import { currentAge, type StoredResponse } from '../stored-response.js';
 
 /**
- * Whether a stored response may answer now: `fresh`; `stale-allowed`: stale, and the client takes it;
- * `revalidate-behind`: stale, but may be served while it is validated (RFC 5861 §3); `validate`: ask first.
+ * Whether a stored response may be served now. `fresh`: yes. `stale-allowed`: stale, but the client accepts
+ * that. `revalidate-behind`: stale, but may be served while it is validated (RFC 5861 §3). `validate`:
+ * validate first.
  */
 export type Usability = 'fresh' | 'stale-allowed' | 'revalidate-behind' | 'validate';
 

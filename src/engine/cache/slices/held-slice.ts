@@ -5,7 +5,7 @@ export interface HeldSlice {
   readonly body: Buffer;
   /** Bytes of the body that are there; all of them, unless it is still on its way. */
   readonly available: number;
-  /** It is on its way: who keeps bytes of it keeps all of its memory. */
+  /** The slice is still arriving. Retaining any of its bytes retains all of its memory. */
   readonly isArriving: boolean;
   /** No more will come. */
   readonly isBroken: boolean;
@@ -55,7 +55,7 @@ export class ArrivingSlice implements HeldSlice {
   }
 
   release(): void {
-    // The garbage collector keeps it as long as somebody has it.
+    // The garbage collector keeps it alive while it is referenced.
   }
 
   #notify(): void {

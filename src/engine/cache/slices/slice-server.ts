@@ -37,7 +37,7 @@ interface SliceServices {
   readonly now: () => number;
   readonly background: BackgroundFetcher;
   readonly sharedTable: FlightTable;
-  /** Answers as if the request came now. */
+  /** Restarts the request as if it had just arrived. */
   readonly again: (request: CacheRequest) => void;
   /** Leaves the request to the backend as it is. */
   readonly forward: (request: CacheRequest) => void;
@@ -47,15 +47,15 @@ interface SliceServices {
 const ELSEWHERE = 'elsewhere';
 type SliceCallback = (fetched: FetchedSlice | typeof ELSEWHERE | undefined) => void;
 
-/** A slice that the backend was asked for and that is not in the store yet. */
+/** A slice that was requested from the backend and is not in the store yet. */
 interface OpenFetch {
   readonly waiting: SliceCallback[];
   fetched: FetchedSlice | undefined;
 }
 
 /**
- * Answers from slices, and has those fetched that are missing: each once, however many wait for it. What a client skips is not
- * fetched.
+ * Serves responses from slices and fetches the missing ones, each once however many requests wait for it.
+ * Parts that a client skips are not fetched.
  */
 export class SliceServer {
   readonly #services: SliceServices;
@@ -67,7 +67,10 @@ export class SliceServer {
     this.#services = services;
   }
 
-  /** Whether a GET that nothing fresh answers is one for slices: `stored` is, or a range that begins somewhere is wanted. */
+  /**
+   * Whether a GET without a fresh response is served from slices: `stored` is sliced, or the request has a
+   * range with a start offset.
+   */
   admits(request: CacheRequest, stored: StoredObject | undefined): boolean {
     const { fields } = request.exchange.request;
     const isWanted = stored
@@ -86,8 +89,8 @@ export class SliceServer {
   }
 
   /**
-   * Answers from a sliced response that may be used; `isStale`: and has it validated behind the client's back. False: some of it
-   * would have to be fetched, and cannot be now.
+   * Serves a usable sliced response. With `isStale`, it also revalidates it in the background. Returns false
+   * if a part would have to be fetched and cannot be now.
    */
   serve(request: CacheRequest, stored: StoredObject, isStale: boolean): boolean {
     const whole = wholeOf(stored.response);
@@ -109,7 +112,7 @@ export class SliceServer {
     });
   }
 
-  /** Asks the backend for the first slice that is wanted, and whether `stale` is current. */
+  /** Fetches the first requested slice, and validates `stale` with the same request. */
   begin(request: CacheRequest, stale: StoredObject | undefined): void {
     const { exchange } = request;
     this.#fetch(request, this.#firstSlice(request, stale), stale, (fetched) => {
@@ -136,7 +139,7 @@ export class SliceServer {
     return sliceAt(offset ?? 0, sliceBytesOf(request.store));
   }
 
-  /** RFC 5861 §4: answers with what is stored when the backend fails and that is allowed. */
+  /** RFC 5861 §4: serves the stored response if the backend fails and stale-if-error allows it. */
   #standsIn(request: CacheRequest, stale: StoredObject): boolean {
     const nowMs = this.#services.now();
     if (this.#unsliced.has(request.key.text, nowMs)) return false;
@@ -164,7 +167,7 @@ export class SliceServer {
     const { store } = request;
     const key = variantKeyOf(request.uriKey, whole.selectors);
     let current = arriving;
-    /** The start of the slice that the second tier was asked for last. */
+    /** The start of the slice that was last looked up in the second tier. */
     let recalledAt = -1;
     return {
       take: (offset, done) => {

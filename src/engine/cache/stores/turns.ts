@@ -1,6 +1,9 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
-/** Objects that are looked at before others are let in: some milliseconds when all of them are marked as stale. */
+/**
+ * The number of objects examined before yielding. It takes a few milliseconds if all of them are marked as
+ * stale.
+ */
 const OBJECTS_AT_ONCE = 128;
 
 /** Does long work in runs. The first one is done at once, and the thread serves between the others. */
@@ -13,7 +16,7 @@ export async function inTurns<T>(runs: Iterable<T>, work: (run: T) => void): Pro
   }
 }
 
-/** In runs of {@link OBJECTS_AT_ONCE}, read while they are asked for. */
+/** Groups the objects lazily into runs of {@link OBJECTS_AT_ONCE}. */
 export function* runsOf<T>(objects: Iterable<T>): Generator<readonly T[]> {
   let run: T[] = [];
   for (const object of objects) {

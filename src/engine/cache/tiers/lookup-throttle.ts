@@ -3,7 +3,7 @@ const MAX_LATE = 3;
 const FIRST_PAUSE_MS = 1_000;
 const LONGEST_PAUSE_MS = 30_000;
 
-/** Has requests ask a slow tier now and then only, so that not every one of them waits in vain. */
+/** Throttles lookups in a slow tier, so that not every request waits for it in vain. */
 export class LookupThrottle {
   #late = 0;
   #pausedUntilMs = 0;

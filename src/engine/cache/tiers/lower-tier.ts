@@ -9,8 +9,8 @@ export interface TierAddress {
 }
 
 /**
- * A store below memory: slower, but it outlives the process, or other replicas have it in common. Nothing is served from it:
- * what it has is brought to memory first. Whatever goes wrong in it costs hits, never a response.
+ * The second cache tier: slower than memory, but persistent or shared between replicas. Nothing is served
+ * from it directly; objects are loaded into memory first. A failure in it costs hits, never a response.
  */
 export interface LowerTier {
   /** As users name it: `filesystem`, `redis`. */
@@ -18,16 +18,17 @@ export interface LowerTier {
   /** Other replicas write to it, so it may have something newer than memory. */
   readonly isShared: boolean;
   /**
-   * Brings to memory what lies under a key, and calls back once, when it is time to look there again: whether something was
-   * brought. What is late, broken or purged is not. False: there is no use in asking now, and nobody calls back.
+   * Loads the objects under a key into memory. Calls back once, when memory should be checked again, with
+   * whether anything was loaded. Late, corrupt and purged records are not loaded. Returns false, and never
+   * calls back, if a lookup is pointless now.
    */
   loadFromTier(address: TierAddress, done: (isFound: boolean) => void): boolean;
   /** Memory has something new under the key. */
   keep(address: TierAddress): void;
   remove(address: TierAddress): void;
   /**
-   * Resolves when nobody will recall what is meant any more; other replicas that have the tier in common forget it as well, in memory too.
-   * Rejects when that is not certain.
+   * Resolves when no matching object can be loaded any more. Other replicas that share the tier purge it too,
+   * including from memory. Rejects if that is not certain.
    */
   purge(purge: Purge): Promise<void>;
 }

@@ -21,7 +21,7 @@ export interface LowerTiersOptions {
   readonly shared: SharedCaches;
   readonly logger: Logger;
   readonly logLevel: LogLevel;
-  /** A tier has a new thread: whoever serves has to be connected with it. */
+  /** Called when a tier has a new thread, to which the workers must be connected. */
   readonly onRestart: (cache: string) => void;
 }
 
@@ -32,7 +32,7 @@ interface TierThread {
   state: TierState | undefined;
 }
 
-/** The threads of all tiers below memory, as the main thread sees them. */
+/** The threads of all second tiers, as the main thread sees them. */
 export class LowerTiers {
   readonly #options: LowerTiersOptions;
   readonly #threads = new Map<string, TierThread>();

@@ -11,8 +11,8 @@ interface Sender {
 }
 
 /**
- * Whether every purge has arrived that a worker has begun. The client of one worker may have its response, and ask another one for the old
- * version, while the updates is still on its way here.
+ * Tracks whether every purge that a worker started has arrived. A client may get its response from one worker
+ * and request the old version from another while the purge is still in transit to this thread.
  */
 export class PurgeArrivals {
   readonly #senders = new Set<Sender>();

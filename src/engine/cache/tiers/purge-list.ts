@@ -7,11 +7,11 @@ const MAX_PURGES = 20_000;
 const MAX_URL_CHARACTERS = 4 * 1024 * 1024;
 
 /**
- * What was purged, and when. Whoever recalls an object from a tier below memory asks it, so that a tier needs no index by tag or host:
- * an object that arrived before a purge that means it is as good as gone.
+ * Records what was purged, and when. Every object loaded from the second tier is checked against this list,
+ * so a tier needs no index by tag or host: an object that arrived before a matching purge counts as deleted.
  *
- * What lies under a URI a tier drops at once, for that is what every unsafe request purges; here it is only remembered for what is
- * on its way.
+ * A tier deletes the objects of a URI at once, because every unsafe request purges a URI. Such purges are
+ * kept here only for objects in transit.
  */
 export class PurgeList {
   readonly #most: number;

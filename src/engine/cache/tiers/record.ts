@@ -1,7 +1,7 @@
 /**
- * An object as it lies in files and in Redis. That is a promise: a later version of this program reads it or leaves it alone, and never
- * takes one format for another. Whoever changes what is written here, or what it means, raises the version and says so under
- * "Stored data" in CONTRIBUTING.md.
+ * The format of an object in files and in Redis. It is stable: a later version of this program either reads a
+ * record or ignores it, and never mistakes one format for another. A change to the content or its meaning
+ * must raise the version and be listed under "Stored data" in CONTRIBUTING.md.
  */
 import { crc32 } from 'node:zlib';
 import type { StoredResponse } from '../stored-response.js';

@@ -5,7 +5,7 @@ import type { TierAddress } from './lower-tier.js';
 export interface TierRecord {
   /** See `encodeRecord`. */
   readonly bytes: Buffer;
-  /** After so many ms nobody has a use for it. */
+  /** The record is useless after this many ms. */
   readonly usefulMs: number;
 }
 
@@ -18,26 +18,27 @@ export interface TierUsage {
 }
 
 /**
- * Where a tier keeps its records. It answers later, and rejects when it cannot do what it is asked for. What is wrong for longer it
- * reports itself: once when it begins, and once when it is over.
+ * The storage of a tier's records. Its methods are asynchronous and reject on failure. It reports lasting
+ * problems itself, once when they begin and once when they end.
  */
 export interface TierBacking {
   readonly usage: TierUsage;
   /** The current failure with its cause; undefined while the tier is healthy. */
   readonly problem: string | undefined;
-  /** Undefined: there is none. */
+  /** Resolves with undefined if there is no record. */
   read(address: TierAddress): Promise<Buffer | undefined>;
   write(address: TierAddress, record: TierRecord): Promise<void>;
   remove(address: TierAddress): Promise<void>;
   /**
-   * Keeps a purge for whoever reads these records later, and tells others who do. By `uri` everything that lies under it is gone at once,
-   * also what the purge spares: that costs hits.
+   * Stores a purge for later readers of these records, and publishes it to current ones. A purge by `uri`
+   * deletes everything under that URI at once, including objects that the purge would spare, which costs
+   * hits.
    */
   purge(purge: Purge): Promise<void>;
   close(): Promise<void>;
 }
 
-/** What a backing tells of its own accord. */
+/** The events that a backing emits on its own. */
 export interface BackingEvents {
   /** A purge by another process. `mayBeInMemory`: it happened while this process was running. */
   readonly purged: (purge: Purge, mayBeInMemory: boolean) => void;

@@ -22,11 +22,14 @@ const PURGE_MS = 5_000;
 interface OpenLink {
   readonly channel: ThreadChannel;
   readonly counts: ConnectionCounts;
-  /** Objects that the tier was told of. */
+  /** The number of objects handed to the tier. */
   kept: number;
 }
 
-/** A lower tier as a worker sees it: the tier has a thread of its own, so that nobody waits for a disk but who wants something of it. */
+/**
+ * The second tier as a worker sees it. The tier has its own thread, so only requests that need the disk wait
+ * for it.
+ */
 export class TierLink implements LowerTier {
   readonly name: string;
   readonly isShared: boolean;

@@ -1,4 +1,4 @@
-/** Where a tier below memory keeps what it has. */
+/** Where a second tier stores its objects. */
 export type TierOptions = FilesOptions | RedisOptions;
 
 interface AnyTierOptions {
@@ -25,7 +25,7 @@ export interface RedisOptions extends AnyTierOptions {
   readonly username?: string;
   readonly password?: RedisPassword;
   readonly db: number;
-  /** Before every key: who has another one has other objects. */
+  /** Prepended to every key. Caches with different prefixes share no objects. */
   readonly keyPrefix: string;
   readonly connectTimeoutMs: number;
   readonly writeTimeoutMs: number;

@@ -7,7 +7,7 @@ import type { Purge } from '../stores/purge.js';
 import type { TierAddress } from './lower-tier.js';
 import type { TierState } from './tier-state.js';
 
-/** Answered with whether something was brought to memory. */
+/** Resolves with whether anything was loaded into memory. */
 export const LOAD_FROM_TIER = new ThreadMethod<TierAddress, boolean>('recall');
 export const PURGE = new ThreadMethod<Purge, undefined>('purge');
 export const KEEP = new Topic<TierAddress>('keep');
@@ -51,7 +51,7 @@ export class ConnectionCounts {
     Atomics.add(this.#cells, PURGES, 1);
   }
 
-  /** Objects that the tier was told of and has dealt with. */
+  /** The number of objects that were handed to the tier and have been processed. */
   get taken(): number {
     return Atomics.load(this.#cells, TAKEN);
   }

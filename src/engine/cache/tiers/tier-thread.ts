@@ -1,4 +1,4 @@
-/** Entry of the thread of a lower tier. It serves nobody, so it may wait for disks and servers. */
+/** The entry point of a second tier's thread. It serves no clients, so it may block on disks and servers. */
 import { parentPort, workerData } from 'node:worker_threads';
 
 import { createLogger, type Logger, type LogLevel } from '../../../telemetry/logger.js';
@@ -38,7 +38,7 @@ async function backingOf(
 
 if (!parentPort) throw new Error('this file is the entry of a thread');
 
-// What `LowerTiers` hands over; nobody else starts this file.
+// The data that `LowerTiers` passes. Nothing else starts this file.
 const start = workerData as TierStart & { readonly budget: BudgetShare };
 memoryBudget.join(start.budget);
 const logger = createLogger(start.logLevel).child({ component: 'engine', cache: start.cache });

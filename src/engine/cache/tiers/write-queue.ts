@@ -10,7 +10,7 @@ interface Waiting {
   readonly done: (() => void)[];
 }
 
-/** Writes what is to be kept, one key once however often it changed; whoever wants to read comes in between. */
+/** Writes objects to the tier, each key once however often it changed. Reads can run between the writes. */
 export class WriteQueue {
   readonly #write: (address: TierAddress) => Promise<void>;
   readonly #waiting = new Map<string, Waiting>();

@@ -5,8 +5,8 @@ import { FieldBlock, type Fields } from '../message/fields.js';
 import type { Connection, PeerCertificate } from '../../transport/transport.js';
 
 /**
- * Which fields tell a backend where a request came from: `x`: `X-Forwarded-For`, `-Proto`, `-Host`. `standard`: `Forwarded`
- * (RFC 7239).
+ * The headers that pass the origin of a request to a backend. `x`: `X-Forwarded-For`, `-Proto` and `-Host`.
+ * `standard`: `Forwarded` (RFC 7239).
  */
 export type ForwardedForm = 'x' | 'standard' | 'both' | 'none';
 
@@ -21,7 +21,7 @@ export interface ConnectionContextInit {
   readonly publicPort: number;
   readonly trusted: boolean;
   readonly forwarded: ForwardedForm;
-  /** Who knows the client's certificate: it is read when somebody asks. */
+  /** The source of the client certificate, which is read on demand. */
   readonly connection?: Pick<Connection, 'peerCertificate'>;
   readonly isClientVerified?: boolean;
   readonly altSvc?: DownstreamContext['altSvc'];
@@ -67,7 +67,8 @@ export class ConnectionContext implements DownstreamContext {
 
   addForwarded(fields: Fields, authority: string): void {
     if (this.trusted) mergeForwarded(fields, this.#forwarded(authority));
-    // Not for the first time, which mostly is the only one, or one of a client that asks many hosts: it costs more.
+    // Only on a repeat, because this costs more. A first use is usually the only one, or comes from a client
+    // that addresses many hosts.
     else if (authority === this.#lastAuthority) fields.addBlock(this.#preparedFor(authority));
     else {
       this.#lastAuthority = authority;

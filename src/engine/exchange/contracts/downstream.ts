@@ -22,9 +22,9 @@ export interface DownstreamContext {
   readonly publicPort: number;
   /** The peer is one of `trustedProxies`: its `Forwarded` and `X-Forwarded-*` are believed. */
   readonly trusted: boolean;
-  /** The certificate that the client has shown; undefined where none was asked for or given. */
+  /** The certificate that the client presented. Undefined if none was requested or sent. */
   readonly clientCertificate: PeerCertificate | undefined;
-  /** The handshake has verified it. Otherwise everybody could have made it up. */
+  /** Whether the handshake verified the certificate. An unverified certificate may be forged. */
   readonly isClientVerified: boolean;
   /** On TCP connections of a server with HTTP/3: the value of `Alt-Svc`, while there is one. */
   readonly altSvc?: (() => string | undefined) | undefined;

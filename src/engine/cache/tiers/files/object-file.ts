@@ -1,11 +1,13 @@
 /**
- * Records in one SQLite file. It is locked while it is open, so one process has it at a time, and the kernel gives the lock back
- * however that process ends. Everything here is synchronous: it runs in a thread that serves nobody.
+ * Records in one SQLite file. The file is locked while it is open, so one process uses it at a time, and the
+ * kernel releases the lock however that process ends. Everything here is synchronous, because it runs in a
+ * thread that serves no clients.
  *
- * A file for each record is cheaper to write, and to read where records are large. But budget, order of use and purges by address
- * would then need an index in memory, which every start has to make of all files.
+ * One file per record would be cheaper to write, and to read for large records. However, the size budget, the
+ * LRU order and purges by URL would then need an index in memory, rebuilt from all files at every start.
  *
- * What is in the tables is a promise, as records are: whoever changes them raises the version, which is part of the file's name.
+ * The tables are a stable format, like the records. A change to them must raise the version, which is part of
+ * the file name.
  */
 import { chmodSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
@@ -199,7 +201,10 @@ export class ObjectFile {
     this.#database.close();
   }
 
-  /** The budget is kept before it is needed. What memory has as well is in use: it goes last, though nobody reads it here. */
+  /**
+   * Evicts before the budget is exceeded. Objects that are also in memory are in use, so they are evicted
+   * last, although they are not read here.
+   */
   #makeRoom(pages: number): void {
     let spared = 0;
     while (this.bytes / PAGE_BYTES + pages + SPARE_PAGES > this.#maxPages) {
