@@ -37,7 +37,7 @@ class MatchMeter {
   metered(text: string, size: number): string {
     if (this.#steps < 0) return text;
     // re2js has no way to interrupt a match, except through the text that it reads.
-    if (size * text.length >= CHECK_STEPS) return new MeteredText(text, size) as unknown as string;
+    if (size * text.length >= CHECK_STEPS) return meteredText(text, size);
     this.charge(size * text.length);
     return text;
   }
@@ -57,18 +57,11 @@ class MatchMeter {
 /** Of this thread. Matching is synchronous, so one request uses it at a time. */
 export const matchMeter = new MatchMeter();
 
-class MeteredText extends String {
-  readonly #text: string;
-  readonly #size: number;
-
-  constructor(text: string, size: number) {
-    super(text);
-    this.#text = text;
-    this.#size = size;
-  }
-
-  override charCodeAt(index: number): number {
-    matchMeter.charge(this.#size);
-    return this.#text.charCodeAt(index);
-  }
+/** Not a subclass of String: that makes V8 keep `String.prototype` as a dictionary, which slows every string method. */
+function meteredText(text: string, size: number): string {
+  const charCodeAt = (index: number): number => {
+    matchMeter.charge(size);
+    return text.charCodeAt(index);
+  };
+  return Object.assign(new String(text), { charCodeAt }) as unknown as string;
 }

@@ -1,4 +1,4 @@
-import { STATUS_CODES } from 'node:http';
+import { STATUS_CODES } from '../../../../util/process/node-http.js';
 
 import { FieldList } from '../../../exchange/message/fields.js';
 import { denial, type Denial } from '../authenticator.js';
