@@ -7,7 +7,7 @@ endOnSignals();
 
 const problem = nodeVersionProblem(process.versions.node);
 if (problem === undefined) {
-  // Whoever reports an error maps its stack (telemetry/mapped-stack), whatever the command line says.
+  // Stacks are mapped when an error is reported (telemetry/mapped-stack), regardless of the command line.
   process.setSourceMapsEnabled(false);
   // Before the program is loaded, which would make the heap grow.
   (await import('./util/process/heap.js')).limitHeaps();

@@ -51,7 +51,10 @@ interface Definition<S extends TSchema> {
   readonly namespaced: boolean;
   /** Must be there for the operator to start; the others are watched when their CRD is installed. */
   readonly required: boolean;
-  /** Without the permission to read it there is none: an installation from before it was read goes on. */
+  /**
+   * Without permission to read it, the kind is treated as empty, so installations with older roles keep
+   * working.
+   */
   readonly mayBeForbidden?: boolean;
   readonly schema: S;
   readonly parser: Parser<Described<S>>;
@@ -196,7 +199,7 @@ export function byKind<V>(create: (kind: Kind) => V): Readonly<Record<Kind, V>> 
 }
 
 interface Traits<S extends TSchema> extends Partial<Omit<Definition<S>, 'plural' | 'schema' | 'parser'>> {
-  /** What its API asks for beyond the schema; applied to objects of files only. */
+  /** The rules that its API imposes beyond the schema. They apply only to objects from files. */
   readonly rules?: readonly Rule<Described<S>>[];
   /** Whether messages may show values of its fields. */
   readonly shown?: Shown;

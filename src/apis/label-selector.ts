@@ -2,7 +2,7 @@ import { Type } from '@sinclair/typebox';
 
 import { atomicList, textMap, type Described } from './schema.js';
 
-/** meta/v1 LabelSelector. The operator is checked by who evaluates it, as in the API. */
+/** meta/v1 LabelSelector. As in the API, the operator is checked when the selector is evaluated. */
 export const LabelSelectorSchema = Type.Object(
   {
     matchLabels: Type.Optional(textMap()),

@@ -144,7 +144,7 @@ export function atomicList<T extends TSchema>(items: T, options: ListOptions = {
   return Type.Array(items, { 'x-kubernetes-list-type': 'atomic', ...options });
 }
 
-/** A list whose elements are told apart by some of their fields. */
+/** A list whose elements are identified by some of their fields. */
 export function mapList<T extends TSchema>(items: T, keys: readonly string[], options: ListOptions = {}) {
   return Type.Array(items, {
     'x-kubernetes-list-type': 'map',
@@ -200,7 +200,10 @@ export function labelValue() {
   });
 }
 
-/** Only ours: anybody's heartbeat annotation would otherwise be a change of the object. */
+/**
+ * Only this project's annotations. Otherwise another controller's heartbeat annotation would count as a
+ * change.
+ */
 const OUR_ANNOTATIONS = ['trickstercache.org/'];
 
 const metadataOf = (annotations: readonly string[]) => ({

@@ -17,9 +17,9 @@ export type Strictness =
 const PARSERS: { readonly [K in Kind]: { readonly parser: Parser<ObjectsByKind[K]> } } = DEFINITIONS;
 
 /**
- * Reads an object of a kind. Defaults are filled in, fields that nobody reads are dropped, so two results are
- * deeply equal exactly when nothing changed that matters (then keep the older: {@link shareStructure}).
- * Values of Secrets never appear in a problem.
+ * Parses an object of a kind. Defaults are filled in and unused fields are dropped, so two results are deeply
+ * equal exactly when nothing relevant changed (then keep the older one: {@link shareStructure}). Values of
+ * Secrets never appear in a problem.
  */
 export function parseObject<K extends Kind>(
   kind: K,

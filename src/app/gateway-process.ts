@@ -289,7 +289,7 @@ export class GatewayProcess {
     const { stickySecretFile: file } = this.#options$.value.kubernetes;
     return publishKeys(this.#container.get(TOKENS.Engine).bus, {
       sessionKey: sessionKeyOf(file),
-      // Who gives the replicas a file has seen to it.
+      // With a key file, the operator is responsible for sharing it between the replicas.
       sharedKeys$: file === undefined ? this.#environment.sharedKeys$ : EMPTY,
       classKeys$: this.#classKeys.keys$,
       onError,

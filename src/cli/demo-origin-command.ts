@@ -8,7 +8,7 @@ export interface DemoOriginFlags {
   readonly address: string;
 }
 
-/** `trickster-gateway demo-origin`: a backend to try routes and caches with. Resolves when it is told to stop. */
+/** `trickster-gateway demo-origin`: a backend for trying out routes and caches. Resolves on a stop signal. */
 export async function demoOriginCommand({ port, address }: DemoOriginFlags): Promise<void> {
   const stopped = Promise.race([once(process, 'SIGTERM'), once(process, 'SIGINT')]);
   let origin: DemoOrigin;

@@ -1,6 +1,7 @@
 /**
- * As process 1 of a container a program gets no signal that it has not asked for, and loading this one takes a moment. So
- * the entry asks first of all, and ends at once, until a command wants to end with care.
+ * As PID 1 of a container, a program receives only the signals that it handles, and loading this one takes a
+ * moment. The entry point therefore installs handlers first. They exit at once, until a command takes over
+ * for a graceful shutdown.
  */
 const EXIT_STATUS = { SIGINT: 130, SIGTERM: 143 } as const;
 

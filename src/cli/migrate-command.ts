@@ -111,7 +111,10 @@ function fromFiles(
   };
 }
 
-/** Those of ingress-nginx and ours; of one class, whoever serves it. */
+/**
+ * Selects the Ingresses of ingress-nginx and of this controller, or those of one class regardless of its
+ * controller.
+ */
 function settingsFor(
   options: Options,
   { IngressClass }: ClusterSnapshot,

@@ -3,7 +3,7 @@ import type { Migration } from '../ingress/migrate/migrate-ingresses.js';
 import { groupBy } from '../util/collections/collections.js';
 import { count } from './left-alone.js';
 
-/** A line for each thing that somebody has to know or do. */
+/** One line for each thing that the user must know or do. */
 export function describeFindings({ served, events, hostsLosingHttps }: Migration): string {
   const ofConfigMaps = events.map(
     ({ object, message }) => `ConfigMap ${object.namespace}/${object.name}: ${message}\n`,

@@ -245,7 +245,7 @@ function readBy<T>(reader: Reader<T>): (text: string) => T {
   };
 }
 
-/** For errors nobody has caught: a bug, reported in one line, and the process goes on (invariant 10). */
+/** For uncaught errors. Such a bug is reported in one line, and the process continues (invariant 10). */
 export function reportBug(error: unknown): void {
   if (isOutputLost(error)) return;
   const text = error instanceof Error ? mappedStack(error.stack ?? error.message) : String(error);

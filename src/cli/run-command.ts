@@ -26,7 +26,7 @@ export interface RunFlags {
   readonly logLevel?: string;
 }
 
-/** `trickster-gateway run`: serves until it is told to stop. Resolves with the exit status. */
+/** `trickster-gateway run`: serves until it gets a stop signal. Resolves with the exit status. */
 export async function runCommand(flags: RunFlags): Promise<number> {
   const file = new OptionsFile(flags.config, valuesOf(flags));
   const { options } = file;

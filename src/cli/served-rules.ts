@@ -5,7 +5,7 @@ import type { ProxyConfiguration } from '../ir/proxy-configuration.js';
 
 type Served = Pick<ProxyConfiguration, 'routes' | 'virtualHosts' | 'policies'>;
 
-/** A line for each rule: where it is asked, whose it is, and whether its responses are stored. */
+/** One line per rule: where it is served, its route, and whether its responses are cached. */
 export function servedRules({ routes, virtualHosts, policies }: Served): readonly string[] {
   const hosts = new Map<string, Set<string>>();
   for (const { hostname, routes: keys } of virtualHosts)

@@ -6,9 +6,12 @@ import { filter, fromEvent, type Observable } from 'rxjs';
 import { standardOutputLost } from '../telemetry/standard-output.js';
 import { leaveSignals } from './early-signals.js';
 
-/** What a running gateway is told by signals. */
+/** The signals that a running gateway handles. */
 export interface Signals {
-  /** SIGTERM, SIGINT, the terminal was closed, or nobody at it reads any more: to drain. */
+  /**
+   * Resolves when it is time to drain: on SIGTERM or SIGINT, or when the terminal is closed or no longer
+   * read.
+   */
   readonly stop: Promise<void>;
   /** The same once more: to end at once. */
   readonly stopNow: AbortSignal;

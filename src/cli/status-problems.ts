@@ -34,7 +34,7 @@ interface ReportedFault extends Fault {
   readonly message: string;
 }
 
-/** Conditions that are good to know and ask for nothing. */
+/** Informational conditions that require no action. */
 const NOTES: ReadonlySet<string> = new Set(['OverlappingTLSConfig', 'InsecureFrontendValidationMode']);
 
 function describe(

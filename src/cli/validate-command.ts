@@ -30,8 +30,9 @@ export interface Report {
 }
 
 /**
- * `trickster-gateway validate`: everything that is wrong with some files: what an API server would refuse, and what
- * the status of an object would complain about. What a cluster may have, such as Secrets, is told apart.
+ * `trickster-gateway validate`: reports every problem in some files, both what an API server would reject and
+ * what the status of an object would report. References to objects that a cluster may have, such as Secrets,
+ * are listed separately.
  */
 export function validateCommand(paths: readonly string[], options: ValidateOptions = {}): Report {
   const state = readFiles(paths, options.standardInput);

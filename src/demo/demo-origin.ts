@@ -5,8 +5,9 @@ import { once } from 'node:events';
 import { demoSeries } from './demo-series.js';
 
 /**
- * A small origin to try the gateway with: it says what it was asked, and answers range queries as a Prometheus would. Answers below `/cached` may be stored for a
- * minute. Started only when the configuration asks for it.
+ * A small origin for trying out the gateway. It echoes the request, and responds to range queries like
+ * Prometheus. Responses below `/cached` are cacheable for a minute. It starts only if the configuration
+ * enables it.
  */
 export class DemoOrigin {
   readonly #servers: readonly Server[];

@@ -1,7 +1,7 @@
 const PODS = ['cart-a', 'cart-b', 'cart-c'];
 const MAX_POINTS = 11_000;
 
-/** What a Prometheus with three made-up series answers to a range query, whatever the query is. */
+/** A Prometheus range query response with three synthetic series, regardless of the query. */
 export function demoSeries(parameters: URLSearchParams): string {
   const [start, end, step] = ['start', 'end', 'step'].map((name) => Number(parameters.get(name)));
   if (start === undefined || end === undefined || step === undefined || !(step > 0) || !(end >= start))

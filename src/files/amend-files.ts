@@ -84,7 +84,7 @@ function dropRest(
   });
 }
 
-/** Every object in it counts or is somebody else's, and there is nothing to report. */
+/** Every object in the file is valid or belongs to another controller, and there is nothing to report. */
 function isPlain(reading: FileReading | undefined): boolean {
   if (!reading) return true;
   const { problems, faulty, unclear, leaving } = reading;

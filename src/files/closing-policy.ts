@@ -5,8 +5,8 @@ import { isRecord } from '../util/is-record.js';
 import type { RawObject } from './identify.js';
 
 /**
- * Stands in for a faulty policy that would restrict access: until it is right, nobody gets in where it is for. Undefined for other
- * objects, and where nobody can tell what it is for.
+ * Replaces an invalid policy that would restrict access, so that its targets fail closed until it is fixed.
+ * Undefined for other objects, and if the targets cannot be determined.
  */
 export function closingPolicy({ kind, apiVersion, metadata, spec }: RawObject): AnyObject | undefined {
   if (kind !== 'TricksterTrafficPolicy' || !isRecord(spec) || !isRecord(metadata)) return undefined;

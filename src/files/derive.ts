@@ -22,7 +22,7 @@ export const NOTHING_DERIVED: Derived = {
   namespaces: new Map(),
 };
 
-/** EndpointSlices from the annotations of Services, and the namespaces that nobody wrote down. */
+/** Derives EndpointSlices from the annotations of Services, and the namespaces that no file declares. */
 export function derive(before: Derived, objects: ReadonlyMap<string, TrackedObject>, now: string): Derived {
   const derived = new Map<string, TrackedObject>();
   const problems: FileProblem[] = [];

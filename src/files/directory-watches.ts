@@ -40,7 +40,10 @@ export class DirectoryWatches {
     }
   }
 
-  /** Whether every change in them is notified: network file systems tell nothing of other machines. */
+  /**
+   * Returns whether every change in them is notified. Network file systems do not report changes from other
+   * machines.
+   */
   cover(directories: ReadonlySet<string>): boolean {
     return [...directories].every((directory) => this.#watchers.get(directory)?.isLocal === true);
   }

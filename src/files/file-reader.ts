@@ -30,13 +30,16 @@ export interface ReaderOptions {
 
 export type Hints = readonly (string | undefined)[];
 
-/** What lies under some paths. The same map while nothing has changed. */
+/** The files under some paths. The map keeps its identity while nothing changes. */
 export interface Contents {
   readonly files: ReadonlyMap<string, FileReading>;
   readonly directories: ReadonlySet<string>;
   /** A root that is not there. What was read under it before is still in `files`. */
   readonly missing: boolean;
-  /** Some files are reached through links: these, or what they lead to, may change where nobody watches. */
+  /**
+   * Some files are reached through symbolic links. The links or their targets may change outside the watched
+   * directories.
+   */
   readonly hasLinks: boolean;
   /** Files to look at again soon: they have been emptied, or are gone. */
   readonly leaving: readonly string[];
@@ -113,14 +116,14 @@ export class FileReader {
     if (this.#known.has(hint)) return [hint];
     const { directories, missing } = this.#contents;
     const directory = dirname(hint);
-    // The system tells of a directory that goes or moves itself by its own name.
+    // The system reports the removal or move of a watched directory under the directory's own name.
     if (basename(hint) === basename(directory)) return undefined;
     const isWithin = this.#roots.some((root) => hint.startsWith(root === '/' ? root : `${root}${sep}`));
     if (missing || !isWithin || directories.has(hint) || !directories.has(directory)) return undefined;
     const entry = entryOf(hint);
     // A link may lead to a directory.
     if (entry && !entry.isFile()) return undefined;
-    // Whoever replaces a file writes the new one beside it, under a name that is none of ours.
+    // A file is usually replaced through a temporary file beside it, whose name is ignored here.
     return entry && isOurs(basename(hint)) ? [hint] : [];
   }
 
@@ -175,7 +178,7 @@ export class FileReader {
     const isAnew = files.size === 0 || missing || this.#contents.missing;
     const isUnchanged = changes.length === 0 && missing === this.#contents.missing;
     this.#known = next;
-    // Of a map that is amended, those who follow it look at the changes only.
+    // Consumers of an amended map examine only the changes.
     const changed = (): Contents['files'] => (isAnew ? this.#readings(absent) : amendMap(files, changes));
     this.#contents = {
       files: isUnchanged ? files : changed(),

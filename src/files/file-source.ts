@@ -21,10 +21,10 @@ export interface FileSourceOptions {
   readonly now?: () => number;
 }
 
-/** Everything in a directory (or one file), watched while somebody is subscribed. */
+/** The objects in a directory or one file, watched while there is a subscriber. */
 export class FileSource {
   readonly state$: Observable<FilesState>;
-  /** Of all files at the moment; empty when all is well. */
+  /** The current problems of all files. Empty if there are none. */
   readonly problems$: Observable<readonly FileProblem[]>;
 
   constructor(root: string, { timing = DEFAULT_TIMING, now = Date.now }: FileSourceOptions = {}) {
@@ -61,7 +61,7 @@ export class FileSource {
   }
 }
 
-/** Whole seconds as the API has them, and later each time: who appeared first is the older. */
+/** Whole seconds as in the API, and strictly increasing, so an object that appeared first is older. */
 function createAppearanceClock(now: () => number): () => string {
   let last = 0;
   return () => {

@@ -19,7 +19,7 @@ export interface FilesState {
   readonly problems: readonly FileProblem[];
   /** What is served, by `kind/namespace/name`. */
   readonly objects: ReadonlyMap<string, TrackedObject>;
-  /** What was made from them: slices of annotated Services, namespaces that nobody wrote down. */
+  /** The objects derived from them: slices of annotated Services, and undeclared namespaces. */
   readonly derived: Derived;
 }
 

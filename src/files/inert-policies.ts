@@ -4,8 +4,8 @@ import type { FileReading } from './file-reading.js';
 import type { FilesState } from './fold-files.js';
 
 /**
- * Policies of other products for objects of ours: what they ask for (a login, a limit) does not happen here, which
- * nobody would notice before it matters.
+ * Finds policies of other products that target objects of this gateway. What they configure, such as a login
+ * or a limit, is not enforced here, which would otherwise go unnoticed until it matters.
  */
 export function inertPolicies({
   files,

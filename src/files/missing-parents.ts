@@ -28,7 +28,7 @@ export function missingParents(state: FilesState): readonly FileProblem[] {
   return problems;
 }
 
-/** The same for one state after the other: while nobody misses a parent, only objects that changed may begin to. */
+/** The incremental form. While no parent is missing, only changed objects need to be checked. */
 export function watchMissingParents(): (state: FilesState) => readonly FileProblem[] {
   let complete: FilesState['objects'] | undefined;
   return (state) => {

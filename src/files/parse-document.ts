@@ -49,9 +49,9 @@ function parseTree(text: string): Tree {
 }
 
 /**
- * Finds lines. A tree is many times as large as its text and hardly ever asked: it is made again for who asks, and
- * stays while there is memory. (A reference to the first one, even a weak one, would keep those of all files until all
- * of them are read.)
+ * Finds line numbers. A syntax tree is many times larger than its text and rarely needed, so it is parsed
+ * again on demand and kept while memory allows. (Even a weak reference to the first tree would keep the trees
+ * of all files alive until all files are read.)
  */
 class Places {
   readonly #text: string;

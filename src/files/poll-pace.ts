@@ -4,7 +4,7 @@
  */
 const NOTIFIED = { rest: 1_000, longestMs: 600_000 } as const;
 const UNNOTIFIED = { rest: 50, longestMs: 60_000 } as const;
-/** Linux drops notifications without a word when four times as many wait. */
+/** Linux silently drops notifications when four times this many are queued. */
 const FLOOD = 4_096;
 
 export interface Poll {

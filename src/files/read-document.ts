@@ -222,7 +222,7 @@ function withEncodedStrings({ stringData, ...secret }: RawObject) {
   return { ...secret, data: { ...data, ...Object.fromEntries(encoded) } };
 }
 
-/** Who the object says it is, as far as it says so. */
+/** The identity that the object declares, as far as it is present. */
 function namesOf(raw: RawObject) {
   const metadata = isRecord(raw['metadata']) ? raw['metadata'] : {};
   const { name, namespace } = metadata;

@@ -26,7 +26,10 @@ export function isAnnotated({ metadata }: Service): boolean {
   return metadata.annotations?.[ENDPOINT_ANNOTATION] !== undefined;
 }
 
-/** The slices of a Service whose endpoints stand in its annotation: there is nobody else to make them from files. */
+/**
+ * The slices of a Service whose endpoints are listed in its annotation. With files, no other controller
+ * creates them.
+ */
 export function serviceEndpoints(service: Service): ServiceEndpoints {
   const text = service.metadata.annotations?.[ENDPOINT_ANNOTATION];
   if (text === undefined) return { slices: [], problems: [] };

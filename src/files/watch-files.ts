@@ -32,8 +32,8 @@ export interface WatchTiming extends BurstTimes {
 export const DEFAULT_TIMING: WatchTiming = { quietMs: 10, maxMs: 250, pollMs: 10_000, againMs: 250 };
 
 /**
- * What lies under a directory, or in a file: first when all of it has been read, then after each change. The watches
- * end with the subscription.
+ * Emits the contents of a directory or file, first when all of it has been read and then after each change.
+ * The watches end with the subscription.
  */
 export function watchFiles(
   root: string,

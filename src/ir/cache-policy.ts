@@ -45,39 +45,47 @@ export interface CachePolicy {
   readonly minTtlMs?: number;
   /** Status → TTL in ms, regardless of what the response specifies. */
   readonly statusTtls?: Readonly<Record<string, number>>;
-  /** Share of the time since Last-Modified that a response without a lifetime is fresh for; absent or 0: none. */
+  /**
+   * Heuristic freshness for a response without a lifetime, as a percentage of the time since Last-Modified.
+   * Absent or 0 disables it.
+   */
   readonly heuristicPercent?: number;
-  /** Longest lifetime in ms that comes of it; absent: a day. */
+  /** The maximum heuristic lifetime in ms. Default: one day. */
   readonly heuristicMaxMs?: number;
-  /** What backends say that send no stale-while-revalidate or stale-if-error (RFC 5861), in ms. */
+  /** The defaults in ms for responses without stale-while-revalidate or stale-if-error (RFC 5861). */
   readonly staleWhileRevalidateMs?: number;
   readonly staleIfErrorMs?: number;
-  /** Responses that stale-if-error is about; absent: 500, 502, 503 and 504. */
+  /** The statuses that stale-if-error covers. Default: 500, 502, 503 and 504. */
   readonly staleIfErrorCodes?: readonly number[];
-  /** Whether it is also about backends that cannot be reached; absent: yes. */
+  /** Whether stale-if-error also covers unreachable backends. Default: true. */
   readonly serveOnOriginDown?: boolean;
-  /** Clients whose Cache-Control and Pragma count: all, or those with these addresses or in these networks; absent: all. */
+  /**
+   * The clients whose Cache-Control and Pragma apply: all (the default), or those in these addresses or
+   * networks.
+   */
   readonly reloadsFrom?: 'all' | readonly string[];
-  /** Requests that are left to the backend: with one of these cookies (`a*`: all that begin with it) or fields. */
+  /**
+   * Requests with one of these cookies or headers bypass the cache. `a*` matches every name with that prefix.
+   */
   readonly bypassCookies?: readonly string[];
   readonly bypassHeaders?: readonly string[];
-  /** Responses that set a cookie are stored without it; absent: they are not stored. */
+  /** Stores responses that set a cookie, without the cookie. By default they are not stored. */
   readonly storesWithoutCookies?: boolean;
-  /** How long a backend may take to begin its response, in ms; 0 means none. */
+  /** How long a backend may take to start its response, in ms. 0 means no limit. */
   readonly timeoutMs?: number;
   /** Query parameters in the key; absent means the whole query string. */
   readonly keyQuery?: KeyQuery;
-  /** Request fields in the key, lower case. */
+  /** The request headers in the key, in lower case. */
   readonly keyHeaders: readonly string[];
   readonly keyCookies?: readonly string[];
   /** The scope in which responses to authenticated requests are shared. Default: `private`. */
   readonly keyAuthenticated?: 'private' | 'per-user' | 'shared';
-  /** `ignore`: of the request fields that Vary names only Accept-Encoding makes variants. */
+  /** With `ignore`, Accept-Encoding is the only header named in Vary that creates variants. */
   readonly vary?: 'honor' | 'ignore';
   readonly requestHeaders: readonly HeaderOperation[];
   /** Applied before it is decided whether a response may be stored. */
   readonly responseHeaders: readonly HeaderOperation[];
-  /** What becomes of the backend's Access-Control fields; absent: they stay. */
+  /** How the backend's Access-Control headers are handled. Default: they are preserved. */
   readonly corsMode?: 'preserve' | 'merge' | 'replace' | 'disable';
   readonly corsHeaders?: readonly HeaderOperation[];
   readonly collapsedForwarding: 'basic' | 'progressive' | 'off';
@@ -90,20 +98,20 @@ export interface CachePolicy {
   readonly hitForMissMs?: number;
   /** Larger responses are not stored. */
   readonly maxObjectBytes?: number;
-  /** Response fields that have tags, in lower case; absent: those of the cache. */
+  /** The response headers that carry tags, in lower case. Default: those configured for the cache. */
   readonly tagHeaders?: readonly string[];
   /** Whether clients see `X-Trickster-Result`. */
   readonly resultHeader: 'expose' | 'hide';
-  /** Whether it says why, from which cache and under which key. */
+  /** Whether that header also shows the reason, the cache and the key. */
   readonly explain?: boolean;
 }
 
 /** Which query parameters are in the key: those named, or all but those named. */
 export interface KeyQuery {
   readonly mode: 'include' | 'exclude';
-  /** One that ends with `*` stands for all that begin so. */
+  /** A name that ends with `*` matches every name with that prefix. */
   readonly names: readonly string[];
-  /** Their order makes no difference. */
+  /** Whether the order of the parameters is ignored. */
   readonly isSorted: boolean;
 }
 

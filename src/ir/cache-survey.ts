@@ -1,7 +1,7 @@
-/** What is stored, for people. Addresses are without the values of their queries, which may be secrets. */
+/** A summary of the cache contents for operators. URLs omit their query values, which may be secrets. */
 export interface CacheSurvey {
   readonly total: StoredSum;
-  /** Those with the most bytes first. */
+  /** Sorted by bytes, largest first. */
   readonly hosts: readonly (StoredSum & { readonly host: string })[];
   readonly largest: readonly StoredAddress[];
   readonly hottest: readonly StoredAddress[];
@@ -9,7 +9,7 @@ export interface CacheSurvey {
 
 /** The cache report for operators: what is stored, and how much of it is used. */
 export interface CacheOverview extends CacheSurvey {
-  /** Those with the most requests first. */
+  /** Sorted by requests, most first. */
   readonly routes: readonly RouteHits[];
 }
 
@@ -23,7 +23,7 @@ export interface RouteHits {
 export interface StoredSum {
   readonly objects: number;
   readonly bytes: number;
-  /** Responses that were given from the store. */
+  /** The number of responses served from the store. */
   readonly hits: number;
 }
 
@@ -49,7 +49,7 @@ export interface MissCount {
 export interface SurveyRequest {
   /** Only this host; with a port, only that one. */
   readonly host?: string;
-  /** Most addresses and hosts in each list. */
+  /** The maximum number of URLs and hosts in each list. */
   readonly most: number;
 }
 
@@ -70,10 +70,10 @@ export interface StoredVariant {
   readonly status: number;
   readonly bytes: number;
   readonly ageSeconds: number;
-  /** Negative: for so long it has been stale. */
+  /** A negative value is the time since the response became stale. */
   readonly freshSeconds: number;
   readonly tags: readonly string[];
-  /** Request fields that chose it. */
+  /** The request headers that select this variant. */
   readonly varies: readonly string[];
   /** Set by the kubectl plugin. */
   readonly replica?: string;

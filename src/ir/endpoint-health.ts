@@ -1,32 +1,32 @@
-/** How an endpoint of a watched upstream is doing, as all workers see it together. */
+/** The health of an endpoint of a watched upstream, across all workers. */
 export interface EndpointHealth {
   /** `Upstream.key`. */
   readonly upstream: string;
   /** `address:port`. */
   readonly endpoint: string;
   readonly inFlight: number;
-  /** How often it was taken out because it failed. */
+  /** How often it was ejected because of failures. */
   readonly ejections: number;
-  /** Why it gets nothing, in words for people; undefined: it is in service. */
+  /** Why it gets no traffic, as human-readable text. Undefined if it is in service. */
   readonly problem: string | undefined;
-  /** In ms until it is tried again; absent where only a probe brings it back. */
+  /** The time in ms until it is tried again. Absent if only a probe can restore it. */
   readonly backInMs?: number;
 }
 
-/** An upstream with the endpoints of it that get nothing. */
+/** An upstream with its endpoints that get no traffic. */
 export interface UpstreamHealth {
   readonly upstream: string;
   readonly endpoints: number;
   readonly out: readonly EndpointHealth[];
-  /** So few are left that all of them are used. */
+  /** Panic mode: so few endpoints are healthy that all are used. */
   readonly isPanic: boolean;
 }
 
-/** What the engine knows of endpoints that are watched. */
+/** The engine's view of the health of watched endpoints. */
 export interface WatchedBackends {
   readonly endpoints: readonly EndpointHealth[];
-  /** Those of which an endpoint is out. */
+  /** The upstreams that have an unhealthy or ejected endpoint. */
   readonly impaired: readonly UpstreamHealth[];
-  /** Called when another endpoint is out, or one is back. */
+  /** Called when an endpoint leaves or returns to service. */
   onChange: () => void;
 }

@@ -2,11 +2,11 @@
 export type HttpFilter =
   HeaderModifier | RequestRedirect | UrlRewrite | RequestMirror | Cors | ExternalAuth | RequestTrace;
 
-/** The request is followed: spans of it go to a tracer of the configuration file. */
+/** Traces the request. Its spans go to a tracer from the configuration file. */
 export interface RequestTrace {
   readonly type: 'trace';
   readonly tracer: string;
-  /** Each request begins a trace, whatever its client says. */
+  /** Each request starts a new trace, ignoring the client's trace context. */
   readonly isRoot?: boolean;
   /** Present if `tracer` is an XTelemetryPolicy. */
   readonly policy?: TracePolicy;
@@ -35,7 +35,7 @@ export interface SpanAttribute {
   readonly from: string;
 }
 
-/** `set` replaces every value, `add` appends one, `remove` is by name without regard to case. */
+/** `set` replaces all values, `add` appends one, and `remove` matches names case-insensitively. */
 export interface HeaderModifier {
   readonly type: 'request-headers' | 'response-headers';
   readonly set: readonly HeaderValue[];
@@ -58,7 +58,7 @@ export interface RequestRedirect {
   readonly port?: number;
   readonly path?: PathModifier;
   readonly status: 301 | 302 | 303 | 307 | 308;
-  /** `Location` has the path alone. */
+  /** `Location` contains only the path. */
   readonly isRelative?: boolean;
   readonly dropsTrailingSlash?: boolean;
 }
@@ -69,7 +69,9 @@ export interface UrlRewrite {
   readonly path?: PathModifier;
 }
 
-/** `full` replaces the path and keeps the query. `prefix` replaces the elements that the prefix match met. */
+/**
+ * `full` replaces the path and keeps the query. `prefix` replaces the elements that the prefix match covered.
+ */
 export interface PathModifier {
   readonly type: 'full' | 'prefix';
   readonly value: string;
@@ -96,13 +98,13 @@ export interface Cors {
   readonly isNginxStyle?: boolean;
 }
 
-/** GEP-1494: the request waits for another service's word; every failure denies. */
+/** GEP-1494: the request waits for the decision of an external service. Every failure denies the request. */
 export interface ExternalAuth {
   readonly type: 'external-auth';
   readonly protocol: 'http' | 'grpc';
   /** Key into `ProxyConfiguration.upstreams`; absent when the reference is invalid: every request is denied. */
   readonly upstream?: string;
-  /** HTTP only: put before the request's path. */
+  /** HTTP only: prepended to the request path. */
   readonly path: string;
   readonly allowedRequestHeaders: readonly string[];
   readonly allowedResponseHeaders: readonly string[];

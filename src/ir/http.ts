@@ -51,7 +51,7 @@ export interface HttpRule {
   readonly timeouts: HttpTimeouts;
   readonly retry?: RetryPolicy;
   readonly compression?: Compression;
-  /** Its requests are not in the access log. */
+  /** Its requests are omitted from the access log. */
   readonly isUnlogged?: boolean;
   readonly sessionPersistence?: SessionPersistence;
   /** Key into `ProxyConfiguration.policies`; a backend's own wins. */
@@ -62,7 +62,7 @@ export interface HttpRule {
 
 /** Which responses are compressed on their way to the client. */
 export interface Compression {
-  /** The best first. */
+  /** In order of preference. */
   readonly codings: readonly ContentCoding[];
   /** In lower case; `*` is any. */
   readonly contentTypes: readonly string[];
@@ -71,7 +71,7 @@ export interface Compression {
 
 export type ContentCoding = 'zstd' | 'br' | 'gzip';
 
-/** All that is given must hold. */
+/** All conditions that are present must match. */
 export interface HttpMatch {
   readonly path: PathMatch;
   readonly method?: string;
@@ -95,7 +95,7 @@ export interface ValueMatch {
   readonly value: string;
 }
 
-/** A share of a rule's traffic: an upstream, or the response that stands for an invalid reference. */
+/** A share of a rule's traffic: an upstream, or the error response for an invalid reference. */
 export interface WeightedBackend {
   readonly weight: number;
   /** Key into `ProxyConfiguration.upstreams`. */
@@ -108,24 +108,30 @@ export interface WeightedBackend {
   readonly policy?: string;
 }
 
-/** In ms; 0 means none. The first two are the route's own words (GEP-1742): where one is given, no other limit holds. */
+/**
+ * In ms. 0 means no timeout. The first two come from the route (GEP-1742). If either is set, no other timeout
+ * applies.
+ */
 export interface HttpTimeouts {
   /** The whole exchange, retries included. */
   readonly requestMs?: number;
   /** One attempt at a backend, to the end of its response. */
   readonly backendRequestMs?: number;
-  /** How long a backend may take to begin its response; a policy's `timeoutMs` wins. Absent: the engine's default. */
+  /**
+   * How long a backend may take to start its response. A policy's `timeoutMs` overrides it. Default: the
+   * engine's.
+   */
   readonly answerMs?: number;
 }
 
 /** GEP-1731. Connection errors and attempt timeouts are always retried, responses only with these codes. */
 export interface RetryPolicy {
-  /** Tries after the first. */
+  /** The number of retries after the first attempt. */
   readonly attempts: number;
   readonly codes: readonly number[];
-  /** Whether the codes are for requests alone that may be sent twice (RFC 9110 section 9.2.2). */
+  /** Whether the codes apply only to idempotent requests (RFC 9110 section 9.2.2). */
   readonly onlyIdempotent?: boolean;
-  /** A request that came longer ago, in ms, is not sent again. */
+  /** A request that arrived more than this many ms ago is not retried. */
   readonly withinMs?: number;
   /** Pause in ms before the first retry; absent means the engine's default. */
   readonly backoffMs?: number;
@@ -137,19 +143,22 @@ export interface RetryPolicy {
   };
 }
 
-/** GEP-1619; a table is ours. */
+/** GEP-1619. Table persistence is an extension of this gateway. */
 export type SessionPersistence = TokenPersistence | TablePersistence;
 
 /** The client carries a token that names its endpoint. */
 export interface TokenPersistence extends SessionTimes {
   readonly type: 'cookie' | 'header';
   readonly name: string;
-  /** Rules with the same one share their sessions; absent: each has its own. */
+  /** Rules with the same scope share their sessions. By default each rule has its own. */
   readonly scope?: string;
   readonly cookie?: SessionCookie;
 }
 
-/** Attributes of a cookie (RFC 6265 section 4.1.2); absent: the path of the match, Strict, and as secure as the connection. */
+/**
+ * Cookie attributes (RFC 6265 section 4.1.2). Defaults: the path of the match, SameSite=Strict, and Secure on
+ * TLS connections.
+ */
 export interface SessionCookie {
   readonly path?: string;
   readonly domain?: string;

@@ -11,7 +11,10 @@ export interface Listener {
   /** Address to bind; `::` is every address of both families. */
   readonly address: string;
   readonly port: number;
-  /** The port that clients connect to, where something before the process maps it to `port`. Absent: `port` itself. */
+  /**
+   * The port that clients connect to, if something in front of the process maps it to `port`. Default:
+   * `port`.
+   */
   readonly publicPort?: number;
   readonly transport: 'tcp' | 'udp';
   /**
@@ -26,7 +29,7 @@ export interface Listener {
 
 /** Tuning of one socket; names and defaults are those of Trickster's `listeners`. */
 export interface ListenerSettings {
-  /** Most connections open at a time; 0 is no limit. */
+  /** The maximum number of open connections. 0 means no limit. */
   readonly connectionsLimit: number;
   /** Time in ms for a whole request head to arrive. */
   readonly readHeaderTimeoutMs: number;
@@ -34,7 +37,7 @@ export interface ListenerSettings {
   readonly keepAliveTimeoutMs: number;
   /** The idle timeout of responses, tunnels and relays, in ms. 0 disables it. */
   readonly streamIdleTimeoutMs: number;
-  /** Most clients of a UDP socket that each worker knows at a time. */
+  /** The maximum number of client sessions of a UDP socket in each worker. */
   readonly udpSessionsLimit: number;
   /** A UDP client session expires after this long without a datagram, in ms. */
   readonly udpIdleTimeoutMs: number;
@@ -44,7 +47,7 @@ export interface ListenerSettings {
   readonly proxyProtocol: boolean;
   /** `/healthz` gets 200 where no route matches it, for the probes of cloud load balancers. */
   readonly answersHealthz?: boolean;
-  /** CIDR ranges whose `Forwarded` and `X-Forwarded-*` are believed. */
+  /** The CIDR ranges whose `Forwarded` and `X-Forwarded-*` headers are trusted. */
   readonly trustedProxies: readonly string[];
   /** The header in which trusted proxies send the client address, in lower case. Default: `X-Forwarded-For`, then `Forwarded`. */
   readonly clientAddressHeader?: string;

@@ -1,23 +1,26 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 
-/** Who asks for a change, or why it is not made. */
+/** The identity of an allowed caller, or the reason for the denial. */
 export type Admission =
   { readonly caller: string } | { readonly status: 401 | 403 | 503; readonly reason: string };
 
-/** Decides who may change something by the management port. */
+/** Authorizes changes through the management port. */
 export interface ActionGate {
   /** `namespace`: what the change is limited to. */
   admit(authorization: string | undefined, namespace: string | undefined): Promise<Admission>;
 }
 
-/** Asks the cluster whose token it is, and what that user may do. Rejects when it cannot be asked. */
+/**
+ * Identifies the user of a token and its permissions through the cluster. Rejects if the cluster is
+ * unreachable.
+ */
 export interface TokenReviewer {
   review(token: string, namespace: string | undefined): Promise<Admission>;
 }
 
 export interface TokenGateOptions {
-  /** A token in each line; who has one may do everything. */
+  /** One token per line. Each token allows every action. */
   readonly tokenFile: string | undefined;
   readonly reviewer: TokenReviewer | undefined;
 }
@@ -25,10 +28,10 @@ export interface TokenGateOptions {
 const OFF =
   'no tokens are configured; set mgmt.token_file or mgmt.kubernetes_tokens in the configuration file';
 
-/** The API server is not to be flooded with tokens that anybody makes up. */
+/** Keeps invented tokens from flooding the API server. */
 const MAX_REVIEWS = 8;
 
-/** Lets nobody in unless a token proves it. Whatever fails on the way counts as no. */
+/** Allows only callers with a valid token. Every failure denies. */
 export class TokenGate implements ActionGate {
   readonly #options: TokenGateOptions;
   #reviews = 0;

@@ -6,7 +6,7 @@ import type { Readiness } from './readiness.js';
 import { redactConfiguration } from './redact-configuration.js';
 import { printedConfiguration } from '../ir/printed-configuration.js';
 
-/** What the management port shows; asked at each request. */
+/** The data that the management port shows, read on each request. */
 export interface ManagementView {
   readonly readiness: Readiness;
   /** Why the process should be restarted; undefined while it is alive. */

@@ -7,7 +7,7 @@ import type { ActionGate } from './action-gate.js';
 import { type Denial, guardRequestData } from './request-data-guard.js';
 import { OperatorError, messageOf } from '../util/errors.js';
 
-/** Answers GET (and HEAD) requests of one path. */
+/** Handles GET and HEAD requests for one path. */
 export type Handler = (url: URL, caller: HandlerCaller) => Promise<Reply> | Reply;
 
 interface HandlerCaller {
@@ -15,7 +15,7 @@ interface HandlerCaller {
   readonly denyRequestData: () => Promise<Denial | undefined>;
 }
 
-/** Changes something, for a caller who may. */
+/** Makes a change for an authorized caller. */
 export type Action = (parameters: URLSearchParams, caller: string) => Promise<Reply>;
 
 export interface Reply {
@@ -33,9 +33,11 @@ export interface ManagementServerOptions {
   /** 0 lets the system choose. */
   readonly port: number;
   readonly handlers: Readonly<Record<string, Handler>>;
-  /** Answer POST. What they change is limited to the parameter `namespace`, when there is one. */
+  /**
+   * The POST handlers. If the `namespace` parameter is present, their changes are limited to that namespace.
+   */
   readonly actions?: Readonly<Record<string, Action>>;
-  /** Asked before each action; without it there is none for anybody. */
+  /** Checked before each action. Without a gate, all actions are denied. */
   readonly gate?: ActionGate;
 }
 

@@ -7,7 +7,9 @@ export class Readiness {
   readonly #findMissing: () => readonly string[];
   #state: 'not programmed' | 'programmed' | 'ready' | 'draining' = 'not programmed';
 
-  /** `findMissing` tells what cannot be served here and should be. It is asked until there is nothing. */
+  /**
+   * `findMissing` returns what should be served here but cannot be. It is called until it returns nothing.
+   */
   constructor(findMissing: () => readonly string[] = () => []) {
     this.#findMissing = findMissing;
   }

@@ -76,7 +76,7 @@ export interface NameFacts {
   readonly pattern?: string;
   /** What a name is, for the documentation: `caches.<name>`. */
   readonly named: string;
-  /** What a name must be, for who gave another one. */
+  /** Describes a valid name, for the error message about an invalid one. */
   readonly mustBe?: string;
   /** Names to compare a wrong one with. */
   readonly likely?: readonly string[];

@@ -7,7 +7,7 @@ const POLL_MS = 2_000;
 /** A file that is written in place is empty for a moment. */
 const QUIET_MS = 100;
 
-/** What holds after each change of the configuration file, and whenever `again$` asks for it. */
+/** Emits the options after each change of the configuration file, and whenever `again$` emits. */
 export function optionReloads(
   options: OptionsFile,
   again$: Observable<unknown>,

@@ -35,7 +35,7 @@ export class OptionsFile {
     return this.#running.options;
   }
 
-  /** Reads the file again and takes up what can change while the process runs. Never throws. */
+  /** Reads the file again and applies the options that can change at run time. Never throws. */
   reload(): OptionsState {
     try {
       return this.#reloadValue(loadOptions(this.file, this.#overrides).values, new Set());

@@ -19,7 +19,7 @@ export const readDuration: Reader<number> = (given) =>
 /** Longest time that timers can wait, in ms: 24 days. */
 const NO_LIMIT_MS = 2 ** 31 - 1;
 
-/** Milliseconds of a time limit; `0s` is none. */
+/** Reads a timeout in milliseconds. `0s` means no limit. */
 export const readTimeLimit: Reader<number> = (given) => {
   const reading = readDuration(given);
   if ('problem' in reading) return reading;

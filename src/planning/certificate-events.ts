@@ -3,7 +3,7 @@ import type { ResolvedRoute } from '../graph/nodes/route.js';
 import { isCertified } from '../graph/references/certified-hosts.js';
 import { warning, type PlannedEvent } from './events.js';
 
-/** What somebody should look at although the listener is served. */
+/** Problems that need attention although the listener is served. */
 export function certificateConcerns(node: ListenerNode): readonly string[] {
   const concerns = (node.tls?.certificates ?? []).flatMap((one) => one.warning ?? []);
   return isCovered(node, node.hostname)

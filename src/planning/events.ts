@@ -53,7 +53,7 @@ export interface PlannedEvent {
   readonly part?: string;
 }
 
-/** Tells of something that cannot be done, or will not do what its author expects. */
+/** Reports something that cannot be done, or will not work as its author expects. */
 export function warning(object: ObjectRef, reason: EventReason, message: string): PlannedEvent {
   return { object, type: 'Warning', reason, message };
 }

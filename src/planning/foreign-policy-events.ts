@@ -11,8 +11,9 @@ export interface ForeignPolicy {
 }
 
 /**
- * A Warning on each object of ours that a policy of another product is for: what it asks for (a login, a limit) does not
- * happen here, which nobody would notice before it matters.
+ * A Warning on each object of this gateway that a policy of another product targets. What the policy
+ * configures, such as a login or a limit, is not enforced here, which would otherwise go unnoticed until it
+ * matters.
  */
 export function foreignPolicyEvents(
   policies: readonly ForeignPolicy[],

@@ -1,7 +1,10 @@
 import { coversHostname, hostnameChain } from '../graph/references/hostname.js';
 import { addCount } from '../util/collections/collections.js';
 
-/** Which of many have names with hosts in common: by names and what covers them, so that nobody is compared with all others. */
+/**
+ * Finds the owners whose hostnames overlap. It indexes names and the wildcards that cover them, to avoid
+ * comparing all pairs.
+ */
 export class NameOverlaps {
   /** How many have exactly this name. */
   readonly #owners = new Map<string, number>();
@@ -15,7 +18,7 @@ export class NameOverlaps {
     }
   }
 
-  /** Whether anybody else has a name with hosts in common with this one of somebody's names. */
+  /** Whether this name overlaps with a name of another owner. */
   meetsOthers(name: string, own: readonly string[]): boolean {
     if ((this.#within.get(name) ?? 0) > 1) return true;
     return hostnameChain(name).some((above) => this.#othersWith(above, own));

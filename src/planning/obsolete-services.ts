@@ -5,8 +5,9 @@ import type { Graph } from '../graph/graph.js';
 import { ObjectIndex } from '../graph/memory/object-index.js';
 
 /**
- * Services (`namespace/name`) that were the address of a Gateway and are none any more. While a Gateway is there that cannot
- * be judged, because its class is gone or broken, its Service stays: a load balancer's address does not come back.
+ * The Services (`namespace/name`) that no longer provide the address of a Gateway. While a Gateway cannot be
+ * evaluated because its class is missing or invalid, its Service stays, because a released load balancer
+ * address cannot be recovered.
  */
 export class ObsoleteServices {
   readonly #byGateway = new ObjectIndex<Service>(({ metadata }) => {

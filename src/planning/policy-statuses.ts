@@ -64,7 +64,7 @@ export function entryForEach(
   return [...entries.values()];
 }
 
-/** Tells an inert policy from a working one. */
+/** Distinguishes a policy that has no effect from a working one. */
 function effectiveOf(
   target: PolicyTarget,
   cachingFields: readonly string[],

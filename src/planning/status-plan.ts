@@ -22,7 +22,7 @@ export interface PlannedStatus {
 export type DesiredStatus =
   GatewayClassStatus | GatewayStatus | ListenerSetStatus | RouteStatus | PolicyStatus | IngressStatus;
 
-/** An Ingress has no place for conditions: they are shown by this process, and told as Events. */
+/** An Ingress has no status field for conditions. This process shows them, and publishes them as Events. */
 export interface IngressStatus {
   readonly shape: 'ingress';
   readonly addresses: readonly StatusAddress[];

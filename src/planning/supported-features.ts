@@ -60,7 +60,7 @@ const BY_KIND: ReadonlyMap<Kind, readonly string[]> = new Map<Kind, readonly str
   ['UDPRoute', ['UDPRoute']],
 ]);
 
-/** Sorted, as the API asks for. */
+/** Sorted, as the API requires. */
 export function supportedFeatures(installedKinds: ReadonlySet<Kind>): readonly string[] {
   const features = [...HTTP];
   for (const [kind, names] of BY_KIND) {

@@ -24,7 +24,7 @@ export function tricksterTrafficAncestors(
   });
 }
 
-/** Tells an inert policy from a working one, and from one that nobody gets past. */
+/** Distinguishes a policy that has no effect from a working one, and from one that denies every request. */
 function effectiveOf(
   placements: readonly Placement<TricksterTrafficNode>[],
   target: PolicyTarget,

@@ -28,8 +28,8 @@ interface ServedCluster {
 const RETRY_MS = 5_000;
 
 /**
- * Carries out each CachePurge once in this process. One that was over before this process began is carried out as well, for what was
- * stored until then: a tier below memory may still have it.
+ * Carries out each CachePurge once in this process. A purge that finished before this process started is
+ * carried out too, for objects stored up to that time, because the second tier may still have them.
  */
 export class CachePurges {
   readonly #options: CachePurgesOptions;
@@ -74,7 +74,7 @@ export class CachePurges {
     const finishedMs = reports.finishedMs(purge);
     const result = await this.#carryOut(purge, finishedMs);
     this.#results.note(purge, result, this.#options.clock.now());
-    // What was over before this process began has been told.
+    // A purge that finished before this process started has already been reported.
     if (finishedMs === undefined) reports.report(purge, result);
     return result.result === 'Failed' ? RETRY_MS : undefined;
   }

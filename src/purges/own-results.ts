@@ -8,7 +8,10 @@ import { evaluate, timeOf, withLine, withVerdict } from './purge-status.js';
 
 const REPLICA = 'this process';
 
-/** What came of CachePurges in this process, for those who ask it: where objects are files there is no other status. */
+/**
+ * The results of CachePurges in this process, for queries to it. With objects from files, there is no other
+ * status.
+ */
 export class OwnResults {
   readonly #held = new Map<string, HeldStatus>();
 

@@ -8,7 +8,7 @@ export type ReplicaResult =
   /** It is tried again. */
   | { readonly result: 'Failed'; readonly message: string };
 
-/** Tells users what came of CachePurges. */
+/** Reports the results of CachePurges to users. */
 export interface PurgeReports {
   /** When it was over for all replicas, in ms since 1970; undefined: it is not. */
   finishedMs(purge: CachePurge): number | undefined;
@@ -16,5 +16,5 @@ export interface PurgeReports {
   report(purge: CachePurge, result: ReplicaResult): void;
 }
 
-/** Where nobody's status is written: the log has it. */
+/** For when no status is written. The results are in the log. */
 export const NO_REPORTS: PurgeReports = { finishedMs: () => undefined, report: () => undefined };

@@ -3,13 +3,18 @@ import { coversHostname } from '../graph/references/hostname.js';
 import type { ProxyConfiguration } from '../ir/proxy-configuration.js';
 import type { PurgeRequest } from '../ir/purge-request.js';
 
-/** A CachePurge reaches what routes of its own namespace have fetched: another tenant's responses are none of its business. */
+/**
+ * A CachePurge covers only responses that routes of its own namespace fetched, never those of another tenant.
+ */
 export function requestOf({ metadata, spec }: CachePurge): PurgeRequest & { readonly namespace: string } {
   const { urls = [], prefixes = [], hosts = [], tags = [], everything, soft } = spec;
   return { urls, prefixes, hosts, tags, everything, soft, namespace: metadata.namespace };
 }
 
-/** Hosts that no route of the namespace answers for: nothing could be purged there, so something else must have been meant. */
+/**
+ * The hosts that no route of the namespace serves. Nothing could be purged there, so they are probably a
+ * mistake.
+ */
 export function strangeHosts(
   { urls, prefixes, hosts, namespace }: PurgeRequest,
   configuration: ProxyConfiguration,

@@ -33,7 +33,7 @@ export interface PurgeStatusWriterOptions {
   readonly leadership$: Observable<Leadership>;
   /** This one, as the others know it. */
   readonly replica: string;
-  /** All that take part; undefined when nobody knows. */
+  /** All participating replicas, or undefined if they are unknown. */
   readonly replicas: () => Promise<readonly string[] | undefined>;
   readonly recorder: Pick<EventRecorder, 'record'>;
   readonly clock: Clock;
@@ -130,7 +130,7 @@ export class PurgeStatusWriter implements PurgeReports {
     }
   }
 
-  /** Writes what is new; answers when to look again. */
+  /** Writes new results, and returns when to check again. */
   async #advance(purge: CachePurge, observed: ObservedStatus, path: string): Promise<number | undefined> {
     const line = this.#lines.get(keyOf(purge));
     const finishedMs = finishedMsOf(observed.status);

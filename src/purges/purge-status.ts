@@ -21,7 +21,9 @@ export function withLine(status: unknown, line: ReplicaLine): JsonObject {
   return { ...(isJsonObject(status) && status), replicas };
 }
 
-/** Without those that failed and take no part any more: nobody tries again there, and what they had is gone with them. */
+/**
+ * Omits failed replicas that no longer participate. They will not retry, and their caches are gone with them.
+ */
 export function withoutGone(status: unknown, expected: readonly string[] | undefined): JsonObject {
   const isGone = (line: unknown): boolean =>
     textAt(line, 'result') === 'Failed' && expected?.includes(nameOf(line)) === false;

@@ -15,7 +15,7 @@ export interface KeysToPublish {
   /** Of the Secrets that classes name: they come first. */
   readonly classKeys$?: Observable<readonly Buffer[]>;
   readonly onError: (error: unknown) => void;
-  /** RFC 9325 §3.4: who learns a ticket key can read every connection that was resumed with it. */
+  /** RFC 9325 §3.4: a leaked ticket key exposes every connection that was resumed with it. */
   readonly ticketKeysMs?: number;
 }
 

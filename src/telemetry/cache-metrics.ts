@@ -3,7 +3,7 @@ import type { Registry } from 'prom-client';
 import { METRICS, type MetricDescription } from './metrics-catalog.js';
 import { registerAtScrape, type Series } from './scraped-metric.js';
 
-/** A cache, or a tier of it. What is undefined nobody here knows. */
+/** A cache, or one of its tiers. Undefined values are unknown. */
 export interface CacheReport {
   readonly cache: string;
   readonly provider: string;
@@ -22,7 +22,7 @@ export interface CacheReport {
   }[];
 }
 
-/** Publishes what each tier of each cache holds and does; it is asked for when metrics are scraped. */
+/** Publishes the contents and activity of each tier of each cache. The values are read at scrape time. */
 export function registerCaches(registry: Registry, read: () => readonly CacheReport[]): void {
   const publish = (
     description: MetricDescription,

@@ -11,7 +11,7 @@ export const UPSTREAM_RETRIES_TOTAL = 3;
 /** Idle upstream connections closed because they sent bytes unasked. */
 export const UPSTREAM_POISONED_TOTAL = 4;
 export const TUNNELS_ACTIVE = 5;
-/** Steps of range queries that were answered from the store, and that a backend was asked for. */
+/** The steps of range queries that were served from the store, and those fetched from a backend. */
 export const STEPS_STORED = 6;
 export const STEPS_FETCHED = 7;
 /** Range queries over the limits of their policy. */

@@ -58,7 +58,7 @@ export class EventLoopLag {
       this.#unsampledMs = 0;
     };
     for (const statistic of STATISTICS) {
-      // The first that is asked answers for all.
+      // The first gauge to be collected updates all of them.
       const first = gauges.size === 0 ? { collect } : {};
       const options = { name: nameOf(statistic), help: GAUGES[statistic], registers };
       gauges.set(statistic, new Gauge({ ...options, ...first }));

@@ -41,7 +41,7 @@ export function createLog(level: LogLevel): AdjustableLog {
   };
 }
 
-/** The same for who never changes it. */
+/** Creates a logger with a fixed level. */
 export function createLogger(level: LogLevel): Logger {
   return createLog(level).logger;
 }

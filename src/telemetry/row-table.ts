@@ -2,8 +2,8 @@
 export const OTHERS = 'other';
 
 /**
- * Who owns which row of the shared counters. A name that is released frees its row for another one. When all rows are
- * taken the rest share the last one, so the number of series is bounded whatever a cluster holds.
+ * Assigns the rows of the shared counters to names. Releasing a name frees its row for another. When all rows
+ * are taken, the remaining names share the last one, so the number of series is bounded for any cluster.
  */
 export class RowTable {
   readonly #rows = new Map<string, number>();
@@ -19,12 +19,16 @@ export class RowTable {
     this.#shared = first + size - 1;
   }
 
-  /** Rows of the names that had none; `isReused` says that what is counted there belongs to somebody else. */
+  /**
+   * Assigns rows to the names that had none. `isReused` means that the row still has the counts of another
+   * name.
+   */
   assign(names: Iterable<string>): readonly AssignedRow[] {
     const added: AssignedRow[] = [];
     for (const name of names) {
       if (this.#rows.has(name)) continue;
-      // What is still going on for who had a row has the most time to end there.
+      // Reuse rows as late as possible, so that work in progress for the previous owner has the most time to
+      // finish.
       const freed = this.#next < this.#shared ? undefined : this.#free.shift();
       const row = freed ?? Math.min(this.#next, this.#shared);
       if (freed === undefined && row < this.#shared) this.#next += 1;

@@ -8,7 +8,7 @@ export interface Series {
   readonly value: number;
 }
 
-/** A counter or gauge whose values are asked for at each scrape. */
+/** A counter or gauge whose values are read at each scrape. */
 export function registerAtScrape(
   registry: Registry,
   description: MetricDescription,

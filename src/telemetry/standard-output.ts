@@ -4,7 +4,7 @@ type Output = ReturnType<typeof pino.destination>;
 
 const lost = new AbortController();
 
-/** Aborted once nobody reads standard output any more. */
+/** Aborted once standard output has no reader any more. */
 export const standardOutputLost = lost.signal;
 
 /** What is written to `process.stdout` without a reader is lost, and no bug. */
@@ -15,8 +15,8 @@ export function tolerateLostOutput(): void {
 }
 
 /**
- * Standard output for lines of a log. When nobody reads it any more (a closed terminal, `| head`) lines are lost, and
- * who logs is not disturbed.
+ * Standard output for log lines. If it has no reader any more (a closed terminal, `| head`), lines are
+ * dropped without an error.
  */
 export function standardOutput(options: { readonly sync: boolean; readonly minLength?: number }): Output {
   const output = pino.destination({
@@ -33,7 +33,7 @@ export function standardOutput(options: { readonly sync: boolean; readonly minLe
 /** How long a reader that is slow may delay the end, in ms. */
 const ENDING_MS = 1_000;
 
-/** Resolves when all that was written has gone out, or nobody takes it. Nothing can be written afterwards. */
+/** Resolves when all output is flushed or the reader is gone. Nothing can be written afterwards. */
 export async function endOutput(output: Output): Promise<void> {
   if (lost.signal.aborted) return;
   await new Promise<void>((resolve) => {

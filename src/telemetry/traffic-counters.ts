@@ -116,7 +116,10 @@ export class TrafficCounters {
     this.#integers = new Int32Array(memory);
   }
 
-  /** One answered request. `status` is 100 to 599; `durationMs` from its first byte to the response's last. */
+  /**
+   * Counts one completed request. `status` is 100 to 599. `durationMs` runs from the first byte of the
+   * request to the last of the response.
+   */
   countRequest(row: number, status: number, durationMs: number, bytes: ByteCounts): void {
     const slots = this.#slots;
     const base = WORKER_ROW + row * LISTENER_ROW;
@@ -133,7 +136,7 @@ export class TrafficCounters {
     return this.#slots.subarray(0, WORKER_CELLS);
   }
 
-  /** Forgets what is a level and not a count: the worker that held it is gone. */
+  /** Resets the gauges but not the counters, because the worker that they described is gone. */
   resetLevels(): void {
     for (const cell of LEVELS) this.#slots[cell] = 0;
     this.set('heapUsedBytes', 0);
@@ -143,7 +146,7 @@ export class TrafficCounters {
     }
   }
 
-  /** The row belongs to somebody else from now on. Connections that are still open will be taken off when they close. */
+  /** Clears a row for a new owner. Connections that are still open are subtracted when they close. */
   clearRow(row: number): void {
     const base = WORKER_ROW + row * LISTENER_ROW;
     const open = base + LISTENER_LAYOUT.connectionsActive;
@@ -152,8 +155,8 @@ export class TrafficCounters {
   }
 
   /**
-   * One connection more or less. Of two workers that each add theirs and then ask for {@link openConnections} of the other,
-   * at least one sees both.
+   * Adds or subtracts one connection. If two workers each add theirs and then read the other's {@link
+   * openConnections}, at least one sees both.
    */
   addOpenConnections(row: number, amount: 1 | -1): void {
     Atomics.add(this.#integers, openConnectionsAt(row), amount);
@@ -173,7 +176,7 @@ export class TrafficCounters {
     return this.#slots.subarray(base, base + 2);
   }
 
-  /** A word that is none of {@link CACHE_STATUSES} counts as `error`. */
+  /** A status that is not in {@link CACHE_STATUSES} counts as `error`. */
   countCacheResult(word: string, bytes = 0): void {
     const at = statusAt(word);
     increase(this.#slots, WORKER_LAYOUT.cacheResults + at, 1);

@@ -8,7 +8,7 @@ import { CACHE_STATUSES, type ListenerCounts, type TrafficCounters } from './tra
 
 export type CountedKind = 'listeners' | 'routes' | 'backends';
 
-/** Where the numbers are: every worker's block (those of dead workers included) and who owns which row. */
+/** The source of the numbers: the block of every worker, including dead ones, and the owner of each row. */
 export interface TrafficSource {
   blocks(): readonly TrafficCounters[];
   /** Key of the listener, route or backend → row. */
@@ -17,7 +17,7 @@ export interface TrafficSource {
 
 /** Publishes the workers' counters; they are read when metrics are scraped and never copied before. */
 export function registerTraffic(registry: Registry, source: TrafficSource): void {
-  // A route or backend that nobody has asked needs no series.
+  // A route or backend without requests needs no series.
   const rows = (of: CountedKind): [string, number][] => {
     const blocks = source.blocks();
     return [...source.rows(of)].filter(
@@ -189,7 +189,7 @@ class CountedHistogram extends Histogram {
     this.#series = series;
   }
 
-  /** What the registry asks for; prom-client's own type declaration leaves it out. */
+  /** The registry calls this method, but prom-client's type declaration omits it. */
   getForPromString(): Promise<object> {
     const { name, help, type } = this.#description;
     return Promise.resolve({ name, help, type, values: this.#series(), aggregator: 'sum' });

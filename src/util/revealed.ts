@@ -7,7 +7,7 @@ export type Revealed<T> = T extends SecretBytes
     ? { readonly [K in keyof T]: Revealed<T[K]> }
     : T;
 
-/** Plain data as it can go to another thread of the process; nobody may print it. */
+/** Converts a value to plain data that can be sent to another thread. The result must never be printed. */
 export function revealed<T>(value: T): Revealed<T>;
 export function revealed(value: unknown): unknown {
   if (value instanceof SecretBytes) return value.reveal();

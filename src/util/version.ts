@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 
-/** The version in package.json, which lies two folders up from the sources and three from the built files. */
+/** The version in package.json, which is two folders above the sources and three above the built files. */
 export function productVersion(): string {
   for (const path of ['../../package.json', '../../../package.json']) {
     try {

@@ -67,7 +67,7 @@ export const ObjectReferenceSchema = Type.Object({
 });
 export type ObjectReference = Described<typeof ObjectReferenceSchema>;
 
-/** An object of any kind in the namespace of who refers to it. */
+/** An object of any kind in the namespace of the referring object. */
 export const LocalObjectReferenceSchema = Type.Object({
   group: group(),
   kind: kindName(),

@@ -16,7 +16,7 @@ const named = (description: string, pattern: string, form: string) =>
 const ADDRESS = '^[hH][tT][tT][pP][sS]?://[^/?#\\s][^\\s]*$';
 const ADDRESS_FORM = 'an absolute URL such as "https://shop.example.com/cart"';
 
-/** An order to forget stored responses, carried out once by every replica. */
+/** A request to purge cached responses, which every replica carries out once. */
 export const CachePurgeSchema = namespaced('CachePurge', 'trickstercache.org/v1alpha1', {
   spec: Type.Object(
     {

@@ -23,7 +23,7 @@ export function ingressOfRoute(route: string): { readonly name: string; readonly
   return { name, index: Number(index) };
 }
 
-/** The name without what tells that it was made for Ingresses, for somebody who knows nothing of that. */
+/** The name as shown to users, without the marker of objects that are generated for Ingresses. */
 export function shownName(name: string): string {
   return name.startsWith(MARK) ? name.slice(MARK.length) : name;
 }

@@ -14,7 +14,7 @@ export const balancingMethod = () =>
     }),
   );
 
-/** What tells clients apart. */
+/** The key that distinguishes clients. */
 export const REQUEST_KEY_PATTERN =
   "^(client_ip|host|uri|(header|cookie|query):[A-Za-z0-9!#$%&'*+\\-.^_\\x60|~]+)$";
 

@@ -24,7 +24,7 @@ export function* httpRules({ spec }: HttpRoute): Generator<FieldProblem> {
   }
 }
 
-/** Regular expressions are judged by who compiles them. */
+/** Regular expressions are validated where they are compiled. */
 export function* absolutePath({ type, value }: HttpPathMatch, path: string): Generator<FieldProblem> {
   if (type === 'RegularExpression') return;
   const at = `${path}.value`;
@@ -67,7 +67,7 @@ function replacesPrefix({ requestRedirect, urlRewrite }: HttpRouteFilter): boole
   );
 }
 
-/** GEP-1742. A request timeout of 0s is none. */
+/** GEP-1742. A request timeout of 0s disables the timeout. */
 function* timeoutOrder({ timeouts }: HttpRouteRule, path: string): Generator<FieldProblem> {
   const unlimited = timeouts?.request !== undefined && parseDuration(timeouts.request) === 0;
   yield* problemWhen(

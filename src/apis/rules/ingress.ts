@@ -2,7 +2,7 @@ import type { Ingress, IngressBackend } from '../ingress/index.js';
 import { fieldPath, itemPath, type FieldProblem } from '../validation/field-problem.js';
 import { problemWhen } from './rule.js';
 
-/** What the API server asks for: something to serve, whole paths, and one backend for each. */
+/** The API server's rules: something to serve, absolute paths, and one backend for each path. */
 export function* ingressPaths({ spec }: Ingress): Generator<FieldProblem> {
   const { defaultBackend, rules = [] } = spec;
   yield* problemWhen(!defaultBackend && rules.length === 0, 'spec', 'must have rules or a defaultBackend');

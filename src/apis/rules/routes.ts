@@ -9,7 +9,7 @@ interface AnyRoute {
   readonly spec: { readonly parentRefs?: readonly ParentRef[] };
 }
 
-/** Two references to one parent are told apart by section or port, and both must be. */
+/** Two references to one parent must differ in section or port, and both must specify it. */
 export function* distinctParents({ spec: { parentRefs = [] } }: AnyRoute): Generator<FieldProblem> {
   for (const [index, ref] of parentRefs.entries()) {
     const path = itemPath('spec.parentRefs', index);
@@ -103,7 +103,7 @@ export function* sessionPersistence(
   }
 }
 
-/** Both in milliseconds; undefined when a text is none, which the schema has reported. */
+/** Compares in milliseconds. Undefined if a text is not a duration, which the schema has already reported. */
 export function isLonger(text: string | undefined, limit: string | undefined): boolean {
   if (text === undefined || limit === undefined) return false;
   return (parseDuration(text) ?? 0) > (parseDuration(limit) ?? 0);

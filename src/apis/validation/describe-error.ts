@@ -56,7 +56,7 @@ function describe({ type, schema, value }: ValueError, shown: Shown): string {
   }
 }
 
-/** What a schema asks for, in words. */
+/** Describes in words what a schema expects. */
 function expected(node: SchemaNode): string {
   const constants = constantsOf(node);
   if (constants) return `one of ${constants.map((value) => String(value)).join(', ')}`;
@@ -108,7 +108,9 @@ function plural(count: number | undefined, noun: string): string {
   return `${String(count)} ${noun}${count === 1 ? '' : 's'}`;
 }
 
-/** RFC 6901 to our form; only the value tells an index from a key. */
+/**
+ * Converts an RFC 6901 pointer to a field path. Only the value shows whether a segment is an index or a key.
+ */
 function toFieldPath(pointer: string, root: unknown): string {
   let path = '';
   let value = root;

@@ -33,7 +33,7 @@ interface Field {
   readonly name: string;
   readonly project: Projection;
   readonly absent: unknown;
-  /** The default, itself projected: one value shared by all who lack it. */
+  /** The projected default: one value shared by all objects that omit the field. */
   readonly filled: unknown;
 }
 

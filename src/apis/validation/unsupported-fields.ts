@@ -7,8 +7,9 @@ type Finder = (value: unknown) => readonly string[];
 const NONE: readonly string[] = [];
 
 /**
- * Finds the fields that a newer API server let into the `spec` of an object and that are not known here. Kinds of the
- * core API are read for a few of their fields: the others are somebody else's business.
+ * Finds the fields in the `spec` of an object that a newer API server accepted and this version does not
+ * know. Core API kinds are exempt: only a few of their fields are read, and the rest belong to other
+ * controllers.
  */
 export function compileUnsupportedFields(schema: SchemaNode): Finder {
   const spec = propertyOf(schema, 'spec');

@@ -33,7 +33,7 @@ export interface ClusterConnection {
 export interface ClusterAccess {
   readonly client: HttpKubeClient;
   readonly discovery: Discovery;
-  /** Statuses as they were read last, for those who amend them. */
+  /** The statuses as last read, for writers that amend them. */
   readonly statuses: StatusCache;
 }
 
@@ -68,7 +68,8 @@ export function connectCluster(connection: ClusterConnection): Environment {
     findMissing: (statuses, isLeading) => {
       if (!access.discovery.find('Gateway') && !statuses.some(({ object }) => object.kind === 'Ingress'))
         return ['the cluster serves neither the Gateway API CRDs nor Ingress; install the Gateway API'];
-      // What the leader says itself holds; who never writes could wait for a status that nobody takes back.
+      // The leader's own statuses are authoritative. A read-only replica could wait forever on a status that
+      // is never corrected.
       return isLeading || options.isReadOnly
         ? []
         : findMissingListeners(statuses, (key) => access.statuses.get(key));

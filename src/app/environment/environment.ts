@@ -15,7 +15,7 @@ export interface Environment {
   readonly writers: OutcomeWriters;
   /** Keys that all replicas know, for sessions. State; nothing where there are no others, or none is known yet. */
   readonly sharedKeys$: Observable<SharedKeys>;
-  /** Asks whose token it is, and whether that user may purge; absent where there is no cluster to ask. */
+  /** Identifies the user of a token and checks whether that user may purge. Absent without a cluster. */
   readonly tokens?: TokenReviewer;
   /** What should be served and is not, by these statuses, for people: another replica may serve it. */
   findMissing(statuses: StatusPlan, isLeading: boolean): readonly string[];
@@ -30,7 +30,7 @@ export interface ObjectSources {
   readonly debounceMs: number;
   /** Kinds whose objects can exist. State. */
   readonly installedKinds$: Observable<ReadonlySet<Kind>>;
-  /** Faults of the input that no status tells, one sentence each. State. */
+  /** State: the problems of the input that no status reports, one sentence each. */
   readonly problems$: Observable<readonly string[]>;
   /** Secrets (`namespace/name`) that something refers to. */
   requestSecrets(keys: ReadonlySet<string>): void;

@@ -7,7 +7,7 @@ import type { Leadership } from '../../kube/election/leadership.js';
 import type { ForeignPolicy } from '../../planning/foreign-policy-events.js';
 import { isRecord } from '../../util/is-record.js';
 
-/** Policies of other products, while this replica leads: it alone tells about them. */
+/** Watches the policies of other products while this replica leads, because only the leader reports them. */
 export function watchForeignPolicies(
   leadership$: Observable<Leadership>,
   options: ForeignPoliciesOptions,

@@ -23,7 +23,10 @@ export interface ReadIngresses {
   readonly cluster: ClusterSnapshot;
   /** Of objects that could not be read. */
   readonly problems: readonly string[];
-  /** Whether a Secret of CAs that is not among the objects does not exist: not everybody may read Secrets. */
+  /**
+   * Whether a CA Secret that is missing from the objects is known not to exist. Not every user may read
+   * Secrets.
+   */
   readonly knowsSecrets: boolean;
 }
 
@@ -106,7 +109,7 @@ async function readKind<K extends Kind>(
   return decodeAll(kind, items);
 }
 
-/** Some objects by their keys, as far as they are there: nobody else's are asked for. */
+/** Reads the objects with these keys, if they exist. No other objects are requested. */
 async function readNamed<K extends Kind>(
   client: KubeClient,
   kind: K,

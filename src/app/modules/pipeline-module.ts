@@ -40,7 +40,7 @@ export function pipelineModule({
 }: PipelineParts): ContainerModule {
   return new ContainerModule(({ bind }) => {
     for (const { kind } of KINDS) {
-      // Which kind's objects a source gives is known to whoever injects it by the kind's token.
+      // The consumer that injects a source by the token of a kind knows the type of its objects.
       const token = TOKENS.sources[kind] as ServiceIdentifier<ResourceSource>;
       bind(token).toConstantValue(input.sourceOf(kind));
     }

@@ -12,8 +12,8 @@ export interface Allocator {
 }
 
 /**
- * glibc keeps what was freed between what is in use: the work of V8's compilers, messages between threads, buffers of a burst.
- * Whenever the process has grown, it is asked to give that back.
+ * glibc retains freed memory between live allocations, for example from V8's compilers, messages between
+ * threads and the buffers of a burst. Whenever the process has grown, this returns that memory to the system.
  */
 export function trimAllocator(allocator = glibc(), scheduler?: SchedulerLike): Subscription {
   let leastBytes = 0;

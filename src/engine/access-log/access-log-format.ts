@@ -11,12 +11,16 @@ const NAMED: ReadonlyMap<string, string> = new Map([
   ['combined', `${COMMON} "%{Referer}i" "%{User-Agent}i"`],
 ]);
 
-/** `%>s` and `%<s` are Apache's for the status after and before internal redirects, which there are none of. */
+/**
+ * In Apache, `%>s` and `%<s` are the status after and before internal redirects. This gateway has no such
+ * redirects.
+ */
 const TOKEN = /%[<>]?(?:\{([^}]*)\})?([A-Za-z%])|%/g;
 
 /**
- * `common`, `combined`, `json` in any case, or a text with tokens. Throws a sentence about the first fault. Who writes `%u`
- * wants the names of users; in the others they stand when `withUsers` says so.
+ * Compiles `common`, `combined` or `json` (case-insensitive), or a text with tokens. Throws an error that
+ * describes the first problem. An explicit `%u` always logs user names. The named formats log them only with
+ * `withUsers`.
  */
 export function compileAccessLogFormat(format: string, withUsers = false): AccessLogFormat {
   const name = format.trim().toLowerCase();

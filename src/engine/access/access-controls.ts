@@ -1,8 +1,9 @@
 /**
- * What stands between clients and rules.
+ * The access controls between clients and rules.
  *
- * In: the access controls of the configuration. Out: steps that an exchange runs before those of its rule. It must not know
- * where a control comes from; a control that is not there, or cannot be made, refuses everybody.
+ * It compiles the access controls of the configuration into steps that an exchange runs before those of its
+ * rule. It must not depend on where a control comes from. A control that is missing or cannot be compiled
+ * denies every request.
  */
 import type { HttpFilter } from '../../ir/http-filter.js';
 import { messageOf } from '../../util/errors.js';
@@ -84,7 +85,7 @@ export interface ControlSteps {
  * replaced there and no rule has to be compiled again.
  */
 export class AccessControls {
-  /** None is forgotten: a control may come back while rules still name it. */
+  /** Slots are never removed, because a control may return while rules still refer to it. */
   readonly #slots = new Map<string, ControlSlot>();
   readonly #services: ControlServices;
   #controls: Controls = new Map();
@@ -102,7 +103,7 @@ export class AccessControls {
     this.#controls = controls;
   }
 
-  /** Steps that ask the controls of these keys. */
+  /** Returns the steps that run the controls with these keys. */
   steps(
     keys: readonly string[],
     controls = this.#controls,

@@ -5,7 +5,7 @@ import { PlainResponseHead } from '../exchange/message/heads.js';
 import { RESPONDED, type StepOutcome } from '../exchange/contracts/route-entry.js';
 import type { CompiledControl } from './compiled-control.js';
 
-/** Answers instead of a backend. */
+/** Responds instead of a backend. */
 export class DirectResponseStep implements CompiledControl {
   readonly #control: DirectResponse;
   readonly #body: Buffer;

@@ -11,7 +11,7 @@ import type { TimerWheel } from '../time/timer-wheel.js';
 import { callService } from './authentication/call-service.js';
 import { writeCdnLoop } from '../exchange/message/cdn-loop.js';
 
-/** What is needed to ask for pages. */
+/** The services needed to fetch error pages. */
 export interface PageServices {
   readonly upstream: (key: string) => UpstreamTarget | undefined;
   readonly wheel: TimerWheel;
@@ -20,10 +20,10 @@ export interface PageServices {
 /** The client has waited for the backend already. */
 const TIMEOUT_MS = 3_000;
 const MAX_BYTES = 1024 * 1024;
-/** They are for whoever was to answer. */
+/** These headers are meant only for the original backend. */
 const CREDENTIALS: ReadonlySet<string> = new Set(['authorization', 'proxy-authorization']);
 
-/** A Service that has pages for errors, asked as ingress-nginx asks its default backend. */
+/** A Service that provides error pages. It is called the way ingress-nginx calls its default backend. */
 export class ErrorPageService implements PageService {
   readonly #source: ErrorPageSource;
   readonly #services: PageServices;
@@ -61,7 +61,7 @@ export class ErrorPageService implements PageService {
       method: 'GET',
       scheme: 'http',
       authority: exchange.originalAuthority,
-      // Who stands for the whole backend may have more than one page.
+      // A service that replaces the whole backend may have more than one page.
       path: cause.isUnavailable ? path : `/${path.slice(queryStart)}`,
       fields,
     });
@@ -93,7 +93,7 @@ export class ErrorPageService implements PageService {
   }
 }
 
-/** Name and port of the Service that was to answer: `Service/namespace/name/port…`. */
+/** The name and port of the Service that the request was routed to: `Service/namespace/name/port…`. */
 function backendOf({ backend, rule }: Exchange): readonly string[] {
   const { upstream } = backend ?? rule?.backends.entries[0] ?? {};
   return /^Service\/[^/]+\/([^/]+)\/([0-9]+)/.exec(upstream?.key ?? '')?.slice(1) ?? [];

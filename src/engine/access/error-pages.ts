@@ -5,7 +5,10 @@ import { CONTINUE, type StepOutcome } from '../exchange/contracts/route-entry.js
 import type { CompiledControl } from './compiled-control.js';
 import { ErrorPageService, type PageServices } from './error-page-service.js';
 
-/** Gives an exchange its error pages. What is more general was asked before, and its pages stay for other statuses. */
+/**
+ * Sets the error pages of an exchange. More general page sets ran earlier, and their pages remain for other
+ * statuses.
+ */
 export class ErrorPageStep implements CompiledControl {
   readonly #given: readonly GivenPage[];
   /** Mostly the same ones are above. */

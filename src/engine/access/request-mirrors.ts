@@ -10,7 +10,7 @@ export interface MirrorServices {
   readonly mirror: MirrorSender;
 }
 
-/** Sends somebody what the client has asked for, before anything of it is changed. */
+/** Mirrors the request as the client sent it, before any changes. */
 export class RequestMirrorStep implements CompiledControl {
   readonly #control: RequestMirrors;
   readonly #services: MirrorServices;

@@ -3,7 +3,7 @@ import type { Exchange } from '../exchange/exchange.js';
 import { CONTINUE, type StepOutcome } from '../exchange/contracts/route-entry.js';
 import type { CompiledControl } from './compiled-control.js';
 
-/** Keeps nobody out, but responses slow. */
+/** Limits the bandwidth of responses. It denies no request. */
 export class ResponsePacer implements CompiledControl {
   readonly #rate: ResponseRate;
 

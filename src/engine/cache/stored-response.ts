@@ -2,7 +2,7 @@ import type { StoringTerms } from './semantics/storability.js';
 
 /** A response in a store, without its body: what is needed to decide about it. Immutable. */
 export interface StoredResponse {
-  /** `https://a.test/path?query` as the client asked for it: what invalidation names. */
+  /** `https://a.test/path?query` as the client requested it. Invalidation refers to this URI. */
   readonly uri: string;
   readonly status: number;
   /** name, value, name, value, …: names in lower case, without Age and Content-Length. */
@@ -29,7 +29,7 @@ export interface Selector {
   readonly name: string;
   /** Normalised; undefined when the request had no such field. */
   readonly value: string | undefined;
-  /** The one line that it came in, as it was: who sends the same needs no normalising. */
+  /** The original header line. A request with the same line needs no normalisation. */
   readonly line?: string;
 }
 

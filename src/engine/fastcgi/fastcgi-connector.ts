@@ -7,7 +7,10 @@ import type {
 } from '../exchange/contracts/upstream.js';
 import { type FastCgiOptions, FastCgiStream } from './fastcgi-stream.js';
 
-/** Asks one FastCGI application. No connection is kept: an idle one would keep a process of PHP-FPM from everybody else. */
+/**
+ * Sends requests to one FastCGI application. Connections are not reused, because an idle one would tie up a
+ * PHP-FPM process.
+ */
 export class FastCgiConnector implements EndpointConnector {
   readonly endpoint: UpstreamEndpoint;
   readonly #options: FastCgiOptions;

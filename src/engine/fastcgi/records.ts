@@ -11,7 +11,7 @@ const STDIN = 5;
 export const STDOUT = 6;
 export const STDERR = 7;
 
-/** The role of a responder, and no flags: the application closes the connection when it has answered. */
+/** The responder role and no flags, so the application closes the connection after its response. */
 const RESPONDER = Buffer.from([0, 1, 0, 0, 0, 0, 0, 0]);
 
 /** What an application sends is no FastCGI, or no response of CGI. */
@@ -19,7 +19,7 @@ export class BadResponse extends Error {}
 
 /** Everything before the body. Texts are latin-1, a character for each byte. */
 export function encodeBeginning(variables: ReadonlyMap<string, string>): Buffer {
-  // A record for each: PHP reads no pair that lies in two of them.
+  // One record per pair, because PHP cannot read a pair that spans two records.
   const pairs = [...variables].flatMap(([name, value]) =>
     recordsOf(PARAMS, Buffer.concat([lengthOf(name), lengthOf(value), Buffer.from(name + value, 'latin1')])),
   );

@@ -1,13 +1,13 @@
 /**
- * What the filters of a rule or backendRef do to a request and its response, as flat lists of steps.
+ * Compiles the filters of a rule or backendRef into flat lists of request and response steps.
  *
- * In: the IR's filters and what they need from the engine. Out: steps that the exchange runs. Made once per rule;
- * a rule without filters has empty lists. Steps know heads, never a codec, and do no I/O but through
- * {@link FilterServices}.
+ * It takes the IR's filters and the engine services that they need, and returns steps that the exchange runs.
+ * They are created once per rule, and a rule without filters has empty lists. Steps depend on heads, never on
+ * a codec, and do I/O only through {@link FilterServices}.
  *
- * Request steps run in the order of the filters, except that a trace begins before all others, and that CORS comes next:
- * a preflight has to be answered before a redirect or an authorisation could, which browsers would take for a refusal. What
- * `guards` a rule follows.
+ * Request steps run in the order of the filters, except that tracing comes first and CORS second. A preflight
+ * must get its response before a redirect or an authorisation check, which browsers would treat as a denial.
+ * The `guards` of a rule come next.
  */
 import { toExactLength } from '../../util/collections/collections.js';
 import type { CachePolicy } from '../../ir/cache-policy.js';
@@ -37,7 +37,7 @@ export interface FilterServices {
   readonly mirror: MirrorSender;
   /** Begins the trace of a request, for a tracer. */
   readonly trace: (filter: RequestTrace) => RequestStep;
-  /** Makes the steps that ask another service; the filter's own `upstream` is given resolved. */
+  /** Creates the steps that call an external service. The filter's `upstream` is passed in resolved form. */
   readonly authorize: (filter: ExternalAuth, upstream: UpstreamTarget) => CompiledAuthorization;
 }
 
@@ -65,7 +65,7 @@ export function compileFilters(
   };
 }
 
-/** Of everything that a request has to be let in for. */
+/** The rank of everything that runs only for allowed requests. */
 const GUARDED = 2;
 
 function precedenceOf({ type }: HttpFilter): number {
@@ -93,7 +93,7 @@ function compileFilter(filter: HttpFilter, services: FilterServices): CompiledFi
     }
     case 'external-auth': {
       const upstream = resolve(filter.upstream, services);
-      // GEP-1494: what cannot be asked denies.
+      // GEP-1494: if the service cannot be called, the request is denied.
       if (!upstream) return onRequest(DENY);
       const { requestStep, responseStep } = services.authorize(filter, upstream);
       return { requestSteps: [requestStep], responseSteps: responseStep ? [responseStep] : [] };

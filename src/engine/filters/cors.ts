@@ -26,8 +26,8 @@ export function isPreflight({ method, fields }: RequestHead): boolean {
 }
 
 /**
- * HTTPCORSFilter. Preflights are answered here and never forwarded; other requests are forwarded whatever their
- * origin, and the response's CORS fields are ours alone.
+ * HTTPCORSFilter. The gateway responds to preflights and never forwards them. Other requests are forwarded
+ * regardless of their origin, and only the gateway sets the CORS headers of the response.
  */
 export class CorsPolicy {
   readonly #cors: Cors;
@@ -47,7 +47,7 @@ export class CorsPolicy {
     this.#expose = listOf(cors.exposeHeaders);
   }
 
-  /** Answers preflights. */
+  /** Responds to preflights. */
   readonly requestStep: RequestStep = {
     run: (exchange) => (isPreflight(exchange.request) ? this.#respondToPreflight(exchange) : CONTINUE),
   };
@@ -64,7 +64,7 @@ export class CorsPolicy {
     const response = new FieldList();
     const origin = fields.get('origin');
     if (this.#allowOrigin(origin, response)) {
-      // With credentials `*` is no wildcard (Fetch §3.2.5), so what was asked for is echoed.
+      // With credentials, `*` is not a wildcard (Fetch §3.2.5), so the requested values are echoed.
       addUnlessEmpty(
         response,
         'access-control-allow-methods',

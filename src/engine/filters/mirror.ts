@@ -4,7 +4,7 @@ import { CONTINUE, type RequestStep, type StepOutcome } from '../exchange/contra
 import { countsOf } from '../exchange/shared-counts.js';
 import type { UpstreamTarget } from '../exchange/contracts/upstream.js';
 
-/** Sends copies of requests; answers are thrown away. Must neither throw nor delay the exchange. */
+/** Sends mirrored requests and discards their responses. Must neither throw nor delay the exchange. */
 export interface MirrorSender {
   /** The exchange's head as it is now; the body is heard with `exchange.tapBody`. */
   send(exchange: Exchange, upstream: UpstreamTarget, change?: MirrorChange): void;

@@ -7,7 +7,9 @@ import { compilePathModifier, fragmentOf, type PathRewrite } from './path-modifi
 
 const DEFAULT_PORT = { http: 80, https: 443 } as const;
 
-/** Answers with a redirect; what the filter does not give comes from the request (HTTPRequestRedirectFilter). */
+/**
+ * Responds with a redirect. Parts that the filter omits come from the request (HTTPRequestRedirectFilter).
+ */
 export class Redirect implements RequestStep {
   readonly #filter: RequestRedirect;
   readonly #rewrite: PathRewrite | undefined;

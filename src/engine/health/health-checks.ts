@@ -1,8 +1,9 @@
 /**
- * Active health checks: one prober for the process, in the main thread.
+ * Active health checks, with one prober per process, in the main thread.
  *
- * In: the upstreams of the configuration that is served. Out: what workers read on the shared table of endpoints, and results for
- * metrics. It asks the endpoints of these upstreams and nobody else, in the way that requests take: same protocol, same TLS.
+ * It takes the upstreams of the served configuration, and writes its results to the shared endpoint table for
+ * the workers, and to metrics. It probes only the endpoints of these upstreams, with the same protocol and
+ * TLS settings as real requests.
  */
 import type { Certificate } from '../../ir/tls.js';
 import type { HealthCheck, Upstream } from '../../ir/upstream.js';

@@ -13,7 +13,7 @@ import {
 } from '../exchange/contracts/upstream.js';
 import { FAILED, WRITTEN, type WriteOutcome } from '../transport/transport.js';
 
-/** What of a response is read; whoever checks a body puts what matters into its beginning. */
+/** How much of a response is read. Text that a check expects must be near the start of the body. */
 const MAX_BYTES = 64 * 1024;
 
 export interface ProbeResponse {
@@ -23,7 +23,7 @@ export interface ProbeResponse {
   readonly trailers: Fields;
 }
 
-/** Asks an endpoint once. Rejects with what went wrong, in words for people, after `timeoutMs` at the latest. */
+/** Probes an endpoint once. Rejects with a human-readable reason, after `timeoutMs` at the latest. */
 export async function callEndpoint(
   connector: EndpointConnector,
   request: Omit<OutboundRequest, 'reuse'>,
@@ -66,7 +66,7 @@ class ProbeCall implements UpstreamHandler {
   }
 
   onUpstreamInformational(): void {
-    // The answer follows.
+    // The final response follows.
   }
 
   onUpstreamHead({ status, fields }: ResponseHead, chunk: BodyChunk): WriteOutcome {

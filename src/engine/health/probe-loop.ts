@@ -7,7 +7,7 @@ const SPREAD_MS = 1_000;
 
 export interface ProbeResult {
   readonly ms: number;
-  /** Undefined: it is well. */
+  /** Undefined if the endpoint is healthy. */
   readonly problem: string | undefined;
 }
 
@@ -20,14 +20,17 @@ export interface ProbeLoopInit {
   readonly onVerdict: (problem: string | undefined) => void;
 }
 
-/** Asks one endpoint again and again; decides after as many equal answers in a row as the check says. */
+/**
+ * Probes one endpoint periodically. Its state changes after the configured number of consecutive equal
+ * results.
+ */
 export class ProbeLoop {
   readonly #init: ProbeLoopInit;
   #timer: NodeJS.Timeout;
   #stopped = false;
   /** Undefined before the first response. */
   #isOut: boolean | undefined;
-  /** Answers in a row that speak against what holds. */
+  /** The consecutive results that contradict the current state. */
   #contrary = 0;
 
   constructor(init: ProbeLoopInit) {

@@ -35,7 +35,7 @@ export const ACCEPT = 29;
 export const SERVER = 30;
 const CDN_LOOP = 31;
 
-/** Numbers that stand for one name, which the mask and a comparison of numbers answer alone. */
+/** Ids that stand for a single name, so the mask and a numeric comparison are enough for a lookup. */
 const SINGLE: readonly (readonly [string, number])[] = [
   ['host', HOST],
   ['content-length', CONTENT_LENGTH],
@@ -69,8 +69,8 @@ const SINGLE: readonly (readonly [string, number])[] = [
 ];
 
 /**
- * Names that say where a request came from. `x-real-ip` and friends are here too: a backend that believes them must
- * not be told by the client.
+ * The headers that describe the origin of a request. `x-real-ip` and similar ones are included, because a
+ * client must not be able to set them for a backend that trusts them.
  */
 export const FORWARDED_NAMES: ReadonlySet<string> = new Set([
   'forwarded',

@@ -55,7 +55,7 @@ export class ChunkedDecoder {
     this.#trailerBytes = undefined;
   }
 
-  /** Reads `buffer[start, end)`; answers the offset behind what belongs to the body, or -1 with `problem`. */
+  /** Reads `buffer[start, end)`. Returns the offset after the body's bytes, or -1 with `problem` set. */
   decode(buffer: Buffer, start: number, end: number): number {
     let at = start;
     let from = start;

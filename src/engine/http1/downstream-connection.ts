@@ -116,7 +116,7 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
     this.#ended = true;
     if (this.#requests.phase === SERVING) {
       if (this.#requests.body.tunnel) this.#stream.endTunnelInput();
-      // Who has said all may still read what is on its way.
+      // A client that has half-closed the connection may still read the response.
       else if (!this.#response.done) this.#lose('the client closed before the response');
     } else if (this.#requests.phase !== CLOSED && !this.#response.pending) {
       // Nothing that was written is still on its way.
@@ -280,7 +280,7 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
     else this.#discard();
   }
 
-  /** What still comes of the body or tunnel is nobody's. */
+  /** Discards the rest of the body or tunnel. */
   #stopBody(): void {
     const { body } = this.#requests;
     if (body.tunnel) this.#transport.handler = this;
@@ -320,7 +320,7 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
     else this.#refuse(status, detail);
   }
 
-  /** Answers without an exchange, and closes. */
+  /** Responds without an exchange, and closes the connection. */
   #refuse(status: number, problem: string): void {
     this.#worker.runner.reject(this.context, status, problem);
     if (this.#response.refuse(status) === FAILED) this.#transport.destroy();

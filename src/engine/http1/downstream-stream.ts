@@ -106,7 +106,7 @@ export class Http1DownstreamStream implements DownstreamStream {
     exchange?.onRequestAbort(detail);
   }
 
-  /** Nothing more is asked of the head. */
+  /** Releases the head, which is no longer read. */
   giveHead(): void {
     const head = this.#head;
     if (!head) return;
@@ -125,7 +125,7 @@ export class Http1DownstreamStream implements DownstreamStream {
     const response = this.#response;
     if (requests.phase !== SERVING) return FAILED;
     if (this.#worker.draining || this.#head?.close !== false) response.close = true;
-    // RFC 9110 section 10.1.1: a client that was not told to continue may or may not send the body now.
+    // RFC 9110 section 10.1.1: a client that did not get 100 Continue may or may not send the body now.
     if (requests.continueDue || (chunk.last && requests.isRestLong)) response.close = true;
     const outcome = response.head(head, chunk);
     if (response.framing === FRAMING_TUNNEL) this.#requests.beginTunnel();
@@ -177,7 +177,7 @@ export class Http1DownstreamStream implements DownstreamStream {
     return this.#released;
   }
 
-  /** The exchange goes on after this turn of the event loop: it needs what lies in buffers that others use. */
+  /** The exchange outlives this event-loop iteration, so it needs copies of what is in shared buffers. */
   #keep(exchange: InboundExchange, head: RawRequestHead): void {
     const { body, buffer } = this.#requests;
     this.#exchange = exchange;

@@ -10,8 +10,8 @@ const CHUNKED = Buffer.from('transfer-encoding: chunked\r\n', 'latin1');
 const FRAMING_BYTES = 512;
 
 /**
- * Writes the head of a request in HTTP/1.1 with the framing that its length asks for. Answers the offset behind it, or -1
- * when it does not fit. `connection` is the line of that field, unless the request upgrades.
+ * Writes an HTTP/1.1 request head with the framing that its length requires. Returns the offset after it, or
+ * -1 if it does not fit. `connection` is the Connection header line, unless the request is an upgrade.
  */
 export function encodeRequestHead(
   head: RequestHead,
@@ -72,7 +72,10 @@ export function statusLine(status: number): Buffer {
   ));
 }
 
-/** Writes bytes that are known to fit; answers the offset behind. A loop beats a call for so few. */
+/**
+ * Writes bytes that are known to fit, and returns the offset after them. For so few, a loop is faster than a
+ * call.
+ */
 export function writeBytes(target: Buffer, offset: number, bytes: Buffer): number {
   const { length } = bytes;
   for (let i = 0; i < length; i++) target[offset + i] = bytes[i] ?? 0;
@@ -86,7 +89,7 @@ export function writeText(target: Buffer, offset: number, text: string): number 
   return offset + length;
 }
 
-/** Writes the size line of a chunk so that it ends at `end`; answers its start. */
+/** Writes the size line of a chunk so that it ends at `end`, and returns its start. */
 export function writeChunkSizeBefore(target: Buffer, end: number, size: number): number {
   let at = end;
   target[--at] = 10;

@@ -54,8 +54,8 @@ export class FieldParser {
   }
 
   /**
-   * Reads lines at `buffer[start, end)` up to and with the empty one into `fields`, which the caller has reset. Answers
-   * the offset behind, {@link INCOMPLETE}, or -1 with `status` and `problem`.
+   * Parses the lines in `buffer[start, end)`, through the empty one, into `fields`, which the caller has
+   * reset. Returns the offset after them, {@link INCOMPLETE}, or -1 with `status` and `problem` set.
    */
   parse(buffer: Buffer, start: number, end: number, fields: RawFields): number {
     this.#reset();
@@ -236,7 +236,8 @@ export class FieldParser {
   }
 
   /**
-   * `X_Forwarded_For` and the like: backends that see fields as CGI variables cannot tell `_` from `-`.
+   * Drops `X_Forwarded_For` and the like, because backends that read headers as CGI variables treat `_` as
+   * `-`.
    */
   #dropDisguised(name: string, fields: RawFields): void {
     const plain = name.toLowerCase().replaceAll('_', '-');

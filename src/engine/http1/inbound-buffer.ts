@@ -9,7 +9,7 @@ import type { Http1Worker } from './http1-worker.js';
  */
 export class InboundBuffer {
   own: PooledBuffer | undefined = undefined;
-  /** The exchange has the bytes of the last chunk until it asks for more. */
+  /** The exchange holds the bytes of the last chunk until it requests more. */
   borrowed = false;
   /** Bytes that were read but whose turn has not come. */
   ahead: Buffer | undefined = undefined;
@@ -17,7 +17,7 @@ export class InboundBuffer {
   bytes: Buffer = EMPTY;
   from = 0;
   to = 0;
-  /** The transport is no longer ours: it is not told where to read. */
+  /** The transport has been handed over, so its read buffer is no longer set here. */
   #left = false;
   #reading = false;
   readonly #worker: Http1Worker;
@@ -60,14 +60,14 @@ export class InboundBuffer {
     this.to = bytes.length;
   }
 
-  /** Nobody looks at the rest. */
+  /** Discards the rest. */
   skip(): void {
     this.bytes = EMPTY;
     this.from = 0;
     this.to = 0;
   }
 
-  /** The rest, copied, for somebody else. */
+  /** Returns a copy of the rest, for a new owner. */
   takeRest(): Buffer {
     const rest = Buffer.from(this.bytes.subarray(this.from, this.to));
     this.skip();
@@ -121,7 +121,7 @@ export class InboundBuffer {
     this.share();
   }
 
-  /** The transport is somebody else's, or gone. */
+  /** The transport was handed over or closed. */
   leave(): void {
     this.#left = true;
     this.ahead = undefined;

@@ -14,7 +14,7 @@ const LF = 10;
 const SP = 32;
 const ZERO = 0x30;
 
-/** A longer method is none. */
+/** A longer method is invalid. */
 const MAX_METHOD_BYTES = 32;
 const MAX_TARGET_BYTES = 16 * 1024;
 
@@ -26,9 +26,9 @@ const requestFields = new FieldParser('request');
 const responseFields = new FieldParser('response');
 
 /**
- * Parses a request head at `buffer[start, end)`. Answers the offset behind it, {@link INCOMPLETE}, or the negative
- * status to refuse with; `head.problem` then says why.
- * `head.scheme` and `head.trusted` are set before.
+ * Parses a request head in `buffer[start, end)`. Returns the offset after it, {@link INCOMPLETE}, or the
+ * negated error status, with the reason in `head.problem`. The caller sets `head.scheme` and `head.trusted`
+ * first.
  */
 export function parseRequestHead(buffer: Buffer, start: number, end: number, head: RawRequestHead): number {
   head.reset(buffer, start);
@@ -73,7 +73,7 @@ export function parseRequestHead(buffer: Buffer, start: number, end: number, hea
   return status === 0 ? behind : -status;
 }
 
-/** Takes over what the fields said; answers 0 or the status to refuse with. */
+/** Applies the parsed headers to the head. Returns 0 or the error status. */
 function takeRequestFields(head: RawRequestHead, marks: number): number {
   const said = requestFields;
   head.chunked = said.chunked;
@@ -91,7 +91,7 @@ function takeRequestFields(head: RawRequestHead, marks: number): number {
     // RFC 9110 section 10.1.1: ignored in 1.0 and without a body.
     head.expectContinue = head.minor === 1 && head.contentLength !== 0;
   }
-  // An upgrade with a body would be a tunnel whose beginning nobody agrees on.
+  // With a body, an upgrade would leave the start of the tunnel ambiguous.
   if (said.upgrade !== '' && said.upgradeOption && head.minor === 1 && head.contentLength === 0) {
     head.upgrade = said.upgrade;
   }
@@ -99,8 +99,8 @@ function takeRequestFields(head: RawRequestHead, marks: number): number {
 }
 
 /**
- * Parses a response head at `buffer[start, end)`. Answers the offset behind it, {@link INCOMPLETE}, or -1 with
- * `head.problem`.
+ * Parses a response head in `buffer[start, end)`. Returns the offset after it, {@link INCOMPLETE}, or -1 with
+ * `head.problem` set.
  */
 export function parseResponseHead(buffer: Buffer, start: number, end: number, head: RawResponseHead): number {
   head.reset(buffer);

@@ -14,8 +14,8 @@ export const MAX_RESPONSE_FIELDS = 256;
 const KEPT_STORE_BYTES = 4096;
 
 /**
- * A request head as received. The parser writes the public numbers; texts are made when asked for. Heads are reused by
- * the worker: {@link reset} begins a new life.
+ * A request head as received. The parser writes the public numbers, and strings are created on demand. The
+ * worker reuses heads through {@link reset}.
  */
 export class RawRequestHead implements RequestHead {
   buffer: Buffer = EMPTY;
@@ -132,7 +132,7 @@ export class RawRequestHead implements RequestHead {
     return !this.#pathChanged;
   }
 
-  /** Writes the target as it came, which is known to fit; answers the offset behind it. */
+  /** Writes the target as received, which is known to fit. Returns the offset after it. */
   writeTarget(target: Buffer, offset: number): number {
     const { buffer, targetStart, targetEnd } = this;
     const length = targetEnd - targetStart;

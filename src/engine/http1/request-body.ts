@@ -52,8 +52,8 @@ export class RequestBody {
   }
 
   /**
-   * Takes what belongs to the body from `buffer[start, end)` and makes `chunk` its payload. Answers the offset behind it, or
-   * -1 with `problem`. With trailers the chunk is not the last: they follow it.
+   * Consumes the body's bytes from `buffer[start, end)` and points `chunk` at their payload. Returns the
+   * offset after them, or -1 with `problem` set. If trailers follow, the chunk is not marked as the last.
    */
   read(buffer: Buffer, start: number, end: number, chunk: BodyChunk): number {
     switch (this.#form) {

@@ -52,7 +52,7 @@ export type ReadEvent =
 
 /** What a client may send ahead of its turn before we stop reading. */
 const MAX_AHEAD_BYTES = 64 * 1024;
-/** What we read of a body that nobody wants, to keep the connection. */
+/** How much of an unwanted body is read and discarded to keep the connection alive. */
 const MAX_DISCARDED_BYTES = 256 * 1024;
 /** Looks at one unfinished head that are taken whatever little has come; then only for lines and larger parts. */
 const EAGER_LOOKS = 32;
@@ -62,8 +62,8 @@ const LF = 10;
 const PRI = 0x50524920;
 
 /**
- * The request direction of a client connection: cuts what comes into heads and chunks of bodies, keeps what comes ahead of
- * its turn, and reads only as long as somebody wants it. What follows from that is the connection's business.
+ * The request direction of a client connection. It splits the input into heads and body chunks, buffers
+ * pipelined requests, and reads only while there is demand. The connection decides what to do with them.
  */
 export class RequestReader {
   phase = AWAITING_HEAD;
@@ -73,7 +73,7 @@ export class RequestReader {
   problem = '';
   /** The exchange does not want the body now. */
   held = false;
-  /** The client waits to be told to send the body. */
+  /** The client waits for 100 Continue before it sends the body. */
   continueDue = false;
   readonly body = new RequestBody();
   readonly buffer: InboundBuffer;
@@ -142,14 +142,14 @@ export class RequestReader {
     this.buffer.take();
   }
 
-  /** Nobody wants the rest of the body. */
+  /** Discards the rest of the body. */
   discard(): void {
     this.#discarded = 0;
     this.held = false;
     this.phase = DISCARDING;
   }
 
-  /** Nobody wants anything that comes, or came ahead of its turn. */
+  /** Discards all further input, including pipelined requests. */
   linger(): void {
     this.phase = LINGERING;
     this.buffer.ahead = undefined;

@@ -10,8 +10,8 @@ const NEEDS_LOOK = 2 | 4;
 let lastGood = '';
 
 /**
- * Brings target and `Host` into their one form (RFC 9112 section 3.2). Answers 0 or the status to refuse with, and
- * writes `head.problem`.
+ * Normalises the target and `Host` (RFC 9112 section 3.2). Returns 0, or the error status with `head.problem`
+ * set.
  */
 export function resolveTarget(head: RawRequestHead, marks: number, hasHost: boolean): number {
   if (hasHost) {
@@ -41,7 +41,7 @@ function resolveOtherForm(head: RawRequestHead): number {
   if (!absolute) return fault(head, 'the request target is malformed');
   const [, scheme = '', authority = '', rest = ''] = absolute;
   if (!isAuthority(authority)) return fault(head, 'the authority of the target is malformed');
-  // RFC 9110 section 7.4: not ours to answer on a connection that was not secured for it.
+  // RFC 9110 section 7.4: such a request must not be served on a connection that was not secured for it.
   if (scheme.toLowerCase() === 'https' && head.scheme !== 'https') {
     head.problem = 'the request target is https on a cleartext connection';
     return 421;

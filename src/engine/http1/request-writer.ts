@@ -23,7 +23,7 @@ export class RequestWriter {
   /** The whole request was written (or queued). */
   done = false;
   pending = false;
-  /** Bytes go bare: the request was answered with 101. */
+  /** The response was 101, so bytes are relayed without framing. */
   tunnel = false;
   connected = false;
   readonly #worker: Http1UpstreamWorker;

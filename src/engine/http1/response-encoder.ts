@@ -28,15 +28,15 @@ export class ResponseForm {
   /** Length to announce where the head has no field for it; -1: none. */
   length = -1;
   close = false;
-  /** The client is HTTP/1.0 and asked to keep the connection. */
+  /** The client uses HTTP/1.0 and requested keep-alive. */
   announceKeepAlive = false;
   /** Protocol of the tunnel, with 101. */
   upgrade = '';
 }
 
 /**
- * Writes the head of a response in HTTP/1.1 into `target`. Answers the offset behind it, or -1 when it does not fit. The
- * status line says HTTP/1.1 whatever the client spoke (RFC 9110 section 6.2).
+ * Writes an HTTP/1.1 response head into `target`. Returns the offset after it, or -1 if it does not fit. The
+ * status line says HTTP/1.1 regardless of the client's version (RFC 9110 section 6.2).
  */
 export function encodeResponseHead(
   head: ResponseHead,

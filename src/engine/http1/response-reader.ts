@@ -88,7 +88,10 @@ export class ResponseReader {
     this.phase = COMPLETE;
   }
 
-  /** Nothing more is read of it. The buffer is given back, unless somebody may still use it: then it is left to the collector. */
+  /**
+   * Stops reading the response. The buffer is released to the pool, or left to the garbage collector if it
+   * may still be in use.
+   */
   stop(isBufferFree: boolean): void {
     this.phase = COMPLETE;
     const own = this.#buffer;
@@ -134,7 +137,8 @@ export class ResponseReader {
       at = behind;
       if (head.status >= 200 || head.status === 101) break;
       if (++this.#interim > MAX_INTERIM) return this.#malformed('too many interim responses');
-      // 100 is of this hop: whether the client was told to continue is our business (RFC 9110 section 10.1.1).
+      // 100 Continue is hop-by-hop here: the gateway decides when the client gets one (RFC 9110 section
+      // 10.1.1).
       if (head.status !== 100) handler.onUpstreamInformational(head);
       if (this.phase !== AWAITING_HEAD) return NOTHING;
       if (at === end) return this.#awaitMore(own, at, end);
@@ -163,11 +167,13 @@ export class ResponseReader {
     return NOTHING;
   }
 
-  /** Finds how the body ends (RFC 9112 section 6.3). False: an upgrade that nobody asked for. */
+  /**
+   * Determines how the body ends (RFC 9112 section 6.3). Returns false for an upgrade that was not requested.
+   */
   #beginBody(head: RawResponseHead): boolean {
     const { status } = head;
     if (head.close) this.keeps = false;
-    // Some say it only when they are asked, and they are asked once.
+    // Some servers send the timeout only on request, and it is requested only once.
     if (head.keepAliveSeconds > 0) this.keepAliveSeconds = head.keepAliveSeconds;
     if (status === 101) {
       this.phase = TUNNEL;
@@ -214,9 +220,9 @@ export class ResponseReader {
         last = !this.#decoder.trailers;
       }
     }
-    // What comes behind is of no use to anybody, and of a backend that cannot be trusted with another request.
+    // Bytes after the response are useless, and such a backend cannot be trusted with another request.
     if (behind < end) this.keeps = false;
-    // Everything before was consumed: a head that lies there is written before the room is used.
+    // Everything before it was consumed: a head in that space is written before the space is reused.
     this.#worker.chunk.setPooled(own, from, to, last);
     return true;
   }

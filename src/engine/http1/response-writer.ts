@@ -302,7 +302,7 @@ export class ResponseWriter {
     return this.pending ? PENDING : WRITTEN;
   }
 
-  /** Puts the form of a chunk around the chunk; answers its start, its end is `#framedEnd`. */
+  /** Adds chunked framing around the chunk. Returns its start, and sets `#framedEnd` to its end. */
   #frameInPlace(chunk: BodyChunk): number {
     this.done = chunk.last;
     this.#framedEnd = writeBytes(chunk.buffer, chunk.end, chunk.last ? DATA_END_AND_LAST_CHUNK : CRLF);

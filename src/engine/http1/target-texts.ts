@@ -4,8 +4,8 @@ import { TextPool } from '../text/text-pool.js';
 import { viewOf } from '../text/view-of.js';
 
 /**
- * Texts of request targets: one that repeats is the same object, so whoever looks it up in a map finds it hashed and compares
- * one pointer.
+ * Interns request targets. A repeated target is the same string object, so a map lookup finds it already
+ * hashed and compares one pointer.
  */
 export class TargetTexts {
   readonly #pool = new TextPool();

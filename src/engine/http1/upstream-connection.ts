@@ -38,8 +38,8 @@ const CONNECTED = 1;
 const CLOSED = 2;
 
 /**
- * How long an idle connection keeps its buffer, in ms: telling the transport of another one costs memory each time, so that
- * is not for connections in use.
+ * How long an idle connection keeps its buffer, in ms. Giving the transport a new buffer allocates each time,
+ * so busy connections keep theirs.
  */
 const WARM_MS = 2_000;
 
@@ -208,7 +208,8 @@ export class Http1UpstreamConnection extends Timer implements UpstreamStream, Tu
   onRead(_buffer: Buffer, length: number): void {
     const handler = this.#handler;
     if (!handler) {
-      // Bytes that nobody asked for would be the response to the next request of somebody else. Most are a 408.
+      // Unsolicited bytes would be read as the response to another client's next request. They are usually a
+      // 408.
       this.#worker.count(counter.UPSTREAM_POISONED_TOTAL, 1);
       this.#drop();
       return;

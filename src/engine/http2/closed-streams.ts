@@ -7,7 +7,10 @@ export const RESET_BY_US = 2;
 /** Both sides ended it, or it is too long ago. */
 export const ENDED = 0;
 
-/** The streams that were reset last: what RFC 9113 §5.1 asks for a frame on a closed stream depends on how it closed. */
+/**
+ * The most recently reset streams. RFC 9113 §5.1 handles a frame on a closed stream according to how it
+ * closed.
+ */
 export class ClosedStreams {
   readonly #ids = new Uint32Array(REMEMBERED);
   readonly #how = new Uint8Array(REMEMBERED);

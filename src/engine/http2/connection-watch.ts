@@ -26,7 +26,7 @@ export interface WatchLimits {
   readonly headMs: number;
   readonly idleMs: number;
   readonly writeMs: number;
-  /** Without a byte from the peer while there are streams: then it is asked by PING whether it is there. */
+  /** How long the peer may be silent while streams are open, before it is probed with a PING. */
   readonly quietMs: number;
 }
 
@@ -107,7 +107,7 @@ export class ConnectionWatch extends Timer implements Evictable {
     const idles = connection.streams.size === 0 && connection.activity === this.#activity;
     this.#activity = connection.activity;
     this.#idleMs = idles ? this.#idleMs + this.#periodMs : 0;
-    // The client may not answer the PING of a drain: nothing is lost by ending what is idle.
+    // The client may never acknowledge the PING of a drain. Closing an idle connection loses nothing.
     if (idles && (connection.isDraining || this.#idleMs >= this.#limits.idleMs)) connection.finish();
     return false;
   }

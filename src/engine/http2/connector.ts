@@ -113,7 +113,7 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
     counters[index] = (counters[index] ?? 0) + by;
   }
 
-  // ---- what connections and streams tell
+  // ---- callbacks from connections and streams
 
   onConnected(connection: Http2UpstreamConnection): void {
     this.#count(counter.UPSTREAM_CONNECTIONS_TOTAL);

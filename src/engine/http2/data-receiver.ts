@@ -22,9 +22,9 @@ export interface DataReceiverHost<S extends ReceivingStream> {
 }
 
 /**
- * The DATA of one connection on its way to the streams: what comes for one of them in a row is gathered and handed on as
- * one chunk, at the latest when the read ends. Whoever stops the gathering hands on or drops what was gathered: the next
- * stream, of any connection, finds nothing of it.
+ * Delivers the DATA frames of one connection to its streams. Consecutive frames of a stream are gathered into
+ * one chunk, which is delivered by the end of the read. Whenever gathering stops, the data is delivered or
+ * dropped, so no other stream of any connection can see it.
  */
 export class DataReceiver<S extends ReceivingStream> {
   readonly #host: DataReceiverHost<S>;
@@ -89,7 +89,7 @@ export class DataReceiver<S extends ReceivingStream> {
     if (this.#host.takeGathered(stream, stream.remoteClosed)) inboundGather.giveAway();
   }
 
-  /** Nobody wants what was gathered. */
+  /** Discards the gathered data. */
   drop(): void {
     if (this.#gathering === undefined) return;
     this.#gathering = undefined;

@@ -34,12 +34,12 @@ export interface Http2DownstreamOptions {
   readonly maxConcurrentStreams: number;
   /** Time in ms for a client to take any of the DATA that waits for it. */
   readonly writeMs: number;
-  /** Time in ms without a byte from a client that has open streams, after which it is asked by PING. */
+  /** How long a client with open streams may be silent, in ms, before it is probed with a PING. */
   readonly quietMs: number;
 }
 
 export const DEFAULT_MAX_CONCURRENT_STREAMS = 100;
-/** RFC 9113 §10.5.1: too large a head is answered. */
+/** RFC 9113 §10.5.1: an oversized head gets a response. */
 const FIELDS_TOO_LARGE = 431;
 const PING_PAYLOAD = Buffer.from('draining', 'latin1');
 const chunk = new BodyChunk();
@@ -93,8 +93,8 @@ export class Http2DownstreamConnection extends Http2Connection<
   }
 
   /**
-   * Ends the connection without losing a request (RFC 9113 §6.8): first the client is told to open no more streams,
-   * a round trip later which one was the last, and the connection closes with that.
+   * Closes the connection without losing a request (RFC 9113 §6.8). The first GOAWAY stops new streams. A
+   * round trip later, a second one names the last stream, and the connection closes when that ends.
    */
   drain(): void {
     if (this.#draining !== 'no' || this.stopped) return;
@@ -115,7 +115,7 @@ export class Http2DownstreamConnection extends Http2Connection<
     this.onStreamClosed();
   }
 
-  /** The transport is given up without a word. */
+  /** Closes the transport without a GOAWAY. */
   destroy(): void {
     this.transport.destroy();
   }

@@ -61,7 +61,7 @@ export class Http2DownstreamStream extends Http2Stream implements DownstreamStre
     const { status } = head;
     this.#awaitsContinue = false;
     if (status === 101) {
-      // RFC 8441 §5: 200 is what accepts the tunnel, and there is no key to answer.
+      // RFC 8441 §5: 200 accepts the tunnel, and there is no WebSocket key to respond to.
       this.#isTunnel = true;
       head.fields.remove('sec-websocket-accept');
       this.#writeHead(200, head.fields, false);
@@ -82,7 +82,7 @@ export class Http2DownstreamStream extends Http2Stream implements DownstreamStre
   }
 
   sendData(chunk: BodyChunk): WriteOutcome {
-    // The body of a fill that the client was answered 304 for: it goes to the store, not to the client.
+    // The client got a 304 during a cache fill, so the body goes only to the store.
     return this.#isBodyless ? WRITTEN : this.send(chunk);
   }
 

@@ -51,8 +51,8 @@ export interface HeaderForm {
 }
 
 /**
- * Tells a connection what the frames mean that its peer sends. Here is what can be known without knowing streams: the
- * order and the form of frames, and header blocks, which are put together and decoded.
+ * Dispatches the peer's frames to a connection. It handles everything that needs no stream state: the order
+ * and form of frames, and the assembly and decoding of header blocks.
  */
 export class FrameDispatcher<T> implements FrameSink {
   readonly #listener: FrameListener<T>;

@@ -17,7 +17,7 @@ import {
   WINDOW_UPDATE,
 } from './frame.js';
 
-/** A peer that makes us answer and does not read the responses is given up at this many bytes. */
+/** A peer that triggers responses without reading them is disconnected at this many queued bytes. */
 const MAX_QUEUED = 1_048_576;
 const NONE: Buffer = Buffer.alloc(0);
 

@@ -1,11 +1,13 @@
 /**
- * One HTTP/2 connection (RFC 9113), what both ends have in common: frames, settings, flow control, errors, floods.
+ * The parts of an HTTP/2 connection (RFC 9113) that both ends share: frames, settings, flow control, errors
+ * and flood protection.
  *
- * In: bytes of a {@link Connection}. Out: header blocks, body chunks and resets to streams; frames to the writer. It
- * must not know requests or responses: {@link DownstreamConnection} and {@link UpstreamConnection} do.
+ * It reads the bytes of a {@link Connection}, passes header blocks, body chunks and resets to streams, and
+ * passes frames to the writer. It must not depend on requests or responses, which {@link
+ * DownstreamConnection} and {@link UpstreamConnection} handle.
  *
- * Bounds: a header block is at most 64 KiB, also as a field list; received bytes that nobody took at most 8 MiB, which
- * is the sum of the receive windows; output one buffer of 64 KiB and the responses to control frames, at most 1 MiB.
+ * Limits: a header block is at most 64 KiB, encoded or decoded. Unconsumed input is at most 8 MiB, the sum of
+ * the receive windows. Output is one 64 KiB buffer, plus at most 1 MiB of responses to control frames.
  */
 import type { Connection } from '../transport/transport.js';
 import { FloodAllowance } from './flood-allowance.js';
@@ -126,7 +128,7 @@ export abstract class Http2Connection<S extends Http2Stream, T>
     this.#remember(id, RESET_BY_US);
   }
 
-  // ---- what streams ask for
+  // ---- methods that streams call
 
   reset(stream: Http2Stream, code: number): void {
     stream.gone = true;

@@ -116,7 +116,9 @@ export abstract class Http2Link implements ConnectionHandler {
     if (this.writer.idle) this.transport.end();
   }
 
-  /** Asks whether the peer is still there. @returns false when it has not answered the last time. */
+  /**
+   * Sends a PING to check that the peer is alive. @returns false if the previous one was not acknowledged.
+   */
   probe(): boolean {
     if (this.#awaitsPong) return false;
     this.#awaitsPong = true;
@@ -124,7 +126,7 @@ export abstract class Http2Link implements ConnectionHandler {
     return true;
   }
 
-  /** The peer has answered a PING. */
+  /** The peer has acknowledged a PING. */
   onPingAck(): void {
     this.#awaitsPong = false;
   }

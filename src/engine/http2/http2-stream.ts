@@ -37,8 +37,9 @@ export type Loss = 'ended' | 'fault' | 'unprocessed';
 const NONE: Buffer = Buffer.alloc(0);
 
 /**
- * One stream (RFC 9113 §5): both flow-control windows, what waits to be sent, and what was received while nobody
- * took it. Each direction has at most one chunk outstanding; received bytes are bounded by the window we granted.
+ * One stream (RFC 9113 §5): both flow-control windows, the data waiting to be sent, and the received data
+ * that is not consumed yet. Each direction has at most one chunk outstanding. The granted window bounds the
+ * received bytes.
  */
 export abstract class Http2Stream {
   /** 0 while the stream waits for its connection. */
@@ -67,7 +68,7 @@ export abstract class Http2Stream {
   #outLast = false;
   #outTrailers: Fields | undefined;
 
-  // Input. `#held` came while paused; `#pinned` is with whoever answered PENDING.
+  // Input. `#held` arrived while paused. `#pinned` is held by the consumer that returned PENDING.
   #paused: boolean;
   #discards = false;
   #held = NONE;
@@ -103,11 +104,11 @@ export abstract class Http2Stream {
   /** A chunk of the message's body. May be empty when it is the last. */
   protected abstract deliver(chunk: BodyChunk): WriteOutcome;
   protected abstract deliverTrailers(fields: FieldList): void;
-  /** What {@link send} answered `PENDING` for has been sent. */
+  /** The data for which {@link send} returned `PENDING` has been sent. */
   protected abstract onSent(): void;
   /** Both directions have ended: the connection no longer knows the stream. */
   onForgotten(): void {
-    // Most have ended for their owner when the last piece was handed on.
+    // For their owner, most streams ended when the last chunk was delivered.
   }
   /** The peer reset the stream. */
   abstract onPeerReset(code: number): void;
@@ -282,7 +283,7 @@ export abstract class Http2Stream {
     if (!this.#paused && this.#heldLength === 0) this.#deliverEnd();
   }
 
-  /** Nobody wants the rest of what the peer sends. */
+  /** Discards the rest of the peer's data. */
   protected discardInput(): void {
     this.#discards = true;
     this.#held = NONE;
@@ -338,7 +339,10 @@ export abstract class Http2Stream {
     return false;
   }
 
-  /** Bytes were taken: tell the peer once it pays (RFC 9113 §6.9), and not when it has nothing more to send. */
+  /**
+   * Records consumed bytes. The window update (RFC 9113 §6.9) is sent once it is worthwhile, and not if the
+   * peer has finished sending.
+   */
   consume(length: number): void {
     if (this.remoteClosed || this.gone) return;
     this.#credit += length;

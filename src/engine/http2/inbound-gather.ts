@@ -6,9 +6,9 @@ const ROOM = 1024;
 const ROOM_AFTER = 16;
 
 /**
- * Payload on its way from a connection's read buffer to an exchange. The read buffer is shared by all connections of
- * the thread, so payload is moved here first; consecutive DATA frames of one stream become one chunk. One gather
- * serves the whole thread: it is empty whenever the event loop turns.
+ * Payload in transit from a connection's read buffer to an exchange. All connections of the thread share the
+ * read buffer, so payload is moved here first, and consecutive DATA frames of one stream become one chunk.
+ * One instance serves the whole thread, and it is empty at the end of each event-loop iteration.
  */
 class InboundGather {
   readonly #chunk = new BodyChunk();
@@ -32,7 +32,7 @@ class InboundGather {
     return chunk;
   }
 
-  /** Forgets everything since the last call of {@link finish}. */
+  /** Discards everything since the last call of {@link finish}. */
   clear(): void {
     this.#end = ROOM;
   }

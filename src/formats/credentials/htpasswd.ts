@@ -14,7 +14,7 @@ export interface PasswordRules {
   readonly allowPlain: boolean;
 }
 
-/** More would keep a verification busy for seconds: whoever writes a list must not stop the others by it. */
+/** A higher cost would make one verification take seconds, so that one user list could stall all others. */
 const MAX_BCRYPT_COST = 14;
 const MAX_SHA_ROUNDS = 500_000;
 

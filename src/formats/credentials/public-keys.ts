@@ -5,12 +5,12 @@ import { messageOf } from '../../util/errors.js';
 export type PublicKey = Readonly<Record<string, unknown>>;
 
 const ASYMMETRIC: ReadonlySet<unknown> = new Set(['RSA', 'EC', 'OKP']);
-/** RFC 7518 section 6: whoever has one of these could sign. */
+/** RFC 7518 section 6: any of these members would allow signing. */
 const PRIVATE_PARTS: ReadonlySet<string> = new Set(['d', 'p', 'q', 'dp', 'dq', 'qi', 'oth', 'k', 'priv']);
 
 /**
- * The public keys in a JSON Web Key Set, or in PEM (keys or certificates). The text is the reason why there is none; it
- * repeats nothing of what was read. Keys that cannot verify signatures are left out.
+ * The public keys in a JSON Web Key Set, or in PEM (keys or certificates). A string result is the reason why
+ * there are none, and never quotes the input. Keys that cannot verify signatures are omitted.
  */
 export function publicKeysOf(text: string): readonly PublicKey[] | string {
   const keys = text.trimStart().startsWith('-----BEGIN') ? keysOfPem(text) : keysOfSet(text);

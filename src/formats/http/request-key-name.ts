@@ -1,6 +1,6 @@
 const TOKEN = "[A-Za-z0-9!#$%&'*+\\-.^_\\x60|~]+";
 
-/** For a schema: the names of what tells requests apart. */
+/** The schema pattern for the names of request keys. */
 export const REQUEST_KEY_PATTERN = `^(client_ip|host|route|user|claim:[!-~]+|(header|cookie|query):${TOKEN})$`;
 
 /** For people. */

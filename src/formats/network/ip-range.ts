@@ -14,7 +14,7 @@ export interface IpAddress {
   readonly value: bigint;
 }
 
-/** The number that an address is; undefined when the text is none, and for addresses with a zone. */
+/** Parses an IP address into its number. Undefined if the text is invalid or has a zone. */
 export function parseIp(text: string): IpAddress | undefined {
   const version = isIP(text);
   if ((version !== 4 && version !== 6) || text.includes('%')) return undefined;

@@ -1,4 +1,7 @@
-/** What Node's `X509Certificate` does not tell (RFC 5280). Few need it, so its libraries are loaded with the first use. */
+/**
+ * The details that Node's `X509Certificate` does not expose (RFC 5280). They are rarely needed, so the
+ * libraries load on first use.
+ */
 import { createRequire } from 'node:module';
 
 import type * as Schema from '@peculiar/asn1-schema';
@@ -14,7 +17,7 @@ export interface CertificateDetails {
   readonly serialNumber: string;
   /** How many authorities may stand below it. */
   readonly pathLength: number;
-  /** It restricts names, or has another critical extension that nobody here looks at. */
+  /** It has name constraints, or another critical extension that is not checked here. */
   readonly hasOtherConstraints: boolean;
 }
 
@@ -64,7 +67,7 @@ export function revocationListsOf(pem: string): readonly RevocationList[] | unde
   }
 }
 
-/** The parser stops after a few thousand entries unless it is told otherwise. */
+/** By default the parser stops after a few thousand entries. */
 function toList(der: Buffer): RevocationList {
   const {
     issuer,

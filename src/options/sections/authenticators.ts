@@ -268,5 +268,7 @@ export const authenticatorsSection = named(authenticatorSection, {
   default: {},
 });
 
-/** An authenticator as the file has it; what its files hold is read by whoever follows them. */
+/**
+ * An authenticator as written in the configuration file. The files that it names are read by their watcher.
+ */
 export type AuthenticatorOptions = StaticDecode<typeof authenticatorSection>;

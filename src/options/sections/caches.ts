@@ -13,7 +13,7 @@ export interface CacheOptions {
   /** Of the whole process. */
   readonly maxSizeBytes: number;
   readonly maxObjectSizeBytes: number;
-  /** Below memory. */
+  /** The second tier. */
   readonly tier?: TierOptions;
 }
 

@@ -3,7 +3,7 @@ import { Type } from '@sinclair/typebox';
 import { named, section, value } from '../fields.js';
 import { readFlag, readName, readText } from '../readers.js';
 
-/** A page as the configuration file has it; what its file holds is read by whoever follows it. */
+/** An error page as written in the configuration file. The file that it names is read by its watcher. */
 export interface ErrorPageOptions {
   readonly body?: string;
   readonly file?: string;

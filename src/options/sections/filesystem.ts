@@ -12,7 +12,7 @@ const readBudget: Reader<number> = (given) => {
   return 'value' in reading && reading.value < LEAST_BYTES ? { problem: 'must be at least 16Mi' } : reading;
 };
 
-/** Files below memory. */
+/** The second tier on disk. */
 export const filesystemSection = section(
   {
     cache_path: value(readName, {

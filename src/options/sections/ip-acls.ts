@@ -4,7 +4,7 @@ import { IP_ACL_DEFAULTS, type IpAclInput } from '../../translation/controls/ip-
 import { list, named, section, value } from '../fields.js';
 import { integerWithin, oneOf, readAddressRange, readName } from '../readers.js';
 
-/** An access list; what its files hold is read by whoever follows them. */
+/** An access list. The files that it names are read by their watcher. */
 export interface IpAclOptions extends IpAclInput {
   readonly allowFile?: string;
   readonly denyFile?: string;

@@ -1,7 +1,7 @@
 import { section, value } from '../fields.js';
 import { integerWithin, readText } from '../readers.js';
 
-/** The port that Prometheus asks. */
+/** The port that Prometheus scrapes. */
 export interface MetricsOptions {
   /** `''` is every address. */
   readonly address: string;

@@ -104,7 +104,7 @@ const KEYS = {
   tls: tlsSection,
 };
 
-/** Redis below memory. */
+/** The second tier in Redis. */
 export const redisSection = section(KEYS, (given): RedisOptions => {
   const password = passwordOf(given.password_file, given.password);
   const sentinelPassword = passwordOf(given.sentinel_password_file, given.sentinel_password);

@@ -3,7 +3,7 @@ import { Type } from '@sinclair/typebox';
 import { section, value } from '../fields.js';
 import { type Reader, readName } from '../readers.js';
 
-/** Where the certificate is that clients see who ask for no name that is served. */
+/** The source of the default certificate, for clients whose SNI name matches no listener. */
 export type DefaultCertificateSource =
   /** `namespace/name`. */
   | { readonly secret: string }

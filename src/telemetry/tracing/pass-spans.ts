@@ -1,7 +1,7 @@
 import type { Span } from './span.js';
 import { newSpanId, newTraceId } from './trace-ids.js';
 
-/** Takes spans of the control plane; undefined while nobody wants any. */
+/** Returns the consumer of control plane spans, or undefined while tracing is off. */
 export type SpanConsumer = () => ((spans: readonly Span[]) => void) | undefined;
 
 /** A part of a pass of the control plane; times in ms since 1970. */

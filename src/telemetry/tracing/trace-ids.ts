@@ -12,7 +12,7 @@ export function newSpanId(): string {
   return randomHex(8);
 }
 
-/** Asking the system for each request would cost more than the span does. */
+/** A system call per request would cost more than the span itself. */
 function randomHex(bytes: number): string {
   if (at + bytes > POOL_BYTES) {
     randomFillSync(pool);

@@ -2,7 +2,10 @@ import { Observable } from 'rxjs';
 
 import type { Steps } from './steps.js';
 
-/** Their result, with turns for others between them. The first step is made within the subscription, none after its end. */
+/**
+ * Emits the result of the steps, and yields to the event loop between them. The first step runs during
+ * subscription, and none after unsubscription.
+ */
 export function observeSteps<T>(steps: Steps<T>): Observable<T> {
   return new Observable((subscriber) => {
     let next: NodeJS.Immediate | undefined;

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 
-/** Long work that may pause between its steps. What it answers is there when all are done. */
+/** Long-running work that may pause between its steps. It returns its result after the last step. */
 export type Steps<T> = Generator<undefined, T>;
 
 /** Does all at once. */
@@ -10,7 +10,7 @@ export function doAtOnce<T>(steps: Steps<T>): T {
   return step.value;
 }
 
-/** Others have their turn between two steps. What has one step only is done without waiting for anybody. */
+/** Yields to the event loop between steps. Work with a single step completes without yielding. */
 export async function doInTurns<T>(steps: Steps<T>): Promise<T> {
   let step = steps.next();
   while (step.done !== true) {

@@ -32,7 +32,7 @@ export function chunksOf<V>(values: readonly V[], size: number): readonly (reado
   );
 }
 
-/** A key goes when its count is 0. Tells whether it is still there. */
+/** Removes the key when its count reaches 0. Returns whether the key is still present. */
 export function addCount(counts: Map<string, number>, key: string, amount: number): boolean {
   const count = (counts.get(key) ?? 0) + amount;
   if (count > 0) counts.set(key, count);

@@ -26,7 +26,10 @@ let lastVersion = 0;
 
 const NO_DIFFERENCE: ListDifference<never> = { removed: [], added: [] };
 
-/** For who makes a list out of another and knows in what they differ: then nobody has to look. */
+/**
+ * Records the known difference between a list and the one it was derived from, so that they need not be
+ * compared.
+ */
 export function noteDifference<V>(before: List<V>, after: List<V>, difference: ListDifference<V>): void {
   const version = versionOf(before);
   derivations.set(after, { version: versionOf(after), before: { version, difference } });

@@ -1,6 +1,7 @@
 /**
- * 106 bits of a text, as two cyrb53 hashes: enough that two of a few thousand policies are never taken for one
- * another by chance. It guards against nothing: whoever writes policies may write the other one as well.
+ * A 106-bit hash of a text, made of two cyrb53 hashes. That rules out accidental collisions among a few
+ * thousand policies. It is not a security measure: an author of policies could write the colliding policy
+ * anyway.
  */
 export function fingerprint(text: string): string {
   return `${hash(text, 0)}${hash(text, 1)}`;

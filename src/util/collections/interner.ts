@@ -3,11 +3,11 @@ const LONGEST_TEXT = 4096;
 const MAX_KEPT = 1024;
 
 /**
- * Gives equal values, and equal parts of different values, one object: tens of thousands of rules mostly repeat a few
- * paths, backends and options. For plain data (what JSON can say) that nobody changes and whose identity means nothing.
+ * Interns equal values, and equal parts of different values, because tens of thousands of rules mostly repeat
+ * a few paths, backends and options. It is for immutable, JSON-like data whose identity has no meaning.
  *
- * It remembers what was seen lately, in two generations: what is met again moves to the younger one, and when that is
- * full the older one is forgotten. That costs memory and nothing else.
+ * Recent values are kept in two generations. A value that is seen again moves to the young one, and when that
+ * is full, the old one is evicted. An eviction only costs memory.
  */
 export class Interner {
   #young = new Map<string, object>();

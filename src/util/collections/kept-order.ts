@@ -11,7 +11,7 @@ export class KeptOrder<V extends object> {
   #elements: List<V> = [];
   #sorted: List<V> = [];
 
-  /** `compare` must tell any two elements of a list apart: their order in the list decides nothing. */
+  /** `compare` must be a total order, because the order of the input is ignored. */
   constructor(compare: (a: V, b: V) => number) {
     this.#compare = compare;
   }

@@ -1,4 +1,4 @@
-/** Who belongs to a key: mostly it is one, for whom a set would be a waste. */
+/** The members of each key. Most keys have only one, for which a Set would be wasteful. */
 export class Links {
   readonly #members = new Map<string, string | Set<string>>();
 

@@ -25,7 +25,10 @@ class ChunkedList<V> implements List<V> {
   readonly length: number;
   /** None is empty. */
   readonly chunks: Chunks<V>;
-  /** The place behind each. Made of those of other lists: to ask every chunk would fetch them all from memory. */
+  /**
+   * The end index of each chunk. Derived from the indexes of other lists, because reading every chunk would
+   * load them all from memory.
+   */
   readonly ends: readonly number[];
 
   constructor(chunks: Chunks<V>, ends: readonly number[]) {

@@ -1,9 +1,9 @@
 import { SecretBytes } from '../secret-bytes.js';
 
 /**
- * The next value of something, made of parts of the previous one wherever they are equal: the previous value itself
- * when nothing changed, so that whoever compares by reference sees only what did. Looks into plain objects and
- * arrays, whose order of keys does not count, and compares secrets; everything else is one value.
+ * Returns the next value, reusing the equal parts of the previous one. If nothing changed, it returns the
+ * previous value itself, so comparison by reference finds only real changes. It descends into arrays and
+ * plain objects, ignoring key order, and compares secrets by content. Everything else is an atomic value.
  */
 export function shareStructure<T>(previous: unknown, next: T): T;
 export function shareStructure(previous: unknown, next: unknown): unknown {

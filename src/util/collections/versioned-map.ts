@@ -37,7 +37,7 @@ export class VersionedMap<V> implements ReadonlyMap<string, V> {
       const bucket = buckets[place] ?? NOTHING;
       const before = bucket.get(key);
       if (before === value) continue;
-      // What this call has copied is nobody else's yet.
+      // A bucket that this call has copied is not shared yet.
       let own = bucket as Map<string, V>;
       if (!copied.has(own)) copied.add((own = new Map(bucket)));
       buckets[place] = own;

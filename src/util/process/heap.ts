@@ -3,8 +3,9 @@ import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
 export const HEAP_FLAGS = [
-  // V8 looks for garbage among old objects when a heap is up to four times as large as after the last time. Here it may be
-  // larger by 30 %: V8 marks beside the work, so doing it more often holds nobody up, and memory stays near to what is in use.
+  // By default V8 collects the old generation when the heap has grown up to fourfold since the last
+  // collection. This limits the growth to 30 %. V8 marks concurrently, so more frequent collections cause no
+  // stalls, and memory stays close to what is in use.
   '--heap-growing-percent=30',
   // The space for young objects keeps its first size, in threads that start later 4 MB. Collecting it holds the thread for
   // as long as it takes to copy what lives, and in a large change all of it does. With 2 MB streams of HTTP/2 grow old in flight.
@@ -23,8 +24,9 @@ export function limitHeaps(): void {
 }
 
 /**
- * Gives back to the system what a large first configuration has left behind: a third of the heap, which V8 would keep until
- * as much garbage has come again. It holds the thread for some ms for each MB, so it is for one that serves nobody.
+ * Returns to the system the garbage of a large first configuration: a third of the heap, which V8 would keep
+ * until as much garbage has accumulated again. It blocks the thread for a few ms per MB, so call it only on a
+ * thread that serves no clients.
  */
 export function compactHeap(): void {
   if (getHeapStatistics().used_heap_size < LARGE_BYTES) return;

@@ -1,6 +1,6 @@
 /**
- * Whether an error says that nobody reads any more what this process prints: its terminal was closed, or the program
- * behind the pipe has ended. To report that would fail again, and so on without end.
+ * Whether an error means that the output of this process has no reader any more: its terminal was closed, or
+ * the program at the end of the pipe exited. Reporting such an error would fail again, endlessly.
  */
 export function isOutputLost(error: unknown): boolean {
   if (!(error instanceof Error && 'code' in error && 'syscall' in error)) return false;

@@ -15,8 +15,8 @@ const COMPOUND = /^(?:\d+(?:\.\d+)?(?:ns|us|µs|ms|s|m|h|d|w|y))+$/;
 const PART = /(\d+(?:\.\d+)?)(ns|us|µs|ms|s|m|h|d|w|y)/gy;
 
 /**
- * Milliseconds of a duration such as `1h30m`, `250ms` or `0s`: Trickster's format, of which GEP-2257's is a subset.
- * Undefined when it is none; a number without a unit is none.
+ * Parses a duration such as `1h30m`, `250ms` or `0s` into milliseconds. This is Trickster's format, a
+ * superset of GEP-2257's. Undefined if the text is invalid, which includes a number without a unit.
  */
 export function parseDuration(text: string): number | undefined {
   if (!COMPOUND.test(text)) return undefined;

@@ -2,8 +2,9 @@ const UNITS = ['', 'k', 'm', 'g', 't'];
 const SIZE = /^(\d+(?:\.\d+)?) ?([kmgt]?)(i?)(b?)$/i;
 
 /**
- * Bytes of a size such as `512Mi`, `10MB`, `1.5GiB` or `10485760`: with `i` powers of 1024, else of 1000, in any case.
- * Undefined when it is none; `10m` is none, for everywhere else it says ten minutes.
+ * Parses a size such as `512Mi`, `10MB`, `1.5GiB` or `10485760` into bytes. Units are case-insensitive:
+ * powers of 1024 with `i`, otherwise of 1000. Undefined if the text is invalid. `10m` is invalid, because
+ * everywhere else it means ten minutes.
  */
 export function parseSize(text: string): number | undefined {
   const [, amount, unit = '', binary = '', byte = ''] = SIZE.exec(text) ?? [];

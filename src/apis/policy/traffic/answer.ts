@@ -2,7 +2,7 @@ import { Type } from '@sinclair/typebox';
 
 import { contentType } from './content-type.js';
 
-/** What everybody gets who is let in, instead of what a backend says. */
+/** A fixed response that allowed requests get instead of a backend's. */
 export const answer = Type.Optional(
   Type.Object(
     {

@@ -235,5 +235,5 @@ const backendsGroup = Type.Object(
 );
 export type BackendsSpec = Described<typeof backendsGroup>;
 
-/** Which endpoint answers, and which are left out. */
+/** Load balancing, health checks and ejection of endpoints. */
 export const backends = Type.Optional(backendsGroup);

@@ -2,7 +2,7 @@ import { Type } from '@sinclair/typebox';
 
 import { atomicList, headerName } from '../../schema.js';
 
-/** Who is kept out by what the request says. */
+/** Denies requests by their headers. */
 export const denyHeaders = Type.Optional(
   atomicList(
     Type.Object({

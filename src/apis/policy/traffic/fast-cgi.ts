@@ -2,7 +2,7 @@ import { Type } from '@sinclair/typebox';
 
 import { mapOf } from '../../schema.js';
 
-/** What a FastCGI application is told besides the request. */
+/** The parameters passed to a FastCGI application in addition to the request. */
 export const fastCgi = Type.Optional(
   Type.Object(
     {

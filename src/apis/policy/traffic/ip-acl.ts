@@ -19,7 +19,7 @@ const networksFrom = (description: string) =>
     ),
   );
 
-/** Who may come in, by address. */
+/** Access control by client IP. */
 export const ipAcl = Type.Optional(
   Type.Object(
     {

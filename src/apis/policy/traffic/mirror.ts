@@ -5,7 +5,7 @@ import { serviceAddress } from './authentication/service-address.js';
 
 const { backendRef, url, caFrom } = serviceAddress;
 
-/** Who gets copies of requests. */
+/** The targets of mirrored requests. */
 export const mirror = Type.Optional(
   Type.Object(
     {

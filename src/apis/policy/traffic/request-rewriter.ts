@@ -2,7 +2,7 @@ import { Type } from '@sinclair/typebox';
 
 import { atomicList } from '../../schema.js';
 
-/** What becomes of requests that were let in. */
+/** Rewrites requests that passed access control. */
 export const requestRewriter = Type.Optional(
   atomicList(atomicList(Type.String({ maxLength: 4096 }), { minItems: 2, maxItems: 5 }), {
     minItems: 1,

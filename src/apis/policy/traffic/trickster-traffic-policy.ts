@@ -22,7 +22,7 @@ import { telemetry } from './telemetry.js';
 const TARGETS = ['Gateway', 'ListenerSet', 'HTTPRoute', 'GRPCRoute', 'Service', 'Ingress'] as const;
 export const TRAFFIC_POLICY_TARGETS = groupsOf(TARGETS);
 
-/** Controls of who may come in, and how much. They are for what clients ask for, so no Service can have one. */
+/** Access controls and limits. They apply to client requests, so they cannot target a Service. */
 const accessControls = {
   ipACL: ipAcl,
   denyHeaders,
@@ -33,7 +33,7 @@ const accessControls = {
   nginx,
 };
 
-/** What routes do with requests that they let in. */
+/** How routes handle the requests that they allow. */
 const routeSettings = {
   errorPages,
   requestRewriter,
@@ -47,7 +47,7 @@ const routeSettings = {
 
 const has = Object.keys({ ...accessControls, ...routeSettings }).map((name) => `has(self.${name})`);
 
-/** Who may come in, how much, and which backend answers. */
+/** Access control, limits and load balancing. */
 export const TricksterTrafficPolicySchema = namespaced(
   'TricksterTrafficPolicy',
   'trickstercache.org/v1alpha1',
@@ -72,5 +72,5 @@ export type TricksterTrafficPolicy = Described<typeof TricksterTrafficPolicySche
 /** Names of the fields of `spec` that restrict access. */
 export const ACCESS_CONTROL_FIELDS: readonly string[] = Object.keys(accessControls);
 
-/** Those that are about what clients ask of routes, so that no Service can have them. */
+/** The fields that apply to client requests at routes, and therefore cannot target a Service. */
 export const ROUTE_FIELDS: readonly string[] = [...ACCESS_CONTROL_FIELDS, ...Object.keys(routeSettings)];

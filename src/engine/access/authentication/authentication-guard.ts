@@ -9,14 +9,14 @@ import type { CompiledControl } from '../compiled-control.js';
 import type { Admission, Authenticator, Denial, Verdict } from './authenticator.js';
 import type { IdentityFields } from './identity-fields.js';
 
-/** Lets a request go on when its authenticator does, with what the backend should know of who asks. */
+/** Allows a request if its authenticator does, and passes the caller's identity to the backend. */
 export class AuthenticationGuard implements CompiledControl {
   readonly identityFields: IdentityFields;
   readonly #authenticator: Authenticator;
   readonly #isObserver: boolean;
   readonly #responseFields = new WeakMap<Exchange, readonly string[]>();
 
-  /** An observer finds out who asks, and keeps nobody out. */
+  /** An observer identifies the caller but denies no request. */
   constructor(authenticator: Authenticator, isObserver = false) {
     this.identityFields = authenticator.identityFields;
     this.#authenticator = authenticator;
@@ -50,7 +50,7 @@ export class AuthenticationGuard implements CompiledControl {
       refuse(exchange, verdict);
       return false;
     }
-    // Not before: what the backend is told may replace the credentials themselves.
+    // Not earlier, because the identity headers may replace the credentials themselves.
     this.identityFields.removeFrom(exchange.request.fields);
     if (verdict.allowed) this.#introduce(exchange, verdict);
     return true;

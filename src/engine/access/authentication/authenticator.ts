@@ -4,13 +4,16 @@ import type { FieldList } from '../../exchange/message/fields.js';
 import type { RequestHead } from '../../exchange/message/heads.js';
 import type { IdentityFields } from './identity-fields.js';
 
-/** A way to find out who asks. Keeps no state of a request. */
+/** An authentication method. It keeps no per-request state. */
 export interface Authenticator {
-  /** Fields of a request that say who asks: what a client sends under these names is removed first. */
+  /**
+   * The request headers that carry the caller's identity. Values that the client sends under these names are
+   * removed first.
+   */
   readonly identityFields: IdentityFields;
   /** Leaves the request as it is. A promise is for what cannot be known at once, and never rejects. */
   authenticate(exchange: Exchange): Verdict | Promise<Verdict>;
-  /** Takes out the credentials, which are not the backend's business, when nobody asks for them any more. Absent: it gets them. */
+  /** Removes the credentials once no method needs them any more. If absent, the backend receives them. */
   readonly strip?: ((request: RequestHead) => void) | undefined;
 }
 
@@ -33,11 +36,11 @@ export interface Denial {
   readonly challenges: readonly string[];
   /** With several methods, this response wins over the other denials. */
   readonly isFinal?: boolean;
-  /** The whole response, where somebody else has made it. */
+  /** The complete response, if an external service produced it. */
   readonly response?: { readonly fields: FieldList; readonly body: Buffer };
 }
 
-/** Let in without a word about who it is. */
+/** Allowed without an identity. */
 export const ANONYMOUS: Admission = { allowed: true, user: '', identity: [] };
 
 export function denial(status: number, detail: string, ...challenges: readonly string[]): Denial {

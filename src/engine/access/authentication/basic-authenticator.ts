@@ -9,9 +9,9 @@ import { onlyValue } from './only-value.js';
 import type { PasswordVerifier } from './passwords/password-verifier.js';
 import { verifyPassword } from './passwords/verify-password.js';
 
-/** How long nobody asks again whether a password is right, in ms. A changed list of users is another authenticator. */
+/** How long a correct password is cached, in ms. A changed user list creates a new authenticator. */
 const RIGHT_MS = 5 * 60_000;
-/** A client with a wrong one asks again and again. */
+/** A client with a wrong password tends to retry it. */
 const WRONG_MS = 10_000;
 const MAX_REMEMBERED = 10_000;
 
@@ -19,11 +19,11 @@ export interface BasicOptions {
   readonly realm: string;
   /** User → stored password. */
   readonly users: ReadonlyMap<string, string>;
-  /** Browsers ask for a password. */
+  /** Whether browsers should prompt for a password. */
   readonly prompt: boolean;
   /** The backend gets the credentials as well. */
   readonly forwardCredentials: boolean;
-  /** Field that tells the backend the user's name. */
+  /** The header that passes the user name to the backend. */
   readonly userHeader?: string | undefined;
   readonly verifier: PasswordVerifier;
   /** In ms since any moment. */
@@ -44,10 +44,10 @@ export class BasicAuthenticator implements Authenticator {
   readonly #isQuick: boolean;
   readonly #denial: Denial;
   readonly #key = randomBytes(32).toString('hex');
-  // Two, so that guesses drive nobody out who was right.
+  // Two separate caches, so that guesses cannot evict correct passwords.
   readonly #right = new ExpiringMap<Verdict>(MAX_REMEMBERED);
   readonly #wrong = new ExpiringMap<Verdict>(MAX_REMEMBERED);
-  /** A page with twenty pictures asks twenty times at once. */
+  /** A page with twenty images sends the same credentials twenty times at once. */
   readonly #pending = new Map<string, PendingVerdict>();
 
   constructor(options: BasicOptions) {
@@ -93,7 +93,10 @@ export class BasicAuthenticator implements Authenticator {
     return verdict;
   }
 
-  /** Somebody's password, the same one each time, so that also a list of several formats does not tell who is in it. */
+  /**
+   * For an unknown user, picks the hash of an existing user, always the same one. Timing then does not reveal
+   * which users exist, even in a list with several hash formats.
+   */
   #standInFor(user: string): string | undefined {
     const number = hash('sha256', this.#key + user, 'buffer').readUInt32BE(0);
     return this.#stored[number % this.#stored.length];
@@ -128,7 +131,7 @@ function stripCredentials({ fields }: RequestHead): void {
   if (/^basic /i.test(fields.get('authorization') ?? '')) fields.remove('authorization');
 }
 
-/** Takes some microseconds: no reason to ask another thread. */
+/** Verification takes microseconds, so it needs no other thread. */
 function isQuick(stored: string): boolean {
   const format = passwordFormatOf(stored);
   return format === undefined || format === 'sha' || format === 'ssha';

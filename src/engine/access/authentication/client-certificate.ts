@@ -10,7 +10,7 @@ import { distinguishedName } from './certificate-text.js';
 import { fieldValueOf, IdentityFields } from './identity-fields.js';
 import { chainProblem, type Trust } from './verify-chain.js';
 
-/** What a backend can be told of a certificate. */
+/** A part of the client certificate that can be passed to a backend. */
 export type CertificatePart =
   | 'verification'
   | 'subject'
@@ -24,7 +24,7 @@ export type CertificatePart =
 export interface ClientCertificateOptions extends Trust {
   /** Requests without a certificate that verifies are refused. */
   readonly isRequired: boolean;
-  /** Who shows a certificate that does not verify is refused, even where none is required. */
+  /** Rejects a client whose certificate fails verification, even if a certificate is optional. */
   readonly refusesInvalid: boolean;
   /** Of refusals because there is no certificate that verifies. */
   readonly unverifiedStatus: number;
@@ -33,7 +33,7 @@ export interface ClientCertificateOptions extends Trust {
   /** What the subject has to look like, as RFC 4514 writes it. */
   readonly subject?: Pattern | undefined;
   readonly headers: readonly { readonly part: CertificatePart; readonly header: string }[];
-  /** Where those go who are refused; absent: 403. */
+  /** The URL that rejected clients are redirected to. Default: respond with 403. */
   readonly refusalUrl?: string | undefined;
   /** In ms since 1970. */
   readonly now: () => number;

@@ -11,7 +11,7 @@ import {
 } from './authenticator.js';
 import { IdentityFields } from './identity-fields.js';
 
-/** Several ways to find out who asks, in the order in which they are asked: the cheap ones should come first. */
+/** Combines several authentication methods, which are tried in order. Cheap ones should come first. */
 export class Combined implements Authenticator {
   readonly identityFields: IdentityFields;
   readonly strip: ((request: RequestHead) => void) | undefined;
@@ -47,14 +47,14 @@ export class Combined implements Authenticator {
       if (verdict?.allowed === this.#isOneEnough) return verdict;
       if (verdict) verdicts.push(verdict);
     }
-    // Nobody was asked who could have said yes.
+    // No method that could have allowed the request was tried.
     if (this.#isOneEnough || verdicts.length === 0)
       return refusalOf(verdicts.filter((each) => !each.allowed));
     return admissionOf(verdicts.filter((each) => each.allowed));
   }
 }
 
-/** Who it is by all of them together; where several name the user, the last one counts. */
+/** Merges the identities from all methods. If several name the user, the last one wins. */
 function admissionOf(admissions: readonly Admission[]): Admission {
   return {
     ...admissions.reduce<Caller>(joinCallers, ANONYMOUS),
@@ -65,8 +65,9 @@ function admissionOf(admissions: readonly Admission[]): Admission {
 }
 
 /**
- * What the client can do best counts: sign in, or show credentials (every way that takes some says so). Where one way
- * could not be asked, nobody knows whether the client would have got in.
+ * Picks the denial that is most useful to the client: a sign-in redirect, or a challenge from every method
+ * that accepts credentials. If a method was unavailable, it is unknown whether the client would have been
+ * allowed.
  */
 function refusalOf(denials: readonly Denial[]): Denial {
   const final = denials.find(({ isFinal }) => isFinal);

@@ -112,7 +112,7 @@ function authenticatorOf(
   }
 }
 
-/** Whoever made the control wrote it. */
+/** The translation layer wrote this JSON, so it is trusted. */
 function usersOf(json: string): ReadonlyMap<string, string> {
   const users: unknown = JSON.parse(json);
   return new Map(Object.entries(users ?? {}).map(([user, stored]) => [user, String(stored)]));

@@ -47,7 +47,7 @@ export class DigestAuthenticator implements Authenticator {
       hash('sha256', given('response'), 'buffer'),
     );
     if (!isRight || !isSameTarget(given('uri'), originalPath)) return this.#challenge('');
-    // Section 3.3: with `stale` a browser asks again without asking its user.
+    // Section 3.3: with `stale`, a browser retries without prompting its user.
     if (!nonces.use(given('nonce'), given('nc'))) return this.#challenge(', stale=true');
     return { allowed: true, user, identity: [], principal: `password ${user}` };
   }

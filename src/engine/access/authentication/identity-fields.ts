@@ -2,8 +2,8 @@ import { removeEverySpelling, withHyphens } from '../../exchange/message/field-s
 import type { Fields } from '../../exchange/message/fields.js';
 
 /**
- * Request fields that only the gateway may fill in. Backends that read fields as CGI has them cannot tell `x_user` from
- * `x-user`, so every spelling is one name.
+ * Request headers that only the gateway may set. Backends that read headers as CGI variables cannot
+ * distinguish `x_user` from `x-user`, so all spellings count as one name.
  */
 export class IdentityFields {
   readonly #names: readonly string[];

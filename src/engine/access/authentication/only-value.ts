@@ -1,6 +1,9 @@
 import type { Fields } from '../../exchange/message/fields.js';
 
-/** The value of a field that may be there once: of two, the backend could take the one that nobody has looked at. */
+/**
+ * The value of a header that may occur only once. With two, the backend could use the one that was not
+ * checked.
+ */
 export function onlyValue(fields: Fields, name: string): string | undefined {
   const values = fields.getAll(name);
   return values.length === 1 ? values[0] : undefined;

@@ -29,12 +29,12 @@ const MAX_BUCKETS = 16_384;
 export function createCountMemory(isKeyed: boolean): SharedArrayBuffer {
   const buckets = isKeyed ? MAX_BUCKETS : 1;
   const memory = new SharedArrayBuffer((HEADER + buckets * WAYS * ENTRY) * Int32Array.BYTES_PER_ELEMENT);
-  // Who knows the seed can find keys that count as one another's.
+  // With a known seed, an attacker could find keys that share a counter.
   crypto.getRandomValues(new Int32Array(memory, SEED_A * Int32Array.BYTES_PER_ELEMENT, 2));
   return memory;
 }
 
-/** Nobody is left to say that the requests of a thread have ended: those in progress are counted anew. */
+/** A dead thread cannot report the end of its requests, so the counts of active requests start over. */
 export function forgetActive(memory: SharedArrayBuffer): void {
   const cells = new Int32Array(memory);
   Atomics.add(cells, EPOCH, 1);

@@ -53,7 +53,7 @@ export class CountTable {
     this.#b = Math.imul(b ^ (a >>> 13), 0xc2b2ae35);
   }
 
-  /** The entry of the key in this window; -1 when every place is taken by somebody who is being served. */
+  /** The entry of the key in this window, or -1 if every slot belongs to a key with active requests. */
   find(window: number): number {
     const cells = this.#cells;
     const a = this.#a | 1; // 0 is an empty entry
@@ -78,7 +78,9 @@ export class CountTable {
     Atomics.sub(this.#cells, at + CURRENT, 1);
   }
 
-  /** Requests of the sliding window that ends now, of which `share` lies in this window. */
+  /**
+   * The requests in the sliding window that ends now. `share` is the part of it that overlaps this window.
+   */
   count(at: number, share: number): number {
     const cells = this.#cells;
     return (

@@ -13,7 +13,7 @@ import {
   WINDOW,
 } from './count-memory.js';
 
-/** Requests of one key in one window that other replicas have not been told of. */
+/** The requests of one key in one window that have not been published to other replicas. */
 export interface UnpublishedCount {
   readonly at: number;
   readonly key: string;
@@ -24,14 +24,17 @@ export interface UnpublishedCount {
 /** What of a table's counts other replicas know, and what it knows of theirs. */
 export class PublishedCounts {
   readonly #cells: Int32Array;
-  /** Where it goes on: everybody's turn comes. */
+  /** The position at which the next scan continues, so that every entry is reached. */
   #next = 0;
 
   constructor(memory: SharedArrayBuffer) {
     this.#cells = new Int32Array(memory);
   }
 
-  /** What makes entries out of keys: tables that exchange counts need the same. A change forgets what was counted. */
+  /**
+   * The hash seeds that map keys to entries. Tables that exchange counts need the same seeds. Changing them
+   * resets the counts.
+   */
   get seeds(): readonly [number, number] {
     return [this.#cells[SEED_A] ?? 0, this.#cells[SEED_B] ?? 0];
   }
@@ -42,8 +45,9 @@ export class PublishedCounts {
   }
 
   /**
-   * Takes what was counted in this window or the one before and was not told, `most` entries at a time. From now on it counts as told,
-   * whatever becomes of it: what was told twice would keep people out.
+   * Takes up to `most` entries with unpublished counts from this window or the previous one. They count as
+   * published from now on even if publishing fails, because counting them twice would deny legitimate
+   * requests.
    */
   take(window: number, most: number): readonly UnpublishedCount[] {
     const cells = this.#cells;
@@ -67,7 +71,10 @@ export class PublishedCounts {
     return unpublished;
   }
 
-  /** `total` and `previous`: requests of all replicas in the window of `told`, and in the one before. */
+  /**
+   * `total` and `previous` are the requests of all replicas in the window of the published count, and in the
+   * one before.
+   */
   learn({ at, key, window }: UnpublishedCount, total: number, previous: number): void {
     const cells = this.#cells;
     // Meanwhile another key, or another window, has the entry.

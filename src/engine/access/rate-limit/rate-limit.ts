@@ -9,8 +9,9 @@ import type { CompiledControl } from '../compiled-control.js';
 import { CountTable } from './count-table.js';
 
 /**
- * Limits how many requests there are in a window that slides, and how many at a time. The window before counts with the share of
- * it that the sliding one still covers, so nobody gets twice the limit at the turn of a minute. What is refused does not count.
+ * Limits the requests per sliding window, and the concurrent requests. The previous window counts in
+ * proportion to its overlap with the sliding one, so no client gets twice the limit at a window boundary.
+ * Rejected requests do not count.
  */
 export class RateGuard implements CompiledControl {
   readonly #limit: RateLimit;

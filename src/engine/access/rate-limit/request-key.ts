@@ -2,7 +2,7 @@ import { cookieOf } from '../../exchange/message/cookies.js';
 import type { Exchange } from '../../exchange/exchange.js';
 import { queryParam } from '../../routing/query-string.js';
 
-/** What of a request tells it apart from others; `''` where it does not say. */
+/** Extracts the rate limit key of a request, or `''` if the request lacks it. */
 export type RequestKey = (exchange: Exchange) => string;
 
 /** Compiles one of `REQUEST_KEYS`. */

@@ -204,7 +204,7 @@ export class SliceServer {
     };
   }
 
-  /** One request to the backend for all who want the slice at the same time. */
+  /** Makes one backend request for all concurrent requests for the slice. */
   #fetch(
     request: CacheRequest,
     slice: ByteRange,
@@ -212,7 +212,7 @@ export class SliceServer {
     hasResponse: SliceCallback,
   ): void {
     const { exchange, key, store } = request;
-    // Who has to have bytes is not helped by hearing that others' are current.
+    // A request that needs the bytes cannot share a revalidation, which may return only a 304.
     const name = `${key.text}/${stale ? 'validated' : 'fetched'}/${slice.first}`;
     const known = this.#fetches.get(name);
     if (known) {

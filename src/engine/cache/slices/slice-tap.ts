@@ -25,19 +25,19 @@ import {
 } from './sliced-response.js';
 import { StoredSlices } from './stored-slices.js';
 
-/** One slice that the backend is asked for. */
+/** One slice that is requested from the backend. */
 export interface SliceFetch {
   readonly request: CacheRequest;
-  /** As asked for: its end may be behind that of the response. */
+  /** The requested range. Its end may exceed the length of the response. */
   readonly slice: ByteRange;
-  /** The sliced response that the backend was asked to validate. */
+  /** The sliced response that is being validated. */
   readonly stale: StoredObject | undefined;
   readonly requestedAtMs: number;
   /** The store's moment then. */
   readonly since: number;
 }
 
-/** What the backend answers, whether there is place to store it or not. */
+/** The slice that the backend returned, whether or not there is room to store it. */
 export interface FetchedSlice {
   /** The response that it is a part of. */
   readonly whole: StoredResponse;
@@ -87,7 +87,7 @@ export class SliceTap implements ResponseTap {
       if (this.#arrival) this.#sendResponse(this.#arrival);
       else {
         this.#refuse(head.status);
-        // The whole of a large body may be on its way: nobody wants it here.
+        // The backend may be sending a whole large body, which is not needed here.
         exchange.respondAbort('the response is not a cacheable slice');
       }
     }
@@ -140,7 +140,7 @@ export class SliceTap implements ResponseTap {
     this.#outcome = status === 416 || status >= 500 ? FAILED : ALONE;
   }
 
-  /** Undefined: it is not for the store, or not what was asked for. */
+  /** Undefined if the response is not storable, or is not the requested slice. */
   #arrive(exchange: Exchange, fields: Fields): Arrival | undefined {
     const { request, slice, requestedAtMs } = this.#fetch;
     const range = /^bytes (\d+)-(\d+)\/(\d+)$/.exec(fields.get('content-range') ?? '');

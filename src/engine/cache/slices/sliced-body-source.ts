@@ -10,11 +10,11 @@ import type { HeldSlice } from './held-slice.js';
 /** Where a response has its bytes from. */
 export interface SliceSource {
   /**
-   * The slice that has `offset`. When it is neither stored nor on its way it answers undefined, has it fetched and calls `arriving` later:
-   * with false when it cannot be had, else the slice can be taken.
+   * Returns the slice that contains `offset`. If it is neither stored nor arriving, returns undefined, starts
+   * a fetch and calls `arriving` later: with false if the fetch failed, otherwise the slice can be taken.
    */
   take(offset: number, arriving: (isThere: boolean) => void): HeldSlice | undefined;
-  /** Answers in another way: a slice cannot be had, and nothing was sent yet. */
+  /** Restarts the request, because a slice is unavailable and nothing was sent yet. */
   startOver(): void;
 }
 

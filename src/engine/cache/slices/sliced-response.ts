@@ -1,8 +1,9 @@
 /**
- * A response whose parts are stored one by one (RFC 9111 §3.3, §3.4): slices of one size, each under a key of its own.
+ * A response that is stored in parts (RFC 9111 §3.3, §3.4): slices of equal size, each under its own key.
  *
- * Its description lies where the whole response would: with status 206, which nothing else that is stored has, and without a
- * body. Keys of slices have the validator in them, so parts of two versions never meet.
+ * Its description is stored under the key of the whole response, without a body and with status 206, which no
+ * other stored object has. The keys of slices include the validator, so parts of two versions are never
+ * mixed.
  */
 import type { ByteRange } from '../semantics/byte-ranges.js';
 import { parseHttpDate } from '../semantics/http-date.js';
@@ -44,7 +45,10 @@ export function wholeOf(sliced: StoredResponse): StoredResponse {
   return whole;
 }
 
-/** Undefined: parts of two responses cannot be told to belong together (RFC 9110 §15.3.7.3, §8.8.2.2). */
+/**
+ * Undefined if there is none, so that parts of two responses cannot safely be combined (RFC 9110 §15.3.7.3,
+ * §8.8.2.2).
+ */
 export function strongValidatorOf({ etag, lastModified, dateMs }: StoredResponse): string | undefined {
   if (etag !== undefined) return etag.startsWith('W/') ? undefined : etag;
   if (lastModified === undefined) return undefined;

@@ -28,24 +28,27 @@ export interface CacheStore {
    */
   begin(key: CacheKey, body: ExpectedBody): BodyWriter | undefined;
   /**
-   * The same body with another description. Undefined when it is gone, or when it may be what was purged since the moment at which the
-   * backend was asked: then it stays as it was, for the purge to find.
+   * Replaces the description of an object and keeps its body. Returns undefined if the object is gone, or may
+   * have been purged since the backend request was sent. It then stays unchanged, so that the purge finds it.
    */
   replace(old: StoredObject, next: StoredResponse, since: number): StoredObject | undefined;
-  /** Forgets one variant. */
+  /** Removes one variant. */
   remove(object: StoredObject): void;
   /**
-   * Forgets what is meant, whatever its key, and resolves with how many that were, when none can be found any more in any thread:
-   * by `uri` that is so before it returns.
+   * Removes the matching objects under any key. Resolves with their number once no thread can find them. A
+   * purge by `uri` takes effect before the call returns.
    */
   purge(purge: Purge): Promise<number>;
-  /** Tells of everything that is stored, in no order, and lets others in meanwhile: what changes then may be missed or told twice. */
+  /**
+   * Reports every stored object, in no particular order. It yields between batches, so objects that change
+   * meanwhile may be missed or reported twice.
+   */
   survey(notify: (entry: StoredEntry) => void): Promise<void>;
   /** Every variant of a URI, whatever its key. */
   variantsOf(uri: string): readonly StoredResponse[];
   /** Now, for what is fetched from now on: see {@link ExpectedBody.since}. */
   readonly moment: number;
-  /** Whether a response to what was asked at a moment may be one that was purged since. */
+  /** Whether a response requested at the given moment may have been purged since. */
   hasPurged(uri: string, since: number): boolean;
   /** The body, to be read until it is released; undefined when it is gone. A use, for eviction. */
   lease(object: StoredObject): Buffer | undefined;

@@ -1,4 +1,4 @@
-/** A run of 32-bit numbers in memory that threads share. Plain reads and writes are for whoever holds the lock. */
+/** An array of 32-bit numbers in shared memory. Non-atomic reads and writes require the lock. */
 export class Cells {
   readonly length: number;
   readonly #cells: Int32Array;

@@ -30,7 +30,7 @@ export function enqueue<T>(lists: EvictionLists<T>, member: T): void {
   (lists.isGhost(member) ? lists.main : lists.small).push(member);
 }
 
-/** The one to throw out, already out of the queues; undefined when there is none. */
+/** The next object to evict, already removed from the queues. Undefined if there is none. */
 export function evict<T>(lists: EvictionLists<T>): T | undefined {
   const { small, main } = lists;
   for (;;) {

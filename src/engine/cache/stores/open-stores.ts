@@ -9,7 +9,7 @@ export interface NamedCacheOptions {
   /** Of the whole process. */
   readonly maxSizeBytes: number;
   readonly maxObjectSizeBytes: number;
-  /** Below memory. */
+  /** The second tier. */
   readonly tier?: TierOptions;
 }
 
@@ -23,7 +23,7 @@ export interface CacheShare {
   readonly threads: number;
   /** The stores that they have in common, by name. */
   readonly memories: Readonly<Record<string, SharedArrayBuffer>>;
-  /** Where they agree about who fetches. */
+  /** The shared table in which threads coordinate their fetches. */
   readonly flights: SharedArrayBuffer;
 }
 
@@ -32,7 +32,7 @@ export interface OpenStores {
   readonly stores: ReadonlyMap<string, CacheStore>;
   /** Those whose statistics this thread publishes: each store of the process is in one thread's list. */
   readonly reported: ReadonlyMap<string, CacheStore>;
-  /** Of caches with a tier below memory; they have to be connected with it. */
+  /** The links of the caches with a second tier. They must be connected to that tier. */
   readonly links: ReadonlyMap<string, TierLink>;
 }
 

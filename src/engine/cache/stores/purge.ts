@@ -13,7 +13,7 @@ export type PurgeTarget =
   /** `uri` and `prefix` as in {@link StoredResponse.uri}; `host` means all its ports, unless it names one. */
   { readonly by: 'uri' | 'prefix' | 'host' | 'tag'; readonly value: string } | { readonly by: 'everything' };
 
-/** What purges ask for of a response. */
+/** The parts of a response that purges match against. */
 export type Purgeable = Pick<StoredResponse, 'uri' | 'arrivedAtMs' | 'tags' | 'namespace'>;
 
 export function isMeant({ uri, arrivedAtMs, tags, namespace }: Purgeable, purge: Purge): boolean {

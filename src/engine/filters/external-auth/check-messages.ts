@@ -33,7 +33,7 @@ export interface Denial {
   readonly body: Buffer;
 }
 
-/** `service.auth.v3.CheckRequest` about a request, with the fields that may be told. */
+/** Encodes a `service.auth.v3.CheckRequest` for a request, with the headers that may be forwarded. */
 export function encodeCheckRequest(
   exchange: Exchange,
   headers: Iterable<readonly [string, string]>,
@@ -69,8 +69,8 @@ function utf8Of(value: string): Buffer {
 }
 
 /**
- * Reads a `service.auth.v3.CheckResponse`; undefined when it is none, or wants what cannot be done. Only a response
- * that says OK allows: one that says nothing does not.
+ * Decodes a `service.auth.v3.CheckResponse`. Undefined if it is malformed or requires something unsupported.
+ * Only an explicit OK allows the request; an empty response does not.
  */
 export function decodeCheckResponse(bytes: Buffer): AuthorizedChanges | Denial | undefined {
   const fields = readMessage(bytes);
@@ -154,7 +154,7 @@ const ACTIONS: readonly (HeaderAction | undefined)[] = [
   'overwrite-if-exists',
 ];
 
-/** `append` is older than `append_action`, whose 0 cannot be told from its absence. */
+/** `append` predates `append_action`, whose value 0 is indistinguishable from its absence. */
 function actionOf(
   append: readonly ProtoField[] | undefined,
   action: number,

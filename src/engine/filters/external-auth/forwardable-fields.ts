@@ -15,12 +15,14 @@ export function isForwardable(name: string): boolean {
   return !FRAMING.has(name);
 }
 
-/** They ask for a part of the content or for a change of it, and a query of the gateway's own is another one. */
+/**
+ * These headers select a part or a variant of the content, so they do not apply to the gateway's own request.
+ */
 export function isAboutContent(name: string): boolean {
   return /^(if-.*|range|expect|content-.*)$/.test(name);
 }
 
-/** Names as they are compared, without those that nobody may pass. */
+/** Normalises the names for comparison, and drops those that must never be forwarded. */
 export function forwardableNames(names: readonly string[]): readonly string[] {
   return [...new Set(names.map((name) => name.toLowerCase()))].filter(isForwardable);
 }

@@ -4,8 +4,9 @@ import { RESPONDED, SUSPENDED, type StepOutcome } from '../../exchange/contracts
 const TOO_LARGE = 'external authorization: the body is larger than forwardBody.maxSize';
 
 /**
- * Asks with the whole body of the request; undefined: without one. What is too large to be judged as a whole is refused
- * (HTTPExternalAuthFilter.forwardBody): else the service would judge a part of it and the backend get all.
+ * Runs the check with the whole request body, or with undefined for none. A body that is too large to check
+ * as a whole is rejected (HTTPExternalAuthFilter.forwardBody). Otherwise the service would check only a part
+ * of what the backend gets.
  */
 export function checkWithBody(
   exchange: Exchange,

@@ -32,8 +32,8 @@ const PREFIX_BYTES = 5;
 const MAX_RESPONSE_BYTES = 256 * 1024;
 
 /**
- * Asks a service of Envoy's `ext_authz` protocol, version 3 (GEP-1494). Only its plain "OK" lets the request pass;
- * everything else, and everything that cannot be understood, denies.
+ * Calls a service that implements Envoy's `ext_authz` protocol, version 3 (GEP-1494). Only a plain "OK"
+ * allows the request. Everything else denies it, including malformed responses.
  */
 export class GrpcAuthorization implements RequestStep {
   /** Puts what the service wants on the response there. */

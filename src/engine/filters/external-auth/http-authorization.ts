@@ -25,7 +25,7 @@ import { writeCdnLoop } from '../../exchange/message/cdn-loop.js';
 /** What of a denial's body the client is sent. */
 const MAX_DENIAL_BYTES = 64 * 1024;
 
-/** Asks an HTTP service: 200 lets the request pass, any other response goes to the client. */
+/** Calls an HTTP service. 200 allows the request, and any other response goes to the client. */
 export class HttpAuthorization implements RequestStep {
   readonly #filter: ExternalAuth;
   readonly #upstream: UpstreamTarget;

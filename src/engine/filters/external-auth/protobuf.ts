@@ -58,7 +58,7 @@ export interface ProtoField {
   readonly bytes: Buffer | undefined;
 }
 
-/** The fields of a message in order, unknown ones included; undefined when these bytes are none. */
+/** The fields of a message in order, including unknown ones. Undefined if the bytes are malformed. */
 export function readMessage(bytes: Buffer): readonly ProtoField[] | undefined {
   const fields: ProtoField[] = [];
   const cursor = new Cursor(bytes);

@@ -11,7 +11,7 @@ const LONGEST_NAME = 128;
 const COLON = 58;
 const CR = 13;
 
-/** A name as somebody spells it, and what came with it and after it the last time. */
+/** A header name in one spelling, with the value and the header that followed it last time. */
 class LineName {
   readonly bytes: KnownBytes;
   readonly name: HeaderName;
@@ -31,7 +31,7 @@ class LineName {
  * For each line {@link next}, then either {@link text} or {@link skip}.
  */
 export class FieldLines {
-  /** The lines, and where in them the value of the last one lies. */
+  /** The lines, and the position of the last line's value in them. */
   bytes = Buffer.allocUnsafeSlow(16_384);
   start = 0;
   end = 0;
@@ -72,7 +72,7 @@ export class FieldLines {
     return line.name;
   }
 
-  /** The value of the line when it repeats; otherwise it lies between `start` and `end`. */
+  /** The value of the line if it is a repeat. Otherwise the value is between `start` and `end`. */
   text(): string | undefined {
     const last = this.#line.value;
     if (last !== undefined && this.#isFollowedBy(last.bytes, CR)) {

@@ -44,8 +44,8 @@ export class HeaderDecoder {
   }
 
   /**
-   * Decodes one whole block.
-   * @returns names and values by turns, in new array; undefined is a COMPRESSION_ERROR of the connection.
+   * Decodes one whole block. @returns a new array of alternating names and values, or undefined for a
+   * COMPRESSION_ERROR of the connection.
    */
   decode(block: Buffer, start: number, end: number): string[] | undefined {
     this.malformed = false;

@@ -67,7 +67,7 @@ export class HeaderEncoder {
   #announced = MAX_TABLE_SIZE;
   #lowest = MAX_TABLE_SIZE;
 
-  /** The peer's SETTINGS_HEADER_TABLE_SIZE; told to it by the next block. */
+  /** Applies the peer's SETTINGS_HEADER_TABLE_SIZE. The next block signals the change. */
   limitTable(size: number): void {
     this.#capacity = Math.min(size, MAX_TABLE_SIZE);
     this.#lowest = Math.min(this.#lowest, this.#capacity);

@@ -11,10 +11,10 @@ import { service } from './service.js';
 
 const ways = { clientCertificate, jwt, basic, digest, oidc, service };
 
-/** Names of the ways to find out who asks, in the order in which they are asked. */
+/** The names of the authentication methods, in the order in which they are tried. */
 export const AUTHENTICATION_WAYS = Object.keys(ways);
 
-/** Who may come in, by who it is. */
+/** Access control by the identity of the client. */
 export const authentication = Type.Optional(
   Type.Object(
     {

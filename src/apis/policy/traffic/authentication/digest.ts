@@ -2,7 +2,7 @@ import { Type } from '@sinclair/typebox';
 
 import { objectName } from '../../../schema.js';
 
-/** Users who prove their passwords. */
+/** Digest authentication. */
 export const digest = Type.Optional(
   Type.Object(
     {

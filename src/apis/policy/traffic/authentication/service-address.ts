@@ -4,7 +4,7 @@ import { BackendObjectReferenceSchema } from '../../../gateway/references.js';
 import { objectName } from '../../../schema.js';
 import { text } from './fields.js';
 
-/** Where the gateway itself asks for something. */
+/** The address of a service that the gateway itself calls. */
 export const serviceAddress = {
   backendRef: Type.Optional(
     Type.Object(BackendObjectReferenceSchema.properties, {

@@ -9,7 +9,7 @@ const durations = Type.Object({
   duration: duration(),
 });
 
-/** Somebody who is asked about each request. */
+/** External authentication: a service that checks each request. */
 export const service = Type.Optional(
   Type.Object(
     {

@@ -31,9 +31,9 @@ export interface AuthRequestOptions {
   /** Absent: that of the request. */
   readonly method?: string | undefined;
   readonly timeoutMs: number;
-  /** Fields of the request that the service is told; absent: all. */
+  /** The request headers that are forwarded to the service. Default: all. */
   readonly requestHeaders?: readonly string[] | undefined;
-  /** What it is told besides. */
+  /** Additional headers sent to the service. */
   readonly setHeaders: readonly { readonly name: string; readonly value: string }[];
   /** Fields of its response that the backend gets. */
   readonly responseHeaders: readonly string[];
@@ -44,7 +44,7 @@ export interface AuthRequestOptions {
   readonly signIn?: SignIn | undefined;
   readonly snippet?: Block | undefined;
   readonly memory?: ResponseMemory | undefined;
-  /** Whether requests pass while the service does not answer. */
+  /** Whether requests are allowed while the service does not respond. */
   readonly failOpen: boolean;
   readonly now: () => number;
 }
@@ -62,8 +62,8 @@ const MAX_DENIAL_BYTES = 64 * 1024;
 const MAX_REMEMBERED = 20_000;
 
 /**
- * Asks a service about each request as nginx's `auth_request` does: any 2xx lets it pass, 5xx is no response, and with
- * everything else the client gets what the service says, or is sent to where users sign in.
+ * Checks each request with a service, like nginx's `auth_request`. Any 2xx allows the request, and 5xx counts
+ * as no response. Otherwise the client gets the service's response, or a redirect to the sign-in URL.
  */
 export class AuthRequest implements Authenticator {
   readonly identityFields: IdentityFields;
@@ -109,7 +109,7 @@ export class AuthRequest implements Authenticator {
     );
   }
 
-  /** Whoever has the same key waits for the same response. */
+  /** Requests with the same key wait for the same response. */
   #learn(key: string, response: Promise<Outcome>, durations: ReadonlyMap<number, number>): Promise<Outcome> {
     const learnt = response.then((outcome) => {
       this.#pending.delete(key);
@@ -211,7 +211,7 @@ export class AuthRequest implements Authenticator {
 function refusal({ status, fields, body }: ServiceResponse): Verdict {
   return {
     ...denial(status === 304 ? 403 : status, DENIED, ...fields.getAll('www-authenticate')),
-    // It may be the response to several requests, and whoever sends its fields adds to them.
+    // Copied, because the response may serve several requests, and each sender adds headers to it.
     response: { fields: fields.toList(), body },
   };
 }

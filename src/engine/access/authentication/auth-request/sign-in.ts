@@ -2,8 +2,9 @@ import type { Exchange } from '../../../exchange/exchange.js';
 
 export interface SignIn {
   /**
-   * Where users sign in: absolute, or a path on the host that they asked. `{host}`, `{scheme}`, `{method}`, and encoded for a query `{path}` and `{url}`
-   * stand for those of the request.
+   * The sign-in URL: absolute, or a path on the requested host. `{host}`, `{scheme}`, `{method}`, `{path}`
+   * and `{url}` are replaced with the values of the request. The last two are encoded for use in a query
+   * string.
    */
   readonly url: string;
   /** Parameter that is given the address to come back to, unless `url` has it already. */
@@ -11,15 +12,15 @@ export interface SignIn {
 }
 
 /**
- * Whether somebody looks at the response. Pictures and calls of scripts cannot sign in; that browsers say so
- * (https://www.w3.org/TR/fetch-metadata/) keeps them from beginning it again and again.
+ * Whether the request is a page navigation. Images and script calls cannot sign in. Browsers mark them
+ * (https://www.w3.org/TR/fetch-metadata/), which keeps them from starting the sign-in repeatedly.
  */
 export function isNavigation({ request }: Exchange): boolean {
   const mode = request.fields.get('sec-fetch-mode');
   return mode === undefined || mode === 'navigate';
 }
 
-/** Where to send who has to sign in. */
+/** The redirect location for a client that must sign in. */
 export function signInLocation({ url, parameter }: SignIn, exchange: Exchange): string {
   const { scheme, authority } = exchange.client;
   const back = encoded(`${scheme}://${authority}${exchange.originalPath}`);

@@ -72,7 +72,7 @@ export class JwtAuthenticator implements Authenticator {
       const key = keyOf(token);
       return this.#known.get(key, now()) ?? this.#verify(token, key, place);
     }
-    // RFC 6750 section 3.1: who has shown no token is not told of errors.
+    // RFC 6750 section 3.1: a request without a token gets no error code.
     return denial(401, 'the token is missing', this.#challenge);
   }
 

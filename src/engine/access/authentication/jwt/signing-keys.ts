@@ -12,7 +12,7 @@ export interface SigningKeys {
   readonly find: JWTVerifyGetKey;
 }
 
-/** Nobody can say whether a signature is right. */
+/** The keys are unavailable, so no signature can be verified. */
 export class KeysUnavailable extends Error {}
 
 export function fixedKeys(keys: readonly PublicKey[]): SigningKeys {
@@ -50,7 +50,10 @@ export interface RemoteKeysOptions {
 
 /** How old keys may become before new ones are looked for, in ms. */
 const REFRESH_MS = 5 * 60_000;
-/** Tokens can be made up with any number of unknown keys: the issuer is not asked more often. */
+/**
+ * The minimum time between fetches from the issuer, because forged tokens can name any number of unknown
+ * keys.
+ */
 const PAUSE_MS = 10_000;
 /** The same after a fault. */
 const RETRY_MS = 1_000;

@@ -10,7 +10,7 @@ export type TokenPlace =
 
 export const BEARER: TokenPlace = { type: 'header', name: 'authorization', prefix: 'Bearer ' };
 
-/** The token at a place; undefined when there is none. */
+/** The token at a location, or undefined if there is none. */
 export function tokenAt(place: TokenPlace, request: RequestHead): string | undefined {
   const { fields, path, queryStart } = request;
   switch (place.type) {

@@ -7,7 +7,7 @@ export const VERIFY = new ThreadMethod<{ readonly password: string; readonly sto
   'verify a password',
 );
 
-/** Who verifies passwords. Rejects when it cannot be found out whether one is right. */
+/** Verifies passwords. Rejects if a password cannot be checked. */
 export interface PasswordVerifier {
   verify(password: string, stored: string, requester: Requester): Promise<boolean>;
 }
@@ -43,7 +43,7 @@ export class PasswordThread implements PasswordVerifier {
     this.#queue.clear();
     clearTimeout(this.#idle);
     const running = this.#running;
-    // Whoever comes while it ends gets another one.
+    // A call that arrives while the thread exits starts a new one.
     this.#running = undefined;
     await running?.worker.terminate();
   }

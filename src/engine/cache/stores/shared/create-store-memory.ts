@@ -5,8 +5,8 @@ import { HEADER_CELLS, LEASE_CELLS, StoreMemory, UNUSED_SLOT } from './store-mem
 const LEAST_BYTES = 64 * 1024;
 
 /**
- * Memory for a store that so many threads use; less than asked for when the machine does not give so much in one chunk, and
- * undefined when there would hardly be place for anything.
+ * Allocates the memory of a store for this many threads. It is smaller than requested if the machine cannot
+ * allocate that much contiguously, and undefined if it would be too small to be useful.
  */
 export function createStoreMemory(bytes: number, threads: number): SharedArrayBuffer | undefined {
   for (let size = bytes; size >= LEAST_BYTES; size = Math.floor(size / 2)) {

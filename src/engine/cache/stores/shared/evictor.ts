@@ -5,7 +5,7 @@ import { EVICTIONS, LIVE, STATE_BITS, type StoreMemory } from './store-memory.js
 
 /** Share of the slab from which on a body that grows is rather not moved. */
 const LARGE_SHARE = 1 / 128;
-/** What is thrown out lies scattered: after so many the place for a large body is cleared in one chunk. */
+/** Evicted objects are scattered. After this many evictions, contiguous room is cleared for a large body. */
 const MAX_EVICTIONS = 64;
 const MAX_LOOKS_BY_UNIT = 4;
 /** No place. */
@@ -14,11 +14,11 @@ export const NONE = -1;
 /** The objects that may have to go. */
 export interface Removable {
   remove(slot: number): void;
-  /** Frees what was still read when it was removed. Answers whether there was any. */
+  /** Frees objects that still had readers when they were removed. Returns whether there were any. */
   reap(): boolean;
 }
 
-/** Finds place in the slab, and throws out what has to go for it. For whoever holds the lock. */
+/** Finds room in the slab, and evicts objects as needed. The caller must hold the lock. */
 export class Evictor {
   readonly #memory: StoreMemory;
   readonly #leases: SlotLeases;
@@ -70,7 +70,7 @@ export class Evictor {
     return this.#space.extend(region, more);
   }
 
-  /** The slot that was thrown out; 0 when there is none left. */
+  /** Returns the evicted slot, or 0 if none is left. */
   evict(): number {
     const victim = evict(this.#lists) ?? 0;
     if (victim > 0) {

@@ -3,7 +3,10 @@ import { DescriptionReader, expiryPositionOf } from './description-codec.js';
 import type { StoreIndex } from './store-index.js';
 import { LIVE, type StoreMemory } from './store-memory.js';
 
-/** Forgets those of some slots that a purge means, or ends their lifetime; how many that were. For whoever holds the lock. */
+/**
+ * Removes or expires the objects in some slots that a purge matches, and returns their number. The caller
+ * must hold the lock.
+ */
 export function purgeSlots(
   memory: StoreMemory,
   index: StoreIndex,

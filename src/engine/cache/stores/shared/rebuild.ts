@@ -13,7 +13,7 @@ import {
   UNUSED_SLOT,
 } from './store-memory.js';
 
-/** Makes every list of a store again from its slots, when whoever changed them did not come to an end. */
+/** Rebuilds all lists of a store from its slots, after a thread died while changing them. */
 export function rebuild(memory: StoreMemory, index: StoreIndex, leases: SlotLeases): void {
   const { header, versions } = memory;
   for (const cell of [FREE_SLOT, OBJECTS, PENDING_UNITS]) header.set(cell, 0);

@@ -11,10 +11,10 @@ const RETRY_MS = 5;
 export class SharedCaches {
   readonly #threads: number;
   readonly #memories: Readonly<Record<string, SharedArrayBuffer>>;
-  /** Caches whose tier below memory has a thread of its own. They count after this thread. */
+  /** The caches whose second tier has its own thread. Those threads are numbered after this one. */
   readonly #tiered: readonly string[];
   readonly #flights = createFlightTable();
-  /** What has to forget a thread that has ended. */
+  /** The structures that must release what a dead thread held. */
   readonly #holders: readonly { forget(thread: number): boolean }[];
 
   /** `onShortage` is called for each cache that gets less memory than it is configured with. */

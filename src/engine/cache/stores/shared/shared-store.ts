@@ -122,7 +122,7 @@ export class SharedStore implements CacheStore {
   #hold({ slot, stamp }: SharedObject): boolean {
     const readers = this.#readers[slot] ?? 0;
     if (readers === 0) this.#index.leases.take(slot);
-    // Looked at once the lease can be seen: who frees a slot changes its stamp first and looks for leases then.
+    // Checked after the lease is visible: freeing a slot changes its stamp first, and then checks for leases.
     if (this.#memory.stamp.load(slot) !== stamp) {
       if (readers === 0) this.#index.leases.give(slot);
       return false;

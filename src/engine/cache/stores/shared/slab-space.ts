@@ -13,9 +13,9 @@ export interface Region {
 }
 
 /**
- * Hands out runs of the slab. A free run has its size in the tags of its first and last unit, so that neighbours grow
- * together when they are given back, and lies in a list of others of its size; the links are in the run itself. One that was
- * handed out names its slot in the first tag, as a negative number.
+ * Allocates runs of the slab. A free run has its size in the tags of its first and last unit, so that
+ * neighbours coalesce when they are freed. It is in a free list for its size, with the links stored in the
+ * run itself. An allocated run has its slot number, negated, in the first tag.
  */
 export class SlabSpace {
   readonly #memory: StoreMemory;
@@ -24,7 +24,7 @@ export class SlabSpace {
     this.#memory = memory;
   }
 
-  /** The first unit of a free run of that size, which the slot has now; -1 when there is none. */
+  /** Allocates a run of this size to the slot. Returns its first unit, or -1 if there is no room. */
   take(units: number, slot: number): number {
     const at = this.#find(units);
     if (at === NONE) return NONE;
@@ -79,7 +79,7 @@ export class SlabSpace {
     this.give(end, at + units - end);
   }
 
-  /** Where one of the largest free runs begins; 0 when there is none. */
+  /** The start of one of the largest free runs, or 0 if there is none. */
   largest(): number {
     const { spaces } = this.#memory;
     for (let size = SIZE_CLASSES - 1; size >= 0; size--)
@@ -87,7 +87,7 @@ export class SlabSpace {
     return 0;
   }
 
-  /** What lies at a unit where a run begins: the slot that has it, or the size of a free one. */
+  /** Describes the run that starts at a unit: the slot that owns it, or its size if it is free. */
   lookAt(at: number): { readonly slot: number } | { readonly free: number } {
     const tag = this.#memory.tags.get(at);
     return tag > 0 ? { free: tag } : { slot: -tag };

@@ -2,7 +2,10 @@ import type { StoreMemory } from './store-memory.js';
 
 const BITS = 32;
 
-/** Who reads the bodies of which slots: each thread has a bit of its own, so that those of a dead one can be cleared. */
+/**
+ * Tracks which threads read the body of each slot. Each thread has its own bit, so the leases of a dead
+ * thread can be cleared.
+ */
 export class SlotLeases {
   readonly #memory: StoreMemory;
   readonly #cell: number;

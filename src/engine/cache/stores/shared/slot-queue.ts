@@ -4,7 +4,7 @@ import { QUEUES, type StoreMemory } from './store-memory.js';
 /** Numbers of queues, as a slot's `place` has them. */
 export const SMALL_QUEUE = 1;
 export const MAIN_QUEUE = 2;
-/** What nobody finds any more, until its last reader has gone. */
+/** Removed objects, until their last reader has finished. */
 export const GONE_QUEUE = 3;
 export type QueueNumber = typeof SMALL_QUEUE | typeof MAIN_QUEUE | typeof GONE_QUEUE;
 

@@ -23,9 +23,9 @@ import {
   UNUSED_SLOT,
 } from './store-memory.js';
 
-/** Keys of other hashes share a bucket; a chain of them must not grow with what clients ask for. */
+/** Keys with different hashes share a bucket. Clients must not be able to grow its chain without limit. */
 const MAX_IN_BUCKET = 8 * MAX_VARIANTS;
-/** Taken with each body, so that its description lies beside it. */
+/** Allocated with each body, so that its description is stored next to it. */
 const TEXT_UNITS = 8;
 /**
  * An evicted key goes straight to the main queue if it comes back within this many evictions for each stored object. With a
@@ -33,7 +33,7 @@ const TEXT_UNITS = 8;
  */
 const GHOST_SHARE = 0.5;
 
-/** The objects of a store in shared memory. For whoever holds the lock. */
+/** The objects of a store in shared memory. The caller must hold the lock. */
 export class StoreIndex {
   readonly keys: HashChains;
   readonly uris: HashChains;
@@ -75,7 +75,7 @@ export class StoreIndex {
     this.#places = new Evictor(memory, leases, { space: this.space, lists: this.lists, objects: this });
   }
 
-  /** A slot whose body can be written, with place for `bytes`; 0 when there is none. */
+  /** Opens a slot for writing a body, with room for `bytes`. Returns 0 if there is no room. */
   open(bytes: number, thread: number, textBytes = TEXT_UNITS * UNIT): number {
     const { header, place } = this.#memory;
     const units = unitsFor(bytes) + unitsFor(textBytes);
@@ -94,7 +94,10 @@ export class StoreIndex {
     return slot;
   }
 
-  /** More place for a body that is being written, its bytes included; false when there is none. */
+  /**
+   * Enlarges the room for a body that is being written, and preserves its bytes. Returns false if there is no
+   * room.
+   */
   enlarge(slot: number, bytes: number): boolean {
     const { header, bodyAt, bodyUnits, slab } = this.#memory;
     const [before, had, units] = [bodyAt.get(slot), bodyUnits.get(slot), unitsFor(bytes) + TEXT_UNITS];
@@ -159,13 +162,13 @@ export class StoreIndex {
     header.add(PENDING_UNITS, -region.units);
   }
 
-  /** Nobody wants what was written. */
+  /** Discards what was written. */
   discard(slot: number): void {
     this.#memory.header.add(PENDING_UNITS, -this.#memory.bodyUnits.get(slot));
     this.#free(slot);
   }
 
-  /** Forgets a live object; its place is free when nobody reads it any more. */
+  /** Removes a live object. Its room is freed when it has no readers left. */
   remove(slot: number): void {
     this.withdraw(slot);
     this.#freeLater(slot);
@@ -184,7 +187,7 @@ export class StoreIndex {
     this.#memory.header.add(OBJECTS, -1);
   }
 
-  /** Writes to the description of a live object; whoever knew it has to look again. */
+  /** Changes the description of a live object. Threads that cached it must read it again. */
   alter(slot: number, write: () => void): void {
     this.setState(slot, GONE);
     write();
@@ -192,7 +195,7 @@ export class StoreIndex {
     this.#noteChange(slot);
   }
 
-  /** Frees what was still read when it was removed. Answers whether there was any. */
+  /** Frees objects that still had readers when they were removed. Returns whether there were any. */
   reap(): boolean {
     let isAny = false;
     for (let slot = this.gone.oldest; slot !== undefined;) {

@@ -2,7 +2,7 @@ import { LOCK, LOCK_WAITERS } from './store-memory.js';
 
 /** Looks before a thread goes to sleep: what is done under the lock takes some microseconds. */
 const SPINS = 200;
-/** Longest sleep in ms; who gives the lock back wakes the others earlier. */
+/** The longest sleep in ms. Releasing the lock wakes the waiters earlier. */
 const SLEEP_MS = 5;
 
 /** One thread at a time changes a store. The lock says whose it is, so that it can be taken from one that has died. */

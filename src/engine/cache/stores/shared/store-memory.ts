@@ -22,7 +22,7 @@ export const FREE = 0;
 /** Its body is being written. */
 export const PENDING = 1;
 export const LIVE = 2;
-/** It cannot be found any more, but somebody may still read its body. */
+/** Removed from the index, but its body may still have readers. */
 export const GONE = 3;
 export const STATE_BITS = 3;
 
@@ -43,11 +43,12 @@ export const QUEUES = 8;
 export const LEASE_CELLS = 20;
 
 /**
- * A store in one chunk of shared memory, as large as its budget: tables first, then the slab that bodies and
- * descriptions lie in. Slots are the truth; everything else can be made from them again when a thread died while it
- * changed something. So a slot's columns are written only while it is not live, and its stamp last.
+ * A store in one block of shared memory, as large as its budget: first the tables, then the slab that holds
+ * bodies and descriptions. The slots are the source of truth. Everything else can be rebuilt from them if a
+ * thread dies during a change. The columns of a slot are therefore written only while it is not live, and its
+ * stamp last.
  *
- * Slots are counted from 1: 0 is none.
+ * Slots are numbered from 1, and 0 means no slot.
  */
 export class StoreMemory {
   readonly shared: SharedArrayBuffer;
