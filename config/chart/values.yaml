@@ -28,6 +28,8 @@ ingressClass:
 watchNamespaces: []
 # Let routes from several namespaces share a hostname.
 crossNamespacePaths: false
+# Serve HTTP/3 on HTTPS listeners, and add port 443/UDP to the Service. The load balancer must support mixed protocols.
+http3: false
 # The Service (namespace/name) whose addresses Gateways report. Defaults to the release's Service.
 publishService: ''
 

@@ -23,7 +23,7 @@ import {
   resolveListeners,
   type ListenerResolution,
 } from './conflicts/resolve-listeners.js';
-import { RouteResolver, type RouteResolution } from './conflicts/resolve-routes.js';
+import { RouteResolver } from './conflicts/resolve-routes.js';
 import { createContext } from './context.js';
 import { GraphTables } from './graph-tables.js';
 import type { Graph, ResolvedGateway, ResolvedListener, ResolvedListenerSet } from './graph.js';
@@ -36,6 +36,7 @@ import { RouteExaminer } from './nodes/route-examiner.js';
 import { PolicyResolver } from './policies/policies.js';
 import { findNearMisses, type NearMiss } from './references/near-misses.js';
 import type { GraphSettings } from './settings.js';
+import { findHttp3Conflicts, resolveHttp3 } from './conflicts/http3-ports.js';
 
 interface GraphInput {
   readonly cluster: ClusterSnapshot;
@@ -57,6 +58,7 @@ export class GraphBuilder {
   readonly #gatewayResults = this.#memories.keep(new Memo<ResolvedGateway>());
   readonly #setResults = this.#memories.keep(new Memo<ResolvedListenerSet>());
   readonly #nearMisses = this.#memories.keep(new StableValues<readonly NearMiss[]>());
+  readonly #http3 = this.#memories.keep(new Memo<ReadonlySet<string>>());
   #published: Pick<GraphInput, 'publishedAddresses' | 'publishedPorts'> | undefined;
   #last: { readonly inputs: readonly unknown[]; readonly graph: Graph } | undefined;
 
@@ -91,8 +93,10 @@ export class GraphBuilder {
     );
     const { routes: examined, strangers } = this.#examiner.examine(cluster, tables);
     const routes = this.#resolver.resolve(examined, resolution);
-    const resolvedGateways = gateways.map((node) => this.#resolveGateway(node, routes, addresses));
-    const resolvedSets = this.#resolveListenerSets(resolvedGateways, resolution, routes);
+    const http3 = this.#http3.get('all', [resolution], () => findHttp3Conflicts(resolution));
+    const rivals = { verdicts: routes.verdicts, http3 };
+    const resolvedGateways = gateways.map((node) => this.#resolveGateway(node, rivals, addresses));
+    const resolvedSets = this.#resolveListenerSets(resolvedGateways, resolution, rivals);
     const policies = this.#policies.resolve({
       cluster,
       tables,
@@ -116,19 +120,19 @@ export class GraphBuilder {
 
   #resolveGateway(
     node: GatewayNode,
-    { verdicts }: RouteResolution,
+    rivals: Rivals,
     addresses: ReadonlyMap<string, AddressOutcome>,
   ): ResolvedGateway {
     const address = addresses.get(node.id) ?? NO_ADDRESS;
-    const own = node.listeners.map(({ key }) => verdicts.get(key));
+    const own = outcomesOf(node.listeners, rivals);
     return this.#gatewayResults.get(node.id, [node, address, ...own], () => {
-      const accepted = acceptGateway(node, verdicts);
+      const accepted = acceptGateway(node, rivals.verdicts);
       const isServed = accepted.status === 'True' && address.bind.length > 0;
       return {
         node,
         address,
         accepted,
-        listeners: resolveEach(node.listeners, verdicts, isServed ? address : undefined),
+        listeners: resolveEach(node.listeners, rivals, isServed ? address : undefined),
       };
     });
   }
@@ -136,19 +140,19 @@ export class GraphBuilder {
   #resolveListenerSets(
     gateways: readonly ResolvedGateway[],
     { listenerSets, joined }: ListenerResolution,
-    { verdicts }: RouteResolution,
+    rivals: Rivals,
   ): readonly ResolvedListenerSet[] {
     const parents = new Map(gateways.map((gateway) => [gateway.node.id, gateway]));
     return listenerSets.map((node) => {
       const parent = parents.get(node.gateway);
-      const own = node.listeners.map(({ key }) => verdicts.get(key));
+      const own = outcomesOf(node.listeners, rivals);
       const isJoined = joined.has(node.id);
       return this.#setResults.get(node.id, [node, parent?.address, isJoined, ...own], () => {
         const programmed = parent !== undefined && parent.address.problem === undefined;
-        const outcome = acceptListenerSet(node, { joined: isJoined, programmed }, verdicts);
+        const outcome = acceptListenerSet(node, { joined: isJoined, programmed }, rivals.verdicts);
         const isServed = outcome.accepted.status === 'True' && (parent?.address.bind.length ?? 0) > 0;
         const address = isServed ? parent?.address : undefined;
-        return { node, ...outcome, listeners: resolveEach(node.listeners, verdicts, address) };
+        return { node, ...outcome, listeners: resolveEach(node.listeners, rivals, address) };
       });
     });
   }
@@ -172,19 +176,31 @@ function inputsOf({
 
 const NO_ADDRESS: AddressOutcome = { bind: [], addresses: [] };
 
+/** What listeners have lost to others, by key. */
+interface Rivals {
+  readonly verdicts: ReadonlyMap<string, Verdict>;
+  /** These have lost only their UDP port. */
+  readonly http3: ReadonlySet<string>;
+}
+
+function outcomesOf(listeners: readonly ListenerNode[], { verdicts, http3 }: Rivals): readonly unknown[] {
+  return listeners.map(({ key }) => verdicts.get(key) ?? http3.has(key));
+}
+
 /** @param address where the listeners are served; undefined when their owner is not */
 function resolveEach(
   listeners: readonly ListenerNode[],
-  verdicts: ReadonlyMap<string, Verdict>,
+  rivals: Rivals,
   address: AddressOutcome | undefined,
 ): readonly ResolvedListener[] {
   return listeners.map((node) => {
-    const verdict = verdicts.get(node.key);
+    const verdict = rivals.verdicts.get(node.key);
     if (verdict) return { node, verdict, served: false };
     const isBound = address && socketsOf(node, address).length > 0;
     if (!isBound || !node.servable || node.notAccepted) return { node, served: false };
     const unreachable = findUnreachable(node, address);
-    return { node, served: true, ...(unreachable && { unreachable }) };
+    const http3 = resolveHttp3(node, address, rivals.http3);
+    return { node, served: true, ...(unreachable && { unreachable }), ...(http3 && { http3 }) };
   });
 }
 

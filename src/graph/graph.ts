@@ -50,4 +50,6 @@ export interface ResolvedListener {
   readonly served: boolean;
   /** Why clients do not get to it although it is served. */
   readonly unreachable?: Condition;
+  /** Whether HTTP/3 is offered; absent where it is off. */
+  readonly http3?: Condition;
 }

@@ -11,6 +11,8 @@ export interface GraphSettings {
   /** Instructions that the regular expressions of one namespace may compile to. */
   readonly maxNamespacePatternSize?: number;
   readonly names: ConfiguredNames;
+  /** The `listeners` section of the configuration file, by port. */
+  readonly listenerSettings?: (port: number) => { readonly proxyProtocol: boolean };
   /** The loopback and link-local networks that objects may point at. Absent when objects come from files: all. */
   readonly allowedLocalNetworks?: readonly string[];
   /** Services (`namespace/name`) that a `url` of any namespace may name without a ReferenceGrant. */

@@ -78,6 +78,7 @@ export function listenerStatusOf(
       node.unresolved ?? listenerConditions.resolvedRefs(),
       programmedListener(listener, gateway),
       ...(overlap ? [overlap] : []),
+      ...(listener.http3 ? [listener.http3] : []),
     ],
     sockets: served ? socketKeysOf(node, gateway.address) : [],
   };

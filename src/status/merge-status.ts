@@ -12,6 +12,7 @@ import { isJsonObject, listAt, textAt, type JsonObject } from '../kube/client/js
 import { sameValue } from '../kube/watch/same-value.js';
 import { mergeConditions, type MergeTime, type OwnedTypes } from './merge-conditions.js';
 import { ANCESTORS, mergeEntries, PARENTS, type EntryList, type EntryOwner } from './merge-entries.js';
+import { HTTP3_CONDITION } from '../graph/conditions/http3.js';
 
 export interface MergeContext {
   readonly controllerName: string;
@@ -33,6 +34,7 @@ const OWNED = {
     'Ready',
   ]),
   listener: new Set([
+    HTTP3_CONDITION,
     'Accepted',
     'Programmed',
     'ResolvedRefs',

@@ -37,8 +37,9 @@ function collectSockets(graph: Graph, closed: readonly ListenerNode[]): readonly
   const sockets = new Map<string, Omit<Socket, 'members'> & { readonly members: ListenerNode[] }>();
   const gateways = new Map(graph.gateways.map((gateway) => [gateway.node.id, gateway]));
   const place = (gateway: ResolvedGateway, listeners: readonly ResolvedListener[]): void => {
-    for (const { node, served } of listeners) {
-      if (!served || node.protocol === undefined) continue;
+    for (const listener of listeners) {
+      const node = asResolved(listener);
+      if (!listener.served || node.protocol === undefined) continue;
       for (const socket of socketsOf(node, gateway.address)) {
         const known = sockets.get(socket.key);
         if (known) known.members.push(node);
@@ -68,6 +69,11 @@ function collectSockets(graph: Graph, closed: readonly ListenerNode[]): readonly
   }
   for (const { members } of sockets.values()) members.sort(compareListeners);
   return [...sockets.keys()].sort().flatMap((key) => sockets.get(key) ?? []);
+}
+
+/** The same object, unless it has lost HTTP/3 for want of its UDP port. */
+function asResolved({ node, http3 }: ResolvedListener): ListenerNode {
+  return http3 && node.tls && http3 !== node.tls.http3 ? { ...node, tls: { ...node.tls, http3 } } : node;
 }
 
 /** Listeners that restrict access and are not served, for example because their certificate is missing. */

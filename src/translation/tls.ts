@@ -8,12 +8,14 @@ export function toServerTls({
   certificates,
   clientValidation,
   parameters,
+  http3,
 }: TerminationSpec): ServerTls | undefined {
   if (mode === 'passthrough') return undefined;
   return {
     certificates: certificates.map(({ key }) => key),
     ...(clientValidation && { clientValidation }),
     ...(parameters && { parameters }),
+    ...(http3?.status === 'True' && { http3: true }),
   };
 }
 

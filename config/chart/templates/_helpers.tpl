@@ -26,7 +26,10 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{- $_ := set $kubernetes "gateway_class_controller_name" .Values.controllerName }}
 {{- end }}
 {{- with .Values.watchNamespaces }}{{ $_ := set $kubernetes "watch_namespaces" . }}{{ end }}
-{{- if .Values.crossNamespacePaths }}{{ $_ := set $kubernetes "defaults" (dict "cross_namespace_paths" true) }}{{ end }}
+{{- $defaults := dict }}
+{{- if .Values.crossNamespacePaths }}{{ $_ := set $defaults "cross_namespace_paths" true }}{{ end }}
+{{- if .Values.http3 }}{{ $_ := set $defaults "http3" true }}{{ end }}
+{{- with $defaults }}{{ $_ := set $kubernetes "defaults" . }}{{ end }}
 {{- $file := .Files.Get "generated/trickster-gateway.yaml" | fromYaml }}
 {{- $values := dict "kubernetes" $kubernetes }}
 {{- if .Values.diskCache.enabled }}

@@ -20,6 +20,9 @@ spec:
   ports:
     - { name: http, port: 80, targetPort: 80 }
     - { name: https, port: 443, targetPort: 443 }
+    {{- if .Values.http3 }}
+    - { name: http3, port: 443, targetPort: 443, protocol: UDP }
+    {{- end }}
     {{- range .Values.service.extraPorts }}
     - name: {{ .name }}
       port: {{ .port }}

@@ -115,6 +115,9 @@ export const GatewaySchema = namespaced(
 );
 export type Gateway = Described<typeof GatewaySchema>;
 
+/** On a Gateway: `true` or `false`, in place of the parameter `http3` of its class. */
+export const HTTP3_ANNOTATION = 'trickstercache.org/http3';
+
 /** The certificate that backends with TLS are shown, and the field that names it. */
 export function backendCertificateRef({ spec }: Gateway) {
   const ref = spec.tls?.backend?.clientCertificateRef;

@@ -114,13 +114,17 @@ function portsOf(
   taken: Set<number>,
 ): readonly OwnPort[] {
   const wanted = new Map(listeners.map((listener) => [placeOf(listener), listener]));
-  return [...wanted.keys()].sort().flatMap((place) => {
+  const ports = [...wanted.keys()].sort().flatMap((place): OwnPort[] => {
     const [port = '', protocol = ''] = place.split('/');
     const known = existing?.spec.ports.find((one) => `${one.port}/${one.protocol}` === place);
     const targetPort = (known && targetOf(known)) ?? takeFree(taken);
     if (targetPort === undefined) return [];
     return [{ protocol: protocol === 'UDP' ? 'UDP' : 'TCP', port: Number(port), targetPort }];
   });
+  // HTTP/3 arrives on the same port of the pod as TCP, unless a UDP listener has the port.
+  const http3 = new Set(listeners.filter(({ tls }) => tls?.http3?.status === 'True').map(({ port }) => port));
+  const quic = ports.filter(({ port }) => http3.has(port) && !wanted.has(placeOf({ protocol: 'udp', port })));
+  return [...ports, ...quic.map((port): OwnPort => ({ ...port, protocol: 'UDP' }))];
 }
 
 function hasPorts({ spec }: Service, ports: readonly OwnPort[]): boolean {

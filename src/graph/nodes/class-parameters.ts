@@ -23,6 +23,8 @@ export interface ClassParameters extends ClassControls, ClassBackendSettings, Se
   readonly allowMixedRoutes: boolean;
   /** Policies may take requests out of access log and traces. */
   readonly optionalTelemetry: boolean;
+  /** HTTPS listeners also offer HTTP/3. */
+  readonly http3?: boolean;
   readonly cacheName?: string;
   readonly negativeCacheName?: string;
   /** The time that an upstream has to respond, in ms. */
@@ -164,6 +166,14 @@ export const CLASS_PARAMETERS: ReadonlyMap<string, ClassParameter> = new Map<str
       read: flag((allowMixedRoutes) => ({ allowMixedRoutes })),
       default: 'false',
       meaning: 'Lets HTTPRoutes and GRPCRoutes share a host.',
+    },
+  ],
+  [
+    'http3',
+    {
+      read: flag((http3) => ({ http3 })),
+      default: 'false',
+      meaning: 'HTTPS listeners also serve [HTTP/3](../guides/http3.md) on the UDP port with their number.',
     },
   ],
   [

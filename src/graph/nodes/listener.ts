@@ -14,6 +14,7 @@ import type { FilterNode } from './http-rule.js';
 import { resolveListenerFilters } from './listener-filters.js';
 import type { RouteKind } from './route-kind.js';
 import type { ListenerCheck } from '../checks/listeners.js';
+import { examineHttp3 } from './http3.js';
 
 /** What is spoken on a port: listeners share a port only within one of these. */
 export type PortProtocol = 'http' | 'tls' | 'tcp' | 'udp';
@@ -62,6 +63,8 @@ export interface TerminationSpec {
   readonly certificates: readonly CertificateNode[];
   readonly clientValidation?: ClientValidationNode;
   readonly parameters?: TlsParameters;
+  /** Whether it can offer HTTP/3 if it gets the UDP port; absent where HTTP/3 is off. */
+  readonly http3?: Condition;
 }
 
 const PORT_PROTOCOLS: Readonly<Record<string, PortProtocol>> = {
@@ -172,12 +175,14 @@ function examineTls(listener: Listener, owner: ListenerOwner, scope: GatewayScop
   const clients = resolveClientValidation(scope.gateway, listener, scope);
   const { certificates } = resolved;
   const { parameters } = readTlsParameters(listener.tls?.options, 'server');
+  const http3 = carries === 'http' && examineHttp3(listener.port, parameters, scope);
   const tls: TerminationSpec = {
     mode: 'terminate',
     carries,
     certificates,
     ...(clients.validation && { clientValidation: clients.validation }),
     ...(parameters && { parameters }),
+    ...(http3 && { http3 }),
   };
   return {
     tls,

@@ -1,0 +1,24 @@
+import type { Condition } from '../../apis/meta.js';
+import { condition } from './condition.js';
+
+/** Only on HTTPS listeners for which HTTP/3 is turned on. Whatever it says, TCP is served. */
+export const HTTP3_CONDITION = 'trickstercache.org/HTTP3';
+
+const notOffered = (reason: string, problem: string): Condition =>
+  condition(HTTP3_CONDITION, 'False', reason, `HTTP/3 is not offered: ${problem}`);
+
+/** One constructor per outcome. */
+export const http3Conditions = {
+  offered: (port: number): Condition =>
+    condition(HTTP3_CONDITION, 'True', 'Offered', `HTTP/3 is offered on UDP port ${port}`),
+  invalidAnnotation: (key: string, value: string): Condition =>
+    notOffered('UnsupportedValue', `annotation ${key} must be "true" or "false", not "${value}"`),
+  withoutTls13: (): Condition =>
+    notOffered('UnsupportedValue', 'QUIC needs TLS 1.3, which tls.options rule out'),
+  proxyProtocol: (port: number): Condition =>
+    notOffered('UnsupportedValue', `port ${port} expects the PROXY protocol, which QUIC cannot carry`),
+  portInUse: (port: number): Condition =>
+    notOffered('ProtocolConflict', `a UDP listener at this address uses port ${port}`),
+  portNotPublished: (port: number, service: string): Condition =>
+    notOffered('PortUnavailable', `Service ${service} does not expose port ${port}/UDP`),
+};
