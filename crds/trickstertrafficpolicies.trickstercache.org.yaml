@@ -252,6 +252,7 @@ spec:
                         maximum: 1000000000
                         type: integer
                       window:
+                        description: The length of the sliding window, at least 1s.
                         maxLength: 32
                         pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
                         type: string

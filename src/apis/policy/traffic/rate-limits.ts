@@ -23,7 +23,10 @@ export const rateLimits = Type.Optional(
         ),
         limit: count('The maximum number of requests per window.'),
         // The API server estimates what a rule costs by it.
-        window: Type.Optional(duration({ maxLength: 32 })),
+        window: Type.Optional({
+          ...duration({ maxLength: 32 }),
+          description: 'The length of the sliding window, at least 1s.',
+        }),
         connections: count('The maximum number of concurrent requests, including WebSockets.'),
         exceptAddresses: networks(256, 'Client IPs and CIDRs that are exempt from the limit.'),
         status: Type.Optional(
