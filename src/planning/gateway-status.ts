@@ -41,7 +41,7 @@ function programmedOf(
     : gatewayConditions.noListenerServed(listeners.map(describeUnserved));
 }
 
-/** Why a listener serves nobody, with its name. */
+/** Why a listener serves no traffic, with its name. */
 function describeUnserved({ node, verdict, unreachable }: ResolvedListener): string {
   const reason =
     unreachable ??

@@ -30,7 +30,7 @@ export class AnyProtocolServer {
     const plain = createHttpServer(reply);
     const plain2 = createHttp2Server(handler);
     const secure: Http2SecureServer = createSecureServer(
-      // Whoever shows a certificate is heard, and so is everybody else.
+      // Clients are accepted with or without a certificate.
       { cert: certificate, key: privateKey, allowHTTP1: true, requestCert: true, rejectUnauthorized: false },
       handler,
     );

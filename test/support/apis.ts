@@ -4,7 +4,7 @@ import type { Kind } from '../../src/apis/kinds.js';
 import type { ObjectsByKind } from '../../src/apis/objects.js';
 import { parseObject } from '../../src/apis/validate.js';
 
-/** What is wrong with an object of a file, as `path message`; empty when all is well. */
+/** The problems of an object from a file, as `path message`. Empty if it is valid. */
 export function problemsOf(kind: Kind, yaml: string): readonly string[] {
   const result = parseObject(kind, withMetadata(kind, yaml), 'strict');
   return 'problems' in result ? result.problems.map(({ path, message }) => `${path} ${message}`) : [];

@@ -8,15 +8,15 @@ import { withStatus } from './kube/memory-api.js';
 /** What a request gets in place of a response. */
 export type Fault =
   | { readonly status: number; readonly retryAfter?: number; readonly message?: string }
-  /** The connection is reset: before the answer, or in the middle of a watch. */
+  /** The connection is reset, before the response or in the middle of a watch. */
   | { readonly reset: true }
-  /** No answer, ever. */
+  /** Never responds. */
   | { readonly hang: true }
-  /** The answer, but later. */
+  /** Responds after a delay. */
   | { readonly delayMs: number }
   /** Sent as the first bytes of a watch, which then goes on. */
   | { readonly garbage: string }
-  /** This body in place of the answer, as a success. */
+  /** Responds successfully with this body instead. */
   | { readonly body: string };
 
 export interface SeenRequest {
@@ -63,7 +63,7 @@ export class FakeApiServer {
   readonly #changes: Change[] = [];
   readonly #watchers = new Set<Watcher>();
   readonly #faults: Planned[] = [];
-  /** The last that was listed: its pages are asked for one after the other. */
+  /** The latest list, whose pages are requested one after the other. */
   #listing: { readonly id: string; readonly objects: readonly JsonObject[] } | undefined;
   #version = 100;
   #oldest = 0;
@@ -137,7 +137,7 @@ export class FakeApiServer {
     this.#changes.length = 0;
   }
 
-  /** Tells all watchers how far they are. */
+  /** Sends a bookmark to all watchers. */
   bookmark(): void {
     const metadata = { resourceVersion: String(this.#version) };
     for (const { response } of this.#watchers) send(response, 'BOOKMARK', { metadata });
@@ -313,7 +313,7 @@ function spoil(response: ServerResponse, fault: Fault): void {
   }
 }
 
-/** An object that leaves or enters a selection is deleted or added for who watches it. */
+/** An object that leaves or enters a selection is reported to its watchers as deleted or added. */
 function notify({ collection, selects, response }: Watcher, change: Change): void {
   if (!belongs(change.collection, collection)) return;
   const is = change.type !== 'DELETED' && selects(change.object);

@@ -8,7 +8,7 @@ const HIGHEST = 32_000;
 
 const given = new Set<number>();
 
-/** A port of the loopback address that nobody listens on, and that no other test of this process was given. */
+/** A free port on the loopback address that no other test in this process was given. */
 export async function freePort(address = '127.0.0.1'): Promise<number> {
   for (;;) {
     const port = randomInt(LOWEST, HIGHEST);

@@ -18,7 +18,9 @@ const BINARY = ['redis-server', 'valkey-server'].find((name) => {
 
 export const HAS_REDIS = BINARY !== undefined;
 
-/** A suite that cannot do without. Where there is none it is left out, and says so; CI has to have one. */
+/**
+ * A suite that requires Redis. Without Redis it is skipped with a notice, except in CI, which must have it.
+ */
 export function describeWithRedis(title: string, suite: (this: Mocha.Suite) => void): void {
   if (HAS_REDIS) describe(title, suite);
   else if (process.env['CI'] === 'true') throw new Error('redis-server is not installed');

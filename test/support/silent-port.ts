@@ -15,7 +15,7 @@ const LISTENER = `
   });
 `;
 
-/** A port of the loopback address that answers nobody any more: its queue is full. */
+/** A port on the loopback address that accepts no more connections, because its backlog is full. */
 export async function silentPort(): Promise<{ readonly port: number; readonly close: () => Promise<void> }> {
   const worker = new Worker(LISTENER, { eval: true });
   const [port] = (await once(worker, 'message')) as [number];

@@ -103,7 +103,10 @@ export class Probe implements ConnectionHandler {
     return this.error;
   }
 
-  /** Writes everything in chunks, waiting whenever the transport asks to. The chunks are copies. */
+  /**
+   * Writes everything in chunks, and waits whenever the transport applies backpressure. The chunks are
+   * copies.
+   */
   async send(bytes: Buffer, chunkLength = bytes.length): Promise<void> {
     for (let offset = 0; offset < bytes.length; offset += chunkLength) {
       const before = this.drains;

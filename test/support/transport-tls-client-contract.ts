@@ -251,7 +251,7 @@ export function transportTlsClientContract(name: string, create: (report: FaultR
   });
 }
 
-/** How many turns of the loop it took; undefined when it does not happen within a few. */
+/** The number of event-loop iterations until the condition holds. Undefined if it takes more than a few. */
 async function turnsUntil(condition: () => boolean): Promise<number | undefined> {
   for (let turn = 0; turn < 50; turn++) {
     if (condition()) return turn;

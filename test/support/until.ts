@@ -1,6 +1,6 @@
 import { setTimeout as wait } from 'node:timers/promises';
 
-/** Asks again and again until a condition holds; fails after a deadline. */
+/** Polls until a condition holds, and fails after a deadline. */
 export async function until(
   condition: () => boolean | Promise<boolean>,
   everyMs = 5,

@@ -35,7 +35,7 @@ export const GatewayAddressSchema = Type.Object({
 });
 export type GatewayAddress = Described<typeof GatewayAddressSchema>;
 
-/** How client certificates are checked (GEP-91). Absent validation: none is asked for. */
+/** How client certificates are validated (GEP-91). Without `validation`, none is requested. */
 export const FrontendTlsConfigSchema = Type.Object({
   validation: Type.Optional(
     Type.Object({

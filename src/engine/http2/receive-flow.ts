@@ -14,7 +14,7 @@ const MAX_STREAM_WINDOW = 1_048_576;
 export class ReceiveFlow {
   readonly #writer: Pick<FrameWriter, 'windowUpdate'>;
   #window = CONNECTION_WINDOW;
-  /** Received since the peer was last told. */
+  /** The bytes received since the last window update. */
   #credit = 0;
   /** By how much the windows of the open streams have grown. */
   #grown = 0;

@@ -10,7 +10,9 @@ export interface ResponseTemplate {
   readonly fields: string[];
 }
 
-/** Checks a decoded header block as RFC 9113 §8 asks. @returns undefined when the response is malformed. */
+/**
+ * Validates a decoded header block as RFC 9113 §8 requires. @returns undefined if the response is malformed.
+ */
 export function readResponse(fields: readonly string[]): ResponseTemplate | undefined {
   if (fields[0] !== ':status') return undefined;
   const status = readStatus(fields[1] ?? '');

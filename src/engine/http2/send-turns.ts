@@ -3,7 +3,7 @@ import type { Http2Stream } from './http2-stream.js';
 /** DATA frames that a waiting stream sends before the next one has its turn. */
 const FRAMES_PER_TURN = 1;
 
-/** Streams of one connection that have DATA which their own windows allow, in the order of their turns. */
+/** The round-robin queue of a connection's streams that have DATA to send and room in their own windows. */
 export class SendTurns {
   #waiting: Http2Stream[] = [];
   #turn: Http2Stream[] = [];
@@ -15,7 +15,10 @@ export class SendTurns {
     this.#waiting.push(stream);
   }
 
-  /** Gives turns while `mayGo` says that the connection takes DATA. Streams add themselves again. */
+  /**
+   * Lets streams send in order while `mayGo` reports that the connection accepts DATA. Streams requeue
+   * themselves.
+   */
   run(mayGo: () => boolean): void {
     if (this.#running || this.#waiting.length === 0) return;
     this.#running = true;

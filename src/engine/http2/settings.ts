@@ -13,7 +13,7 @@ import {
   SETTINGS_MAX_FRAME_SIZE,
 } from './frame.js';
 
-/** What a peer has told of itself (RFC 9113 §6.5.2, RFC 8441 §3). */
+/** The settings that a peer has announced (RFC 9113 §6.5.2, RFC 8441 §3). */
 export class PeerSettings {
   headerTableSize = 4096;
   initialWindow = DEFAULT_WINDOW;

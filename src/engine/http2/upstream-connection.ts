@@ -28,7 +28,7 @@ const MAX_WAITING = 1024;
 /** Past this identifier a connection is replaced: there are 2^31. */
 const LAST_USABLE_ID = MAX_WINDOW - 2;
 
-/** What a connection tells the connector that made it. */
+/** The callbacks from a connection to the connector that created it. */
 export interface UpstreamConnectionOwner extends UpstreamStreamOwner {
   onConnected(connection: Http2UpstreamConnection): void;
   /** The backend has said how many streams a connection may have. */
@@ -80,7 +80,7 @@ export class Http2UpstreamConnection extends Http2Connection<Http2UpstreamStream
     if (options.maxStreams !== undefined) this.peer.maxConcurrentStreams = Math.max(options.maxStreams, 1);
     transport.handler = this;
     this.writer.bytes(CLIENT_PREFACE);
-    // RFC 9113 §8.4: nobody could use what is pushed.
+    // RFC 9113 §8.4: server push is disabled, because pushed responses could not be used.
     this.sendPreface([SETTINGS_ENABLE_PUSH, 0, SETTINGS_MAX_HEADER_LIST_SIZE, MAX_HEADER_LENGTH]);
   }
 
@@ -230,7 +230,7 @@ export class Http2UpstreamConnection extends Http2Connection<Http2UpstreamStream
     }
     const fields = block.list(template.fields);
     if (template.status < 200) {
-      // The gateway answers `expect: 100-continue` itself.
+      // The gateway responds to `expect: 100-continue` itself.
       if (template.status !== 100) {
         stream.onInformational(new PlainResponseHead(template.status, fields, -1, '2.0'));
       }

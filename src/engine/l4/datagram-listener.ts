@@ -126,13 +126,15 @@ export class DatagramListener implements DatagramHandler {
       },
     });
     if (session.over) return undefined;
-    // Who sends only one is a quiet one.
+    // A client that sends only one datagram counts as idle.
     session.seenDatagram = this.#datagrams + 1;
     this.#sessions.set(name, session);
     return session;
   }
 
-  /** Who has sent nothing since it was looked at before; without such a one near, whoever is next. */
+  /**
+   * Picks a session that has sent nothing since it was last checked. If none is nearby, picks the next one.
+   */
   #quietOne(): DatagramSession | undefined {
     let chances = SECOND_CHANCES;
     for (const [name, session] of this.#sessions) {

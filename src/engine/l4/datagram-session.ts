@@ -59,7 +59,7 @@ export class DatagramSession extends Timer implements EndpointUser, DatagramHand
     onReply(datagram);
   }
 
-  /** Nobody listens there, or there is no way. */
+  /** The port is closed, or the endpoint is unreachable. */
   onFault(fault: TransportError): void {
     if (this.over) return;
     if (isExhaustion(fault)) this.end();
@@ -81,7 +81,7 @@ export class DatagramSession extends Timer implements EndpointUser, DatagramHand
     onOver();
   }
 
-  /** Datagrams to who is not there are lost, so the next one begins a session with another endpoint. */
+  /** Datagrams to a removed endpoint are lost, so the next one starts a session with another endpoint. */
   onEndpointGone(): void {
     this.end();
   }

@@ -17,7 +17,7 @@ const MAX_ATTEMPTS = 3;
 /** Time in ms that a relay goes on after its endpoint was removed, so that long sessions can end by themselves. */
 const REMOVED_ENDPOINT_MS = 60_000;
 
-/** Who a connection is from, and what has come with it. */
+/** The origin of a connection, and the bytes already received on it. */
 export interface Arrival {
   /** Both ends of the client's connection. */
   readonly ends: ProxyEnds;
@@ -107,7 +107,7 @@ export class Relay extends Timer implements RelayOwner, EndpointUser, Carrier {
     if (idleMs > 0) this.#idleWatch = new IdleWatch(this, this.#services.wheel, idleMs);
   }
 
-  /** Before anything of the client a backend hears who that is, where it wants to. */
+  /** Sends the PROXY header ahead of the client's bytes, if the backend expects one. */
   #introduce(received: Buffer): Buffer {
     const { proxyProtocol: version, tls } = this.#endpoint ?? {};
     return version && !tls ? Buffer.concat([writeProxyHeader(version, this.#ends), received]) : received;

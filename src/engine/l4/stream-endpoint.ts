@@ -10,7 +10,7 @@ export interface EndpointUser {
   onEndpointBack(): void;
 }
 
-/** An endpoint that bytes or datagrams are sent to, and who sends them. */
+/** An endpoint that receives bytes or datagrams, with its current users. */
 export class StreamEndpoint implements Connector {
   readonly endpoint: UpstreamEndpoint;
   readonly tls: ClientTlsOptions | undefined;
@@ -30,7 +30,7 @@ export class StreamEndpoint implements Connector {
     },
     hooks: {
       readonly onRetired: (endpoint: StreamEndpoint) => void;
-      /** It was retired, and nobody uses it any more. */
+      /** Called when a retired endpoint has no users left. */
       readonly onIdle: (endpoint: StreamEndpoint) => void;
     },
   ) {
@@ -73,7 +73,7 @@ export class StreamEndpoint implements Connector {
   }
 
   close(): void {
-    // Relays and sessions are ended by who keeps them, whatever their endpoints.
+    // Relays and sessions are closed by their owners, regardless of their endpoints.
     this.#retired = true;
   }
 }

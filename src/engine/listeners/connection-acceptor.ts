@@ -44,7 +44,7 @@ export interface ProtocolServers {
   http2(connection: Connection, context: DownstreamContext, received: Buffer): void;
 }
 
-/** Where connections go whose bytes nobody looks at. */
+/** Receives the connections that are relayed without inspection. */
 export interface RelayServer {
   relay(
     connection: Connection,
@@ -56,7 +56,7 @@ export interface RelayServer {
 
 /** Counts of connections, by listener key. */
 export interface ConnectionCounts {
-  /** Accepted. Whoever has the connection in the end says that it has closed. */
+  /** A connection was accepted. Its final owner reports when it closes. */
   opened(listener: string): void;
   closed(listener: string): void;
   /** A connection that was said to have closed goes on with another protocol. */
@@ -83,11 +83,11 @@ const NOTHING = Buffer.alloc(0);
 const PLAIN = {};
 
 /**
- * Takes accepted connections up to the point where a protocol serves them.
+ * Prepares accepted connections for the protocol that serves them.
  *
- * In: connections of a socket. Out: connections with their context at a protocol server. TLS is ended here, with the
- * server that the ClientHello's name chooses, unless that server wants it as it is; a connection for no server is closed
- * without a word (GEP-2643).
+ * It takes the connections of a socket and passes them, with their context, to a protocol server. TLS
+ * terminates here, with the server that the SNI name selects, unless that server uses passthrough. A
+ * connection that matches no server is closed silently (GEP-2643).
  */
 export class ConnectionAcceptor {
   readonly #services: AcceptorServices;
@@ -153,7 +153,7 @@ export class ConnectionAcceptor {
   }
 }
 
-/** Who is at the other end: the connection itself says it, or a PROXY header. */
+/** The peer's address, from the connection itself or from a PROXY header. */
 type Peer = Pick<Connection, 'remoteAddress' | 'remotePort' | 'localAddress' | 'localPort'>;
 
 function peerFrom({ source, destination }: ProxyHeader, connection: Connection): Peer {

@@ -21,7 +21,7 @@ const SIGNATURE = Buffer.from('\r\n\r\n\0\r\nQUIT\n', 'latin1');
 const V1 = Buffer.from('PROXY ', 'latin1');
 /** Longest line of version 1, CRLF included. */
 const MAX_V1_BYTES = 107;
-/** Addresses and what may follow them in version 2; larger ones are none we must take. */
+/** The limit for the addresses and what may follow them in version 2. Larger headers need not be accepted. */
 const MAX_V2_BYTES = 4096;
 
 const INCOMPLETE: NoProxyHeader = { state: 'incomplete' };

@@ -15,7 +15,7 @@ const COMMAND = 0x21;
 const TCP4 = 0x11;
 const TCP6 = 0x21;
 
-/** What a backend reads first to learn who the client is. */
+/** Builds the PROXY header, which a backend reads first to learn the client's address. */
 export function writeProxyHeader(version: 1 | 2, ends: ProxyEnds): Buffer {
   return version === 1 ? Buffer.from(lineOf(ends), 'latin1') : blockOf(ends);
 }

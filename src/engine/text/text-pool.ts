@@ -14,9 +14,9 @@ export interface PooledText {
 }
 
 /**
- * Texts by their bytes. One that repeats is made once, and its hash with it, which tables of texts want each time: that
- * costs more than to find it here. It enters when its bytes are seen twice in a row at its place: what never repeats
- * costs a number and pushes nobody out.
+ * Interns strings by their bytes. A repeated string is created and hashed once, which is cheaper than hashing
+ * a new one for each map lookup. A string enters the pool when its bytes are seen twice in a row in its slot,
+ * so one that never repeats costs only a number and evicts nothing.
  */
 export class TextPool {
   readonly #hashes = new Int32Array(SLOTS);

@@ -1,6 +1,6 @@
 const INTERVAL_MS = 250;
 
-/** A counter in shared memory that a thread increments while its event loop turns. */
+/** A counter in shared memory that a thread increments while its event loop runs. */
 export class Heartbeat {
   readonly #count: Int32Array;
 

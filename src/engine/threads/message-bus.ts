@@ -1,6 +1,9 @@
-/** Something that threads tell each other unasked. Whoever sends it and whoever hears it name the same constant. */
+/** A topic for events between threads. Publishers and subscribers refer to the same constant. */
 export class Topic<T> {
-  /** `keepsLast`: who joins later hears what was published last, as is right for settings that change at run time. */
+  /**
+   * With `keepsLast`, a late subscriber gets the last published value, which suits settings that change at
+   * run time.
+   */
   constructor(
     readonly name: string,
     readonly options: { readonly keepsLast: boolean } = { keepsLast: false },

@@ -1,16 +1,16 @@
 /**
- * One end of what two threads say to each other: queries with numbers, of which several can be open at once, and
- * notices that nobody asked for.
+ * One end of a channel between two threads. It carries numbered calls, several of which can be pending, and
+ * one-way messages.
  *
- * Every query is settled once: answered, failed by who was asked, or failed by `close` when that thread is gone. An
- * answer without an open query is late, and dropped.
+ * Every call settles once: with a response, with an error from the other thread, or through `close` when that
+ * thread is gone. A response without a pending call is late, and is dropped.
  */
 import type { Transferable } from 'node:worker_threads';
 
 import { messageOf } from '../../util/errors.js';
 import type { BusMessage, BusLink } from './message-bus.js';
 
-/** What one thread may ask another. Both ends name the same constant. */
+/** A method that one thread can call on another. Both ends refer to the same constant. */
 export class ThreadMethod<RequestInfo, Response> {
   constructor(readonly name: string) {}
 
@@ -95,7 +95,7 @@ export class ThreadChannel implements BusLink {
     this.#onBusMessage = listener;
   }
 
-  /** The other thread is gone: whoever waits for it gets the reason, and later messages are dropped. */
+  /** The other thread is gone. Pending calls reject with the reason, and later messages are dropped. */
   close(reason: Error): void {
     this.#closed = reason;
     for (const { reject } of this.#open.values()) reject(reason);

@@ -1,8 +1,9 @@
 /**
- * The time series cache: answers range queries from what is stored and fetches only what is missing.
+ * The time series cache. It serves range queries from stored data and fetches only what is missing.
  *
- * In: exchanges whose policy names a provider. Out: their responses, put together from text that the backend wrote. What it
- * cannot prove to be the backend's own response it leaves to the backend.
+ * It receives the exchanges whose policy names a provider, and assembles their responses from text that the
+ * backend wrote. If it cannot prove that the result equals the backend's own response, it passes the query to
+ * the backend.
  */
 import { COUNTERS_LENGTH, type Counters, QUERIES_REJECTED } from '../../telemetry/engine-counters.js';
 import { CachePlans, type CacheStores } from '../cache/cache-plan.js';
@@ -30,7 +31,7 @@ import { RangeResponder } from './respond/range-responder.js';
 /** Longest form that is read; a longer query is the backend's alone. */
 const MAX_FORM_BYTES = 64 * 1024;
 
-/** For who does not ask what was counted. */
+/** Counters for callers that do not read them. */
 const UNREAD = new Float64Array(COUNTERS_LENGTH);
 
 export interface DeltaCacheOptions extends CacheStores {

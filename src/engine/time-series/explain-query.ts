@@ -12,7 +12,10 @@ interface ExplainTerms {
   readonly describeReason: (word: string) => string;
 }
 
-/** What a policy makes of a query whose parameters are in its address, in words for operators; undefined when it is none. */
+/**
+ * Explains to operators how a policy handles a query whose parameters are in its URL. Undefined if the
+ * request is not a query.
+ */
 export function explainQuery(
   policy: CachePolicy,
   { method, path, queryStart, fields }: RequestHead,

@@ -1,6 +1,6 @@
 /**
- * What the time series cache must be told about a kind of database. Each has a folder of its own, named in providers.ts;
- * exchanges, stores and fetches are none of its business.
+ * What the time series cache needs to know about a kind of database. Each provider has its own folder and is
+ * listed in providers.ts. It must not depend on exchanges, stores or fetches.
  */
 import type { StepAlignment } from '../../ir/cache-policy.js';
 import type { QueryHints } from './query/query-hints.js';
@@ -60,25 +60,25 @@ export type Reading =
 
 /** A small query, whose response holds for some minutes. */
 export interface PreliminaryQuery {
-  /** Everything that the response depends on but who asks. */
+  /** Everything that the response depends on, except the caller. */
   readonly key: string;
   readonly query: SubQuery;
 }
 
-/** A query whose value at each step is the same whatever window is asked for. */
+/** A query whose value at each step is independent of the requested window. */
 export interface RangeQuery {
-  /** Everything that a response depends on but the window and who asks. */
+  /** Everything that a response depends on, except the window and the caller. */
   readonly key: string;
   /** The query for operators to read, without credentials. */
   readonly text: string;
   readonly grid: StepGrid;
   readonly steps: StepRange;
   /**
-   * The steps that the window has as a whole: a bucket that it cuts has another value, so it is fetched each time. Empty
-   * (`to` before `from`) when there is none; absent: all.
+   * The steps that the window covers completely. A partly covered bucket has a different value, so it is
+   * fetched each time. Empty (`to` before `from`) if there is none. Default: all steps.
    */
   readonly whole?: StepRange;
-  /** How far after its own time the data lies that a step reads, in ms. */
+  /** How far into the future of its own time a step reads, in ms. */
   readonly lookaheadMs: number;
   /** The latest time that every step reads (`@ 1700000000`), in ms since 1970. */
   readonly pinnedMs: number | undefined;
@@ -99,18 +99,20 @@ export interface RangeQuery {
    * not say what the whole is.
    */
   write(frame: SeriesFrame, series: readonly JoinedSeries[]): readonly Buffer[] | undefined;
-  /** What comments of the query ask for. */
+  /** The cache hints in the comments of the query. */
   readonly hints?: QueryHints;
   /** The frame of a response that is made of neighbouring ones; that of the last when absent. */
   joinFrames?(frames: readonly SeriesFrame[]): SeriesFrame;
   /** The frame of a response that says that a part of it is missing; without it no such response is given. */
   warn?(frame: SeriesFrame, warning: string): SeriesFrame;
-  /** `ask` asks for other rows than the client does, so neither is given a response that is meant for the other. */
+  /**
+   * `ask` requests different rows than the client does, so the two kinds of response are never interchanged.
+   */
   readonly isRewritten?: boolean;
 }
 
 export interface ObjectQuery {
-  /** Everything that the response depends on but who asks. */
+  /** Everything that the response depends on, except the caller. */
   readonly key: string;
   /** The query for operators to read, without credentials. */
   readonly text: string;

@@ -13,7 +13,7 @@ export interface SeriesFrame {
 }
 
 export interface Series {
-  /** What tells it from the others, such as its labels. */
+  /** What identifies the series, such as its labels. */
   readonly metric: string;
   /** Never empty. */
   readonly points: Buffer;

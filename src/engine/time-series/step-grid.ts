@@ -1,6 +1,7 @@
 /**
- * The times that a range query asks for: `phaseMs`, and every `stepMs` after it. The phase is kept, so nobody gets other
- * timestamps than asked for; it is counted from the epoch. A time is known by its number on the grid.
+ * The timestamps of a range query: `phaseMs`, counted from the epoch, and every `stepMs` after it. The phase
+ * is preserved, so clients get exactly the timestamps that they requested. A timestamp is identified by its
+ * index on the grid.
  */
 export interface StepGrid {
   readonly stepMs: number;

@@ -1,7 +1,7 @@
 import { IdleWatch, type Carrier } from './idle-watch.js';
 import { Timer, type TimerWheel } from './timer-wheel.js';
 
-/** Whoever waits. */
+/** The object that waits for the deadlines. */
 export interface DeadlineOwner {
   /** One of them may be over: the owner looks which, and arms again. */
   onDeadline(deadlines: Deadlines, now: number): void;
@@ -82,7 +82,7 @@ export function isDue(due: number, now: number): boolean {
   return due > 0 && due <= now;
 }
 
-/** The earlier of two points in time of which 0 is none. */
+/** The earlier of two points in time, where 0 means unset. */
 function earlier(a: number, b: number): number {
   return a === 0 || (b > 0 && b < a) ? b : a;
 }

@@ -1,4 +1,4 @@
-/** A point in time that somebody waits for: a connection, an exchange. Intrusive, so arming allocates nothing. */
+/** A deadline of a connection or an exchange. The list is intrusive, so arming a timer allocates nothing. */
 export abstract class Timer {
   /** Tick at which it expires; 0: not armed. Owned by the wheel. */
   dueTick = 0;
@@ -21,7 +21,7 @@ class Ring extends Timer {
 }
 
 const SLOTS = 512;
-/** After so many ticks in which nobody armed anything, those that find nothing are left out. */
+/** After this many ticks without a newly armed timer, empty ticks are skipped. */
 const QUIET_TICKS = 5;
 /** So late is every tick: timers of the runtime are not more exact. */
 const TOLERANCE_MS = 2;
@@ -65,7 +65,7 @@ export class TimerWheel {
     });
   }
 
-  /** Time that has passed, in ms; at most a tick behind, and free to ask. */
+  /** The elapsed time in ms. It is at most one tick behind, and costs nothing to read. */
   get elapsedMs(): number {
     if (this.#isAsleep) this.#wake();
     return this.#tick * this.#tickMs;
@@ -82,7 +82,7 @@ export class TimerWheel {
     this.#isAsleep = false;
   }
 
-  /** By how much a tick was late at most since this was asked last: so long the thread was busy with one thing. */
+  /** The longest delay of a tick since the last call, which is the longest event-loop stall. */
   takeDelayMs(): number {
     const longest = this.#longestDelayMs;
     this.#longestDelayMs = 0;
@@ -124,7 +124,7 @@ export class TimerWheel {
     this.#awaitTick(this.#wakeTick);
   }
 
-  /** Somebody needs the time: what has passed of it found nothing in its slots. */
+  /** Catches up with the clock when the time is needed. The slots of the skipped ticks were empty. */
   #wake(): void {
     clearTimeout(this.#clock);
     this.#isAsleep = false;

@@ -13,7 +13,7 @@ export interface SpanBatch {
   readonly spans: readonly Span[];
 }
 
-/** Finished spans on their way to whoever sends them. */
+/** Finished spans in transit to the exporter. */
 export const SPANS = new Topic<SpanBatch>('spans');
 
 /** What of a tracer counts where requests are served. */

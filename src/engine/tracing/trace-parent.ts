@@ -19,7 +19,7 @@ const RANDOM = 2;
 const TRACE_PARENT =
   /^(?!ff)([0-9a-f]{2})-(?!0{32})([0-9a-f]{32})-(?!0{16})([0-9a-f]{16})-([0-9a-f]{2})(-.*)?$/;
 
-/** Undefined for what is no `traceparent`: a new trace begins, as the specification asks for. */
+/** Undefined for an invalid `traceparent`. A new trace then starts, as the specification requires. */
 export function parseTraceParent(text: string): TraceParent | undefined {
   const [, version, traceId, parentId, flags = '', more] = TRACE_PARENT.exec(text) ?? [];
   if (traceId === undefined || parentId === undefined) return undefined;

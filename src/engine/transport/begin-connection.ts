@@ -21,7 +21,7 @@ export function openResolved(connection: Unopened, options: ConnectOptions): voi
   });
 }
 
-/** Gives it to who listens; what that throws costs this connection only. */
+/** Passes the connection to the listener's callback. An exception there affects only this connection. */
 export function acceptWith(options: ListenOptions, connection: Connection, report: FaultReport): void {
   try {
     options.accept(connection);

@@ -9,11 +9,11 @@ export type Direction = typeof RECEIVED | typeof SENT;
 export type ForwardedBytes = Float64Array;
 
 /**
- * Handles a connection whose bytes belong to another one: what is read here is written there at once, from the buffer it
- * landed in. Nothing else happens for a message, which is what makes relays and tunnels cheap.
+ * Forwards the bytes of one connection to another. What is read here is written there at once, straight from
+ * the read buffer. There is no other work per message, which makes relays and tunnels cheap.
  *
- * A chunk that the other connection has not taken yet (`PENDING`) pins the buffer: whoever extends this stops reading
- * until it has been taken.
+ * A chunk that the other connection has not accepted yet (`PENDING`) pins the buffer. Subclasses stop reading
+ * until it is accepted.
  */
 export abstract class Forwarder implements ConnectionHandler {
   /** Chunks that have come: a change is a sign of life. */
@@ -40,7 +40,7 @@ export abstract class Forwarder implements ConnectionHandler {
     const to = this.#to;
     if (to === undefined) return;
     this.#count(length);
-    // A connection that is gone tells so itself: `onClose` of its handler follows.
+    // A closed connection reports that itself: its handler's `onClose` follows.
     if (to.write(length === buffer.length ? buffer : buffer.subarray(0, length)) === PENDING)
       this.onBlocked();
   }

@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module';
 import type Koffi from 'koffi';
 
-/** The library that calls C. It is native itself, so it is loaded by who needs it, and may be missing. */
+/** Loads the FFI library. It is a native module and may be missing, so it is loaded only on demand. */
 export function loadKoffi(): typeof Koffi {
   return createRequire(import.meta.url)('koffi') as typeof Koffi;
 }

@@ -25,8 +25,8 @@ export function transportFactories(descriptors?: DescriptorSet): TransportFactor
 const SELF_TEST_MS = 2_000;
 
 /**
- * The transport to serve with: the fastest that passes its self-test here, with a line in the log for each that does not. One
- * that is asked for by name and not usable rejects with `ERR_WIRE_UNAVAILABLE`.
+ * Selects the fastest transport that passes its self-test here, and logs each one that fails. If a transport
+ * is requested by name and is unusable, rejects with `ERR_WIRE_UNAVAILABLE`.
  */
 export async function selectTransport(
   preference: TransportPreference,

@@ -112,7 +112,7 @@ class Echo implements ConnectionHandler {
   }
 
   onClose(): void {
-    // The sender tells whether everything came back.
+    // The sender checks that everything came back.
   }
 }
 
@@ -152,7 +152,7 @@ class Sender implements ConnectionHandler {
   }
 
   onSecure(): void {
-    // Told by onConnect.
+    // Reported by onConnect.
   }
 
   onRead(buffer: Buffer, length: number): void {

@@ -26,7 +26,7 @@ export function toSystemError(status: number): TransportError {
   return { code, message };
 }
 
-/** Node makes all of it anew for each who asks. */
+/** Cached, because Node rebuilds the whole map on every call. */
 let systemErrors: ReadonlyMap<number, readonly [string, string]> | undefined;
 
 /** The stable code of an error, `ERR_UNKNOWN` when it has none. */
@@ -35,14 +35,14 @@ export function codeOf(error: unknown): string {
   return 'ERR_UNKNOWN';
 }
 
-/** The system has no socket or memory left for us: nobody else's fault. */
+/** Whether the local system is out of sockets or memory, which is not the peer's fault. */
 export function isExhaustion({ code }: Pick<TransportError, 'code'>): boolean {
   return EXHAUSTIONS.has(code);
 }
 
 const EXHAUSTIONS: ReadonlySet<string> = new Set(['EMFILE', 'ENFILE', 'ENOBUFS', 'ENOMEM']);
 
-/** What a connection starts with: nobody wants its bytes, and it is never resumed. */
+/** The initial handler of a connection. It consumes no bytes and is never resumed. */
 export const NO_HANDLER: ConnectionHandler = {
   onConnect: ignore,
   onSecure: ignore,

@@ -35,8 +35,8 @@ export const FAILED = 2;
 export type WriteOutcome = typeof WRITTEN | typeof PENDING | typeof FAILED;
 
 /**
- * A connection on which nothing comes or goes is probed by the kernel after this time, in ms: a peer that is gone without a
- * word is noticed within some ten seconds more, and tables of address translation on the way keep the connection.
+ * The idle time in ms before the kernel sends TCP keep-alive probes. A peer that vanished silently is
+ * detected some ten seconds later, and NAT tables on the path keep the connection.
  */
 export const PROBE_AFTER_MS = 60_000;
 
@@ -54,7 +54,7 @@ export interface Transport {
   createDatagramSocket(handler: DatagramHandler): DatagramSocket;
   /** Throws what OpenSSL says when a PEM is bad or a key does not belong to its certificate. */
   createServerContext(options: ServerContextOptions): ServerContext;
-  /** Why it must not be used although its connections work; asked while it has none. */
+  /** Why the transport must not be used although its connections work. Called while it has no connections. */
   findProblem?(): Promise<string | undefined>;
 }
 
@@ -69,7 +69,7 @@ export interface ListenOptions {
   readonly accept: (connection: Connection) => void;
 }
 
-/** Told of faults that belong to no connection or are bugs of a handler; they are for the log. */
+/** Receives errors that belong to no connection, and bugs in handlers, for the log. */
 export type FaultReport = (fault: { readonly code: string; readonly error: unknown }) => void;
 
 /** When TCP first repeats its response to SYN. */
@@ -94,7 +94,7 @@ export interface ConnectOptions {
   readonly tls?: ClientTlsOptions;
 }
 
-/** The chain is verified against the CAs of `context`, unless whoever answers is believed. */
+/** The chain is verified against the CAs of `context`, unless verification is disabled. */
 export interface ClientTlsOptions {
   readonly context: SecureContext;
   /** Sent as SNI, unless it is an IP address (RFC 6066 section 3). */
@@ -117,8 +117,8 @@ export interface ServerTlsOptions {
   /** Most wanted first. Empty: ALPN is ignored. No common one: the handshake fails (RFC 7301 section 3.2). */
   readonly alpn: readonly string[];
   /**
-   * `none`: do not ask. `request`: ask, accept everything; the context must know no CA of clients, see
-   * `ServerContextOptions.clientCa`. `require`: only a certificate that verifies.
+   * `none`: request no certificate. `request`: request one but accept every client; the context must have no
+   * client CA, see `ServerContextOptions.clientCa`. `require`: accept only a valid certificate.
    */
   readonly clientCertificate: 'none' | 'request' | 'require';
 }
@@ -151,7 +151,7 @@ export interface Connection {
   readonly localPort: number;
   /** Negotiated protocol, or `''`; set when `onSecure` is called. */
   readonly alpn: string;
-  /** The peer's certificate; of a client only when it was asked for and given. */
+  /** The peer's certificate. A client has one only if it was requested and sent. */
   peerCertificate(): PeerCertificate | undefined;
   /** What the handshake has agreed on; absent on a connection without TLS. */
   tlsSession(): TlsSession | undefined;

@@ -8,8 +8,9 @@ const due: TurnEndTask[] = [];
 let isEnding = false;
 
 /**
- * Runs the task at the end of this turn of the event loop, after every socket that is readable now has been read. One
- * that is asked for at the end of a turn still belongs to that turn. The caller asks once per turn.
+ * Runs the task at the end of this event-loop iteration, after every socket that is readable now has been
+ * read. A task scheduled during that phase still runs in the same iteration. Schedule a task at most once per
+ * iteration.
  */
 export function atTurnEnd(task: TurnEndTask): void {
   if (due.push(task) === 1) setImmediate(endTurn);

@@ -73,7 +73,10 @@ export class WriteBatch implements TurnEndTask {
     return true;
   }
 
-  /** For who knows when its work is over: writes wait for `uncork`, which costs no callback and so is always worthwhile. */
+  /**
+   * For callers that know when their work ends. Writes wait for `uncork`, which needs no callback and so is
+   * always worthwhile.
+   */
   cork(): void {
     this.#isCorked = true;
   }

@@ -10,7 +10,7 @@ import type { ConfigurationDelta, SectionDelta } from '../data-plane/configurati
 
 type Rows = readonly (readonly [name: string, row: number])[];
 
-/** Who is counted in which row, kept up with the configuration. */
+/** Assigns counter rows to the objects of the current configuration. */
 export class CounterRows {
   readonly #tables: Readonly<Record<CountedKind, RowTable>> = {
     listeners: new RowTable(0, MAX_LISTENERS),
@@ -18,7 +18,7 @@ export class CounterRows {
     backends: new RowTable(MAX_LISTENERS + MAX_ROUTES, MAX_BACKENDS),
   };
 
-  /** Rows of what a change adds; a row that somebody else had begins at zero. */
+  /** Assigns rows to the objects that a change adds. A reused row starts at zero. */
   assign({ listeners, routes, upstreams }: ConfigurationDelta, blocks: readonly TrafficCounters[]): Rows {
     const sections = { listeners, routes, backends: upstreams };
     return Object.entries(this.#tables).flatMap(([kind, table]) =>

@@ -76,7 +76,7 @@ export class EndpointRows {
     return this.#states.get(upstream) ?? new Map<string, EndpointState>();
   }
 
-  /** Nothing may still be going on for who had the row before. */
+  /** A row is reused only if its previous owner has no work in progress. */
   #take(): EndpointState | undefined {
     if (this.#next < MAX_ENDPOINTS) return new EndpointState(this.#sharedTable, this.#next++);
     const idle = this.#free.find(({ inFlight }) => inFlight <= 0);

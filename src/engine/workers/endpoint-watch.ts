@@ -1,6 +1,6 @@
 /**
- * The main thread's part in watching endpoints: it gives out the rows that workers count in, runs the health checks, and
- * tells who is out. It does nothing while no upstream is watched.
+ * The main thread's part in watching endpoints. It assigns the rows that workers count in, runs the health
+ * checks, and reports unhealthy and ejected endpoints. It does nothing while no upstream is watched.
  */
 import type { EndpointHealth, UpstreamHealth, WatchedBackends } from '../../ir/endpoint-health.js';
 import type { Certificate } from '../../ir/tls.js';
@@ -23,7 +23,7 @@ import { SecureContexts } from '../transport/tls/secure-contexts.js';
 import { EndpointRows } from './endpoint-rows.js';
 import type { List } from '../../util/collections/list.js';
 
-/** How often it is looked who is out, in ms. */
+/** How often to check for unhealthy and ejected endpoints, in ms. */
 const CHECK_INTERVAL_MS = 1_000;
 
 export interface EndpointWatchOptions {
@@ -69,7 +69,7 @@ export class EndpointWatch implements WatchedBackends {
     }, CHECK_INTERVAL_MS).unref();
   }
 
-  /** Mostly nobody is watched, of tens of thousands. */
+  /** Usually none of tens of thousands of upstreams is watched. */
   #follow(upstreams: List<Upstream>): void {
     const { removed, added } = listDifference(this.#upstreams, upstreams);
     this.#upstreams = upstreams;
@@ -120,7 +120,7 @@ export class EndpointWatch implements WatchedBackends {
     };
   }
 
-  /** The time that an endpoint is out ends here when nobody asks for it. */
+  /** An ejection expires here if no request ends it first. */
   #look(): void {
     for (const { key, ejection } of this.#watched) {
       if (!ejection) continue;

@@ -1,6 +1,7 @@
 /**
- * What the main thread asks a worker. A revision is put into service in two steps, so that one worker that cannot
- * serve it keeps every worker on the revision before: `PREPARE` compiles, `COMMIT` swaps.
+ * The calls from the main thread to a worker. A revision is put into service in two steps, so that all
+ * workers stay on the previous revision if one cannot serve the new one: `PREPARE` compiles, and `COMMIT`
+ * swaps.
  */
 import type { AddressReport, CacheSurvey, MissCount, SurveyRequest } from '../../ir/cache-survey.js';
 import type { ListenerOutcome } from '../../ir/proxy-engine.js';
@@ -27,15 +28,21 @@ export interface PreparedRevision {
 
 export type Outcomes = readonly (readonly [listener: string, outcome: ListenerOutcome])[];
 
-/** Answered with the name of the transport, as soon as the worker can be asked for more. */
+/** Resolves with the name of the transport, as soon as the worker accepts further calls. */
 export const START = new ThreadMethod<undefined, string>('start');
-/** A part of the delta of the next `PREPARE`, which has the last one: a worker serves nobody while it reads a message. */
+/**
+ * Carries a part of the delta for the next `PREPARE`, which carries the last part. A worker serves no
+ * requests while it reads a message.
+ */
 export const STAGE = new ThreadMethod<ConfigurationDelta, undefined>('stage');
 export const PREPARE = new ThreadMethod<PreparedRevision, undefined>('prepare');
 export const COMMIT = new ThreadMethod<number, Outcomes>('commit');
 export const DISCARD = new ThreadMethod<undefined, undefined>('discard');
 export const ADJUST = new ThreadMethod<LiveOptions, undefined>('adjust');
-/** Of what all workers have in common: one of them is asked. Answered with how many responses that was, when none is served any more. */
+/**
+ * Purges the shared stores, so only one worker is called. Resolves with the number of purged responses once
+ * none is served any more.
+ */
 export const PURGE = new ThreadMethod<PurgeRequest, number>('purge');
 /** Likewise. */
 export const SURVEY = new ThreadMethod<SurveyRequest, CacheSurvey>('survey');

@@ -7,7 +7,7 @@ import type { RedisClient } from '../cache/tiers/redis/create-client.js';
 import type { RedisOptions } from '../cache/tiers/tier-options.js';
 import type { List } from '../../util/collections/list.js';
 
-/** How long a replica counts for itself before it tells the others, in ms. */
+/** How long a replica counts locally before it publishes its counts, in ms. */
 const TURN_MS = 200;
 /** How often it is made sure that all replicas make the same keys. */
 const AGREE_MS = 10_000;
@@ -78,7 +78,7 @@ export class ReplicaCounts {
       await Promise.all(this.#limits.map((shared) => this.#exchange(client, shared)));
       this.#problems.settle('rate limits are shared between replicas again');
     } catch (error) {
-      // Agreeing is what tells whether it answers again, also when there is nothing to exchange.
+      // Repeating the agreement shows whether Redis responds again, even if there are no counts to exchange.
       this.#agreedAt = -Infinity;
       if (!this.#closed) this.#report(messageOf(error));
     }
@@ -88,7 +88,7 @@ export class ReplicaCounts {
     this.#problems.report('Redis is unavailable, rate limits apply per replica', reason);
   }
 
-  /** Undefined while there is no connection. The client takes a while to load: only who needs it pays. */
+  /** Undefined while there is no connection. The client is slow to load, so it is loaded on demand. */
   async #connect(): Promise<RedisClient | undefined> {
     if (!this.#client) {
       const { createClient } = await import('../cache/tiers/redis/create-client.js');

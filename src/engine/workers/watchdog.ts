@@ -8,12 +8,15 @@ const EXIT_WITHIN_MS = 10_000;
 /** After this many replacements in a row, replacing the worker evidently does not help. */
 const MAX_REPLACEMENTS = 3;
 const MAX_PATIENCE = 16;
-/** A worker that runs for this long is alive again, and after the second time its predecessors are forgotten. */
+/**
+ * A worker that runs for this long counts as alive again. After the second period, the failures of its
+ * predecessors are cleared.
+ */
 const ALIVE_AFTER_MS = 10_000;
 const STABLE_AFTER_MS = 60_000;
 
 export interface WatchedWorker {
-  /** Changes while the worker's event loop turns; 0 until the worker has started. */
+  /** Changes while the worker's event loop runs. 0 until the worker has started. */
   readonly heartbeat: number;
   /** Counts time against the open calls. Returns the name of an overdue call without which the worker cannot serve. */
   advanceCalls(ms: number): string | undefined;
@@ -26,7 +29,7 @@ interface Watch {
   heartbeat: number;
   blockedMs: number;
   runningMs: number;
-  /** Time since the worker was told to terminate. */
+  /** The time since the worker's termination was requested. */
   terminatingMs: number | undefined;
   replacements: number;
 }

@@ -232,7 +232,7 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
     this.#revision = revision;
     const outcomes = await Promise.allSettled(workers.map((worker) => this.#commit(worker, revision)));
     if (!outcomes.some(({ status }) => status === 'fulfilled')) {
-      // What still changes while everything ends is nobody's fault.
+      // A change that arrives during shutdown is not an error.
       if (this.#closing) return this.#result;
       throw new OperatorError('ERR_WORKER_LOST', 'no worker thread is alive to serve the configuration');
     }
@@ -240,7 +240,10 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
     return this.#result;
   }
 
-  /** About what workers have in common. One that dies over it has not told how far it came: another one begins anew. */
+  /**
+   * For calls about shared state. If the worker dies during the call, its progress is unknown, so another
+   * worker starts over.
+   */
   async #callOneWorker<RequestInfo, Response>(
     query: ThreadMethod<RequestInfo, Response>,
     value: NoInfer<RequestInfo>,

@@ -1,4 +1,4 @@
-/** Entry of a worker thread: a data plane that does what the main thread asks. */
+/** The entry point of a worker thread: a data plane that the main thread controls. */
 import { setImmediate } from 'node:timers/promises';
 import { parentPort, workerData } from 'node:worker_threads';
 

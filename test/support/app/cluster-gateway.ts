@@ -105,7 +105,7 @@ class Replica {
     );
   }
 
-  /** What it says when it is asked whether it is ready: `503 draining`. */
+  /** The response to a readiness probe, such as `503 draining`. */
   sendResponse(): Promise<string> {
     return fetch(`http://127.0.0.1:${String(this.#port)}/trickster/ready`).then(
       async (response) => `${String(response.status)} ${await response.text()}`,

@@ -6,7 +6,7 @@ import { BusNode } from '../../../src/engine/threads/message-bus.js';
 import { TimerWheel } from '../../../src/engine/time/timer-wheel.js';
 import type { IpAcl, RateLimit } from '../../../src/ir/access-control.js';
 
-/** A list that lets nobody in but whom it names. */
+/** A list that allows only the addresses that it names. */
 export function ipAclOf(rest: Partial<IpAcl> = {}): IpAcl {
   return {
     key: 'ip_acls/test',

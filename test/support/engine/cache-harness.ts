@@ -49,11 +49,11 @@ export function backendOf(policy: Partial<CachePolicy> = {}, upstream = 'Service
   };
 }
 
-/** A fetch that the cache asked for and that has not been answered. */
+/** A fetch that the cache started and that has no response yet. */
 export interface PendingFetch {
   readonly exchange: FakeExchange;
   readonly tap: ResponseTap;
-  /** What the origin was asked, as text. */
+  /** The request that the origin received. */
   readonly asked: PlainRequestHead;
 }
 
@@ -71,7 +71,7 @@ export class CacheHarness {
   readonly timers: TimerWheel;
   readonly cache: ObjectCache;
   readonly pending: PendingFetch[] = [];
-  /** Number of requests that the origin was asked. */
+  /** The number of requests that the origin received. */
   fetches = 0;
   readonly #backend: BackendEntry;
   readonly #rule = routeEntryOf('');
@@ -100,7 +100,7 @@ export class CacheHarness {
     });
   }
 
-  /** Sends a request; what the cache does not answer is pending. */
+  /** Sends a request. If the cache does not respond, the fetch is pending. */
   send(request: RequestFixture = {}, backend = this.#backend): FakeExchange {
     const exchange = new FakeExchange(request);
     exchange.route = this.#rule;
@@ -120,7 +120,7 @@ export class CacheHarness {
     return exchange;
   }
 
-  /** Answers the oldest pending fetch. */
+  /** Responds to the oldest pending fetch. */
   reply(response: OriginResponse = {}): PendingFetch {
     const fetch = this.pending.shift();
     if (!fetch) throw new Error('nothing is pending');
@@ -128,7 +128,7 @@ export class CacheHarness {
     return fetch;
   }
 
-  /** Sends a request and answers it, if the origin is asked. */
+  /** Sends a request, and responds to its fetch if it reaches the origin. */
   ask(request: RequestFixture = {}, response: OriginResponse = {}): FakeExchange {
     const exchange = this.send(request);
     if (this.pending.length > 0) this.reply(response);

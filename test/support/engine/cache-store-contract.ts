@@ -73,7 +73,7 @@ export interface StoreSize {
   readonly maxObjectBytes: number;
 }
 
-/** What every store of the object cache has to do, whatever lies below it. */
+/** The contract of every object cache store, regardless of its second tier. */
 export function describeCacheStore(
   name: string,
   create: (options: StoreSize) => CacheStore | Promise<CacheStore>,

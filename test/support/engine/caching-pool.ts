@@ -39,7 +39,7 @@ interface CachingPoolOptions {
   readonly policy?: Partial<CachePolicy>;
   readonly maxSizeBytes?: number;
   readonly compression?: Compression;
-  /** Below memory. */
+  /** The second tier. */
   readonly tier?: TierOptions;
   /** Before every request. */
   readonly accessControls?: readonly AccessControl[];

@@ -22,7 +22,7 @@ import type {
 import { WRITTEN, type WriteOutcome } from '../../../src/engine/transport/transport.js';
 import { contextOf } from './exchange-fixture.js';
 
-/** The client: notes what it is told. */
+/** The client, which records the calls that it receives. */
 export class Client implements DownstreamStream {
   readonly heard: string[] = [];
   outcome: WriteOutcome = WRITTEN;
@@ -229,7 +229,7 @@ export function exchangeBetween(options: Options = {}) {
   );
   exchange.tap = tap;
   exchange.begin();
-  /** What is due by now is told. */
+  /** Fires the timers that are due. */
   const tick = (): void => {
     passedMs += 100;
     wheel.advance();

@@ -16,7 +16,9 @@ const nobody: ConnectionHandler = {
   onClose: () => undefined,
 };
 
-/** A connection without a peer: keeps what is written and what is called, and answers writes as told. */
+/**
+ * A connection without a peer. It records writes and calls, and returns the configured outcome for writes.
+ */
 export class FakeConnection implements Connection {
   handler: ConnectionHandler = nobody;
   readonly remoteAddress = '127.0.0.1';
@@ -24,7 +26,7 @@ export class FakeConnection implements Connection {
   readonly localAddress = '127.0.0.1';
   readonly localPort = 2;
   readonly alpn = '';
-  /** What the next writes answer. */
+  /** The outcome of the next writes. */
   outcome: WriteOutcome = WRITTEN;
   /** One entry for each write. */
   readonly writes: string[] = [];
@@ -91,7 +93,7 @@ export class FakeConnection implements Connection {
   }
 }
 
-/** A body part that lies between `room` bytes of free space on either side. */
+/** A body chunk with `room` bytes of free space on each side. */
 export function roomy(text: string, room: number): { buffer: Buffer; start: number; end: number } {
   const buffer = Buffer.alloc(room * 2 + text.length);
   buffer.write(text, room, 'latin1');

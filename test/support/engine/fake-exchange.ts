@@ -74,7 +74,7 @@ export class FakeExchange implements Exchange {
   forwarded = 0;
   source: ResponseSource | undefined;
   bodyTap: RequestBodyTap | undefined;
-  /** What `respondData` and `respondHead` answer. */
+  /** What `respondData` and `respondHead` return. */
   outcome: WriteOutcome = WRITTEN;
   /** Called once the response is complete, refused, aborted or forwarded. */
   onSettled: () => void = () => undefined;

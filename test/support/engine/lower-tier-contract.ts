@@ -47,7 +47,7 @@ export class TierProcess {
     return response;
   }
 
-  /** What a client gets that asks for it; undefined: the backend is asked. */
+  /** What a client gets for this key. Undefined if the request goes to the backend. */
   async loadFromTier(key: string): Promise<string | undefined> {
     await this.host.loadFromTier({ key, uri: uriOf(key) });
     const [object] = this.memory.lookup(cacheKeyOf(key));
@@ -76,7 +76,7 @@ function freshOf(key: string, length: number, rest: Partial<StoredResponse>): St
   return storedOf(key, length, { arrivedAtMs: nowMs, dateMs: nowMs, ...rest });
 }
 
-/** What every tier below memory has to do. `bench` is asked anew for each test, and gives an empty place. */
+/** The contract of every second tier. `bench` is called for each test, and provides empty storage. */
 export function describeLowerTier(name: string, bench: () => TierBench): void {
   describe(`lower tier contract: ${name}`, () => {
     const running: TierProcess[] = [];

@@ -1,6 +1,9 @@
 import { MODEL_SERIES, type ModelDatabase, modelPoints } from './model-databases.js';
 
-/** Answers `SELECT intDiv(toUInt32(ts), N) * N AS t, host, sum(v) FROM m WHERE ts … GROUP BY t, host ORDER BY t, host` as TSV. */
+/**
+ * Responds to `SELECT intDiv(toUInt32(ts), N) * N AS t, host, sum(v) FROM m WHERE ts … GROUP BY t, host ORDER
+ * BY t, host` with TSV.
+ */
 export const MODEL_CLICKHOUSE: ModelDatabase = {
   sendResponse: ({ parameters, body }, nowMs) => {
     const query = `${parameters.get('query') ?? ''}${body}`;

@@ -12,7 +12,10 @@ const ARCHIVES = [
   { interval: 60, age: Infinity },
 ] as const;
 
-/** Answers `render`: points after `from` up to `until`, several as one when they are more than `maxDataPoints`. */
+/**
+ * Responds to `render` with the points after `from` up to `until`, consolidated if they exceed
+ * `maxDataPoints`.
+ */
 export const MODEL_GRAPHITE: ModelDatabase = {
   sendResponse: ({ parameters }: ModelRequest, nowMs) => {
     const numberOf = (name: string): number => Number(parameters.get(name));

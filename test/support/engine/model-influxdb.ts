@@ -1,6 +1,8 @@
 import { MODEL_SERIES, type ModelDatabase, modelPoints, type ModelPoint } from './model-databases.js';
 
-/** Answers `SELECT sum(v), count(v) FROM m WHERE time … GROUP BY time(Ns), host fill(…)`, with `epoch=s`. */
+/**
+ * Responds to `SELECT sum(v), count(v) FROM m WHERE time … GROUP BY time(Ns), host fill(…)`, with `epoch=s`.
+ */
 export const MODEL_INFLUXDB: ModelDatabase = {
   sendResponse: ({ parameters }, nowMs) => {
     const query = parameters.get('q') ?? '';

@@ -13,7 +13,7 @@ const SERIES = [
   { labels: { __name__: 'up', job: 'db', path: '/x{y}"],[' }, isThere: (era: number) => era % 5 === 2 },
 ] as const;
 
-/** The whole response, as a function of the query and the time when it is asked. */
+/** The whole response, as a function of the query and the time of the request. */
 export function modelResponse(parameters: URLSearchParams, nowMs: number): string {
   const [start, end, step] = ['start', 'end', 'step'].map((name) =>
     Math.round(Number(parameters.get(name)) * 1000),
@@ -38,7 +38,7 @@ function valueAt(query: string, ms: number, nowMs: number): string {
 
 export interface ModelPrometheus {
   readonly listener: RequestListener;
-  /** Points that each request asked for. */
+  /** The number of points in each request. */
   readonly asked: number[];
   /** What the next requests get instead, one each. */
   readonly faults: ((reply: string) => { readonly status: number; readonly body: string })[];

@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 /** What an origin does with a request. */
 export type Mood = 'well' | 'failing' | 'hanging' | 'gone';
 
-/** An HTTP origin that answers with its name, fails, hangs, or is not there, as it is told. */
+/** An HTTP origin that can be set to respond with its name, fail, hang, or be unreachable. */
 export class MoodyOrigin {
   readonly name: string;
   port = 0;
@@ -32,7 +32,7 @@ export class MoodyOrigin {
     this.#mood = mood;
   }
 
-  /** Answers what hangs. */
+  /** Responds to the hanging requests. */
   release(): void {
     for (const response of this.#held.splice(0)) response.end(this.name);
   }

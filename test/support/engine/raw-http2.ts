@@ -111,7 +111,7 @@ export class RawPeer {
     return this.of(frame.RST_STREAM, id)[0]?.payload.readUInt32BE(0) ?? -1;
   }
 
-  /** The fields of the HEADERS frames of a stream; blocks must be asked for in the order in which they came. */
+  /** The headers in the HEADERS frames of a stream. Blocks must be read in the order of their arrival. */
   async head(id: number): Promise<string[]> {
     await this.until((peer) => peer.closed || peer.of(frame.HEADERS, id).length > 0);
     const [first] = this.of(frame.HEADERS, id);

@@ -79,7 +79,7 @@ export class RawOrigin {
     return origin;
   }
 
-  /** Answers each request with the text that `answer` makes of its head. */
+  /** Responds to each request with the text that the callback builds from its head. */
   static responding(
     response: (head: string, index: number, connection: OriginConnection) => string,
   ): Promise<RawOrigin> {

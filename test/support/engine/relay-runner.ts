@@ -112,7 +112,7 @@ export interface ScriptedResponse {
   readonly trailers?: readonly string[];
 }
 
-/** Reads every request to its end and answers what a script says. */
+/** Reads every request to its end and sends a scripted response. */
 export class RespondingRunner implements ExchangeRunner {
   readonly exchanges: RespondingStub[] = [];
   readonly rejected: number[] = [];

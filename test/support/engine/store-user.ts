@@ -1,6 +1,6 @@
 /**
- * A thread that writes into a shared store, and reads there what it and others have written, until it is ended. Each body
- * consists of one byte that its description names as the status; the first wrong one is told.
+ * A thread that writes to a shared store and reads what it and others wrote, until it is terminated. Each
+ * body repeats one byte, which its description gives as the status. The first mismatch is reported.
  */
 import { parentPort, workerData } from 'node:worker_threads';
 import { cacheKeyOf } from '../../../src/engine/cache/stores/cache-key.js';

@@ -7,7 +7,7 @@ import { BufferPool } from '../../../src/engine/transport/buffer-pool.js';
 import { NetTransport } from '../../../src/engine/transport/net/net-transport.js';
 import { SecureContexts } from '../../../src/engine/transport/tls/secure-contexts.js';
 
-/** What relays and sessions work with, on a clock that the test turns. */
+/** The services of relays and sessions, with a clock that the test advances. */
 export class StreamServices implements RelayServices {
   readonly faults: unknown[] = [];
   readonly transport = new NetTransport((fault) => this.faults.push(fault));

@@ -26,7 +26,7 @@ export class UpstreamRecorder implements UpstreamHandler {
   failure: UpstreamFailure | undefined;
   ended = false;
   drains = 0;
-  /** Answer `PENDING` to every chunk. */
+  /** Return `PENDING` for every chunk. */
   isSlow = false;
   readonly stream: UpstreamStream;
 

@@ -32,7 +32,7 @@ export interface LabIngress {
 interface IngressParts {
   /** When omitted, the name of the Ingress below `test`. */
   readonly host?: string;
-  /** When omitted, a Service of its own that answers with its name. */
+  /** Default: a separate Service that responds with its name. */
   readonly service?: LabService;
   /** Path to path type; when omitted, the prefix `/`. */
   readonly paths?: Readonly<Record<string, 'Exact' | 'Prefix' | 'ImplementationSpecific'>>;
@@ -174,7 +174,7 @@ export class IngressLab {
 
 /** Further keys are those of a configuration file. */
 interface LabOptions {
-  /** Whether what `migrate` makes of the Ingresses is asked as well; true when omitted. */
+  /** Whether the output of `migrate` for the Ingresses is tested too. Default: true. */
   readonly isMigrated?: boolean;
   /** Further keys of `kubernetes.ingress`. */
   readonly ingress?: object;

@@ -27,7 +27,7 @@ export class LabService {
   #servers: readonly AnyProtocolServer[] = [];
   #asked: readonly ReceivedRequest[][] = [];
 
-  /** One server for each response; without any, one that answers with the name of the Service. */
+  /** One server per response. Default: one server that responds with the name of the Service. */
   constructor(name: string, responses: readonly Response[] = [], place: ServicePlace = {}) {
     this.name = name;
     this.#responses = responses.length > 0 ? responses : [(_request, response) => response.end(name)];

@@ -9,7 +9,7 @@ export interface ManifestCase {
   readonly status: number;
   /** For redirects. */
   readonly location?: string;
-  /** The Service that answers and the path that it is asked for. */
+  /** The Service that responds, and the path that it receives. */
   readonly answeredBy?: string;
   readonly responseHeaders: Headers;
   /** What the Service gets. */

@@ -14,7 +14,7 @@ interface ServicePort {
   readonly port: { readonly name?: string; readonly port: number };
 }
 
-/** What the Ingresses of manifests refer to: Services that answer, and certificates. */
+/** The objects that the Ingresses of manifests refer to: running Services and certificates. */
 export function environmentOf(manifests: string): {
   readonly services: readonly LabService[];
   readonly secrets: readonly object[];
@@ -85,7 +85,7 @@ function namespaceOf({ namespace }: { readonly namespace?: string }): string {
 /** Of each request or gateway another one. */
 const PASSING: readonly string[] = ['x-request-id', 'x-forwarded-port'];
 
-/** Answers with its name, the path that it was asked for, and the headers, as JSON. */
+/** Responds with its name, the requested path and the headers, as JSON. */
 function responseAs(name: string): Response {
   return (request, response) => {
     const { url = '', headers } = request;

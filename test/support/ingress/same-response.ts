@@ -2,7 +2,7 @@ import { expect } from 'chai';
 
 import type { LabResponse } from './ask.js';
 
-/** Headers that differ from response to answer; how a body is framed depends on when its parts arrive. */
+/** Headers that differ between responses. The framing of a body depends on when its parts arrive. */
 const PASSING = new Set([
   'date',
   'age',

@@ -10,7 +10,7 @@ export class MemoryApi {
   readonly objects = new Map<string, JsonObject>();
   /** `PUT /path`, in order. */
   readonly calls: string[] = [];
-  /** Asked before each call: an error to fail with, or a promise to wait for. */
+  /** Runs before each call. Returns an error to fail with, or a promise to wait for. */
   intercept: (call: string) => KubeApiError | Promise<void> | undefined = () => undefined;
   #version = 0;
 
@@ -63,7 +63,7 @@ export class MemoryApi {
     return before;
   }
 
-  /** As somebody else would. */
+  /** Writes an object as another client would. */
   put(path: string, body: object): JsonObject {
     this.#version += 1;
     const metadata = valueAt(body, 'metadata');

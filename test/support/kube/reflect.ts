@@ -12,7 +12,7 @@ export const list = (version: string, ...items: readonly object[]): RawList => (
   items,
   resourceVersion: version,
 });
-/** What the API server answers with a status; 0: nothing. */
+/** The error for an API server response with this status. 0 means no response. */
 export const failed = (status: number, retryAfterMs?: number): KubeApiError =>
   new KubeApiError('GET', {
     status,
@@ -39,7 +39,7 @@ interface Setup {
   readonly options?: Partial<ReflectorOptions<Thing>>;
 }
 
-/** A reflector of things beside what it asked, counted and logged. */
+/** A reflector of test objects, with its recorded requests, counters and log. */
 export function reflect(scheduler: TestScheduler, { lists, watches, options = {} }: Setup) {
   const listWatch = new ScriptedListWatch(lists, watches);
   const metrics = new CountingMetrics();

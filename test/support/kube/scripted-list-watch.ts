@@ -2,7 +2,9 @@ import { defer, NEVER, type Observable } from 'rxjs';
 
 import type { ListWatch, RawList } from '../../../src/kube/watch/list-watch.js';
 
-/** Answers the n-th list and the n-th watch with the n-th of a script; the last watch goes on for ever. */
+/**
+ * Responds to the n-th list and the n-th watch with the n-th entry of a script. The last watch never ends.
+ */
 export class ScriptedListWatch implements ListWatch {
   /** In the order in which they were begun: `list`, `watch 12`. */
   readonly calls: string[] = [];

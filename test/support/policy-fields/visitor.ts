@@ -24,7 +24,7 @@ export interface LabPorts {
 /** What may purge in the lab. */
 export const TOKEN = 'token-of-the-lab';
 
-/** A client of one host, who also sees what its backends were asked. */
+/** A client of one host that can also inspect the requests that its backends received. */
 export class Visitor {
   readonly #ports: LabPorts;
   readonly #host: string;
@@ -77,7 +77,10 @@ export class Visitor {
     return words.join(' ');
   }
 
-  /** Asks twice and says for how many seconds more the stored response is fresh; undefined when it is not. */
+  /**
+   * Sends two requests and returns the remaining freshness of the stored response in seconds. Undefined if it
+   * is not fresh.
+   */
   async secondsLeft(path = '/'): Promise<number | undefined> {
     await this.ask(path);
     const { headers } = await this.ask(path);

@@ -23,7 +23,7 @@ function open({ ports }: LaneContext, secure: boolean): Socket {
   return socket.on('error', () => undefined);
 }
 
-/** Answers the task for the next connection. */
+/** Returns the task for the next connection. */
 async function useConnection(context: LaneContext, socket: Socket, first: Task): Promise<Task | undefined> {
   const { dice } = context;
   const reads = dice.chance(20) ? 'slowly' : 'at once';
@@ -72,7 +72,7 @@ async function exchange(
     if (result === 'ended') reader.end();
     if (!reader.isOver) {
       socket.destroy();
-      // What was asked behind it was not answered, and is no fault of the gateway's.
+      // The request pipelined after it got no response, which is not the gateway's fault.
       const pending = tasks[index + 1];
       return { usable: false, kept: rest, ...(pending && { pending }) };
     }
@@ -110,7 +110,7 @@ interface Reading {
   readonly abandons: boolean;
 }
 
-/** Answers what came behind the response, or how the connection ended. */
+/** Returns the bytes after the response, or how the connection ended. */
 function receive(
   socket: Socket,
   reader: ResponseReader,

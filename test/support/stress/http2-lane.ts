@@ -60,7 +60,7 @@ class LaneRequest {
       { endStream: upload === 0 },
     );
     this.#stream.on('error', () => undefined);
-    // Node tells of the head a tick later than of data that came with it, unless nobody listens for data before.
+    // Node emits the head one tick after data that arrived with it, unless the data listener is added later.
     this.#stream.on('response', (headers) => {
       this.#status = headers[':status'] ?? 0;
       this.#read(context.dice.chance(20));

@@ -7,8 +7,8 @@ import { firstFault, patternOf } from './pattern.js';
 import { readTarget, type Framing } from './task.js';
 
 /**
- * An HTTP/1.1 origin that answers with patterns, written at random split points, with pauses, and read likewise.
- * Wrong bytes of uploads are told to `fault`.
+ * An HTTP/1.1 origin that responds with patterns. It writes and reads at random split points, with pauses.
+ * Wrong bytes in uploads are reported to `fault`.
  */
 export class PatternOrigin {
   readonly #server: Server;

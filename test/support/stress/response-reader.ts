@@ -24,7 +24,7 @@ export class ResponseReader {
     return this.#received > 0;
   }
 
-  /** Answers what follows the response. */
+  /** Returns the bytes after the response. */
   push(bytes: Buffer): Buffer {
     this.#bytes = Buffer.concat([this.#bytes, bytes]);
     while (this.#mode !== 'over' && this.#step());
@@ -60,7 +60,7 @@ export class ResponseReader {
     this.#bytes = this.#bytes.subarray(end + 4);
     if (head.startsWith('http/1.1 1')) return true;
     const { framing, target } = this.#task;
-    // A response that was cut before its head was passed on is the gateway's to answer.
+    // If a response is cut before its head is forwarded, the gateway responds itself.
     const isExpected = framing === 'cut' ? /^http\/1\.1 (200|502)/ : /^http\/1\.1 200/;
     if (!isExpected.test(head)) this.#fault(`${target}: ${head.slice(0, 60)}`);
     const length = /\r\ncontent-length: (\d+)/.exec(head)?.[1];

@@ -39,9 +39,9 @@ function taskOf(prefix: string, task: Omit<Task, 'target'>): Task {
   return { ...task, target: `${prefix}/${task.seed}/${task.size}/${task.framing}` };
 }
 
-/** The task that a target asks for, without the upload. */
+/** The task that a request target encodes, without the upload. */
 export function readTarget(target: string): Omit<Task, 'upload'> {
   const [, , seed, size, framing] = target.split('/');
-  // Only the clients of the run ask, and they ask as `taskOf` writes.
+  // Only the clients of this run send requests, in the format that `taskOf` writes.
   return { target, seed: Number(seed), size: Number(size), framing: framing as Framing };
 }

@@ -62,7 +62,7 @@ function queryOf(request: QueryRequest): RangeQuery {
   };
 }
 
-/** `toDate(1700000000)`, as dashboards ask for days. */
+/** `toDate(1700000000)`, which dashboards use to select days. */
 const DATE_OF_SECONDS = /\btoDate\((\d{9,10})\)/gi;
 /** A day begins at a multiple of this in every time zone. */
 const ZONE_SECONDS = 900;

@@ -8,7 +8,7 @@ const DATA = '\n\t"data":\n\t[\n';
 const BETWEEN = ',\n';
 const META = `,\n\t\t{\n\t\t\t"name": "${STAMP}",\n\t\t\t"type": "UInt32"\n\t\t}\n\t],\n`;
 
-/** A text in JSON has no line break of its own, so lines tell the parts of a response from each other. */
+/** A JSON string contains no raw line break, so line breaks separate the parts of a response. */
 function jsonFormat(rowEnd: string, lastCell: RegExp): ResponseFormat {
   return {
     contentType: 'application/json; charset=UTF-8',

@@ -2,7 +2,10 @@ import { delimitedPoints, splitPoints } from '../store/delimited-points.js';
 import type { JoinedSeries, PointFormat } from '../provider.js';
 import type { Series } from '../series.js';
 
-/** Name of the column that is asked for besides the client's own: the start of a row's bucket, in seconds since 1970. */
+/**
+ * The name of the column that is requested in addition to the client's own: the start of a row's bucket, in
+ * seconds since 1970.
+ */
 export const STAMP = 'trickster_bucket';
 
 /** A row as the client gets it, and the start of its bucket. */

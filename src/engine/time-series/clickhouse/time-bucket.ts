@@ -28,7 +28,7 @@ const UNITS: ReadonlyMap<string, number> = new Map([
 ]);
 const DAY = 86_400;
 
-/** The bucket that an expression makes; undefined when it is none, or one that is not known. */
+/** The time bucket that an expression computes. Undefined if it is not a known bucket expression. */
 export function timeBucketOf(expression: string): TimeBucket | undefined {
   try {
     const reader = new TokenReader(expression, CLICKHOUSE_SQL);

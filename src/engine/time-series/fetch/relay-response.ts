@@ -5,7 +5,7 @@ import { type ClientQuery, forwardUncached } from '../query/client-query.js';
 import { addWordsResult } from '../respond/range-result.js';
 import { sendBody } from '../respond/send-response.js';
 
-/** What the backend said to somebody else, or of a part, is for this client as well. */
+/** Relays to this client the backend's response to another client, or to a partial query. */
 export function relayResponse(
   client: ClientQuery,
   { status, fields: said, body }: BackendResponse,

@@ -25,10 +25,10 @@ import {
 /** A larger response passes without being stored. */
 const MAX_RESPONSE_BYTES = 64 * 1024 * 1024;
 
-/** So many steps are asked for without compression. */
+/** Up to this many steps are requested without compression. */
 const FEW_STEPS = 100;
 
-/** A query that somebody has now. */
+/** A query that a client is currently waiting for. */
 export interface RequestedRangeQuery {
   readonly exchange: Exchange;
   readonly plan: CachePlan;
@@ -40,7 +40,7 @@ export interface RequestedRangeQuery {
   readonly storable: StepRange;
 }
 
-/** What other threads are told. */
+/** The outcomes that are published to other threads. */
 const CLAIM_ENDS = { part: STORED, uncacheable: FAILED, failed: NO_RESPONSE, lost: FAILED } as const;
 
 interface FetcherOptions extends FetchServices {

@@ -2,13 +2,13 @@ import type { PreliminaryQuery, SubQuery } from '../provider.js';
 import { NotSplittable } from '../syntax/statement-tokens.js';
 import type { RenderRequest } from './render-request.js';
 
-/** Ages of a window's start are asked for at these, so that a window that stands still is not asked about each second. */
+/** The age of a window's start is rounded to this, so that a fixed window is not probed every second. */
 const AGE_SECONDS = 60;
 const HOUR = 3600;
 
 /**
- * Which archive is read, and so how far its points are from each other, is decided by how old the start of the window is. This
- * asks for one stored point at an age before and one after it.
+ * The age of the window's start decides which archive is read, and thus the interval between points. These
+ * queries request one stored point at a slightly smaller age and one at a slightly greater age.
  */
 export function intervalQueries(
   { targets, from, until, now }: RenderRequest,

@@ -62,7 +62,7 @@ function targetsOf({ targets }: RenderRequest): URLSearchParams {
   return new URLSearchParams([...parameters, ['format', 'json']]);
 }
 
-/** In the way in which the client asks. */
+/** Uses the same request form as the client. */
 function subQuery({ path, body }: QueryRequest, parameters: URLSearchParams): SubQuery {
   return body
     ? { path, body: Buffer.from(parameters.toString()) }

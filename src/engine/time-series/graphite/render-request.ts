@@ -3,7 +3,7 @@ import { NotSplittable } from '../syntax/statement-tokens.js';
 import { looksBack } from './graphite-target.js';
 import { graphiteTime } from './graphite-time.js';
 
-/** What `render` is asked for; times in seconds since 1970. */
+/** The parameters of a `render` request. Times are in seconds since 1970. */
 export interface RenderRequest {
   readonly targets: readonly string[];
   readonly from: number;

@@ -51,7 +51,10 @@ function after(seconds: number, length: number): number {
   return Math.floor(seconds / length) * length + length;
 }
 
-/** Parameters that ask for some points of a window, among others; undefined: only the whole window has them. */
+/**
+ * The parameters of a request that includes the given points of a window. Undefined if only the whole window
+ * includes them.
+ */
 export function parametersFor(
   { from: start, now, looksBack }: RenderRequest,
   { interval, perPoint, steps: all, end }: RenderWindow,
@@ -62,7 +65,8 @@ export function parametersFor(
   const points = steps.to - steps.from + 3;
   const most = perPoint > 1 ? { maxDataPoints: points } : {};
   if (looksBack && steps.from === all.from) {
-    // What the first point lacks it must lack here as well, so more are asked for at the end.
+    // The first point must lack the same data as in the whole window, so the range is extended at the end
+    // instead.
     const until = after(start, interval) + points * length - 1;
     return steps.to === all.to || until > now ? undefined : { from: start, until, now, ...most };
   }

@@ -14,7 +14,7 @@ export class InfluxForm {
     this.#form = request.body && new URLSearchParams(request.body.toString());
   }
 
-  /** Another body than a form says what nobody here understands. */
+  /** A body that is not a form cannot be interpreted here. */
   get isReadable(): boolean {
     return !this.#form || this.#request.contentType.startsWith(FORM);
   }

@@ -45,7 +45,7 @@ export interface FilledWindow {
   readonly empty: readonly string[];
 }
 
-/** Rows that were asked for without filling, with one for each bucket of the window. */
+/** Takes rows that were requested without filling, and adds one for each empty bucket of the window. */
 export function fillRows(chunks: readonly Buffer[], window: FilledWindow): readonly Buffer[] {
   const { grid, steps, times, empty } = window;
   const hasGaps = empty.length > 1 && empty.some((cell) => cell !== 'null') && chunks.some(hasNull);

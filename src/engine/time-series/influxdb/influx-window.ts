@@ -28,7 +28,7 @@ interface WindowOptions {
 export function windowOf(statements: readonly Buckets[], { nowMs, alignment }: WindowOptions): InfluxWindow {
   const [first, ...others] = statements.map((statement) => ownWindow(statement, nowMs));
   if (!first) throw new NotSplittable('query-not-understood');
-  // A dashboard asks for the same window in all of them.
+  // A dashboard uses the same window in all statements.
   if (others.some((other) => !isSame(first, other))) throw new NotSplittable('several-windows');
   return align(first, alignment);
 }

@@ -24,7 +24,7 @@ export const INFLUXDB: Provider = {
   }),
 };
 
-/** Parameters that are understood; others may ask for another kind of response. */
+/** The supported parameters. Others may select another kind of response. */
 const KNOWN = new Set(['db', 'rp', 'epoch', 'u', 'p']);
 
 /** @throws NotCuttable */
@@ -100,7 +100,7 @@ function textOf({ selection, conditions, groupBy, fill, zone }: BucketStatement)
   return [selection, conditions, groupBy, fill, zone];
 }
 
-/** Buckets without data are not asked for: whether a series has a row depends on the whole window. */
+/** Empty buckets are not requested, because whether a series has a row depends on the whole window. */
 function askFor(statement: BucketStatement, window: InfluxWindow, steps: StepRange): string {
   const { selection, conditions, groupBy, zone } = statement;
   const { lower, upper } = boundsFor(window, steps);

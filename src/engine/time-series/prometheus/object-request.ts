@@ -10,7 +10,10 @@ const NAMES_MS = 30_000;
 const NOW_MS = 5000;
 const IRRELEVANT = new Set(['timeout', '_']);
 
-/** Whatever is answered as a whole: instant queries, series, labels and their values, metadata, exemplars. */
+/**
+ * Requests that are cached as a whole: instant queries, series, labels and their values, metadata and
+ * exemplars.
+ */
 export function objectQuery(endpoint: string, parameters: URLSearchParams): ObjectQuery {
   const relevant = [...parameters].filter(([name]) => !IRRELEVANT.has(name));
   relevant.sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0));

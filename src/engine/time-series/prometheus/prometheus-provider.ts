@@ -44,7 +44,7 @@ function readRange(request: QueryRequest, parameters: URLSearchParams): Reading 
     : { type: 'backend', reason: dependence.reason, size };
 }
 
-/** A dashboard asks for other windows of the same queries. */
+/** A dashboard repeats the same queries with different windows. */
 const dependences = new TextMemo<WindowDependence>(1024);
 
 function queryOf(

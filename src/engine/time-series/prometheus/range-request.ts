@@ -24,7 +24,7 @@ interface Window {
 const MAX_POINTS = 11_000;
 /** What a response does not depend on: how long it may take, and what browsers add so that nothing is cached. */
 const IRRELEVANT = new Set(['timeout', '_']);
-/** Answers with these say something of the whole window. */
+/** With these parameters, the response depends on the whole window. */
 const WHOLE_WINDOW = ['stats', 'limit', 'explain', 'trace', 'analyze'];
 
 /** The request, or why it is for the backend alone. */
@@ -51,7 +51,7 @@ export function readRangeRequest(
   };
 }
 
-/** How much is asked for, as far as that can be read. */
+/** The size of a range query, as far as it can be parsed. */
 export function sizeOfRange(parameters: URLSearchParams): QuerySize | undefined {
   const window = readWindow(parameters);
   if (!window) return undefined;

@@ -16,7 +16,7 @@ export function readTime(text: string): number | undefined {
   return Number.isNaN(ms) ? undefined : ms;
 }
 
-/** In ms; undefined when it is none, or finer than that. */
+/** The step in ms. Undefined if the text is invalid or finer than a millisecond. */
 export function readStep(text: string): number | undefined {
   const ms = SECONDS.test(text) ? Number(text) * 1000 : prometheusDuration(text);
   return ms !== undefined && Number.isInteger(ms) && ms > 0 ? ms : undefined;

@@ -2,11 +2,11 @@ import { NotSplittable } from '../syntax/statement-tokens.js';
 import { prometheusDuration } from './duration.js';
 import { promqlWords, type Word } from './promql-words.js';
 
-/** Whether the value of each step is the same whatever window is asked for. */
+/** Whether the value of each step is independent of the requested window. */
 export type WindowDependence =
   | {
       readonly splittable: true;
-      /** How far after its own time the data lies that a step may read, in ms (`offset -5m`). */
+      /** How far into the future of its own time a step may read, in ms (`offset -5m`). */
       readonly lookaheadMs: number;
       /** Times that every step reads (`@ 1700000000`), in ms since 1970; the latest of them. */
       readonly pinnedMs: number | undefined;

@@ -1,6 +1,6 @@
 import { preferredCodings } from '../../exchange/message/content-codings.js';
 
-/** Codings that answers are compressed with, and read from backends, the best first. */
+/** The content codings for responses and for reading from backends, in order of preference. */
 const CODINGS = ['zstd', 'gzip'] as const;
 export type Coding = (typeof CODINGS)[number];
 

@@ -9,12 +9,12 @@ import { TextMemo } from '../text-memo.js';
 import type { Exchange } from '../../exchange/exchange.js';
 import { type CacheVerdict, FETCH } from '../../exchange/contracts/response-cache.js';
 
-/** A query of a client, and who may see its response. */
+/** A client's query, and the scope in which its response may be shared. */
 export interface ClientQuery {
   readonly exchange: Exchange;
   readonly plan: CachePlan;
   readonly store: CacheStore;
-  /** Who asks, as far as it decides what may be seen. */
+  /** The identity of the caller, as far as it determines which data is visible. */
   readonly tenant: string;
   /** Wants what the backend says now; it is stored in place of what is there. */
   readonly isReload: boolean;
@@ -27,7 +27,7 @@ export interface SeriesIdentity {
   readonly key: string;
   /** Address without the query, by which it is purged. */
   readonly uri: string;
-  /** Of the route that asks. */
+  /** The namespace of the route that received the query. */
   readonly namespace: string;
   /** How long a point may be used, in ms. */
   readonly ttlMs: number;
@@ -52,7 +52,7 @@ function digestOf(text: string): string {
   return SERIES_KEY_PREFIX + createHash('sha256').update(text).digest('base64url');
 }
 
-/** The response is the backend's alone, because of what is asked; its Cache-Status says why. */
+/** Passes an uncacheable query to the backend. Cache-Status gives the reason. */
 export function pass(client: ClientQuery, reason: string): CacheVerdict {
   client.plan.record.noteRefusal(reason);
   return passAsAsked(client, reason);

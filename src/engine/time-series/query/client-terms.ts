@@ -11,7 +11,7 @@ export interface ClientTerms {
 
 const PLAIN: ClientTerms = { isReload: false, refusal: undefined };
 
-/** What a request asks of the cache, whatever its query is. */
+/** The cache directives of a request, independent of its query. */
 export function clientTermsOf(exchange: Exchange, { bypass, reloads }: CachePlan): ClientTerms {
   const { fields } = exchange.request;
   if (bypass?.concerns(fields) === true) return { ...PLAIN, refusal: 'policy' };

@@ -10,9 +10,9 @@ import { Tenants } from './tenant.js';
 /** A request that came before, with what was found out about it. */
 export interface KnownQuery {
   readonly reading: Reading;
-  /** Where its response is stored, once that was asked. */
+  /** Where its response is stored, once that has been computed. */
   identity?: SeriesIdentity;
-  /** How often it was asked. */
+  /** How often it was requested. */
   times: number;
 }
 
@@ -23,7 +23,7 @@ interface KnownOfPlan {
 
 const KEPT_QUERIES = 1024;
 
-/** The viewers of a dashboard ask for the same: what they ask is read once. */
+/** Caches parsed queries, because the viewers of a dashboard send the same ones. */
 export class KnownQueries {
   readonly #plans = new WeakMap<CachePlan, KnownOfPlan>();
 

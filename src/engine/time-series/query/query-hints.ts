@@ -2,7 +2,7 @@ import type { StepAlignment } from '../../../ir/cache-policy.js';
 import type { QueryRequest } from '../provider.js';
 import { commentsOf, type TokenRules } from '../syntax/statement-tokens.js';
 
-/** What a comment in a query asks of the cache, in Trickster's words. */
+/** The cache hints in a query comment, in Trickster's syntax. */
 export interface QueryHints {
   /** `trickster-backfill-tolerance:60`, in seconds. */
   readonly volatileMs?: number;
@@ -28,7 +28,7 @@ export function alignmentOf(
   return hinted ?? stepAlignment;
 }
 
-/** What a statement of a language with comments in it asks for. */
+/** Reads the hints from a statement in a language that has comments. */
 export function statementHints(statement: string, rules: TokenRules): QueryHints {
   return statement.includes('trickster-') ? readHints(commentsOf(statement, rules)) : NONE;
 }

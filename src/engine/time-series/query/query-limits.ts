@@ -2,7 +2,7 @@ import type { CachePolicy } from '../../../ir/cache-policy.js';
 import type { Reading } from '../provider.js';
 import { lengthOf } from '../step-grid.js';
 
-/** How much a query asks for. */
+/** The size of a query. */
 export interface QuerySize {
   readonly rangeMs: number;
   readonly points: number;

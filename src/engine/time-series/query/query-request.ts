@@ -32,8 +32,8 @@ export function stripConditionalHeaders({ fields }: RequestHead): void {
 }
 
 /**
- * The head of a request of our own, in the name of a client. Few points are asked for without compression, which would cost
- * the backend and us more than it saves.
+ * The head of a subrequest on behalf of a client. Small ranges are requested without compression, which would
+ * cost the backend and the gateway more than it saves.
  */
 export function subRequestHead(
   { request }: Exchange,

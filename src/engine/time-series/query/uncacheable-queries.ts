@@ -1,4 +1,4 @@
-/** How long a query is not asked in parts again. */
+/** How long such a query is not split again. */
 const HOLDS_MS = 60_000;
 const MAX_QUERIES = 1000;
 
@@ -10,8 +10,8 @@ interface Uncacheable {
 }
 
 /**
- * Queries that were asked in words of our own and had answers that are of no use, such as buckets of another time zone. Each
- * costs the database twice, so for a while only the client's own request is made.
+ * Queries whose rewritten form returned an unusable response, such as buckets in another time zone. Each such
+ * attempt doubles the load on the database, so for a while only the client's own request is sent.
  */
 export class UncacheableQueries {
   readonly #queries = new Map<string, Uncacheable>();

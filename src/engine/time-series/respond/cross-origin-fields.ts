@@ -1,8 +1,8 @@
 import type { Fields } from '../../exchange/message/fields.js';
 
 /**
- * What a backend lets pages of another origin do with its response, as a flat list of names and values. It depends on Origin,
- * so that is part of who asks.
+ * The backend's CORS headers, as a flat list of names and values. They depend on Origin, so Origin is part of
+ * the caller's identity.
  */
 export function crossOriginFields(fields: Fields): readonly string[] {
   const found: string[] = [];

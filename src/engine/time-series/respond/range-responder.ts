@@ -35,7 +35,7 @@ const HIT: RangeReport = { fetched: [], failed: [], held: 1, wasShared: false };
 
 const PARTIAL = 'trickster-gateway: the backend is unavailable; this response contains only cached data';
 
-/** A range query that somebody waits for. */
+/** A range query that a client is waiting for. */
 interface RequestedRange extends ClientQuery, RequestedRangeQuery {
   readonly known: KnownQuery;
   /** What the client takes. */
@@ -57,7 +57,7 @@ interface RangeResponderOptions extends FetchServices {
 
 type SeriesOutcome = Extract<RangeOutcome, { type: 'response' }>;
 
-/** Answers range queries. */
+/** Responds to range queries. */
 export class RangeResponder {
   readonly #services: RangeServices;
   readonly #recent = new RecentResponses();

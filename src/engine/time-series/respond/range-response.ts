@@ -7,10 +7,13 @@ import { fewerRanges, lengthOf, missingRanges, commonSteps, type StepRange } fro
 import type { RangeQuery } from '../provider.js';
 import type { StoredSeries } from '../store/stored-series.js';
 
-/** More requests than these are not made for one response: what lies between the missing steps is fetched again. */
+/**
+ * The maximum number of fetches for one response. Beyond it, gaps are merged and the steps between them are
+ * fetched again.
+ */
 const MAX_FETCHES = 8;
 
-/** Whose requests are waited for: those of all threads, of this one, or nobody's. */
+/** Which fetches a request may wait for: those of all threads, of this thread, or none. */
 type CollapseScope = 'threads' | 'thread' | 'none';
 
 export interface RangeServices {
@@ -20,13 +23,13 @@ export interface RangeServices {
 
 /** How a response was made. */
 export interface RangeReport {
-  /** What was asked of the backend for it. */
+  /** The ranges that were fetched from the backend for it. */
   readonly fetched: readonly StepRange[];
   /** What the backend gave no response for; only with `servePartial`. */
   readonly failed: readonly StepRange[];
   /** Steps that were stored. */
   readonly held: number;
-  /** Some of it came with somebody else's request. */
+  /** Part of it came from the fetch of another request. */
   readonly wasShared: boolean;
   /** The second tier that some of it came from. */
   readonly tier?: string | undefined;
@@ -42,7 +45,7 @@ export type RangeOutcome =
     }
   /** The backend's own words, which say more than its series. */
   | { readonly type: 'words'; readonly response: BackendResponse }
-  /** The backend has to be asked for the whole; with `isLasting` it is no use to ask in other words before. */
+  /** The whole range must be fetched. `isLasting` means that trying a rewritten query first is pointless. */
   | { readonly type: 'whole'; readonly reason: string; readonly isLasting: boolean }
   | { readonly type: 'failed'; readonly status: number };
 
@@ -54,7 +57,7 @@ export class RangeResponse {
   readonly #parts: SeriesPart[] = [];
   readonly #fetched: StepRange[] = [];
   readonly #failed: StepRange[] = [];
-  /** What the client is told when there is nothing else. */
+  /** The outcome for the client if no better one is found. */
   #refusal: RangeOutcome | undefined;
   /** End the pins of the stored parts, which count towards the memory budget while the rest is fetched. */
   readonly #releases: (() => void)[] = [];
@@ -73,7 +76,7 @@ export class RangeResponse {
     this.#done = done;
   }
 
-  /** False: nothing is known and nobody asks, so nothing was done. */
+  /** Returns false, and does nothing, if nothing is stored and no fetch is in flight. */
   begin(): boolean {
     const { seriesQuery: query, identity } = this.#requested;
     const { steps } = query;
@@ -90,12 +93,12 @@ export class RangeResponse {
     return steps ? this.#services.stored.find(identity, query, steps) : [];
   }
 
-  /** The whole window comes with somebody else's request. */
+  /** Waits for the fetch of another request that covers the whole window. */
   await(flight: SeriesFlight): void {
     this.#await(flight, this.#requested.seriesQuery.steps);
   }
 
-  /** Nothing is known: asks for all of it. */
+  /** Fetches the whole window, because nothing is stored. */
   fetch(): void {
     this.#cover(this.#requested.seriesQuery.steps, [], 'threads');
   }
@@ -114,7 +117,7 @@ export class RangeResponse {
         this.#parts.push(cropPart(part, range, query));
       }
     }
-    // What is there at once must not end it before all was asked for.
+    // Parts that complete synchronously must not finish the response before all parts are requested.
     this.#open += 1;
     try {
       for (const range of missing) this.#request(range, collapseScope);
@@ -132,7 +135,7 @@ export class RangeResponse {
     return release !== undefined;
   }
 
-  /** Waits for those who ask for some of it already, and asks for the rest. */
+  /** Waits for the fetches that already cover part of the range, and fetches the rest. */
   #request(range: StepRange, collapseScope: CollapseScope): void {
     const { fetcher } = this.#services;
     const { identity, seriesQuery: query } = this.#requested;
@@ -168,7 +171,7 @@ export class RangeResponse {
   #receive(range: StepRange, outcome: FlightOutcome, isMeant: boolean): void {
     if (this.#isOver) return;
     if (outcome.type === 'part') this.#parts.push(cropPart(outcome.part, range, this.#requested.seriesQuery));
-    // All who waited look again now: one of them asks for the others.
+    // All waiting requests check again now, and one of them fetches for the others.
     else if (outcome.type === 'lost') this.#lookAgain(range, 'thread');
     else if (outcome.type === 'uncacheable' && outcome.response && !isMeant) this.#lookAgain(range, 'none');
     else {

@@ -84,7 +84,7 @@ export class BlockStore {
     // Two writes within one ms differ as well.
     const dateMs = this.#now() + Math.random();
     const record = { arrivedAtMs, dateMs, keepMs: identity.ttlMs, query, fields: [] };
-    // The first one comes last: who finds it finds the others.
+    // The first chunk is written last, so a reader that finds it also finds the others.
     for (let chunk = count - 1; chunk >= 0; chunk--) {
       const body = bytes.subarray(chunk * room, (chunk + 1) * room);
       const length = CHUNK_HEAD_BYTES + body.length;

@@ -3,7 +3,7 @@ import type { StepRange } from '../step-grid.js';
 
 /** What becomes of the buckets that a window cuts. */
 interface BucketEnds {
-  /** `whole`: the first bucket has all of its data, also what lies before the window. */
+  /** With `whole`, the first bucket has all of its data, including the part before the window. */
   readonly start: 'cut' | 'whole' | 'dropped';
   readonly end: 'cut' | 'dropped';
 }
@@ -24,9 +24,9 @@ export interface BucketWindow {
 }
 
 export interface AlignedWindow extends BucketWindow {
-  /** It has other ends than were asked for. */
+  /** Its ends differ from the requested ones. */
   readonly isRealigned: boolean;
-  /** It begins earlier than was asked for. */
+  /** It starts earlier than requested. */
   readonly isWidened: boolean;
 }
 

@@ -4,7 +4,7 @@ import type { PointFormat } from '../provider.js';
 export interface Delimited {
   /** Between two points, and never within one. */
   readonly separator: Buffer;
-  /** Time in ms of the point between two places of a text; undefined when there is none to read. */
+  /** The time in ms of the point between two offsets of a text. Undefined if it cannot be read. */
   readonly timeAt: (points: Buffer, start: number, end: number) => number | undefined;
 }
 
@@ -16,7 +16,7 @@ export function delimitedPoints({ separator, timeAt }: Delimited): PointFormat {
   };
   const timeFrom = (points: Buffer, start: number): number | undefined =>
     timeAt(points, start, endOf(points, start));
-  /** Where the first point at or after a time begins; the length and a separator when there is none. */
+  /** The offset of the first point at or after a time. If there is none, the length plus one separator. */
   const firstFrom = (points: Buffer, ms: number): number => {
     let low = 0;
     let high = points.length + separator.length;

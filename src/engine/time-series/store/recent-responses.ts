@@ -16,8 +16,8 @@ interface RecentResponse extends Stamp {
 }
 
 /**
- * Answers from the store that were asked for more than once, put together and compressed already. They are right as long as the
- * store has what they were made of.
+ * Assembled and compressed responses to repeated queries. They are valid while the store still has the data
+ * that they were built from.
  */
 export class RecentResponses {
   /** The one used last comes last. */

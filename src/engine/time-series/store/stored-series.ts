@@ -106,7 +106,10 @@ export class StoredSeries {
     if (!isFew && added.length > 0) this.#blocks.remove(identity, addedTo(number));
   }
 
-  /** What lies under the keys of a window; to be asked before a response is put together of it. */
+  /**
+   * Identifies the current objects under the keys of a window. Call it before assembling a response from
+   * them.
+   */
   stampOf({ store, key }: SeriesIdentity, steps: StepRange): Stamp {
     const keys = blocksOf(steps).flatMap((number) => [
       blockKey(key, String(number)),

@@ -17,9 +17,12 @@ export interface UdpHandle {
   connect(address: string, port: number): number;
   connect6(address: string, port: number): number;
   recvStart(): number;
-  /** Connected. Answers one more than the bytes that the kernel has taken; 0 when the datagram waits. */
+  /**
+   * On a connected socket. Returns the number of bytes that the kernel accepted plus one, or 0 if the
+   * datagram is queued.
+   */
   send(request: SendRequest, datagrams: readonly Buffer[], count: number, notifies: false): number;
-  /** Bound; answers as above. */
+  /** On a bound socket. Returns the same as above. */
   send(
     request: SendRequest,
     datagrams: readonly Buffer[],

@@ -9,7 +9,7 @@ export interface DatagramPeer {
 export interface DatagramHandler {
   /** The bytes are valid during the call, and may be given to any socket of the same transport to be sent. */
   onDatagram(datagram: Buffer, from: DatagramPeer): void;
-  /** The system reports a fault, such as that nobody listens at the other end. */
+  /** The system reports an error, for example that the peer's port is closed. */
   onFault(fault: TransportError): void;
 }
 
@@ -20,7 +20,10 @@ export interface DatagramHandler {
 export interface DatagramSocket {
   /** Rejects with the code of the system. `reusePort`: several threads bind the same port. */
   bind(local: DatagramPeer, reusePort: boolean): Promise<void>;
-  /** From now on it takes datagrams of this peer only, and hears when nobody listens there. Answers why there is no way. */
+  /**
+   * Connects the socket, so that it receives datagrams only from this peer and learns if the peer's port is
+   * closed. Returns the error if the peer is unreachable.
+   */
   connect(peer: DatagramPeer): TransportError | undefined;
   /** To the peer that it is connected to. False: the system says that it cannot be reached. */
   send(datagram: Buffer): boolean;

@@ -36,7 +36,7 @@ export class CompletionRing {
     );
   }
 
-  /** Takes out all that are there, each to its place, and answers how many they were. */
+  /** Moves all available completions to their indexes in `results`, and returns their number. */
   take(results: Int32Array): number {
     const words = this.#words;
     const places = words[PLACES] ?? 0;

@@ -5,8 +5,9 @@ import { loadSystemCalls } from './system-calls.js';
 const BYTES = 2 * 1024 * 1024;
 
 /**
- * The sockets that a thread has opened without Node, in memory that outlives it. Node closes only what it knows when a thread
- * ends; a socket that went on listening would get its share of connections and never answer.
+ * The sockets that a thread opened without Node, in memory that outlives the thread. When a thread ends, Node
+ * closes only the sockets that it knows. A socket that kept listening would get its share of connections and
+ * never respond.
  */
 export class DescriptorSet {
   readonly #words: Int32Array;

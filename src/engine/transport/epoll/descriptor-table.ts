@@ -4,8 +4,9 @@ import type { SystemCalls } from './system-calls.js';
 const DESCRIPTORS = 65_536;
 
 /**
- * Linux doubles a full table of descriptors, and where threads share it, whoever opens one meanwhile sleeps for 5 to 25 ms:
- * again and again in the first burst of connections. The table never shrinks, so one high descriptor makes room for good.
+ * Linux doubles a full descriptor table. If threads share the table, a thread that opens a descriptor
+ * meanwhile sleeps for 5 to 25 ms, repeatedly during the first burst of connections. The table never shrinks,
+ * so one high descriptor makes room permanently.
  */
 export function growDescriptorTable(system: SystemCalls): void {
   const fd = system.createEpoll();

@@ -63,7 +63,7 @@ export class EpollConnection extends EpollStream implements Connection {
     return this.#localName()?.port ?? 0;
   }
 
-  /** A connection that has not been asked before it closes cannot know any more. */
+  /** The local address is unavailable after the close, unless it was read before. */
   #localName(): SocketAddress | undefined {
     if (this.fd >= 0) this.#local ??= localAddressOf(this.reactor.system, this.fd);
     return this.#local;

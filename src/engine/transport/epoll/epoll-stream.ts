@@ -97,7 +97,7 @@ export abstract class EpollStream
     return isAccepted ? reactor.adopt(fd, this) : reactor.watch(fd, this, STREAM_EVENTS | EPOLLOUT);
   }
 
-  /** Gives the open socket, to which nothing was written, to one that has none; without a word to the handler. */
+  /** Hands the open, still unwritten socket to a stream that has none, without notifying the handler. */
   protected handOver(heir: EpollStream): void {
     this.reactor.handOver(this.fd, heir);
     heir.fd = this.fd;
@@ -298,7 +298,7 @@ export abstract class EpollStream
 
   /** `isLent`: what has to wait is copied. */
   #send(buffer: Buffer, start: number, end: number, isLent: boolean): void {
-    // A short answer and FIN leave in one segment.
+    // A short response and the FIN are sent in one segment.
     const isFollowed = this.#isEnding || this.#batched > 0;
     const sent = this.#queue ? 0 : this.reactor.system.sendRange(this.fd, buffer, { start, end, isFollowed });
     if (sent !== end - start) this.#keepRest(sent, buffer.subarray(start, end), isLent);

@@ -6,8 +6,9 @@ const DUE = 1;
 const POSTPONED = 2;
 
 /**
- * Accepted sockets that are not in the epoll instance yet, by descriptor. To enter one and to take it out again is a twentieth of
- * all that a connection for one request costs. Nothing is missed: who is entered hears at once what it is ready for.
+ * Accepted sockets that are not in the epoll instance yet, by descriptor. Adding and removing a socket is a
+ * twentieth of the cost of a single-request connection. No event is missed, because epoll reports the
+ * readiness of a socket as soon as it is added.
  */
 export class LateWatches {
   readonly #enter: (fd: number) => void;

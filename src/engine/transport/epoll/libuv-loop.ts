@@ -11,7 +11,7 @@ export function loadLibuvLoop(): LibuvLoop {
   return (loaded ??= new LibuvLoop(loadKoffi()));
 }
 
-/** What libuv offers to those who wait in its place. */
+/** The libuv functions for code that polls in place of libuv. */
 export class LibuvLoop {
   /** Readable when libuv has events. */
   readonly fd: number;
@@ -36,7 +36,7 @@ export class LibuvLoop {
     this.runTicks = runTicks as () => void;
   }
 
-  /** Within an immediate, before `timeoutMs` is asked. */
+  /** Call it within an immediate, before `timeoutMs`. */
   beginWaiting(): void {
     // Node keeps libuv from waiting until all immediates of a turn have run, or the last one that is set is cleared.
     clearImmediate(setImmediate(() => undefined));
@@ -50,7 +50,7 @@ export class LibuvLoop {
     return timeout <= 0 ? timeout : Math.max(timeout - Math.floor(performance.now() - this.#updatedAt), 0);
   }
 
-  /** Whether libuv ever says that it has time: otherwise who waits for it would keep a core busy. */
+  /** Whether libuv ever reports idle time. If it does not, polling in its place would keep a core busy. */
   async letsWait(): Promise<boolean> {
     const alive = setTimeout(() => undefined, PATIENCE_MS);
     const deadline = performance.now() + PATIENCE_MS;

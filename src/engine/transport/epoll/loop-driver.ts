@@ -7,7 +7,7 @@ const EVENTS_OF_A_TURN = 64;
 const LONGEST_TIMER_MS = 2 ** 31 - 1;
 const NO_ROOM = Buffer.alloc(0);
 
-/** Waits for events at most so long (-1: for ever), handles them, and answers how many they were. */
+/** Waits for events up to the timeout (-1: forever), handles them, and returns their number. */
 export type Poll = (timeoutMs: number) => number;
 
 /** It keeps the thread alive until it is stopped, which closes the epoll instance. */
@@ -67,7 +67,7 @@ export class HostDriver implements LoopDriver {
     }
   };
 
-  /** Answers how many events may follow before libuv's turn. */
+  /** Returns how many more events may be handled before libuv runs. */
   #handleSome(left: number): number {
     const timeoutMs = this.#loop.timeoutMs();
     const count = this.#poll(timeoutMs);

@@ -19,7 +19,7 @@ export const EPOLLRDHUP = 0x2000;
 /** An event says that something has changed, and is not repeated. */
 export const EPOLLET = 1 << 31;
 
-/** What is asked of a TCP socket, once: a pause costs no call of the system. */
+/** The events that a TCP socket is registered for, once, so that pausing needs no system call. */
 export const STREAM_EVENTS = EPOLLIN | EPOLLPRI | EPOLLRDHUP | EPOLLET;
 
 const MAX_EVENTS = 512;
@@ -29,7 +29,10 @@ const SERIALS = 0x3fffffff;
 
 /** A socket, as the reactor calls it. */
 export interface Watcher {
-  /** The reactor's: tells its events from those of an earlier socket with the same descriptor. */
+  /**
+   * Set by the reactor. Distinguishes the socket's events from those of an earlier socket with the same
+   * descriptor.
+   */
   serial: number;
   /** With the events of epoll, or with 0 after {@link Reactor.defer}. */
   onEvents(events: number): void;
@@ -70,7 +73,7 @@ export class Reactor {
   readonly #late = new LateWatches((fd) => {
     this.#enter(fd, STREAM_EVENTS);
   });
-  /** Of the events at hand; while there are none no other can be added. */
+  /** The number of current events. Outside of a batch, no event can be added. */
   #count = EVENT_PLACES;
   #watched = 0;
   #serial = 0;
@@ -151,7 +154,10 @@ export class Reactor {
     this.#watchers[fd] = heir;
   }
 
-  /** Calls it from a fresh stack, after the events at hand. Who asks again from there waits for the next ones. */
+  /**
+   * Calls the watcher from a fresh stack, after the current events. If it defers again from there, it waits
+   * for the next batch.
+   */
   defer(watcher: Watcher): void {
     this.#deferred.push(watcher);
     if (!this.#isRunning) this.#schedule();

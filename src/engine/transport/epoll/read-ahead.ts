@@ -8,7 +8,10 @@ export const MIN_READERS = 6;
 
 export interface PreliminaryReader {
   readonly fd: number;
-  /** What a read into `buffer` at `start` has answered. The bytes are there until the reader has been told of its events. */
+  /**
+   * The result of a read into `buffer` at `start`. The bytes stay there until the reader has been notified of
+   * its events.
+   */
   takeAhead(buffer: Buffer, start: number, result: number): void;
 }
 

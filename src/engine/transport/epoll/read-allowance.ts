@@ -1,8 +1,8 @@
 const MOST = 64;
 
 /**
- * How many connections or datagrams to take for an event that is repeated as long as one waits. Mostly there is one, and
- * asking for another costs half as much again; a socket that is ready round after round gets more and more.
+ * How many connections or datagrams to take per level-triggered event. Usually there is only one, and trying
+ * for a second costs 50 % more. A socket that is ready in consecutive rounds gets a growing allowance.
  */
 export class ReadAllowance {
   #count = 1;

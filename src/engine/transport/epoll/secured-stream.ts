@@ -18,7 +18,10 @@ import type { Reactor, Watcher } from './reactor.js';
 
 /** Records up to this length are copied when they have to wait; longer ones keep the buffer they are in. */
 const COPIED_BYTES = 4096;
-/** Responses of OpenSSL's own that may wait for a peer who asks for them and does not read. */
+/**
+ * The maximum number of OpenSSL's own responses that are queued for a peer that triggers them and does not
+ * read.
+ */
 const MAX_UNREAD_ALERTS = 32;
 const UNREAD_ALERTS: TransportError = {
   code: 'ERR_SSL_TOO_MANY_ALERTS',

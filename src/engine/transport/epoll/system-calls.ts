@@ -125,7 +125,7 @@ export class SystemCalls {
   readonly #option = new Int32Array(2);
   readonly #event: Pinned<Int32Array>;
   readonly #vectors = new BigUint64Array(2 * MAX_VECTORS);
-  /** The buffer whose address was last asked for, mostly that of a batch. */
+  /** The buffer whose address was read last, usually that of a batch. */
   #addressed: Pinned<Buffer> | undefined = undefined;
 
   constructor(koffi: typeof Koffi) {
@@ -198,7 +198,7 @@ export class SystemCalls {
     return this.#result(this.#c.sendAt(fd, this.addressOf(buffer, start, end), end - start, flags));
   }
 
-  /** Where `buffer[start, end)` lies, for as long as the buffer is held. */
+  /** The memory address of `buffer[start, end)`, valid while the buffer is referenced. */
   addressOf(buffer: Buffer, start: number, end: number): number {
     if (!(start >= 0 && start <= end && end <= buffer.length))
       throw new RangeError('the bytes are not within the buffer');
@@ -214,7 +214,7 @@ export class SystemCalls {
   sendAll(fd: number, buffers: readonly Buffer[]): number {
     let count = 0;
     for (const bytes of buffers) {
-      // Asking for the address takes a small buffer out of the heap, so it does not move any more.
+      // Reading the address moves a small buffer off the heap, so that it no longer moves.
       this.#vectors[2 * count] = this.#koffi.address(bytes);
       this.#vectors[2 * count + 1] = BigInt(bytes.length);
       if (++count === MAX_VECTORS) break;

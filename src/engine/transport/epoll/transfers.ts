@@ -100,7 +100,7 @@ export class Transfers {
       const count = this.#system.complete(context, this.#completions, left);
       if (count === -constants.errno.EINTR) continue;
       if (count < 0) {
-        // Nobody knows how many bytes have moved.
+        // The number of transferred bytes is unknown.
         this.#results.fill(count, 0, submitted);
         this.isAvailable = false;
         return;

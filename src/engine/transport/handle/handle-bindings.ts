@@ -18,7 +18,7 @@ export interface HandleOwner {
   shutdownDone(status: number): void;
   /** Nothing of it waits for the end of the turn any more. */
   batchWritten(): void;
-  /** Connected, and with TLS the handshake is done and the peer is who it should be. */
+  /** The connection is open. With TLS, the handshake is complete and the peer is verified. */
   ready(): void;
   /** Every buffer that was `PENDING` is free. */
   drained(): void;
@@ -34,7 +34,7 @@ export interface HandleOwner {
 
 /** The reading side of a connection, as libuv calls it. */
 export interface StreamReader {
-  /** Bytes have landed, or it is the end; answers where the next ones shall land. */
+  /** Bytes have arrived, or the stream has ended. Returns the buffer for the next read. */
   read(): Buffer | undefined;
 }
 
@@ -85,8 +85,8 @@ export interface TcpHandle extends StreamHandle {
 }
 
 /**
- * OpenSSL between a TCP handle and us. After `destroySSL` every other method would abort the process. The object is
- * weak: whoever uses it must hold it.
+ * The OpenSSL layer on top of a TCP handle. After `destroySSL`, any other method would abort the process. The
+ * object is weak, so its user must hold a reference.
  */
 export interface TlsHandle extends StreamHandle {
   /** Ours. */

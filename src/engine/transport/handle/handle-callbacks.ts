@@ -91,7 +91,10 @@ export function localName(handle: TcpHandle): SocketName {
   return name;
 }
 
-/** Whom an accepted handle belongs to; valid until the next call. Empty when the peer is gone already. */
+/**
+ * The remote address of an accepted handle, valid until the next call. Empty if the peer has already
+ * disconnected.
+ */
 export function remoteName(handle: TcpHandle): SocketName {
   return handle.getpeername(peer) === 0 ? peer : UNKNOWN;
 }

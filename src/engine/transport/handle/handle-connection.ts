@@ -158,7 +158,7 @@ export class HandleConnection extends HandledConnection implements Connection, H
     if (this.#ending) this.#shutWhenIdle();
   }
 
-  /** A connection that has not been asked before it closes cannot know any more. */
+  /** The local address is unavailable after the close, unless it was read before. */
   #localName(): SocketName | undefined {
     if (this.#local === undefined && this.isConnected && !this.closed) this.#local = localName(this.#raw);
     return this.#local;
@@ -260,7 +260,7 @@ export class HandleConnection extends HandledConnection implements Connection, H
     this.notifyClose(this.#error);
   }
 
-  /** Connected, and the handshake is done and the peer is who it should be. */
+  /** The connection is open, the handshake is complete, and the peer is verified. */
   ready(): void {
     clearTimeout(this.#timer);
     this.notify(this.#client === undefined ? 'onSecure' : 'onConnect');

@@ -51,7 +51,7 @@ export class HandleInput implements StreamReader {
   readInto(buffer: Buffer): void {
     if (buffer === this.#buffer || buffer.length === 0 || this.#owner.closed) return;
     this.#buffer = buffer;
-    // The end of a read, and of a copy out of SCRATCH, tells the stream about the new buffer for nothing.
+    // At the end of a read, or of a copy out of SCRATCH, the stream gets the new buffer at no cost.
     if (this.#inRead || this.#landing === SCRATCH) return;
     this.#landing = buffer;
     this.#stream.useUserBuffer(buffer);
@@ -82,7 +82,7 @@ export class HandleInput implements StreamReader {
     this.#landing = SCRATCH;
   }
 
-  /** Reads when there is somebody who wants it and a connection to read from, else not. */
+  /** Reads if there is demand and a connection to read from, and otherwise stops reading. */
   readOrStop(): void {
     const handshaking = this.#tls !== undefined && !this.#tls.secured;
     const wanted = this.#wanted && this.#buffer !== undefined && this.#rest === undefined;
@@ -114,7 +114,7 @@ export class HandleInput implements StreamReader {
     return this.#switchLanding(landing);
   }
 
-  /** What waits is wanted by nobody any more. */
+  /** Discards the buffered input. */
   drop(): void {
     this.#rest = undefined;
   }

@@ -5,8 +5,9 @@ import { ListenError, toSystemError } from '../transport-faults.js';
 import { PROBE_AFTER_MS, type Acceptor, type ListenOptions } from '../transport.js';
 
 /**
- * Sockets that listen to one port. libuv accepts a single connection from a socket in each turn of the loop, however
- * many wait: with several a burst takes fewer turns. The kernel spreads connections over them.
+ * The number of sockets that listen on one port. libuv accepts one connection per socket in each event-loop
+ * iteration, so several sockets handle a burst in fewer iterations. The kernel spreads connections across
+ * them.
  */
 const SOCKETS = 4;
 
@@ -70,8 +71,8 @@ export class HandleListener implements Acceptor {
 }
 
 /**
- * 0 when nobody listens there, with what was bound in `name`. Asked of a socket of its own, because those that share
- * the port among themselves would join others that do.
+ * Returns 0 if the port is free, with the bound address in `name`. It uses a separate socket, because sockets
+ * that share the port would silently join other sockets that do.
  */
 function claim(bindings: HandleBindings, where: Where, name: SocketName): number {
   const handle = new bindings.TCP(bindings.serverType);

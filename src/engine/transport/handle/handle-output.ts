@@ -54,7 +54,7 @@ export class HandleOutput implements BatchedWriter {
     if (this.#batched > 0) this.#context.batch.flush();
   }
 
-  /** Writes what waited for the connection; answers whether the connection has survived it. */
+  /** Writes the data that was queued while connecting. Returns whether the connection is still open. */
   connected(): boolean {
     const early = this.#early ?? [];
     this.#early = undefined;
@@ -69,7 +69,7 @@ export class HandleOutput implements BatchedWriter {
     if (early !== undefined) for (const bytes of early) layer.write(bytes);
   }
 
-  /** A write to the kernel is over; answers whether it was the last one. */
+  /** A write to the kernel has completed. Returns whether it was the last one. */
   writeDone(): boolean {
     this.#inFlight--;
     return this.#inFlight === 0;

@@ -31,7 +31,7 @@ export class HandleTransport implements Transport {
   /** Throws when this Node has no such handles. */
   constructor(report: FaultReport) {
     const bindings = loadBindings();
-    // Whoever has this transport has its UDP, too.
+    // This transport always includes its UDP bindings.
     loadUdpBindings();
     this.#context = {
       bindings,

@@ -208,7 +208,7 @@ export class NetConnection extends HandledConnection implements Connection, NetI
     if (this.writeFault) this.fail(this.writeFault);
   }
 
-  /** Connected, and with TLS the handshake is done and the peer is who it should be. */
+  /** The connection is open. With TLS, the handshake is complete and the peer is verified. */
   ready(): void {
     clearTimeout(this.#timer);
     this.handshaking = false;

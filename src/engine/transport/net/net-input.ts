@@ -74,7 +74,7 @@ export class NetInput {
     if (!this.#owner.handshaking) this.#socket.pause();
   }
 
-  /** Nobody wants anything any more. */
+  /** Stops reading for good. */
   stop(): void {
     this.#reading = false;
     this.#rest = undefined;
@@ -85,7 +85,10 @@ export class NetInput {
     if (this.#reading) this.#socket.resume();
   }
 
-  /** Called by the socket, or by who has made it read into a buffer of his own: then it emits no data. */
+  /**
+   * Called by the socket, or by the code that gave it a custom read buffer, in which case it emits no data
+   * events.
+   */
   readonly onData = (chunk: Buffer): void => {
     if (this.#owner.closed) return;
     if (this.#rest !== undefined) this.#rest = Buffer.concat([this.#rest, chunk]);

@@ -16,12 +16,15 @@ import type {
 /** A connection, as its TLS calls it. */
 export interface NetTlsOwner {
   readonly closed: boolean;
-  /** The handshake is done and the peer is who it should be. */
+  /** The handshake is complete and the peer is verified. */
   ready(): void;
   fail(error: TransportError): void;
 }
 
-/** Node's TLS socket on the TCP socket of a connection: its handshake, and whether the peer is let in. */
+/**
+ * Node's TLS socket on the TCP socket of a connection. Handles the handshake and the verification of the
+ * peer.
+ */
 export class NetTls {
   readonly socket: TLSSocket;
   alpn = '';
@@ -35,7 +38,7 @@ export class NetTls {
       owner.fail(toTransportError(error));
     };
     socket.on('error', fail);
-    // A TLS server socket of its own tells errors of and after the handshake only by this event.
+    // A standalone TLS server socket reports errors during and after the handshake only through this event.
     socket.on('_tlsError', fail);
   }
 
@@ -117,7 +120,7 @@ export class NetTls {
   }
 }
 
-/** Asked once: on a client, Node takes the leaf out of the chain that it shows. */
+/** Call it only once: on a client, Node removes the leaf from the chain that it returns. */
 function peerCertificateOf(socket: TLSSocket): PeerCertificate | undefined {
   const certificate = socket.getPeerX509Certificate();
   if (certificate === undefined) return undefined;
@@ -129,8 +132,9 @@ function peerCertificateOf(socket: TLSSocket): PeerCertificate | undefined {
 }
 
 /**
- * Why a client's certificate does not do. Node tells a TLS server socket of its own neither `authorized` nor
- * `authorizationError`, so OpenSSL's verdict is asked for; when it cannot be had, the client is refused.
+ * Why a client's certificate is rejected. Node sets neither `authorized` nor `authorizationError` on a
+ * standalone TLS server socket, so this reads OpenSSL's result. If that is unavailable, the client is
+ * rejected.
  */
 function clientRefusal(socket: TLSSocket, peer: PeerCertificate | undefined): TransportError | undefined {
   if (peer === undefined) return NO_CLIENT_CERTIFICATE;

@@ -124,7 +124,7 @@ export class OpenSsl {
     );
   }
 
-  /** Where it lies, for as long as it is held. */
+  /** The memory address of the buffer, valid while the buffer is referenced. */
   addressOf(buffer: Buffer): number {
     return Number(this.#koffi.address(buffer));
   }

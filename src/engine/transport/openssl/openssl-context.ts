@@ -22,7 +22,7 @@ const NO_CERTIFICATE_COMPRESSION = (1n << 33n) | (1n << 34n);
 const VERSIONS = { 'TLSv1.2': 0x303, 'TLSv1.3': 0x304 } as const;
 /** A name, and keys to sign and to encrypt with. */
 const OWN_KEY_BYTES = 80;
-/** Without one OpenSSL would ask for it at the terminal. */
+/** Without a passphrase, OpenSSL would prompt for one on the terminal. */
 const NO_PASSPHRASE = '';
 
 /** Sessions hold what they need of a context themselves. */
@@ -137,7 +137,7 @@ export class OpenSslContext implements ServerContext {
     );
   }
 
-  /** There must be one at least. `use` takes a reference of its own, and answers 0 when it fails. */
+  /** There must be at least one certificate. `use` takes its own reference, and returns 0 on failure. */
   #forEachCertificate(pem: string, use: (certificate: number, isFirst: boolean) => number): void {
     const { c } = this.#openssl;
     this.#reading(pem, (bio) => {

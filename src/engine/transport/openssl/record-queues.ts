@@ -11,7 +11,7 @@ const OUTPUT_BYTES = CHUNK_BYTES + 1024;
  * that holds because a session leaves both empty whenever one of its methods returns.
  */
 export class RecordQueues {
-  /** What `collect` has found; who keeps it beyond the next one calls `giveAway`. */
+  /** The result of `collect`. To retain it beyond the next call, call `giveAway`. */
   output = Buffer.allocUnsafeSlow(OUTPUT_BYTES);
   /** Where short writes are joined to one record. */
   readonly joined = Buffer.allocUnsafeSlow(RECORD_BYTES);
@@ -56,7 +56,7 @@ export class RecordQueues {
     this.#openssl.clear(this.#incoming);
   }
 
-  /** Moves all that OpenSSL has written to the start of `output`, and answers how much it is. */
+  /** Moves everything that OpenSSL has written to the start of `output`, and returns its length. */
   collect(): number {
     const { output } = this;
     const length = this.#openssl.c.BIO_read(this.#outgoing, output, output.length);

@@ -63,7 +63,7 @@ export class ServerSession {
     if (status > 0) this.#accepted();
   }
 
-  /** Answers how many bytes are at the start of `buffer`. */
+  /** Returns the number of decrypted bytes at the start of `buffer`. */
   decrypt(bytes: Buffer, start: number, end: number, buffer: Buffer): number {
     const { c } = this.#openssl;
     const ssl = this.#alive();
@@ -132,7 +132,7 @@ export class ServerSession {
     return this.#ssl;
   }
 
-  /** Answers why. */
+  /** Returns the reason. */
   #stopped(status: number): number {
     const reason = this.#openssl.c.SSL_get_error(this.#ssl, status);
     if (reason === CLOSE_ALERT) this.hasEnded = true;

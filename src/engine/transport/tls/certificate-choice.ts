@@ -2,15 +2,18 @@ import { X509Certificate } from 'node:crypto';
 import type { KeyPair } from './server-context.js';
 
 /**
- * Which certificates of a server suit the name that a client asks for. OpenSSL chooses among those of one context by the type of
- * their keys alone, and holds one of each type: so a context has only certificates for the same name.
+ * Selects the certificates of a server that match the client's SNI name. Within one context, OpenSSL selects
+ * by key type alone and holds one certificate per type, so each context has only certificates for the same
+ * name.
  */
 export class CertificateChoice<T> {
   readonly #candidates: readonly Candidate[];
   readonly #byIndexes: ReadonlyMap<string, T>;
   readonly #fallback: T;
 
-  /** `create` makes a context; all are made at once, so what it throws is known before anybody connects. */
+  /**
+   * `create` makes a context. All contexts are created at once, so errors surface before any client connects.
+   */
   constructor(keyPairs: readonly KeyPair[], create: (keyPairs: readonly KeyPair[]) => T) {
     this.#candidates = keyPairs.length > 1 ? keyPairs.map(toCandidate) : [];
     this.#fallback = create(keyPairs.length > 1 ? firstOfEachType(this.#candidates) : keyPairs);

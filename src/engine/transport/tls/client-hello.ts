@@ -14,7 +14,10 @@ export type ClientHello =
       readonly alpn: readonly string[];
     };
 
-/** Most bytes of a ClientHello with its record headers. Longer ones are refused: they cost memory before they say who they are. */
+/**
+ * The maximum size of a ClientHello with its record headers. Longer ones are rejected, because they use
+ * memory before the client is identified.
+ */
 export const CLIENT_HELLO_LIMIT = 16 * 1024;
 
 const RECORD_HEADER = 5;

@@ -4,7 +4,10 @@ import type { PeerCertificate } from '../transport.js';
 /** Most sessions kept for one context; the oldest goes first. */
 const LIMIT = 1024;
 
-/** `peer` is kept beside it because Node does not show a resumed client who it talks to. */
+/**
+ * `peer` is stored with the session, because Node does not expose the server's certificate on a resumed
+ * connection.
+ */
 export interface ClientSession {
   readonly session: Buffer;
   readonly peer: PeerCertificate;
@@ -37,7 +40,7 @@ export class ClientSessions {
     }
   }
 
-  /** Forgets a session that the peer has refused. */
+  /** Removes a session that the peer has rejected. */
   drop(context: SecureContext, key: string): void {
     this.#byContext.get(context)?.delete(key);
   }

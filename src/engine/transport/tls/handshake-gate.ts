@@ -6,8 +6,8 @@ const TURN_MS = 2;
 const UNTIMED_MS = 0.5;
 
 /**
- * Spreads the start of server handshakes over turns of the event loop, first come first served, so that a flood of
- * new connections does not starve those that are established.
+ * Spreads the start of server handshakes over event-loop iterations in arrival order, so that a flood of new
+ * connections does not starve established ones.
  */
 export class HandshakeGate {
   readonly #leastMs: number;
@@ -40,7 +40,7 @@ export class HandshakeGate {
     const startedAt = this.#now();
     connection.secure(options, hello);
     this.#spentMs += Math.max(this.#now() - startedAt, this.#leastMs);
-    // Who uses the time up makes the turns count; up to then nothing needs to be known of them.
+    // Iterations are tracked only once the time budget is used up.
     if (this.#spentMs >= TURN_MS) setImmediate(this.#nextTurn);
   }
 

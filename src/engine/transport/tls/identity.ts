@@ -9,8 +9,8 @@ export interface ExpectedIdentity {
 }
 
 /**
- * Whether a verified certificate belongs to who was meant (RFC 6125, GEP-1897). Only subjectAltName counts: the
- * common name is not a name. Answers the reason to refuse.
+ * Checks that a verified certificate belongs to the intended server (RFC 6125, GEP-1897). Only subjectAltName
+ * is used, never the common name. The check returns the reason for a rejection.
  */
 export function createIdentityCheck(
   expected: ExpectedIdentity,
@@ -32,7 +32,7 @@ export function createIdentityCheck(
   };
 }
 
-/** Why the server of a connection is not who was meant. */
+/** Why the server of a connection does not have the expected identity. */
 export function identityRefusal(
   certificate: PeerCertificate | undefined,
   { serverName, verify }: Pick<ClientTlsOptions, 'serverName' | 'verify'>,

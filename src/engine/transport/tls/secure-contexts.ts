@@ -12,7 +12,7 @@ import { systemAuthorities } from './system-authorities.js';
 export interface ClientContextOptions {
   /** PEM bundle; absent means the authorities of the system. */
   readonly ca?: string;
-  /** The certificate to present when the server asks. */
+  /** The client certificate to present if the server requests one. */
   readonly keyPair?: KeyPair;
   readonly parameters?: TlsParameters | undefined;
 }
@@ -44,8 +44,9 @@ export class SecureContexts {
   }
 
   /**
-   * For the contexts that there are and for later ones. All workers share the keys, so that a ticket of one is good at
-   * another; who has a ticket of earlier keys makes a full handshake (RFC 9325 §3.4 wants them to change).
+   * Applies to existing and future contexts. All workers share the keys, so a ticket from one is valid at
+   * another. A client with a ticket from earlier keys makes a full handshake (RFC 9325 §3.4 requires
+   * rotation).
    */
   setTicketKeys(keys: Buffer): void {
     this.#ticketKeys = keys;
@@ -60,7 +61,7 @@ export class SecureContexts {
   }
 }
 
-/** By digest, for as long as somebody else holds them. */
+/** Values by digest, kept while they are referenced elsewhere. */
 class WeakValues<T extends object> {
   readonly #byDigest = new Map<string, WeakRef<T>>();
   readonly #cleanup = new FinalizationRegistry<string>((digest) => {

@@ -23,7 +23,10 @@ export interface ServerContextOptions {
 /** Length of {@link ServerContextOptions.ticketKeys}. */
 export const TICKET_KEY_BYTES = 48;
 
-/** What a server shows and whom it trusts, for the connections of the transport that has made it. */
+/**
+ * The certificates and trusted CAs of a server, for the connections of the transport that created the
+ * context.
+ */
 export interface ServerContext {
   setTicketKeys(keys: Buffer): void;
 }

@@ -4,7 +4,7 @@ export interface DescribedCertificate {
   readonly issuerCertificate?: DescribedCertificate;
 }
 
-/** The certificates that a peer has sent behind its own, as DER. Nobody has verified them. */
+/** The unverified certificates that a peer sent after its own, as DER. */
 export function shownIssuers(own: DescribedCertificate): readonly Buffer[] {
   const { issuerCertificate: issuer } = own;
   return issuer?.raw === undefined || issuer === own ? [] : [issuer.raw, ...shownIssuers(issuer)];

@@ -1,4 +1,7 @@
-/** A gateway with stored files that serves until it is killed, and tells its port. Each fetch of its backend has another version. */
+/**
+ * A gateway with a disk cache that reports its port and serves until it is killed. Each fetch from its
+ * backend returns a new version.
+ */
 import { CachingPool } from '../caching-pool.js';
 import { versionedBody } from './versioned-body.js';
 

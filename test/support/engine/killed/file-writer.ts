@@ -1,4 +1,7 @@
-/** A process that changes stored files until it is killed. It tells each change when it begins, and once more when it is done. */
+/**
+ * A process that changes stored files until it is killed. It reports each change when it starts and when it
+ * completes.
+ */
 import { writeSync } from 'node:fs';
 
 import { FilesTier } from '../../../../src/engine/cache/tiers/files/files-tier.js';

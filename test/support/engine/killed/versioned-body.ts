@@ -1,6 +1,6 @@
 export const FILE_KEYS = 200;
 
-/** What a process that may be killed tells. */
+/** A change as reported by a process that may be killed. */
 export interface Change {
   readonly key: string;
   readonly version: number;

@@ -2,11 +2,14 @@ import { isRecord } from '../../../../util/is-record.js';
 import type { QueryRequest, SubQuery } from '../../provider.js';
 import { NotSplittable } from '../../syntax/statement-tokens.js';
 
-/** The lines that can stand above a table. All are asked for: without them nobody sees where the type of a column changes. */
+/**
+ * The annotation lines that can precede a table. All are requested, because they show where the type of a
+ * column changes.
+ */
 export const ANNOTATIONS = ['datatype', 'group', 'default'] as const;
 export type Annotation = (typeof ANNOTATIONS)[number];
 
-/** Members of a request and of its dialect, with the values that ask for the usual answer. */
+/** The members of a request and its dialect, with the values that select the standard response. */
 const USUAL = new Map<string, readonly unknown[]>([
   ['type', ['flux']],
   ['header', [true]],

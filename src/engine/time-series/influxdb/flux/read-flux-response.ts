@@ -2,7 +2,7 @@ import { groupBy } from '../../../../util/collections/collections.js';
 import { type Series, type SeriesResponse, UncacheableResponse } from '../../series.js';
 import { cellsOf, type FluxTable, isFromStorage, metricOf, ROW_COLUMNS } from './flux-table.js';
 
-/** What was asked for. */
+/** The requested buckets. */
 export interface FluxBuckets {
   /** `_time` of each bucket, which is its end, → its start in ms; the earliest first. */
   readonly starts: ReadonlyMap<string, number>;
