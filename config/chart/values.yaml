@@ -33,7 +33,7 @@ http3: false
 # The Service (namespace/name) whose addresses Gateways report. Defaults to the release's Service.
 publishService: ''
 
-# Merged into the configuration file (docs/reference/configuration.md).
+# Merged into the configuration file (docs/configuration.md).
 config: {}
 
 service:

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { posix } from 'node:path';
 
 import { Type, type TProperties, type TSchema } from '@sinclair/typebox';
 
@@ -29,29 +30,20 @@ const BOUNDARIES = JSON.parse(
 
 /** The generated tables of the documentation, by page and by the name in their `generated:` marker. */
 export const GENERATED_TABLES: Readonly<Record<string, Readonly<Record<string, () => string>>>> = {
-  'docs/reference/configuration.md': {
+  'docs/configuration.md': {
     options: () =>
       table(
         ['Key', 'Default', 'Meaning', 'Change applies'],
         optionRows(OptionsSchema).map((row) => [
           `\`${row.key}\``,
           row.default,
-          row.meaning,
+          linkedFromDocs(row.meaning),
           row.isLive ? 'live' : 'restart',
         ]),
       ),
+    'class parameters': () => linkedFromDocs(classParameters()),
   },
-  'docs/reference/class-parameters.md': {
-    'class parameters': () =>
-      table(
-        ['Key', 'Default', 'Meaning'],
-        [...CLASS_PARAMETERS].map(([key, { meaning, default: value }]) => [
-          `\`${key}\``,
-          value === undefined ? '' : `\`${value}\``,
-          meaning,
-        ]),
-      ),
-  },
+  'docs/reference/class-parameters.md': { 'class parameters': classParameters },
   'docs/reference/access-log.md': {
     'access log tokens': () =>
       table(
@@ -124,4 +116,23 @@ function table(head: readonly string[], rows: readonly (readonly string[])[]): s
   return [head, head.map(() => '---'), ...rows]
     .map((cells) => `| ${cells.join(' | ')} |`.replaceAll('|  |', '| |'))
     .join('\n');
+}
+
+function classParameters(): string {
+  return table(
+    ['Key', 'Default', 'Meaning'],
+    [...CLASS_PARAMETERS].map(([key, { meaning, default: value }]) => [
+      `\`${key}\``,
+      value === undefined ? '' : `\`${value}\``,
+      meaning,
+    ]),
+  );
+}
+
+/** Links in descriptions are relative to docs/reference. This makes them relative to docs. */
+function linkedFromDocs(text: string): string {
+  return text.replaceAll(
+    /\]\((?![a-z]+:|#)([^)]+)\)/g,
+    (_link, target: string) => `](${posix.join('reference', target)})`,
+  );
 }

@@ -2,7 +2,7 @@ import { type TSchema, TypeGuard } from '@sinclair/typebox';
 
 import type { FieldFacts, NameFacts } from '../../src/options/fields.js';
 
-/** A key of the configuration file as docs/reference/configuration.md shows it. */
+/** A key of the configuration file as docs/configuration.md shows it. */
 export interface OptionRow {
   /** `caches.<name>.provider` */
   readonly key: string;

@@ -233,7 +233,7 @@ function mgmt(): Option {
 }
 
 function config(): Option {
-  return fromEnvironment('--config <file>', 'configuration file (docs/reference/configuration.md)');
+  return fromEnvironment('--config <file>', 'configuration file (docs/configuration.md)');
 }
 
 /** Flags take what the same keys of the configuration file take. */

@@ -1,5 +1,5 @@
 # Made by `make chart`; change config/ and crds/ instead.
-# Configuration of the process; see docs/reference/configuration.md.
+# Configuration of the process; see docs/configuration.md.
 kubernetes:
   published_service:
     namespace: trickster-gateway

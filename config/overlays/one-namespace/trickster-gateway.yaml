@@ -1,4 +1,4 @@
-# Configuration of the process; see docs/reference/configuration.md.
+# Configuration of the process; see docs/configuration.md.
 kubernetes:
   watch_namespaces: [shop]
   published_service:

@@ -8,7 +8,7 @@ import { MANUAL, proseOf } from '../../support/docs/pages.js';
 const PAGES = [...new Set([...MANUAL, ...globSync(['*.md', '{hack,test}/*/README.md'])])];
 
 /** Pages that only point to their successors, because released manifests and messages name them. */
-const MOVED = ['docs/configuration.md', 'docs/install.md'];
+const MOVED = ['docs/install.md'];
 
 /** Returns the relative links of a page as paths from the repository's root, with their fragments. */
 function linksOf(page: string): readonly string[] {

@@ -75,8 +75,8 @@ describe('TrafficCounters', () => {
 });
 
 describe('METRICS', () => {
-  it('are all described in docs/reference/metrics.md, which describes nothing else', () => {
-    const documented = readFileSync('docs/reference/metrics.md', 'utf8').match(/`trickster_[a-z_]+`/g) ?? [];
+  it('are all described in docs/metrics.md, which describes nothing else', () => {
+    const documented = readFileSync('docs/metrics.md', 'utf8').match(/`trickster_[a-z_]+`/g) ?? [];
     const names = Object.values(METRICS).map(({ name }) => `\`${name}\``);
     expect([...documented].sort()).to.deep.equal(names.sort());
   });
