@@ -1,6 +1,6 @@
 /**
- * A value of an enumeration that this version does not know, from an API server whose CRDs are newer. The object is
- * read all the same: only the part that holds the value cannot be supported, and the graph says so.
+ * An enum value that this version does not know, from an API server with newer CRDs. The object is still
+ * read. Only the part that holds the value is unsupported, and the graph reports that.
  */
 export type UnsupportedValue = `${typeof MARK}${string}`;
 

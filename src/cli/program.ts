@@ -1,6 +1,6 @@
 /**
- * The command line. In: arguments and environment. Out: text and an exit status. What a command does is in a file of
- * its own; this one only says which there are.
+ * The command line: it takes arguments and the environment, and produces text and an exit status. This file
+ * only declares the commands. Each is implemented in its own file.
  */
 import { buffer } from 'node:stream/consumers';
 

@@ -19,8 +19,8 @@ export interface TranslateOptions {
 }
 
 /**
- * `trickster-gateway translate`: what would be served and said for some files. The same for any order of the files.
- * `problems` are those of the files; what could be read is translated all the same.
+ * `trickster-gateway translate`: the configuration and statuses that some files would produce, regardless of
+ * their order. `problems` are the problems of the files. Whatever could be read is still translated.
  */
 export function translateCommand(
   paths: readonly string[],

@@ -1,4 +1,4 @@
-/** What the fields of a TricksterCachePolicy are made of. */
+/** The building blocks of the fields of a TricksterCachePolicy. */
 import { Type } from '@sinclair/typebox';
 
 import { atomicList, headerName, mapOf, oneOf } from '../schema.js';

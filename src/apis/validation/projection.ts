@@ -5,11 +5,11 @@ import { constantsOf, valuesOf, type SchemaNode } from './schema-node.js';
 import { isRecord } from '../../util/is-record.js';
 
 /**
- * Makes, of something that came from outside, a new value that has only the fields that a schema describes, with
- * defaults filled in and `null` taken as absent, as the API server does. What has the wrong type stays as it is:
- * the check that follows says so.
+ * Converts external input into a new value with only the fields that a schema describes. Like the API server,
+ * it fills in defaults and treats `null` as absent. A value of the wrong type stays unchanged, and the
+ * following check reports it.
  *
- * With a list of problems it is strict: unknown fields and repeated keys of lists are reported into it.
+ * Given a list of problems, it is strict: it reports unknown fields and duplicate list keys there.
  */
 export type Projection = (value: unknown, path: string, problems?: FieldProblem[]) => unknown;
 

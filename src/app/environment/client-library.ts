@@ -5,8 +5,9 @@ const CONFIGURATION = '/@kubernetes/client-node/dist/config.js';
 const MODELS = './gen/index.js';
 
 /**
- * Loads a module that reads the configuration of the API client. The library brings a thousand models with it, which take
- * 45 MB and most of a second; here objects are plain data, so its configuration gets only the two parts that it names.
+ * Loads a module that reads the configuration of the API client. The library includes a thousand models,
+ * which take 45 MB and most of a second to load. Objects are plain data here, so its configuration gets only
+ * the two parts that it imports.
  */
 export async function loadClientOf<T>(load: () => Promise<T>): Promise<T> {
   const hooks = registerHooks({

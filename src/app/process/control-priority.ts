@@ -9,8 +9,9 @@ const V8_HELPER = 'V8Worker';
 const NICE_STEP = 5;
 
 /**
- * Where cores are short, lets requests go before a change of the configuration: the main thread and the helpers of V8 get a lower
- * priority than workers. A thread inherits that of its maker and may not raise it, so this is for when the workers have started.
+ * Lowers the priority of the main thread and V8's helper threads, so that requests take precedence over
+ * configuration changes when CPU is scarce. A thread inherits the priority of its creator and cannot raise
+ * it, so call this after the workers have started.
  */
 export function lowerControlPriority(): void {
   try {

@@ -1,6 +1,6 @@
 /**
- * Memory in which controls count for all workers. The main thread makes it when a control comes or changes, and sends it along; each
- * worker finds it by the control.
+ * Shared memory in which controls count across all workers. The main thread allocates it when a control is
+ * added or changed, and sends it with the control. Each worker looks it up by the control.
  */
 import { createClaimMemory } from './authentication/oidc/shared-refreshes.js';
 import type { PlainControl } from './plain-control.js';

@@ -1,4 +1,4 @@
-/** Words of `X-Trickster-Result`, in Trickster's meaning. */
+/** The statuses in `X-Trickster-Result`, with Trickster's meanings. */
 export type ResultStatus =
   'hit' | 'phit' | 'rhit' | 'rmiss' | 'kmiss' | 'nchit' | 'proxy-hit' | 'proxy-only' | 'proxy-error';
 

@@ -1,8 +1,8 @@
 /**
  * The engine of one thread: everything between its sockets and its upstreams.
  *
- * In: revisions of the configuration, as changes. Out: traffic served, outcomes of listeners, counts in shared memory.
- * It must not know Kubernetes, other workers or where revisions come from.
+ * It receives configuration revisions as deltas. It serves traffic, reports the outcome of each listener, and
+ * counts in shared memory. It must not depend on Kubernetes, other workers or the source of the revisions.
  */
 import { getHeapStatistics } from 'node:v8';
 

@@ -29,8 +29,8 @@ export interface RuleServices extends FilterServices {
 }
 
 /**
- * Makes what an exchange follows out of rules of the configuration. Everything is resolved here, once. Rules share
- * what has no state and belongs to none of them: of tens of thousands most send everything to one upstream.
+ * Compiles configuration rules into the entries that an exchange executes. Everything is resolved here, once.
+ * Rules share stateless parts, because most of tens of thousands of rules send everything to one upstream.
  */
 export class RuleCompiler {
   readonly #services: RuleServices;

@@ -1,11 +1,12 @@
 /**
  * One request and its response, independent of the codec.
  *
- * In: a head and body chunks from a {@link DownstreamStream}; a response from a backend, the cache, a filter or the
- * gateway itself. Out: the response to that stream and one {@link ExchangeRecord}. It must not know a codec.
+ * It receives a head and body chunks from a {@link DownstreamStream}, and a response from a backend, the
+ * cache, a filter or the gateway itself. It sends the response to that stream and produces one {@link
+ * ExchangeRecord}. It must not depend on a codec.
  *
- * Order: route → rule's request steps → backend by affinity or weight → backend's request steps → cache → attempts →
- * tap → response steps (backend's, then rule's) → client.
+ * Order: route → rule's request steps → backend by affinity or weight → backend's request steps → cache →
+ * attempts → tap → response steps (backend's, then rule's) → client.
  */
 import type { ContentCoding } from '../../ir/http.js';
 import type { WriteOutcome } from '../transport/transport.js';

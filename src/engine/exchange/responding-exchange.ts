@@ -29,8 +29,9 @@ import type { Tunnel } from './tunnel.js';
 const scratch = new BodyChunk();
 
 /**
- * The response of an exchange on its way to the client: made here, streamed by another layer, or a backend's, which the tap
- * hears first. With the response the exchange ends. Where a backend's comes from is not known here.
+ * Sends the response of an exchange to the client. The response is generated here, streamed by another layer,
+ * or comes from a backend, in which case the tap sees it first. The exchange ends with the response. This
+ * class does not know how a backend's response is obtained.
  */
 export abstract class RespondingExchange extends TimedExchange implements Exchange {
   tap: ResponseTap | undefined = undefined;

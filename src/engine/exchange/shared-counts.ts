@@ -1,7 +1,7 @@
 /**
- * Numbers of rules that hold for all workers together, in memory that they share: how many retries there were, which request
- * is the one to copy. The main thread makes a chunk of memory for each route that counts anything, and sends it along
- * with the route; each worker finds the same part of it for the same part of the route.
+ * Per-rule counters that all workers share: the number of retries, and the counter that selects requests for
+ * mirroring. The main thread allocates shared memory for each route that counts anything, and sends it with
+ * the route. Every worker maps the same part of the route to the same part of that memory.
  */
 import type { HttpFilter } from '../../ir/http-filter.js';
 import type { HttpRoute } from '../../ir/http.js';

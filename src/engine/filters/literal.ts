@@ -1,6 +1,7 @@
 /**
- * A configured text as the value of a field: fields are latin-1, so other characters are their UTF-8 bytes. (Taken
- * as it is, a character above U+00FF would lose its high byte on the wire, and U+010A would become a line feed.)
+ * Encodes a configured text as a header value. Headers are latin-1, so other characters become their UTF-8
+ * bytes. (Otherwise a character above U+00FF would lose its high byte when sent, and U+010A would become a
+ * line feed.)
  */
 export function toFieldValue(text: string): string {
   return isAscii(text) ? text : Buffer.from(text, 'utf8').toString('latin1');

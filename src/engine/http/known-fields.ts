@@ -1,6 +1,6 @@
 /**
- * Fields that the engine looks at, by number, so that a received name is compared once and never becomes a string.
- * Numbers are below 32: a bit mask says which of them a message has.
+ * Numeric ids of the headers that the engine inspects, so that a received name is compared once and never
+ * becomes a string. The ids are below 32, so a bit mask records which of them a message has.
  */
 export const HOST = 1;
 export const CONTENT_LENGTH = 2;

@@ -2,9 +2,9 @@
 export const CLIENT_PREFACE = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n', 'latin1');
 
 /**
- * Whether the first line of a connection is of no version of HTTP at all: three words of which the second is no request
- * target and the third no version. RFC 9113 §3.4 wants a connection closed that begins like that: a response in HTTP/1.1
- * would be as foreign to its client.
+ * Whether the first line of a connection is not HTTP of any version: three words, of which the second is not
+ * a request target and the third not a version. RFC 9113 §3.4 requires closing such a connection, and its
+ * client would not understand an HTTP/1.1 response either.
  */
 export function isForeignPreface(buffer: Buffer, start: number, end: number): boolean {
   const lineEnd = buffer.indexOf(0x0a, start);

@@ -25,8 +25,8 @@ const DONE = 7;
 const trailerParser = new FieldParser('trailers');
 
 /**
- * Takes the chunked transfer coding off (RFC 9112 section 7.1), strictly: each size is digits, each line ends in CRLF.
- * The payload of one call is moved together in place, so that it is one run.
+ * Strictly decodes the chunked transfer coding (RFC 9112 section 7.1): each size consists of digits, and each
+ * line ends in CRLF. The payload of one call is compacted in place into one contiguous run.
  */
 export class ChunkedDecoder {
   /** Payload of the last call: `buffer[from, to)`. */

@@ -21,8 +21,9 @@ const DEL = 127;
 const MAX_LENGTH_DIGITS = 15;
 
 /**
- * Parses the field lines of one kind of section and notes what they say about connection and framing. Fields that are
- * not passed on are marked so. The notes are valid until the next {@link FieldParser.parse}.
+ * Parses the lines of a header or trailer section, and records what they say about the connection and
+ * framing. Headers that are not forwarded are marked. The results are valid until the next {@link
+ * FieldParser.parse}.
  */
 export class FieldParser {
   /** Requests: `Forwarded` and `X-Forwarded-*` of this peer are kept. */

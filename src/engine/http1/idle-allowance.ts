@@ -1,11 +1,12 @@
-/** Nearly every server keeps an idle connection at least that long, in ms. */
+/** Nearly every server keeps an idle connection at least this long, in ms. */
 const LEAST_MS = 500;
 /** Of the time that a connection has lasted: it may have been about to end. */
 const CERTAIN_SHARE = 0.75;
 
 /**
- * How long a backend surely keeps an idle connection, as far as its connections have shown. It may close one at the moment
- * in which a request is on its way (RFC 9112 section 9.3.1), and one that must not be sent twice is lost then.
+ * Learns from past connections how long a backend reliably keeps an idle one. A backend may close a
+ * connection just as a request is in transit (RFC 9112 section 9.3.1), and a request that cannot be retried
+ * is then lost.
  */
 export class IdleAllowance {
   certainMs = LEAST_MS;

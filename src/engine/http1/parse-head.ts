@@ -1,8 +1,9 @@
 /**
- * Strict HTTP/1.1 head parser (RFC 9112): one pass over the bytes, no allocation for what is usual.
+ * A strict HTTP/1.1 head parser (RFC 9112). It makes one pass over the bytes, and does not allocate in the
+ * common case.
  *
- * In: a buffer that holds the beginning of a message. Out: numbers written to a head. Whatever two servers could
- * read differently is refused, never repaired (sections 2.2, 3, 5, 6.3, 11.2).
+ * It reads a buffer that holds the start of a message, and writes numbers to a head. Anything that two
+ * servers could interpret differently is rejected, never repaired (sections 2.2, 3, 5, 6.3, 11.2).
  */
 import { TARGET, TOKEN, VALUE } from '../http/characters.js';
 import { FieldParser, INCOMPLETE } from './field-parser.js';

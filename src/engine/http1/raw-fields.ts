@@ -18,10 +18,11 @@ const ID = 4;
 const DROPPED = -1;
 
 /**
- * Fields as they lie in a buffer. What is removed is marked, what is added is kept beside; an untouched run of lines is
- * copied as it came and never becomes a string.
+ * Headers as a view of the received buffer. Removed headers are marked, and added ones are stored separately.
+ * An untouched run of lines is copied as received and never becomes a string.
  *
- * The parser fills it by {@link RawFields.append}. It is valid as long as the buffer is, or until {@link reset}.
+ * The parser fills it through {@link RawFields.append}. It is valid as long as the buffer is, or until {@link
+ * reset}.
  */
 export class RawFields implements Fields {
   /** Fields found by the parser, dropped ones included. */

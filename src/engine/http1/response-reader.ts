@@ -34,8 +34,8 @@ const HEAD_TOO_LARGE = 'the response headers are too large';
 type InterimHandler = Pick<UpstreamHandler, 'onUpstreamInformational'>;
 
 /**
- * The response direction of a connection to a backend, however it is cut into reads. Heads and chunks are the worker's.
- * The buffer is the connection's own, with room before the bytes for a rewritten head.
+ * Reads the responses on a backend connection, however they are split across reads. Heads and chunks belong
+ * to the worker. The buffer belongs to the connection, and has room for a rewritten head before the bytes.
  */
 export class ResponseReader {
   /** What the next bytes are. */

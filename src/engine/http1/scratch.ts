@@ -1,6 +1,7 @@
 /**
- * A place where heads are put together, one after the other. When the transport keeps one until its write is done, the next
- * place is behind it: a slow peer costs the bytes of its heads and not each time a whole scratch.
+ * A buffer in which heads are assembled one after the other. If the transport holds a head until its write
+ * completes, the next one starts after it. A slow peer thus costs only the bytes of its heads, not a whole
+ * scratch buffer each time.
  */
 export function newScratch(length: number): Buffer {
   return Buffer.allocUnsafeSlow(2 * length).subarray(0, length);

@@ -1,6 +1,7 @@
 /**
- * Over the usual bytes of a field line, four at a time. Both stop at the first other byte, or less than four before `end`;
- * what it means is for the parser to say. A sum that carries into the top bit of a byte compares its lower seven.
+ * Skips the ordinary bytes of a header line, four at a time. Both functions stop at the first other byte, or
+ * less than four bytes before `end`, and the parser continues from there. A sum that carries into the top bit
+ * of a byte compares its lower seven bits.
  */
 const LOW_BITS = 0x7f7f7f7f;
 const TOP_BITS = ~LOW_BITS;

@@ -36,8 +36,8 @@ const STREAMS_BEFORE_ANOTHER = 128;
 /** Connections when all are full, as with streams that last: beyond, requests wait. */
 const MAX_CONNECTIONS = 256;
 /**
- * Servers of gRPC allow one PING in five minutes while nothing is sent, and end connections that send more
- * (`too_many_pings`). A host that is gone is noticed sooner by the probes of its sockets.
+ * gRPC servers allow one PING per five minutes on a quiet connection, and close connections that send more
+ * (`too_many_pings`). TCP keep-alive detects a dead host sooner.
  */
 const QUIET_MS = 330_000;
 const LIMITS: WatchLimits = { headMs: 10_000, idleMs: 90_000, writeMs: 60_000, quietMs: QUIET_MS };

@@ -1,6 +1,6 @@
 /**
- * How much of something harmful-in-bulk a peer may do: `burst` at once and `perSecond` for ever. The clock is only
- * read when the allowance seems used up, so that what is harmless costs a decrement.
+ * A token bucket for frames that are harmful in bulk: `burst` at once, and `perSecond` sustained. The clock
+ * is read only when the allowance seems used up, so harmless traffic costs one decrement.
  */
 export class FloodAllowance {
   readonly #burst: number;

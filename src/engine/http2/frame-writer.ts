@@ -22,11 +22,12 @@ const MAX_QUEUED = 1_048_576;
 const NONE: Buffer = Buffer.alloc(0);
 
 /**
- * The output of one connection: frames are appended to one buffer that is written once per turn of the event loop.
+ * The output of one connection. Frames are appended to one buffer, which is written once per event-loop
+ * iteration.
  *
- * Ownership: the buffer is borrowed from the pool by the first frame. A write that is `WRITTEN` gives it back; one
- * that is `PENDING` leaves it with the transport until `onDrain`. DATA is only taken while nothing is pending, so that a
- * slow reader holds one buffer and not one for each stream.
+ * The first frame borrows the buffer from the pool. A write that returns `WRITTEN` releases it, and one that
+ * returns `PENDING` leaves it with the transport until `onDrain`. DATA is accepted only while nothing is
+ * pending, so a slow reader holds one buffer and not one per stream.
  */
 export class FrameWriter implements TurnEndTask {
   /** The peer, or the transport, can no longer be served: nothing is sent any more. */

@@ -17,8 +17,8 @@ const MAX_CONTINUATIONS = 16;
 const NONE: Buffer = Buffer.alloc(0);
 
 /**
- * Puts header blocks together that are cut into HEADERS and CONTINUATION frames (RFC 9113 §4.3, §6.2, §6.10).
- * When {@link complete} the block is `[start, end)` of `buffer`: valid until the next frame.
+ * Assembles header blocks that are split into HEADERS and CONTINUATION frames (RFC 9113 §4.3, §6.2, §6.10).
+ * Once {@link complete}, the block is `[start, end)` of `buffer`, valid until the next frame.
  */
 export class HeaderAssembler {
   /** The stream whose block is not complete, or 0. */

@@ -44,8 +44,9 @@ interface KnownBlock<T> {
 }
 
 /**
- * Header blocks of one connection. Clients repeat themselves: a block that changed nothing in the dynamic table means
- * the same as long as the table does not change, so its bytes are enough to find what it was decoded to.
+ * Caches the decoded header blocks of one connection, because clients repeat them. A block that did not
+ * change the dynamic table keeps its meaning while the table is unchanged, so its bytes can serve as the
+ * cache key.
  */
 export class HeaderBlocks<T> {
   readonly #decoder: HeaderDecoder;

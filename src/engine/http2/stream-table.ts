@@ -7,8 +7,8 @@ interface Numbered {
 const INITIAL_SLOTS = 16;
 
 /**
- * The open streams of a connection by their identifiers. Those of one peer are every second number and mostly near each
- * other, so the identifier itself is the place, and the next free one where that is taken.
+ * The open streams of a connection by identifier. The identifiers of one peer step by two and are mostly
+ * close together, so the identifier itself selects the slot, with linear probing on a collision.
  */
 export class StreamTable<S extends Numbered> {
   #slots: (S | undefined)[] = emptySlots(INITIAL_SLOTS);

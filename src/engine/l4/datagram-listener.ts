@@ -1,11 +1,12 @@
 /**
- * UDP.
+ * The UDP relay.
  *
- * In: datagrams at the socket of a listener. Out: the same datagrams at an endpoint, and its replies from the address
- * and port that the client sent to. A client's address and port make a session, which stays with its endpoint.
+ * It forwards the datagrams that arrive at a listener's socket to an endpoint, and returns the replies from
+ * the address and port that the client sent to. A client's address and port define a session, which stays
+ * with its endpoint.
  *
- * With several workers each has such a socket (`reusePort`). The kernel chooses the socket by a hash of both
- * addresses and ports, so the datagrams of a client reach one worker as long as no worker comes or goes.
+ * Each worker has its own socket (`reusePort`). The kernel selects the socket by a hash of both addresses and
+ * ports, so the datagrams of a client reach the same worker while the set of workers is unchanged.
  */
 import { isUnavailable } from '../exchange/contracts/upstream.js';
 import type { Listener, ListenerSettings } from '../../ir/listener.js';

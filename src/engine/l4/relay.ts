@@ -35,9 +35,10 @@ export interface RelayInit {
 }
 
 /**
- * Carries bytes between a client and an endpoint, each direction by itself, until both have ended or one breaks.
+ * Relays bytes between a client and an endpoint, each direction independently, until both have ended or one
+ * fails.
  *
- * The endpoint is connected to at once: with many protocols the server speaks first.
+ * It connects to the endpoint at once, because in many protocols the server sends first.
  */
 export class Relay extends Timer implements RelayOwner, EndpointUser, Carrier {
   readonly #services: RelayServices;

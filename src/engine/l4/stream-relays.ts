@@ -1,8 +1,8 @@
 /**
- * TCP, and TLS that is passed through or has ended here.
+ * Relays TCP, and TLS that is passed through or terminated here.
  *
- * In: client connections with what was read of them, and where their listener sends them. Out: the same bytes at an
- * endpoint and back, with ends, resets and back-pressure of each direction. It must not look at the bytes.
+ * It takes client connections, with the bytes already read and their listener's destination. It relays the
+ * bytes in both directions, including half-closes, resets and backpressure. It must not inspect the bytes.
  */
 import type { Listener } from '../../ir/listener.js';
 import type { Connection } from '../transport/transport.js';

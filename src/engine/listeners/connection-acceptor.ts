@@ -121,8 +121,8 @@ export class ConnectionAcceptor {
   }
 
   /**
-   * A connection counts before it is looked whether it is one too many, and from its first moment on: so those that two
-   * workers accept at once, or that are still in their handshake, never exceed the limit together.
+   * A connection is counted from its first moment, before the limit is checked. Connections that two workers
+   * accept at once, or that are still in their handshake, therefore never exceed the limit together.
    */
   #admit({ listener: { key, settings } }: ListenerRuntime): boolean {
     const { counts } = this.#services;

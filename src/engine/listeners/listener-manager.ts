@@ -17,8 +17,9 @@ export interface ListenerManagerOptions {
 type OpenSocket = Pick<Acceptor, 'deferAccept' | 'close'>;
 
 /**
- * The sockets of a worker. In: the listeners of a revision. Out: open sockets, and which could not be opened. It must
- * not look at what comes through them. A listener whose address and port did not change keeps its socket.
+ * The listening sockets of a worker. It opens them for the listeners of a revision, and reports those that
+ * could not be opened. It must not inspect their traffic. A listener whose address and port did not change
+ * keeps its socket.
  */
 export class ListenerManager {
   readonly #options: ListenerManagerOptions;
@@ -79,8 +80,9 @@ export class ListenerManager {
 }
 
 /**
- * A connection that is accepted with its first bytes wakes the worker once, not twice. That is for clients that speak first, and
- * where neither a limit nor a short timeout counts on hearing of silent ones at once.
+ * Deferring the accept until the first bytes arrive wakes the worker once instead of twice. It applies only
+ * if clients send first, and if no connection limit or short timeout depends on noticing silent clients at
+ * once.
  */
 function mayAcceptLate({ protocol, settings: { connectionsLimit, readHeaderTimeoutMs } }: Listener): boolean {
   const isPatient = readHeaderTimeoutMs === 0 || readHeaderTimeoutMs >= 10 * SILENT_ACCEPT_MS;

@@ -17,8 +17,8 @@ export interface ProxyHeaderOptions {
 }
 
 /**
- * Reads the PROXY header that a load balancer puts before everything else, TLS included. In: an accepted connection.
- * Out: what the header says and the bytes behind it; or the connection is ended.
+ * Reads the PROXY header that a load balancer sends before everything else, including TLS. It yields the
+ * content of the header and the bytes after it, or closes the connection.
  */
 export class ProxyHeaderReader extends Timer implements ConnectionHandler, Evictable {
   readonly evictableAfterMs = OPENING_GRACE_MS;

@@ -4,8 +4,8 @@ import type { PrefixSet } from './prefix-set.js';
 import type { VirtualHostTable } from './routing-tables.js';
 
 /**
- * Where the things are that a request looks at on its way from a hostname to a rule. The next version shares the arrays and
- * only adds to them, so a change copies nothing and this version finds what it always did.
+ * The arrays that a request reads on its way from a hostname to a rule. The next version shares the arrays
+ * and only appends to them, so a change copies nothing and this version stays valid.
  */
 export interface HostLayout<R> {
   readonly rows: HostTable<number>;

@@ -1,4 +1,7 @@
-/** A new version has its changes beside what it shares with the one before, up to so many. */
+/**
+ * The maximum number of changes that a new version keeps beside the data that it shares with the previous
+ * one.
+ */
 const MAX_RECENT = 256;
 
 /** Stands for a hostname that is gone. */

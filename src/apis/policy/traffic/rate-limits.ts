@@ -7,7 +7,7 @@ import { networks } from './networks.js';
 const count = (description: string) =>
   Type.Optional(Type.Integer({ minimum: 1, maximum: 1_000_000_000, description }));
 
-/** How much may be asked. */
+/** Limits on the request rate and on concurrent requests. */
 export const rateLimits = Type.Optional(
   atomicList(
     Type.Object(

@@ -1,4 +1,7 @@
-/** Remembers a limited number of values for a limited time. When it is full the oldest goes. Times are the caller's. */
+/**
+ * A map with a size limit and expiring entries. When it is full, the oldest entry is evicted. The caller
+ * supplies the time.
+ */
 export class ExpiringMap<V> {
   readonly #entries = new Map<string, { readonly value: V; readonly until: number }>();
   readonly #most: number;

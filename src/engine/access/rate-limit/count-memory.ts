@@ -1,4 +1,4 @@
-/** Memory in which requests are counted by key, as {@link CountTable} has it: a few cells, then entries in buckets. */
+/** The memory layout of a {@link CountTable}: a few header cells, then entries in buckets. */
 
 /** Cells of 32 bits at the beginning of the memory. */
 export const EPOCH = 0;

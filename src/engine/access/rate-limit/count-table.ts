@@ -17,9 +17,9 @@ import {
 } from './count-memory.js';
 
 /**
- * Counts by key in memory that all workers share: requests of this window and the one before, and those in progress. There is
- * room for as many keys as matter: where it is scarce, the key with the fewest requests makes way. Two threads that take the
- * same place at the same moment may miscount by one, and never more.
+ * Counts by key in memory that all workers share: the requests of this window and the previous one, and the
+ * active requests. When room is scarce, the key with the fewest requests is evicted. Two threads that take
+ * the same slot at the same moment may miscount by one, but never by more.
  */
 export class CountTable {
   readonly #cells: Int32Array;

@@ -1,4 +1,4 @@
-/** Parameters of a query, edited in place: what is not touched stays as it was sent. */
+/** Edits query parameters in place. Untouched parameters stay as they were sent. */
 export class QueryEdit {
   readonly #parts: string[];
 

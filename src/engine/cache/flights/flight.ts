@@ -85,8 +85,9 @@ export interface FlightOptions {
 const MAX_FAILURES = 3;
 
 /**
- * One fetch of a key on behalf of several requests. Its leader talks to the backend, in this thread or another; the others
- * wait until there is a stored response, until it is clear that there will be none, or until their time is over.
+ * One fetch of a key on behalf of several requests. Its leader, in this thread or another, fetches from the
+ * backend. The others wait until a response is stored, until it is clear that none will be, or until they
+ * time out.
  */
 export class Flight {
   readonly #options: FlightOptions;

@@ -1,4 +1,4 @@
-/** Name → status → lifetime in ms. Rules hold what is under a name, so that changes reach them. */
+/** Name → status → TTL in ms. Rules hold a reference to the inner map, so that changes reach them. */
 export type NegativeCaches = Map<string, Map<number, number>>;
 
 /** Gives every name the lifetimes it has now. */

@@ -1,4 +1,4 @@
-/** What a response is stored under. The hash is our own, so that all threads find the same place by it. */
+/** The key of a stored response. It has its own hash, so that all threads compute the same slot for it. */
 export interface CacheKey {
   readonly text: string;
   /** 32 bits. */

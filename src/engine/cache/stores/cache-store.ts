@@ -1,7 +1,7 @@
 /**
- * Where the object cache keeps responses. The contract is what a store shared by all workers can keep: no object of the
- * caller is kept by reference but the description, a body is written in runs and read as a whole under a lease, and what
- * is found may be gone the next moment.
+ * The storage of the object cache. The contract is one that a store shared by all workers can meet: only the
+ * description is retained by reference, a body is written in runs and read as a whole under a lease, and a
+ * found object may be gone the next moment.
  */
 import type { StoredResponse } from '../stored-response.js';
 import type { LowerTier } from '../tiers/lower-tier.js';
@@ -9,8 +9,8 @@ import type { CacheKey } from './cache-key.js';
 import type { Purge } from './purge.js';
 
 /**
- * What was found, with whatever its store knows it by; to a store that has not given it out it is an object that is gone.
- * As long as nothing changes, the same object is found each time, with the same description.
+ * A found object, with its store's private handle. Any other store treats it as gone. While nothing changes,
+ * each lookup returns the same object with the same description.
  */
 export interface StoredObject {
   /** Absent if the object does not come from a store. */

@@ -1,4 +1,4 @@
-/** A queue that knows its size and lets go of any member at once. */
+/** A queue that knows its size and removes any member in constant time. */
 export interface Fifo<T> {
   readonly oldest: T | undefined;
   readonly size: number;
@@ -23,8 +23,8 @@ export const MAX_USES = 3;
 const SMALL_SHARE = 0.1;
 
 /**
- * S3-FIFO (Yang et al., SOSP 2023). New objects wait in a small queue and go from it unless they were used meanwhile, so a
- * scan passes through without washing out what is in use. A use costs one increment.
+ * S3-FIFO (Yang et al., SOSP 2023). New objects enter a small queue and are evicted from it unless they are
+ * used meanwhile, so a scan does not evict the working set. A use costs one increment.
  */
 export function enqueue<T>(lists: EvictionLists<T>, member: T): void {
   (lists.isGhost(member) ? lists.main : lists.small).push(member);

@@ -1,4 +1,4 @@
-/** More variants under one key than that vary by client. */
+/** More variants than this under one key indicate a response that varies per client. */
 export const MAX_VARIANTS = 32;
 /** Share of the budget that bodies being written may take, so that slow responses cannot empty the cache. */
 export const PENDING_SHARE = 0.5;

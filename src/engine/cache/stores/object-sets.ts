@@ -1,4 +1,4 @@
-/** Objects by something that several of them have in common. */
+/** Groups objects by an attribute that several of them share. */
 export class ObjectSets<T> {
   readonly #sets = new Map<string, Set<T>>();
 

@@ -15,8 +15,9 @@ const CELLS = 3;
 export const PURGE_LOG_CELLS = PLACES_AT + PLACES * CELLS;
 
 /**
- * When something was purged last. A fetch that began before may bring what was meant to go, so its response is not stored. Where
- * several URIs of one place were purged meanwhile, all of the place count: that costs a fetch, never a wrong response.
+ * Records when each URI was last purged. A fetch that started earlier may return the purged version, so its
+ * response is not stored. If several URIs of one slot were purged meanwhile, all URIs of that slot count as
+ * purged. That costs a fetch, never a wrong response.
  */
 export class PurgeLog {
   readonly #cells: Cells;

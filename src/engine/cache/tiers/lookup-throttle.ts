@@ -1,4 +1,4 @@
-/** So many late responses in a row mean that the next one will be late as well. */
+/** After this many consecutive late responses, the next one is expected to be late too. */
 const MAX_LATE = 3;
 const FIRST_PAUSE_MS = 1_000;
 const LONGEST_PAUSE_MS = 30_000;

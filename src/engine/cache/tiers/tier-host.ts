@@ -1,7 +1,7 @@
 /**
  * The second tier inside its own thread, between the workers' shared memory and Redis or the cache file.
  *
- * It reads bodies from shared memory and writes recalled ones into it, so no body is copied between threads.
+ * It reads bodies from shared memory and loads them directly into it, so no body is copied between threads.
  */
 import { setTimeout } from 'node:timers/promises';
 

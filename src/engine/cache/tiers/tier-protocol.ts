@@ -1,4 +1,4 @@
-/** What workers and the main thread say to the thread of a lower tier. */
+/** The messages from the workers and the main thread to the thread of a second tier. */
 import type { MessagePort } from 'node:worker_threads';
 
 import { Topic } from '../../threads/message-bus.js';

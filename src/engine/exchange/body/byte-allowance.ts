@@ -1,4 +1,4 @@
-/** How fast a response may be. */
+/** The bandwidth limit of a response. */
 export interface ResponsePace {
   readonly bytesPerSecond: number;
   /** So many bytes may go as fast as they can before that. */

@@ -8,8 +8,8 @@ import type { ResponseHead } from '../message/heads.js';
 import { BodyChunk } from './body-chunk.js';
 
 /**
- * Stands between an exchange and its client when the response may not be as fast as it can. A chunk that is too large for now is
- * sent in parts; until the last of them has left, its producer waits as for a client that reads slowly.
+ * Limits the bandwidth between an exchange and its client. A chunk that exceeds the current allowance is sent
+ * in parts. Until the last part is sent, its producer waits as it would for a slow client.
  */
 export class PacedStream extends Timer implements DownstreamStream {
   readonly context: DownstreamContext;

@@ -33,11 +33,11 @@ export interface DownstreamContext {
 }
 
 /**
- * The codec's end of one request towards the client; the exchange calls it.
+ * The client-facing side of one request in a codec. The exchange calls it.
  *
- * After `sendHead`, `sendData` or `sendTrailers` that said it was the last, or after `abort`, the exchange calls
- * nothing more. With status 101 the stream becomes a tunnel: chunks are relayed bare in both directions, and
- * `last` closes that direction only.
+ * After a `sendHead`, `sendData` or `sendTrailers` that is marked as the last, or after `abort`, the exchange
+ * makes no further calls. With status 101 the stream becomes a tunnel: chunks are relayed without framing in
+ * both directions, and `last` closes only that direction.
  */
 export interface DownstreamStream {
   readonly context: DownstreamContext;

@@ -1,6 +1,6 @@
 /**
- * What routing gives to an exchange: a request goes in, the rule that serves it comes out, compiled. Everything here
- * is immutable and made once per revision, so a request that holds an entry sees one revision to its end.
+ * The result of routing: the compiled rule that serves a request. Everything here is immutable and created
+ * once per revision, so a request that holds an entry sees one revision until it ends.
  */
 import type { CachePolicy } from '../../../ir/cache-policy.js';
 import type { Compression, RetryPolicy } from '../../../ir/http.js';

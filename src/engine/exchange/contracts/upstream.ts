@@ -11,9 +11,10 @@ import type { TunnelEnd } from '../tunnel.js';
 export interface EndpointConnector {
   readonly endpoint: UpstreamEndpoint;
   /**
-   * Sends the head and what there is of the body in one write where possible; connects first when it must. Never
-   * throws and never calls the handler before it returns. The head's fields are sent as they are: hop-by-hop
-   * fields were removed and own ones added before. What is needed after this call is copied in it.
+   * Sends the head and the available part of the body, in one write where possible, and connects first if
+   * necessary. Never throws, and never calls the handler before it returns. The headers are sent unchanged:
+   * the caller has removed hop-by-hop headers and added the gateway's own. Anything needed after this call is
+   * copied during it.
    */
   open(request: OutboundRequest, handler: UpstreamHandler): UpstreamStream;
   /** No new requests: idle connections are closed, busy ones when their last request has ended. */
@@ -115,8 +116,9 @@ export interface UpstreamTarget {
   /** As in its `BackendSettings`. */
   readonly sendTimeoutMs?: number | undefined;
   /**
-   * The next endpoint, or what stands for it. `preferred` is `address:port` of session persistence and is used
-   * while it exists and works; `avoided` is the endpoint of the failed try, used only when there is no other.
+   * Returns the next endpoint, or a substitute for one. `preferred` is the `address:port` from session
+   * persistence, used while it exists and is healthy. `avoided` is the endpoint of the failed attempt, used
+   * only if there is no other.
    */
   choose(
     preferred: string | undefined,

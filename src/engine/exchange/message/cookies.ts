@@ -1,4 +1,4 @@
-/** The value of a cookie in `Cookie` fields; the first one of that name. */
+/** The value of the first cookie with this name in the `Cookie` headers. */
 export function cookieOf(lines: readonly string[], name: string): string | undefined {
   for (const pair of lines.join(';').split(';')) {
     if (isNamed(pair, name)) return pair.slice(pair.indexOf('=') + 1).trim();

@@ -4,8 +4,9 @@ import { lastOf, ProtoWriter, readMessage, type ProtoField } from './protobuf.js
 import { shortVersion } from '../../exchange/message/short-version.js';
 
 /**
- * The messages of `envoy.service.auth.v3.Authorization/Check`, which GEP-1494 takes for authorization over gRPC: the
- * few fields of them that are meant here. Numbers are those of the protocol's definition.
+ * The messages of `envoy.service.auth.v3.Authorization/Check`, which GEP-1494 uses for authorization over
+ * gRPC. Only the few fields that are needed are implemented. The field numbers come from the protocol
+ * definition.
  */
 
 /** A field that the service wants on the request or on the response. */

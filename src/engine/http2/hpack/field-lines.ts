@@ -25,10 +25,10 @@ class LineName {
 }
 
 /**
- * Reads fields in their HTTP/1.1 form, one line after the other. Senders repeat themselves: what a line was the last time
- * is compared with it before anything is searched, so most names and values become known without a new text.
+ * Reads headers in their HTTP/1.1 form, line by line. Senders repeat themselves, so each line is first
+ * compared with its previous occurrence, and most names and values are recognised without creating a string.
  *
- * For each line {@link next}, then either {@link text} or {@link skip}.
+ * For each line, call {@link next}, then either {@link text} or {@link skip}.
  */
 export class FieldLines {
   /** The lines, and the position of the last line's value in them. */

@@ -43,8 +43,8 @@ let plain = Buffer.allocUnsafeSlow(4096);
 const lines = new FieldLines();
 
 /**
- * Encodes header blocks (RFC 7541) with a dynamic table. A value enters the table at once when its name has few
- * values, and otherwise when it is seen the second time in a row: unique values never push out the others.
+ * Encodes header blocks (RFC 7541) with a dynamic table. A value enters the table at once if its name has few
+ * values, and otherwise when it is seen twice in a row, so unique values never evict the others.
  */
 export class HeaderEncoder {
   /** Length of the block so far. */

@@ -1,4 +1,7 @@
-/** Entry of the thread that verifies passwords: a hash takes a tenth of a second, and requests cannot wait for that. */
+/**
+ * The entry point of the thread that verifies passwords. A hash takes a tenth of a second, which must not
+ * block other requests.
+ */
 import { parentPort } from 'node:worker_threads';
 import { ThreadChannel } from '../../../threads/thread-channel.js';
 import { VERIFY } from './password-verifier.js';

@@ -8,8 +8,9 @@ const BEFORE = 2;
 const SLOT = 3;
 
 /**
- * Slots by the tags of their objects: those of a bucket hang together, the newest first. An object may have any number of tags, so the
- * nodes lie before its description: the first says how many follow, each of those has the hash of a tag.
+ * Indexes slots by the tags of their objects. The nodes of a bucket form a chain, newest first. An object may
+ * have any number of tags, so its nodes are stored before its description: the first holds their count, and
+ * each of the others the hash of a tag.
  */
 export class TagChains {
   readonly #memory: StoreMemory;
