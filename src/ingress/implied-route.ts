@@ -5,7 +5,7 @@ import type { HttpRouteFilter } from '../apis/gateway/http-filter.js';
 import { GATEWAY_GROUP } from '../apis/groups.js';
 import type { Ingress, IngressBackend, IngressPath } from '../apis/ingress/index.js';
 import { GATEWAY_NAMESPACE, impliedName, routeNameOf } from '../apis/ingress/implied-names.js';
-import { liesBelow } from '../formats/http/lies-below.js';
+import { isBelowPath } from '../formats/http/lies-below.js';
 import type { HttpsRedirect, IngressTraits } from './annotations/ingress-traits.js';
 import { joinFilters } from './annotations/join-filters.js';
 import { toBackendRef } from './backend-reference.js';
@@ -190,7 +190,7 @@ function onlyFromHttps(
 /** A rule that redirects anyway needs no detour over HTTPS. */
 function toRedirect(rule: HttpRouteRule, { statusCode, exceptPaths }: HttpsRedirect): HttpRouteRule {
   const isExempt = rule.matches.some((match) =>
-    exceptPaths.some((path) => liesBelow(match.path.value, path)),
+    exceptPaths.some((path) => isBelowPath(match.path.value, path)),
   );
   if (isExempt || rule.filters?.some(isRedirecting)) return rule;
   return {

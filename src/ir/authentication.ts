@@ -39,7 +39,7 @@ export interface JwtAuth {
   /** A JSON Web Key Set of public keys, or the address to fetch it from. */
   readonly keys: string | ServiceAddress;
   readonly additionalIssuers?: readonly AdditionalIssuer[];
-  readonly places: readonly TokenPlace[];
+  readonly places: readonly TokenLocation[];
   readonly requiredClaims: readonly RequiredClaim[];
   readonly scopes: readonly string[];
   readonly claimHeaders: readonly { readonly claim: string; readonly header: string }[];
@@ -85,7 +85,7 @@ export interface AdditionalIssuer {
 /**
  * Where a request carries its token. `prefix` is compared case-insensitively, like authentication schemes.
  */
-export type TokenPlace =
+export type TokenLocation =
   | { readonly type: 'header'; readonly name: string; readonly prefix: string }
   | { readonly type: 'cookie' | 'query'; readonly name: string };
 

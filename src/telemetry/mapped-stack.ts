@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { SourceMap, type SourceMapPayload } from 'node:module';
 
-const PLACE = /(file:\/\/[^\s()]{1,4096}\.js):(\d+):(\d+)/g;
+const LOCATION = /(file:\/\/[^\s()]{1,4096}\.js):(\d+):(\d+)/g;
 
 /** By module; undefined for one without a map. */
 const maps = new Map<string, SourceMap | undefined>();
@@ -11,7 +11,7 @@ const maps = new Map<string, SourceMap | undefined>();
  * of all modules at the start of each thread, which takes 10 MB in each; here they are read for an error that is reported.
  */
 export function mappedStack(stack: string): string {
-  return stack.replace(PLACE, (place: string, module: string, line: string, column: string) => {
+  return stack.replace(LOCATION, (place: string, module: string, line: string, column: string) => {
     const entry = mapOf(module)?.findEntry(Number(line) - 1, Number(column) - 1);
     if (!entry || !('originalSource' in entry)) return place;
     const { originalSource, originalLine, originalColumn } = entry;

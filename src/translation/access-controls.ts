@@ -2,7 +2,7 @@ import type { TricksterTrafficNode } from '../graph/policies/trickster-traffic/t
 import type { RuleTraffic } from '../graph/policies/trickster-traffic/trickster-traffic-resolver.js';
 import type { AccessControl } from '../ir/access-control.js';
 import type { HttpRule } from '../ir/http.js';
-import { liesBelow } from '../formats/http/lies-below.js';
+import { isBelowPath } from '../formats/http/lies-below.js';
 import { identityHeadersOf } from './authentication.js';
 import { toAccessControls, toErrorPages } from './controls/policy-controls.js';
 import {
@@ -111,7 +111,7 @@ function withoutAuthentication(control: AccessControl): readonly AccessControl[]
 
 function isExempt({ matches }: HttpRule, { settings }: TricksterTrafficNode): boolean {
   const paths = settings.authentication?.exceptPaths ?? [];
-  return matches.every((match) => paths.some((path) => liesBelow(match.path.value, path)));
+  return matches.every((match) => paths.some((path) => isBelowPath(match.path.value, path)));
 }
 
 /** An address list that can replace credentials still applies where no credentials are required. */

@@ -16,7 +16,7 @@ import type {
   Identification,
   JwtAuth,
   RequestPart,
-  TokenPlace,
+  TokenLocation,
 } from '../ir/authentication.js';
 import type { Block } from '../ir/snippet.js';
 import { SecretBytes } from '../util/secret-bytes.js';
@@ -137,7 +137,7 @@ function toJwt(settings: JwtSettings, parts: AuthenticationParts): JwtAuth {
   };
 }
 
-function toTokenPlace(text: string): TokenPlace {
+function toTokenPlace(text: string): TokenLocation {
   const { type, name } = toRequestPart(text);
   if (type === 'cookie' || type === 'query') return { type, name };
   const header = name.toLowerCase();

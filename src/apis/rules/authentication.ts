@@ -3,7 +3,7 @@ import type { TricksterTrafficPolicy } from '../policy/traffic/trickster-traffic
 import { fieldPath, itemPath, type FieldProblem } from '../validation/field-problem.js';
 import { problemWhen } from './rule.js';
 
-const TOKEN_PLACE = /^(header|cookie|query):[\w!#$%&*+.~-]+$/;
+const TOKEN_LOCATION = /^(header|cookie|query):[\w!#$%&*+.~-]+$/;
 const REQUEST_PART = /^(client_ip|host|method|path|(header|cookie|query):[\w!#$%&*+.~-]+)$/;
 
 /** What is wrong with `spec.authentication` beyond its schema. */
@@ -20,7 +20,7 @@ export function* authenticationProblems({ spec }: TricksterTrafficPolicy): Gener
     for (const [index, { keys }] of (jwt.additionalIssuers ?? []).entries())
       if (keys)
         yield* notExactlyOne(`${itemPath(`${path}.jwt.additionalIssuers`, index)}.keys`, keys, sources);
-    yield* unknownParts(`${path}.jwt.tokenFrom`, jwt.tokenFrom, TOKEN_PLACE);
+    yield* unknownParts(`${path}.jwt.tokenFrom`, jwt.tokenFrom, TOKEN_LOCATION);
   }
   yield* oidcProblems(path, authentication);
   if (service) {

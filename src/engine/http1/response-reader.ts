@@ -53,7 +53,7 @@ export class ResponseReader {
   #left = 0;
   #decoder: ChunkedDecoder | undefined;
   #isHead = false;
-  #asksUpgrade = false;
+  #requestsUpgrade = false;
   #interim = 0;
 
   constructor(worker: Http1UpstreamWorker) {
@@ -79,7 +79,7 @@ export class ResponseReader {
     this.phase = AWAITING_HEAD;
     this.keeps = true;
     this.#isHead = request.method === 'HEAD';
-    this.#asksUpgrade = request.upgrade !== '';
+    this.#requestsUpgrade = request.upgrade !== '';
     this.#interim = 0;
   }
 
@@ -177,7 +177,7 @@ export class ResponseReader {
     if (head.keepAliveSeconds > 0) this.keepAliveSeconds = head.keepAliveSeconds;
     if (status === 101) {
       this.phase = TUNNEL;
-      return this.#asksUpgrade && head.upgrade;
+      return this.#requestsUpgrade && head.upgrade;
     }
     if (this.#isHead || status === 204 || status === 304) {
       this.phase = BODY_LENGTH;

@@ -107,7 +107,7 @@ export abstract class Http2Stream {
   /** The data for which {@link send} returned `PENDING` has been sent. */
   protected abstract onSent(): void;
   /** Both directions have ended: the connection no longer knows the stream. */
-  onForgotten(): void {
+  onEvicted(): void {
     // For their owner, most streams ended when the last chunk was delivered.
   }
   /** The peer reset the stream. */

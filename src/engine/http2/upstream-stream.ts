@@ -267,7 +267,7 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
     this.gone = true;
   }
 
-  override onForgotten(): void {
+  override onEvicted(): void {
     if (this.#isTunnel) this.#finish();
   }
 }

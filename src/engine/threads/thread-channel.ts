@@ -11,12 +11,12 @@ import { messageOf } from '../../util/errors.js';
 import type { BusMessage, BusLink } from './message-bus.js';
 
 /** A method that one thread can call on another. Both ends refer to the same constant. */
-export class ThreadMethod<RequestInfo, Response> {
+export class ThreadMethod<Argument, Response> {
   constructor(readonly name: string) {}
 
   /** Both ends are this program, so the name vouches for the types. */
-  readRequest(value: unknown): RequestInfo {
-    return value as RequestInfo;
+  readRequest(value: unknown): Argument {
+    return value as Argument;
   }
 
   readResponse(value: unknown): Response {
@@ -62,9 +62,9 @@ export class ThreadChannel implements BusLink {
    * Rejects with the text of what the other thread threw, or with the reason that `close` was given. `transfer`: what is in the value
    * and belongs to the other thread from then on.
    */
-  ask<RequestInfo, Response>(
-    query: ThreadMethod<RequestInfo, Response>,
-    value: NoInfer<RequestInfo>,
+  ask<Argument, Response>(
+    query: ThreadMethod<Argument, Response>,
+    value: NoInfer<Argument>,
     transfer?: readonly Transferable[],
   ): Promise<Response> {
     if (this.#closed) return Promise.reject(this.#closed);
@@ -80,9 +80,9 @@ export class ThreadChannel implements BusLink {
     });
   }
 
-  respond<RequestInfo, Response>(
-    query: ThreadMethod<RequestInfo, Response>,
-    responder: (value: RequestInfo) => Response | Promise<Response>,
+  respond<Argument, Response>(
+    query: ThreadMethod<Argument, Response>,
+    responder: (value: Argument) => Response | Promise<Response>,
   ): void {
     this.#responders.set(query.name, (value) => responder(query.readRequest(value)));
   }

@@ -19,7 +19,7 @@ import {
 } from '../exchange/contracts/response-cache.js';
 import { FetchDelays } from './fetch/fetch-delays.js';
 import { PreliminaryResponses } from './query/preliminary-responses.js';
-import { type ClientQuery, identityOf, pass, passAsAsked } from './query/client-query.js';
+import { type ClientQuery, identityOf, pass, passUnchanged } from './query/client-query.js';
 import { clientTermsOf } from './query/client-terms.js';
 import { KnownQueries, type KnownQuery } from './query/known-queries.js';
 import type { Provider, Reading } from './provider.js';
@@ -82,7 +82,7 @@ export class DeltaCache {
     const { isReload, refusal } = clientTermsOf(exchange, plan);
     const tenant = this.#known.tenantOf(plan, exchange);
     const client = { exchange, plan, store: plan.store, tenant: tenant ?? '', isReload, provider };
-    if (refusal !== undefined) return passAsAsked(client, refusal);
+    if (refusal !== undefined) return passUnchanged(client, refusal);
     return this.#readQuery(client, tenant);
   }
 

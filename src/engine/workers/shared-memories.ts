@@ -1,5 +1,5 @@
 import { createControlMemory, joinControlMemory } from '../access/control-memory.js';
-import { forgetActive } from '../access/rate-limit/count-memory.js';
+import { resetActive } from '../access/rate-limit/count-memory.js';
 import type { ConfigurationDelta, SectionDelta } from '../data-plane/configuration-delta.js';
 import { joinCounts, memoryOfCounts } from '../exchange/shared-counts.js';
 
@@ -40,7 +40,7 @@ export class SharedMemories {
 
   /** Its requests have ended, and it cannot say so any more. */
   workerLost(): void {
-    for (const [key, memory] of this.#ofControls) if (this.#limits.has(key)) forgetActive(memory);
+    for (const [key, memory] of this.#ofControls) if (this.#limits.has(key)) resetActive(memory);
   }
 }
 

@@ -244,9 +244,9 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
    * For calls about shared state. If the worker dies during the call, its progress is unknown, so another
    * worker starts over.
    */
-  async #callOneWorker<RequestInfo, Response>(
-    query: ThreadMethod<RequestInfo, Response>,
-    value: NoInfer<RequestInfo>,
+  async #callOneWorker<Argument, Response>(
+    query: ThreadMethod<Argument, Response>,
+    value: NoInfer<Argument>,
   ): Promise<Response> {
     for (const { worker } of this.#slots) {
       if (!worker) continue;

@@ -64,11 +64,11 @@ ${secret(first, first)}`);
     expect(await handshake()).to.equal(serial);
 
     const late = await gateway.addReplica();
-    while (!(await late.sendResponse()).includes('cannot serve here')) await late.moment();
-    expect(await late.sendResponse()).to.match(
+    while (!(await late.readiness()).includes('cannot serve here')) await late.moment();
+    expect(await late.readiness()).to.match(
       /^503 .*\n {2}listener https of Gateway shop\/gw: .*key that does not match the certificate/,
     );
     gateway.apply(secret(second, second));
-    while (!(await late.sendResponse()).startsWith('200')) await late.moment();
+    while (!(await late.readiness()).startsWith('200')) await late.moment();
   });
 });

@@ -46,7 +46,7 @@ spec:
     const second = await gateway.addReplica();
     await until(() => status('all').includes('"completionTime"'), 50, 60_000);
     expect(status('all')).to.contain('0 stored responses removed in 2 replicas.');
-    await until(async () => (await second.sendResponse()).startsWith('200'), 50, 30_000);
+    await until(async () => (await second.readiness()).startsWith('200'), 50, 30_000);
 
     gateway.apply(purge('wrong', '{hosts: [other.test]}'));
     await until(() => status('wrong').includes('"completionTime"'), 50, 30_000);

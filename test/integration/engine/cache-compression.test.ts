@@ -75,7 +75,7 @@ describe('compression and the cache', function () {
     it(`stores one ${coding} variant for all clients and workers`, async () => {
       const path = `/${coding}-page`.replace('/gzip', '/zipped');
       await pool.ask(path);
-      for (const { headers, body } of await pool.askAll(12, path, accepting(coding))) {
+      for (const { headers, body } of await pool.requestAll(12, path, accepting(coding))) {
         expect(headers).to.include({ 'content-encoding': coding, vary: 'Accept-Encoding', etag: 'W/"1"' });
         expect(Number(headers['content-length'])).to.equal(body.length);
         expect(decode(Buffer.from(body, 'latin1')).toString() === `1${TEXT}`).to.equal(true);
@@ -137,7 +137,7 @@ describe('compression and the cache', function () {
 
   it("serves clients without gzip from a backend's gzip response", async () => {
     await pool.ask('/gzip', accepting('gzip, deflate'));
-    for (const { headers, body } of await pool.askAll(6, '/gzip')) {
+    for (const { headers, body } of await pool.requestAll(6, '/gzip')) {
       expect(headers)
         .to.include({ vary: 'Accept-Encoding', etag: 'W/"1"' })
         .and.not.have.property('content-encoding');

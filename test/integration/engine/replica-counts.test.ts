@@ -127,7 +127,7 @@ describeWithRedis('a rate limit of several replicas', function () {
         await published(index + 1);
       }
       const asking = { headers: { 'x-client': 'somebody' } };
-      const responses = await pools[0].askAll(6, '/', asking);
+      const responses = await pools[0].requestAll(6, '/', asking);
       expect(responses.map(({ status }) => status)).to.deep.equal(Array(6).fill(200));
       await published(8);
       let admitted = 0;

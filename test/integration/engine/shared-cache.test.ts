@@ -116,7 +116,7 @@ describe('the cache of two workers', function () {
       },
     });
     await lab.start();
-    const responses = await lab.askAll(300, '/slow');
+    const responses = await lab.requestAll(300, '/slow');
     expect(new Set(responses.map(({ body }) => body))).to.deep.equal(new Set(['slow']));
     expect(fetches).to.equal(1);
   });
@@ -145,7 +145,7 @@ describe('the cache of two workers', function () {
     const onBeginning = (): void => {
       if (!hasEnded) early++;
     };
-    const responses = await lab.askAll(CLIENTS, '/film', { onBeginning });
+    const responses = await lab.requestAll(CLIENTS, '/film', { onBeginning });
     expect(responses.every(({ body }) => body === PART + PART)).to.equal(true);
     expect(fetches).to.equal(1);
   });
@@ -170,7 +170,7 @@ describe('the cache of two workers', function () {
     });
     await lab.start();
     const watch = async (range: string): Promise<void> => {
-      const responses = await lab.askAll(SOME, '/film', { headers: { range: `bytes=${range}` } });
+      const responses = await lab.requestAll(SOME, '/film', { headers: { range: `bytes=${range}` } });
       expect(
         new Set(responses.map(({ status, body }) => `${String(status)} ${String(body.length)}`)).size,
       ).to.equal(1);
@@ -198,7 +198,9 @@ describe('the cache of two workers', function () {
     const askEach = async (more = {}): Promise<void> => {
       asked.length = 0;
       const all = languages.map(async (language) => {
-        const responses = await lab.askAll(SOME, '/v', { headers: { 'accept-language': language, ...more } });
+        const responses = await lab.requestAll(SOME, '/v', {
+          headers: { 'accept-language': language, ...more },
+        });
         expect(new Set(responses.map(({ body }) => body))).to.deep.equal(new Set([language]));
       });
       await Promise.all(all);

@@ -79,7 +79,7 @@ async function expectHeldChanges(replicas: Replicas): Promise<void> {
     const path = `/${String(index)}`;
     const { body: old } = await askKept(pool, path);
     await change(path);
-    const responses = await pool.askAll(8, path);
+    const responses = await pool.requestAll(8, path);
     const bodies = new Set(responses.map(({ body }) => body));
     expect(bodies, what).to.have.length(1);
     expect(bodies, what).to.not.include(old);
@@ -115,7 +115,7 @@ describe('a cache with files below memory', function () {
       await first.close();
       const second = await replicas.start(workers);
       for (const [index, asking] of texts.entries()) {
-        const responses = await second.askAll(8, '/a', asking);
+        const responses = await second.requestAll(8, '/a', asking);
         expect(new Set(responses.map(({ body }) => body))).to.deep.equal(new Set([before[index]?.body]));
         const found = responses.map(({ headers }) => headers[CACHE_STATUS]);
         expect(found.some((status) => String(status).includes('; hit; detail=filesystem; ttl='))).to.equal(
@@ -135,7 +135,7 @@ describe('a cache with files below memory', function () {
     await first.close();
     const second = await replicas.start();
     expect((await second.ask('/put', { method: 'PUT' })).status).to.equal(204);
-    for (const reply of await second.askAll(8, '/put')) expect(reply.body).to.equal('version 4');
+    for (const reply of await second.requestAll(8, '/put')) expect(reply.body).to.equal('version 4');
     await second.pool.purge({ ...NOTHING, prefixes: ['http://a.test/pur'] });
     expect((await second.ask('/purged')).body).to.equal('version 5');
     await until(() => written(second) >= 4);

@@ -54,8 +54,8 @@ describe('many who ask a database the same', function () {
   it('cause one more request if the first one is late', async () => {
     reply = responseAfter(3_000);
     const [series, labels] = await Promise.all([
-      pool.askAll(CROWD, rangeTo(THEN)),
-      pool.askAll(CROWD, '/api/v1/labels'),
+      pool.requestAll(CROWD, rangeTo(THEN)),
+      pool.requestAll(CROWD, '/api/v1/labels'),
     ]);
     expect([bodiesOf(series), bodiesOf(labels)]).to.deep.equal([1, 1]);
     expect(asked.length).to.be.within(2, 4);
@@ -70,7 +70,7 @@ describe('many who ask a database the same', function () {
     }
     reply = responseAfter(0);
     const responses = await Promise.all(
-      [rangeTo(THEN), '/api/v1/labels'].map((path) => pool.askAll(CROWD, path)),
+      [rangeTo(THEN), '/api/v1/labels'].map((path) => pool.requestAll(CROWD, path)),
     );
     expect(responses.flat().every(({ status }) => status === 200)).to.equal(true);
     expect(responses.map(bodiesOf)).to.deep.equal([1, 1]);
@@ -79,7 +79,7 @@ describe('many who ask a database the same', function () {
 
   it('cause one request of each worker for points that are never stored', async () => {
     reply = responseAfter(300);
-    const responses = await pool.askAll(CROWD, rangeTo(Math.floor(Date.now() / 1000)));
+    const responses = await pool.requestAll(CROWD, rangeTo(Math.floor(Date.now() / 1000)));
     expect(responses.every(({ status }) => status === 200)).to.equal(true);
     expect(asked.length).to.be.at.most(2);
   });
@@ -89,8 +89,8 @@ describe('many who ask a database the same', function () {
       setTimeout(() => response.destroy(), 300);
     };
     const responses = await Promise.all([
-      pool.askAll(CROWD, rangeTo(THEN)),
-      pool.askAll(CROWD, '/api/v1/labels'),
+      pool.requestAll(CROWD, rangeTo(THEN)),
+      pool.requestAll(CROWD, '/api/v1/labels'),
     ]);
     expect(responses.flat().every(({ status }) => status >= 502)).to.equal(true);
     expect(asked.length).to.be.at.most(8);
@@ -113,7 +113,7 @@ describe('many who ask Graphite for the first time', function () {
     });
     try {
       await pool.start();
-      await pool.askAll(
+      await pool.requestAll(
         CROWD,
         `/render?target=m.*&from=${String(THEN)}&until=${String(THEN + 600)}&format=json`,
       );

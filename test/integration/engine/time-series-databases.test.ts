@@ -95,7 +95,7 @@ for (const { provider, model, path, parametersOf } of SUBJECTS) {
     const ask = (window: Window): Promise<Response> =>
       pool.ask(`${path}?${new URLSearchParams(parametersOf(window)).toString()}`);
     const ownResponse = (window: Window): string =>
-      model.sendResponse({ parameters: new URLSearchParams(parametersOf(window)), body: '' }, Date.now());
+      model.responseFor({ parameters: new URLSearchParams(parametersOf(window)), body: '' }, Date.now());
     const textOf = ({ body }: Response): string => Buffer.from(body, 'latin1').toString();
 
     it('answers any windows as the database alone would', async () => {

@@ -93,7 +93,7 @@ describe('queries that are stored as a whole', function () {
   });
 
   it('asks once for what many want at the same time, whichever worker they are at', async () => {
-    const responses = await pool.askAll(40, '/api/v1/labels?match[]=together');
+    const responses = await pool.requestAll(40, '/api/v1/labels?match[]=together');
     expect(new Set(responses.map(({ body }) => body))).to.deep.equal(new Set([LONG]));
     expect(asked).to.have.length(1);
   });

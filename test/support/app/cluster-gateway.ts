@@ -47,7 +47,7 @@ export class ClusterGateway {
     const gateway = new ClusterGateway(api, mkdtempSync(join(tmpdir(), 'cluster-gateway-')), kubernetes);
     gateway.apply(BASICS + NAMESPACE + yaml);
     const first = await gateway.addReplica();
-    while (!(await first.sendResponse()).startsWith('200')) await first.moment();
+    while (!(await first.readiness()).startsWith('200')) await first.moment();
     return gateway;
   }
 
@@ -106,7 +106,7 @@ class Replica {
   }
 
   /** The response to a readiness probe, such as `503 draining`. */
-  sendResponse(): Promise<string> {
+  readiness(): Promise<string> {
     return fetch(`http://127.0.0.1:${String(this.#port)}/trickster/ready`).then(
       async (response) => `${String(response.status)} ${await response.text()}`,
       () => 'not started',

@@ -146,7 +146,7 @@ export class CachingPool {
   }
 
   /** Many at the same time. */
-  askAll(count: number, path: string, asking?: RequestSpec): Promise<Response[]> {
+  requestAll(count: number, path: string, asking?: RequestSpec): Promise<Response[]> {
     return Promise.all(Array.from({ length: count }, () => this.ask(path, asking)));
   }
 }

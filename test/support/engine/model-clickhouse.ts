@@ -5,7 +5,7 @@ import { MODEL_SERIES, type ModelDatabase, modelPoints } from './model-databases
  * BY t, host` with TSV.
  */
 export const MODEL_CLICKHOUSE: ModelDatabase = {
-  sendResponse: ({ parameters, body }, nowMs) => {
+  responseFor: ({ parameters, body }, nowMs) => {
     const query = `${parameters.get('query') ?? ''}${body}`;
     const from = Math.max(...boundsOf(query, '>='));
     const to = Math.min(...boundsOf(query, '<')) - 1;

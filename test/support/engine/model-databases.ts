@@ -3,7 +3,7 @@ import type { IncomingMessage, RequestListener } from 'node:http';
 /** A database whose every value is a function of series and time. */
 export interface ModelDatabase {
   /** The whole response to a request at a moment. */
-  sendResponse(request: ModelRequest, nowMs: number): string;
+  responseFor(request: ModelRequest, nowMs: number): string;
 }
 
 export interface ModelRequest {
@@ -25,7 +25,7 @@ export function serveModel(database: ModelDatabase, contentType = 'application/j
   const listener: RequestListener = (incoming, response) => {
     void readRequest(incoming).then((request) => {
       asked.push(request.parameters.get('q') ?? request.parameters.toString() + request.body);
-      const reply = database.sendResponse(request, Date.now());
+      const reply = database.responseFor(request, Date.now());
       response.writeHead(200, { 'content-type': contentType }).end(faults.shift()?.(reply) ?? reply);
     });
   };

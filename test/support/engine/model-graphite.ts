@@ -17,7 +17,7 @@ const ARCHIVES = [
  * `maxDataPoints`.
  */
 export const MODEL_GRAPHITE: ModelDatabase = {
-  sendResponse: ({ parameters }: ModelRequest, nowMs) => {
+  responseFor: ({ parameters }: ModelRequest, nowMs) => {
     const numberOf = (name: string): number => Number(parameters.get(name));
     const now = parameters.has('now') ? numberOf('now') : Math.floor(nowMs / 1000);
     const [from, until] = [numberOf('from'), Math.min(numberOf('until'), now)];

@@ -4,7 +4,7 @@ import { MODEL_SERIES, type ModelDatabase, modelPoints, type ModelPoint } from '
  * Responds to `SELECT sum(v), count(v) FROM m WHERE time … GROUP BY time(Ns), host fill(…)`, with `epoch=s`.
  */
 export const MODEL_INFLUXDB: ModelDatabase = {
-  sendResponse: ({ parameters }, nowMs) => {
+  responseFor: ({ parameters }, nowMs) => {
     const query = parameters.get('q') ?? '';
     const results = query.split(';').map((statement, index) => {
       const series = seriesOf(statement, nowMs);

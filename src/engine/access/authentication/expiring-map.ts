@@ -4,10 +4,10 @@
  */
 export class ExpiringMap<V> {
   readonly #entries = new Map<string, { readonly value: V; readonly until: number }>();
-  readonly #most: number;
+  readonly #capacity: number;
 
-  constructor(most: number) {
-    this.#most = most;
+  constructor(capacity: number) {
+    this.#capacity = capacity;
   }
 
   get(key: string, now: number): V | undefined {
@@ -20,7 +20,7 @@ export class ExpiringMap<V> {
 
   set(key: string, value: V, until: number): void {
     this.#entries.delete(key);
-    if (this.#entries.size >= this.#most) {
+    if (this.#entries.size >= this.#capacity) {
       for (const oldest of this.#entries.keys()) {
         this.#entries.delete(oldest);
         break;

@@ -35,7 +35,7 @@ export function createCountMemory(isKeyed: boolean): SharedArrayBuffer {
 }
 
 /** A dead thread cannot report the end of its requests, so the counts of active requests start over. */
-export function forgetActive(memory: SharedArrayBuffer): void {
+export function resetActive(memory: SharedArrayBuffer): void {
   const cells = new Int32Array(memory);
   Atomics.add(cells, EPOCH, 1);
   for (let at = HEADER; at < cells.length; at += ENTRY) Atomics.store(cells, at + ACTIVE, 0);

@@ -38,12 +38,12 @@ export class StoringReport {
     const tally = { state: { ...place, refusal }, refusals };
     this.#tallies.delete(key);
     this.#tallies.set(key, tally);
-    if (this.#tallies.size > MAX_BACKENDS) this.#forgetOldest();
+    if (this.#tallies.size > MAX_BACKENDS) this.#evictOldest();
     const said = before && isPublishing(before) ? before.state.refusal : 'nothing';
     if ((isPublishing(tally) ? refusal : 'nothing') !== said) this.onChange();
   }
 
-  #forgetOldest(): void {
+  #evictOldest(): void {
     const [oldest] = this.#tallies.keys();
     if (oldest !== undefined) this.#tallies.delete(oldest);
   }

@@ -16,7 +16,7 @@ import {
 /** The lock comes first. */
 const HEADER_CELLS = 4;
 /** Fetches at one time that threads can agree about; each key has some places where it may be. */
-const PLACES = 4096;
+const SLOTS = 4096;
 const PLACES_OF_KEY = 16;
 
 /** Cells of a place. */
@@ -31,7 +31,7 @@ const OUTCOMES = 8;
 const NONE = -1;
 
 export function createFlightTable(): SharedArrayBuffer {
-  return new SharedArrayBuffer((HEADER_CELLS + PLACES * CELLS) * Int32Array.BYTES_PER_ELEMENT);
+  return new SharedArrayBuffer((HEADER_CELLS + SLOTS * CELLS) * Int32Array.BYTES_PER_ELEMENT);
 }
 
 /** In shared memory: one thread fetches, and the others are woken when it has. */
@@ -68,7 +68,7 @@ export class SharedFlightTable implements FlightTable {
    */
   forget(thread: number): boolean {
     if (!this.#lock.inherit(thread) && !this.#lock.tryTake()) return false;
-    for (let place = 0; place < PLACES; place++) {
+    for (let place = 0; place < SLOTS; place++) {
       const at = HEADER_CELLS + place * CELLS;
       if (this.#get(at + OWNER) === thread + 1) this.#end(at, FAILED);
     }
@@ -105,7 +105,7 @@ export class SharedFlightTable implements FlightTable {
 
   #find(hash: number, test: (at: number) => boolean): number {
     for (let i = 0; i < PLACES_OF_KEY; i++) {
-      const at = HEADER_CELLS + ((hash + i) % PLACES) * CELLS;
+      const at = HEADER_CELLS + ((hash + i) % SLOTS) * CELLS;
       if (test(at)) return at;
     }
     return NONE;

@@ -55,7 +55,7 @@ function resultBlockOf(result: CacheResult, resultHeader: 'expose' | 'hide'): Fi
 }
 
 /** The request that a cache status refers to. */
-interface RequestInfo {
+interface MissedRequest {
   readonly plan: CachePlan;
   readonly uri: string;
   readonly key?: CacheKey;
@@ -66,7 +66,12 @@ interface RequestInfo {
  * Reports the cache status of a request that went to the backend, and records the reason for later
  * inspection.
  */
-export function markMiss(exchange: Exchange, fields: Fields, result: CacheResult, asked: RequestInfo): void {
-  asked.plan.misses.note(asked.uri, result.cacheStatus, asked.nowMs);
-  addResult(exchange, fields, result, asked);
+export function markMiss(
+  exchange: Exchange,
+  fields: Fields,
+  result: CacheResult,
+  missed: MissedRequest,
+): void {
+  missed.plan.misses.note(missed.uri, result.cacheStatus, missed.nowMs);
+  addResult(exchange, fields, result, missed);
 }

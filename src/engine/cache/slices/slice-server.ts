@@ -209,18 +209,18 @@ export class SliceServer {
     request: CacheRequest,
     slice: ByteRange,
     stale: StoredObject | undefined,
-    hasResponse: SliceCallback,
+    onFetched: SliceCallback,
   ): void {
     const { exchange, key, store } = request;
     // A request that needs the bytes cannot share a revalidation, which may return only a 304.
     const name = `${key.text}/${stale ? 'validated' : 'fetched'}/${slice.first}`;
     const known = this.#fetches.get(name);
     if (known) {
-      if (known.fetched) hasResponse(known.fetched);
-      else known.waiting.push(hasResponse);
+      if (known.fetched) onFetched(known.fetched);
+      else known.waiting.push(onFetched);
       return;
     }
-    const fetch: OpenFetch = { waiting: [hasResponse], fetched: undefined };
+    const fetch: OpenFetch = { waiting: [onFetched], fetched: undefined };
     this.#fetches.set(name, fetch);
     const { now, background, sharedTable } = this.#services;
     const notify: SliceCallback = (fetched) => {

@@ -5,14 +5,14 @@ import type { Purge } from './purge.js';
 const MOMENT = 0;
 const LAST_OF_ALL = 1;
 const PLACES_AT = 2;
-const PLACES = 2048;
+const SLOTS = 2048;
 
 /** Cells of a place: the URI that was purged there last, and when; and when the one before it was, if that was another. */
 const URI = 0;
 const LAST = 1;
 const OTHER = 2;
 const CELLS = 3;
-export const PURGE_LOG_CELLS = PLACES_AT + PLACES * CELLS;
+export const PURGE_LOG_CELLS = PLACES_AT + SLOTS * CELLS;
 
 /**
  * Records when each URI was last purged. A fetch that started earlier may return the purged version, so its
@@ -58,5 +58,5 @@ export class PurgeLog {
 }
 
 function placeOf(hash: number): number {
-  return PLACES_AT + (hash % PLACES) * CELLS;
+  return PLACES_AT + (hash % SLOTS) * CELLS;
 }

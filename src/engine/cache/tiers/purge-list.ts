@@ -14,7 +14,7 @@ const MAX_URL_CHARACTERS = 4 * 1024 * 1024;
  * kept here only for objects in transit.
  */
 export class PurgeList {
-  readonly #most: number;
+  readonly #capacity: number;
   /** By what they mean, each with its last time; the last one comes last. */
   readonly #uris = new Map<string, Purge>();
   readonly #others = new Map<string, Purge>();
@@ -25,8 +25,8 @@ export class PurgeList {
   #forgottenMs = -Infinity;
   #urlCharacters = 0;
 
-  constructor(most = MAX_PURGES) {
-    this.#most = most;
+  constructor(capacity = MAX_PURGES) {
+    this.#capacity = capacity;
   }
 
   add(purge: Purge): void {
@@ -38,8 +38,8 @@ export class PurgeList {
     if (purge.by === 'tag') this.#byTag.add(purge.value, name);
     else if (purge.by !== 'uri') this.#broad.add(name);
     else if (!before) this.#urlCharacters += name.length;
-    if (table.size > this.#most) this.#forgetFirst(table);
-    while (this.#urlCharacters > MAX_URL_CHARACTERS) this.#forgetFirst(this.#uris);
+    if (table.size > this.#capacity) this.#evictFirst(table);
+    while (this.#urlCharacters > MAX_URL_CHARACTERS) this.#evictFirst(this.#uris);
   }
 
   /** What a stored response is worth now: undefined when it was purged, stale from then on when that was soft. */
@@ -70,7 +70,7 @@ export class PurgeList {
     }
   }
 
-  #forgetFirst(table: Map<string, Purge>): void {
+  #evictFirst(table: Map<string, Purge>): void {
     const [first] = table;
     if (!first) return;
     const [name, purge] = first;

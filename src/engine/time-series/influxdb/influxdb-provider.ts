@@ -52,7 +52,7 @@ function queryOf(request: QueryRequest): RangeQuery {
     points,
     isRewritten: window.isRealigned || empty.some((cells) => cells !== undefined),
     hints,
-    ask: (steps) => form.ask(statements.map((statement) => askFor(statement, window, steps)).join(';')),
+    ask: (steps) => form.ask(statements.map((statement) => subQueryFor(statement, window, steps)).join(';')),
     parse: (body) => {
       const response = readInfluxResponse(body, statements.length);
       for (const { metric, points: rows } of response.series)
@@ -101,7 +101,7 @@ function textOf({ selection, conditions, groupBy, fill, zone }: BucketStatement)
 }
 
 /** Empty buckets are not requested, because whether a series has a row depends on the whole window. */
-function askFor(statement: BucketStatement, window: InfluxWindow, steps: StepRange): string {
+function subQueryFor(statement: BucketStatement, window: InfluxWindow, steps: StepRange): string {
   const { selection, conditions, groupBy, zone } = statement;
   const { lower, upper } = boundsFor(window, steps);
   const where = [

@@ -55,7 +55,7 @@ function digestOf(text: string): string {
 /** Passes an uncacheable query to the backend. Cache-Status gives the reason. */
 export function pass(client: ClientQuery, reason: string): CacheVerdict {
   client.plan.record.noteRefusal(reason);
-  return passAsAsked(client, reason);
+  return passUnchanged(client, reason);
 }
 
 /** The same for a request that has been waiting. */
@@ -65,7 +65,7 @@ export function forwardUncached(client: ClientQuery, reason: string): void {
 }
 
 /** Likewise, because the client or the policy wants it. */
-export function passAsAsked({ exchange, plan }: ClientQuery, reason: string): CacheVerdict {
+export function passUnchanged({ exchange, plan }: ClientQuery, reason: string): CacheVerdict {
   exchange.tap = new BypassTap(plan, `bypass; detail=${reason}`);
   return FETCH;
 }

@@ -24,7 +24,7 @@ export const STREAM_EVENTS = EPOLLIN | EPOLLPRI | EPOLLRDHUP | EPOLLET;
 
 const MAX_EVENTS = 512;
 /** Behind the events of epoll there is room for those that sockets get when they are accepted. */
-const EVENT_PLACES = 2 * MAX_EVENTS;
+const EVENT_SLOTS = 2 * MAX_EVENTS;
 const SERIALS = 0x3fffffff;
 
 /** A socket, as the reactor calls it. */
@@ -66,7 +66,7 @@ export class Reactor {
   readonly #loop: LibuvLoop;
   readonly #bindings: HandleBindings;
   readonly #descriptors: DescriptorSet;
-  readonly #events = new Int32Array(EVENT_PLACES * EVENT_WORDS);
+  readonly #events = new Int32Array(EVENT_SLOTS * EVENT_WORDS);
   readonly #pinnedEvents: Pinned<Int32Array>;
   /** By descriptor. */
   readonly #watchers: (Watcher | undefined)[] = [];
@@ -74,7 +74,7 @@ export class Reactor {
     this.#enter(fd, STREAM_EVENTS);
   });
   /** The number of current events. Outside of a batch, no event can be added. */
-  #count = EVENT_PLACES;
+  #count = EVENT_SLOTS;
   #watched = 0;
   #serial = 0;
   #epoll = -1;
@@ -120,7 +120,7 @@ export class Reactor {
    * taken for readable, behind the events at hand, and is watched after that.
    */
   adopt(fd: number, watcher: Watcher): number {
-    if (this.#count === EVENT_PLACES) return this.watch(fd, watcher, STREAM_EVENTS);
+    if (this.#count === EVENT_SLOTS) return this.watch(fd, watcher, STREAM_EVENTS);
     this.#place(fd, watcher);
     this.#watched++;
     this.#late.add(fd);
@@ -244,7 +244,7 @@ export class Reactor {
     }
     for (let place = count; place < this.#count; place++)
       this.#late.enterIfDue(this.#events[(place + 1) * EVENT_WORDS - 2] ?? 0);
-    this.#count = EVENT_PLACES;
+    this.#count = EVENT_SLOTS;
     if (this.#deferred.length > 0) this.#callDeferred();
     this.batch.uncork();
     this.#isRunning = false;

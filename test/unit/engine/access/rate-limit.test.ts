@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { createCountMemory, forgetActive } from '../../../../src/engine/access/rate-limit/count-memory.js';
+import { createCountMemory, resetActive } from '../../../../src/engine/access/rate-limit/count-memory.js';
 import { CountTable } from '../../../../src/engine/access/rate-limit/count-table.js';
 import { RateGuard } from '../../../../src/engine/access/rate-limit/rate-limit.js';
 import { PlainResponseHead } from '../../../../src/engine/exchange/message/heads.js';
@@ -138,7 +138,7 @@ describe('RateGuard', () => {
       const memory = createCountMemory(true);
       const { ask, passes } = guarded({ connections: 1 }, memory);
       const before = ask();
-      forgetActive(memory);
+      resetActive(memory);
       expect(passes()).to.equal(true);
       before.atEnds.forEach((end) => {
         end();

@@ -7,7 +7,7 @@ import { ExpiringMap } from '../expiring-map.js';
 import { IdentityFields } from '../identity-fields.js';
 import { claimText, exactClaimsOf, hasClaim, identityOf, type ClaimRules, missingScopes } from './claims.js';
 import { KeysUnavailable, type SigningKeys } from './signing-keys.js';
-import { headerOf, removeToken, tokenAt, type TokenPlace, withoutParameter } from './token-places.js';
+import { headerOf, removeToken, tokenAt, type TokenLocation, withoutParameter } from './token-places.js';
 
 export interface TrustedIssuer {
   /** Undefined: any. */
@@ -23,7 +23,7 @@ export interface JwtOptions extends TrustedIssuer, ClaimRules {
   readonly algorithms: readonly string[];
   readonly leewaySeconds: number;
   /** The first that has a token counts. */
-  readonly places: readonly TokenPlace[];
+  readonly places: readonly TokenLocation[];
   readonly scopes: readonly string[];
   readonly forwardToken: boolean;
   /** In ms since 1970. */
@@ -103,7 +103,7 @@ export class JwtAuthenticator implements Authenticator {
     });
   }
 
-  async #verify(token: string, key: string, place: TokenPlace): Promise<Verdict> {
+  async #verify(token: string, key: string, place: TokenLocation): Promise<Verdict> {
     const { leewaySeconds, now } = this.#options;
     try {
       const { payload } = await this.#verified(token);
@@ -118,7 +118,7 @@ export class JwtAuthenticator implements Authenticator {
     }
   }
 
-  #evaluate(token: string, place: TokenPlace): Verdict {
+  #evaluate(token: string, place: TokenLocation): Verdict {
     const claims = exactClaimsOf(token);
     const { claimHeaders, requiredClaims, scopes, userClaim } = this.#options;
     if (missingScopes(claims, scopes).length > 0) {

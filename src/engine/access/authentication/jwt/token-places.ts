@@ -4,14 +4,14 @@ import { onlyValue } from '../only-value.js';
 import { queryParam } from '../../../routing/query-string.js';
 
 /** Where a request carries its token. `prefix` is compared without regard to case, as schemes are. */
-export type TokenPlace =
+export type TokenLocation =
   | { readonly type: 'header'; readonly name: string; readonly prefix: string }
   | { readonly type: 'cookie' | 'query'; readonly name: string };
 
-export const BEARER: TokenPlace = { type: 'header', name: 'authorization', prefix: 'Bearer ' };
+export const BEARER: TokenLocation = { type: 'header', name: 'authorization', prefix: 'Bearer ' };
 
 /** The token at a location, or undefined if there is none. */
-export function tokenAt(place: TokenPlace, request: RequestHead): string | undefined {
+export function tokenAt(place: TokenLocation, request: RequestHead): string | undefined {
   const { fields, path, queryStart } = request;
   switch (place.type) {
     case 'header':
@@ -24,7 +24,7 @@ export function tokenAt(place: TokenPlace, request: RequestHead): string | undef
 }
 
 /** The request header that carries a token at this place. */
-export function headerOf({ type, name }: TokenPlace): string | undefined {
+export function headerOf({ type, name }: TokenLocation): string | undefined {
   if (type === 'query') return undefined;
   return type === 'cookie' ? 'cookie' : name;
 }
@@ -37,7 +37,7 @@ function withoutPrefix(value: string | undefined, prefix: string): string | unde
 }
 
 /** Takes a token out of what is forwarded. */
-export function removeToken({ type, name }: TokenPlace, request: RequestHead): void {
+export function removeToken({ type, name }: TokenLocation, request: RequestHead): void {
   const { fields } = request;
   if (type === 'header') fields.remove(name);
   else if (type === 'query') request.path = withoutParameter(request.path, name);
