@@ -5,8 +5,8 @@ bench: build ## compare speed with peers; SCENARIOS=… ROUNDS=n CONTENDERS=… 
 	@npx --no-install tsx hack/bench/main.ts $(SCENARIOS)
 
 .PHONY: bench-guard
-bench-guard: build ## fail when CPU time per request has grown
-	@npx --no-install tsx hack/bench/guard.ts
+bench-guard: build ## fail when CPU time per request has grown; SCENARIOS=…
+	@npx --no-install tsx hack/bench/guard.ts $(SCENARIOS)
 
 .PHONY: bench-engine
 bench-engine: install ## JavaScript of one request, without a kernel; TARGETS=…

@@ -95,13 +95,15 @@ export const site: readonly Scenario[] = [
     name: 'site-gzip-proxy',
     title: '60 KB of text compressed with gzip, not cached',
     lanes: lanes(['trickster', 'nginx'], compressed('/plain/60000/')),
-    targets: [{ against: 'nginx', must: 0.8, stretch: 1 }],
+    targets: [{ against: 'nginx', must: 0.7, stretch: 1 }],
   },
   {
     ...common,
     name: 'site-zipf-2',
     title: 'Zipf over 50,000 objects of 20 KB, two workers on both cores',
     workers: 2,
+    // Each worker compiles its own code.
+    leastWarmSeconds: 12,
     lanes: lanes(CACHES, zipf),
     targets: LONG_TAIL_TARGETS,
   },

@@ -29,7 +29,7 @@ interface PreparedHit {
 /** Most stored responses whose heads are kept within a second. */
 const MAX_PREPARED = 2048;
 /** Preparing a head costs as much as it saves on this many hits, so the long tail goes without. */
-const HITS_BEFORE_PREPARING = 3;
+const HITS_BEFORE_PREPARING = 7;
 const COUNTERS = 8192;
 
 /**
