@@ -1,4 +1,5 @@
 import { once } from 'node:events';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer, type Server, type Socket } from 'node:net';
 
 import { expect } from 'chai';
@@ -9,11 +10,13 @@ import { describeWithRedis, RedisServer } from '../../support/redis-server.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
 import { until } from '../../support/until.js';
 
+const FILM = '0123456789'.repeat(150_000);
 const CACHE_STATUS = 'cache-status';
 
 /** Processes with an origin in common whose responses say how often it was asked. */
 class Replicas {
   version = 0;
+  slices = 0;
   readonly #running: CachingPool[] = [];
   readonly #tier: TierOptions;
 
@@ -30,6 +33,10 @@ class Replicas {
           response.writeHead(204).end();
           return;
         }
+        if (request.url === '/film') {
+          this.#sendSlice(request, response);
+          return;
+        }
         this.version++;
         response.writeHead(200, { 'cache-control': 'max-age=600', vary: 'accept', 'cache-tag': 'all' });
         response.end(`version ${String(this.version)}`);
@@ -38,6 +45,15 @@ class Replicas {
     this.#running.push(pool);
     await pool.start();
     return pool;
+  }
+
+  #sendSlice({ headers }: IncomingMessage, response: ServerResponse): void {
+    const [first = 0, end = 0] = String(headers.range).slice('bytes='.length).split('-').map(Number);
+    const last = Math.min(end, FILM.length - 1);
+    const range = `bytes ${first}-${last}/${FILM.length}`;
+    this.slices++;
+    response.writeHead(206, { 'cache-control': 'max-age=600', etag: '"1"', 'content-range': range });
+    response.end(FILM.slice(first, last + 1));
   }
 
   async close(): Promise<void> {
@@ -200,6 +216,24 @@ describeWithRedis('a cache with Redis below memory', function () {
     };
     await until(() => isShared().catch(() => false), 50, PATIENCE_MS / 2);
   }
+
+  it('shares the slices of a large response', async () => {
+    server = await RedisServer.start();
+    replicas = new Replicas(redisAt(server.port, { readTimeoutMs: 10_000, writeTimeoutMs: 10_000 }));
+    const [first, second] = [await replicas.start(1), await replicas.start(1)];
+    await untilShared(first, second);
+    const range = { headers: { range: 'bytes=1000000-1100000' } };
+    await first.ask('/film', range);
+    const bytesWritten = (): number =>
+      first.pool
+        .caches()
+        .flatMap(({ operations }) => operations)
+        .find(({ operation, status }) => operation === 'set' && status === 'ok')?.bytes ?? 0;
+    await until(() => bytesWritten() > FILM.length, 20, PATIENCE_MS / 2);
+    const { headers, body } = await second.ask('/film', range);
+    expect(headers[CACHE_STATUS]).to.include('hit; detail=redis');
+    expect([body === FILM.slice(1_000_000, 1_100_001), replicas.slices]).to.deep.equal([true, 2]);
+  });
 
   it('gives every replica what one of them has fetched, and takes away what one of them has purged', async () => {
     server = await RedisServer.start();
