@@ -1,9 +1,10 @@
-import { MemoryLease } from '../../util/memory-budget.js';
+import type { MemoryLease } from '../../util/memory-budget.js';
 import { MAX_HEADER_LENGTH } from '../http2/header-assembler.js';
 import { HeaderBlock } from '../http2/header-block.js';
 import type { RequestTemplate } from '../http2/request-head.js';
 import { FrameReader, type FrameSink, type Treatment } from './frame-reader.js';
 import { DATA, ERROR, HEADERS, isDefinedFrame } from './frames.js';
+import { quicLease } from '../quic/quic-memory.js';
 
 export type Section = HeaderBlock<RequestTemplate | number>;
 
@@ -50,8 +51,7 @@ export class RequestInput implements FrameSink {
     }
     if (type === DATA) return 'pass';
     if (length > MAX_HEADER_LENGTH) this.#take(TOO_LARGE);
-    else if (length < LEASED_FROM_BYTES || (this.#memory ??= new MemoryLease('http3')).grow(length))
-      return 'collect';
+    else if (length < LEASED_FROM_BYTES || (this.#memory ??= quicLease()).grow(length)) return 'collect';
     else this.isRefused = true;
     return 'stop';
   }

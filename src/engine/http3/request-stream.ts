@@ -34,6 +34,14 @@ const chunk = new BodyChunk();
 /** Replaced when an exchange keeps it. */
 let landing = Buffer.allocUnsafeSlow(LANDING_BYTES);
 
+/**
+ * The end of a stream may come in a later packet than its head. Such a request waits for it: with a body of unknown length
+ * it would bypass the cache.
+ */
+function isLikelyBodyless({ method, contentLength, upgrade, expectContinue }: RequestTemplate): boolean {
+  return (method === 'GET' || method === 'HEAD') && contentLength < 0 && upgrade === '' && !expectContinue;
+}
+
 /** One request of an HTTP/3 client, and the response to it. */
 export class Http3RequestStream implements DownstreamStream {
   readonly context: DownstreamContext;
@@ -279,8 +287,9 @@ export class Http3RequestStream implements DownstreamStream {
       ? MALFORMED
       : (section.template ??= readRequest(section.fields, this.context.trusted));
     if (typeof request === 'number') this.#refuse(request);
-    else if (this.#hasPromisedLength(request)) this.#begin(section, request, body);
-    else this.#refuse(MALFORMED);
+    else if (!this.#hasPromisedLength(request)) this.#refuse(MALFORMED);
+    else if (this.#isFinished || body.length > 0 || !isLikelyBodyless(request))
+      this.#begin(section, request, body);
   }
 
   #begin(section: Section, request: RequestTemplate, body: BodyChunk): void {

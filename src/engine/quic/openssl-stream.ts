@@ -1,10 +1,12 @@
-import { MemoryLease } from '../../util/memory-budget.js';
 import type { QuicLibrary } from './library.js';
 import { BROKEN, FINISHED, NOTHING_YET, type QuicStream } from './quic.js';
+import { quicLease } from './quic-memory.js';
 
 /** Most bytes of a stream that may be unacknowledged. */
 const MAX_SEND_BYTES = 1024 * 1024;
-/** What a stream may have unacknowledged even when the memory budget is used up. */
+/** The same for all streams of a connection together. */
+const MAX_CONNECTION_BYTES = 4 * 1024 * 1024;
+/** What a stream may have unacknowledged whatever the others have. */
 const MIN_SEND_BYTES = 16 * 1024;
 
 const SET_MODE = 33;
@@ -21,7 +23,7 @@ export class OpenSslStream implements QuicStream {
   readonly #library: QuicLibrary;
   readonly #open: Set<OpenSslStream>;
   /** OpenSSL's send buffer grows and never shrinks, so the lease follows its high-water mark. */
-  readonly #memory = new MemoryLease('http3');
+  readonly #memory = quicLease();
   #ssl: number;
   #hasWritten = false;
 
@@ -61,13 +63,17 @@ export class OpenSslStream implements QuicStream {
     const ssl = this.#ssl;
     if (ssl === 0) return BROKEN;
     if (bytes.length === 0) return !ends || q.SSL_stream_conclude(ssl, 0) === 1 ? 0 : this.#broken();
-    const length = this.#reserve(bytes.length);
+    const used = this.unacknowledged;
+    const held = this.#memory.bytes;
+    const length = Math.min(bytes.length, this.#reserve(used + bytes.length) - used);
     if (length <= 0) return 0;
     if (!this.#hasWritten) q.SSL_ctrl(ssl, SET_MODE, PARTIAL_WRITES, 0);
     this.#hasWritten = true;
     const flags = ends && length === bytes.length ? CONCLUDE : 0;
-    if (q.SSL_write_ex2(ssl, bytes, length, flags, scratch.address) === 1) return scratch.get(0);
-    return openssl.c.SSL_get_error(ssl, 0) === ERROR.wantsWrite ? 0 : this.#broken();
+    const taken = q.SSL_write_ex2(ssl, bytes, length, flags, scratch.address) === 1 ? scratch.get(0) : 0;
+    // OpenSSL takes no more than the peer's flow control allows.
+    this.#memory.shrink(this.#memory.bytes - Math.max(held, used + taken));
+    return taken > 0 || openssl.c.SSL_get_error(ssl, 0) === ERROR.wantsWrite ? taken : this.#broken();
   }
 
   reset(code: number): void {
@@ -83,14 +89,17 @@ export class OpenSslStream implements QuicStream {
     this.#open.delete(this);
   }
 
-  /** Returns how many of the bytes may be written now. */
-  #reserve(length: number): number {
+  /** Returns how large the send buffer may be. */
+  #reserve(bytes: number): number {
     const memory = this.#memory;
-    const used = this.unacknowledged;
-    const wanted = Math.min(used + length, MAX_SEND_BYTES);
-    if (wanted > memory.bytes && (wanted <= MIN_SEND_BYTES || !memory.grow(wanted - memory.bytes)))
-      memory.force(Math.max(Math.min(wanted, MIN_SEND_BYTES) - memory.bytes, 0));
-    return Math.min(length, memory.bytes - used);
+    memory.force(Math.max(Math.min(bytes, MIN_SEND_BYTES) - memory.bytes, 0));
+    let more = Math.min(bytes, MAX_SEND_BYTES) - memory.bytes;
+    if (more <= 0) return memory.bytes;
+    let free = MAX_CONNECTION_BYTES;
+    for (const stream of this.#open) free -= stream.#memory.bytes;
+    more = Math.min(more, free);
+    if (more > 0) memory.grow(more);
+    return memory.bytes;
   }
 
   /** Node shares the thread's error queue, so it is left empty. */

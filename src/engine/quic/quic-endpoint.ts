@@ -1,5 +1,5 @@
 import { randomInt } from 'node:crypto';
-import { MemoryLease } from '../../util/memory-budget.js';
+import type { MemoryLease } from '../../util/memory-budget.js';
 import type {
   DatagramHandler,
   DatagramPeer,
@@ -14,10 +14,12 @@ import { loadQuic } from './library.js';
 import type { OpenSslConnection } from './openssl-connection.js';
 import type { QuicHandler } from './quic.js';
 import { Shard, type ShardHost } from './shard.js';
+import { quicLease } from './quic-memory.js';
 
 const SHARDS = 64;
 /** With this many unfinished handshakes, new clients must validate their address first. */
 export const VALIDATE_FROM = 32;
+const VALIDATE_FOR_MS = 5_000;
 const MAX_HANDSHAKES = 512;
 const MAX_CONNECTIONS = 4096;
 /** What OpenSSL holds for a connection, without its streams. */
@@ -78,6 +80,7 @@ export class QuicEndpoint<T extends QuicTls> implements DatagramHandler, ShardHo
   /** By connection object, from the ClientHello on. */
   readonly #selected = new Map<number, T>();
   #unfinished = 0;
+  #validatesUntil = 0;
   #clock: NodeJS.Timeout | undefined;
 
   /** Throws where QUIC is unavailable. */
@@ -175,9 +178,9 @@ export class QuicEndpoint<T extends QuicTls> implements DatagramHandler, ShardHo
       this.#service.onRefused();
       return;
     }
-    const client = known ?? this.#createClient(peer, this.#unfinished >= VALIDATE_FROM || hasToken(datagram));
+    const client = known ?? this.#createClient(peer, this.#isUnderLoad() || hasToken(datagram));
     client?.shard.receiveInitial(datagram, client.address, (connection, ssl) => {
-      const memory = new MemoryLease('http3');
+      const memory = quicLease();
       const isWelcome = (!known || (this.isAccepting && this.#hasRoom())) && memory.grow(CONNECTION_BYTES);
       this.#clients.set(keyOf(peer), client);
       client.connections.add(connection);
@@ -194,6 +197,13 @@ export class QuicEndpoint<T extends QuicTls> implements DatagramHandler, ShardHo
   #dropStraySelections(): void {
     const open = new Set([...this.#connections.values()].map(({ ssl }) => ssl));
     for (const ssl of this.#selected.keys()) if (!open.has(ssl)) this.#selected.delete(ssl);
+  }
+
+  /** Stays true for a while: the datagrams of one ClientHello must reach the same shard. */
+  #isUnderLoad(): boolean {
+    const now = performance.now();
+    if (this.#unfinished >= VALIDATE_FROM) this.#validatesUntil = now + VALIDATE_FOR_MS;
+    return now < this.#validatesUntil;
   }
 
   #hasRoom(): boolean {

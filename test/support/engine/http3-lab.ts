@@ -16,7 +16,7 @@ export function patterned(length: number): Buffer {
   return createHash('shake128', { outputLength: length }).digest();
 }
 
-/** `/bytes/N`, `/trailers`, `/broken`, `/held` (the test responds); everything else describes the request. */
+/** `/bytes/N`, `/c` (cacheable), `/sum` (trailers), `/trailers` (after 103), `/broken`, `/held` (the test responds); everything else describes the request. */
 export class Http3Origin {
   readonly held: { readonly request: IncomingMessage; readonly response: ServerResponse }[] = [];
   readonly #server = createServer((request, response) => {
@@ -24,8 +24,9 @@ export class Http3Origin {
     if (kind === 'held') this.held.push({ request, response });
     else if (kind === 'bytes') response.end(patterned(Number(size)));
     else if (kind === 'broken') response.write('half', () => response.destroy());
-    else if (kind === 'trailers') {
-      response.writeEarlyHints({ link: '</a.css>; rel=preload' });
+    else if (kind === 'c') response.setHeader('cache-control', 'max-age=60').end('cached');
+    else if (kind === 'trailers' || kind === 'sum') {
+      if (kind === 'trailers') response.writeEarlyHints({ link: '</a.css>; rel=preload' });
       response.write('body');
       response.addTrailers({ 'x-sum': '42' });
       response.end();
