@@ -68,6 +68,7 @@ async function main(): Promise<void> {
       'h2load',
       'openssl',
       ...(scenarios.some(({ traffic }) => traffic === 'streams') ? ['ngx_stream_module.so'] : []),
+      ...(scenarios.some(({ hasHttp3 }) => hasHttp3) ? ['gtlsclient'] : []),
       ...contenders.map((name) => (name === 'varnish' ? 'varnishd' : name)),
     ]),
   );

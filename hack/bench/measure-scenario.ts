@@ -88,14 +88,22 @@ async function measureIn(directory: string, scenario: Scenario, effort: Effort):
   const origins: Origin[] = [];
   const contenders = new Map<ContenderName, Contender>();
   const certificate = makeCertificate(directory, scenario.keyType);
-  const { traffic, hosts = 0, workers = 1 } = scenario;
+  const { traffic, hosts = 0, workers = 1, hasHttp3 = false } = scenario;
   for (const name of new Set(scenario.lanes.map(({ contender }) => contender))) {
     const own = path.join(directory, name);
     mkdirSync(own);
     // The hit ratio is counted at the origin, so each cache needs its own.
     const origin = (traffic === 'site' ? undefined : origins[0]) ?? (await startOrigin(scenario, own));
     if (!origins.includes(origin)) origins.push(origin);
-    const setup: Setup = { directory: own, origin: origin.port, traffic, certificate, hosts, workers };
+    const setup: Setup = {
+      directory: own,
+      origin: origin.port,
+      traffic,
+      certificate,
+      hosts,
+      workers,
+      hasHttp3,
+    };
     contenders.set(name, await CONTENDERS[name](setup));
   }
   await scenario.prepare?.(contenders);

@@ -11,6 +11,8 @@ const PACKAGES: Readonly<Record<string, string>> = {
   'ngx_stream_module.so': 'libnginx-mod-stream',
   haproxy: 'haproxy',
   varnishd: 'varnish',
+  caddy: 'caddy',
+  gtlsclient: 'ngtcp2-client',
   wrk: 'wrk',
   h2load: 'nghttp2-client',
   openssl: 'openssl',

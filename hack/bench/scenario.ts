@@ -35,6 +35,7 @@ export interface Scenario {
   readonly hosts?: number;
   /** Workers of each contender; 1 by default. Several workers run on both cores, beside the load. */
   readonly workers?: number;
+  readonly hasHttp3?: boolean;
   /** Of the certificate; `ec` unless said. */
   readonly keyType?: 'ec' | 'rsa';
   /** Where few requests fit into a second, V8 is still compiling after the usual warm-up. For all lanes. */

@@ -2,7 +2,7 @@ import type { BenchCertificate } from '../bench-certificate.js';
 import type { PinnedProcess } from '../pinned-process.js';
 
 export type ContenderName =
-  'trickster' | 'baseline' | 'bare-node' | 'nginx' | 'haproxy' | 'varnish' | 'envoy' | 'prometheus';
+  'trickster' | 'baseline' | 'bare-node' | 'nginx' | 'haproxy' | 'varnish' | 'envoy' | 'caddy' | 'prometheus';
 
 export type Traffic = 'http' | 'grpc' | 'series' | 'streams' | 'site';
 
@@ -25,6 +25,8 @@ export interface Setup {
   readonly hosts: number;
   /** 1 by default. */
   readonly workers?: number;
+  /** The HTTPS port also serves HTTP/3. */
+  readonly hasHttp3?: boolean;
 }
 
 export interface Contender {

@@ -1,4 +1,5 @@
 import { startBareNode } from './bare-node.js';
+import { startCaddy } from './caddy.js';
 import type { ContenderName, StartContender } from './contender.js';
 import { startEnvoy } from './envoy.js';
 import { startHaproxy } from './haproxy.js';
@@ -15,5 +16,6 @@ export const CONTENDERS: Readonly<Record<ContenderName, StartContender>> = {
   haproxy: startHaproxy,
   varnish: startVarnish,
   envoy: startEnvoy,
+  caddy: startCaddy,
   prometheus: startPrometheus,
 };

@@ -53,7 +53,7 @@ async function start(name: 'trickster' | 'baseline', build: string, setup: Setup
   writeFileSync(
     configuration,
     stringify({
-      kubernetes: { defaults: { addressing: 'pool' } },
+      kubernetes: { defaults: classDefaults(setup) },
       // A baseline may be a release that knows only the former name of the key.
       engine: { workers: setup.workers ?? 1, [name === 'baseline' ? 'wire' : 'transport']: transport },
       ...SETTINGS[setup.traffic],
@@ -89,6 +89,10 @@ async function start(name: 'trickster' | 'baseline', build: string, setup: Setup
       write(source, 'gateway.yaml', gatewayObjects({ http, https, ...setup, certificate }));
     },
   };
+}
+
+function classDefaults({ hasHttp3 }: Setup): object {
+  return { addressing: 'pool', ...(hasHttp3 && { http3: true }) };
 }
 
 function profiling(): readonly string[] {

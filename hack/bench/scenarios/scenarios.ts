@@ -5,6 +5,7 @@ import { grpcUnary } from './grpc-unary.js';
 import { h1Bodies } from './h1-bodies.js';
 import { hosts10k } from './hosts-10k.js';
 import { http2 } from './http2.js';
+import { http3 } from './http3.js';
 import { latency } from './latency.js';
 import { newConnection } from './new-connection.js';
 import { relays } from './relays.js';
@@ -23,6 +24,7 @@ export const SCENARIOS: readonly Scenario[] = [
   tlsKeepAlive,
   ...tlsHandshakes,
   ...http2,
+  ...http3,
   grpcUnary,
   hosts10k,
   websocket,

@@ -1,0 +1,10 @@
+# HTTP/3 against clients that others wrote.
+
+AIOQUIC := build/aioquic-1.7.2
+
+.PHONY: check-http3
+check-http3: build $(AIOQUIC) ## HTTP/3 with gtlsclient (ngtcp2-client), aioquic and Chromium; CONNECTIONS=600
+	@PYTHONPATH=$(AIOQUIC) $(RUN_TYPESCRIPT) hack/http3/main.ts
+
+$(AIOQUIC):
+	python3 -m pip install -q --target $@ aioquic==1.7.2
