@@ -10,8 +10,8 @@ import type { FilesState } from './fold-files.js';
 import { follow, type Found, type TrackedObject } from './tracked-object.js';
 
 /**
- * The state after a look at files of which a few changed, without looking at what the others describe. Undefined when
- * that would not do: something is or was wrong with a file that changed, or several files describe one object.
+ * Updates the state after a few files changed, without examining the objects of the others. Undefined if a
+ * full pass is needed: a changed file has or had a problem, or several files describe one object.
  */
 export function amendFiles(
   before: FilesState,

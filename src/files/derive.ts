@@ -54,8 +54,8 @@ export interface ObjectChange {
 }
 
 /**
- * The same for a few objects that changed. Undefined when it takes a look at all of them: a namespace may have lost
- * its last object or got its first, or something may be described now that was derived.
+ * The incremental form, for a few changed objects. Undefined if a full pass is needed: a namespace may have
+ * lost its last object or gained its first, or a derived object may now be declared.
  */
 export function amendDerived(
   before: Derived,

@@ -63,8 +63,8 @@ const EFFORT = { step: 256, document: 32, file: 1 } as const;
 const EXTENSIONS = new Set(['.yaml', '.yml', '.json']);
 
 /**
- * Reads the YAML and JSON files under some paths again and again, each document only when its text changed. Its
- * calls of the system block: for thousands of small files that is ten times cheaper.
+ * Repeatedly reads the YAML and JSON files under some paths, and parses a document only if its text changed.
+ * It uses blocking system calls, which are ten times cheaper for thousands of small files.
  */
 export class FileReader {
   readonly #roots: readonly string[];
@@ -282,8 +282,9 @@ export class FileReader {
   }
 
   /**
-   * Writing a file in place empties it first, and editors put a new file where they have taken the old one away: to
-   * take that for the removal of its objects would lose requests. Undefined when it is time to believe it.
+   * Writing a file in place empties it first, and editors remove a file before they replace it. Treating that
+   * as the deletion of its objects would lose requests. Returns undefined once the removal should be
+   * believed.
    */
   #leavingOf(known: KnownFile | undefined): KnownFile | undefined {
     if (!known || known.reading.objects.length === 0) return undefined;

@@ -1,6 +1,6 @@
 /**
- * Between two looks at everything there is so many times the time that one takes, which is long for thousands of files. Where every
- * change is notified the look is a last resort.
+ * The pause between two full scans, as a multiple of the duration of one, which is long for thousands of
+ * files. If every change is notified, the scan is only a fallback.
  */
 const NOTIFIED = { rest: 1_000, longestMs: 600_000 } as const;
 const UNNOTIFIED = { rest: 50, longestMs: 60_000 } as const;

@@ -1,9 +1,9 @@
 /**
  * Graph: the cluster's objects, linked, validated and with every conflict resolved.
  *
- * In: a snapshot of all kinds and the published addresses. Out: a `Graph`.
- * It reads nothing else (no clock, no network), throws for no input, and does not know the proxy: a node says what
- * is wrong with an object, never how it is served. What did not change is the same object as in the pass before.
+ * It takes a snapshot of all kinds and the published addresses, and returns a `Graph`. It reads nothing else
+ * (no clock, no network), never throws on bad input, and does not depend on the proxy: a node says what is
+ * wrong with an object, never how it is served. Unchanged nodes are the same objects as in the previous pass.
  */
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import type { Kind } from '../apis/kinds.js';

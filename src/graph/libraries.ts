@@ -1,6 +1,6 @@
 /**
- * What graph and translation need from libraries, handed in as pure functions so that the two layers stay pure.
- * Each must give the same response for the same argument; memoise what is expensive.
+ * The library functions that graph and translation need, injected so that both layers stay pure. Each must
+ * return the same result for the same argument. Memoise the expensive ones.
  */
 export interface Libraries {
   /** Whether a PEM chain, in any order, and a PEM key are a pair that TLS can serve. */

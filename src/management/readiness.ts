@@ -1,7 +1,7 @@
 /**
- * Whether this process should get traffic: not before the first configuration is being served, not while another
- * replica serves something that this one cannot, not while it drains. Once it is ready, nothing but draining changes
- * that, the loss of the API server least of all.
+ * Whether this process should get traffic. It is not ready before the first configuration is served, while
+ * another replica serves something that this one cannot, or while it drains. Once it is ready, only draining
+ * changes that. In particular, losing the API server does not.
  */
 export class Readiness {
   readonly #findMissing: () => readonly string[];

@@ -1,6 +1,6 @@
 /**
- * What the sections of the configuration file are made of. A key stands once, with its default, what it means and how
- * its value is read; documentation, validation and the typed options all come from there.
+ * The building blocks of the configuration file's sections. Each key is defined once, with its default,
+ * description and reader. The documentation, validation and typed options all derive from that definition.
  */
 import {
   Kind,

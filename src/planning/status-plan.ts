@@ -6,8 +6,8 @@ import type { PodSelection } from '../graph/nodes/backend.js';
 import type { List } from '../util/collections/list.js';
 
 /**
- * What the status of every object we own should say, as translation sees it: `Programmed` is as if every listener
- * could be opened. The apply result of the engine is laid over it before anything is written.
+ * The planned status of every object that this controller manages. `Programmed` assumes that every listener
+ * can be opened. The engine's apply result is overlaid before anything is written.
  */
 export type StatusPlan = List<PlannedStatus>;
 
@@ -86,8 +86,9 @@ export interface AncestorStatus {
 }
 
 /**
- * What is made for a Gateway: labels and annotations that it must carry (GEP-1867), and the Service that is the Gateway's
- * address where its class wants one for each. Only of Gateways with any of it.
+ * The infrastructure of a Gateway: the labels and annotations that it must carry (GEP-1867), and the Service
+ * that provides its address if its class requires one per Gateway. Planned only for Gateways that have any of
+ * these.
  */
 export interface PlannedInfrastructure {
   readonly gateway: ObjectRef;

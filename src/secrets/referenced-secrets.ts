@@ -14,8 +14,8 @@ export const NAMING_KINDS = [
 ] as const;
 
 /**
- * Secrets (`namespace/name`) that Gateways of our classes, their ListenerSets and policies refer to. They are
- * watched by name when they are not of the type kubernetes.io/tls, which all are watched.
+ * The Secrets (`namespace/name`) that managed Gateways, their ListenerSets and policies refer to. All Secrets
+ * of type kubernetes.io/tls are watched anyway, and the others are watched by name.
  */
 export function referencedSecrets(
   cluster: Pick<ClusterSnapshot, (typeof NAMING_KINDS)[number]>,

@@ -6,8 +6,9 @@ import { OperatorError } from '../util/errors.js';
 export const LEAST_SECRET_BYTES = 32;
 
 /**
- * Signs session tokens. From the file, they survive a restart and are understood by every replica that has the same
- * one; else it is new for each process. Throws ERR_CONFIG_INVALID when the file cannot be used.
+ * The key that signs session tokens. With a key file, tokens survive a restart and are valid at every replica
+ * with the same file. Otherwise each process generates its own key. Throws ERR_CONFIG_INVALID if the file is
+ * unusable.
  */
 export function sessionKeyOf(file: string | undefined): Buffer {
   if (file === undefined) return randomBytes(32);

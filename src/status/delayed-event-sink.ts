@@ -5,17 +5,20 @@ import { eventKey } from './event-changes.js';
 import type { EventSink } from './event-sink.js';
 import { sameItems } from '../graph/memory/memo.js';
 
-/** How long in ms a problem must last that mostly passes by itself: the first pod of a new Deployment takes a while. */
+/**
+ * How long in ms a usually transient problem must last before it is reported. For example, the first pod of a
+ * new Deployment takes a while.
+ */
 const PATIENCE: Partial<Readonly<Record<EventReason, number>>> = {
   EndpointsFailing: 10_000,
   NoEndpoints: 30_000,
 };
 
-/** Keeps back what may be over in a moment. */
+/** Delays Events about problems that may be transient. */
 export class DelayedEventSink implements EventSink {
   readonly #sink: EventSink;
   readonly #clock: Clock;
-  /** When each problem that is waited for was seen first. */
+  /** When each delayed problem was first seen. */
   #since: ReadonlyMap<string, number> | undefined;
   #waiting = new AbortController();
   #events: readonly PlannedEvent[] = [];
@@ -44,7 +47,7 @@ export class DelayedEventSink implements EventSink {
       const patience = PATIENCE[event.reason];
       if (patience === undefined) return true;
       const key = eventKey(event);
-      // What is there at the start may have been there for long.
+      // A problem that exists at startup may have existed for a long time.
       const first = this.#since ? (this.#since.get(key) ?? now) : now - patience;
       since.set(key, first);
       const left = first + patience - now;
@@ -56,7 +59,7 @@ export class DelayedEventSink implements EventSink {
     if (next < Infinity) void this.#again(next);
   }
 
-  /** Nothing is published any more by itself. */
+  /** Stops publishing delayed Events. */
   stop(): void {
     this.#waiting.abort();
   }

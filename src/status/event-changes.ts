@@ -2,7 +2,10 @@ import type { PlannedEvent } from '../planning/events.js';
 import type { ObjectRef } from '../apis/object-ref.js';
 import { listDifference } from '../util/collections/differences.js';
 
-/** What two states of the planned Events differ in: each problem is reported once, and once more when it is over. */
+/**
+ * The difference between two sets of planned Events. Each problem is reported once, and once more when it is
+ * resolved.
+ */
 export function eventChanges(
   earlier: readonly PlannedEvent[],
   later: readonly PlannedEvent[],
@@ -19,7 +22,7 @@ export function eventChanges(
 
   const healed = new Map<string, PlannedEvent>();
   for (const event of before) {
-    // A problem whose wording changed has not gone.
+    // A problem whose wording changed is not resolved.
     if (isWarning(event) && !lasting.has(problemKey(event)) && exists(event.object)) {
       healed.set(problemKey(event), toHealed(event));
     }

@@ -1,7 +1,10 @@
 import type { PlannedEvent } from '../planning/events.js';
 import type { ObjectRef } from '../apis/object-ref.js';
 
-/** Takes all Events that hold now. It keeps the last ones, and finds what is new or over by comparing. */
+/**
+ * Receives all Events that currently apply. It compares them with the previous set to find new and resolved
+ * ones.
+ */
 export interface EventSink {
   /** `exists` checks that an object still exists, so that no recovery is reported for a deleted object. */
   publish(events: readonly PlannedEvent[], exists: (object: ObjectRef) => boolean): void;

@@ -8,12 +8,13 @@ import { trimEnd } from '../util/text/trim-end.js';
 const GATEWAY_NAME_LABEL = 'gateway.networking.k8s.io/gateway-name';
 
 const MAX_LABEL = 63;
-/** What is kept of a long name in front of the hash that makes it distinct. */
+/** How much of a long name is kept before the hash that makes it unique. */
 const PREFIX = 50;
 
 /**
- * The Service that stands for a Gateway's infrastructure: without selector and address, so it carries no traffic; it
- * is there for the labels and annotations, which tools of the platform select by (GEP-1867). It goes with its Gateway.
+ * The Service that represents a Gateway's infrastructure. It has no selector and no address, so it carries no
+ * traffic. It exists for the labels and annotations that platform tools select by (GEP-1867), and is deleted
+ * with its Gateway.
  */
 export function infrastructureService(
   { gateway, labels, annotations }: PlannedInfrastructure,

@@ -21,13 +21,13 @@ export interface InfrastructureWriterOptions {
   readonly logger: Logger;
 }
 
-/** What is to be there, and which Services are not. */
+/** The Services that should exist, and those that should be deleted. */
 export interface InfrastructurePlan {
   readonly infrastructure: readonly PlannedService[];
   readonly obsoleteServices: readonly string[];
 }
 
-/** Without a plan: the Service that is the key is to go. */
+/** Without a plan, the Service named by the key is deleted. */
 interface InfrastructureWork {
   readonly planned: PlannedService | undefined;
   attempts: number;
@@ -38,8 +38,8 @@ const SERVICES = { group: '', version: 'v1', plural: 'services', namespaced: tru
 const RETRY = { initialMs: 500, maxMs: 30_000 };
 
 /**
- * Makes the Services of Gateways, and deletes those whose Gateway is gone, while this process leads. In: plans, of which the newest
- * counts; out: one server-side apply for each that changed.
+ * While this process leads, creates the Services of Gateways and deletes those whose Gateway is gone. It
+ * follows the newest plan, with one server-side apply for each Service that changed.
  */
 export class InfrastructureWriter {
   readonly #options: InfrastructureWriterOptions;

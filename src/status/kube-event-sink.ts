@@ -17,7 +17,7 @@ export interface KubeEventSinkOptions {
   readonly logger: Logger;
 }
 
-/** Has Events recorded while this process leads. A new leader records only what its predecessor has not. */
+/** Records Events while this process leads. A new leader records only what its predecessor has not. */
 export class KubeEventSink implements EventSink {
   readonly #options: KubeEventSinkOptions;
   #events: readonly PlannedEvent[] = [];

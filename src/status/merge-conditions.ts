@@ -10,7 +10,10 @@ export interface MergeTime {
   readonly now: string;
 }
 
-/** `all`: the list is ours alone; else the types that are ours, also those that do not hold any more. */
+/**
+ * The condition types that this controller owns, including those that no longer apply. `all` means the whole
+ * list.
+ */
 export type OwnedTypes = 'all' | ReadonlySet<string>;
 
 /** Bytes; the API allows as many characters. */
@@ -19,8 +22,8 @@ const MAX_MESSAGE = 32_768;
 const MAX_CONDITIONS = 8;
 
 /**
- * The next list of conditions: ours replaced where they stand, types of others kept as they are, exactly one of each
- * type. `lastTransitionTime` moves only when `status` flips.
+ * Merges the conditions. This controller's are replaced in place, those of other controllers are preserved,
+ * and each type occurs once. `lastTransitionTime` changes only when `status` does.
  */
 export function mergeConditions(
   current: readonly unknown[],
@@ -61,7 +64,7 @@ function store({ type, status, reason, message }: Condition, before: unknown, ti
   return sameValue(before, stored) ? before : stored;
 }
 
-/** Too many would have the whole status refused: those of others give way. */
+/** Too many conditions would get the whole status rejected, so those of other controllers are dropped. */
 function withinLimit(conditions: readonly unknown[], mine: ReadonlySet<string>): readonly unknown[] {
   let excess = conditions.length - MAX_CONDITIONS;
   return conditions.filter((condition) => {

@@ -4,7 +4,7 @@ import { isJsonObject, listAt, numberAt, textAt, type JsonObject } from '../kube
 import { sameValue } from '../kube/watch/same-value.js';
 import { mergeConditions, type MergeTime } from './merge-conditions.js';
 
-/** How a shared list of a status is called and how long it may be. */
+/** The name and maximum length of a shared list in a status. */
 export interface EntryList {
   readonly field: 'parents' | 'ancestors';
   readonly refField: 'parentRef' | 'ancestorRef';
@@ -64,7 +64,7 @@ function toStored(entry: StatusEntry, before: unknown, { refField }: EntryList, 
   return sameValue(before, stored) ? before : stored;
 }
 
-/** A list that is too long is refused as a whole; what others wrote has the right of way. */
+/** A list that is too long is rejected as a whole. The entries of other controllers take precedence. */
 function withinLimit(
   entries: readonly unknown[],
   { maxItems }: EntryList,

@@ -20,7 +20,7 @@ export interface MergeContext {
   readonly now: number;
 }
 
-/** Types that this controller may have written before and that go when they no longer hold. */
+/** The types that this controller may have written earlier, and removes when they no longer apply. */
 const OWNED = {
   gatewayclass: new Set(['Accepted', 'SupportedVersion']),
   gateway: new Set([
@@ -47,9 +47,9 @@ const OWNED = {
 } as const satisfies Record<string, OwnedTypes>;
 
 /**
- * What the status of an object should become, given what it is: entries and condition types of others are kept, in
- * their order and byte for byte. Undefined when nothing has to be written. Pure; merging its result once more gives
- * undefined.
+ * Merges a planned status into the current one. The entries and condition types of other controllers are
+ * preserved exactly, in their order. Undefined if nothing has to be written. Pure and idempotent: merging its
+ * result again returns undefined.
  */
 export function mergeStatus(
   current: unknown,

@@ -6,8 +6,8 @@ import { objectKey } from './status-key.js';
 import { SERVED_KINDS, statusesOf } from './statuses-of-kind.js';
 
 /**
- * Listeners that are served according to the status that another replica has written, and cannot be served here: it
- * may have a certificate whose Secret has gone bad since. Each with the reason, for people.
+ * The listeners that another replica's status reports as served but that cannot be served here, each with a
+ * human-readable reason. The other replica may hold a certificate whose Secret has since become invalid.
  */
 export function findMissingListeners(
   plan: StatusPlan,
@@ -30,7 +30,7 @@ function isProgrammed({ type }: Condition): boolean {
   return type === 'Programmed';
 }
 
-/** A bad reference says more than its consequence. */
+/** An invalid reference is more informative than its consequence. */
 function causeOf(conditions: readonly Condition[], problem: Condition): string {
   return (
     conditions.find(({ type, status }) => type === 'ResolvedRefs' && status === 'False')?.message ??
@@ -38,7 +38,7 @@ function causeOf(conditions: readonly Condition[], problem: Condition): string {
   );
 }
 
-/** Only what was said about the same generation can be compared. */
+/** Only statuses of the same generation can be compared. */
 function servedListeners(observed: ObservedStatus | undefined, generation: number): ReadonlySet<string> {
   const served = listAt(observed?.status, 'listeners').filter((listener) =>
     listAt(listener, 'conditions').some(

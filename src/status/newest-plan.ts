@@ -2,18 +2,21 @@ import type { PlannedStatus, StatusPlan } from '../planning/status-plan.js';
 import { listDifference } from '../util/collections/differences.js';
 import { textOfObject } from './status-key.js';
 
-/** What a plan has otherwise than the one before, by the text of the object. */
+/** The differences between a plan and the previous one, by object key. */
 interface PlanChanges {
   readonly changed: ReadonlyMap<string, PlannedStatus>;
   readonly gone: readonly string[];
 }
 
-/** The newest of many plans by object: of thousands of statuses a plan changes a few, and only those are looked at. */
+/**
+ * The newest plan, indexed by object. A plan changes only a few of thousands of statuses, and only those are
+ * examined.
+ */
 export class NewestPlan {
   #plan: StatusPlan = [];
   readonly #byObject = new Map<string, PlannedStatus>();
 
-  /** By the text of its object. */
+  /** Keyed by `textOfObject`. */
   get byObject(): ReadonlyMap<string, PlannedStatus> {
     return this.#byObject;
   }

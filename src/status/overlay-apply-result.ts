@@ -10,8 +10,8 @@ import { servingConditions } from './status-conditions.js';
 import { SERVED_KINDS, mapStatuses } from './statuses-of-kind.js';
 
 /**
- * Status plans are made as if every socket could be opened. This lays over them what the engine says: a listener is
- * programmed when all its sockets serve. Statuses that do not change stay the same objects.
+ * Status plans assume that every socket can be opened. This overlays the engine's result: a listener is
+ * programmed if all its sockets serve. Unchanged statuses keep their identity.
  */
 export function overlayApplyResult(plan: StatusPlan, result: ApplyResult): StatusPlan {
   return mapServed(plan, (status) => {
@@ -21,7 +21,7 @@ export function overlayApplyResult(plan: StatusPlan, result: ApplyResult): Statu
   });
 }
 
-/** The engine refused the configuration as a whole: what is planned is not what is served. */
+/** The engine rejected the whole configuration, so the plan does not describe what is served. */
 export function overlayRejection(plan: StatusPlan, problem: string): StatusPlan {
   const condition = servingConditions.rejected(problem);
   return mapServed(plan, (status) => ({
@@ -66,7 +66,7 @@ function failure(listener: string, code: string, message: string): Condition {
   }
 }
 
-/** What translation found wrong already is the better reason. */
+/** A problem that translation already found is the more useful reason. */
 function lower(listener: ListenerStatus, condition: Condition): ListenerStatus {
   const programmed = listener.conditions.find(({ type }) => type === 'Programmed');
   if (programmed?.status === 'False') return listener;

@@ -7,7 +7,10 @@ import { servingConditions } from './status-conditions.js';
 import { describeRefusal } from './storing-refusals.js';
 import { mapStatuses } from './statuses-of-kind.js';
 
-/** Says on a cache policy when it is in force and nothing was ever stored. What does not change stays the same object. */
+/**
+ * Reports on a cache policy that it is in force but has never stored a response. Unchanged statuses keep
+ * their identity.
+ */
 export function overlayStoring(plan: StatusPlan, states: readonly StoringState[]): StatusPlan {
   if (states.every(({ refusal }) => refusal === undefined)) return plan;
   return mapStatuses(plan, ['TricksterCachePolicy'], (status) => {

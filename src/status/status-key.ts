@@ -6,7 +6,7 @@ export function objectKey({ namespace, name }: Pick<ObjectRef, 'namespace' | 'na
   return namespace === '' ? name : `${namespace}/${name}`;
 }
 
-/** One text for an object of any kind. */
+/** A string key for an object of any kind. */
 export function textOfObject(object: Pick<ObjectRef, 'kind' | 'namespace' | 'name'>): string {
   return textOf({ kind: object.kind, key: objectKey(object) });
 }

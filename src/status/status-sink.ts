@@ -1,6 +1,8 @@
 import type { StatusPlan } from '../planning/status-plan.js';
 
-/** Takes what statuses should say. It holds state: a plan replaces the one before, which may never be seen. */
+/**
+ * Receives the planned statuses. A plan is state: it replaces the previous one, which may never be processed.
+ */
 export interface StatusSink {
   publish(plan: StatusPlan): void;
 }

@@ -65,7 +65,7 @@ export class StatusStore implements StatusSink {
   }
 
   #merge({ before, planned, now }: Unmerged): HeldStatus {
-    // An object that was made anew has no history.
+    // A recreated object has no history.
     const known = before?.object.uid === planned.object.uid ? before : undefined;
     const merged = mergeStatus(known?.status, planned, { controllerName: this.#controllerName, now });
     const { object, generation } = planned;

@@ -14,21 +14,24 @@ import type { StatusWriterOptions } from './status-writer-options.js';
 export type StatusWriteOutcome =
   /** The status is as planned; `stored` is what the API server holds. */
   | { readonly result: 'synced'; readonly stored: unknown; readonly wrote: boolean }
-  /** There is nothing to write it onto: the object was made anew, or has a newer generation. */
+  /** There is no target for the write: the object was recreated, or has a newer generation. */
   | { readonly result: 'dropped' }
   /** The API server does not have the object. */
   | { readonly result: 'absent' }
   | { readonly result: 'retry'; readonly afterMs: number };
 
 /**
- * Kinds of Kubernetes itself, of which a write of the status also replaces labels, annotations and owners. Those of a
- * CustomResourceDefinition keep them.
+ * Built-in kinds, for which a status write also replaces labels, annotations and owners. Custom resources
+ * keep theirs.
  */
 const WITH_METADATA: ReadonlySet<Kind> = new Set(['Ingress']);
 
 const DROPPED: StatusWriteOutcome = { result: 'dropped' };
 
-/** Another writer was faster: soon again, but never more than a few times a second, and never after minutes. */
+/**
+ * After a conflict with another writer, retry soon: at most a few times a second, and never only after
+ * minutes.
+ */
 const CONFLICT_BACKOFF = { initialMs: 100, maxMs: 2_000 };
 const ERROR_BACKOFF = { initialMs: 500, maxMs: 60_000 };
 
@@ -36,7 +39,7 @@ const ERROR_BACKOFF = { initialMs: 500, maxMs: 60_000 };
 export class StatusWrite {
   readonly #options: StatusWriterOptions;
   readonly #limiter: TokenBucket;
-  /** In a row, by object. */
+  /** Consecutive failures, by object. */
   readonly #failures = new Map<string, number>();
 
   constructor(options: StatusWriterOptions, limiter: TokenBucket) {
@@ -84,7 +87,10 @@ export class StatusWrite {
     return valueAt(await this.#options.client.get(path, term.signal), 'metadata');
   }
 
-  /** As the watch has it; after a conflict, or when the watch is behind the plan, it is read. */
+  /**
+   * The object from the watch. After a conflict, or if the watch is behind the plan, it is read from the API
+   * server.
+   */
   async #current(
     key: StatusKey,
     planned: PlannedStatus,
@@ -116,7 +122,7 @@ export class StatusWrite {
     metrics.failed(key.kind);
     const fields = { kind: key.kind, key: key.key, problem: messageOf(error) };
     if (error instanceof KubeApiError && (error.status === 400 || error.status === 422)) {
-      // The same again would be refused again: as it is, so it stays, until something changes.
+      // A retry would be rejected again, so the status stays as it is until something changes.
       logger.error(fields, 'status update rejected by the API server');
       this.#failures.delete(text);
       return { result: 'synced', stored: this.#options.statuses.get(key)?.status, wrote: false };
@@ -132,7 +138,7 @@ function isAbout({ object, generation }: PlannedStatus, current: ObservedStatus)
   return current.uid === object.uid && current.generation === generation;
 }
 
-/** The version is that of which the status was made, so metadata of another one is a conflict. */
+/** The resourceVersion is the one that the status was built from, so newer metadata causes a conflict. */
 function toBody(
   { object }: PlannedStatus,
   current: ObservedStatus,

@@ -21,6 +21,6 @@ export interface StatusWriterOptions {
   readonly logger: Logger;
   readonly metrics: StatusMetrics;
   readonly random?: () => number;
-  /** Of all requests together. */
+  /** Applies to all requests together. */
   readonly rateLimit?: RateLimit;
 }

@@ -17,25 +17,31 @@ import { withdrawal } from './withdrawal.js';
 /** A status that is as planned. */
 interface Synced {
   readonly planned: PlannedStatus;
-  /** What the API server made of it: it may have dropped fields that its CRD does not know. */
+  /** The status as the API server stored it. It may have pruned fields that its CRD does not know. */
   readonly stored: unknown;
 }
 
-/** A thousand new routes at once; the number of writes at a time is what protects a slow API server. */
+/** Allows a thousand new routes at once. The concurrency limit is what protects a slow API server. */
 const RATE_LIMIT: RateLimit = { perSecond: 400, burst: 1_000 };
 const CONCURRENCY = 8;
 const STOP_MS = 2_000;
-/** Of one object: while routes come by the hundred, the count of its Gateway need not be written for each. */
+/**
+ * The minimum interval between writes to one object, so that a Gateway's route count is not written for each
+ * of hundreds of new routes.
+ */
 const MIN_INTERVAL_MS = 200;
-/** And while so many wait for theirs, for the same generation: the counts of ten Gateways would be a fifth of all writes. */
+/**
+ * The interval for the same generation while this many writes are queued. Otherwise the counts of ten
+ * Gateways would be a fifth of all writes.
+ */
 const CROWDED = { backlog: 50, intervalMs: 3_000 };
-/** What there are few of, and people wait for, goes first. */
+/** Kinds other than routes go first, because they are few and users wait for them. */
 const ROUTE = /^\w+Route /;
 
 /**
- * Writes statuses to the API server. In: plans, of which the newest counts; out: PUTs of `/status`, at most one for an
- * object and plan, and only for what differs. Only the leader writes, each write belongs to its term, and a verdict
- * goes onto no other generation than the one it is about. It decides nothing about what a status says.
+ * Writes statuses to the API server. It follows the newest plan, and sends a PUT to `/status` only for what
+ * differs, at most once per object and plan. Only the leader writes, each write belongs to its term, and a
+ * status is written only to the generation that it describes. It does not decide the content of a status.
  */
 export class StatusWriter implements StatusSink {
   readonly #options: StatusWriterOptions;
@@ -50,7 +56,10 @@ export class StatusWriter implements StatusSink {
   #isPlanned = false;
   /** Whether everything that is claimed was compared with a plan of this term. */
   #isCompared = false;
-  /** Objects that were heard of while no plan had them: our entries in their status may have to go. */
+  /**
+   * Objects that the watch reported but no plan contains. This controller's entries in their status may have
+   * to be removed.
+   */
   readonly #strangers = new Map<string, StatusKey>();
   readonly #stop = new AbortController();
   #term: LeadershipTerm | undefined;
@@ -112,12 +121,15 @@ export class StatusWriter implements StatusSink {
     this.#withdraw(new Map([...left, ...this.#strangers]));
   }
 
-  /** Resolves when everything planned is written, dropped or overtaken. */
+  /** Resolves when every planned status is written, dropped or superseded. */
   idle(): Promise<void> {
     return this.#queue.idle();
   }
 
-  /** Begins nothing any more and gives writes in flight a moment; an API server that hangs does not hold up the end. */
+  /**
+   * Starts no more writes and briefly waits for those in flight. A hanging API server does not delay the
+   * shutdown.
+   */
   async stop(): Promise<void> {
     this.#subscription?.unsubscribe();
     this.#queue.stop();
@@ -158,7 +170,10 @@ export class StatusWriter implements StatusSink {
     }
   }
 
-  /** Objects that name us no longer: our entries in their status go, or a reader would believe them for ever. */
+  /**
+   * Removes this controller's entries from objects that no longer refer to it. Otherwise they would mislead
+   * readers forever.
+   */
   #withdraw(objects: ReadonlyMap<string, StatusKey>): void {
     const { statuses } = this.#options;
     this.#isCompared = true;
@@ -168,7 +183,7 @@ export class StatusWriter implements StatusSink {
       const planned = isOurs && !this.#plan.byObject.has(text) ? withdrawal(key, observed) : undefined;
       if (planned === undefined) this.#strangers.delete(text);
       else {
-        // Until it is heard that the entries have gone.
+        // Kept until the watch confirms that the entries are gone.
         this.#strangers.set(text, key);
         this.#queue.add(text, planned);
       }
@@ -217,7 +232,7 @@ export class StatusWriter implements StatusSink {
     if (written === undefined) return 0;
     const givesWay = written.generation === generation && this.#queue.backlog >= CROWDED.backlog;
     const due = written.at + (givesWay ? CROWDED.intervalMs : MIN_INTERVAL_MS);
-    // The crowd may be gone before that.
+    // The backlog may clear before then.
     return Math.min(due - this.#options.clock.now(), MIN_INTERVAL_MS);
   }
 

@@ -2,10 +2,10 @@ import type { Kind } from '../apis/kinds.js';
 import type { PlannedStatus, StatusPlan } from '../planning/status-plan.js';
 import { firstPlace, spliceList } from '../util/collections/list.js';
 
-/** What has sockets. */
+/** The kinds that have sockets. */
 export const SERVED_KINDS: readonly Kind[] = ['Gateway', 'ListenerSet'];
 
-/** With their places. A plan is sorted by kind, so nothing else is looked at. */
+/** Yields the statuses with their indexes. A plan is sorted by kind, so no others are examined. */
 export function* statusesOf(
   plan: StatusPlan,
   kinds: readonly Kind[],
@@ -17,7 +17,7 @@ export function* statusesOf(
   }
 }
 
-/** The plan itself when no status becomes another object. */
+/** Returns the same plan if no status changed. */
 export function mapStatuses(
   plan: StatusPlan,
   kinds: readonly Kind[],

@@ -18,15 +18,15 @@ import { UpstreamNames, type UpstreamRequest } from './upstream-request.js';
 
 export interface GuardedRules {
   readonly rules: readonly HttpRule[];
-  /** Those that policies have made; one may be there several times. */
+  /** The controls that policies produced. One may occur several times. */
   readonly controls: readonly AccessControl[];
   /** The Services that these controls call. */
   readonly requests: readonly UpstreamRequest[];
 }
 
-/** What stands before the rules of a route. */
+/** The access controls that run before the rules of a route. */
 interface Guards {
-  /** Keys of those of the class. */
+  /** The keys of the class's controls. */
   readonly ofClass: readonly string[] | undefined;
   readonly ofPolicies: readonly RuleTraffic[];
   readonly optionalTelemetry?: boolean | undefined;

@@ -11,8 +11,8 @@ import type { List } from '../util/collections/list.js';
 export type RoutesByHostname = ReadonlyMap<string, readonly RouteNode[]>;
 
 /**
- * Collects the routes of each listener. Only hostnames of routes that are other objects than in the pass before are
- * looked at: the list of a hostname is the same while its routes are, and the map of a listener while its lists are.
+ * Collects the routes of each listener. Only the hostnames of routes that changed since the previous pass are
+ * examined. The list of a hostname keeps its identity while its routes do, and so does the map of a listener.
  */
 export class AttachedRoutes {
   #routes: List<ResolvedRoute> = [];
@@ -30,7 +30,7 @@ export class AttachedRoutes {
   }
 }
 
-/** What becomes of the routes of a hostname. */
+/** The changes to the routes of a hostname. */
 interface HostChange {
   readonly leaving: RouteNode[];
   readonly arriving: RouteNode[];

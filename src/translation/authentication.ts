@@ -31,7 +31,7 @@ const DEFAULT_CACHED_MS = 5 * 60_000;
 
 /** What an authentication is made with. */
 interface AuthenticationParts {
-  /** Of the control; upstreams that are no Services are named after it. */
+  /** The key of the control. Upstreams that are not Services are named after it. */
   readonly key: string;
   /** Names the upstreams of Services. */
   readonly upstreams: Pick<UpstreamNames, 'http'>;
@@ -41,7 +41,7 @@ interface AuthenticationParts {
   readonly snippet?: Block | undefined;
 }
 
-/** The ways of one policy or authenticator as one control, cheap ones first. */
+/** Combines the authentication methods of one policy or authenticator into one control, cheapest first. */
 export function toAuthentication(
   { satisfy = 'all', clientCertificate, jwt, basic, digest, oidc, service }: AuthenticationSettings,
   parts: AuthenticationParts,
@@ -141,7 +141,7 @@ function toTokenPlace(text: string): TokenLocation {
   const { type, name } = toRequestPart(text);
   if (type === 'cookie' || type === 'query') return { type, name };
   const header = name.toLowerCase();
-  // Only this field has a scheme before the credentials (RFC 9110 section 11.6.2).
+  // Only this header has a scheme before the credentials (RFC 9110 section 11.6.2).
   return { type: 'header', name: header, prefix: header === 'authorization' ? 'Bearer ' : '' };
 }
 

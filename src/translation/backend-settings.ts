@@ -12,17 +12,17 @@ export interface ConfiguredHealthChecks {
 }
 
 const TIMES = { intervalMs: 5_000, timeoutMs: 3_000, failureThreshold: 3, recoveryThreshold: 3 } as const;
-/** A redirect is a good response, too. */
+/** A redirect also counts as healthy. */
 const GOOD_STATUSES = [[200, 399]] as const;
 const EJECTION = { errors: 5, baseMs: 30_000, maxMs: 300_000, maxPercent: 50 } as const;
 
-/** What is spoken with the endpoints. */
+/** The protocol used with the endpoints. */
 export interface BackendProtocol {
   readonly protocol: ir.Upstream['protocol'];
   readonly isUdp: boolean;
 }
 
-/** Merged settings as the engine has them; nothing is left of those that are the default. */
+/** Converts merged settings to their IR form. Default values are omitted. */
 export function toBackendSettings(
   settings: BackendSettings,
   negotiated: BackendProtocol,
@@ -94,13 +94,13 @@ export function balancingOf({
   return { ...(balancing && { balancing }), ...(balancingKey !== undefined && { balancingKey }) };
 }
 
-/** What stands for the settings in the key of an upstream; `''` for none. */
+/** The suffix that identifies the settings in the key of an upstream, or `''` without settings. */
 export function suffixOf(settings: ir.BackendSettings): string {
   if (Object.keys(settings).length === 0) return '';
   return `~${hash(JSON.stringify(settings)).toString(36)}`;
 }
 
-/** `header:X-User` → its parts; what is no key was refused before. */
+/** Splits a key such as `header:X-User` into its parts. Invalid keys were rejected earlier. */
 export function toRequestKey(text: string): ir.RequestKey {
   const [source = '', ...rest] = text.split(':');
   const name = rest.join(':');
@@ -125,7 +125,7 @@ function toHealthCheck(
   const check = healthCheck
     ? toCheckOfPolicy(healthCheck)
     : (healthChecks.get(healthCheckName ?? '') ?? defaultHealthCheck ?? { ...TIMES, probe: ROOT });
-  // What is spoken on a relayed connection is not known.
+  // The protocol of a relayed connection is unknown.
   return protocol === 'stream' ? { ...check, probe: { type: 'tcp' } } : check;
 }
 
@@ -191,7 +191,7 @@ function msOf(text: string | undefined, otherwise: number): number {
   return text === undefined ? otherwise : (parseDuration(text) ?? otherwise);
 }
 
-/** How a class or policy keeps clients on one endpoint, where the route does not say it itself. */
+/** The session persistence from a class or policy, for routes that specify none. */
 export function toStickySession(
   { sticky, stickyKey, stickyTtlMs, stickyIdleMs }: BackendSettings,
   rule: string,

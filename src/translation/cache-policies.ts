@@ -17,7 +17,7 @@ const DEFAULTS = {
 /** Heuristic freshness is opt-in. A policy that sets only `heuristicMax` gets the share that RFC 9111 §4.2.2 suggests. */
 const USUAL_HEURISTIC_PERCENT = 10;
 
-/** What merged settings are for the engine. */
+/** Converts merged settings to their IR form. */
 export function toCachePolicy(settings: CacheSettings): CachePolicy {
   const content: Omit<CachePolicy, 'key'> = {
     ...DEFAULTS,
@@ -32,7 +32,7 @@ export function toCachePolicy(settings: CacheSettings): CachePolicy {
 
 export interface GovernedRules {
   readonly rules: readonly HttpRule[];
-  /** Those that the rules name; one may be there several times. */
+  /** The policies that the rules refer to. One may occur several times. */
   readonly policies: readonly CachePolicy[];
 }
 
@@ -50,7 +50,7 @@ export function governRules(
   const byIndex = new Map(settings.map((one) => [one.index, one]));
   const governed = rules.map((rule): HttpRule => {
     const own = byIndex.get(rule.index);
-    // A refusal is no response of an origin.
+    // A refusal does not come from an origin, so it is not cached.
     if (!own || rule.refusal) return rule;
     const keys = new Map(own.backends.map((one) => [one.index, name(one.settings)]));
     const backends = rule.backends.map((backend, index) => {

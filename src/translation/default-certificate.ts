@@ -12,7 +12,7 @@ export interface DefaultServer {
   readonly certificate: CertificateNode;
 }
 
-/** Checks the certificate; what is the same Secret gives the same server. */
+/** Validates the certificate. The same Secret gives the same server object. */
 export class DefaultServers {
   readonly #source: DefaultCertificate | undefined;
   readonly #libraries: Libraries;

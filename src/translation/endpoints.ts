@@ -51,7 +51,7 @@ export function selectEndpoints(
 
 function candidatesOf(slice: EndpointSlice, target: BackendTarget): readonly RankedEndpoint[] {
   const { addressType, endpoints, ports } = slice;
-  // Names are not dialled: an address of a slice may point past every policy.
+  // FQDN slices are ignored, because a name could resolve to an address that bypasses every policy.
   if (addressType !== 'IPv4' && addressType !== 'IPv6') return [];
   // The port's name ties slice and Service together, its number may differ from pod to pod.
   const port = ports.find(({ name, protocol }) => name === target.portName && protocol === target.transport);

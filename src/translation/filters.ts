@@ -20,7 +20,7 @@ const ORDER: Readonly<Record<ir.HttpFilter['type'], number>> = {
   'response-headers': 6,
 };
 
-/** One for all rules and backends without filters: most are. */
+/** Shared by all rules and backends without filters, which are the majority. */
 const NO_FILTERS: readonly ir.HttpFilter[] = [];
 
 export function toFilters(nodes: readonly FilterNode[], upstreams: UpstreamNames): readonly ir.HttpFilter[] {

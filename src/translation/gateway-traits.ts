@@ -7,7 +7,10 @@ import type { TelemetryNode } from '../graph/policies/telemetry-policy.js';
 import type { PolicyTracing } from './policy-tracing.js';
 import type { UpstreamTraits } from './upstream-request.js';
 
-/** What of a Gateway shapes its routes and upstreams. Small on purpose: a Gateway's other changes leave routes alone. */
+/**
+ * The parts of a Gateway that affect its routes and upstreams. Deliberately small, so that other changes to a
+ * Gateway leave its routes unchanged.
+ */
 export interface GatewayTrait extends UpstreamTraits {
   /** `timeout` of the class, when it is not the default, which is the engine's as well. */
   readonly answerMs?: number;
@@ -20,7 +23,10 @@ export interface GatewayTrait extends UpstreamTraits {
   readonly accessControls?: readonly string[];
 }
 
-/** Traits by Gateway (`namespace/name`); the same object while nothing of it changed, as the map is. */
+/**
+ * The traits by Gateway (`namespace/name`). Each trait, and the map, keeps its identity while it is
+ * unchanged.
+ */
 export class GatewayTraits {
   readonly #stable = new StableValues<GatewayTrait>();
   #traits: ReadonlyMap<string, GatewayTrait> = new Map();

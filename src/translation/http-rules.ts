@@ -18,15 +18,15 @@ import type { UpstreamNames } from './upstream-request.js';
 /** A route that carries HTTP. */
 export type HttpCarryingRoute = Extract<RouteNode, { kind: 'HTTPRoute' | 'GRPCRoute' }>;
 
-/** What of a Gateway shapes its rules. */
+/** The parts of a Gateway that affect its rules. */
 interface RuleTraits {
   /** How the endpoints of backends are chosen and watched, by the index of the rule. */
   readonly backendSettings?: ReadonlyMap<number, RuleBackendSettings>;
-  /** Time in ms that a backend has to begin its response when the rule says nothing. */
+  /** The time in ms that a backend has to start its response, if the rule specifies none. */
   readonly answerMs?: number;
   readonly tracer?: string;
   readonly tracing?: PolicyTracing;
-  /** Undefined when RE2 takes the pattern. */
+  /** Undefined if RE2 accepts the pattern. */
   readonly regexProblem: (pattern: string) => string | undefined;
 }
 
@@ -143,10 +143,10 @@ function toBalancingKey(
   return balancing === 'hrw' ? { balancingKey: toRequestKey(balancingKey) } : {};
 }
 
-/** One for all rules without. */
+/** Shared by all rules without timeouts. */
 const NO_TIMEOUTS: ir.HttpTimeouts = {};
 
-/** What the rule says wins over its class in both directions. */
+/** The rule's timeouts override those of its class, whether they are longer or shorter. */
 function toTimeouts(
   { request, backendRequest }: { readonly request?: string; readonly backendRequest?: string },
   { answerMs }: RuleTraits,

@@ -20,7 +20,7 @@ export interface WrittenServer {
   readonly server: Server;
   readonly virtualHosts: List<VirtualHost>;
   readonly hosts: List<WrittenHost>;
-  /** About matches that are never reached. */
+  /** Events about matches that are never reached. */
   readonly events: readonly PlannedEvent[];
 }
 
@@ -199,7 +199,7 @@ function hostnameOf({ virtualHost }: Pick<WrittenHost, 'virtualHost'>): string {
   return virtualHost.hostname;
 }
 
-/** Hostnames for which one of the same listeners has other routes than before. */
+/** The hostnames whose routes changed at one of the same listeners. */
 function changedHosts(before: ServerDraft, after: ServerDraft): ReadonlySet<string> {
   return new Set(
     after.responding.flatMap(({ routes }, index) => {

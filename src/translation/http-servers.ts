@@ -10,7 +10,7 @@ import type { RoutesByHostname } from './attached-routes.js';
 import type { ListenerTraits } from './listener-traits.js';
 import type { Socket } from './sockets.js';
 
-/** A server of a socket before it is written down. */
+/** A server of a socket before it is converted to IR. */
 export interface ServerDraft {
   readonly hostname: string;
   /** Those with the hostname, the oldest first; TLS is that of the first. */
@@ -95,9 +95,9 @@ function respondingFor(
   return [...byGateway.values()];
 }
 
-/** A virtual host before it is written down. */
+/** A virtual host before it is converted to IR. */
 interface HostDraft {
-  /** Its hostname as the routes have it: what decides between two that meet in one virtual host. */
+  /** The hostname as written in the routes. It decides between two that map to the same virtual host. */
   readonly written: string;
   readonly hostRoutes: HostRoutes[];
 }

@@ -17,7 +17,7 @@ export interface StreamServerDraft {
   readonly listener: ListenerNode;
   /** The most specific, then the oldest, of those that want the hostname; all are accepted, one serves (GEP-2644). */
   readonly route?: RouteNode;
-  /** Those that get nothing. */
+  /** The routes that get no traffic. */
   readonly losers: readonly RouteNode[];
 }
 

@@ -57,7 +57,10 @@ interface StreamServer {
   readonly events: readonly PlannedEvent[];
 }
 
-/** Writes sockets, their servers and virtual hosts down; what did not change is the same object as in the pass before. */
+/**
+ * Translates sockets, their servers and virtual hosts. Unchanged elements are the same objects as in the
+ * previous pass.
+ */
 export class ListenerWriter {
   readonly #healthChecks: ConfiguredHealthChecks;
   readonly #memories = new Memories();

@@ -11,7 +11,7 @@ interface Users {
   takeUsedOtherwise(): Iterable<string>;
 }
 
-/** Finds upstreams without endpoints, one version of their list after the other. */
+/** Incrementally finds the upstreams without endpoints. */
 export class NoEndpointsEvents {
   #upstreams: List<Upstream> = [];
   readonly #empty = new Set<string>();

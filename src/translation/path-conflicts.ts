@@ -6,7 +6,7 @@ import { compareText } from '../util/collections/collections.js';
 import { toGrpcMatches, toHttpMatches } from './matches.js';
 
 interface SignedMatch {
-  /** Equal for matches that meet exactly the same requests. */
+  /** Equal for matches that select exactly the same requests. */
   readonly signature: string;
   readonly rule: number;
 }
@@ -70,7 +70,7 @@ function sign(matches: readonly HttpMatch[], rule: number): readonly SignedMatch
   }));
 }
 
-/** The order of conditions means nothing. */
+/** The order of conditions is irrelevant. */
 function ordered(values: readonly ValueMatch[]): readonly (readonly string[])[] {
   return values
     .map(({ name, type, value }) => [name, type, value] as const)

@@ -9,7 +9,10 @@ const MAX_ATTEMPTS = 10;
 type Retry = HttpRuleNode['options']['retry'];
 type Budget = Pick<HttpRuleNode, 'retryBudget'>;
 
-/** What the rule says itself, else policies: those for it, or for the first of its Services that has one. */
+/**
+ * The rule's own retry settings. Otherwise those of its policies, or of the first of its Services that has
+ * any.
+ */
 export function toRetries(
   own: Retry,
   rule: Budget,

@@ -39,7 +39,7 @@ export interface WrittenRoute {
   readonly controls: readonly AccessControl[];
 }
 
-/** Everything that is in a configuration because of routes; each list sorted by key. */
+/** All parts of a configuration that come from routes. Each list is sorted by key. */
 interface WrittenRoutes {
   readonly routes: List<HttpRoute>;
   readonly requests: List<UpstreamRequest>;
@@ -47,7 +47,7 @@ interface WrittenRoutes {
   readonly controls: List<AccessControl>;
 }
 
-/** What shapes a route besides itself. */
+/** The inputs of a route's translation other than the route itself. */
 interface Shaping {
   readonly trait: GatewayTrait;
   readonly settings: readonly RuleCacheSettings[];
@@ -55,7 +55,7 @@ interface Shaping {
   readonly backends: readonly RuleBackendSettings[] | undefined;
 }
 
-/** What shapes routes besides themselves, by Gateway. */
+/** The inputs of route translation other than the routes themselves, by Gateway. */
 interface Governance {
   readonly settings: CacheSettingsByGateway;
   readonly traffic: TricksterTraffic['rules'];
@@ -68,7 +68,7 @@ interface ServedRoute {
   readonly gateway: string;
   readonly section: string | undefined;
   readonly route: HttpCarryingRoute;
-  /** By how many hosts. */
+  /** The number of hosts that use the route. */
   readonly asked: number;
   readonly inputs: readonly unknown[];
   readonly written?: WrittenRoute;
@@ -170,7 +170,7 @@ export class RouteWriter {
     return touched;
   }
 
-  /** Keys of the routes that something else governs than before. */
+  /** The keys of the routes whose governing settings changed. */
   #governedAnew(governance: Governance): readonly string[] {
     const { traits } = governance;
     const governed = (['settings', 'traffic', 'backends'] as const).flatMap((part) => {
@@ -183,7 +183,7 @@ export class RouteWriter {
     return [...governed, ...ofGateways.map(([key]) => key)];
   }
 
-  /** Whether the route is written otherwise than before. */
+  /** Returns whether the translation of the route changed. */
   #renew(key: string, served: ServedRoute, governance: Governance): boolean {
     const { written: before, asked, route, gateway, section } = served;
     if (asked === 0) {
@@ -245,7 +245,10 @@ export class RouteWriter {
     };
   }
 
-  /** Workers get shared parts once. A retry policy is what its budget belongs to, so every rule has its own. */
+  /**
+   * Workers receive shared parts once. A retry budget belongs to its policy object, so every rule keeps its
+   * own policy.
+   */
   #share(rules: readonly HttpRule[]): readonly HttpRule[] {
     if (!rules.some(({ retry }) => retry)) return this.#interner.of(rules);
     return rules.map((rule) => ({

@@ -29,7 +29,7 @@ export function withRuleSettings(
   const [compression, redirects, wanted] = [merged('compression'), merged('redirects'), merged('telemetry')];
   const hasNginxCors = policies.some(({ settings }) => settings.nginx?.cors === true);
   if (!compression && !redirects && !wanted && !hasNginxCors) return rule;
-  // What the operator has recorded is not for the owner of a route to hide.
+  // The owner of a route must not be able to hide requests that the operator has chosen to record.
   const telemetry = optionalTelemetry ? wanted : { ...wanted, accessLog: true, tracing: true };
   return {
     ...rule,

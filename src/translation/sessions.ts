@@ -6,7 +6,7 @@ import { parseDuration } from '../util/text/duration.js';
 import { toStickySession } from './backend-settings.js';
 import { sessionName } from './session-name.js';
 
-/** A rule has one way to keep sessions: its own, or that of the first Service that has one. */
+/** A rule has one session persistence: its own, or that of the first Service that has one. */
 function stickySettings({ rule, backends }: RuleBackendSettings): BackendSettings {
   if (rule.sticky !== undefined) return rule;
   return [...backends.values()].find(({ sticky }) => sticky !== undefined) ?? rule;
@@ -24,7 +24,7 @@ function withCookie(
     : session;
 }
 
-/** How a rule keeps clients on one endpoint: as it says itself, else as policies do. */
+/** The session persistence of a rule: its own, or else that from policies. */
 export function toSession(
   { sessionPersistence, index }: { readonly sessionPersistence?: SessionPersistence; readonly index: number },
   route: string,

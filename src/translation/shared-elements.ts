@@ -17,7 +17,10 @@ export class SharedElements<V extends Keyed> {
   readonly #touched = new Map<string, V | undefined>();
   #sorted: List<V> = [];
 
-  /** What a user needs now, and needed before. Of one key the newest element counts. */
+  /**
+   * Replaces the elements that a user needed with those that it needs now. The newest element of each key
+   * wins.
+   */
   exchange(user: string, before: readonly V[] = [], after: readonly V[] = []): void {
     if (before === after) return;
     for (const { key } of before) {
@@ -30,7 +33,7 @@ export class SharedElements<V extends Keyed> {
     }
   }
 
-  /** What equals its predecessor is the same object. */
+  /** An element that equals its predecessor keeps its identity. */
   settle(): List<V> {
     const changes = new Map<string, V | undefined>();
     for (const [key, newest] of this.#touched) {

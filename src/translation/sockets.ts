@@ -14,11 +14,14 @@ export interface Socket {
   /** What clients connect to. */
   readonly publicPort: number;
   readonly protocol: PortProtocol;
-  /** The oldest first: it decides where two cannot both have their way. */
+  /** Oldest first. The oldest wins if two have conflicting settings. */
   readonly members: readonly ListenerNode[];
 }
 
-/** The sockets of one graph after the other; the same list while Gateways and ListenerSets are the same objects. */
+/**
+ * Collects the sockets of successive graphs. The list keeps its identity while the Gateways and ListenerSets
+ * do.
+ */
 export class SocketCollector {
   #inputs: readonly unknown[] = [];
   #sockets: readonly Socket[] = [];

@@ -2,7 +2,7 @@ import type { CertificateNode } from '../graph/references/certificate.js';
 import type { TerminationSpec } from '../graph/nodes/listener.js';
 import type { Certificate, ServerTls } from '../ir/tls.js';
 
-/** How TLS ends at a listener; undefined for passthrough. */
+/** The TLS termination settings of a listener. Undefined for passthrough. */
 export function toServerTls({
   mode,
   certificates,

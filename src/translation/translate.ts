@@ -1,9 +1,10 @@
 /**
- * Translation: objects of the cluster become what the engine serves and what their statuses say.
+ * Translation: converts the objects of the cluster into the engine's configuration and their statuses.
  *
- * In: a `TranslationInput`. Out: a `Translation`. It reads nothing else and throws for no input. A translator
- * remembers the pass before: what did not change is the same object (`===`), which is how the engine and the status
- * writer find out what did. The result equals that of a translator that remembers nothing.
+ * It takes a `TranslationInput` and returns a `Translation`. It reads nothing else and never throws on bad
+ * input. A translator remembers the previous pass and returns the same objects (`===`) for unchanged parts,
+ * which is how the engine and the status writer find the changes. The result equals that of a fresh
+ * translator.
  */
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import type { Kind } from '../apis/kinds.js';

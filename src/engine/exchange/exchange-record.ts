@@ -28,7 +28,7 @@ export interface ExchangeRecord {
   /** The endpoint of the last attempt. */
   readonly endpoint: UpstreamEndpoint | undefined;
   readonly attempts: number;
-  /** Status that the client was sent; 0 when the client left before, 101 for a tunnel. */
+  /** The status sent to the client. 0 if the client disconnected first, and 101 for a tunnel. */
   readonly status: number;
   /** Payload of the bodies; in a tunnel its bytes. */
   readonly requestBytes: number;
@@ -40,7 +40,7 @@ export interface ExchangeRecord {
   readonly endedAt: number;
   /** The status in `X-Trickster-Result` (`hit`, `kmiss`, …), or `''` if the cache was not consulted. */
   readonly cacheResult: string;
-  /** Set when spans are wanted. */
+  /** Set if the request is traced. */
   readonly trace: TraceContext | undefined;
   readonly termination: Termination;
   /** One sentence for the log about what went wrong; `''` when nothing did. */

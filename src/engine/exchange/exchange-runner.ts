@@ -3,7 +3,7 @@ import type { DownstreamContext, DownstreamStream } from './contracts/downstream
 import type { RequestHead } from './message/heads.js';
 import type { BodyChunk } from './body/body-chunk.js';
 
-/** Where downstream codecs hand in requests. */
+/** The entry point through which downstream codecs submit requests. */
 export interface ExchangeRunner {
   /**
    * Begins an exchange. `chunk` is the part of the body received so far, and `last` means that it is the

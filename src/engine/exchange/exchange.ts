@@ -25,7 +25,7 @@ import type { TraceContext } from './message/trace-context.js';
 /** What steps, the cache and other layers may do with an exchange. */
 export interface Exchange extends ExchangeRecord {
   readonly context: DownstreamContext;
-  /** Changed only to take a secret out of it. */
+  /** Changed only to remove a secret from it. */
   originalPath: string;
   /** Set by the step that authenticates the request. */
   caller: Caller | undefined;
@@ -33,25 +33,31 @@ export interface Exchange extends ExchangeRecord {
   readonly request: RequestHead;
   readonly route: RouteEntry | undefined;
   readonly backend: BackendEntry | undefined;
-  /** The client has left or the exchange is over: nothing that is sent arrives. */
+  /** The client has disconnected or the exchange is over, so nothing more can be sent. */
   readonly closed: boolean;
-  /** The client has not taken yet what was sent last. */
+  /** The client has not accepted the last write yet. */
   readonly isHeldUp: boolean;
   /** `CDN-Loop` as it was received; `''` if there was none. See `writeCdnLoop`. */
   readonly cdnLoop: string;
   /** Set by the cache. */
   cacheResult: string;
   trace: TraceContext | undefined;
-  /** What is left of the limits that the request counts for, as `RateLimit` says it. */
+  /** The remaining quota of the request's rate limits, as the value of `RateLimit`. */
   rateLimit: string;
-  /** Hears the response of the backend before the client does; set by the cache before the attempt. */
+  /** Sees the backend's response before the client does. The cache sets it before the attempt. */
   tap: ResponseTap | undefined;
 
   /** Pages for errors that the client gets; set before anything can refuse the request. */
   errorPages: ErrorPages | undefined;
-  /** A limit is never lifted. False: the body is larger, and the request was refused; a body may still become so. */
+  /**
+   * Lowers the body limit, and never raises it. Returns false if the body is too large and the request was
+   * rejected. The body may still exceed the limit later.
+   */
   limitBody(maxBytes: number): boolean;
-  /** The response is no faster than this; of several limits each holds. Only before it begins. */
+  /**
+   * Limits the bandwidth of the response. If there are several limits, all apply. Call it before the response
+   * starts.
+   */
   limitPace(pace: ResponsePace): void;
   /** Passes the body through a filter, before compression. For response steps; responses of the gateway stay as they are. */
   filterBody(filter: BodyFilter): void;
@@ -80,7 +86,7 @@ export interface Exchange extends ExchangeRecord {
 
   /** Streams a response that another layer produces (the cache); response steps are applied to the head. */
   respondHead(head: ResponseHead, chunk: BodyChunk, source: ResponseSource): WriteOutcome;
-  /** The same with a head that other exchanges send as well; its own steps get a copy of it. */
+  /** Like `respondHead`, with a head that other exchanges share. Response steps get a copy of it. */
   respondShared(head: SharedResponseHead, chunk: BodyChunk, source: ResponseSource): WriteOutcome;
   respondData(chunk: BodyChunk): WriteOutcome;
   respondTrailers(fields: Fields): void;
@@ -93,13 +99,15 @@ export interface Exchange extends ExchangeRecord {
    * budget is used up; `requestBytes` is within the limit then. Only while suspended.
    */
   collectBody(limit: number, done: (body: Buffer | undefined) => void): void;
-  /** Hears every chunk of the request body from its first byte on; only before the first attempt. */
+  /**
+   * Passes every chunk of the request body to the tap, from the first byte. Call it before the first attempt.
+   */
   tapBody(tap: RequestBodyTap): void;
 }
 
 /** The producer of a streamed response. */
 export interface ResponseSource {
-  /** The client took everything: go on. */
+  /** The client has accepted everything, so the source may continue. */
   resume(): void;
   /** The rest of the response is no longer needed. */
   cancel(): void;
@@ -127,13 +135,13 @@ export interface RequestBodyTap {
 /** What a downstream codec calls on the exchange that it began. */
 export interface InboundExchange {
   readonly rule?: { readonly namespace: string } | undefined;
-  /** More of the request body. `PENDING`: the codec holds back until `resumeBody`. */
+  /** More of the request body. After `PENDING`, the codec pauses until `resumeBody`. */
   onRequestData(chunk: BodyChunk): WriteOutcome;
   /** The request body ended with trailers. */
   onRequestTrailers(fields: Fields): void;
-  /** The client left, or broke its own framing. No call to the stream follows. */
+  /** The client disconnected, or sent invalid framing. No call to the stream follows. */
   onRequestAbort(detail: string): void;
-  /** What was `PENDING` has left. */
+  /** The `PENDING` write has been sent. */
   onResponseDrain(): void;
 }
 

@@ -12,8 +12,8 @@ import { AdvertisingStream } from './body/advertising-stream.js';
 const NO_BODY = Buffer.alloc(0);
 
 /**
- * Makes the exchanges of a worker. In: requests from codecs. Out: exchanges that use the tables of the moment they began
- * in to their end.
+ * Creates the exchanges of a worker from the requests of its codecs. An exchange keeps the routing tables
+ * that it started with until it ends.
  */
 export class HttpExchangeRunner implements ExchangeRunner, BackgroundFetcher {
   readonly #services: ExchangeServices;

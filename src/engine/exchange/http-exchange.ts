@@ -31,7 +31,7 @@ const NO_UPSTREAM: Unavailable = { status: 500, reason: 'the backend has no upst
 /** Passed down within one call, never kept. */
 const scratch = new BodyChunk();
 
-/** The exchange of {@link Exchange}; made for one request by `HttpExchangeRunner`. */
+/** The implementation of {@link Exchange}. `HttpExchangeRunner` creates one per request. */
 export class HttpExchange extends StagedExchange implements InboundExchange, UpstreamHandler {
   #upstream: UpstreamStream | undefined = undefined;
   /** The codec has paused the body, or waits for the signal to deliver it. */
@@ -50,7 +50,7 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
 
   // — the beginning —
 
-  /** Routes and runs as far as it goes at once. */
+  /** Routes the request and runs as far as it can synchronously. */
   begin(): void {
     this.#beginning = true;
     this.findRoute();
@@ -98,7 +98,7 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
     if (!body.done) this.#letFlow();
   }
 
-  /** The body is kept while another attempt is thinkable. */
+  /** The body is buffered while another attempt is possible. */
   #mayReplay(): boolean {
     const reused = this.#upstream?.reused ?? false;
     return mayReplay(this.body, { policy: this.rule?.retry, method: this.request.method, reused });
@@ -255,8 +255,8 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
   }
 
   /**
-   * RFC 9110 section 15.5.9: a backend says 408 on a connection that was idle for too long, and the request that was on its
-   * way goes to another one.
+   * RFC 9110 section 15.5.9: a backend sends 408 on a connection that was idle for too long. A request that
+   * was in transit is sent again on another connection.
    */
   #isOfIdleness({ protocol }: ResponseHead, isOver: boolean): boolean {
     const upstream = this.#upstream;
@@ -269,7 +269,7 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
     return true;
   }
 
-  /** The policy of the rule does not take this response: another attempt follows. */
+  /** The rule's retry policy rejects this response, so another attempt follows. */
   #asksAgain(status: number, isOver: boolean): boolean {
     const policy = this.rule?.retry;
     const attempts = this.attempts - this.#replacements;
@@ -299,7 +299,7 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
   onResponseDrain(): void {
     if (this.paced?.drained() === false || this.compressed?.drained() === false) return;
     this.isHeldUp = false;
-    // Before the source goes on, which may send the end only now.
+    // Read before the source resumes, because it may send the end only then.
     const { isSent } = this;
     if (this.source) this.source.resume();
     else this.#upstream?.resume();
@@ -307,7 +307,7 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
     this.tunnel?.join(this.stream, this.#upstream);
   }
 
-  /** A tunnel lives as long as its ends; no timeout of a request cuts it. */
+  /** A tunnel lives as long as its ends. Request timeouts do not apply to it. */
   #enterTunnel(): void {
     this.tunnel = new Tunnel();
     this.count(counter.TUNNELS_ACTIVE, 1);
@@ -328,7 +328,7 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
     this.finish('client', detail);
   }
 
-  /** The client has left, the fetch goes on for the store. */
+  /** The client has disconnected, and the fetch continues for the store. */
   #detach(detail: string): void {
     const stream = this.stream;
     this.record('client', detail, performance.now());

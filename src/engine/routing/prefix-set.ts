@@ -1,13 +1,16 @@
-/** Up to so many prefixes are compared one by one: fewer memory accesses than a trie, and most hosts have a few. */
+/**
+ * Up to this many prefixes are compared one by one. That takes fewer memory accesses than a trie, and most
+ * hosts have only a few.
+ */
 const MAX_COMPARED = 8;
 
 /** Position of a prefix that is not there. */
 const NONE = -1;
 
 /**
- * Path prefixes, which match element by element: `/abc` matches `/abc`, `/abc/` and `/abc/d`, not `/abcd`. They are
- * named by position; what one leads to is its user's, so that virtual hosts with equal prefixes can share a set.
- * Immutable once built.
+ * Path prefixes, which match element by element: `/abc` matches `/abc`, `/abc/` and `/abc/d`, but not
+ * `/abcd`. A prefix is identified by its index, and the caller maps that to a target, so virtual hosts with
+ * equal prefixes can share a set. Immutable once built.
  */
 export class PrefixSet {
   /** Longest first. */

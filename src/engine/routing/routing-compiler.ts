@@ -55,8 +55,8 @@ const NO_HOSTS: readonly string[] = [];
 const NOTHING: RoutingSections = { listeners: new Map(), virtualHosts: new Map(), routes: new Map() };
 
 /**
- * Compiles configurations to tables, one after the other. Work is by identity: what has the same inputs (`===`)
- * as in the compilation before is the same table. Not found: a key without an element is left out.
+ * Compiles successive configurations into routing tables. A table whose inputs are identical (`===`) to those
+ * of the previous compilation is reused. A key that refers to no element is omitted.
  */
 export class RoutingCompiler<R> {
   readonly #compileRule: (rule: HttpRule, route: HttpRoute) => R;

@@ -7,9 +7,8 @@ import { matchPrefixes } from './path-table.js';
 import type { VirtualHostTable } from './routing-tables.js';
 
 /**
- * The virtual hosts of a server. With tens of thousands of them every object that a request visits is one that the
- * processor has to fetch from memory, so the way from a hostname to a rule leads through a few dense arrays.
- * Immutable once built.
+ * The virtual hosts of a server. With tens of thousands of them, every object that a request visits is a CPU
+ * cache miss, so the lookup from hostname to rule uses a few dense arrays. Immutable once built.
  */
 export class VirtualHosts<R> {
   /** False if no host has listener filters, so that requests need not look for them. */

@@ -29,9 +29,9 @@ const TOLERANCE_MS = 2;
 const MAX_STALLS = 1024;
 
 /**
- * All timeouts of a worker on one coarse clock: no timer of the runtime per request. Arming again for later, which is
- * what keep-alive connections do all the time, only writes a number: the slot is looked at when its turn comes.
- * Where nothing happens the wheel sleeps until the next slot that holds something.
+ * All timeouts of a worker on one coarse clock, without a runtime timer per request. Postponing a timer,
+ * which keep-alive connections do constantly, only writes a number that is checked when its slot is due. When
+ * idle, the wheel sleeps until the next occupied slot.
  */
 export class TimerWheel {
   readonly #tickMs: number;

@@ -173,8 +173,9 @@ export interface Connection {
   /** Sends FIN (and the TLS close alert) after everything written. Reading goes on. */
   end(): void;
   /**
-   * As `end`, and closes without waiting for the peer's FIN. For peers that have said that nothing more will come: what
-   * comes all the same makes it a reset, which may take from the peer what it has not read yet (RFC 9112 section 9.6).
+   * Like `end`, but closes without waiting for the peer's FIN. Use it for peers that have announced that they
+   * will send nothing more. Any further data causes a reset, which may discard what the peer has not read yet
+   * (RFC 9112 section 9.6).
    */
   close(): void;
   /** Ends at once, without waiting for what was `PENDING`. The peer may take it for an orderly end: see `reset`. */

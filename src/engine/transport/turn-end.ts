@@ -1,4 +1,4 @@
-/** Something that has work for the end of a turn of the event loop. */
+/** A task that runs at the end of an event-loop iteration. */
 export interface TurnEndTask {
   /** Must not throw: others come after it. */
   atTurnEnd(): void;

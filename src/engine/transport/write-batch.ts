@@ -17,12 +17,12 @@ export interface BatchedWriter {
 }
 
 /**
- * Small writes of all connections, made together at the end of a turn of the event loop. Each of them may wake up a
- * process, or another processor, that has just gone to sleep; made one after the other they wake it up once.
- * With little to do that gains nothing, and writes are made at once.
+ * Batches the small writes of all connections at the end of an event-loop iteration. Each write may wake a
+ * process or CPU that has just gone to sleep, whereas consecutive writes wake it only once. Under light load
+ * that gains nothing, so writes are made at once.
  *
- * Ownership: the bytes are copied, so that the writer's buffer is free at once; the copies live until the flush. When
- * the kernel does not take all of one, the arena stays with that write and another one is used from then on.
+ * The bytes are copied, so the writer's buffer is free at once, and the copies live until the flush. If the
+ * kernel accepts only part of a write, the arena stays with that write and a new one is used.
  */
 export class WriteBatch implements TurnEndTask {
   /** Where writers may leave their bytes: it has written or copied them at the end of each flush. */

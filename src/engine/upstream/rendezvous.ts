@@ -1,6 +1,6 @@
 /**
- * Rendezvous hashing (highest random weight): every key ranks all members by itself, so when one goes only its own keys
- * move, and one that comes takes its share from all.
+ * Rendezvous hashing (highest random weight). Every key ranks all members independently, so removing a member
+ * moves only its own keys, and a new member takes its share from all others.
  */
 import { combine } from './hash.js';
 

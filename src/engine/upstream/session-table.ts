@@ -1,6 +1,6 @@
 /**
- * Where clients are, in memory that all workers share: no lock, and of a fixed size. Where threads write the same entry at
- * once it may say what is true for neither; then the endpoint is not found, and the client is given one anew.
+ * Maps clients to endpoints in a fixed-size, lock-free table that all workers share. Concurrent writes to one
+ * entry may corrupt it. The endpoint is then not found, and the client is assigned a new one.
  */
 import { hashText } from './hash.js';
 

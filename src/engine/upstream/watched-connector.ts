@@ -1,6 +1,6 @@
 /**
- * Stands before the connector of a watched endpoint: what an exchange says and hears passes through, and the endpoint's report
- * learns how it went. Only upstreams with settings of their own pay for it.
+ * Wraps the connector of a watched endpoint. Calls and callbacks pass through, and the outcome of each
+ * request goes to the endpoint's report. Only upstreams with their own settings pay for it.
  */
 import { performance } from 'node:perf_hooks';
 import type { UpstreamEndpoint } from '../../ir/upstream.js';

@@ -22,8 +22,8 @@ interface Shared {
 }
 
 /**
- * Rate limits that hold for all replicas: each counts for itself, and several times a second they exchange in Redis what they have
- * counted, so no request waits for it. Without Redis each replica goes on alone.
+ * Rate limits across replicas. Each replica counts locally and exchanges its counts through Redis several
+ * times a second, so no request waits for Redis. Without Redis, each replica continues alone.
  */
 export class ReplicaCounts {
   readonly #options: RedisOptions;

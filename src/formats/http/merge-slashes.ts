@@ -1,4 +1,4 @@
-/** A path without its query, with one slash where several stand. */
+/** Merges repeated slashes in a path without its query. */
 export function mergeSlashes(path: string): string {
   return path.replace(/\/{2,}/g, '/');
 }

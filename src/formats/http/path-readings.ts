@@ -16,8 +16,9 @@ function occursBefore(target: string, text: string, end: number): boolean {
 }
 
 /**
- * The paths that backends take a path for: at most 30, typically two. Backends differ in four ways, which combine freely.
- * Servlet containers drop `;parameters`, Windows takes `\` for `/`, and most servers merge slashes and resolve dot segments.
+ * The paths that backends may interpret a path as: at most 30, typically two. Backends differ in four ways,
+ * which combine freely. Servlet containers drop `;parameters`, Windows treats `\` as `/`, and most servers
+ * merge slashes and resolve dot segments.
  */
 export function readingsOf(path: string): readonly string[] {
   const merged = distinct(segmentedReadings(path).flatMap((one) => [one, mergeSlashes(one)]));

@@ -1,4 +1,4 @@
-/** A change of a request in Trickster's words: `['path', 'replace', '/old/', '/new/']`. */
+/** A request rewrite in Trickster's format: `['path', 'replace', '/old/', '/new/']`. */
 export type RewriteInstruction = readonly string[];
 
 /** What may stand at a place of an instruction. */

@@ -1,4 +1,7 @@
-/** An address of 128 bits, in four parts of 32; one of IPv4 is in the last part alone. Written over with each address. */
+/**
+ * A 128-bit address in four 32-bit parts. An IPv4 address uses only the last part. The object is reused for
+ * each address.
+ */
 export class AddressValue {
   readonly parts = new Uint32Array(4);
   isIpv6 = false;

@@ -46,8 +46,8 @@ export interface OwnServiceInput {
 }
 
 /**
- * Mode `service`: every Gateway has a Service, and with it an address, of its own. What the Service says is the truth for
- * all replicas: they listen on the ports that it leads to, so a port is served once the Service has it.
+ * Mode `service`: every Gateway has its own Service, and thus its own address. The Service is the source of
+ * truth for all replicas. They listen on its target ports, so a port is served once the Service has it.
  */
 export function assignOwnServices(
   gateways: readonly GatewayNode[],

@@ -23,9 +23,9 @@ interface Marked {
 }
 
 /**
- * Objects of a namespace that is being deleted, as being deleted themselves. Kubernetes ends the pods of a namespace
- * first and removes everything else when they are gone, so for half a minute an Ingress without a backend is the oldest
- * that wants its host.
+ * Treats the objects of a terminating namespace as being deleted themselves. Kubernetes deletes the pods of a
+ * namespace first and everything else afterwards, so for half a minute an Ingress without a backend would
+ * still be the oldest claim to its host.
  */
 export class LeavingObjects {
   readonly #marked = new Map<string, Marked>();

@@ -4,8 +4,8 @@ import { Dependents } from './dependents.js';
 import { type Lookup, type Recorded, renew, type Tables } from './lookup.js';
 
 /**
- * A result for each element of a map, one version of it after the other. Made again are those of elements that are other
- * objects than before, and those that looked up what is. The same map while no result changed.
+ * Derives a result for each element of successive versions of a map. A result is recomputed only if its
+ * element changed, or an object that it looked up. The map keeps its identity while no result changes.
  */
 export class DerivedMap<Rows, Source, Result> {
   readonly #derive: (source: Source, lookup: Lookup<Rows>) => Result;

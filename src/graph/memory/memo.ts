@@ -72,8 +72,8 @@ interface Stamped<E> {
 }
 
 /**
- * Memory of one computation that runs once per object and pass: while its inputs are the same objects (`===`) the
- * result is the same object, and where it has to be made again its unchanged parts are.
+ * Memoises a computation that runs once per object and pass. While its inputs are identical (`===`), the
+ * result is the same object. When it is recomputed, its unchanged parts are reused.
  */
 export class Memo<T> {
   readonly #cache = new GenerationCache<Remembered<T>>();

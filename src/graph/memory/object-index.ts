@@ -4,8 +4,8 @@ import { changedKeys } from '../../util/collections/differences.js';
 import { amendMap } from '../../util/collections/versioned-map.js';
 
 /**
- * Objects by something they point to, kept up with one version of them after the other: only objects that are others than
- * before are looked at. A list whose members did not change is the same list (`===`).
+ * Indexes objects by something that they refer to. It is updated incrementally, so only changed objects are
+ * examined. A list whose members did not change keeps its identity (`===`).
  */
 export class ObjectIndex<V extends KubernetesObject> {
   readonly #keysOf: (object: V) => readonly string[];

@@ -7,8 +7,8 @@ import type { RuleFault } from './http-rule.js';
 const REPEATABLE: ReadonlySet<string> = new Set(['RequestMirror', 'ExtensionRef']);
 
 /**
- * Fields that frame the message or belong to one hop. The engine makes them itself, so a filter that changes them
- * could only be ignored or break the message. `Host` may be set, which is a rewrite of the host.
+ * Framing and hop-by-hop headers. The engine sets them itself, so a filter that changes them would either be
+ * ignored or break the message. `Host` may be set, which rewrites the host.
  */
 const FRAMING: ReadonlySet<string> = new Set([
   'connection',

@@ -39,9 +39,10 @@ export interface RouteCacheSettings {
 }
 
 /**
- * Merges what governs a route, least specific first: class parameters, Gateway, HTTPRoute, rule, Service, port. A
- * Service's policy touches only the backends that are this Service, so the siblings of a weighted rule may differ. Responses to gRPC
- * are never stored, so of policies that reach a GRPCRoute only the rest holds.
+ * Merges the settings that govern a route, least specific first: class parameters, Gateway, HTTPRoute, rule,
+ * Service, port. A Service's policy affects only the backends that are this Service, so the backends of a
+ * weighted rule may differ. gRPC responses are never stored, so only the other settings of a policy apply to
+ * a GRPCRoute.
  */
 export function routeCacheSettings(
   { route, gateway, parameters }: GovernedRoute,

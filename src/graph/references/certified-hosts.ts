@@ -2,8 +2,9 @@ import type { CertificateNode } from './certificate.js';
 import { coversHostname } from './hostname.js';
 
 /**
- * Whether clients take one of the certificates for a hostname: its wildcards stand for exactly one label (RFC 9525
- * section 6.3), those of listeners and routes for any number. A wildcard is good when some host below it is.
+ * Whether clients accept one of the certificates for a hostname. A wildcard in a certificate matches exactly
+ * one label (RFC 9525 section 6.3), whereas those of listeners and routes match any number. A wildcard
+ * hostname is covered if some host below it is.
  */
 export function isCertified(hostname: string, certificates: readonly CertificateNode[]): boolean {
   return certificates.some(({ pair }) =>

@@ -1,4 +1,4 @@
-/** Steps into JSON of unknown shape without trusting it. */
+/** Accessors for untrusted JSON of unknown shape. */
 export type JsonObject = Readonly<Record<string, unknown>>;
 
 export function isJsonObject(value: unknown): value is JsonObject {

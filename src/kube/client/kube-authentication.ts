@@ -26,8 +26,8 @@ const FRESH_MS = 10_000;
 const RELOAD_EVERY_MS = 5_000;
 
 /**
- * Credentials by the library's own means: files, service account, exec plugins, OIDC, proxies.
- * The library makes a new connection pool for every request; here one lives as long as its TLS material does.
+ * Obtains credentials through the library: files, service account, exec plugins, OIDC and proxies. The
+ * library creates a connection pool for every request, whereas here a pool lives as long as its TLS material.
  */
 export class KubeAuthentication {
   readonly #load: () => KubeConfig;

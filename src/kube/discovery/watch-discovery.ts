@@ -22,8 +22,9 @@ import { sameValue } from '../watch/same-value.js';
 const ABSENT_MS = 15_000;
 
 /**
- * The objects of a kind for as long as it is served. An optional kind that is not gives an empty snapshot. A required
- * one is waited for; when it goes, the last snapshot stays, because its objects were reported as deleted before.
+ * The objects of a kind, for as long as the API server serves it. A missing optional kind gives an empty
+ * snapshot, and a missing required kind is waited for. If a required kind is removed, the last snapshot
+ * stays, because its objects were already reported as deleted.
  */
 export function watchDiscovery<T extends KubernetesObject>(
   { kind, group, required }: KindDescription,

@@ -9,8 +9,8 @@ interface KeyWatcher<T extends KubernetesObject> {
 }
 
 /**
- * Follows single objects: opens a source for each key that is wanted and closes it when it no longer is. Emits with
- * every set of keys and every change; an object that is not there is simply missing.
+ * Watches individual objects. It opens a source for each wanted key, and closes it when the key is no longer
+ * wanted. Emits on every set of keys and every change. An object that does not exist is omitted.
  */
 export function watchKeys<T extends KubernetesObject>(
   keys$: Observable<ReadonlySet<string>>,

@@ -68,9 +68,9 @@ const RESYNC_MS = 600_000;
 const SILENCE_MS = 90_000;
 
 /**
- * Keeps the objects of one kind as the API server has them. In: a ListWatch. Out: snapshots, the first only after a
- * complete list. It resumes where a watch ended, lists anew when that cannot be, and never ends or fails.
- * It knows nothing of what the objects mean.
+ * Mirrors the objects of one kind from the API server. It reads a ListWatch and emits snapshots, the first
+ * only after a complete list. It resumes a watch where it ended, lists again if it cannot, and never
+ * completes or fails. It does not interpret the objects.
  */
 export class Reflector<T extends KubernetesObject> implements ResourceSource<T> {
   readonly kind: Kind;

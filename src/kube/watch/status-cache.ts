@@ -68,8 +68,9 @@ export class StatusCache {
   }
 
   /**
-   * Takes the response to a read or write that has just begun, which is mostly ahead of the watch. But what the watch says
-   * meanwhile may be newer, and stays: the end of the object above all. No change is announced.
+   * Records the response to a read or write that has just started, which usually arrives before the watch
+   * event. A watch event that arrives meanwhile may be newer and takes precedence, especially a deletion. No
+   * change is emitted.
    */
   async learn(key: StatusKey, response: Promise<unknown>): Promise<ObservedStatus> {
     const version = this.get(key)?.resourceVersion;

@@ -47,8 +47,9 @@ export function controlFiles({ ipAcls, authenticators, errorPages }: ControlSect
 }
 
 /**
- * The controls of the configuration file with what their files hold now. Where a file cannot be used, the control stays
- * as it was `before`; one that never was is left out, which closes what names it.
+ * The controls of the configuration file, with the current content of their files. If a file is unusable, the
+ * control keeps its value from `before`. A control without a previous value is omitted, so its users fail
+ * closed.
  */
 export function readControls(
   sections: ControlSections,

@@ -46,7 +46,7 @@ function toLimits(id: string, settings: TricksterTrafficNode['settings']): reado
   ];
 }
 
-/** They come before everything that refuses: it is what the refused see. */
+/** Error pages come before all controls that can deny, because denied clients see them. */
 export function toErrorPages(
   { id, settings }: TricksterTrafficNode,
   upstreams: UpstreamNames,

@@ -3,7 +3,7 @@ import { countsOf } from '../shared-counts.js';
 
 type BudgetPolicy = NonNullable<RetryPolicy['budget']>;
 
-/** What is counted for an interval, as offsets of its cells. */
+/** The counters of an interval, as offsets of its cells. */
 const INTERVAL = 0;
 const REQUESTS = 1;
 const RETRIES = 2;
@@ -33,7 +33,7 @@ export class RetryBudget {
     Atomics.add(this.#cells, at + REQUESTS, 1);
   }
 
-  /** Whether one more retry is within the budget; it is counted then. */
+  /** Returns whether one more retry is within the budget, and counts it if so. */
   take(): boolean {
     const { percent, intervalMs, minRetriesPerSecond } = this.#policy;
     const passed = this.#now() / intervalMs;
@@ -42,7 +42,7 @@ export class RetryBudget {
     const rest = 1 - (passed - interval);
     const requests = this.#read(interval, REQUESTS) + this.#read(interval - 1, REQUESTS) * rest;
     const allowed = Math.max((minRetriesPerSecond * intervalMs) / 1000, (percent / 100) * requests);
-    // Counted first: of two workers that want the last one, both see the other.
+    // Count first, so that two workers that compete for the last retry both see each other.
     const retries = Atomics.add(this.#cells, at + RETRIES, 1) + 1;
     if (retries + this.#read(interval - 1, RETRIES) * rest <= allowed) return true;
     Atomics.sub(this.#cells, at + RETRIES, 1);

@@ -4,9 +4,11 @@ import { LOOP_DETECTED } from '../message/cdn-loop.js';
 
 /** Pause before a retry where the policy gives none. */
 export const DEFAULT_BACKOFF_MS = 25;
-/** Other endpoints that are tried at once when one cannot be connected to and no policy says otherwise. */
+/**
+ * How many other endpoints are tried immediately after a connection failure, unless a policy says otherwise.
+ */
 const MAX_FAILOVERS = 2;
-/** Largest request body that is kept to be sent again. */
+/** The largest request body that is buffered for a retry. */
 const MAX_REPLAY_BYTES = 64 * 1024;
 
 /** Methods that may be sent twice (RFC 9110 section 9.2.2). */
@@ -18,7 +20,10 @@ export interface AttemptOutcome {
   readonly method: string;
   /** The connection had served another request. */
   readonly reused: boolean;
-  /** Attempts made by the policy or as failover, the failed one included; replacements of dead connections are not. */
+  /**
+   * The attempts made by policy or as failover, including the failed one. Replacing a dead connection does
+   * not count.
+   */
   readonly attempts: number;
   /** A dead connection was replaced before. */
   readonly replaced: boolean;
@@ -44,8 +49,8 @@ interface BegunAttempt {
 }
 
 /**
- * Whether another attempt is thinkable, for which the body of the request is kept. Without a policy what must not be sent
- * twice is kept for a connection that has yet to be made.
+ * Whether another attempt is possible, so that the request body must be buffered. Without a policy, a
+ * non-idempotent request is buffered only while its connection is not open yet.
  */
 export function mayReplay(
   { bytes, done }: { readonly bytes: number; readonly done: boolean },

@@ -17,7 +17,10 @@ export interface ServiceCallOptions {
   readonly timeoutMs: number;
 }
 
-/** A query of the gateway's own to a service. It ends once: with what the subclass makes of the response, or `failed`. */
+/**
+ * A request from the gateway itself to a service. It completes once, with the subclass's result or with
+ * `failed`.
+ */
 export abstract class ServiceCall extends Timer implements UpstreamHandler {
   #isOver = false;
   readonly #options: ServiceCallOptions;
@@ -45,7 +48,7 @@ export abstract class ServiceCall extends Timer implements UpstreamHandler {
   abstract onUpstreamHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome;
   abstract onUpstreamData(chunk: BodyChunk): WriteOutcome;
   abstract onUpstreamTrailers(fields: Fields): void;
-  /** There is no response; `status` is what a gateway says then. */
+  /** Called if there is no response. `status` is the matching gateway error status. */
   protected abstract failed(status: number, detail: string): void;
 
   onUpstreamInformational(head: ResponseHead): void {
@@ -67,7 +70,7 @@ export abstract class ServiceCall extends Timer implements UpstreamHandler {
     this.#stream?.abort();
   }
 
-  /** @returns false when it was over before. */
+  /** @returns false if the call had already ended. */
   protected end(): boolean {
     if (this.#isOver) return false;
     this.#isOver = true;
@@ -80,7 +83,7 @@ export abstract class ServiceCall extends Timer implements UpstreamHandler {
   }
 }
 
-/** What a service said; without what is longer than its body may be. */
+/** The response of a service. A body that exceeds the limit is omitted. */
 export interface ServiceResponse {
   readonly status: number;
   readonly fields: FieldList;
@@ -89,7 +92,7 @@ export interface ServiceResponse {
   readonly isCut: boolean;
 }
 
-/** No response: `status` is what a gateway says then. */
+/** The service did not respond. `status` is the matching gateway error status. */
 export interface ServiceFault {
   readonly status: number;
   readonly detail: string;
@@ -105,7 +108,7 @@ export interface BufferedCallOptions extends ServiceCallOptions {
   readonly done: (outcome: ServiceResponse | ServiceFault) => void;
 }
 
-/** A query whose response is small enough to be read as a whole. */
+/** A call whose response is small enough to be buffered whole. */
 export class BufferedCall extends ServiceCall {
   readonly #call: BufferedCallOptions;
   #head: Pick<ServiceResponse, 'status' | 'fields'> | undefined;

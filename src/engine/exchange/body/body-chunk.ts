@@ -59,7 +59,7 @@ export class BodyChunk {
     return this.set(EMPTY, 0, 0, last);
   }
 
-  /** The bytes, shared. */
+  /** A view of the bytes, without a copy. */
   view(): Buffer {
     const { buffer, start, end } = this;
     // A new view costs as much as a small copy.

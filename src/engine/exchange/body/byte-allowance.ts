@@ -1,16 +1,16 @@
 /** The bandwidth limit of a response. */
 export interface ResponsePace {
   readonly bytesPerSecond: number;
-  /** So many bytes may go as fast as they can before that. */
+  /** The limit starts after this many bytes. */
   readonly afterBytes: number;
 }
 
-/** Bytes are let go when a tenth of a second's worth has gathered. */
+/** Bytes are sent once a tenth of a second's allowance has accumulated. */
 const TURN_MS = 100;
-/** A client or backend that was slow may catch up with as much. */
+/** A slow client or backend may catch up by at most this much time. */
 const MAX_SAVED_MS = 1000;
 
-/** How many bytes of a response may go by now. */
+/** How many bytes of a response may be sent by now. */
 export class ByteAllowance {
   readonly #bytesPerMs: number;
   #bytes: number;
@@ -34,7 +34,7 @@ export class ByteAllowance {
     this.#bytes -= bytes;
   }
 
-  /** Until it pays to send again; one byte at least. */
+  /** The time until sending again is worthwhile, for at least one byte. */
   waitMs(now: number): number {
     return (Math.max(1, this.#bytesPerMs * TURN_MS) - this.available(now)) / this.#bytesPerMs;
   }

@@ -3,13 +3,13 @@ import type { Exchange, ResponseSource } from '../exchange.js';
 import type { ResponseHead } from '../message/heads.js';
 import { BodyChunk } from './body-chunk.js';
 
-/** What is copied and sent at a time: it stays in the processor's cache. */
+/** The bytes copied and sent at a time, few enough to stay in the CPU cache. */
 export const RUN_BYTES = 256 * 1024;
 
-/** Buffers of responses that have been sent; one is enough for responses after each other. */
+/** A spare buffer from a finished response. One is enough for consecutive responses. */
 let spare: Buffer | undefined;
 
-/** Sends chunks that lie anywhere as one body, without ever having all of it in one place. */
+/** Sends scattered chunks as one body, without ever concatenating all of them. */
 export class ChunksSource implements ResponseSource {
   readonly #exchange: Exchange;
   readonly #release: () => void;
@@ -17,7 +17,7 @@ export class ChunksSource implements ResponseSource {
   readonly #chunk = new BodyChunk();
   #run: Buffer | undefined;
   #left: number;
-  /** The next byte: which chunk it is in, and where. */
+  /** The position of the next byte: its chunk, and its offset there. */
   #index = 0;
   #offset = 0;
 
@@ -47,7 +47,7 @@ export class ChunksSource implements ResponseSource {
   }
 
   cancel(): void {
-    // What was sent last may still be on its way.
+    // The last run may still be in transit.
     this.#run = undefined;
     this.#left = 0;
     this.#chunks = [];

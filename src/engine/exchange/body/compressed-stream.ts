@@ -12,8 +12,8 @@ import { BodyChunk } from './body-chunk.js';
 type Owner = Pick<InboundExchange, 'onResponseDrain' | 'onRequestAbort'>;
 
 /**
- * Stands between an exchange and its client and compresses the body, beside the event loop. Until a chunk has left, its producer
- * waits as for a client that reads slowly.
+ * Compresses the body between an exchange and its client, off the event loop. Until a chunk is sent, its
+ * producer waits as it would for a slow client.
  */
 export class CompressedStream implements DownstreamStream {
   readonly context: DownstreamContext;
@@ -21,14 +21,14 @@ export class CompressedStream implements DownstreamStream {
   readonly #exchange: Owner;
   readonly #encoder: Transform;
   readonly #output: Buffer[] = [];
-  /** Leaves with the first bytes. */
+  /** Sent with the first bytes. */
   #head: ResponseHead | undefined;
   #trailers: Fields | undefined;
-  /** Chunks, and the end, that the encoder is at. */
+  /** The number of chunks, including the end, that the encoder is working on. */
   #working = 0;
-  /** The encoder is done with something that has not been sent. */
+  /** The encoder has output that has not been sent. */
   #isDue = false;
-  /** The client has not taken what was sent last. */
+  /** The client has not accepted the last write yet. */
   #isHeldUp = false;
   #isReleased = false;
 
@@ -54,7 +54,7 @@ export class CompressedStream implements DownstreamStream {
   }
 
   sendData(chunk: BodyChunk): WriteOutcome {
-    // A copy: when the client leaves, the chunk is free while the encoder still reads.
+    // Copy the chunk, because it is released if the client disconnects while the encoder still reads it.
     const bytes = Buffer.allocUnsafe(chunk.length);
     chunk.copyTo(bytes, 0);
     this.#working++;
@@ -63,13 +63,13 @@ export class CompressedStream implements DownstreamStream {
     return PENDING;
   }
 
-  /** They leave later, like a chunk. */
+  /** Trailers are sent asynchronously, like a chunk. */
   sendTrailers(fields: Fields): void {
     this.#trailers = fields.toList();
     this.sendData(new BodyChunk().clear(true));
   }
 
-  /** The client has taken what was sent. True: the exchange may go on. */
+  /** The client has accepted the last write. Returns true if the exchange may continue. */
   drained(): boolean {
     this.#isHeldUp = false;
     return this.#working === 0 && (!this.#isDue || this.#send());
@@ -77,7 +77,7 @@ export class CompressedStream implements DownstreamStream {
 
   readonly #onEncoded = (): void => {
     if (this.#isReleased) return;
-    // What it has made and not handed out yet comes as `data`.
+    // Output that the encoder has not delivered yet is emitted as `data`.
     while (this.#encoder.read() !== null);
     this.#working--;
     this.#isDue = true;

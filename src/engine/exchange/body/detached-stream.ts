@@ -29,7 +29,7 @@ export class DetachedStream implements DownstreamStream {
   }
 
   abort(): void {
-    // There is nothing to break off.
+    // There is nothing to abort.
   }
 
   resumeBody(): void {
@@ -45,6 +45,6 @@ export class DetachedStream implements DownstreamStream {
   }
 
   release(): void {
-    // There is no head to give back.
+    // There is no head to release.
   }
 }

@@ -28,7 +28,7 @@ export class InboundBody {
   trailers: Fields | undefined = undefined;
   /** First part, valid within `begin` only. */
   #first: BodyChunk | undefined;
-  /** Everything from the first byte on, or undefined when that is no longer so. */
+  /** The body from its first byte, or undefined once it is no longer complete. */
   #store: BodyStore | undefined = undefined;
   #taps: RequestBodyTap[] | undefined = undefined;
   #collection: Collection | undefined = undefined;
@@ -53,7 +53,7 @@ export class InboundBody {
     this.#first = undefined;
   }
 
-  /** Keeps the first part, which is about to be sent, to be sent again. */
+  /** Buffers the first part, which is about to be sent, for a retry. */
   keepFirst(): void {
     if (!this.#first || this.#store) return;
     this.#keep(this.#first);
@@ -105,7 +105,7 @@ export class InboundBody {
     }
   }
 
-  /** True: the body is wanted, more must be read. */
+  /** Returns true if more of the body must be read. */
   collect(limit: number, done: (body: Buffer | undefined) => void): boolean {
     this.detach();
     this.#collection = { limit, done };

@@ -13,7 +13,7 @@ import { BodyChunk } from './body-chunk.js';
  */
 export class PacedStream extends Timer implements DownstreamStream {
   readonly context: DownstreamContext;
-  /** Bytes of bodies that have gone. */
+  /** The number of body bytes sent. */
   sent = 0;
   readonly #stream: DownstreamStream;
   readonly #exchange: Pick<InboundExchange, 'onResponseDrain' | 'onRequestAbort'>;
@@ -24,7 +24,7 @@ export class PacedStream extends Timer implements DownstreamStream {
   readonly #rest = new BodyChunk();
   #isHolding = false;
   #trailers: Fields | undefined;
-  /** The client has not taken what was sent last. */
+  /** The client has not accepted the last write yet. */
   #isHeldUp = false;
 
   constructor(
@@ -57,7 +57,7 @@ export class PacedStream extends Timer implements DownstreamStream {
     else this.#stream.sendTrailers(fields);
   }
 
-  /** The client has taken what was sent. True: the exchange may go on. */
+  /** The client has accepted the last write. Returns true if the exchange may continue. */
   drained(): boolean {
     this.#isHeldUp = false;
     if (this.#isHolding) this.#wait();
@@ -84,7 +84,7 @@ export class PacedStream extends Timer implements DownstreamStream {
     return this.#outcomeOf(this.#stream.sendData(part));
   }
 
-  /** What of the rest may go now. */
+  /** The part of the rest that may be sent now. */
   #cut(): BodyChunk {
     const { buffer, start, last, pooled, length } = this.#rest;
     const now = this.#wheel.now();

@@ -99,12 +99,12 @@ export class ConnectionContext implements DownstreamContext {
   }
 }
 
-/** Sockets of both families say ::ffff:10.0.0.1; backends and lists know 10.0.0.1. */
+/** Dual-stack sockets report ::ffff:10.0.0.1, whereas backends and access lists expect 10.0.0.1. */
 function withoutMapping(address: string): string {
   return address.startsWith('::') ? address.replace(/^::ffff:(?=\d+\.)/i, '') : address;
 }
 
-/** Lists grow by the hop; what a trusted proxy said of scheme and host stays. */
+/** Appends this hop to the lists. The scheme and host from a trusted proxy are preserved. */
 function mergeForwarded(fields: Fields, flat: readonly string[]): void {
   for (let i = 0; i + 1 < flat.length; i += 2) {
     const name = flat[i] ?? '';

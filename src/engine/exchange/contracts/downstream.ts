@@ -10,7 +10,7 @@ export interface DownstreamContext {
   /** `Listener.key`. */
   readonly listener: string;
   readonly settings: ListenerSettings;
-  /** TLS ended here: the scheme is `https`. */
+  /** TLS terminated here, so the scheme is `https`. */
   readonly secure: boolean;
   /** Hostname of the `Server` that SNI chose (`''` is the one for any name); undefined without TLS. */
   readonly sniServer: string | undefined;
@@ -20,7 +20,7 @@ export interface DownstreamContext {
   readonly localAddress: string;
   /** Port that the client connected to; the bound one may be another. */
   readonly publicPort: number;
-  /** The peer is one of `trustedProxies`: its `Forwarded` and `X-Forwarded-*` are believed. */
+  /** The peer is in `trustedProxies`, so its `Forwarded` and `X-Forwarded-*` headers are trusted. */
   readonly trusted: boolean;
   /** The certificate that the client presented. Undefined if none was requested or sent. */
   readonly clientCertificate: PeerCertificate | undefined;
@@ -55,11 +55,11 @@ export interface DownstreamStream {
   abort(): void;
   /** Lets the request body flow (again); sends `100 Continue` when the client waits for it. */
   resumeBody(): void;
-  /** Holds the request body back; chunks that were read already may still come. */
+  /** Pauses the request body. Chunks that were already read may still arrive. */
   pauseBody(): void;
   /**
-   * After 101: the end of the tunnel that needs no codec any more. Undefined while bytes wait on their way through the
-   * codec, and where the tunnel shares its connection.
+   * After 101, the tunnel end that bypasses the codec. Undefined while the codec still has bytes in transit,
+   * or if the tunnel shares its connection.
    */
   tunnelEnd(): TunnelEnd | undefined;
   /**

@@ -3,7 +3,7 @@ import type { Fields } from '../message/fields.js';
 import type { RequestHead, ResponseHead } from '../message/heads.js';
 import type { BodyChunk } from '../body/body-chunk.js';
 
-/** The cache is not concerned. */
+/** The cache does not apply. */
 export const PASS = 0;
 /** The cache has set `exchange.tap`, and the request goes to the backend. */
 export const FETCH = 1;
@@ -31,7 +31,10 @@ export type TapVerdict = typeof RELAY | typeof SWALLOW;
 
 /** Observes a backend's response. Exactly one of `onEnd` and `onAbort` is called last. */
 export interface ResponseTap {
-  /** The backend's head, hop-by-hop fields removed, before response steps. It may be changed. */
+  /**
+   * Receives the backend's head, without hop-by-hop headers and before the response steps. It may change the
+   * head.
+   */
   onHead(exchange: Exchange, head: ResponseHead): TapVerdict;
   /** Must copy what it keeps. Never delays. `chunk.last` is followed by `onEnd`. */
   onData(chunk: BodyChunk): void;
@@ -44,11 +47,11 @@ export interface ResponseTap {
    * the tap has responded to the client itself (stale-if-error). `onAbort` is called afterwards.
    */
   onFailure(exchange: Exchange, status: number): boolean;
-  /** The client has left: true keeps the fetch going for the store's sake. */
+  /** Called when the client disconnects. Returns true to continue the fetch for the store. */
   wantsRest(): boolean;
 }
 
-/** Fetches for the cache's own sake (stale-while-revalidate). */
+/** Makes background fetches for the cache (stale-while-revalidate). */
 export interface BackgroundFetcher {
   /**
    * Sends `head` and an optional body to the backend of `like`, without a client. The tap observes the

@@ -23,9 +23,9 @@ export interface Router {
 /** One match of a rule. */
 export interface RouteEntry {
   readonly rule: RuleEntry;
-  /** Value of the prefix match that was met (`''` for `/`); undefined for exact and regex matches. */
+  /** The value of the prefix that matched (`''` for `/`). Undefined for exact and regex matches. */
   readonly matchedPrefix: string | undefined;
-  /** Of a regex match: what its groups have caught. */
+  /** The capture groups of a regex match. */
   readonly pattern?: PathCaptures | undefined;
   /** Present if `rule` holds a listener's filters: matches the routes after they have run (GEP-5224). */
   readonly next?: (head: RequestHead) => RouteEntry | typeof NO_ROUTE;
@@ -42,7 +42,7 @@ export interface PathCaptures {
 export interface RuleEntry {
   /** `HttpRoute.key`. */
   readonly route: string;
-  /** Of the route. */
+  /** The namespace of the route. */
   readonly namespace: string;
   readonly index: number;
   readonly name: string | undefined;
@@ -55,12 +55,12 @@ export interface RuleEntry {
   readonly ownResponseSteps?: readonly ResponseStep[] | undefined;
   /** Empty if a step always responds (a redirect). Otherwise an empty list results in 500. */
   readonly backends: BackendChoice;
-  /** 0: none. */
+  /** 0 means no timeout. */
   readonly requestMs: number;
   readonly backendRequestMs: number;
   /**
-   * Longest wait for the head of a response, in ms, counted from the last byte of the request; 0: none. Always 0 where the
-   * rule gives a timeout of its own: what it says is never cut short.
+   * The longest wait for a response head in ms, from the last byte of the request. 0 means no limit. Always 0
+   * if the rule has its own timeout, so that this one never shortens it.
    */
   readonly awaitHeadMs: number;
   readonly retry: RetryPolicy | undefined;
@@ -74,12 +74,12 @@ export interface BackendEntry {
   /** Undefined exactly when `refusal` is given. */
   readonly upstream: UpstreamTarget | undefined;
   readonly refusal: Refusal | undefined;
-  /** After the rule's. */
+  /** These run after the rule's steps. */
   readonly requestSteps: readonly RequestStep[];
   readonly responseSteps: readonly ResponseStep[];
   /** Replaces `responseSteps` for responses that the gateway generates, which do not pass the cache. */
   readonly ownResponseSteps?: readonly ResponseStep[] | undefined;
-  /** Instead of the rule's, where the backend has a policy of its own. */
+  /** Overrides the rule's value if the backend has its own policy. */
   readonly awaitHeadMs?: number | undefined;
   /**
    * The effective policy: the backend's, otherwise the rule's. Undefined or `handler: 'proxy'` bypasses the

@@ -23,11 +23,14 @@ export interface EndpointConnector {
   close(): void;
 }
 
-/** Which connection may carry a request: one that was just opened, because another one has ended under it, */
+/**
+ * Which connection may carry a request. Only a new one, because a previous connection closed during the
+ * request.
+ */
 export const FRESH = 0;
-/** or one that the backend surely keeps: for what must not be sent twice, */
+/** One that the backend is certain to keep open, for requests that must not be sent twice. */
 export const CERTAIN = 1;
-/** or any that is open. */
+/** Any open connection. */
 export const ANY = 2;
 export type Reuse = typeof FRESH | typeof CERTAIN | typeof ANY;
 
@@ -48,18 +51,24 @@ export interface OutboundRequest {
   readonly sender?: RequestSender;
 }
 
-/** The codec's end of one request towards a backend. */
+/** The backend-facing side of one request in a codec. */
 export interface UpstreamStream {
-  /** The connection served another request before: its death before the first byte says nothing of the backend. */
+  /**
+   * The connection served an earlier request, so a close before the first byte does not count against the
+   * backend.
+   */
   readonly reused: boolean;
   readonly endpoint: UpstreamEndpoint;
-  /** `onUpstreamDrain` follows a response `PENDING`. In a tunnel `last` closes our direction only. */
+  /**
+   * If it returns `PENDING`, `onUpstreamDrain` follows. In a tunnel, `last` closes only the sending
+   * direction.
+   */
   sendData(chunk: BodyChunk): WriteOutcome;
   /** Ends the request. */
   sendTrailers(fields: Fields): void;
-  /** What was `PENDING` at the handler has been taken: go on. */
+  /** Resumes reading after the handler has consumed a `PENDING` chunk. */
   resume(): void;
-  /** As that of the downstream. */
+  /** See `DownstreamStream.tunnelEnd`. */
   tunnelEnd(): TunnelEnd | undefined;
   /**
    * Abandons the request at once. The handler gets no further calls. `isLate` means that it timed out, which
@@ -69,8 +78,7 @@ export interface UpstreamStream {
 }
 
 /**
- * Hears the response. After a chunk that was the last, `onUpstreamTrailers` or `onUpstreamFailure` nothing
- * more is called.
+ * Receives the response. Nothing is called after a last chunk, `onUpstreamTrailers` or `onUpstreamFailure`.
  */
 export interface UpstreamHandler {
   /** 1xx other than 100 (which codecs swallow) and 101. */

@@ -1,7 +1,10 @@
 import type { Compression, ContentCoding } from '../../../ir/http.js';
 import type { RequestHead } from './heads.js';
 
-/** Which of the offered ones a client takes, by its Accept-Encoding (RFC 9110 §12.5.3), what it likes best first. */
+/**
+ * The offered codings that a client accepts by its Accept-Encoding (RFC 9110 §12.5.3), in its order of
+ * preference.
+ */
 export function preferredCodings<T extends string>(header: string, offered: readonly T[]): readonly T[] {
   const weights = new Map<string, number>();
   for (const part of header.toLowerCase().split(',')) {

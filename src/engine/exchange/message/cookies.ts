@@ -6,7 +6,7 @@ export function cookieOf(lines: readonly string[], name: string): string | undef
   return undefined;
 }
 
-/** The fields as one, without the cookies of that name; `''` when nothing is left. */
+/** Joins the headers into one, without the cookies of that name. Returns `''` if nothing is left. */
 export function withoutCookie(lines: readonly string[], name: string): string {
   return lines
     .join(';')

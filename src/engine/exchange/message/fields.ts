@@ -16,9 +16,9 @@ export interface Fields {
   /** Every value, in order. */
   getAll(name: string): string[];
   has(name: string): boolean;
-  /** Whether any of the names is there: one look where many would be needed. */
+  /** Whether any of the names is present, in one lookup instead of many. */
   hasAny(names: FieldNames): boolean;
-  /** Whether the field is there once and has this value. */
+  /** Whether the header occurs exactly once, with this value. */
   isExactly(name: string, value: string): boolean;
   /**
    * Appends one header. The value must not contain CR, LF or NUL. Callers validate values from external
@@ -47,7 +47,7 @@ export interface Fields {
 /** A set of lower-case header names that are looked up together. Create it once. */
 export class FieldNames {
   readonly all: ReadonlySet<string>;
-  /** What an implementation has found out about the names, once. */
+  /** A mask of the names, which an implementation computes once. */
   mask: number | undefined = undefined;
 
   constructor(names: readonly string[]) {
@@ -74,7 +74,8 @@ export class FieldBlock {
     this.flat = flat;
     let length = 0;
     for (const text of flat) length += text.length + 2;
-    // Small ones share the runtime's pool: every connection has one, and memory of its own would cost twice its size.
+    // Small blocks use the runtime's pool. Every connection has one, and a separate allocation would cost
+    // twice its size.
     const bytes = length <= POOLED_BYTES ? Buffer.allocUnsafe(length) : Buffer.allocUnsafeSlow(length);
     let at = 0;
     for (let i = 0; i + 1 < flat.length; i += 2) {
@@ -101,7 +102,7 @@ export class FieldBlock {
     return this.#hasAny;
   }
 
-  /** Itself when it has no field of the name. */
+  /** Returns the same block if it has no header with this name. */
   without(name: string): FieldBlock {
     const { flat } = this;
     if (valueIn(flat, name) === undefined) return this;

@@ -19,8 +19,9 @@ export interface RenderWindow {
 const MAX_STEPS = 50_000;
 
 /**
- * Graphite gives the stored points after `from` up to `until`. When they are more than `maxDataPoints` it makes one of several:
- * at the multiples of their common length, each from the point before that time on, without those that are cut at the start.
+ * Graphite returns the stored points after `from` up to `until`. If they exceed `maxDataPoints`, it
+ * consolidates several into one. The consolidated points are at multiples of their combined length, each
+ * starts with the point before that time, and incomplete ones at the start are dropped.
  */
 export function renderWindow(request: RenderRequest, interval: number): RenderWindow {
   const { from, until, maxDataPoints = Infinity, looksBack } = request;

@@ -1,4 +1,7 @@
-/** The longest that a postponed socket goes unwatched: so much later it is noticed that its peer has left. */
+/**
+ * The longest time that a postponed socket is unwatched, and so the longest delay in detecting that its peer
+ * has disconnected.
+ */
 const POSTPONED_MS = 50;
 
 const WATCHED = 0;

@@ -16,9 +16,9 @@ export interface LoopDriver {
 }
 
 /**
- * The reactor waits for all: libuv's epoll instance is one descriptor in the reactor's, and libuv has a turn when that is
- * readable, a timer is due or an immediate is set. A request that wakes the thread costs one call of the system for it,
- * where the way through libuv takes four and a callback.
+ * The reactor does all the polling. libuv's epoll instance is one descriptor in the reactor's, and libuv runs
+ * when that is readable, a timer is due or an immediate is set. Waking the thread for a request costs one
+ * system call, compared with four and a callback through libuv.
  */
 export class HostDriver implements LoopDriver {
   static #isTaken = false;

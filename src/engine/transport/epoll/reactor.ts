@@ -116,8 +116,8 @@ export class Reactor {
   }
 
   /**
-   * As `watch` with {@link STREAM_EVENTS}, for a socket that was just accepted. Mostly its first bytes have come with it, so it is
-   * taken for readable, behind the events at hand, and is watched after that.
+   * Like `watch` with {@link STREAM_EVENTS}, for a newly accepted socket. Its first bytes have usually
+   * arrived already, so it is treated as readable after the current events, and watched only afterwards.
    */
   adopt(fd: number, watcher: Watcher): number {
     if (this.#count === EVENT_SLOTS) return this.watch(fd, watcher, STREAM_EVENTS);

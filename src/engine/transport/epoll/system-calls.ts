@@ -1,8 +1,10 @@
 /**
- * The socket calls of Linux, through the C library. Only this file, `transfers.ts` and its ring share memory with the kernel.
+ * The Linux socket calls, through the C library. Only this file, `transfers.ts` and its ring share memory
+ * with the kernel.
  *
- * Every length is taken from its buffer or checked against it, and no call keeps a pointer after it has returned: a caller
- * cannot make the kernel touch other memory. Results are those of the system, a failure is its negative errno.
+ * Every length is taken from its buffer or checked against it, and no call keeps a pointer after it returns,
+ * so a caller cannot make the kernel touch other memory. Results are those of the system call, and a failure
+ * is the negated errno.
  */
 import { constants } from 'node:os';
 import type Koffi from 'koffi';

@@ -1,6 +1,6 @@
 /**
- * Reads or writes of many sockets in one call of the system, by `io_submit`: on a socket that does not block it does them at
- * once. Unlike io_uring, the usual seccomp profiles of containers allow it.
+ * Batches the reads or writes of many sockets into one `io_submit` call, which completes them synchronously
+ * on non-blocking sockets. Unlike io_uring, it is allowed by the usual seccomp profiles of containers.
  */
 import { constants } from 'node:os';
 import { COMPLETION_WORDS, CompletionRing, RESULT } from './completion-ring.js';

@@ -11,8 +11,8 @@ import type { TlsLayer } from './handle-tls.js';
 import { HANDSHAKE_CUT } from '../transport-faults.js';
 
 /**
- * The reading side of a connection: where bytes land, whether the handle reads, and what waits for a handler that has
- * paused. The read buffer is held here, because libuv knows it only as a pointer.
+ * The reading side of a connection: the read buffer, whether the handle is reading, and the input buffered
+ * for a paused handler. The read buffer is referenced here, because libuv holds only a pointer to it.
  */
 export class HandleInput implements StreamReader {
   readonly #bindings: HandleBindings;

@@ -1,6 +1,7 @@
 /**
- * The OpenSSL that is within Node, called without Node. Only the files of this folder hold its pointers, each in one object
- * that frees it once. Memory of JavaScript is lent for the time of a call, with a length that is taken from its buffer.
+ * The OpenSSL library inside Node, called directly. Only the files of this folder hold its pointers, each in
+ * one object that frees it once. JavaScript memory is lent for the duration of a call, with a length taken
+ * from its buffer.
  */
 import type Koffi from 'koffi';
 import { loadKoffi } from '../load-koffi.js';

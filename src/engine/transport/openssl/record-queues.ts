@@ -7,8 +7,9 @@ export const CHUNK_BYTES = 4 * RECORD_BYTES;
 const OUTPUT_BYTES = CHUNK_BYTES + 1024;
 
 /**
- * Where the sessions of a thread read and write their records. All share these two queues, so an idle connection has none;
- * that holds because a session leaves both empty whenever one of its methods returns.
+ * The two queues through which the sessions of a thread read and write their records. They are shared, so an
+ * idle connection has none. This is safe because a session leaves both empty whenever one of its methods
+ * returns.
  */
 export class RecordQueues {
   /** The result of `collect`. To retain it beyond the next call, call `giveAway`. */

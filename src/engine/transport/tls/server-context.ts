@@ -10,9 +10,9 @@ export interface ServerContextOptions {
   /** At least one, and at most one for each type of key: OpenSSL chooses what the client can verify. See `CertificateChoice`. */
   readonly keyPairs: readonly KeyPair[];
   /**
-   * PEM bundle of the CAs that client certificates are verified with, when clients must have one. Where every
-   * certificate is accepted it must be absent: after a signature that does not verify OpenSSL's queue holds an error
-   * that Node takes for one of the connection.
+   * The PEM bundle of the CAs that verify client certificates, if these are required. It must be absent if
+   * every certificate is accepted: a failed signature check leaves an error in OpenSSL's queue, which Node
+   * mistakes for a connection error.
    */
   readonly clientCa?: string;
   /** 48 bytes that session tickets are encrypted with. */

@@ -1,6 +1,7 @@
 /**
- * A table of Flux as a series. Each of its rows names the window and the number of the table, so only what differs from row to
- * row is a point, `<start of the bucket in ms> <value>`; the rest is its name. Texts are latin-1, a character for each byte.
+ * A Flux table as a series. Each row repeats the window and the table number, so a point holds only what
+ * differs between rows, `<start of the bucket in ms> <value>`, and the rest is the name of the series.
+ * Strings are latin-1, one character per byte.
  */
 import { delimitedPoints } from '../../store/delimited-points.js';
 import type { Annotation } from './flux-request.js';
