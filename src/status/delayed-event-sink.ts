@@ -9,7 +9,7 @@ import { sameItems } from '../graph/memory/memo.js';
  * How long in ms a usually transient problem must last before it is reported. For example, the first pod of a
  * new Deployment takes a while.
  */
-const PATIENCE: Partial<Readonly<Record<EventReason, number>>> = {
+const DELAYS_MS: Partial<Readonly<Record<EventReason, number>>> = {
   EndpointsFailing: 10_000,
   NoEndpoints: 30_000,
 };
@@ -44,7 +44,7 @@ export class DelayedEventSink implements EventSink {
     const since = new Map<string, number>();
     let next = Infinity;
     this.#due = this.#events.filter((event) => {
-      const patience = PATIENCE[event.reason];
+      const patience = DELAYS_MS[event.reason];
       if (patience === undefined) return true;
       const key = eventKey(event);
       // A problem that exists at startup may have existed for a long time.

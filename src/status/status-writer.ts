@@ -60,7 +60,7 @@ export class StatusWriter implements StatusSink {
    * Objects that the watch reported but no plan contains. This controller's entries in their status may have
    * to be removed.
    */
-  readonly #strangers = new Map<string, StatusKey>();
+  readonly #unplanned = new Map<string, StatusKey>();
   readonly #stop = new AbortController();
   #term: LeadershipTerm | undefined;
   #subscription: Subscription | undefined;
@@ -118,7 +118,7 @@ export class StatusWriter implements StatusSink {
       const key = statuses.claimed().get(text);
       return key ? [[text, key]] : [];
     });
-    this.#withdraw(new Map([...left, ...this.#strangers]));
+    this.#withdraw(new Map([...left, ...this.#unplanned]));
   }
 
   /** Resolves when every planned status is written, dropped or superseded. */
@@ -146,7 +146,7 @@ export class StatusWriter implements StatusSink {
   #lead(term: LeadershipTerm | undefined): void {
     this.#term = term && untilStopped(term, this.#stop.signal);
     this.#synced.clear();
-    this.#strangers.clear();
+    this.#unplanned.clear();
     this.#dropped.clear();
     this.#isCompared = false;
     this.#queue.clear();
@@ -181,10 +181,10 @@ export class StatusWriter implements StatusSink {
       const observed = statuses.get(key);
       const isOurs = observed !== undefined && statuses.claimed().has(text);
       const planned = isOurs && !this.#plan.byObject.has(text) ? withdrawal(key, observed) : undefined;
-      if (planned === undefined) this.#strangers.delete(text);
+      if (planned === undefined) this.#unplanned.delete(text);
       else {
         // Kept until the watch confirms that the entries are gone.
-        this.#strangers.set(text, key);
+        this.#unplanned.set(text, key);
         this.#queue.add(text, planned);
       }
     }
@@ -195,7 +195,7 @@ export class StatusWriter implements StatusSink {
    */
   #observed(key: StatusKey): void {
     const text = textOf(key);
-    if (this.#term !== undefined && !this.#plan.byObject.has(text)) this.#strangers.set(text, key);
+    if (this.#term !== undefined && !this.#plan.byObject.has(text)) this.#unplanned.set(text, key);
     const synced = this.#synced.get(text);
     const observed = this.#options.statuses.get(key);
     if (synced === undefined || observed === undefined) return;
@@ -221,7 +221,7 @@ export class StatusWriter implements StatusSink {
     if (outcome.result === 'retry') return outcome.afterMs;
     // A change of leader meanwhile has discarded all state, including this write.
     if (this.#term !== term) return undefined;
-    if (outcome.result === 'absent') this.#strangers.delete(text);
+    if (outcome.result === 'absent') this.#unplanned.delete(text);
     if (outcome.result === 'synced') this.#markSynced(key, newest, outcome);
     else this.#dropped.add(text);
     return undefined;

@@ -8,7 +8,7 @@ import { EventSet } from '../planning/event-set.js';
 /** The users of each upstream, by upstream key. */
 interface Users {
   usersOf(upstream: string): readonly WrittenRoute[];
-  takeUsedOtherwise(): Iterable<string>;
+  takeChangedUsage(): Iterable<string>;
 }
 
 /** Incrementally finds the upstreams without endpoints. */
@@ -24,7 +24,7 @@ export class NoEndpointsEvents {
     for (const { key, endpoints, refusal } of added)
       if (endpoints.length === 0 && !refusal) this.#empty.add(key);
     this.#upstreams = upstreams;
-    for (const key of new Set([...added.map((upstream) => upstream.key), ...users.takeUsedOtherwise()])) {
+    for (const key of new Set([...added.map((upstream) => upstream.key), ...users.takeChangedUsage()])) {
       if (!this.#empty.has(key)) continue;
       const events = users.usersOf(key).flatMap((user) => eventsOf(user, key));
       this.#events.set(key, events);

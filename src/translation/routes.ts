@@ -69,7 +69,7 @@ interface ServedRoute {
   readonly section: string | undefined;
   readonly route: HttpCarryingRoute;
   /** The number of hosts that use the route. */
-  readonly asked: number;
+  readonly hostCount: number;
   readonly inputs: readonly unknown[];
   readonly written?: WrittenRoute;
 }
@@ -94,7 +94,7 @@ export class RouteWriter {
   readonly #policies = new SharedElements<CachePolicy>();
   readonly #controls = new SharedElements<AccessControl>();
   /** Keys of upstreams. */
-  #usedOtherwise = new Set<string>();
+  #changedUsage = new Set<string>();
   readonly #interner = new Interner();
   #hosts: List<HostWithRoutes> = [];
   #governance: Governance = {
@@ -113,7 +113,7 @@ export class RouteWriter {
   /** All routes that virtual hosts use, sorted by key. Upstream requests are deduplicated. */
   write(hosts: List<HostWithRoutes>, governance: Governance): WrittenRoutes {
     const touched = this.#follow(hosts);
-    for (const key of this.#governedAnew(governance))
+    for (const key of this.#changedGovernance(governance))
       for (const one of [key, ...this.#ofListeners.of(key)]) touched.add(one);
     this.#governance = governance;
     const changes = new Map<string, HttpRoute | undefined>();
@@ -137,9 +137,9 @@ export class RouteWriter {
   }
 
   /** The keys of the upstreams for which `usersOf` may have changed since the last call. */
-  takeUsedOtherwise(): ReadonlySet<string> {
-    const keys = this.#usedOtherwise;
-    this.#usedOtherwise = new Set();
+  takeChangedUsage(): ReadonlySet<string> {
+    const keys = this.#changedUsage;
+    this.#changedUsage = new Set();
     return keys;
   }
 
@@ -159,8 +159,8 @@ export class RouteWriter {
           if (route.kind !== 'HTTPRoute' && route.kind !== 'GRPCRoute') continue;
           const key = servedRouteKey(route, gateway, section);
           if (section !== undefined) this.#ofListeners.add(servedRouteKey(route, gateway), key);
-          const known = this.#served.get(key) ?? { gateway, section, route, asked: 0, inputs: [] };
-          this.#served.set(key, { ...known, route, asked: known.asked + amount });
+          const known = this.#served.get(key) ?? { gateway, section, route, hostCount: 0, inputs: [] };
+          this.#served.set(key, { ...known, route, hostCount: known.hostCount + amount });
           touched.add(key);
         }
       }
@@ -171,7 +171,7 @@ export class RouteWriter {
   }
 
   /** The keys of the routes whose governing settings changed. */
-  #governedAnew(governance: Governance): readonly string[] {
+  #changedGovernance(governance: Governance): readonly string[] {
     const { traits } = governance;
     const governed = (['settings', 'traffic', 'backends'] as const).flatMap((part) => {
       const [was, is]: readonly GovernedRoutes[] = [this.#governance[part], governance[part]];
@@ -185,8 +185,8 @@ export class RouteWriter {
 
   /** Returns whether the translation of the route changed. */
   #renew(key: string, served: ServedRoute, governance: Governance): boolean {
-    const { written: before, asked, route, gateway, section } = served;
-    if (asked === 0) {
+    const { written: before, hostCount, route, gateway, section } = served;
+    if (hostCount === 0) {
       this.#served.delete(key);
       if (section !== undefined) this.#ofListeners.remove(servedRouteKey(route, gateway), key);
       this.#exchange(key, before, undefined);
@@ -214,7 +214,7 @@ export class RouteWriter {
 
   #exchange(user: string, before: WrittenRoute | undefined, after: WrittenRoute | undefined): void {
     for (const written of [before, after])
-      for (const { key } of written?.requests ?? []) this.#usedOtherwise.add(key);
+      for (const { key } of written?.requests ?? []) this.#changedUsage.add(key);
     this.#requests.exchange(user, before?.requests, after?.requests);
     this.#policies.exchange(user, before?.policies, after?.policies);
     this.#controls.exchange(user, before?.controls, after?.controls);

@@ -246,7 +246,7 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
     if (this.trace) this.trace.backendStatus = head.status;
     this.headReceived();
     if (head.status === 408 && this.#isOfIdleness(head, chunk.last)) return FAILED;
-    if (this.#asksAgain(head.status, chunk.last)) return FAILED;
+    if (this.#retriesResponse(head.status, chunk.last)) return FAILED;
     if (head.status === 101) this.#enterTunnel();
     else if (chunk.last) this.#upstream = undefined;
     const outcome = this.relayHead(head, chunk);
@@ -270,7 +270,7 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
   }
 
   /** The rule's retry policy rejects this response, so another attempt follows. */
-  #asksAgain(status: number, isOver: boolean): boolean {
+  #retriesResponse(status: number, isOver: boolean): boolean {
     const policy = this.rule?.retry;
     const attempts = this.attempts - this.#replacements;
     const hasResponse = { status, method: this.request.method, attempts };

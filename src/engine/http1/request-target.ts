@@ -4,7 +4,7 @@ import type { RawRequestHead } from './raw-heads.js';
 
 const SLASH = 0x2f;
 /** Marks of the character table: a percent sign, a dot. */
-const NEEDS_LOOK = 2 | 4;
+const NEEDS_NORMALISING = 2 | 4;
 
 /** The authority that was found good last: most requests of a worker come in runs for one host. */
 let lastGood = '';
@@ -23,7 +23,7 @@ export function resolveTarget(head: RawRequestHead, marks: number, hasHost: bool
   }
   if (head.method === 'CONNECT') return fault(head, 'CONNECT is not supported');
   if (head.buffer[head.targetStart] !== SLASH) return resolveOtherForm(head);
-  return (marks & NEEDS_LOOK) === 0 ? 0 : normalise(head, head.path);
+  return (marks & NEEDS_NORMALISING) === 0 ? 0 : normalise(head, head.path);
 }
 
 function normalise(head: RawRequestHead, target: string): number {

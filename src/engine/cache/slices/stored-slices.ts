@@ -7,7 +7,7 @@ import { sliceAt, sliceBytesOf, sliceKeyOf } from './sliced-response.js';
 /** A backend may declare any length, so only this many slices are looked at in one go. */
 const MAX_EXAMINED = 4096;
 /** Slices that are read from the second tier before a response starts. The others are read when the client gets to them. */
-const MAX_RECALLED = 8;
+const MAX_LOADED_SLICES = 8;
 
 /** The slices of one version of a response, in memory and in the second tier. */
 export class StoredSlices {
@@ -45,7 +45,7 @@ export class StoredSlices {
       isAnyFound ||= isFound;
       if (--open === 0) done(isAnyFound);
     };
-    for (const key of this.#keysOf(ranges, MAX_RECALLED)) {
+    for (const key of this.#keysOf(ranges, MAX_LOADED_SLICES)) {
       const isMissing = this.#store.lookup(key).length === 0;
       if (isMissing && below.loadFromTier({ key: key.text, uri: this.#whole.uri }, arrived)) open++;
     }

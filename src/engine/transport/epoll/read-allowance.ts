@@ -1,4 +1,4 @@
-const MOST = 64;
+const MAX_ALLOWANCE = 64;
 
 /**
  * How many connections or datagrams to take per level-triggered event. Usually there is only one, and trying
@@ -9,7 +9,7 @@ export class ReadAllowance {
   #round = -1;
 
   take(round: number): number {
-    this.#count = round - this.#round <= 1 ? Math.min(this.#count * 1.5, MOST) : 1;
+    this.#count = round - this.#round <= 1 ? Math.min(this.#count * 1.5, MAX_ALLOWANCE) : 1;
     this.#round = round;
     return Math.floor(this.#count);
   }
