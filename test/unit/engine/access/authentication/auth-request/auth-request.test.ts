@@ -58,6 +58,7 @@ describe('an authentication service asked about each request', () => {
 
   it('is told of the request without its body, by the names that such services read', async () => {
     const headers = {
+      'cdn-loop': 'trickster-gateway',
       cookie: 'session=1',
       'x-user': 'admin',
       'x-original-url': 'http://evil.test/',
