@@ -58,7 +58,6 @@ describe('an authentication service asked about each request', () => {
 
   it('is told of the request without its body, by the names that such services read', async () => {
     const headers = {
-      'cdn-loop': 'trickster-gateway',
       cookie: 'session=1',
       'x-user': 'admin',
       'x-original-url': 'http://evil.test/',
@@ -71,6 +70,7 @@ describe('an authentication service asked about each request', () => {
     });
     expect(service.asked).to.include({ method: 'GET', authority: 'auth.test', path: '/oauth2/auth' });
     expect(fieldsOf(service.asked!.fields)).to.deep.equal({
+      'cdn-loop': 'trickster-gateway',
       cookie: 'session=1',
       'x-original-url': 'http://a.test:80/a?b=1',
       'x-original-method': 'POST',
