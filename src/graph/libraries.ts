@@ -7,7 +7,7 @@ export interface Libraries {
   checkCertificate(chain: string, privateKey: string): CertificateCheck;
   /** Whether the text holds at least one usable CA certificate. */
   checkCaBundle(pem: string): CaBundleCheck;
-  /** Undefined when RE2 (linear time) takes the pattern, else what is wrong with it. */
+  /** Undefined if RE2 (linear time) accepts the pattern, otherwise the problem. */
   regexProblem(pattern: string): string | undefined;
   /** Instructions that the pattern compiles to; 0 if it has a problem. */
   regexSize(pattern: string): number;
@@ -18,8 +18,8 @@ export interface Libraries {
   /** The canonical form of an IP address, for comparisons. Undefined if the text is not an IP address. */
   canonicalAddress(text: string): string | undefined;
   /**
-   * The last pair of this Secret (`namespace/name`) that was usable: it stays in service while its successor is broken
-   * or gone. Absent: nothing is kept.
+   * The last usable key pair of this Secret (`namespace/name`). It stays in service while its successor is
+   * invalid or missing. If this function is absent, none is kept.
    */
   lastGoodCertificate?(secret: string): CertificatePair | undefined;
 }
@@ -40,7 +40,7 @@ export type CertificateCheck =
       readonly chain?: string;
       /** A human-readable identity that distinguishes it from earlier and later versions. */
       readonly identity: string;
-      /** Does not keep it from being served, for example that it has expired. */
+      /** A problem that does not prevent serving, for example that the certificate has expired. */
       readonly warning?: string;
     }
   | { readonly ok: false; readonly problem: string };

@@ -19,7 +19,7 @@ function findFault(policy: BackendTlsPolicy): string | undefined {
     return 'spec.validation has both caCertificateRefs and wellKnownCACertificates';
   if (caCertificateRefs.length === 0 && wellKnown === undefined)
     return 'spec.validation has neither caCertificateRefs nor wellKnownCACertificates';
-  // An unknown set of roots must not be taken for those of the system.
+  // An unknown set of root CAs must not be mistaken for the system's.
   if (wellKnown !== undefined && wellKnown !== 'System')
     return `spec.validation.wellKnownCACertificates: "${wellKnown}" is not supported; use "System"`;
   return findNameFault(subjectAltNames) ?? findUnsupported(policy);

@@ -1,6 +1,6 @@
 import type { Condition } from '../../apis/meta.js';
 
-/** The API server refuses a status whose message is longer (metav1.Condition, maxLength). */
+/** The API server rejects a status with a longer message (metav1.Condition, maxLength). */
 const MAX_MESSAGE_LENGTH = 32_768;
 
 /** Builds a condition; its message is cut to what the API server takes, because one long message would block the whole status. */

@@ -45,7 +45,7 @@ export const listenerConditions = {
     condition('ResolvedRefs', 'False', 'InvalidCACertificateKind', problem),
 
   programmed: (): Condition => condition('Programmed', 'True', 'Programmed', 'The listener is programmed'),
-  /** The Secret has gone bad, and what it held before is still served. */
+  /** The Secret has become invalid, and its previous certificate is still served. */
   programmedWithKept: (certificates: readonly string[]): Condition =>
     condition(
       'Programmed',

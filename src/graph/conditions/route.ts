@@ -32,7 +32,7 @@ export const routeConditions = {
     condition('ResolvedRefs', 'False', 'BackendNotFound', problem),
   refNotPermitted: (problem: string): Condition =>
     condition('ResolvedRefs', 'False', 'RefNotPermitted', problem),
-  /** The backend speaks something that is not supported, or TLS that cannot be made. */
+  /** The backend uses an unsupported protocol, or TLS to it cannot be set up. */
   unsupportedProtocol: (problem: string): Condition =>
     condition('ResolvedRefs', 'False', 'UnsupportedProtocol', problem),
 

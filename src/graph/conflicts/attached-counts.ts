@@ -2,7 +2,10 @@ import { listDifference } from '../../util/collections/differences.js';
 import type { ResolvedRoute } from '../nodes/route.js';
 import type { List } from '../../util/collections/list.js';
 
-/** Number of accepted routes by listener key, kept up with the routes; the same map while no number changed. */
+/**
+ * The number of accepted routes by listener key, updated incrementally. The map keeps its identity while no
+ * number changes.
+ */
 export class AttachedCounts {
   #routes: List<ResolvedRoute> = [];
   #counts: ReadonlyMap<string, number> = new Map();

@@ -43,17 +43,17 @@ export class HostClaims<C extends HostClaim> {
     return this.#refusals.get(claim);
   }
 
-  /** Decides about what was touched since the last time; gives the claims whose refusal is another one. */
+  /** Settles the claims that changed since the last call. Returns those whose refusal changed. */
   settle(): readonly C[] {
     const changed: C[] = [];
     for (const [socket, touched] of this.#touched) {
       const hosts = this.#sockets.get(socket) ?? new Map<string, never>();
-      /** Wildcards that others have than before. */
+      /** The wildcards whose owner changed. */
       const moved = new Set<string>();
       const isConcerned = (hostname: string): boolean =>
         touched.has(hostname) || (moved.size > 0 && wildcardsAbove(hostname).some((one) => moved.has(one)));
       const wildcards = [...touched].some(isWildcard) ? [...hosts.keys()].filter(isWildcard) : [];
-      // Broader ones first: they decide about those below.
+      // Broader wildcards first, because they affect those below.
       for (const wildcard of wildcards.sort((a, b) => a.length - b.length))
         if (isConcerned(wildcard) && this.#decide(wildcard, hosts, changed)) moved.add(wildcard);
       for (const hostname of moved.size > 0 ? hosts.keys() : touched)

@@ -26,9 +26,9 @@ export interface HostClaim {
   /** Serves beside the owner and never becomes the owner, so a later claim finds the hostname free. */
   readonly isGuest?: boolean;
   readonly createdAt: number;
-  /** Decides between claims of one age. */
+  /** Breaks ties between claims of the same age. */
   readonly id: string;
-  /** Decides between claims of one id. */
+  /** Breaks ties between claims with the same id. */
   readonly place: number;
 }
 
@@ -41,7 +41,7 @@ export interface ClaimRefusal {
 /** The owner of a hostname, with the claims that established it. These claims do not affect older ones. */
 export interface Owner {
   readonly first: HostClaim;
-  /** Whose namespace is that of the routes. */
+  /** The claim that determines the namespace of the routes. */
   readonly routes: HostClaim | undefined;
 }
 
@@ -49,14 +49,14 @@ export function byPrecedence(a: HostClaim, b: HostClaim): number {
   return a.createdAt - b.createdAt || compareText(a.id, b.id) || a.place - b.place;
 }
 
-/** What a claim makes of the owner of its hostname. */
+/** The owner of a hostname after a claim is applied. */
 export function ownerAfter(owner: Owner | undefined, claim: HostClaim): Owner | undefined {
   if (claim.isGuest === true || owner?.routes) return owner;
   const routes = claim.routeNamespace === undefined ? undefined : claim;
   return owner && !routes ? owner : { first: owner?.first ?? claim, routes };
 }
 
-/** Whether all others fare with one owner as with the other. */
+/** Whether two owners have the same effect on all other claims. */
 export function isSameOwner(a: Owner | undefined, b: Owner | undefined): boolean {
   return isSameClaim(a?.first, b?.first) && isSameClaim(a?.routes, b?.routes);
 }

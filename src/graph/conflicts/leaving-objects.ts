@@ -3,7 +3,7 @@ import type { Namespace } from '../../apis/core/index.js';
 import type { KubernetesObject } from '../../apis/meta.js';
 import { amendMap } from '../../util/collections/versioned-map.js';
 
-/** Kinds whose objects want hostnames or ports. */
+/** The kinds whose objects claim hostnames or ports. */
 const CLAIMING_KINDS = [
   'Gateway',
   'ListenerSet',
@@ -29,7 +29,7 @@ interface Marked {
  */
 export class LeavingObjects {
   readonly #marked = new Map<string, Marked>();
-  /** The copy of an object, so that it is the same one in the next pass. */
+  /** Caches the copy of an object, so that it keeps its identity in the next pass. */
   readonly #copies = new WeakMap<KubernetesObject, KubernetesObject>();
   #namespaces: ReadonlyMap<string, Namespace> | undefined;
   /** When the deletion of a namespace began, by its name. */

@@ -65,7 +65,10 @@ export class MixedRoutes {
     }
   }
 
-  /** Where the route may be in the way of one of the other kind, or is of the rarer kind itself. */
+  /**
+   * The listeners at which the route may conflict with a route of the other kind, or is of the rarer kind
+   * itself.
+   */
   #listenersMixedBy(route: RouteNode): readonly string[] {
     const isRarer = route.kind === 'GRPCRoute';
     if (!isRarer && (route.kind !== 'HTTPRoute' || this.#grpcHosts.size === 0)) return [];
@@ -148,7 +151,7 @@ function attachedOf({ parents }: RouteNode) {
   return parents.flatMap(({ attached }) => attached);
 }
 
-/** What is known of a hostname that has hosts in common with the given one. */
+/** The value for a hostname that overlaps with the given one. */
 function meets<V>(hostname: string, known: ReadonlyMap<string, V>): V | undefined {
   const above = firstOf(hostnameChain(hostname), (one) => known.get(one));
   if (above !== undefined || (hostname !== '' && !hostname.startsWith('*.'))) return above;

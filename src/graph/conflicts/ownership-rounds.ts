@@ -14,7 +14,9 @@ export class OwnershipRounds {
   #rounds: readonly HostOwnership[] = [];
   #lost: ReadonlyMap<string, string> = NONE;
 
-  /** By listener key: why it has lost its hostname. The same map while nothing of it changed. */
+  /**
+   * Why each listener lost its hostname, by listener key. The map keeps its identity while it is unchanged.
+   */
   get lostListeners(): ReadonlyMap<string, string> {
     return this.#lost;
   }

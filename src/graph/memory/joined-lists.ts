@@ -2,7 +2,7 @@ import { listDifference, noteDifference } from '../../util/collections/differenc
 import { sameItems } from './memo.js';
 import { joinLists, type List } from '../../util/collections/list.js';
 
-/** Lists one after the other as one, which is the same list while they are. No element may be in two of them. */
+/** Concatenates lists into one, which keeps its identity while they do. No element may be in two lists. */
 export class JoinedLists<V> {
   #lists: readonly List<V>[] = [];
   #joined: List<V> = [];
@@ -13,7 +13,8 @@ export class JoinedLists<V> {
     const [first = [], ...others] = lists.filter((list) => list.length > 0);
     this.#lists = lists;
     this.#joined = others.length === 0 ? first : joinLists(lists);
-    // Each is compared with its predecessor: changes in two of them would make everything between look changed.
+    // Each list is compared with its own predecessor. Otherwise changes in two lists would make everything
+    // between them look changed.
     if (lists.length === before.length && others.length > 0) {
       const differences = lists.map((list, index) => listDifference(before[index] ?? [], list));
       noteDifference(joinedBefore, this.#joined, {

@@ -15,12 +15,12 @@ export type Tables<Rows> = { readonly [K in keyof Rows]: ReadonlyMap<string, Row
 /** Tables that support lookups but not iteration. */
 export type Views<Rows> = { readonly [K in keyof Rows]: Pick<ReadonlyMap<string, Rows[K]>, 'get'> };
 
-/** One table, for what takes it by itself. */
+/** A view of one table, for code that needs only that table. */
 export function viewOf<Rows, K extends keyof Rows>(lookup: Lookup<Rows>, table: K): Views<Rows>[K] {
   return { get: (key) => lookup.find(table, key) };
 }
 
-/** A result with everything it was made from. */
+/** A result with all the inputs and lookups that it was computed from. */
 export interface Recorded<Rows, T> {
   /** The object itself, and whatever was not looked up. */
   readonly inputs: readonly unknown[];
@@ -34,7 +34,9 @@ interface Response<Rows> {
   readonly value: unknown;
 }
 
-/** What was known (the same object) while it still holds, else the new result with its unchanged parts kept. */
+/**
+ * Returns the known result while it is still valid, and otherwise a new one that reuses its unchanged parts.
+ */
 export function renew<Rows, T>(
   known: Recorded<Rows, T> | undefined,
   inputs: readonly unknown[],
@@ -59,7 +61,7 @@ function stillTrue<Rows>(responses: readonly Response<Rows>[], tables: Views<Row
   return true;
 }
 
-/** Like `Memo`, but finds out by itself which objects a result was made from. */
+/** Like `Memo`, but records automatically which objects a result depends on. */
 export class RecordedMemo<Rows, T> {
   readonly #cache = new GenerationCache<Recorded<Rows, T>>();
 

@@ -120,7 +120,7 @@ export class StableValues<T extends object> {
   }
 }
 
-/** Same length and the same objects in the same places. */
+/** Whether two lists have identical elements at the same indexes. */
 export function sameItems(a: readonly unknown[], b: readonly unknown[]): boolean {
   if (a.length !== b.length) return false;
   for (let index = 0; index < a.length; index++) if (a[index] !== b[index]) return false;

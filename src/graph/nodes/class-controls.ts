@@ -51,7 +51,7 @@ export const CLASS_CONTROLS = [
 /** Names of the entries that a class has chosen. */
 export type ClassControls = Readonly<Partial<Record<(typeof CLASS_CONTROLS)[number]['field'], string>>>;
 
-/** What a class puts before all its routes, as `section/name`. */
+/** The controls that a class applies to all its routes, as `section/name`. */
 export function controlsOfClass(parameters: ClassControls): readonly string[] {
   return CLASS_CONTROLS.flatMap(({ field, section }) => {
     const name = parameters[field];

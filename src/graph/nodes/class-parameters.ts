@@ -51,7 +51,7 @@ export interface ConfiguredNames {
   readonly negativeCaches: ReadonlySet<string>;
   readonly tracers: ReadonlySet<string>;
   readonly healthChecks: ReadonlySet<string>;
-  /** Those that a class can put before its routes, as `section/name`. */
+  /** The controls that a class can apply to its routes, as `section/name`. */
   readonly controls: ReadonlySet<string>;
 }
 
@@ -215,7 +215,7 @@ function named(name: string, known: ReadonlySet<string>, section: string): strin
   return known.has(name) ? undefined : `"${name}" is not defined in ${section} of the configuration file`;
 }
 
-/** An entry of a section whose entries stand before routes. */
+/** A parameter that selects access controls from a section of the configuration file. */
 function control(section: string, set: (name: string) => ClassControls): Reader {
   return (text, { controls }) =>
     controls.has(`${section}/${text}`)

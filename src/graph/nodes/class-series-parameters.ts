@@ -9,7 +9,10 @@ interface SeriesParameter {
 
 const ALIGNMENTS = ['truncate', 'drop', 'partial', 'partial_start', 'partial_end', 'off'] as const;
 
-/** Keys that say how range queries are stored where no policy says so, in Trickster's words where it has one. */
+/**
+ * The default settings for caching range queries where no policy sets them. They use Trickster's names where
+ * those exist.
+ */
 export const SERIES_PARAMETERS: readonly (readonly [string, SeriesParameter])[] = [
   [
     'timeseries_ttl',

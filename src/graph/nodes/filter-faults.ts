@@ -3,7 +3,10 @@ import type { HeaderModifier } from '../../apis/gateway/route-filter.js';
 import { isUnsupported, writtenValue } from '../../apis/unsupported-value.js';
 import type { RuleFault } from './http-rule.js';
 
-/** Filters that may stand several times in a list; of the others there is at most one (HTTPRouteRule.Filters). */
+/**
+ * The filters that may occur several times in a list. The others may occur at most once
+ * (HTTPRouteRule.Filters).
+ */
 const REPEATABLE: ReadonlySet<string> = new Set(['RequestMirror', 'ExtensionRef']);
 
 /**
@@ -21,7 +24,7 @@ const FRAMING: ReadonlySet<string> = new Set([
   'upgrade',
 ]);
 
-/** The first thing about a list of filters that cannot be supported. */
+/** The first unsupported part of a list of filters. */
 export function findFilterFault(
   filters: readonly HttpRouteFilter[],
   rule: { readonly field: string; readonly prefixOnly: boolean },

@@ -9,9 +9,9 @@ import type { KubeClient, KubePatch, ListPage, ListQuery, Selection, WatchQuery 
 import { LineSplitter } from './line-splitter.js';
 import { Reachability } from './reachability.js';
 
-/** The API server itself gives up after a minute; a little more lets its own response through. */
+/** The API server times out after a minute. A slightly longer limit lets its own response through. */
 const RESPONSE_TIMEOUT_MS = 70_000;
-/** etcd takes no object above some megabytes. */
+/** etcd accepts no object larger than a few megabytes. */
 const MAX_LINE_LENGTH = 16 * 1024 * 1024;
 const MAX_STATUS_LENGTH = 64 * 1024;
 
@@ -30,7 +30,7 @@ interface Call {
   readonly body?: object;
   readonly contentType?: string;
   readonly signal: AbortSignal | undefined;
-  /** A stream may be silent for as long as it likes. */
+  /** A stream has no idle timeout. */
   readonly streams?: boolean;
 }
 

@@ -8,7 +8,7 @@ export interface KubeApiFailure {
   readonly reason: string;
   /** From the `Retry-After` header or the Status details. */
   readonly retryAfterMs?: number;
-  /** Reasons that the Status details give besides, for example `NamespaceTerminating`. */
+  /** Additional reasons from the Status details, for example `NamespaceTerminating`. */
   readonly details?: readonly string[];
   readonly cause?: unknown;
 }
@@ -28,13 +28,13 @@ export class KubeApiError extends OperatorError {
     this.#details = failure.details ?? [];
   }
 
-  /** Nothing new may be created where everything is being deleted. */
+  /** Whether the request failed because its namespace is being deleted. */
   get isOfLeavingNamespace(): boolean {
     return this.#details.includes('NamespaceTerminating');
   }
 }
 
-/** A watch that cannot go on where it was, although the connection may be fine: only a new list helps. */
+/** A watch that cannot resume from its position, although the connection may be fine. It needs a new list. */
 export class WatchBrokenError extends OperatorError {
   constructor(
     /** Label of the error metric. */
@@ -45,7 +45,9 @@ export class WatchBrokenError extends OperatorError {
   }
 }
 
-/** Makes the error of a response that is not a success; `body` is a Status object when the API server made it. */
+/**
+ * Creates the error for an unsuccessful response. `body` is a Status object if it came from the API server.
+ */
 export function refusal(request: string, status: number, body: unknown, retryAfter?: string): KubeApiError {
   const reason = textAt(body, 'reason') ?? '';
   const message = textAt(body, 'message') ?? `status ${status}`;

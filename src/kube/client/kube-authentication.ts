@@ -11,10 +11,10 @@ import { trimEnd } from '../../util/text/trim-end.js';
 
 /** What a request to the API server needs. */
 export interface ApiAccess {
-  /** Base address without a slash at the end. */
+  /** The base URL without a trailing slash. */
   readonly server: string;
   readonly headers: Readonly<Record<string, string>>;
-  /** Undefined: undici's own. */
+  /** Undefined selects undici's default dispatcher. */
   readonly dispatcher: Dispatcher | undefined;
 }
 
@@ -22,7 +22,7 @@ export interface ApiAccess {
  * How long credentials are cached before the library reloads them (it re-reads tokens and runs exec plugins).
  */
 const FRESH_MS = 10_000;
-/** A refused credential makes the configuration be read again, but not by every one of many requests. */
+/** A rejected credential reloads the configuration, but at most this often. */
 const RELOAD_EVERY_MS = 5_000;
 
 /**
@@ -68,7 +68,7 @@ export class KubeAuthentication {
     try {
       this.#config = this.#load();
     } catch {
-      // A file that is being replaced: the old configuration stays until the next refusal.
+      // The file may be in the middle of being replaced. Keep the old configuration until the next rejection.
     }
   }
 
@@ -92,7 +92,7 @@ export class KubeAuthentication {
         : createLiveAgent(options, this.#liveness);
       const old = this.#pool;
       this.#pool = { identity, dispatcher };
-      // Ends when its last watch does.
+      // The old dispatcher closes when its last watch ends.
       void old?.dispatcher?.close();
     }
     return { server, headers: headersOf(options), dispatcher: this.#pool.dispatcher };

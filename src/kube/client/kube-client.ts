@@ -13,10 +13,10 @@ export interface KubeClient {
   watch(path: string, query: WatchQuery, signal: AbortSignal): AsyncIterable<readonly string[]>;
   get(path: string, signal?: AbortSignal): Promise<unknown>;
   create(path: string, body: object, signal?: AbortSignal): Promise<unknown>;
-  /** PUT; `body.metadata.resourceVersion` guards against lost updates. */
+  /** Sends a PUT. `body.metadata.resourceVersion` guards against lost updates. */
   replace(path: string, body: object, signal?: AbortSignal): Promise<unknown>;
   patch(path: string, patch: KubePatch, signal?: AbortSignal): Promise<unknown>;
-  /** Only while it is the object with that uid. */
+  /** Deletes the object only if it still has this uid. */
   delete(path: string, only: { readonly uid: string | undefined }, signal?: AbortSignal): Promise<unknown>;
   close(): Promise<void>;
 }
@@ -27,7 +27,7 @@ export interface Selection {
 }
 
 export interface ListQuery extends Selection {
-  /** Most items in one page. */
+  /** The maximum number of items per page. */
   readonly limit?: number;
   readonly continueToken?: string;
 }
@@ -42,7 +42,7 @@ export interface ListPage {
 
 export interface WatchQuery extends Selection {
   readonly resourceVersion: string;
-  /** After which the server ends the watch by itself. */
+  /** The server ends the watch after this time. */
   readonly timeoutSeconds: number;
 }
 

@@ -6,7 +6,7 @@ export class LineSplitter {
   readonly #maxLength: number;
   #rest = '';
 
-  /** `maxLength` in characters: a longer line can be no API object and would only fill the memory. */
+  /** `maxLength` is in characters. A longer line cannot be an API object and would only use up memory. */
   constructor(maxLength: number) {
     this.#maxLength = maxLength;
   }

@@ -6,11 +6,11 @@ import { Agent, buildConnector, type Dispatcher } from 'undici';
 export interface LivenessTimes {
   /** The interval between pings on HTTP/2 connections, in ms. */
   readonly pingMs: number;
-  /** A connection from which nothing came for so long is dead. */
+  /** A connection that received nothing for this long is dead. */
   readonly silenceMs: number;
 }
 
-/** As client-go does it, but noticed within 30 s. */
+/** Like client-go, but a dead connection is detected within 30 s. */
 export const DEFAULT_LIVENESS: LivenessTimes = { pingMs: 8_000, silenceMs: 20_000 };
 
 /**
@@ -38,7 +38,7 @@ export function createLiveAgent(tls: RequestOptions, times = DEFAULT_LIVENESS): 
 
 const TURNS = 4;
 
-/** HTTP/1.1 has no pings: a watch may be silent for long, and the probes of TCP have to do. */
+/** HTTP/1.1 has no pings. A watch may be silent for long, so it relies on TCP keep-alive. */
 function endWhenSilent(
   socket: Socket & { readonly alpnProtocol?: unknown },
   { silenceMs }: LivenessTimes,

@@ -11,7 +11,7 @@ export class Reachability {
     this.recovered$ = this.#recovered$.asObservable();
   }
 
-  /** Status 0: there was no response. One from 500 on may come from what stands before an API server that is away. */
+  /** Status 0 means no response. A 5xx may come from a proxy in front of an unreachable API server. */
   saw(status: number): void {
     const recovered = this.#lost && !isUnreached(status);
     this.#lost = isUnreached(status);

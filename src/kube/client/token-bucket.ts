@@ -2,7 +2,7 @@ import type { Clock } from '../../util/async/clock.js';
 
 export interface RateLimit {
   readonly perSecond: number;
-  /** How many may go at once after a pause. */
+  /** How many requests may be sent at once after an idle period. */
   readonly burst: number;
 }
 

@@ -9,7 +9,7 @@ import type { KubeClient } from '../client/kube-client.js';
 
 const CRD_PATH = `/apis/apiextensions.k8s.io/v1/customresourcedefinitions/gateways.${GATEWAY_GROUP}`;
 
-/** Minor versions of the Gateway API 1.x whose fields are known here. */
+/** The minor versions of Gateway API 1.x whose fields this version knows. */
 const SUPPORTED = { first: 2, last: 7 };
 
 export interface BundleVersionOptions {
@@ -18,8 +18,8 @@ export interface BundleVersionOptions {
 }
 
 /**
- * The version of the Gateway API that is installed, each time its CRDs come; says so when it is one whose fields may
- * differ. Nothing without the permission to look. Never fails.
+ * Emits the installed Gateway API version each time its CRDs appear, and logs a version whose fields may
+ * differ. Emits nothing without permission to read it. Never fails.
  */
 export function bundleVersions(
   served$: Observable<ServedKinds>,

@@ -36,7 +36,7 @@ export interface DiscoveryOptions {
 }
 
 const INTERVAL_MS = 60_000;
-/** While something that must be there is missing, or something seems to have gone. */
+/** The probe interval while a required kind is missing, or a kind seems to have been removed. */
 const HURRIED_MS = 5_000;
 /** Several watches that end together trigger only one discovery. */
 const SOON_MS = 500;
@@ -84,7 +84,7 @@ export class Discovery {
     return this.#served?.get(kind);
   }
 
-  /** A watch was refused because its kind is not there: look before the next turn. */
+  /** Probes ahead of schedule, because a watch failed on a missing kind. */
   probeSoon(): void {
     this.#soon$.next();
   }

@@ -18,7 +18,10 @@ import type { ServedKind } from '../client/resource-path.js';
 import type { ResourceSnapshot } from '../watch/resource-source.js';
 import { sameValue } from '../watch/same-value.js';
 
-/** An API server that starts may not know its CRDs yet; after so long it has none, and Ingresses are served alone. */
+/**
+ * A starting API server may not know its CRDs yet. After this long they count as absent, and only Ingresses
+ * are served.
+ */
 const ABSENT_MS = 15_000;
 
 /**

@@ -13,7 +13,7 @@ export interface LeaderElectorOptions {
   readonly client: Pick<KubeClient, 'get' | 'create' | 'replace'>;
   readonly namespace: string;
   readonly name: string;
-  /** Of this process, and of no other, not even its predecessor in the same pod. */
+  /** Unique to this process. Even its predecessor in the same pod has another identity. */
   readonly identity: string;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -26,7 +26,7 @@ export interface LeaseTimes {
   readonly leaseDurationMs: number;
   /** After this long without a renewal the leader stops. Less than the duration. */
   readonly renewDeadlineMs: number;
-  /** Between attempts, up to 20 % more. */
+  /** The time between attempts, plus up to 20 % jitter. */
   readonly retryPeriodMs: number;
 }
 
@@ -84,7 +84,10 @@ export class LeaderElector implements LeaderElection {
     }
   }
 
-  /** One try to get or keep the Lease; given up after the renew deadline, so that a hanging request blocks nothing. */
+  /**
+   * One attempt to acquire or renew the Lease. It is aborted at the renew deadline, so a hanging request
+   * blocks nothing.
+   */
   async #attempt(): Promise<void> {
     const { clock, logger } = this.#options;
     const abort = new AbortController();
@@ -106,7 +109,7 @@ export class LeaderElector implements LeaderElection {
     }
   }
 
-  /** Whether the Lease is ours afterwards. */
+  /** Resolves with whether this process holds the Lease afterwards. */
   async #claim(signal: AbortSignal): Promise<boolean> {
     const { client, namespace, name, identity } = this.#options;
     const path = objectPath(LEASES, { namespace, name });
@@ -123,7 +126,10 @@ export class LeaderElector implements LeaderElection {
     return true;
   }
 
-  /** The leader has the Lease as it wrote it. False: that is not so, or the API server has another by now. */
+  /**
+   * Renews the Lease as this leader last wrote it, without reading it first. Resolves with false if there is
+   * no such copy, or it is outdated.
+   */
   async #renewUnread(path: string, signal: AbortSignal): Promise<boolean> {
     const { client, identity } = this.#options;
     const lease = this.#lease;
@@ -162,7 +168,8 @@ export class LeaderElector implements LeaderElection {
 
   #claimOf(lease: Lease | undefined) {
     const now = microTime(this.#options.clock.now());
-    // A renewal keeps the number of the term, everything else begins a new one, also after ourselves.
+    // A renewal keeps the term number. Anything else starts a new term, even if this process was the previous
+    // holder.
     const renewal = this.#activeTerm !== undefined && lease?.holder === this.#options.identity;
     return {
       holder: this.#options.identity,

@@ -2,9 +2,9 @@ import { NEVER, of, startWith, type Observable } from 'rxjs';
 
 /** One leadership term of this process. Writers check before each write that the term is still current. */
 export interface LeadershipTerm {
-  /** Grows with every term of any process. */
+  /** Increases with every term of any process. */
   readonly number: number;
-  /** Aborted when the term ends: requests in flight end with it. */
+  /** Aborted when the term ends, which aborts the requests in flight. */
   readonly signal: AbortSignal;
   /** False from the renew deadline on, also when this process was stopped for a while and no timer has fired yet. */
   isCurrent(): boolean;
@@ -17,10 +17,10 @@ export const NOT_LEADING: Leadership = { leading: false };
 
 /** Decides which replica writes. */
 export interface LeaderElection {
-  /** State: starts with the present one. */
+  /** State: emits the current value first. */
   readonly leadership$: Observable<Leadership>;
   start(): void;
-  /** Ends the term, then gives the Lease back so that a successor need not wait. Never rejects. */
+  /** Ends the term, then releases the Lease so that a successor need not wait. Never rejects. */
   stop(): Promise<void>;
 }
 

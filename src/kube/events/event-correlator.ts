@@ -5,7 +5,7 @@ import { TokenBucket } from '../client/token-bucket.js';
 /** More messages than this of one object, type and reason within the window are recorded as one. */
 const MAX_SIMILAR = 10;
 const WINDOW_MS = 600_000;
-/** Of one object: 25 at once, then one in five minutes, as client-go does. */
+/** Per object: a burst of 25, then one every five minutes, as in client-go. */
 const PER_OBJECT = { perSecond: 1 / 300, burst: 25 };
 const MAX_REMEMBERED = 4096;
 
@@ -24,7 +24,7 @@ export class EventCorrelator {
     this.#clock = clock;
   }
 
-  /** The event to record in its place; undefined when it is one too many. */
+  /** Returns the event to record instead, or undefined if the rate limit is exceeded. */
   admit(event: ObjectEvent): ObjectEvent | undefined {
     if (!this.#bucketOf(event.object.uid).tryTake()) return undefined;
     const { messages } = this.#similarTo(event);
@@ -52,7 +52,7 @@ export class EventCorrelator {
   }
 }
 
-/** The oldest goes when there are too many. */
+/** Evicts the oldest entry when the map is full. */
 function remember<V>(values: Map<string, V>, key: string, value: V): void {
   values.delete(key);
   values.set(key, value);

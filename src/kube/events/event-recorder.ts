@@ -18,7 +18,7 @@ import { trimEnd } from '../../util/text/trim-end.js';
 
 export interface RecordOptions {
   readonly term: LeadershipTerm;
-  /** What a predecessor has already said is not counted once more. */
+  /** An event that a previous leader already recorded is not counted again. */
   readonly unlessRecorded?: boolean;
 }
 
@@ -122,7 +122,7 @@ export class EventRecorder {
     work.attempts += 1;
     const refused = error instanceof KubeApiError && [400, 403, 404, 422].includes(error.status);
     if (!work.term.isCurrent()) return undefined;
-    // 500 is a response: it may be that of a webhook, and about this Event.
+    // A 500 counts as a response, because it may come from a webhook and concern this Event.
     const isAway = error instanceof KubeApiError && isUnreached(error.status) && error.status !== 500;
     if (refused || (work.attempts >= MAX_ATTEMPTS && !isAway)) {
       const { kind, namespace, name } = object;
@@ -156,7 +156,9 @@ export class EventRecorder {
   }
 }
 
-/** Events of cluster-scoped objects live in `default`: the API server takes them nowhere else. */
+/**
+ * Events of cluster-scoped objects go to `default`, the only namespace in which the API server accepts them.
+ */
 function namespaceOf({ namespace }: InvolvedObject): string {
   return namespace === '' ? 'default' : namespace;
 }

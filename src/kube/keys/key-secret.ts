@@ -24,17 +24,17 @@ const DAY_MS = 24 * 60 * 60 * 1000;
 const CHECK_MS = 10 * 60 * 1000;
 const RETRY_MS = 30 * 1000;
 const CONFLICT_MS = 1000;
-/** A key gets a successor after this long, */
+/** A key is rotated after this long. */
 const LIFE_MS = 30 * DAY_MS;
-/** which all replicas have read before the first of them uses it, */
+/** A new key is published this long before its first use, so that all replicas have read it. */
 const NOTICE_MS = 60 * 60 * 1000;
-/** and is understood until there are so many after it. */
+/** An old key stays valid until this many newer keys exist. */
 const MAX_KEYS = 12;
 
-/** When a key is used from, in ms since 1970, and its bytes. */
+/** The time from which a key is used, in ms since 1970, and its bytes. */
 type DatedKey = readonly [sinceMs: number, key: Buffer];
 
-/** The key to use first, then earlier and coming ones. */
+/** The current key first, then earlier and upcoming ones. */
 export type SharedKeys = readonly [Buffer, ...Buffer[]];
 
 /**
@@ -81,7 +81,7 @@ class KeySecret {
       if (keys) publish(keys);
       return CHECK_MS;
     } catch (error) {
-      // Another replica was faster: what it wrote is to be read.
+      // Another replica wrote first, so read its version.
       if (this.#stop.aborted || isStatus(error, 409)) return CONFLICT_MS;
       logger.warn(
         { secret: `${namespace}/${name}`, problem: messageOf(error) },
@@ -123,7 +123,7 @@ function inOrderOfUse(keys: readonly DatedKey[], now: number): SharedKeys | unde
   return current && [current[1], ...keys.filter((key) => key !== current).map(([, key]) => key)];
 }
 
-/** The newest first. What is no key of ours is passed over. */
+/** Newest first. Entries that are not valid keys are skipped. */
 function keysOf(secret: unknown): readonly DatedKey[] {
   const data = valueAt(secret, 'data');
   if (!isJsonObject(data)) return [];

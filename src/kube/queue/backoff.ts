@@ -3,12 +3,12 @@ export interface BackoffLimits {
   readonly maxMs: number;
 }
 
-/** What a failing list or watch waits. */
+/** The backoff of a failing list or watch. */
 export const DEFAULT_BACKOFF: BackoffLimits = { initialMs: 250, maxMs: 30_000 };
 
 /**
- * Doubles with each failure in a row, up to a limit. Half of it is random, so that many clients that failed
- * together do not come back together.
+ * Doubles with each consecutive failure, up to a limit. Half of it is jitter, so that clients that failed
+ * together do not retry together.
  */
 export function backoffMs(failures: number, limits: BackoffLimits, random: () => number): number {
   const full = Math.min(limits.maxMs, limits.initialMs * 2 ** Math.min(failures, 30));

@@ -12,9 +12,9 @@ export interface RetryPausesOptions {
   readonly random: () => number;
 }
 
-/** A watch that lived this long was fine: the next failure is the first of a row. */
+/** A watch that lasted this long was healthy, and resets the failure count. */
 const HEALTHY_MS = 10_000;
-/** A watch that ended sooner, although in order, counts as a failure. */
+/** A watch that ended sooner counts as a failure, even if it ended normally. */
 const SHORT_MS = 1000;
 
 /** How long lists and watches of one kind wait before the next attempt. */
@@ -25,7 +25,7 @@ export class RetryPauses {
    * At most once per series of failures. Otherwise kinds that fail alternately would wake each other forever.
    */
   #wokenEarly = false;
-  /** The last failure was that of a version that is too old. */
+  /** Whether the last failure was an expired resourceVersion. */
   #expired = false;
   #watchingSince: number | undefined;
 
@@ -51,7 +51,8 @@ export class RetryPauses {
   /** Emits when it is time for the next attempt after the failure that was counted last. */
   afterFailure(error: unknown): Observable<unknown> {
     const { recovered$ = NEVER, scheduler } = this.#options;
-    // A version that is too old is no fault, however long the API server was away before: a new list is enough.
+    // An expired resourceVersion is not a fault, however long the API server was unreachable. A new list is
+    // enough.
     const wasExpired = this.#expired;
     this.#expired = isStatus(error, 410);
     const pause = this.#expired && !wasExpired ? 0 : this.#pause();
@@ -66,7 +67,10 @@ export class RetryPauses {
     return race(due$, recovered$.pipe(woken));
   }
 
-  /** Emits when it is time to go on after a list or a watch that we ended (at once), or one that the server ended. */
+  /**
+   * Emits when to continue: at once after a list or a watch that this process ended, and later after a watch
+   * that the server ended.
+   */
   afterEnd(byServer: boolean): Observable<unknown> {
     const { scheduler } = this.#options;
     const watchedMs = this.#now() - (this.#watchingSince ?? -Infinity);

@@ -6,10 +6,10 @@ export interface WorkQueueOptions<V> {
   /** Resolves with the retry delay in milliseconds, or with nothing when done. Must not reject. */
   readonly handle: (key: string, value: V) => Promise<number | undefined>;
   readonly concurrency: number;
-  /** Keys that go before all others. */
+  /** Selects the keys that are handled before all others. */
   readonly isUrgent?: (key: string) => boolean;
   readonly clock: Clock;
-  /** What the retries are for may work again: they do not wait any longer. */
+  /** Emits when the dependency may work again, so that delayed retries start at once. */
   readonly recovered$?: Observable<unknown>;
 }
 
@@ -19,8 +19,8 @@ interface Delay {
 }
 
 /**
- * Work by key. A newer value replaces one that waits; one key is never handled twice at the same time; a retry is
- * made with the newest value.
+ * A work queue by key. A newer value replaces a queued one, a key is never handled concurrently, and a retry
+ * uses the newest value.
  */
 export class WorkQueue<V> {
   readonly #options: WorkQueueOptions<V>;
@@ -40,12 +40,12 @@ export class WorkQueue<V> {
       next: () => {
         this.#retryNow();
       },
-      // Then retries are made when their time has come.
+      // Retries then simply run when they are due.
       error: () => undefined,
     });
   }
 
-  /** Keys that wait for their turn or for a retry; one that does both counts twice. */
+  /** The number of keys that are queued or wait for a retry. A key that does both counts twice. */
   get backlog(): number {
     return this.#urgent.size + this.#waiting.size + this.#delayed.size;
   }
@@ -76,7 +76,7 @@ export class WorkQueue<V> {
     this.#next();
   }
 
-  /** Resolves when nothing waits and nothing is being done. */
+  /** Resolves when no work is queued or running. */
   idle(): Promise<void> {
     if (this.#isIdle()) return Promise.resolve();
     return new Promise((resolve) => {

@@ -3,7 +3,10 @@ import type { ObjectsByKind } from '../../apis/objects.js';
 import { parseObject } from '../../apis/validate.js';
 import type { Decoded } from './object-store.js';
 
-/** Reads what the API server sent: it has validated the object, so only what is read is checked again. */
+/**
+ * Decodes an object from the API server. The server has validated it, so only the fields in use are checked
+ * again.
+ */
 export function decodeObject<K extends Kind>(kind: K, raw: unknown): Decoded<ObjectsByKind[K]> {
   const parsed = parseObject(kind, raw);
   if ('object' in parsed) return { object: parsed.object };

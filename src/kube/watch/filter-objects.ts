@@ -36,7 +36,7 @@ interface Filtered<T extends KubernetesObject> {
 const EMPTY: ReadonlyMap<string, never> = new Map<string, never>();
 const NOTHING: Filtered<never> = { all: EMPTY, kept: EMPTY };
 
-/** What is kept of `all`, by a look at what is not the same as before. */
+/** Updates the filtered snapshot by examining only the objects of `all` that changed. */
 function amend<T extends KubernetesObject>(
   last: Filtered<T>,
   all: ResourceSnapshot<T>,
@@ -58,7 +58,7 @@ function amend<T extends KubernetesObject>(
   );
 }
 
-/** Keeps the objects of some namespaces; waits for both. */
+/** Keeps the objects of some namespaces. Emits once both inputs have emitted. */
 export function narrowToNamespaces<T extends KubernetesObject>(
   namespaces$: Observable<ReadonlySet<string>>,
 ): MonoTypeOperatorFunction<ResourceSnapshot<T>> {

@@ -9,7 +9,7 @@ import type { KubeClient } from '../client/kube-client.js';
 
 export interface ForeignPoliciesOptions {
   readonly client: Pick<KubeClient, 'create' | 'get' | 'list'>;
-  /** The rules of a role may hold in a namespace only. */
+  /** The rules of a role may apply to only one namespace. */
   readonly namespace: string;
   readonly logger: Logger;
   readonly intervalMs?: number;
@@ -94,7 +94,7 @@ async function ifReadable<T>(response: Promise<T>): Promise<T | undefined> {
   try {
     return await response;
   } catch (error) {
-    // A rule that holds in one namespace does not allow to list all.
+    // A rule that applies to one namespace does not allow listing across all.
     if (isStatus(error, 404) || isStatus(error, 403)) return undefined;
     throw error;
   }

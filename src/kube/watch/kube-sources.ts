@@ -33,7 +33,7 @@ import type { ResourceSnapshot, ResourceSource } from './resource-source.js';
 import { sameValue } from './same-value.js';
 import type { StatusCache } from './status-cache.js';
 
-/** Which namespaces are looked at. */
+/** The namespaces that are watched. */
 export type NamespaceScope =
   | { readonly mode: 'all' }
   /** `watch_namespaces`: one watch per namespace and kind, no cluster-wide read of namespaced kinds. */
@@ -41,7 +41,7 @@ export type NamespaceScope =
   /** `namespace_selector` in the text form of label selectors, `tier=app,env in (a, b)`; the API server evaluates it. */
   | { readonly mode: 'selector'; readonly selector: string };
 
-/** Validates an object of a kind and keeps of it what is read. */
+/** Validates an object of a kind and keeps only the fields in use. */
 type DecodeKind = <K extends Kind>(kind: K, raw: unknown) => Decoded<ObjectsByKind[K]>;
 
 export interface KubeSourcesOptions {
@@ -52,7 +52,10 @@ export interface KubeSourcesOptions {
   readonly statuses: StatusCache;
   readonly metrics: KubeMetrics;
   readonly logger: Logger;
-  /** Services read wherever they are, `namespace/name`: the published one. */
+  /**
+   * Services (`namespace/name`) that are read regardless of the namespace scope, such as the published
+   * Service.
+   */
   readonly publishedServices?: readonly string[];
   readonly resyncMs?: number;
   readonly backoff?: BackoffLimits;
@@ -85,9 +88,9 @@ const WITH_STATUS: ReadonlySet<Kind> = new Set<Kind>([
 ]);
 
 const TLS_SECRETS: Selection = { fieldSelector: 'type=kubernetes.io/tls' };
-/** No other name can exist; what users write elsewhere as a name must not get into a field selector. */
+/** No Secret can have another name, and names from user input must not reach a field selector unchecked. */
 const SECRET_KEY = /^[a-z0-9-]+\/[a-z0-9.-]+$/;
-/** Each is a connection of its own. */
+/** Each named Secret needs its own connection. */
 const MAX_NAMED_SECRETS = 256;
 
 /** Makes the source of every kind from one API server: discovery, namespaces, Secrets by name, health and faults. */
@@ -120,7 +123,10 @@ export class KubeSources {
     };
   }
 
-  /** Which Secrets (`namespace/name`) something refers to: those that are no kubernetes.io/tls are watched one by one. */
+  /**
+   * Sets the referenced Secrets (`namespace/name`). Those not of type kubernetes.io/tls are watched
+   * individually.
+   */
   requestNamedSecrets(keys: ReadonlySet<string>): void {
     if (keys !== this.#wantedSecrets$.value) this.#wantedSecrets$.next(keys);
   }
@@ -240,7 +246,7 @@ export class KubeSources {
     return this.#observed(reflector, `${kind} ${target.path} ${target.fieldSelector ?? ''}`.trim());
   }
 
-  /** Health and faults of a reflector are known while it is followed. */
+  /** The health and faults of a reflector are tracked while it is subscribed. */
   #observed<K extends Kind>(
     { kind, snapshots$, health$, faults$ }: Reflector<ObjectsByKind[K]>,
     id: string,

@@ -6,7 +6,7 @@ import { chunksOf } from '../../util/collections/collections.js';
 import { isStatus } from '../client/kube-api-error.js';
 import type { KubeClient, ListPage, Selection } from '../client/kube-client.js';
 
-/** Everything that is there, and from which version on a watch goes on. */
+/** All objects, and the resourceVersion from which a watch continues. */
 export interface RawList {
   readonly items: readonly unknown[];
   readonly resourceVersion: string;
@@ -27,7 +27,7 @@ export interface ListTarget extends Selection {
   readonly path: string;
 }
 
-/** Read within a few ms. */
+/** Few enough to read within a few ms. */
 const FEW_LINES = 10;
 const PAGE_SIZE = 500;
 /** As client-go does: between five and ten minutes, so that watches of many clients do not end together. */
@@ -100,7 +100,8 @@ async function listAll(client: KubeClient, target: ListTarget, signal: AbortSign
   try {
     return await listPages(client, target, signal, PAGE_SIZE);
   } catch (error) {
-    // A continue token lives for some minutes; when it died on the way, one request for everything ends it.
+    // A continue token expires after a few minutes. If it expires midway, fall back to one unpaginated
+    // request.
     if (isStatus(error, 410)) return listPages(client, target, signal, undefined);
     throw error;
   }

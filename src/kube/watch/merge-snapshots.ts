@@ -3,7 +3,10 @@ import { combineLatest, distinctUntilChanged, map, of, type Observable } from 'r
 import type { KubernetesObject } from '../../apis/meta.js';
 import type { ResourceSnapshot } from './resource-source.js';
 
-/** One snapshot of all; the first when every part has one. Of two objects with one key the later part's counts. */
+/**
+ * Merges snapshots, starting once every part has emitted. If two objects have the same key, the later part
+ * wins.
+ */
 export function mergeSnapshots<T extends KubernetesObject>(
   parts: readonly Observable<ResourceSnapshot<T>>[],
 ): Observable<ResourceSnapshot<T>> {

@@ -7,7 +7,10 @@ import type { ResourceSnapshot } from './resource-source.js';
 import type { RawObserver } from './status-cache.js';
 import type { WatchEvent } from './watch-event.js';
 
-/** Validates an object and keeps of it what is read, without its resourceVersion. The result is plain data. */
+/**
+ * Validates an object and keeps only the fields in use, without its resourceVersion. The result is plain
+ * data.
+ */
 export type Decode<T extends KubernetesObject> = (raw: unknown) => Decoded<T>;
 
 export type Decoded<T extends KubernetesObject> = { readonly object: T } | { readonly problem: string };
@@ -16,7 +19,7 @@ export type Decoded<T extends KubernetesObject> = { readonly object: T } | { rea
 export interface ObjectFault {
   /** `namespace/name`, or `name`. */
   readonly key: string;
-  /** For people: the field and what is wrong with it. */
+  /** A human-readable description of the field and its problem. */
   readonly problem: string;
   readonly keptLastGood: boolean;
 }
@@ -29,7 +32,7 @@ interface StoredVersion<T> {
   readonly fault: ObjectFault | undefined;
 }
 
-/** Read within a few ms. */
+/** Few enough to read within a few ms. */
 export const FEW_ITEMS = 50;
 
 const ABSENT: StoredVersion<never> = { version: '', uid: '', object: undefined, fault: undefined };
@@ -39,9 +42,9 @@ export class ObjectStore<T extends KubernetesObject> {
   readonly #decode: Decode<T>;
   readonly #observer: RawObserver | undefined;
   readonly #entries = new Map<string, StoredVersion<T>>();
-  /** By key: those of the entries that have one. */
+  /** The faults of the entries that have one, by key. */
   readonly #faults = new Map<string, ObjectFault>();
-  /** What the next snapshot has otherwise than the last. */
+  /** The changes between the last snapshot and the next. */
   readonly #changes = new Map<string, T | undefined>();
   #snapshot: ResourceSnapshot<T> = new Map<string, T>();
 
@@ -55,7 +58,10 @@ export class ObjectStore<T extends KubernetesObject> {
     return doAtOnce(this.#replace(items));
   }
 
-  /** The same for a list that takes long to read: others have their turn in between. Nothing else may be done meanwhile. */
+  /**
+   * Like `replace`, for a long list. It yields to the event loop between batches, and no other method may be
+   * called meanwhile.
+   */
   replaceInTurns(items: readonly unknown[]): Promise<boolean> {
     return doInTurns(this.#replace(items));
   }
@@ -98,9 +104,10 @@ export class ObjectStore<T extends KubernetesObject> {
     const version = textAt(raw, 'metadata', 'resourceVersion') ?? '';
     const uid = textAt(raw, 'metadata', 'uid') ?? '';
     const before = this.#entries.get(key) ?? ABSENT;
-    // An object of the same name but another uid is another object: nothing of the old one holds for it.
+    // An object with the same name but another uid is a different object, and inherits nothing from the old
+    // one.
     const sameOne = before.uid === uid;
-    // A relist brings mostly what is known: the version says so without reading the object.
+    // A relist returns mostly known objects. The resourceVersion identifies them without decoding.
     if (sameOne && before.version === version && version !== '') return false;
 
     this.#observer?.seen(key, raw);
@@ -122,7 +129,7 @@ export class ObjectStore<T extends KubernetesObject> {
       const fault = { key, problem: decoded.problem, keptLastGood: lastGood !== undefined };
       return { object: lastGood, fault };
     }
-    // The old object when nothing that is read changed; else its unchanged parts.
+    // Reuses the old object if no field in use changed, and otherwise its unchanged parts.
     return { object: shareStructure(lastGood, decoded.object), fault: undefined };
   }
 

@@ -42,13 +42,16 @@ export interface ReflectorOptions<T extends KubernetesObject> {
   readonly metrics: KubeMetrics;
   readonly logger: Logger;
   readonly observer?: RawObserver;
-  /** Without the permission to list there are no objects, until there is one. */
+  /** Without permission to list, the kind is treated as empty until permission is granted. */
   readonly mayBeForbidden?: boolean;
   /** The API server says that the kind is not there (any more). */
   readonly onMissing?: () => void;
-  /** After how long everything is listed again as a backstop. 10 minutes, ±10 %. */
+  /** The interval of the full relist that serves as a backstop. Default: 10 minutes, ±10 %. */
   readonly resyncMs?: number;
-  /** After how long without an event or a bookmark a watch is given up. 90 s: bookmarks come about once a minute. */
+  /**
+   * A watch without an event or bookmark for this long is restarted. Default: 90 s, as bookmarks come about
+   * once a minute.
+   */
   readonly silenceMs?: number;
   readonly backoff?: BackoffLimits;
   /** Emits when other requests show that the API server responds again. */
@@ -58,7 +61,7 @@ export interface ReflectorOptions<T extends KubernetesObject> {
 }
 
 export interface SourceHealth {
-  /** There was a complete list. Never falls back. */
+  /** Whether a complete list was received. Never returns to false. */
   readonly synced: boolean;
   /** Why the last list or watch ended, while it has not recovered. */
   readonly lastError?: string;
@@ -99,7 +102,7 @@ export class Reflector<T extends KubernetesObject> implements ResourceSource<T> 
   }
 }
 
-/** One subscription's state: where the watch stands. */
+/** The state of one subscription, including the position of its watch. */
 class ReflectorRun<T extends KubernetesObject> {
   readonly #options: ReflectorOptions<T>;
   readonly #faults$: BehaviorSubject<ReadonlyMap<string, ObjectFault>>;
@@ -143,14 +146,14 @@ class ReflectorRun<T extends KubernetesObject> {
 
     if (isStatus(error, 404)) onMissing?.();
     if (isStatus(error, 410)) this.#relist('expired');
-    // Neither is the stream's place known any more, nor what was lost.
+    // The position in the stream and the lost events are both unknown.
     else if (!(error instanceof KubeApiError)) this.#relist('broken');
     return this.#pauses.afterFailure(error);
   }
 
   /** Called after a list or the orderly end of a watch. The result emits when to continue. */
   ended(): Observable<unknown> {
-    // We end a watch only in order to list again.
+    // This process ends a watch only to list again.
     return this.#pauses.afterEnd(this.#cursor !== undefined);
   }
 
@@ -204,7 +207,7 @@ class ReflectorRun<T extends KubernetesObject> {
     );
   }
 
-  /** What the lines before a bad one said still counts. */
+  /** The events before a malformed line are still applied. */
   #apply(lines: readonly string[]): Observable<ResourceSnapshot<T>> {
     let changed = false;
     let failure: Error | undefined;

@@ -4,8 +4,8 @@ import type { Kind } from '../../apis/kinds.js';
 import type { KubernetesObject } from '../../apis/meta.js';
 
 /**
- * All objects of a kind at one moment, by `namespace/name`. An object whose read fields did not change since the
- * snapshot before is the same object (`===`).
+ * All objects of a kind at one moment, by `namespace/name`. An object keeps its identity (`===`) between
+ * snapshots while its fields in use are unchanged.
  */
 export type ResourceSnapshot<T extends KubernetesObject = KubernetesObject> = ReadonlyMap<string, T>;
 

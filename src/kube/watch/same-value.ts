@@ -1,6 +1,8 @@
 import { isJsonObject } from '../client/json.js';
 
-/** Whether two values of parsed JSON say the same; the order of keys does not count, that of lists does. */
+/**
+ * Whether two parsed JSON values are equal. The order of keys is ignored, but not the order of list elements.
+ */
 export function sameValue(a: unknown, b: unknown): boolean {
   if (Object.is(a, b)) return true;
   if (Array.isArray(a)) {

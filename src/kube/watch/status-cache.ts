@@ -4,13 +4,13 @@ import type { Kind } from '../../apis/kinds.js';
 import { Interner } from '../../util/collections/interner.js';
 import { listAt, numberAt, textAt, valueAt } from '../client/json.js';
 
-/** Hears of every raw object that a source reads, before anything is cut from it. */
+/** Receives every raw object that a source reads, before any field is dropped. */
 export interface RawObserver {
   seen(key: string, raw: unknown): void;
   gone(key: string): void;
 }
 
-/** What the API server holds as the status of an object, as last heard. */
+/** The last known status of an object in the API server. */
 export interface ObservedStatus {
   readonly apiVersion: string;
   readonly uid: string;
@@ -26,7 +26,7 @@ export interface StatusKey {
   readonly key: string;
 }
 
-/** One text for an object of any kind. */
+/** A string key for an object of any kind. */
 export function textOf({ kind, key }: StatusKey): string {
   return `${kind} ${key}`;
 }

@@ -13,8 +13,8 @@ const TYPES: Readonly<Record<string, WatchEvent['type']>> = {
 };
 
 /**
- * Reads one line of a watch stream. Throws a WatchBrokenError for what is no event, and the refusal (410 when the
- * version is too old) for an ERROR event.
+ * Parses one line of a watch stream. Throws a WatchBrokenError for a malformed line, and the API error for an
+ * ERROR event (410 if the resourceVersion has expired).
  */
 export function parseWatchEvent(line: string): WatchEvent {
   const event = parse(line);
@@ -41,7 +41,7 @@ function parse(line: string): JsonObject {
     const value: unknown = JSON.parse(line);
     if (isJsonObject(value)) return value;
   } catch {
-    // Said below: the line itself may hold a secret and is not repeated.
+    // Reported below. The line may contain a secret, so it is not quoted.
   }
   throw new WatchBrokenError('malformed', 'the watch sent a line that is not a JSON object');
 }
