@@ -68,11 +68,10 @@ module.exports = {
       to: { path: 'node_modules/@kubernetes/client-node' },
     },
     {
-      // Types that speak of each other are no cycle of modules: nothing of them is left at run time.
       name: 'no-circular',
       severity: 'error',
       from: {},
-      to: { circular: true, viaOnly: { dependencyTypesNot: ['type-only'] } },
+      to: { circular: true },
     },
     {
       name: 'no-test-code-in-product',

@@ -1,6 +1,6 @@
 import { keyOf } from '../apis/meta.js';
 import { type FileProblem, problemNameOf } from '../files/file-problem.js';
-import type { FilesState } from '../files/fold-files.js';
+import type { FilesState } from '../files/files-state.js';
 import { describeMissing, isDescribed } from '../files/near-miss.js';
 import { type TrackedObject, lineOf } from '../files/tracked-object.js';
 import type { AbsentObject } from '../graph/references/absence.js';

@@ -1,4 +1,4 @@
-import type { FilesState } from '../files/fold-files.js';
+import type { FilesState } from '../files/files-state.js';
 import { NO_OBJECT } from '../files/identify.js';
 
 const MAX_KINDS = 5;

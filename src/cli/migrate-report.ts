@@ -1,4 +1,4 @@
-import type { Finding } from '../ingress/migrate/assess-ingress.js';
+import type { Finding } from '../ingress/migrate/finding.js';
 import type { Migration } from '../ingress/migrate/migrate-ingresses.js';
 import { groupBy } from '../util/collections/collections.js';
 import { count } from './left-alone.js';

@@ -1,8 +1,7 @@
 import { isBad, isWarning } from '../planning/condition-state.js';
 import type { Condition } from '../apis/meta.js';
-import type { FileProblem } from '../files/file-problem.js';
-import type { FilesState } from '../files/fold-files.js';
-import { problemNameOf } from '../files/file-problem.js';
+import { type FileProblem, problemNameOf } from '../files/file-problem.js';
+import type { FilesState } from '../files/files-state.js';
 import { lineOf } from '../files/tracked-object.js';
 import { absentObjectOf } from '../graph/references/absence.js';
 import type { DesiredStatus, PlannedStatus } from '../planning/status-plan.js';

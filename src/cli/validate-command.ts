@@ -4,7 +4,7 @@ import { NGINX_CONTROLLER } from '../ingress/settings.js';
 import { loadOptions } from '../options/load-options.js';
 import { translateSnapshot } from '../app/translation/translate-files.js';
 import { formatProblem, sortProblems } from '../files/file-problem.js';
-import type { FilesState } from '../files/fold-files.js';
+import type { FilesState } from '../files/files-state.js';
 import { inertPolicies } from '../files/inert-policies.js';
 import { readFiles } from '../files/read-files.js';
 import { authenticatorWarnings } from './authenticator-warnings.js';

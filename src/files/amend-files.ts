@@ -6,7 +6,7 @@ import { changedKeys } from '../util/collections/differences.js';
 import { amendMap } from '../util/collections/versioned-map.js';
 import { amendDerived, derive, type ObjectChange } from './derive.js';
 import type { FileReading } from './file-reading.js';
-import type { FilesState } from './fold-files.js';
+import type { FilesState } from './files-state.js';
 import { follow, type Found, type TrackedObject } from './tracked-object.js';
 
 /**

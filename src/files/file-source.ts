@@ -5,7 +5,8 @@ import type { ObjectsByKind } from '../apis/objects.js';
 import type { ResourceSource } from '../kube/watch/resource-source.js';
 import type { FileProblem } from './file-problem.js';
 import { watchInertPolicies } from './inert-policies.js';
-import { foldFiles, NO_FILES, type FilesState } from './fold-files.js';
+import { foldFiles, NO_FILES } from './fold-files.js';
+import type { FilesState } from './files-state.js';
 import { DEFAULT_TIMING, watchFiles, type WatchTiming } from './watch-files.js';
 
 /*

@@ -4,24 +4,12 @@ import { isOfKind, type ObjectsByKind } from '../apis/objects.js';
 import { compareText, groupBy } from '../util/collections/collections.js';
 import { shareStructure } from '../util/collections/share-structure.js';
 import { amendFiles } from './amend-files.js';
-import { derive, NOTHING_DERIVED, type Derived } from './derive.js';
+import { derive, NOTHING_DERIVED } from './derive.js';
 import { problemNameOf, sortProblems, type FileProblem } from './file-problem.js';
 import { follow, lineOf, type Found, type TrackedObject } from './tracked-object.js';
 import type { FileReading } from './file-reading.js';
 import { toAmendable } from '../util/collections/versioned-map.js';
-
-export interface FilesState {
-  readonly files: ReadonlyMap<string, FileReading>;
-  /** Keys of objects with more than one description, or with a faulty one. */
-  readonly disputed: ReadonlySet<string>;
-  readonly cluster: ClusterSnapshot;
-  /** Of all files, by file and line. */
-  readonly problems: readonly FileProblem[];
-  /** What is served, by `kind/namespace/name`. */
-  readonly objects: ReadonlyMap<string, TrackedObject>;
-  /** The objects derived from them: slices of annotated Services, and undeclared namespaces. */
-  readonly derived: Derived;
-}
+import type { FilesState } from './files-state.js';
 
 export const NO_FILES: FilesState = {
   files: new Map(),

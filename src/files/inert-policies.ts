@@ -1,7 +1,7 @@
 import { changedKeys } from '../util/collections/differences.js';
 import { sortProblems, type FileProblem } from './file-problem.js';
 import type { FileReading } from './file-reading.js';
-import type { FilesState } from './fold-files.js';
+import type { FilesState } from './files-state.js';
 
 /**
  * Finds policies of other products that target objects of this gateway. What they configure, such as a login

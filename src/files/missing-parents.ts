@@ -1,7 +1,7 @@
 import { isOfKind } from '../apis/objects.js';
 import { changedKeys } from '../util/collections/differences.js';
 import { problemNameOf, type FileProblem } from './file-problem.js';
-import type { FilesState } from './fold-files.js';
+import type { FilesState } from './files-state.js';
 import { lineOf, type TrackedObject } from './tracked-object.js';
 import { describeMissing, isDescribed } from './near-miss.js';
 

@@ -1,5 +1,5 @@
 import type { FileProblem } from './file-problem.js';
-import type { FilesState } from './fold-files.js';
+import type { FilesState } from './files-state.js';
 import { keyOf } from '../apis/meta.js';
 import { nearestKey, type NearestKey } from '../util/text/nearest-key.js';
 

@@ -9,12 +9,8 @@ import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import type { Kind } from '../apis/kinds.js';
 import { shareStructure } from '../util/collections/share-structure.js';
 import { AddressAssigner } from './addresses/address-assigner.js';
-import {
-  findUnreachable,
-  type AddressOutcome,
-  type PublishedAddresses,
-  type PublishedPorts,
-} from './addresses/gateway-address.js';
+import { findUnreachable, type PublishedAddresses } from './addresses/gateway-address.js';
+import type { AddressOutcome, PublishedPorts } from './addresses/address-outcome.js';
 import { socketsOf } from './addresses/socket.js';
 import type { Verdict } from './conflicts/listener-conflicts.js';
 import {
@@ -30,8 +26,8 @@ import type { Graph, ResolvedGateway, ResolvedListener, ResolvedListenerSet } fr
 import type { Libraries } from './libraries.js';
 import { Memories } from './memory/memories.js';
 import { Memo, sameItems, StableValues } from './memory/memo.js';
-import type { GatewayNode } from './nodes/gateway.js';
-import type { ListenerNode } from './nodes/listener.js';
+import type { GatewayNode } from './nodes/gateway-node.js';
+import type { ListenerNode } from './nodes/listener-node.js';
 import { RouteExaminer } from './nodes/route-examiner.js';
 import { PolicyResolver } from './policies/policies.js';
 import { findNearMisses, type NearMiss } from './references/near-misses.js';

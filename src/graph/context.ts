@@ -1,5 +1,6 @@
 import type { Secret } from '../apis/core/secret.js';
-import { examineSecret, type CertificateNode } from './references/certificate.js';
+import { examineSecret } from './references/examine-secret.js';
+import type { CertificateNode } from './references/certificate-node.js';
 import type { Libraries } from './libraries.js';
 import type { GraphLookup } from './memory/rows.js';
 import type { GraphSettings } from './settings.js';

@@ -9,15 +9,16 @@ import { Memories } from './memory/memories.js';
 import { sameItems } from './memory/memo.js';
 import { ObjectIndex } from './memory/object-index.js';
 import type { Rows } from './memory/rows.js';
-import { type XBackendNode, examineBackend } from './nodes/backend.js';
-import { examineGatewayClass, type ClassNode } from './nodes/gateway-class.js';
-import { examineGateway, type GatewayNode } from './nodes/gateway.js';
-import { examineListenerSet, parentOf, type ListenerSetNode } from './nodes/listener-set.js';
-import {
-  BackendTlsResolver,
-  type BackendTlsResolution,
-  type ServiceTls,
-} from './policies/resolve-backend-tls.js';
+import { examineBackend } from './nodes/backend.js';
+import type { XBackendNode } from './nodes/backend-node.js';
+import { examineGatewayClass } from './nodes/gateway-class.js';
+import type { ClassNode } from './nodes/class-node.js';
+import { examineGateway } from './nodes/gateway.js';
+import type { GatewayNode } from './nodes/gateway-node.js';
+import { examineListenerSet, parentOf } from './nodes/listener-set.js';
+import type { ListenerSetNode } from './nodes/listener-set-node.js';
+import { BackendTlsResolver, type BackendTlsResolution } from './policies/resolve-backend-tls.js';
+import type { ServiceTls } from './policies/backend-tls-node.js';
 import { NamespacePatterns } from './conflicts/namespace-patterns.js';
 
 const NONE_MISSING: ReadonlyMap<string, true> = new Map();

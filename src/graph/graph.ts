@@ -1,11 +1,11 @@
 import type { Condition } from '../apis/meta.js';
-import type { AddressOutcome } from './addresses/gateway-address.js';
-import type { XBackendNode } from './nodes/backend.js';
-import type { ClassNode } from './nodes/gateway-class.js';
-import type { GatewayNode } from './nodes/gateway.js';
+import type { AddressOutcome } from './addresses/address-outcome.js';
+import type { XBackendNode } from './nodes/backend-node.js';
+import type { ClassNode } from './nodes/class-node.js';
+import type { GatewayNode } from './nodes/gateway-node.js';
 import type { Verdict } from './conflicts/listener-conflicts.js';
-import type { ListenerNode } from './nodes/listener.js';
-import type { ListenerSetNode } from './nodes/listener-set.js';
+import type { ListenerNode } from './nodes/listener-node.js';
+import type { ListenerSetNode } from './nodes/listener-set-node.js';
 import type { Policies } from './policies/policies.js';
 import type { ResolvedRoute } from './nodes/route.js';
 import type { NearMiss } from './references/near-misses.js';

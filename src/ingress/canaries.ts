@@ -1,12 +1,6 @@
-import type { IngressBackend } from '../apis/ingress/index.js';
-import type { CanaryTraits } from './annotations/ingress-traits.js';
 import type { IngressHost } from './ingress-hosts.js';
 import type { ServedIngress } from './served-ingress.js';
-
-/** Another backend that gets some of the requests for a path. */
-export interface Canary extends CanaryTraits {
-  readonly backend: IngressBackend;
-}
+import type { Canary } from './canary.js';
 
 type Path = IngressHost['paths'][number];
 

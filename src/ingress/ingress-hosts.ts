@@ -1,4 +1,4 @@
-import type { Canary } from './canaries.js';
+import type { Canary } from './canary.js';
 import type { Ingress, IngressPath } from '../apis/ingress/index.js';
 
 /** The paths of an Ingress on one host. `''` is every host. */

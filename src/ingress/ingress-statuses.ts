@@ -1,7 +1,7 @@
 import { GATEWAY_NAMESPACE, ingressOfRoute, isImplied } from '../apis/ingress/implied-names.js';
 import { keyOf, type Condition } from '../apis/meta.js';
 import { type ObjectRef, objectRefOf } from '../apis/object-ref.js';
-import type { StatusAddress } from '../graph/addresses/gateway-address.js';
+import type { StatusAddress } from '../graph/addresses/address-outcome.js';
 import { isBad } from '../planning/condition-state.js';
 import type { PlannedStatus, StatusPlan } from '../planning/status-plan.js';
 import { amendSorted } from '../util/collections/amend-sorted.js';

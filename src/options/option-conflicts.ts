@@ -1,4 +1,4 @@
-import type { KeyProblem } from './parse-options.js';
+import type { KeyProblem } from './key-problem.js';
 import type { DecodedSections } from './schema.js';
 
 /** What is wrong between keys that are each right. */

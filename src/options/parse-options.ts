@@ -7,6 +7,7 @@ import { optionConflicts } from './option-conflicts.js';
 import { type OptionValues, readOptionValues } from './option-values.js';
 import type { Options } from './options.js';
 import { OptionsSchema } from './schema.js';
+import type { KeyProblem } from './key-problem.js';
 
 /** Options with the values that they come from. */
 export interface ParsedOptions {
@@ -31,11 +32,6 @@ export function parseWithValues(text: string, origin: string, overrides?: Option
     origin,
     decoded.problems.map(({ key, problem }) => `${key}: ${problem}`),
   );
-}
-
-export interface KeyProblem {
-  readonly key: string;
-  readonly problem: string;
 }
 
 /** What values mean that each are right, or what is wrong between them. */

@@ -1,6 +1,6 @@
 import type { Condition } from '../apis/meta.js';
 import { backendTlsConditions } from '../graph/conditions/backend-tls-policy.js';
-import type { BackendTlsNode, BackendTlsTarget } from '../graph/policies/backend-tls-policy.js';
+import type { BackendTlsNode, BackendTlsTarget } from '../graph/policies/backend-tls-node.js';
 import type { BackendUse } from '../graph/policies/backend-use.js';
 import { winnerOfTarget, type BackendTlsResolution } from '../graph/policies/resolve-backend-tls.js';
 import { gatewayAncestor } from './gateway-ancestor.js';

@@ -1,4 +1,4 @@
-import type { ListenerNode } from '../graph/nodes/listener.js';
+import type { ListenerNode } from '../graph/nodes/listener-node.js';
 import type { ResolvedRoute } from '../graph/nodes/route.js';
 import { isCertified } from '../graph/references/certified-hosts.js';
 import { warning, type PlannedEvent } from './events.js';

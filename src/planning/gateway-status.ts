@@ -1,6 +1,6 @@
 import { GATEWAY_GROUP } from '../apis/groups.js';
 import type { Condition } from '../apis/meta.js';
-import type { AddressOutcome } from '../graph/addresses/gateway-address.js';
+import type { AddressOutcome } from '../graph/addresses/address-outcome.js';
 import { gatewayConditions } from '../graph/conditions/gateway.js';
 import { listenerConditions } from '../graph/conditions/listener.js';
 import type { ResolvedGateway, ResolvedListener, ResolvedListenerSet } from '../graph/graph.js';

@@ -1,4 +1,4 @@
-import type { ListenerNode } from '../graph/nodes/listener.js';
+import type { ListenerNode } from '../graph/nodes/listener-node.js';
 import { sortedBy } from '../util/collections/collections.js';
 import type { Graph } from '../graph/graph.js';
 import { StableValues } from '../graph/memory/memo.js';

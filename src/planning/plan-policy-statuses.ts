@@ -1,7 +1,7 @@
 import type { ObjectRef } from '../apis/object-ref.js';
 import type { Graph } from '../graph/graph.js';
 import { StableValues } from '../graph/memory/memo.js';
-import type { XBackendNode } from '../graph/nodes/backend.js';
+import type { XBackendNode } from '../graph/nodes/backend-node.js';
 import type { WithIgnoredFields } from '../graph/nodes/unsupported-fields.js';
 import type { Policies } from '../graph/policies/policies.js';
 import type { TelemetryNode } from '../graph/policies/telemetry-policy.js';
@@ -16,7 +16,7 @@ import { backendTlsAncestors } from './backend-tls-ancestors.js';
 import { tricksterTrafficAncestors } from './trickster-traffic-ancestors.js';
 import type { PlannedEvent } from './events.js';
 import type { AncestorStatus, PlannedStatus } from './status-plan.js';
-import type { BackendTlsNode } from '../graph/policies/backend-tls-policy.js';
+import type { BackendTlsNode } from '../graph/policies/backend-tls-node.js';
 import type { CachePolicyNode } from '../graph/policies/cache-policy.js';
 import type { TricksterTrafficNode } from '../graph/policies/trickster-traffic/trickster-traffic-node.js';
 import { DerivedMap } from '../graph/memory/derived-map.js';

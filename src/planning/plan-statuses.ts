@@ -6,7 +6,7 @@ import { KeptOrder } from '../util/collections/kept-order.js';
 import { planEvents } from './plan-events.js';
 import { PolicyStatusPlanner } from './plan-policy-statuses.js';
 import { RoutePlanner } from './route-planner.js';
-import type { ClassNode } from '../graph/nodes/gateway-class.js';
+import type { ClassNode } from '../graph/nodes/class-node.js';
 import type { Graph, ResolvedGateway, ResolvedListenerSet } from '../graph/graph.js';
 import { gatewayConditionsOf, listenerStatusOf } from './gateway-status.js';
 import { JoinedLists } from '../graph/memory/joined-lists.js';

@@ -1,8 +1,8 @@
 import type { Condition } from '../apis/meta.js';
 import type { ObjectRef, ParentReference } from '../apis/object-ref.js';
-import type { StatusAddress } from '../graph/addresses/gateway-address.js';
-import type { OwnService } from '../graph/addresses/own-services.js';
-import type { PodSelection } from '../graph/nodes/backend.js';
+import type { StatusAddress } from '../graph/addresses/address-outcome.js';
+import type { OwnService } from '../graph/addresses/own-service.js';
+import type { PodSelection } from '../graph/nodes/backend-node.js';
 import type { List } from '../util/collections/list.js';
 
 /**

@@ -3,7 +3,7 @@ import { socketKeysOf } from '../graph/addresses/socket.js';
 import { listenerConditions } from '../graph/conditions/listener.js';
 import { compareListeners } from '../graph/conflicts/precedence.js';
 import type { Graph, ResolvedListener } from '../graph/graph.js';
-import type { ListenerNode } from '../graph/nodes/listener.js';
+import type { ListenerNode } from '../graph/nodes/listener-node.js';
 import { printHostname } from '../graph/references/hostname.js';
 import { groupBy } from '../util/collections/collections.js';
 import { NameOverlaps } from './name-overlaps.js';

@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto';
 
 import { GATEWAY_EXPERIMENTAL_GROUP } from '../apis/groups.js';
-import { GATEWAY_ANNOTATION, type OwnService } from '../graph/addresses/own-services.js';
+import { GATEWAY_ANNOTATION } from '../graph/addresses/own-services.js';
+import type { OwnService } from '../graph/addresses/own-service.js';
 import type { PlannedInfrastructure, PlannedSelection } from '../planning/status-plan.js';
 import { trimEnd } from '../util/text/trim-end.js';
 

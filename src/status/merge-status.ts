@@ -1,4 +1,4 @@
-import type { StatusAddress } from '../graph/addresses/gateway-address.js';
+import type { StatusAddress } from '../graph/addresses/address-outcome.js';
 import type {
   DesiredStatus,
   GatewayClassStatus,

@@ -1,7 +1,8 @@
 import type { Secret } from '../apis/core/secret.js';
-import type { ClassNode } from '../graph/nodes/gateway-class.js';
+import type { ClassNode } from '../graph/nodes/class-node.js';
 import type { Libraries } from '../graph/libraries.js';
-import { examineSecret, type CertificateNode } from '../graph/references/certificate.js';
+import { examineSecret } from '../graph/references/examine-secret.js';
+import type { CertificateNode } from '../graph/references/certificate-node.js';
 import type { DefaultCertificate } from '../ingress/default-certificate.js';
 import type { Server } from '../ir/listener.js';
 import { warning, type PlannedEvent } from '../planning/events.js';

@@ -1,6 +1,6 @@
 import type { EndpointSlice, Endpoint } from '../apis/core/endpoint-slice.js';
 import type { Service } from '../apis/core/service.js';
-import type { BackendTarget } from '../graph/references/backend-ref.js';
+import type { BackendTarget } from '../graph/references/resolved-backend.js';
 import type { UpstreamEndpoint } from '../ir/upstream.js';
 import { compareText } from '../util/collections/collections.js';
 import { type Locality, distancesOf } from './locality.js';

@@ -1,7 +1,7 @@
 import type { EndpointSlice } from '../apis/core/endpoint-slice.js';
 import type { Service } from '../apis/core/service.js';
 import { isImplied } from '../apis/ingress/implied-names.js';
-import type { BackendTarget } from '../graph/references/backend-ref.js';
+import type { BackendTarget } from '../graph/references/resolved-backend.js';
 import type { UpstreamEndpoint } from '../ir/upstream.js';
 
 /** The addresses that the name of an ExternalName Service has resolved to. Slices that users wrote for it are ignored. */

@@ -1,4 +1,4 @@
-import type { ListenerNode } from '../graph/nodes/listener.js';
+import type { ListenerNode } from '../graph/nodes/listener-node.js';
 import type { RouteNode } from '../graph/nodes/route.js';
 
 /**

@@ -2,7 +2,7 @@ import { GenerationCache, sameItems } from '../graph/memory/memo.js';
 import { shareStructure } from '../util/collections/share-structure.js';
 import type { PlannedEvent } from '../planning/events.js';
 import { intersectHostnames, printHostname } from '../graph/references/hostname.js';
-import type { ListenerNode } from '../graph/nodes/listener.js';
+import type { ListenerNode } from '../graph/nodes/listener-node.js';
 import { amendSorted, amendSortedArray } from '../util/collections/amend-sorted.js';
 import { sortedBy, toExactLength } from '../util/collections/collections.js';
 import { changedKeys } from '../util/collections/differences.js';

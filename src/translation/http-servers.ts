@@ -4,7 +4,7 @@ import {
   intersectHostnames,
   printHostname,
 } from '../graph/references/hostname.js';
-import type { ListenerNode } from '../graph/nodes/listener.js';
+import type { ListenerNode } from '../graph/nodes/listener-node.js';
 import type { RouteNode } from '../graph/nodes/route.js';
 import type { RoutesByHostname } from './attached-routes.js';
 import type { ListenerTraits } from './listener-traits.js';

@@ -1,8 +1,8 @@
 import { compareAge } from '../graph/conflicts/precedence.js';
 import type { BackendNode } from '../graph/nodes/http-rule.js';
-import type { ListenerNode } from '../graph/nodes/listener.js';
+import type { ListenerNode } from '../graph/nodes/listener-node.js';
 import type { RuleBackendSettings } from '../graph/policies/backends/backend-settings-resolver.js';
-import type { BackendTarget } from '../graph/references/backend-ref.js';
+import type { BackendTarget } from '../graph/references/resolved-backend.js';
 import type { RouteNode } from '../graph/nodes/route.js';
 import { warning, type PlannedEvent } from '../planning/events.js';
 import type { WeightedBackend } from '../ir/http.js';

@@ -1,4 +1,4 @@
-import type { ListenerNode } from '../graph/nodes/listener.js';
+import type { ListenerNode } from '../graph/nodes/listener-node.js';
 import { sectionOf } from '../graph/policies/policy-target.js';
 import type { HttpFilter } from '../ir/http-filter.js';
 import { toFilters } from './filters.js';

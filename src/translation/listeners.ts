@@ -1,4 +1,4 @@
-import type { ListenerNode } from '../graph/nodes/listener.js';
+import type { ListenerNode } from '../graph/nodes/listener-node.js';
 import { JoinedLists } from '../graph/memory/joined-lists.js';
 import { Memories } from '../graph/memory/memories.js';
 import { Memo } from '../graph/memory/memo.js';

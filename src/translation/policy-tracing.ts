@@ -1,5 +1,5 @@
 import type { TracingSpec } from '../apis/gateway/telemetry-policy.js';
-import type { BackendTarget } from '../graph/references/backend-ref.js';
+import type { BackendTarget } from '../graph/references/resolved-backend.js';
 import type { RequestTrace, SpanAttribute } from '../ir/http-filter.js';
 import { type UpstreamNames, authorityOf } from './upstream-request.js';
 

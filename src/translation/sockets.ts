@@ -1,5 +1,5 @@
 import type { Graph, ResolvedGateway, ResolvedListener } from '../graph/graph.js';
-import type { ListenerNode, PortProtocol } from '../graph/nodes/listener.js';
+import type { ListenerNode, PortProtocol } from '../graph/nodes/listener-node.js';
 import { sameItems } from '../graph/memory/memo.js';
 import { compareListeners } from '../graph/conflicts/precedence.js';
 import { socketsOf } from '../graph/addresses/socket.js';

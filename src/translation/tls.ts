@@ -1,5 +1,5 @@
-import type { CertificateNode } from '../graph/references/certificate.js';
-import type { TerminationSpec } from '../graph/nodes/listener.js';
+import type { CertificateNode } from '../graph/references/certificate-node.js';
+import type { TerminationSpec } from '../graph/nodes/listener-node.js';
 import type { Certificate, ServerTls } from '../ir/tls.js';
 
 /** The TLS termination settings of a listener. Undefined for passthrough. */

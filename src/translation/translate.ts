@@ -12,10 +12,11 @@ import { hasOwnPolicies } from '../graph/policies/trickster-traffic/trickster-tr
 import { IngressTranslation } from '../ingress/ingress-translation.js';
 import type { DefaultCertificate } from '../ingress/default-certificate.js';
 import type { IngressSettings } from '../ingress/settings.js';
-import type { PublishedAddresses, PublishedPorts } from '../graph/addresses/gateway-address.js';
+import type { PublishedAddresses } from '../graph/addresses/gateway-address.js';
+import type { PublishedPorts } from '../graph/addresses/address-outcome.js';
 import { LeavingObjects } from '../graph/conflicts/leaving-objects.js';
 import { GraphBuilder } from '../graph/build-graph.js';
-import type { CertificateNode } from '../graph/references/certificate.js';
+import type { CertificateNode } from '../graph/references/certificate-node.js';
 import type { Graph } from '../graph/graph.js';
 import { ObsoleteServices } from '../planning/obsolete-services.js';
 import { InfrastructurePlanner } from '../planning/plan-infrastructure.js';

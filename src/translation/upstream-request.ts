@@ -1,4 +1,4 @@
-import type { BackendTarget } from '../graph/references/backend-ref.js';
+import type { BackendTarget } from '../graph/references/resolved-backend.js';
 import type { BackendSettings as MergedSettings } from '../graph/policies/backends/backend-settings.js';
 import type { BackendSettings, Upstream } from '../ir/upstream.js';
 import { type ConfiguredHealthChecks, suffixOf, toBackendSettings } from './backend-settings.js';

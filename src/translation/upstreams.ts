@@ -1,5 +1,5 @@
-import type { BackendTlsNode } from '../graph/policies/backend-tls-policy.js';
-import type { BackendTarget } from '../graph/references/backend-ref.js';
+import type { BackendTlsNode } from '../graph/policies/backend-tls-node.js';
+import type { BackendTarget } from '../graph/references/resolved-backend.js';
 import type { Upstream } from '../ir/upstream.js';
 import { selectEndpoints, type EndpointSources } from './endpoints.js';
 import { externalEndpoints } from './external-endpoints.js';

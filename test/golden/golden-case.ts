@@ -2,7 +2,7 @@ import { parseAllDocuments, stringify } from 'yaml';
 
 import type { AnyObject } from '../../src/apis/objects.js';
 import type { Condition } from '../../src/apis/meta.js';
-import type { StatusAddress } from '../../src/graph/addresses/gateway-address.js';
+import type { StatusAddress } from '../../src/graph/addresses/address-outcome.js';
 import { DEFAULT_CLASS_PARAMETERS, type ClassParameters } from '../../src/graph/nodes/class-parameters.js';
 import type { CertificatePair } from '../../src/graph/libraries.js';
 import { translate } from '../../src/translation/translate.js';

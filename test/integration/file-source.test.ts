@@ -5,7 +5,7 @@ import type { Observer, Subscription } from 'rxjs';
 
 import { KINDS } from '../../src/apis/kinds.js';
 import { FileSource } from '../../src/files/file-source.js';
-import type { FilesState } from '../../src/files/fold-files.js';
+import type { FilesState } from '../../src/files/files-state.js';
 import { TemporaryDirectory } from '../support/temporary-directory.js';
 import { until } from '../support/until.js';
 

@@ -5,7 +5,7 @@ import { decodeObject } from '../../kube/watch/decode-object.js';
 import type { KubeMetrics } from '../../kube/client/kube-metrics.js';
 import { KubeSources, type NamespaceScope } from '../../kube/watch/kube-sources.js';
 import type { Metrics } from '../../telemetry/metrics.js';
-import type { ClusterAccess, ClusterConnection } from './connect-cluster.js';
+import type { ClusterAccess, ClusterConnection } from './cluster-access.js';
 import type { KubernetesOptions } from '../../options/sections/kubernetes.js';
 import type { ObjectSources } from './environment.js';
 

@@ -29,7 +29,7 @@ import type { StatusMetrics } from '../../status/status-metrics.js';
 import { StatusWriter } from '../../status/status-writer.js';
 import { tracedClient } from '../../status/traced-client.js';
 import type { Metrics } from '../../telemetry/metrics.js';
-import type { ClusterAccess, ClusterConnection } from './connect-cluster.js';
+import type { ClusterAccess, ClusterConnection } from './cluster-access.js';
 import { watchForeignPolicies } from './foreign-policy-watch.js';
 import type { OutcomeWriters } from './environment.js';
 

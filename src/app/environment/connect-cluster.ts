@@ -1,6 +1,5 @@
 import { EMPTY } from 'rxjs';
 
-import type { SpanConsumer } from '../../telemetry/tracing/pass-spans.js';
 import { Discovery } from '../../kube/discovery/discovery.js';
 import { HttpKubeClient } from '../../kube/client/http-kube-client.js';
 import { KubeAuthentication } from '../../kube/client/kube-authentication.js';
@@ -9,33 +8,11 @@ import { loadKubeConfig, ownNamespace } from '../../kube/client/kube-config.js';
 import { reviewToken } from '../../kube/client/token-access.js';
 import { StatusCache } from '../../kube/watch/status-cache.js';
 import { findMissingListeners } from '../../status/missing-listeners.js';
-import type { Logger } from '../../telemetry/logger.js';
-import type { Metrics } from '../../telemetry/metrics.js';
-import type { Clock } from '../../util/async/clock.js';
 import { clusterSources } from './cluster-sources.js';
 import { ClusterWriters } from './cluster-writers.js';
-import type { KubernetesOptions } from '../../options/sections/kubernetes.js';
 import { reportGatewayApi } from '../../diagnostics/report-gateway-api.js';
-import type { Input } from '../../options/run-options.js';
 import type { Environment } from './environment.js';
-
-export interface ClusterConnection {
-  readonly input: Extract<Input, { type: 'cluster' }>;
-  readonly options: KubernetesOptions;
-  readonly version: string;
-  readonly clock: Clock;
-  readonly logger: Logger;
-  readonly metrics: Metrics;
-  readonly spanTaker: SpanConsumer;
-}
-
-/** What reading and writing share. */
-export interface ClusterAccess {
-  readonly client: HttpKubeClient;
-  readonly discovery: Discovery;
-  /** The statuses as last read, for writers that amend them. */
-  readonly statuses: StatusCache;
-}
+import type { ClusterAccess, ClusterConnection } from './cluster-access.js';
 
 /** The cluster mode. Throws ERR_ENVIRONMENT when there is no configuration for a connection. */
 export function connectCluster(connection: ClusterConnection): Environment {

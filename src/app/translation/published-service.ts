@@ -1,5 +1,6 @@
 import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
-import type { PublishedAddresses, PublishedPorts } from '../../graph/addresses/gateway-address.js';
+import type { PublishedAddresses } from '../../graph/addresses/gateway-address.js';
+import type { PublishedPorts } from '../../graph/addresses/address-outcome.js';
 import { serviceAddresses } from '../../graph/addresses/service-addresses.js';
 
 interface PublishedService {

@@ -7,7 +7,8 @@
  */
 import type { HttpFilter } from '../../ir/http-filter.js';
 import { messageOf } from '../../util/errors.js';
-import { CONTINUE, type RequestStep, type ResponseStep } from '../exchange/contracts/route-entry.js';
+import type { RequestStep, ResponseStep } from '../exchange/exchange.js';
+import { CONTINUE } from '../exchange/contracts/step-outcome.js';
 import { ProxyHeaderControl, SnippetControl } from '../snippets/snippet-control.js';
 import {
   type AuthenticationServices,

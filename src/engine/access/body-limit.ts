@@ -1,6 +1,6 @@
 import type { BodyLimit } from '../../ir/access-control.js';
 import type { Exchange } from '../exchange/exchange.js';
-import { RESPONDED, CONTINUE, type StepOutcome } from '../exchange/contracts/route-entry.js';
+import { RESPONDED, CONTINUE, type StepOutcome } from '../exchange/contracts/step-outcome.js';
 import type { CompiledControl } from './compiled-control.js';
 
 /** Refuses bodies that are too large: at once where their length is known, else when they are. */

@@ -1,6 +1,6 @@
 import type { Exchange } from '../exchange/exchange.js';
 import type { ResponseHead } from '../exchange/message/heads.js';
-import type { StepOutcome } from '../exchange/contracts/route-entry.js';
+import type { StepOutcome } from '../exchange/contracts/step-outcome.js';
 import type { IdentityFields } from './authentication/identity-fields.js';
 
 /**

@@ -1,11 +1,5 @@
-import {
-  CONTINUE,
-  type RequestStep,
-  RESPONDED,
-  type ResponseStep,
-  type StepOutcome,
-} from '../exchange/contracts/route-entry.js';
-import type { Exchange } from '../exchange/exchange.js';
+import type { RequestStep, ResponseStep, Exchange } from '../exchange/exchange.js';
+import { CONTINUE, RESPONDED, type StepOutcome } from '../exchange/contracts/step-outcome.js';
 import type { ResponseHead } from '../exchange/message/heads.js';
 import type { CompiledControl } from './compiled-control.js';
 

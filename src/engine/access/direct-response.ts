@@ -2,7 +2,7 @@ import type { DirectResponse } from '../../ir/access-control.js';
 import type { Exchange } from '../exchange/exchange.js';
 import { FieldList } from '../exchange/message/fields.js';
 import { PlainResponseHead } from '../exchange/message/heads.js';
-import { RESPONDED, type StepOutcome } from '../exchange/contracts/route-entry.js';
+import { RESPONDED, type StepOutcome } from '../exchange/contracts/step-outcome.js';
 import type { CompiledControl } from './compiled-control.js';
 
 /** Responds instead of a backend. */

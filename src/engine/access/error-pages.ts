@@ -1,7 +1,7 @@
 import type { ErrorPageSet } from '../../ir/access-control.js';
 import { ErrorPages, type GivenPage } from '../exchange/responses/error-pages.js';
 import type { Exchange } from '../exchange/exchange.js';
-import { CONTINUE, type StepOutcome } from '../exchange/contracts/route-entry.js';
+import { CONTINUE, type StepOutcome } from '../exchange/contracts/step-outcome.js';
 import type { CompiledControl } from './compiled-control.js';
 import { ErrorPageService, type PageServices } from './error-page-service.js';
 

@@ -1,6 +1,6 @@
 import type { HeaderAcl } from '../../ir/access-control.js';
 import type { Exchange } from '../exchange/exchange.js';
-import { RESPONDED, CONTINUE, type StepOutcome } from '../exchange/contracts/route-entry.js';
+import { RESPONDED, CONTINUE, type StepOutcome } from '../exchange/contracts/step-outcome.js';
 import { compilePatternSet, type PatternSet } from '../routing/pattern.js';
 import type { CompiledControl } from './compiled-control.js';
 

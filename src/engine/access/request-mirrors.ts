@@ -1,6 +1,6 @@
 import type { RequestMirrors } from '../../ir/access-control.js';
 import type { Exchange } from '../exchange/exchange.js';
-import { CONTINUE, type StepOutcome } from '../exchange/contracts/route-entry.js';
+import { CONTINUE, type StepOutcome } from '../exchange/contracts/step-outcome.js';
 import type { UpstreamTarget } from '../exchange/contracts/upstream.js';
 import type { MirrorSender } from '../filters/mirror.js';
 import type { CompiledControl } from './compiled-control.js';

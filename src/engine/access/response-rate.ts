@@ -1,6 +1,6 @@
 import type { ResponseRate } from '../../ir/access-control.js';
 import type { Exchange } from '../exchange/exchange.js';
-import { CONTINUE, type StepOutcome } from '../exchange/contracts/route-entry.js';
+import { CONTINUE, type StepOutcome } from '../exchange/contracts/step-outcome.js';
 import type { CompiledControl } from './compiled-control.js';
 
 /** Limits the bandwidth of responses. It denies no request. */

@@ -2,7 +2,7 @@ import type { ResponseChange, ResponseRewriter } from '../../ir/access-control.j
 import type { Exchange } from '../exchange/exchange.js';
 import type { Fields } from '../exchange/message/fields.js';
 import type { ResponseHead } from '../exchange/message/heads.js';
-import { CONTINUE, type StepOutcome } from '../exchange/contracts/route-entry.js';
+import { CONTINUE, type StepOutcome } from '../exchange/contracts/step-outcome.js';
 import type { CompiledControl } from './compiled-control.js';
 
 /** Changes where redirects of backends lead, and where their cookies hold. */

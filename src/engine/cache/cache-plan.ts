@@ -1,7 +1,7 @@
 import type { CachePolicy } from '../../ir/cache-policy.js';
 import type { ContentCoding } from '../../ir/http.js';
 import { backendNameOf } from '../../ir/upstream.js';
-import type { BackendEntry, RuleEntry } from '../exchange/contracts/route-entry.js';
+import type { BackendEntry, RuleEntry } from '../exchange/exchange.js';
 import { type ResponseChanges, responseChangesOf } from '../filters/policy-response-headers.js';
 import { CacheKeys, type EntryPointOf, keyPart, socketOf } from './keys/cache-keys.js';
 import { MissReasons } from './admin/miss-reasons.js';

@@ -10,18 +10,13 @@ import type { Upstream } from '../../ir/upstream.js';
 import { listDifference } from '../../util/collections/differences.js';
 import { revealed } from '../../util/revealed.js';
 import type { List } from '../../util/collections/list.js';
+import type { SectionDelta } from './section-delta.js';
 
 /** A certificate as it travels to a worker: structured clones cannot carry a class that hides its text. */
 export interface PlainCertificate {
   readonly key: string;
   readonly chain: string;
   readonly privateKey: string;
-}
-
-/** Changed and removed elements of one section of the configuration. */
-export interface SectionDelta<T> {
-  readonly upserts: readonly T[];
-  readonly removals: readonly string[];
 }
 
 /** What leads from one configuration to the next; sections without a change are absent. */

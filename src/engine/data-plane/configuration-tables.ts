@@ -7,7 +7,8 @@ import type { Upstream } from '../../ir/upstream.js';
 import { groupBy } from '../../util/collections/collections.js';
 import { amendMap } from '../../util/collections/versioned-map.js';
 import { SecretBytes } from '../../util/secret-bytes.js';
-import type { ConfigurationDelta, PlainCertificate, SectionDelta } from './configuration-delta.js';
+import type { ConfigurationDelta, PlainCertificate } from './configuration-delta.js';
+import type { SectionDelta } from './section-delta.js';
 import { type ServerChange, withServerChanges } from './server-changes.js';
 
 /** A worker's copy of the configuration of one revision, by key. Immutable: the next revision is another one. */

@@ -6,7 +6,7 @@ import { PasswordThread } from '../access/authentication/passwords/password-veri
 import { hostnameOf } from '../exchange/message/heads.js';
 import { HttpExchangeRunner } from '../exchange/http-exchange-runner.js';
 import type { ResponseCache } from '../exchange/contracts/response-cache.js';
-import type { RuleEntry } from '../exchange/contracts/route-entry.js';
+import type { RuleEntry } from '../exchange/exchange.js';
 import { compileExternalAuth } from '../filters/external-auth/external-auth.js';
 import { MirrorClient } from '../filters/mirror-client.js';
 import { SessionTokens } from '../filters/session-token.js';

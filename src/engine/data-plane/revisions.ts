@@ -4,7 +4,7 @@ import type { Certificate } from '../../ir/tls.js';
 import type { Upstream } from '../../ir/upstream.js';
 import { changedKeys } from '../../util/collections/differences.js';
 import type { Steps } from '../../util/async/steps.js';
-import type { RuleEntry } from '../exchange/contracts/route-entry.js';
+import type { RuleEntry } from '../exchange/exchange.js';
 import type { ListenerRuntime } from '../listeners/connection-acceptor.js';
 import type { ListenerManager } from '../listeners/listener-manager.js';
 import type { RoutingTables } from '../routing/routing-tables.js';

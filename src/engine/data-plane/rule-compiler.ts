@@ -1,6 +1,6 @@
 import type { CachePolicy } from '../../ir/cache-policy.js';
 import type { HttpRoute, HttpRule, HttpTimeouts, WeightedBackend } from '../../ir/http.js';
-import type { Affinity, BackendChoice, BackendEntry, RuleEntry } from '../exchange/contracts/route-entry.js';
+import type { Affinity, BackendChoice, BackendEntry, RuleEntry } from '../exchange/exchange.js';
 import type { UpstreamTarget } from '../exchange/contracts/upstream.js';
 import {
   type CompiledFilters,

@@ -1,7 +1,7 @@
 import type { Listener, Server } from '../../ir/listener.js';
 import { amendSortedArray } from '../../util/collections/amend-sorted.js';
 import { listDifference, type ListDifference } from '../../util/collections/differences.js';
-import type { SectionDelta } from './configuration-delta.js';
+import type { SectionDelta } from './section-delta.js';
 
 /** Keys of virtual hosts that come to a server and leave it, or another server in its place; undefined: it goes. */
 export type ServerChange = {

@@ -1,4 +1,4 @@
-import type { Router } from '../exchange/contracts/route-entry.js';
+import type { Router } from '../exchange/contracts/router.js';
 
 const THROTTLED = { status: 503, reason: 'the namespace uses more than its share of open files' } as const;
 

@@ -4,7 +4,7 @@ import type { Client } from './client/client.js';
 import type { DownstreamContext } from './contracts/downstream.js';
 import type { UpstreamFailure } from './contracts/upstream.js';
 import type { RequestHead } from './message/heads.js';
-import type { BackendEntry, RuleEntry } from './contracts/route-entry.js';
+import type { BackendInfo, RuleInfo } from './contracts/rule-info.js';
 import type { TraceContext } from './message/trace-context.js';
 
 /**
@@ -23,8 +23,8 @@ export interface ExchangeRecord {
   /** Undefined if no authentication ran. */
   readonly caller: Caller | undefined;
   /** Undefined when nothing matched. */
-  readonly rule: RuleEntry | undefined;
-  readonly backend: BackendEntry | undefined;
+  readonly rule: RuleInfo | undefined;
+  readonly backend: BackendInfo | undefined;
   /** The endpoint of the last attempt. */
   readonly endpoint: UpstreamEndpoint | undefined;
   readonly attempts: number;

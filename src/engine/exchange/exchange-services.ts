@@ -2,7 +2,7 @@ import type { Counters } from '../../telemetry/engine-counters.js';
 import type { DeadlinePool } from '../time/deadlines.js';
 import type { ExchangeObserver } from './exchange-record.js';
 import type { ResponseCache } from './contracts/response-cache.js';
-import type { Router } from './contracts/route-entry.js';
+import type { Router } from './contracts/router.js';
 import type { Exchange } from './exchange.js';
 
 /** What the exchanges of a worker share. */

@@ -8,7 +8,7 @@
  * Order: route → rule's request steps → backend by affinity or weight → backend's request steps → cache →
  * attempts → tap → response steps (backend's, then rule's) → client.
  */
-import type { ContentCoding } from '../../ir/http.js';
+import type { ContentCoding, Compression, RetryPolicy } from '../../ir/http.js';
 import type { WriteOutcome } from '../transport/transport.js';
 import type { ResponsePace } from './body/byte-allowance.js';
 import type { Caller } from './client/caller.js';
@@ -18,9 +18,14 @@ import type { ExchangeRecord } from './exchange-record.js';
 import type { Fields } from './message/fields.js';
 import type { RequestHead, ResponseHead, SharedResponseHead } from './message/heads.js';
 import type { BodyChunk } from './body/body-chunk.js';
-import type { BackendEntry, RouteEntry } from './contracts/route-entry.js';
-import type { ResponseTap } from './contracts/response-cache.js';
 import type { TraceContext } from './message/trace-context.js';
+import type { Refusal } from '../../ir/upstream.js';
+import type { BalancingSubject } from './contracts/upstream.js';
+import type { RuleInfo, BackendInfo } from './contracts/rule-info.js';
+import type { StepOutcome } from './contracts/step-outcome.js';
+import type { PathCaptures } from './contracts/path-captures.js';
+import type { NO_ROUTE } from './contracts/route-status.js';
+import type { TapVerdict } from './contracts/tap-verdict.js';
 
 /** What steps, the cache and other layers may do with an exchange. */
 export interface Exchange extends ExchangeRecord {
@@ -32,6 +37,7 @@ export interface Exchange extends ExchangeRecord {
   /** The head as it will be forwarded: steps change it. */
   readonly request: RequestHead;
   readonly route: RouteEntry | undefined;
+  readonly rule: RuleEntry | undefined;
   readonly backend: BackendEntry | undefined;
   /** The client has disconnected or the exchange is over, so nothing more can be sent. */
   readonly closed: boolean;
@@ -147,3 +153,103 @@ export interface InboundExchange {
 
 /** Wraps the stream to the client. */
 export type BodyFilter = (stream: DownstreamStream) => DownstreamStream;
+
+/** One match of a rule. */
+export interface RouteEntry {
+  readonly rule: RuleEntry;
+  /** The value of the prefix that matched (`''` for `/`). Undefined for exact and regex matches. */
+  readonly matchedPrefix: string | undefined;
+  /** The capture groups of a regex match. */
+  readonly pattern?: PathCaptures | undefined;
+  /** Present if `rule` holds a listener's filters: matches the routes after they have run (GEP-5224). */
+  readonly next?: (head: RequestHead) => RouteEntry | typeof NO_ROUTE;
+}
+
+export interface RuleEntry extends RuleInfo {
+  /** If set, this response is sent regardless of the other fields. */
+  readonly refusal: Refusal | undefined;
+  /** In order; empty for a plain rule. */
+  readonly requestSteps: readonly RequestStep[];
+  readonly responseSteps: readonly ResponseStep[];
+  /** Stands in for `BackendEntry.ownResponseSteps` if the gateway responds before a backend is chosen. */
+  readonly ownResponseSteps?: readonly ResponseStep[] | undefined;
+  /** Empty if a step always responds (a redirect). Otherwise an empty list results in 500. */
+  readonly backends: BackendChoice;
+  /** 0 means no timeout. */
+  readonly requestMs: number;
+  readonly backendRequestMs: number;
+  /**
+   * The longest wait for a response head in ms, from the last byte of the request. 0 means no limit. Always 0
+   * if the rule has its own timeout, so that this one never shortens it.
+   */
+  readonly awaitHeadMs: number;
+  readonly retry: RetryPolicy | undefined;
+  readonly compression?: Compression | undefined;
+  readonly affinity: Affinity | undefined;
+}
+
+export interface BackendEntry extends BackendInfo {
+  readonly weight: number;
+  readonly refusal: Refusal | undefined;
+  /** These run after the rule's steps. */
+  readonly requestSteps: readonly RequestStep[];
+  readonly responseSteps: readonly ResponseStep[];
+  /** Replaces `responseSteps` for responses that the gateway generates, which do not pass the cache. */
+  readonly ownResponseSteps?: readonly ResponseStep[] | undefined;
+  /** Overrides the rule's value if the backend has its own policy. */
+  readonly awaitHeadMs?: number | undefined;
+}
+
+/**
+ * Chooses among the backends of a rule by weight: round-robin (`WeightedBackends` in upstream/) or by a
+ * request key (`KeyedBackends`).
+ */
+export interface BackendChoice {
+  readonly entries: readonly BackendEntry[];
+  /** Undefined if there is no backend or all weights are zero, which results in 500. */
+  next(subject: BalancingSubject): BackendEntry | undefined;
+}
+
+/**
+ * Changes `exchange.request`, responds, or suspends. Created once per rule, so it keeps no per-request state.
+ */
+export interface RequestStep {
+  run(exchange: Exchange): StepOutcome;
+}
+
+/** Changes the head of a response from a backend, the cache or the gateway itself, 101 included. */
+export interface ResponseStep {
+  /** The step is skipped for responses that the gateway generates. */
+  readonly isForBackends?: boolean;
+  run(exchange: Exchange, head: ResponseHead): void;
+}
+
+/** Session persistence (GEP-1619). */
+export interface Affinity {
+  /** Before the choice by weight. The entry must be one of the rule's; `endpoint` is `address:port`. */
+  find(exchange: Exchange): { readonly backend: BackendEntry; readonly endpoint: string } | undefined;
+  /** Called with the response head. `exchange.endpoint` is the endpoint that responded. */
+  remember(exchange: Exchange, head: ResponseHead): void;
+}
+
+/** Observes a backend's response. Exactly one of `onEnd` and `onAbort` is called last. */
+export interface ResponseTap {
+  /**
+   * Receives the backend's head, without hop-by-hop headers and before the response steps. It may change the
+   * head.
+   */
+  onHead(exchange: Exchange, head: ResponseHead): TapVerdict;
+  /** Must copy what it keeps. Never delays. `chunk.last` is followed by `onEnd`. */
+  onData(chunk: BodyChunk): void;
+  /** The response is complete. */
+  onEnd(trailers: Fields | undefined): void;
+  /** No (complete) response: connect failures, timeouts, truncation, refusals. */
+  onAbort(): void;
+  /**
+   * No attempt produced a response head, and the gateway is about to respond with `status`. Returns true if
+   * the tap has responded to the client itself (stale-if-error). `onAbort` is called afterwards.
+   */
+  onFailure(exchange: Exchange, status: number): boolean;
+  /** Called when the client disconnects. Returns true to continue the fetch for the store. */
+  wantsRest(): boolean;
+}

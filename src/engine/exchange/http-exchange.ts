@@ -5,11 +5,10 @@ import * as counter from '../../telemetry/engine-counters.js';
 import { DetachedStream } from './body/detached-stream.js';
 import type { DownstreamStream } from './contracts/downstream.js';
 import type { ExchangeServices } from './exchange-services.js';
-import type { Exchange, InboundExchange } from './exchange.js';
+import type { Exchange, InboundExchange, ResponseTap } from './exchange.js';
 import type { Fields } from './message/fields.js';
 import { PlainRequestHead, type RequestHead, type ResponseHead } from './message/heads.js';
 import { BodyChunk } from './body/body-chunk.js';
-import type { ResponseTap } from './contracts/response-cache.js';
 import {
   DEFAULT_BACKOFF_MS,
   decideRetry,
@@ -22,8 +21,16 @@ import {
 } from './attempts/retry-rules.js';
 import { StagedExchange } from './staged-exchange.js';
 import { Tunnel } from './tunnel.js';
-import { ANY, CERTAIN, FRESH, isUnavailable } from './contracts/upstream.js';
-import type { Unavailable, UpstreamFailure, UpstreamHandler, UpstreamStream } from './contracts/upstream.js';
+import {
+  ANY,
+  CERTAIN,
+  FRESH,
+  isUnavailable,
+  type Unavailable,
+  type UpstreamFailure,
+  type UpstreamHandler,
+  type UpstreamStream,
+} from './contracts/upstream.js';
 import type { Retention } from './body/inbound-body.js';
 
 const NO_UPSTREAM: Unavailable = { status: 500, reason: 'the backend has no upstream' };

@@ -9,7 +9,14 @@ import { alignNotModified, CompressibleHead } from './compression/compressible-h
 import { ENCODERS, MAX_WHOLE_BYTES } from './compression/encoders.js';
 import { codingFor } from './message/content-codings.js';
 import type { Termination } from './exchange-record.js';
-import type { Exchange, RequestBodyTap, ResponseSource, StoredBody, BodyFilter } from './exchange.js';
+import type {
+  Exchange,
+  RequestBodyTap,
+  ResponseSource,
+  StoredBody,
+  BodyFilter,
+  ResponseTap,
+} from './exchange.js';
 import type { Fields } from './message/fields.js';
 import type { ErrorResponse, PageCause } from './responses/error-pages.js';
 import { gatewayResponse } from './responses/gateway-response.js';
@@ -18,7 +25,7 @@ import { PlainResponseHead, type ResponseHead, type SharedResponseHead } from '.
 import { addResponseFields, dateNow } from './message/own-fields.js';
 import { PacedStream } from './body/paced-stream.js';
 import { BodyChunk } from './body/body-chunk.js';
-import { SWALLOW, type ResponseTap } from './contracts/response-cache.js';
+import { SWALLOW } from './contracts/tap-verdict.js';
 import { applyOwnResponseSteps, applyResponseSteps, changesResponses } from './responses/response-steps.js';
 import type { UpstreamFailure } from './contracts/upstream.js';
 import { failureStatus, PROXY_STATUS, type RefusalCause, refusalStatus } from './responses/proxy-status.js';

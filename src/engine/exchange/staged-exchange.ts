@@ -1,19 +1,13 @@
 import { alignWithClient } from './client/resolve-client.js';
 import { PASS, FETCH } from './contracts/response-cache.js';
-import type { RequestBodyTap } from './exchange.js';
+import type { RequestBodyTap, RequestStep, RouteEntry } from './exchange.js';
 import { FieldList } from './message/fields.js';
 import { PlainResponseHead } from './message/heads.js';
 import { addRequestFields } from './message/own-fields.js';
 import { BodyChunk } from './body/body-chunk.js';
 import { RespondingExchange } from './responding-exchange.js';
-import {
-  CONTINUE,
-  SUSPENDED,
-  type RequestStep,
-  type RouteEntry,
-  type StepOutcome,
-  type NO_ROUTE,
-} from './contracts/route-entry.js';
+import type { NO_ROUTE } from './contracts/route-status.js';
+import { CONTINUE, SUSPENDED, type StepOutcome } from './contracts/step-outcome.js';
 import { isLooping, LOOP_DETECTED, readCdnLoop, writeCdnLoop } from './message/cdn-loop.js';
 import { matchMeter, MatchTimeout } from '../../formats/regex/match-meter.js';
 

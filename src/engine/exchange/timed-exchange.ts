@@ -14,7 +14,7 @@ import { grpcTimeoutOf } from './message/grpc-timeout.js';
 import type { RequestHead } from './message/heads.js';
 import type { BodyChunk } from './body/body-chunk.js';
 import { InboundBody, NO_BODY } from './body/inbound-body.js';
-import type { BackendEntry, RouteEntry, RuleEntry } from './contracts/route-entry.js';
+import type { BackendEntry, RouteEntry, RuleEntry } from './exchange.js';
 import { budgetOf } from './attempts/retry-budget.js';
 import type { TraceContext } from './message/trace-context.js';
 

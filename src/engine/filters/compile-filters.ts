@@ -12,7 +12,8 @@
 import { toExactLength } from '../../util/collections/collections.js';
 import type { CachePolicy } from '../../ir/cache-policy.js';
 import type { ExternalAuth, HttpFilter, Cors, RequestTrace } from '../../ir/http-filter.js';
-import { RESPONDED, type RequestStep, type ResponseStep } from '../exchange/contracts/route-entry.js';
+import type { RequestStep, ResponseStep } from '../exchange/exchange.js';
+import { RESPONDED } from '../exchange/contracts/step-outcome.js';
 import type { UpstreamTarget } from '../exchange/contracts/upstream.js';
 import { CorsPolicy, isPreflight } from './cors.js';
 import type { CompiledAuthorization } from './external-auth/external-auth.js';

@@ -1,14 +1,8 @@
 import type { Cors } from '../../ir/http-filter.js';
-import type { Exchange } from '../exchange/exchange.js';
+import type { Exchange, RequestStep, ResponseStep } from '../exchange/exchange.js';
 import { FieldList, type Fields } from '../exchange/message/fields.js';
 import { PlainResponseHead, type RequestHead } from '../exchange/message/heads.js';
-import {
-  RESPONDED,
-  CONTINUE,
-  type RequestStep,
-  type ResponseStep,
-  type StepOutcome,
-} from '../exchange/contracts/route-entry.js';
+import { RESPONDED, CONTINUE, type StepOutcome } from '../exchange/contracts/step-outcome.js';
 import { compileOrigins, type OriginTest } from './origin-pattern.js';
 
 const OURS = [

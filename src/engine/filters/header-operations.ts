@@ -1,15 +1,10 @@
 import type { HeaderOperation } from '../../ir/cache-policy.js';
 import type { HeaderModifier } from '../../ir/http-filter.js';
-import type { Exchange } from '../exchange/exchange.js';
+import type { Exchange, RequestStep, ResponseStep } from '../exchange/exchange.js';
 import { removeEverySpelling } from '../exchange/message/field-spellings.js';
 import { FieldBlock, type Fields } from '../exchange/message/fields.js';
 import type { ResponseHead } from '../exchange/message/heads.js';
-import {
-  CONTINUE,
-  type RequestStep,
-  type ResponseStep,
-  type StepOutcome,
-} from '../exchange/contracts/route-entry.js';
+import { CONTINUE, type StepOutcome } from '../exchange/contracts/step-outcome.js';
 import { toFieldValue } from './literal.js';
 
 /**

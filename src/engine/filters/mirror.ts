@@ -1,6 +1,6 @@
 import type { RequestMirror } from '../../ir/http-filter.js';
-import type { Exchange } from '../exchange/exchange.js';
-import { CONTINUE, type RequestStep, type StepOutcome } from '../exchange/contracts/route-entry.js';
+import type { Exchange, RequestStep } from '../exchange/exchange.js';
+import { CONTINUE, type StepOutcome } from '../exchange/contracts/step-outcome.js';
 import { countsOf } from '../exchange/shared-counts.js';
 import type { UpstreamTarget } from '../exchange/contracts/upstream.js';
 

@@ -1,11 +1,6 @@
 import type { Cors } from '../../ir/http-filter.js';
-import {
-  CONTINUE,
-  RESPONDED,
-  type RequestStep,
-  type ResponseStep,
-} from '../exchange/contracts/route-entry.js';
-import type { Exchange } from '../exchange/exchange.js';
+import type { RequestStep, ResponseStep, Exchange } from '../exchange/exchange.js';
+import { CONTINUE, RESPONDED } from '../exchange/contracts/step-outcome.js';
 import { FieldBlock, FieldList } from '../exchange/message/fields.js';
 import { PlainResponseHead } from '../exchange/message/heads.js';
 import { type OriginTest, compileOrigins } from './origin-pattern.js';

@@ -1,8 +1,7 @@
 import type { CachePolicy } from '../../ir/cache-policy.js';
-import type { Exchange } from '../exchange/exchange.js';
+import type { Exchange, ResponseStep } from '../exchange/exchange.js';
 import type { Fields } from '../exchange/message/fields.js';
 import type { ResponseHead } from '../exchange/message/heads.js';
-import type { ResponseStep } from '../exchange/contracts/route-entry.js';
 import { HeaderOperations } from './header-operations.js';
 
 type HeaderPolicy = Pick<CachePolicy, 'responseHeaders' | 'corsMode' | 'corsHeaders'>;

@@ -1,8 +1,8 @@
 import type { RequestRedirect } from '../../ir/http-filter.js';
-import type { Exchange } from '../exchange/exchange.js';
+import type { Exchange, RequestStep } from '../exchange/exchange.js';
 import { FieldList } from '../exchange/message/fields.js';
 import { hostnameOf, PlainResponseHead } from '../exchange/message/heads.js';
-import { RESPONDED, type RequestStep, type StepOutcome } from '../exchange/contracts/route-entry.js';
+import { RESPONDED, type StepOutcome } from '../exchange/contracts/step-outcome.js';
 import { compilePathModifier, fragmentOf, type PathRewrite } from './path-modifier.js';
 
 const DEFAULT_PORT = { http: 80, https: 443 } as const;

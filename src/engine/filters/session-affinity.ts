@@ -1,9 +1,8 @@
 import type { SessionCookie, TokenPersistence } from '../../ir/http.js';
 import { backendNameOf } from '../../ir/upstream.js';
 import { cookieOf } from '../exchange/message/cookies.js';
-import type { Exchange } from '../exchange/exchange.js';
+import type { Exchange, Affinity, BackendEntry } from '../exchange/exchange.js';
 import type { ResponseHead } from '../exchange/message/heads.js';
-import type { Affinity, BackendEntry } from '../exchange/contracts/route-entry.js';
 import type { OpenedSession, Session, SessionTokens } from './session-token.js';
 
 export interface AffinityOptions {

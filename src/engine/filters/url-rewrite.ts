@@ -1,5 +1,6 @@
 import type { UrlRewrite } from '../../ir/http-filter.js';
-import { CONTINUE, type RequestStep } from '../exchange/contracts/route-entry.js';
+import type { RequestStep } from '../exchange/exchange.js';
+import { CONTINUE } from '../exchange/contracts/step-outcome.js';
 import { compilePathModifier } from './path-modifier.js';
 
 /** Changes authority and path; the query stays. */

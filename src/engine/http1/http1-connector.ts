@@ -32,7 +32,7 @@ const IDLE_MS = 60_000;
  * The HTTP/1.1 connections of a worker to one endpoint. The one used last is used first, so that those beyond the need
  * grow old and close.
  */
-export class Http1Connector implements EndpointConnector, ConnectionOwner {
+export class Http1Connector implements EndpointConnector, ConnectionOwner<Http1UpstreamConnection> {
   readonly endpoint: UpstreamEndpoint;
   readonly isSingleUse: boolean;
   readonly #worker: Http1UpstreamWorker;

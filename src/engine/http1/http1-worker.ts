@@ -3,12 +3,15 @@ import type { DownstreamContext } from '../exchange/contracts/downstream.js';
 import type { ExchangeRunner } from '../exchange/exchange-runner.js';
 import type { TimerWheel } from '../time/timer-wheel.js';
 import type { Connection } from '../transport/transport.js';
-import type { BufferPool } from '../transport/buffer-pool.js';
-import { READ_BYTES } from '../transport/buffer-pool.js';
-import type { Http1DownstreamConnection } from './downstream-connection.js';
+import { type BufferPool, READ_BYTES } from '../transport/buffer-pool.js';
 import { RawRequestHead } from './raw-heads.js';
 import { ResponseForm } from './response-encoder.js';
 import { newScratch, nextScratch } from './scratch.js';
+
+/** A client connection, as far as its worker knows it. */
+interface ServedConnection {
+  readonly context: DownstreamContext;
+}
 
 /** The bytes begin an HTTP/2 connection by prior knowledge; the callee takes the connection over. */
 export type Http2Takeover = (transport: Connection, context: DownstreamContext, received: Buffer) => void;
@@ -53,7 +56,7 @@ export class Http1Worker {
   readonly timeouts: DownstreamTimeouts;
   readonly http2: Http2Takeover | undefined;
   /** Called with a connection that is no longer served. */
-  readonly closed: (connection: Http1DownstreamConnection) => void;
+  readonly closed: (connection: ServedConnection) => void;
   /** Connections close after the response in progress. */
   draining = false;
   readonly #heads: RawRequestHead[] = [];
@@ -64,14 +67,14 @@ export class Http1Worker {
     readonly buffers: BufferPool;
     readonly timeouts: DownstreamTimeouts;
     readonly http2?: Http2Takeover;
-    readonly closed: (connection: Http1DownstreamConnection) => void;
+    closed(connection: ServedConnection): void;
   }) {
     this.runner = options.runner;
     this.wheel = options.wheel;
     this.buffers = options.buffers;
     this.timeouts = options.timeouts;
     this.http2 = options.http2;
-    this.closed = options.closed;
+    this.closed = options.closed.bind(undefined);
   }
 
   takeHead(): RawRequestHead {

@@ -49,7 +49,7 @@ export class Http1UpstreamConnection extends Timer implements UpstreamStream, Tu
   readonly readsAfterWriteFailure = true;
   reused = false;
   readonly #worker: Http1UpstreamWorker;
-  readonly #owner: ConnectionOwner;
+  readonly #owner: ConnectionOwner<Http1UpstreamConnection>;
   readonly #request: RequestWriter;
   readonly #response: ResponseReader;
   #transport: Connection | undefined;
@@ -68,7 +68,11 @@ export class Http1UpstreamConnection extends Timer implements UpstreamStream, Tu
   /** The transport says when it reads: until then no buffer is needed, and all use the one that is in the processor's cache. */
   #isNotifiedOfReads = false;
 
-  constructor(worker: Http1UpstreamWorker, owner: ConnectionOwner, endpoint: UpstreamEndpoint) {
+  constructor(
+    worker: Http1UpstreamWorker,
+    owner: ConnectionOwner<Http1UpstreamConnection>,
+    endpoint: UpstreamEndpoint,
+  ) {
     super();
     this.#worker = worker;
     this.#owner = owner;

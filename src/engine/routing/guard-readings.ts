@@ -1,14 +1,7 @@
 import { hidesParentSegment } from '../../formats/http/path-readings.js';
 import type { HttpRule } from '../../ir/http.js';
-import {
-  CONTINUE,
-  type RequestStep,
-  RESPONDED,
-  type RouteEntry,
-  type RuleEntry,
-  type StepOutcome,
-} from '../exchange/contracts/route-entry.js';
-import type { Exchange } from '../exchange/exchange.js';
+import type { RequestStep, RouteEntry, RuleEntry, Exchange } from '../exchange/exchange.js';
+import { CONTINUE, RESPONDED, type StepOutcome } from '../exchange/contracts/step-outcome.js';
 import type { RequestHead } from '../exchange/message/heads.js';
 import { type Candidate, mayGuard } from './candidate.js';
 

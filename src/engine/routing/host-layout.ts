@@ -1,7 +1,7 @@
 import { HostTable } from './host-table.js';
 import type { Leaf, PathMatcher } from './path-table.js';
 import type { PrefixSet } from './prefix-set.js';
-import type { VirtualHostTable } from './routing-tables.js';
+import type { VirtualHostTable } from './virtual-host-table.js';
 
 /**
  * The arrays that a request reads on its way from a hostname to a rule. The next version shares the arrays

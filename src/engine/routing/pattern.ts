@@ -1,7 +1,7 @@
 import { RE2Set } from 're2js';
 
 import { type WholeTextRegex, compileWholeText } from '../../formats/regex/whole-text-regex.js';
-import type { Captures, PathCaptures } from '../exchange/contracts/route-entry.js';
+import type { Captures, PathCaptures } from '../exchange/contracts/path-captures.js';
 import { mergeSlashes } from '../../formats/http/merge-slashes.js';
 import { matchMeter } from '../../formats/regex/match-meter.js';
 

@@ -9,12 +9,8 @@ import { type Candidate, spellingsOf, toCandidate } from './candidate.js';
 import { HostTable } from './host-table.js';
 import { PathTable } from './path-table.js';
 import { PrefixSets } from './prefix-set.js';
-import {
-  type ListenerTable,
-  RoutingTables,
-  type ServerTable,
-  type VirtualHostTable,
-} from './routing-tables.js';
+import { type ListenerTable, RoutingTables, type ServerTable } from './routing-tables.js';
+import type { VirtualHostTable } from './virtual-host-table.js';
 import { VirtualHosts } from './virtual-hosts.js';
 import { firstPlace, type List } from '../../util/collections/list.js';
 

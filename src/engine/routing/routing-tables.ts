@@ -1,17 +1,7 @@
 import type { Listener, Server } from '../../ir/listener.js';
-import type { VirtualHost } from '../../ir/http.js';
 import { hostnameOf } from '../exchange/message/heads.js';
 import type { HostTable } from './host-table.js';
-import type { PathTable } from './path-table.js';
 import type { VirtualHosts } from './virtual-hosts.js';
-
-/** A compiled virtual host, ready for lookups. */
-export interface VirtualHostTable<R> {
-  readonly virtualHost: VirtualHost;
-  readonly paths: PathTable<R>;
-  /** The listener's filters, compiled as a rule without backends. */
-  readonly filters?: R;
-}
 
 /** A server of a listener: the hostname tier chosen by SNI or Host, with its virtual hosts. */
 export interface ServerTable<R> {

@@ -4,7 +4,7 @@ import { mergeSlashes } from '../../formats/http/merge-slashes.js';
 import type { Candidate } from './candidate.js';
 import { amendLayout, type HostLayout, layOut } from './host-layout.js';
 import { matchPrefixes } from './path-table.js';
-import type { VirtualHostTable } from './routing-tables.js';
+import type { VirtualHostTable } from './virtual-host-table.js';
 
 /**
  * The virtual hosts of a server. With tens of thousands of them, every object that a request visits is a CPU

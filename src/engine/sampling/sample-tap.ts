@@ -2,8 +2,8 @@ import { crc32 } from 'node:zlib';
 
 import type { TrafficSample } from '../../ir/traffic-sample.js';
 import type { BodyChunk } from '../exchange/body/body-chunk.js';
-import { RELAY, type ResponseTap, type TapVerdict } from '../exchange/contracts/response-cache.js';
-import type { Exchange } from '../exchange/exchange.js';
+import type { ResponseTap, Exchange } from '../exchange/exchange.js';
+import { RELAY, type TapVerdict } from '../exchange/contracts/tap-verdict.js';
 import type { ResponseHead } from '../exchange/message/heads.js';
 import { type RequestFacts, requestFacts } from './request-facts.js';
 import { type ResponseFacts, responseFacts } from './response-facts.js';

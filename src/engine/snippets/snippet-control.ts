@@ -7,7 +7,7 @@
 import type { NginxSnippets } from '../../ir/access-control.js';
 import type { Block, BlockSettings, SnippetServer } from '../../ir/snippet.js';
 import { messageOf } from '../../util/errors.js';
-import { CONTINUE, RESPONDED, type StepOutcome } from '../exchange/contracts/route-entry.js';
+import { CONTINUE, RESPONDED, type StepOutcome } from '../exchange/contracts/step-outcome.js';
 import type { Exchange } from '../exchange/exchange.js';
 import { type ResponseHead, hostnameOf } from '../exchange/message/heads.js';
 import { allowsAddress } from './address-rules.js';

@@ -2,11 +2,11 @@
  * What the time series cache needs to know about a kind of database. Each provider has its own folder and is
  * listed in providers.ts. It must not depend on exchanges, stores or fetches.
  */
-import type { StepAlignment } from '../../ir/cache-policy.js';
 import type { QueryHints } from './query/query-hints.js';
-import type { QuerySize } from './query/query-limits.js';
+import type { QuerySize } from './query/query-size.js';
 import type { Series, SeriesResponse, SeriesFrame } from './series.js';
 import type { StepGrid, StepRange } from './step-grid.js';
+import type { QueryRequest } from './query/database-request.js';
 
 export interface Provider {
   /** Whether it may be a query: only then a body is collected, and `read` called. Everything else is the object cache's. */
@@ -20,22 +20,6 @@ export interface Provider {
    * @throws NotSplittable
    */
   read(request: QueryRequest): Reading;
-}
-
-/** A request as its backend will get it. */
-export interface QueryRequest {
-  readonly method: string;
-  /** Without the query string. */
-  readonly path: string;
-  /** The query string, without `?`. */
-  readonly search: string;
-  /** In lower case; '' when there is none. */
-  readonly contentType: string;
-  readonly body: Buffer | undefined;
-  /** What the policy says of windows that are not on the steps. */
-  readonly stepAlignment?: StepAlignment;
-  /** When it came, in ms since 1970: what `now()` means in it. */
-  readonly requestedAtMs: number;
 }
 
 export type Reading =

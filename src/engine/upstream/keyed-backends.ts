@@ -1,5 +1,5 @@
 import { backendNameOf, type RequestKey } from '../../ir/upstream.js';
-import type { BackendChoice, BackendEntry } from '../exchange/contracts/route-entry.js';
+import type { BackendChoice, BackendEntry } from '../exchange/exchange.js';
 import type { BalancingSubject } from '../exchange/contracts/upstream.js';
 import { hashText } from './hash.js';
 import { highestByWeight } from './rendezvous.js';

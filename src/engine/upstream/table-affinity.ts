@@ -1,7 +1,6 @@
 import type { TablePersistence } from '../../ir/http.js';
 import { backendNameOf } from '../../ir/upstream.js';
-import type { Exchange } from '../exchange/exchange.js';
-import type { Affinity, BackendEntry } from '../exchange/contracts/route-entry.js';
+import type { Exchange, Affinity, BackendEntry } from '../exchange/exchange.js';
 import { hashText } from './hash.js';
 import { requestKeyOf } from './request-key.js';
 import type { SessionTable, TableEntry } from './session-table.js';

@@ -1,4 +1,4 @@
-import type { BackendEntry } from '../exchange/contracts/route-entry.js';
+import type { BackendEntry } from '../exchange/exchange.js';
 
 /**
  * Smooth weighted round-robin. Over any sequence as long as the sum of the weights, each backend is chosen

@@ -6,7 +6,8 @@ import {
   type TrafficCounters,
 } from '../../telemetry/traffic-counters.js';
 import type { CountedKind } from '../../telemetry/traffic-metrics.js';
-import type { ConfigurationDelta, SectionDelta } from '../data-plane/configuration-delta.js';
+import type { ConfigurationDelta } from '../data-plane/configuration-delta.js';
+import type { SectionDelta } from '../data-plane/section-delta.js';
 
 type Rows = readonly (readonly [name: string, row: number])[];
 

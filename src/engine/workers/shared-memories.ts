@@ -1,6 +1,7 @@
 import { createControlMemory, joinControlMemory } from '../access/control-memory.js';
 import { resetActive } from '../access/rate-limit/count-memory.js';
-import type { ConfigurationDelta, SectionDelta } from '../data-plane/configuration-delta.js';
+import type { ConfigurationDelta } from '../data-plane/configuration-delta.js';
+import type { SectionDelta } from '../data-plane/section-delta.js';
 import { joinCounts, memoryOfCounts } from '../exchange/shared-counts.js';
 
 /** Memory by the key of the route or access control that counts in it. */

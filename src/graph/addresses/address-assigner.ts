@@ -3,16 +3,12 @@ import type { Libraries } from '../libraries.js';
 import type { Tables } from '../memory/lookup.js';
 import { Memo, StableValues } from '../memory/memo.js';
 import type { Rows } from '../memory/rows.js';
-import type { GatewayNode } from '../nodes/gateway.js';
+import type { GatewayNode } from '../nodes/gateway-node.js';
 import { assignPoolAddresses, type HeldAddresses } from './address-pool.js';
 import { wantsAddress } from './address-requests.js';
 import { assignOwnServices } from './own-services.js';
-import {
-  sharedAddress,
-  type AddressOutcome,
-  type PublishedAddresses,
-  type PublishedPorts,
-} from './gateway-address.js';
+import { sharedAddress, type PublishedAddresses } from './gateway-address.js';
+import type { AddressOutcome, PublishedPorts } from './address-outcome.js';
 import { withRoutability } from './routability.js';
 
 interface AddressInput {

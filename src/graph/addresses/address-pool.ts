@@ -1,8 +1,9 @@
 import type { AddressPool } from '../../apis/infra/address-pool.js';
 import { sortedBy } from '../../util/collections/collections.js';
-import { notUsable, type AddressOutcome } from './gateway-address.js';
+import { notUsable } from './gateway-address.js';
+import type { AddressOutcome } from './address-outcome.js';
 import { gatewayConditions } from '../conditions/gateway.js';
-import type { GatewayNode } from '../nodes/gateway.js';
+import type { GatewayNode } from '../nodes/gateway-node.js';
 import { selects } from '../references/label-selector.js';
 import type { AddressRange, Libraries } from '../libraries.js';
 import { compareAge } from '../conflicts/precedence.js';

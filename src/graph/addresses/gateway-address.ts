@@ -2,46 +2,14 @@ import type { GatewayAddress } from '../../apis/gateway/gateway.js';
 import type { Condition } from '../../apis/meta.js';
 import { gatewayConditions } from '../conditions/gateway.js';
 import { listenerConditions } from '../conditions/listener.js';
-import type { GatewayNode } from '../nodes/gateway.js';
-import type { ListenerNode } from '../nodes/listener.js';
+import type { GatewayNode } from '../nodes/gateway-node.js';
+import type { ListenerNode } from '../nodes/listener-node.js';
 import type { Libraries } from '../libraries.js';
-import type { OwnService } from './own-services.js';
 import { placeOf } from './socket.js';
-
-export interface StatusAddress {
-  readonly type: 'IPAddress' | 'Hostname';
-  readonly value: string;
-  /** GEP-5093; absent for the default. */
-  readonly routability?: string;
-}
-
-/** Where a Gateway is reached and where its listeners are bound. */
-export interface AddressOutcome {
-  /** Addresses to bind, `::` for all of both families; empty when there is none yet. */
-  readonly bind: readonly string[];
-  readonly addresses: readonly StatusAddress[];
-  /** Why Programmed is False. */
-  readonly problem?: Condition;
-  /** Which entries of `spec.addresses` are not satisfied while the Gateway is served at the others. */
-  readonly unassigned?: string;
-  /** The only ports that clients reach at these addresses; absent: all. */
-  readonly reachable?: PublishedPorts;
-  /** Ports of the pod by what clients connect to, `80/TCP`; absent: the same ones. */
-  readonly podPorts?: Readonly<Record<string, number>>;
-  /** What the Gateway is to have for itself. */
-  readonly service?: OwnService;
-}
+import type { AddressOutcome, StatusAddress } from './address-outcome.js';
 
 /** The address of mode `shared`: that of the published Service. Undefined: none is configured, nothing is published. */
 export type PublishedAddresses = readonly StatusAddress[] | undefined;
-
-/** Ports of the published Service. */
-export interface PublishedPorts {
-  /** `namespace/name`. */
-  readonly service: string;
-  /** `80/TCP`, in the order of the Service. */
-  readonly ports: readonly string[];
-}
 
 const EVERYWHERE: readonly string[] = ['::'];
 

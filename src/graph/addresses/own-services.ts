@@ -3,31 +3,16 @@ import { gatewayConditions } from '../conditions/gateway.js';
 import { fingerprint } from '../../util/collections/fingerprint.js';
 import { compareAge } from '../conflicts/precedence.js';
 import type { Libraries } from '../libraries.js';
-import type { GatewayNode } from '../nodes/gateway.js';
-import type { ListenerNode } from '../nodes/listener.js';
-import type { ListenerSetNode } from '../nodes/listener-set.js';
-import { sharedAddress, type AddressOutcome, type PublishedPorts } from './gateway-address.js';
+import type { GatewayNode } from '../nodes/gateway-node.js';
+import type { ListenerNode } from '../nodes/listener-node.js';
+import type { ListenerSetNode } from '../nodes/listener-set-node.js';
+import { sharedAddress } from './gateway-address.js';
+import type { AddressOutcome, PublishedPorts } from './address-outcome.js';
 import { serviceAddresses } from './service-addresses.js';
-import { type ServiceTemplate, serviceTemplateOf } from './service-template.js';
+import { serviceTemplateOf } from './service-template.js';
 import { placeOf } from './socket.js';
 import { trimEnd } from '../../util/text/trim-end.js';
-
-/** The Service that a Gateway is to have for itself; it selects the pods that the published Service selects. */
-export interface OwnService extends ServiceTemplate {
-  readonly namespace: string;
-  readonly name: string;
-  readonly selector: Readonly<Record<string, string>>;
-  readonly ports: readonly OwnPort[];
-  /** Whether the Service currently exposes all of these ports. Deleted parts are recreated. */
-  readonly isComplete: boolean;
-}
-
-interface OwnPort {
-  readonly protocol: 'TCP' | 'UDP';
-  readonly port: number;
-  /** The port of the pod that is this listener's alone. */
-  readonly targetPort: number;
-}
+import type { OwnService, OwnPort } from './own-service.js';
 
 /** Ports of a pod that are handed out: above those of services, below those that the kernel gives to clients. */
 const FIRST_PORT = 10_000;

@@ -7,7 +7,7 @@ import {
   SENTINEL_SCOPE,
   isClusterInternal,
 } from './address-requests.js';
-import type { AddressOutcome, StatusAddress } from './gateway-address.js';
+import type { AddressOutcome, StatusAddress } from './address-outcome.js';
 
 /**
  * Adds the entries with a routability to what the addressing mode has assigned (GEP-5093).

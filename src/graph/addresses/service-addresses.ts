@@ -1,6 +1,6 @@
 import type { Service } from '../../apis/core/index.js';
 import { parseIp } from '../../formats/network/ip-range.js';
-import type { StatusAddress } from './gateway-address.js';
+import type { StatusAddress } from './address-outcome.js';
 
 /** Where clients outside of the cluster reach a Service. */
 export function serviceAddresses(service: Service): readonly StatusAddress[] {

@@ -1,5 +1,5 @@
 import type { Service } from '../../apis/core/service.js';
-import type { GatewayNode } from '../nodes/gateway.js';
+import type { GatewayNode } from '../nodes/gateway-node.js';
 import { isClusterInternal } from './address-requests.js';
 
 /** What the Service of a Gateway has besides its selector and ports. */

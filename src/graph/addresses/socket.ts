@@ -1,5 +1,5 @@
-import type { ListenerNode } from '../nodes/listener.js';
-import type { AddressOutcome } from './gateway-address.js';
+import type { ListenerNode } from '../nodes/listener-node.js';
+import type { AddressOutcome } from './address-outcome.js';
 
 /** One address and port that a listener is bound to. */
 export interface BoundSocket {

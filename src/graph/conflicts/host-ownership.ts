@@ -1,6 +1,6 @@
 import { GATEWAY_NAMESPACE, isImplied } from '../../apis/ingress/implied-names.js';
 import type { ListDifference } from '../../util/collections/differences.js';
-import type { ListenerNode } from '../nodes/listener.js';
+import type { ListenerNode } from '../nodes/listener-node.js';
 import type { HostRefusal, RouteNode } from '../nodes/route.js';
 import { servesChallenges } from './challenge-routes.js';
 import { HostClaims } from './host-claims.js';

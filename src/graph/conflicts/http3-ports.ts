@@ -1,8 +1,8 @@
 import type { Condition } from '../../apis/meta.js';
-import type { AddressOutcome } from '../addresses/gateway-address.js';
+import type { AddressOutcome } from '../addresses/address-outcome.js';
 import { placeOf } from '../addresses/socket.js';
 import { http3Conditions } from '../conditions/http3.js';
-import type { ListenerNode } from '../nodes/listener.js';
+import type { ListenerNode } from '../nodes/listener-node.js';
 import type { ListenerResolution } from './resolve-listeners.js';
 
 /** Keys of the HTTPS listeners whose UDP port belongs to a UDP listener, which always wins: HTTP/3 has TCP to fall back to. */

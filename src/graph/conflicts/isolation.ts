@@ -1,5 +1,5 @@
 import { Links } from '../../util/collections/links.js';
-import type { ListenerNode } from '../nodes/listener.js';
+import type { ListenerNode } from '../nodes/listener-node.js';
 import { hostnameChain } from '../references/hostname.js';
 
 /** The listeners of each Gateway and port. Only the most specific one serves a host. */

@@ -2,7 +2,7 @@ import type { Condition } from '../../apis/meta.js';
 import { groupBy } from '../../util/collections/collections.js';
 import { listenerConditions } from '../conditions/listener.js';
 import { printHostname } from '../references/hostname.js';
-import type { ListenerNode, TerminationSpec } from '../nodes/listener.js';
+import type { ListenerNode, TerminationSpec } from '../nodes/listener-node.js';
 
 /** Why a listener is not served although nothing is wrong with it on its own. */
 export interface Verdict {

@@ -5,7 +5,8 @@ import { changedKeys } from '../../util/collections/differences.js';
 import type { GraphContext } from '../context.js';
 import { reuseMap } from '../memory/reuse-map.js';
 import { patternsOfPolicy, patternsOfRoute } from '../nodes/patterns-of.js';
-import { type Aged, compareAge, createdAtOf } from './precedence.js';
+import { compareAge, createdAtOf } from './precedence.js';
+import type { Aged } from './aged.js';
 
 export const DEFAULT_NAMESPACE_PATTERN_SIZE = 200_000;
 

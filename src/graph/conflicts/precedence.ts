@@ -1,14 +1,7 @@
 import type { KubernetesObject } from '../../apis/meta.js';
 import { compareText } from '../../util/collections/collections.js';
-import type { ListenerNode } from '../nodes/listener.js';
-
-/** What decides between objects that want the same: the older wins, then the first in `namespace/name` order. */
-export interface Aged {
-  /** Ms since 1970; `LEAVING` for what is being deleted. */
-  readonly createdAt: number;
-  /** `namespace/name`. */
-  readonly id: string;
-}
+import type { ListenerNode } from '../nodes/listener-node.js';
+import type { Aged } from './aged.js';
 
 export function compareAge(a: Aged, b: Aged): number {
   return a.createdAt - b.createdAt || compareText(a.id, b.id);

@@ -1,10 +1,10 @@
 import type { Condition } from '../../apis/meta.js';
 import { gatewayConditions } from '../conditions/gateway.js';
 import { listenerSetConditions } from '../conditions/listener-set.js';
-import type { GatewayNode } from '../nodes/gateway.js';
+import type { GatewayNode } from '../nodes/gateway-node.js';
 import { conflictsWithin, PortClaims, type Verdict } from './listener-conflicts.js';
-import type { ListenerNode } from '../nodes/listener.js';
-import type { ListenerSetNode } from '../nodes/listener-set.js';
+import type { ListenerNode } from '../nodes/listener-node.js';
+import type { ListenerSetNode } from '../nodes/listener-set-node.js';
 import { compareAge } from './precedence.js';
 
 /** What the comparison of all listeners gives. */

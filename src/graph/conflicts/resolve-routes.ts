@@ -1,5 +1,5 @@
 import { isImplied } from '../../apis/ingress/implied-names.js';
-import type { GatewayNode } from '../nodes/gateway.js';
+import type { GatewayNode } from '../nodes/gateway-node.js';
 import { amendSorted } from '../../util/collections/amend-sorted.js';
 import { listDifference, type ListDifference } from '../../util/collections/differences.js';
 import { shareStructure } from '../../util/collections/share-structure.js';

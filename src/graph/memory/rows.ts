@@ -5,11 +5,11 @@ import type { Secret } from '../../apis/core/secret.js';
 import type { Service } from '../../apis/core/service.js';
 import type { BackendTrafficPolicy } from '../../apis/gateway/backend-traffic-policy.js';
 import type { ReferenceGrant } from '../../apis/gateway/reference-grant.js';
-import type { XBackendNode } from '../nodes/backend.js';
-import type { ClassNode } from '../nodes/gateway-class.js';
-import type { GatewayNode } from '../nodes/gateway.js';
-import type { ListenerSetNode } from '../nodes/listener-set.js';
-import type { ServiceTls } from '../policies/resolve-backend-tls.js';
+import type { XBackendNode } from '../nodes/backend-node.js';
+import type { ClassNode } from '../nodes/class-node.js';
+import type { GatewayNode } from '../nodes/gateway-node.js';
+import type { ListenerSetNode } from '../nodes/listener-set-node.js';
+import type { ServiceTls } from '../policies/backend-tls-node.js';
 import type { Lookup } from './lookup.js';
 
 /** The tables that computations of the graph look things up in. */

@@ -1,41 +1,20 @@
 import type { Backend } from '../../apis/gateway/backend.js';
 import { GATEWAY_EXPERIMENTAL_GROUP } from '../../apis/groups.js';
-import { type ObjectRef, objectRefOf } from '../../apis/object-ref.js';
+import { objectRefOf } from '../../apis/object-ref.js';
 import { parseIp } from '../../formats/network/ip-range.js';
-import type { Condition } from '../../apis/meta.js';
 import { fingerprint } from '../../util/collections/fingerprint.js';
 import { checkBackend } from '../checks/backend.js';
 import type { Checked } from '../checks/checked.js';
 import type { PolicyCheck } from '../checks/policy-check.js';
 import { backendConditions } from '../conditions/backend.js';
 import type { Scope } from '../context.js';
-import { type BackendTlsSettings, examineBackendTlsPolicy } from '../policies/backend-tls-policy.js';
-import type { BackendTarget } from '../references/backend-ref.js';
-import { type CertificateNode, resolveCertificates } from '../references/certificate.js';
+import { examineBackendTlsPolicy } from '../policies/backend-tls-policy.js';
+import type { BackendTlsSettings } from '../policies/backend-tls-node.js';
+import type { BackendTarget } from '../references/resolved-backend.js';
+import { resolveCertificates } from '../references/certificate.js';
+import type { CertificateNode } from '../references/certificate-node.js';
 import { findDestinationFault, namedEndpoint, serviceNamedBy } from '../references/destination.js';
-
-/** An XBackend with its references resolved (GEP-4894). */
-export interface XBackendNode {
-  readonly id: string;
-  readonly ref: ObjectRef;
-  readonly generation: number;
-  readonly accepted: Condition;
-  /** Has a `fault` if the XBackend is not accepted. */
-  readonly target: BackendTarget;
-  readonly certificate?: CertificateNode;
-  /** Of type EndpointSelector. */
-  readonly selection?: PodSelection;
-}
-
-/** A headless Service makes Kubernetes list the selected pods in EndpointSlices, so the gateway need not watch pods. */
-export interface PodSelection {
-  readonly service: string;
-  readonly portName: string;
-  readonly port: number;
-  readonly selector: Readonly<Record<string, string>>;
-  /** A change makes the writer apply the Service again. */
-  readonly exists: boolean;
-}
+import type { XBackendNode } from './backend-node.js';
 
 const PORT_NAME = 'backend';
 const HTTP2: ReadonlySet<string> = new Set(['HTTP2', 'H2C', 'GRPC']);

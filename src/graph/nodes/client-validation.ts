@@ -10,13 +10,7 @@ import { GATEWAY_GROUP } from '../../apis/groups.js';
 import { isImplied } from '../../apis/ingress/implied-names.js';
 import { isPermitted } from '../references/reference-grant.js';
 import { describeUnsupported, narrowingFields } from './unsupported-fields.js';
-
-/** How the clients of a listener must identify themselves (GEP-91). */
-export interface ClientValidationNode {
-  readonly mode: 'require' | 'insecure-fallback';
-  /** PEM. */
-  readonly caBundle: string;
-}
+import type { ClientValidationNode } from './client-validation-node.js';
 
 interface ResolvedClientValidation {
   readonly validation?: ClientValidationNode;

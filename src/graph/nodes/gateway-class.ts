@@ -1,24 +1,13 @@
 import { describeAbsent } from '../references/absence.js';
 import type { GatewayClass } from '../../apis/gateway/gateway-class.js';
-import type { Condition } from '../../apis/meta.js';
 import { parseClassParameters, type ClassParameters } from './class-parameters.js';
 import { gatewayClassConditions } from '../conditions/gateway-class.js';
 import type { Scope } from '../context.js';
 import { objectRefOf } from '../../apis/object-ref.js';
-import type { ObjectRef } from '../../apis/object-ref.js';
-import { ignoredFieldsOf, type WithIgnoredFields } from './unsupported-fields.js';
+import { ignoredFieldsOf } from './unsupported-fields.js';
 import type { Checked } from '../checks/checked.js';
 import { checkGatewayClass, type GatewayClassCheck } from '../checks/gateway-class.js';
-
-/** A GatewayClass that is ours. */
-export interface ClassNode extends WithIgnoredFields {
-  readonly name: string;
-  readonly ref: ObjectRef;
-  readonly generation: number;
-  readonly accepted: Condition;
-  /** Absent when the class has bad parameters: its Gateways are not served. */
-  readonly parameters?: ClassParameters;
-}
+import type { ClassNode } from './class-node.js';
 
 export function examineGatewayClass(
   gatewayClass: Checked<GatewayClass, GatewayClassCheck>,

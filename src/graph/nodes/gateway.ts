@@ -1,45 +1,22 @@
 import { backendCertificateRef, type Gateway } from '../../apis/gateway/gateway.js';
 import { GATEWAY_GROUP } from '../../apis/groups.js';
-import type { LabelSelector } from '../../apis/label-selector.js';
 import type { Condition } from '../../apis/meta.js';
-import { type AddressRequests, addressRequestsOf, isClusterInternal } from '../addresses/address-requests.js';
-import { resolveCertificates, type CertificateNode } from '../references/certificate.js';
+import { addressRequestsOf, isClusterInternal } from '../addresses/address-requests.js';
+import { resolveCertificates } from '../references/certificate.js';
 import type { ClassParameters } from './class-parameters.js';
 import { usesInsecureFallback } from './client-validation.js';
 import { gatewayConditions } from '../conditions/gateway.js';
 import type { Scope } from '../context.js';
-import type { ClassNode } from './gateway-class.js';
-import { examineListeners, type ListenerNode, type ListenerOwner } from './listener.js';
+import type { ClassNode } from './class-node.js';
+import { examineListeners } from './listener.js';
+import type { ListenerOwner } from './listener-node.js';
 import { objectRefOf } from '../../apis/object-ref.js';
-import { createdAtOf, type Aged } from '../conflicts/precedence.js';
-import type { ObjectRef } from '../../apis/object-ref.js';
-import { ignoredFieldsOf, narrowingFields, type WithIgnoredFields } from './unsupported-fields.js';
+import { createdAtOf } from '../conflicts/precedence.js';
+import { ignoredFieldsOf, narrowingFields } from './unsupported-fields.js';
 import type { GatewayScope } from './gateway-scope.js';
 import type { Checked } from '../checks/checked.js';
 import { checkGateway, type GatewayCheck } from '../checks/gateway.js';
-
-/** A Gateway of one of our classes on its own. Does not hold the object, which changes with our own status writes. */
-export interface GatewayNode extends Aged, WithIgnoredFields, AddressRequests {
-  readonly ref: ObjectRef;
-  readonly generation: number;
-  readonly className: string;
-  readonly parameters: ClassParameters;
-  readonly listeners: readonly ListenerNode[];
-  readonly allowedListeners: { readonly from: string; readonly selector?: LabelSelector };
-  /** Why nothing of it can be served, whatever its listeners are. */
-  readonly refused?: Condition;
-  /** References outside of listeners. */
-  readonly unresolved?: Condition;
-  readonly clientCertificate?: CertificateNode;
-  readonly insecureFallback: boolean;
-  readonly infrastructure: Infrastructure;
-}
-
-/** What everything made for the Gateway is labelled with. */
-interface Infrastructure {
-  readonly labels: Readonly<Record<string, string>>;
-  readonly annotations: Readonly<Record<string, string>>;
-}
+import type { GatewayNode, Infrastructure } from './gateway-node.js';
 
 /** Undefined when the Gateway's class is not ours. */
 export function examineGateway(

@@ -1,8 +1,8 @@
 import type { HttpRouteFilter } from '../../apis/gateway/http-filter.js';
 import type { SessionPersistence } from '../../apis/gateway/session-persistence.js';
 import type { Condition } from '../../apis/meta.js';
-import type { ResolvedBackend } from '../references/backend-ref.js';
-import type { RetryBudgetSpec } from '../policies/backend-traffic-policy.js';
+import type { ResolvedBackend } from '../references/resolved-backend.js';
+import type { RetryBudgetSpec } from '../policies/retry-budget-spec.js';
 
 /** A rule of an HTTPRoute or GRPCRoute with its references followed. */
 export interface RuleNode<Match, Options> {

@@ -2,27 +2,17 @@ import type { Gateway } from '../../apis/gateway/gateway.js';
 import type { ListenerSet } from '../../apis/gateway/listener-set.js';
 import { GATEWAY_GROUP } from '../../apis/groups.js';
 import type { Scope } from '../context.js';
-import type { GatewayNode } from './gateway.js';
+import type { GatewayNode } from './gateway-node.js';
 import type { GatewayScope } from './gateway-scope.js';
 import { selects } from '../references/label-selector.js';
-import { examineListeners, type ListenerNode, type ListenerOwner } from './listener.js';
+import { examineListeners } from './listener.js';
+import type { ListenerOwner } from './listener-node.js';
 import { objectRefOf } from '../../apis/object-ref.js';
-import { createdAtOf, type Aged } from '../conflicts/precedence.js';
-import type { ObjectRef } from '../../apis/object-ref.js';
-import { ignoredFieldsOf, type WithIgnoredFields } from './unsupported-fields.js';
+import { createdAtOf } from '../conflicts/precedence.js';
+import { ignoredFieldsOf } from './unsupported-fields.js';
 import type { Checked } from '../checks/checked.js';
 import { checkListeners, type ListenerCheck } from '../checks/listeners.js';
-
-/** A ListenerSet whose parent is one of our Gateways (GEP-1713). */
-export interface ListenerSetNode extends Aged, WithIgnoredFields {
-  readonly ref: ObjectRef;
-  readonly generation: number;
-  /** `namespace/name` of the parent. */
-  readonly gateway: string;
-  /** Whether `spec.allowedListeners` of the parent lets it in. */
-  readonly allowed: boolean;
-  readonly listeners: readonly ListenerNode[];
-}
+import type { ListenerSetNode } from './listener-set-node.js';
 
 /** `namespace/name` of the Gateway it wants to be part of; undefined when the parent is no Gateway. */
 export function parentOf({ metadata, spec }: ListenerSet): string | undefined {

@@ -1,71 +1,18 @@
 import type { Gateway } from '../../apis/gateway/gateway.js';
 import type { Listener } from '../../apis/gateway/listener.js';
 import { GATEWAY_GROUP } from '../../apis/groups.js';
-import type { LabelSelector } from '../../apis/label-selector.js';
 import type { Condition } from '../../apis/meta.js';
-import { resolveCertificates, type CertificateNode } from '../references/certificate.js';
-import { resolveClientValidation, type ClientValidationNode } from './client-validation.js';
+import { resolveCertificates } from '../references/certificate.js';
+import type { CertificateNode } from '../references/certificate-node.js';
+import { resolveClientValidation } from './client-validation.js';
 import { listenerConditions } from '../conditions/listener.js';
 import { normalizeHostname } from '../references/hostname.js';
 import { readTlsParameters } from '../references/tls-options.js';
-import type { TlsParameters } from '../../formats/tls/tls-parameters.js';
 import type { GatewayScope } from './gateway-scope.js';
-import type { FilterNode } from './http-rule.js';
 import { resolveListenerFilters } from './listener-filters.js';
-import type { RouteKind } from './route-kind.js';
 import type { ListenerCheck } from '../checks/listeners.js';
 import { examineHttp3 } from './http3.js';
-
-/** What is spoken on a port: listeners share a port only within one of these. */
-export type PortProtocol = 'http' | 'tls' | 'tcp' | 'udp';
-
-export interface ListenerOwner {
-  readonly kind: 'Gateway' | 'ListenerSet';
-  readonly namespace: string;
-  readonly name: string;
-  readonly createdAt: number;
-}
-
-/** One listener of a Gateway or ListenerSet on its own, before it is compared with others. */
-export interface ListenerNode {
-  /** `Gateway/namespace/name/listener`. */
-  readonly key: string;
-  readonly name: string;
-  readonly owner: ListenerOwner;
-  /** `namespace/name` of the Gateway that serves it. */
-  readonly gateway: string;
-  readonly port: number;
-  /** Normalised; `''` where the protocol knows no hostnames. */
-  readonly hostname: string;
-  /** Absent when the protocol is not served at all. */
-  readonly protocol?: PortProtocol;
-  /** What it would be on its port, when the protocol is known but not served. */
-  readonly unserved?: PortProtocol;
-  readonly supportedKinds: readonly RouteKind[];
-  readonly namespaces: { readonly from: string; readonly selector?: LabelSelector };
-  readonly tls?: TerminationSpec;
-  /** They run before route matching; absent when there are none. */
-  readonly filters?: readonly FilterNode[];
-  /** It has a restriction that cannot be applied, so no broader listener may serve its hostname instead. */
-  readonly isClosed?: true;
-  /** Why it is not Accepted. */
-  readonly notAccepted?: Condition;
-  /** Why ResolvedRefs is False; whether it is served nevertheless says `servable`. */
-  readonly unresolved?: Condition;
-  /** Whether it can be served when no other listener is in its way. */
-  readonly servable: boolean;
-}
-
-export interface TerminationSpec {
-  readonly mode: 'terminate' | 'passthrough';
-  /** What the protocol is after TLS: HTTPS listeners carry HTTP, TLS listeners bytes. */
-  readonly carries: 'http' | 'stream';
-  readonly certificates: readonly CertificateNode[];
-  readonly clientValidation?: ClientValidationNode;
-  readonly parameters?: TlsParameters;
-  /** Whether it can offer HTTP/3 if it gets the UDP port; absent where HTTP/3 is off. */
-  readonly http3?: Condition;
-}
+import type { ListenerNode, PortProtocol, ListenerOwner, TerminationSpec } from './listener-node.js';
 
 const PORT_PROTOCOLS: Readonly<Record<string, PortProtocol>> = {
   HTTP: 'http',

@@ -1,5 +1,5 @@
 import { hostnameChain, normalizeHostname } from '../references/hostname.js';
-import type { ListenerNode } from './listener.js';
+import type { ListenerNode } from './listener-node.js';
 
 /** Fewer are looked at one by one. */
 const MANY = 16;

@@ -6,7 +6,7 @@ import type { GrpcRulesNode } from './grpc-route.js';
 import { printHostname } from '../references/hostname.js';
 import type { HttpRulesNode } from './http-route.js';
 import type { RulesVerdict } from './http-rule.js';
-import type { Aged } from '../conflicts/precedence.js';
+import type { Aged } from '../conflicts/aged.js';
 import type { ObjectRef, ParentReference } from '../../apis/object-ref.js';
 import type { StreamRulesNode } from './stream-route.js';
 import type { WithIgnoredFields } from './unsupported-fields.js';

@@ -1,7 +1,8 @@
 import type { Condition } from '../../apis/meta.js';
 import { changedKeys } from '../../util/collections/differences.js';
 import { amendMap } from '../../util/collections/versioned-map.js';
-import { type Aged, compareAge } from '../conflicts/precedence.js';
+import { compareAge } from '../conflicts/precedence.js';
+import type { Aged } from '../conflicts/aged.js';
 import { DerivedMap } from '../memory/derived-map.js';
 import type { Tables } from '../memory/lookup.js';
 import { findMissing, type PolicyTarget, type TargetRows } from './policy-target.js';

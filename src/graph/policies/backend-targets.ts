@@ -1,6 +1,6 @@
 import type { BackendNode, FilterNode } from '../nodes/http-rule.js';
 import type { RouteNode } from '../nodes/route.js';
-import type { BackendTarget, ResolvedBackend } from '../references/backend-ref.js';
+import type { BackendTarget, ResolvedBackend } from '../references/resolved-backend.js';
 
 /** The ports of Services that a route sends to. */
 export function targetsOfRoute({ rules }: RouteNode): readonly BackendTarget[] {

@@ -2,9 +2,10 @@ import type { Secret } from '../../apis/core/index.js';
 import type { BackendTlsPolicy } from '../../apis/gateway/backend-tls-policy.js';
 import { GATEWAY_GROUP } from '../../apis/groups.js';
 import type { Scope } from '../context.js';
-import { type CertificateNode, resolveCertificates } from '../references/certificate.js';
+import { resolveCertificates } from '../references/certificate.js';
+import type { CertificateNode } from '../references/certificate-node.js';
 import { readTlsParameters } from '../references/tls-options.js';
-import type { TlsParameters } from '../../formats/tls/tls-parameters.js';
+import type { HandshakeSettings } from './handshake-settings.js';
 
 /** Of `spec.options`: whether the certificate of the backend is looked at, and which one it is shown. */
 export const UNVERIFIED = 'trickstercache.org/insecure-skip-verify';
@@ -12,12 +13,6 @@ export const CLIENT_CERTIFICATE = 'trickstercache.org/client-certificate';
 
 /** Whether requests that came without TLS go on without. */
 export const HTTPS_ONLY = 'trickstercache.org/only-for-https';
-
-export interface HandshakeSettings {
-  readonly isUnverified?: boolean;
-  readonly isForHttpsOnly?: boolean;
-  readonly parameters?: TlsParameters;
-}
 
 interface BackendTlsOptions extends HandshakeSettings {
   readonly certificate?: CertificateNode;

@@ -6,50 +6,13 @@ import { backendTlsConditions } from '../conditions/backend-tls-policy.js';
 import { cutMessage } from '../conditions/condition.js';
 import type { Scope } from '../context.js';
 import { objectRefOf } from '../../apis/object-ref.js';
-import { createdAtOf, type Aged } from '../conflicts/precedence.js';
-import type { ObjectRef } from '../../apis/object-ref.js';
-import type { CertificateNode } from '../references/certificate.js';
-import { type HandshakeSettings, readTlsOptions } from './backend-tls-options.js';
-import { ignoredFieldsOf, type WithIgnoredFields } from '../nodes/unsupported-fields.js';
+import { createdAtOf } from '../conflicts/precedence.js';
+import { readTlsOptions } from './backend-tls-options.js';
+import { ignoredFieldsOf } from '../nodes/unsupported-fields.js';
 import type { Checked } from '../checks/checked.js';
 import { checkBackendTlsPolicy } from '../checks/backend-tls-policy.js';
 import type { PolicyCheck } from '../checks/policy-check.js';
-
-/** A BackendTLSPolicy on its own, its references followed. */
-export interface BackendTlsNode extends Aged, WithIgnoredFields {
-  readonly ref: ObjectRef;
-  readonly generation: number;
-  readonly targets: readonly BackendTlsTarget[];
-  /** How TLS is made; absent when nothing may be sent to what the policy governs. */
-  readonly tls?: BackendTlsSettings;
-  /** What is shown to the backend, instead of what the Gateway has. */
-  readonly certificate?: CertificateNode;
-  /** Before it is compared with other policies. */
-  readonly accepted: Condition;
-  readonly resolvedRefs: Condition;
-}
-
-/** A Service, or the port of it that `sectionName` names. */
-export interface BackendTlsTarget {
-  /** `namespace/name`. */
-  readonly service: string;
-  readonly sectionName?: string;
-}
-
-export interface BackendTlsSettings extends HandshakeSettings {
-  /** SNI; and the name of the certificate when there are no `subjectAltNames`. */
-  readonly serverName: string;
-  /** PEM; absent: the roots of the system. */
-  readonly caBundle?: string;
-  readonly subjectAltNames: readonly SubjectAltNameSetting[];
-  /** Key of {@link BackendTlsNode.certificate}. */
-  readonly clientCertificate?: string;
-}
-
-export interface SubjectAltNameSetting {
-  readonly type: 'hostname' | 'uri';
-  readonly value: string;
-}
+import type { BackendTlsNode, BackendTlsTarget, SubjectAltNameSetting } from './backend-tls-node.js';
 
 export function examineBackendTlsPolicy(
   policy: Checked<BackendTlsPolicy, PolicyCheck>,

@@ -7,13 +7,7 @@ import { createdAtOf, compareAge } from '../conflicts/precedence.js';
 import type { Checked } from '../checks/checked.js';
 import { checkBackendTrafficPolicy } from '../checks/backend-traffic-policy.js';
 import type { PolicyCheck } from '../checks/policy-check.js';
-
-/** GEP-3388: how many of the requests to a backend may be retries. */
-export interface RetryBudgetSpec {
-  readonly percent: number;
-  readonly intervalMs: number;
-  readonly minRetriesPerSecond: number;
-}
+import type { RetryBudgetSpec } from './retry-budget-spec.js';
 
 interface TrafficSettings {
   readonly retryBudget?: RetryBudgetSpec;

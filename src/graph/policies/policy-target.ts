@@ -2,7 +2,7 @@ import { ingressOfRoute, isImplied } from '../../apis/ingress/implied-names.js';
 import type { ParentReference } from '../../apis/object-ref.js';
 import type { PolicyTargetGroups, PolicyTargetRef } from '../../apis/policy/policy-targets.js';
 import { targetFault } from '../../apis/rules/policy-targets.js';
-import type { ListenerNode } from '../nodes/listener.js';
+import type { ListenerNode } from '../nodes/listener-node.js';
 import { describeAbsent } from '../references/absence.js';
 import type { ObjectsByKind } from '../../apis/objects.js';
 import type { Lookup } from '../memory/lookup.js';

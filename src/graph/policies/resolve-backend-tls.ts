@@ -5,7 +5,8 @@ import { RecordedMemo, type Tables } from '../memory/lookup.js';
 import { Memories } from '../memory/memories.js';
 import { Memo } from '../memory/memo.js';
 import type { Rows } from '../memory/rows.js';
-import { examineBackendTlsPolicy, type BackendTlsNode, type BackendTlsTarget } from './backend-tls-policy.js';
+import { examineBackendTlsPolicy } from './backend-tls-policy.js';
+import type { BackendTlsNode, BackendTlsTarget, ServiceTls } from './backend-tls-node.js';
 
 /** Which policy governs each Service and port. */
 export interface BackendTlsResolution {
@@ -14,13 +15,6 @@ export interface BackendTlsResolution {
   /** Winners by `namespace/name` of the Service. */
   readonly winners: ReadonlyMap<string, ServiceTls>;
 }
-
-/** The policies of one Service: of its ports, and of the whole of it. */
-export type ServiceTls = readonly {
-  /** Name of the port. */
-  readonly sectionName?: string | undefined;
-  readonly policy: BackendTlsNode;
-}[];
 
 /** Examines BackendTLSPolicies and compares them with each other. */
 export class BackendTlsResolver {

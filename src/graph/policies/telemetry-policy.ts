@@ -8,11 +8,13 @@ import type { Checked } from '../checks/checked.js';
 import type { PolicyCheck } from '../checks/policy-check.js';
 import { checkTelemetryPolicy } from '../checks/telemetry-policy.js';
 import { telemetryPolicyConditions } from '../conditions/telemetry-policy.js';
-import { type Aged, compareAge, createdAtOf } from '../conflicts/precedence.js';
+import { compareAge, createdAtOf } from '../conflicts/precedence.js';
+import type { Aged } from '../conflicts/aged.js';
 import type { Scope } from '../context.js';
-import type { GatewayNode } from '../nodes/gateway.js';
+import type { GatewayNode } from '../nodes/gateway-node.js';
 import { type WithIgnoredFields, ignoredFieldsOf } from '../nodes/unsupported-fields.js';
-import { type BackendTarget, resolveBackend } from '../references/backend-ref.js';
+import { resolveBackend } from '../references/backend-ref.js';
+import type { BackendTarget } from '../references/resolved-backend.js';
 
 /** An XTelemetryPolicy with its provider resolved (GEP-4768). */
 export interface TelemetryNode extends Aged, WithIgnoredFields {

@@ -1,5 +1,5 @@
 import type { ServicePort } from '../../apis/core/service.js';
-import type { BackendTlsNode } from '../policies/backend-tls-policy.js';
+import type { BackendTlsNode } from '../policies/backend-tls-node.js';
 
 /** How requests are sent to a port, by its `appProtocol` (GEP-1911). */
 interface AppProtocol {

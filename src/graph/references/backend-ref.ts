@@ -1,5 +1,3 @@
-import type { SessionPersistence } from '../../apis/gateway/session-persistence.js';
-import type { BackendTlsSettings } from '../policies/backend-tls-policy.js';
 import { describeAbsent } from './absence.js';
 import type { Service, ServicePort } from '../../apis/core/service.js';
 import type { BackendObjectReference } from '../../apis/gateway/references.js';
@@ -10,38 +8,9 @@ import type { Scope } from '../context.js';
 import type { RouteKind } from '../nodes/route-kind.js';
 import { backendTlsOf } from '../policies/resolve-backend-tls.js';
 import { findTransportFault, httpProtocolOf } from './app-protocol.js';
-import type { NamedEndpoint } from './destination.js';
 import { watchExternalName } from './external-name.js';
 import { isPermitted } from './reference-grant.js';
-
-/** A port of a Service that a route may send to. */
-export interface BackendTarget {
-  readonly namespace: string;
-  readonly service: string;
-  readonly port: number;
-  /** `''` when the only port has none: EndpointSlices name their ports alike. */
-  readonly portName: string;
-  readonly transport: 'TCP' | 'UDP';
-  /** What HTTPRoutes are sent as: HTTP/1.1, or HTTP/2 by prior knowledge. */
-  readonly protocol: 'http' | 'h2c';
-  /** Why nothing may be sent to it, except bytes whose TLS does not end at the gateway. */
-  readonly fault?: string;
-  /** Present for an XBackend. `service` is then the generated Service that lists its pods. */
-  readonly backend?: BackendTraits;
-}
-
-/** What an XBackend says itself, and no policy of a Service can change. */
-interface BackendTraits {
-  readonly name: string;
-  /** Of type ExternalHostname. */
-  readonly endpoint?: NamedEndpoint;
-  readonly tls?: BackendTlsSettings;
-  readonly sessionPersistence?: SessionPersistence;
-}
-
-/** What is sent to a target with a problem is refused. */
-export type ResolvedBackend =
-  { readonly target: BackendTarget; readonly problem?: Condition } | { readonly problem: Condition };
+import type { ResolvedBackend, BackendTarget } from './resolved-backend.js';
 
 /** The object and field that refer to a backend. */
 interface BackendReferrer {

@@ -1,4 +1,4 @@
-import type { CertificateNode } from './certificate.js';
+import type { CertificateNode } from './certificate-node.js';
 import { coversHostname } from './hostname.js';
 
 /**

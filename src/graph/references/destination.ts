@@ -1,14 +1,7 @@
 import { isForbiddenLocalAddress } from '../../formats/network/local-address.js';
 import type { GraphLookup } from '../memory/rows.js';
 import type { GraphSettings } from '../settings.js';
-
-/** A host that a namespaced object has named, as the engine dials it. */
-export interface NamedEndpoint {
-  readonly address: string;
-  readonly port: number;
-  /** Present when the name must not resolve to a loopback or link-local address outside of these networks. */
-  readonly allowedLocalNetworks?: readonly string[];
-}
+import type { NamedEndpoint } from './named-endpoint.js';
 
 export interface ServiceName {
   readonly namespace: string;

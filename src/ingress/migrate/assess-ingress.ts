@@ -9,20 +9,7 @@ import type { ServedIngress } from '../served-ingress.js';
 
 import { assessCors } from './plain-cors.js';
 import { plain } from './plain-names.js';
-
-/** Something that a user must know or do for an Ingress to behave as before. */
-export interface Finding {
-  /** The annotation or field. */
-  readonly what: string;
-  readonly message: string;
-  /**
-   * `closed`: requests fail until it is fixed. `different`: they are served differently. `none`: a precondition to
-   * check.
-   */
-  readonly effect: 'closed' | 'different' | 'none';
-  /** Set if only the migrated objects are affected, not the Ingress as the gateway serves it. */
-  readonly isOfMigration?: boolean;
-}
+import type { Finding } from './finding.js';
 
 /** What is lost when an Ingress is converted to the Gateway API. */
 export function assessIngress(

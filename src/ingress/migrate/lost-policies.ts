@@ -1,6 +1,6 @@
 import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
 import type { Ingress } from '../../apis/ingress/index.js';
-import type { Finding } from './assess-ingress.js';
+import type { Finding } from './finding.js';
 
 /** Users' policies that target an Ingress must also name the routes that replace it. */
 export function lostPolicies(

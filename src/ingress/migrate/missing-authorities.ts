@@ -2,9 +2,9 @@ import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
 import type { Gateway } from '../../apis/gateway/index.js';
 import { isImplied, shownName } from '../../apis/ingress/implied-names.js';
 import type { Ingress } from '../../apis/ingress/index.js';
-import { decodeBase64 } from '../../graph/references/certificate.js';
+import { decodeBase64 } from '../../graph/references/examine-secret.js';
 import type { ServedIngress } from '../served-ingress.js';
-import type { Finding } from './assess-ingress.js';
+import type { Finding } from './finding.js';
 
 const ANNOTATION = 'nginx.ingress.kubernetes.io/auth-tls-secret';
 

@@ -1,7 +1,7 @@
 import { type Cors, HTTP_METHODS, type HttpRouteFilter } from '../../apis/gateway/http-filter.js';
 import type { HttpRoute } from '../../apis/gateway/index.js';
 import type { IngressTraits } from '../annotations/ingress-traits.js';
-import type { Finding } from './assess-ingress.js';
+import type { Finding } from './finding.js';
 
 /** Mobile apps have other origins, such as `capacitor://localhost`, and WebDAV has more methods. */
 const ORIGIN = /^(\*$|https?:\/\/)/;

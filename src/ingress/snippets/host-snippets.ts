@@ -1,6 +1,7 @@
 import type { IngressPath } from '../../apis/ingress/ingress.js';
 import { keyOf } from '../../apis/meta.js';
-import { compareAge, type Aged, createdAtOf } from '../../graph/conflicts/precedence.js';
+import { compareAge, createdAtOf } from '../../graph/conflicts/precedence.js';
+import type { Aged } from '../../graph/conflicts/aged.js';
 import type { ServerSnippet } from '../../snippets/compile-snippets.js';
 import { type Directive, printDirectives, toDirective } from '../../snippets/parse-directives.js';
 import type { RegexCheck } from '../../snippets/vocabulary.js';

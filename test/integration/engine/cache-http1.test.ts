@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import type { CacheStore } from '../../../src/engine/cache/stores/cache-store.js';
 import { ObjectCache } from '../../../src/engine/cache/object-cache.js';
 import type { ResponseCache } from '../../../src/engine/exchange/contracts/response-cache.js';
-import type { ResponseStep } from '../../../src/engine/exchange/contracts/route-entry.js';
+import type { ResponseStep } from '../../../src/engine/exchange/exchange.js';
 import { TimerWheel } from '../../../src/engine/time/timer-wheel.js';
 import { WeightedBackends } from '../../../src/engine/upstream/weighted-backends.js';
 import { CACHING_POLICY } from '../../support/engine/cache-harness.js';

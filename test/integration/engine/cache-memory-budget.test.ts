@@ -9,7 +9,7 @@ import { expect } from 'chai';
 
 import { ObjectCache } from '../../../src/engine/cache/object-cache.js';
 import type { CacheStore } from '../../../src/engine/cache/stores/cache-store.js';
-import type { ResponseStep } from '../../../src/engine/exchange/contracts/route-entry.js';
+import type { ResponseStep } from '../../../src/engine/exchange/exchange.js';
 import { TimerWheel } from '../../../src/engine/time/timer-wheel.js';
 import { WeightedBackends } from '../../../src/engine/upstream/weighted-backends.js';
 import { DEFAULT_BUDGET_BYTES, memoryBudget } from '../../../src/util/memory-budget.js';

@@ -6,12 +6,11 @@ import { BodyChunk } from '../../../src/engine/exchange/body/body-chunk.js';
 import {
   FETCH,
   PASS,
-  RELAY,
-  SWALLOW,
   TAKEN,
   type ResponseCache,
-  type ResponseTap,
 } from '../../../src/engine/exchange/contracts/response-cache.js';
+import type { ResponseTap } from '../../../src/engine/exchange/exchange.js';
+import { RELAY, SWALLOW } from '../../../src/engine/exchange/contracts/tap-verdict.js';
 import { WeightedBackends } from '../../../src/engine/upstream/weighted-backends.js';
 import { labSuite } from '../../support/engine/lab-suite.js';
 import { ok } from '../../support/engine/raw-origin.js';

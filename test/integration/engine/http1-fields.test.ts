@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 import { FieldList } from '../../../src/engine/exchange/message/fields.js';
 import { PlainResponseHead } from '../../../src/engine/exchange/message/heads.js';
-import { RESPONDED, CONTINUE, SUSPENDED } from '../../../src/engine/exchange/contracts/route-entry.js';
-import type { RequestStep, ResponseStep } from '../../../src/engine/exchange/contracts/route-entry.js';
+import { RESPONDED, CONTINUE, SUSPENDED } from '../../../src/engine/exchange/contracts/step-outcome.js';
+import type { RequestStep, ResponseStep } from '../../../src/engine/exchange/exchange.js';
 import { labSuite } from '../../support/engine/lab-suite.js';
 import { ok } from '../../support/engine/raw-origin.js';
 import { until } from '../../support/until.js';

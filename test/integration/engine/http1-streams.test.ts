@@ -7,7 +7,7 @@ import { expect } from 'chai';
 import { FieldList } from '../../../src/engine/exchange/message/fields.js';
 import { PlainResponseHead } from '../../../src/engine/exchange/message/heads.js';
 import { BodyChunk } from '../../../src/engine/exchange/body/body-chunk.js';
-import { RESPONDED } from '../../../src/engine/exchange/contracts/route-entry.js';
+import { RESPONDED } from '../../../src/engine/exchange/contracts/step-outcome.js';
 import { labSuite } from '../../support/engine/lab-suite.js';
 import { ok } from '../../support/engine/raw-origin.js';
 import { until } from '../../support/until.js';

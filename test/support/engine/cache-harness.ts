@@ -2,16 +2,11 @@ import type { CachePolicy } from '../../../src/ir/cache-policy.js';
 import type { CacheStore } from '../../../src/engine/cache/stores/cache-store.js';
 import { ObjectCache, type ObjectCacheOptions } from '../../../src/engine/cache/object-cache.js';
 import { FieldList } from '../../../src/engine/exchange/message/fields.js';
-import type { ResponseSource } from '../../../src/engine/exchange/exchange.js';
+import type { ResponseSource, ResponseTap, BackendEntry } from '../../../src/engine/exchange/exchange.js';
 import { PlainRequestHead, PlainResponseHead } from '../../../src/engine/exchange/message/heads.js';
 import { BodyChunk } from '../../../src/engine/exchange/body/body-chunk.js';
-import {
-  type BackgroundFetcher,
-  FETCH,
-  RELAY,
-  type ResponseTap,
-} from '../../../src/engine/exchange/contracts/response-cache.js';
-import type { BackendEntry } from '../../../src/engine/exchange/contracts/route-entry.js';
+import { type BackgroundFetcher, FETCH } from '../../../src/engine/exchange/contracts/response-cache.js';
+import { RELAY } from '../../../src/engine/exchange/contracts/tap-verdict.js';
 import { TimerWheel } from '../../../src/engine/time/timer-wheel.js';
 import { FakeExchange, routeEntryOf } from './fake-exchange.js';
 import type { RequestFixture } from './routing-fixture.js';

@@ -5,12 +5,8 @@ import { FieldList, type Fields } from '../../../src/engine/exchange/message/fie
 import { PlainRequestHead, type ResponseHead } from '../../../src/engine/exchange/message/heads.js';
 import { HttpExchange } from '../../../src/engine/exchange/http-exchange.js';
 import { BodyChunk } from '../../../src/engine/exchange/body/body-chunk.js';
-import {
-  RELAY,
-  type ResponseTap,
-  type SWALLOW,
-} from '../../../src/engine/exchange/contracts/response-cache.js';
-import type { BackendEntry, RuleEntry } from '../../../src/engine/exchange/contracts/route-entry.js';
+import type { ResponseTap, BackendEntry, RuleEntry } from '../../../src/engine/exchange/exchange.js';
+import { RELAY, type SWALLOW } from '../../../src/engine/exchange/contracts/tap-verdict.js';
 import { DeadlinePool } from '../../../src/engine/time/deadlines.js';
 import { TimerWheel } from '../../../src/engine/time/timer-wheel.js';
 import type {

@@ -8,7 +8,15 @@ import type { ResponsePace } from '../../../src/engine/exchange/body/byte-allowa
 import type { DownstreamContext } from '../../../src/engine/exchange/contracts/downstream.js';
 import type { Termination } from '../../../src/engine/exchange/exchange-record.js';
 import type { ErrorPages } from '../../../src/engine/exchange/responses/error-pages.js';
-import type { Exchange, RequestBodyTap, ResponseSource } from '../../../src/engine/exchange/exchange.js';
+import type {
+  Exchange,
+  RequestBodyTap,
+  ResponseSource,
+  ResponseTap,
+  BackendEntry,
+  RouteEntry,
+  RuleEntry,
+} from '../../../src/engine/exchange/exchange.js';
 import { FieldList, type Fields } from '../../../src/engine/exchange/message/fields.js';
 import {
   type PlainRequestHead,
@@ -17,12 +25,6 @@ import {
   type SharedResponseHead,
 } from '../../../src/engine/exchange/message/heads.js';
 import type { BodyChunk } from '../../../src/engine/exchange/body/body-chunk.js';
-import type { ResponseTap } from '../../../src/engine/exchange/contracts/response-cache.js';
-import type {
-  BackendEntry,
-  RouteEntry,
-  RuleEntry,
-} from '../../../src/engine/exchange/contracts/route-entry.js';
 import type { TraceContext } from '../../../src/engine/exchange/message/trace-context.js';
 import { contextOf } from './exchange-fixture.js';
 import { requestOf, type RequestFixture } from './routing-fixture.js';

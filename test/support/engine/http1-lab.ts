@@ -14,13 +14,9 @@ import type {
 import type { ExchangeServices } from '../../../src/engine/exchange/exchange-services.js';
 import { HttpExchangeRunner } from '../../../src/engine/exchange/http-exchange-runner.js';
 import type { ResponseCache } from '../../../src/engine/exchange/contracts/response-cache.js';
-import {
-  NO_ROUTE,
-  type BackendEntry,
-  type RouteEntry,
-  type Router,
-  type RuleEntry,
-} from '../../../src/engine/exchange/contracts/route-entry.js';
+import type { Router } from '../../../src/engine/exchange/contracts/router.js';
+import type { BackendEntry, RouteEntry, RuleEntry } from '../../../src/engine/exchange/exchange.js';
+import { NO_ROUTE } from '../../../src/engine/exchange/contracts/route-status.js';
 import { DeadlinePool } from '../../../src/engine/time/deadlines.js';
 import { TimerWheel } from '../../../src/engine/time/timer-wheel.js';
 import { BufferPool } from '../../../src/engine/transport/buffer-pool.js';

@@ -2,7 +2,7 @@ import type { HttpMatch, HttpRoute, HttpRule, PathMatch } from '../../../src/ir/
 import { DEFAULT_LISTENER_SETTINGS, type Listener, type Server } from '../../../src/ir/listener.js';
 import { FieldList } from '../../../src/engine/exchange/message/fields.js';
 import { PlainRequestHead } from '../../../src/engine/exchange/message/heads.js';
-import type { RuleEntry } from '../../../src/engine/exchange/contracts/route-entry.js';
+import type { RuleEntry } from '../../../src/engine/exchange/exchange.js';
 
 /** A match of the prefix `/` unless said otherwise. */
 export function matchOf(match: Partial<HttpMatch> = {}): HttpMatch {

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 
-import type { QueryRequest, RangeQuery, Reading } from '../../../src/engine/time-series/provider.js';
+import type { RangeQuery, Reading } from '../../../src/engine/time-series/provider.js';
+import type { QueryRequest } from '../../../src/engine/time-series/query/database-request.js';
 import { PROVIDERS } from '../../../src/engine/time-series/providers.js';
 import { readQuery } from '../../../src/engine/time-series/query/read-query.js';
 import type { ProviderName } from '../../../src/ir/cache-policy.js';

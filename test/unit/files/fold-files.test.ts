@@ -3,7 +3,8 @@ import fc from 'fast-check';
 
 import { clusterOf, type ClusterSnapshot } from '../../../src/apis/cluster-snapshot.js';
 import { joinDocuments, unreadableFile, type FileReading } from '../../../src/files/file-reading.js';
-import { foldAllFiles, foldFiles, NO_FILES, type FilesState } from '../../../src/files/fold-files.js';
+import { foldAllFiles, foldFiles, NO_FILES } from '../../../src/files/fold-files.js';
+import type { FilesState } from '../../../src/files/files-state.js';
 import { readDocument } from '../../../src/files/read-document.js';
 import { splitDocuments } from '../../../src/files/split-documents.js';
 

@@ -2,7 +2,8 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 
 import { FileReader } from '../../../src/files/file-reader.js';
-import { type FilesState, foldFiles, NO_FILES } from '../../../src/files/fold-files.js';
+import { foldFiles, NO_FILES } from '../../../src/files/fold-files.js';
+import type { FilesState } from '../../../src/files/files-state.js';
 import { watchInertPolicies, inertPolicies } from '../../../src/files/inert-policies.js';
 import { watchMissingParents, missingParents } from '../../../src/files/missing-parents.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';

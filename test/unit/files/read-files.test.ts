@@ -2,7 +2,7 @@ import { expect } from 'chai';
 
 import { formatProblem } from '../../../src/files/file-problem.js';
 import { readFiles } from '../../../src/files/read-files.js';
-import type { FilesState } from '../../../src/files/fold-files.js';
+import type { FilesState } from '../../../src/files/files-state.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
 
 const ROUTE = `apiVersion: gateway.networking.k8s.io/v1

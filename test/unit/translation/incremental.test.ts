@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { type ClusterSnapshot, EMPTY_CLUSTER } from '../../../src/apis/cluster-snapshot.js';
 import { KINDS, type Kind } from '../../../src/apis/kinds.js';
 import { isOfKind, type AnyObject } from '../../../src/apis/objects.js';
-import type { StatusAddress } from '../../../src/graph/addresses/gateway-address.js';
+import type { StatusAddress } from '../../../src/graph/addresses/address-outcome.js';
 import { configurationDelta } from '../../../src/engine/data-plane/configuration-delta.js';
 import { ConfigurationTables } from '../../../src/engine/data-plane/configuration-tables.js';
 import { EMPTY_CONFIGURATION } from '../../../src/ir/proxy-configuration.js';

@@ -4,7 +4,7 @@ import { parseAllDocuments } from 'yaml';
 
 import type { AnyObject } from '../../../src/apis/objects.js';
 import { explainRequest } from '../../../src/diagnostics/explain.js';
-import type { StatusAddress } from '../../../src/graph/addresses/gateway-address.js';
+import type { StatusAddress } from '../../../src/graph/addresses/address-outcome.js';
 import { createTranslator, translate } from '../../../src/translation/translate.js';
 import type { Translation } from '../../../src/translation/translation.js';
 import { clusterFrom, objectFrom } from '../../support/translation/cluster.js';

@@ -4,7 +4,7 @@ import type { Exchange } from '../../exchange/exchange.js';
 import type { FieldList } from '../../exchange/message/fields.js';
 import { isGrpc } from '../../exchange/responses/grpc-response.js';
 import { PlainResponseHead, type ResponseHead } from '../../exchange/message/heads.js';
-import { RESPONDED, CONTINUE, type StepOutcome, SUSPENDED } from '../../exchange/contracts/route-entry.js';
+import { RESPONDED, CONTINUE, type StepOutcome, SUSPENDED } from '../../exchange/contracts/step-outcome.js';
 import type { CompiledControl } from '../compiled-control.js';
 import type { Admission, Authenticator, Denial, Verdict } from './authenticator.js';
 import type { IdentityFields } from './identity-fields.js';

@@ -1,5 +1,5 @@
 import type { IdentityRemoval } from '../../../ir/access-control.js';
-import { CONTINUE, type StepOutcome } from '../../exchange/contracts/route-entry.js';
+import { CONTINUE, type StepOutcome } from '../../exchange/contracts/step-outcome.js';
 import type { Exchange } from '../../exchange/exchange.js';
 import type { CompiledControl } from '../compiled-control.js';
 import { IdentityFields } from './identity-fields.js';

@@ -1,5 +1,6 @@
 import type { ExternalAuth } from '../../../ir/http-filter.js';
-import { CONTINUE, type RequestStep } from '../../exchange/contracts/route-entry.js';
+import type { RequestStep } from '../../exchange/exchange.js';
+import { CONTINUE } from '../../exchange/contracts/step-outcome.js';
 import { withHyphens } from '../../exchange/message/field-spellings.js';
 import type { ControlSlot } from '../control-slot.js';
 

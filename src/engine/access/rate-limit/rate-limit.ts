@@ -4,7 +4,7 @@ import type { Exchange } from '../../exchange/exchange.js';
 import { FieldBlock } from '../../exchange/message/fields.js';
 import type { ResponseHead } from '../../exchange/message/heads.js';
 import { compileRequestKey, type RequestKey } from './request-key.js';
-import { RESPONDED, CONTINUE, type StepOutcome } from '../../exchange/contracts/route-entry.js';
+import { RESPONDED, CONTINUE, type StepOutcome } from '../../exchange/contracts/step-outcome.js';
 import type { CompiledControl } from '../compiled-control.js';
 import { CountTable } from './count-table.js';
 

@@ -3,12 +3,8 @@ import type { RuleOutcome } from '../../../ir/request-rule.js';
 import type { Exchange } from '../../exchange/exchange.js';
 import { FieldList } from '../../exchange/message/fields.js';
 import { PlainResponseHead } from '../../exchange/message/heads.js';
-import {
-  RESPONDED,
-  type Captures,
-  CONTINUE,
-  type StepOutcome,
-} from '../../exchange/contracts/route-entry.js';
+import type { Captures } from '../../exchange/contracts/path-captures.js';
+import { RESPONDED, CONTINUE, type StepOutcome } from '../../exchange/contracts/step-outcome.js';
 import type { CompiledControl } from '../compiled-control.js';
 import { RequestRewriter } from '../rewriter/rewriter.js';
 import { Template } from '../rewriter/template.js';

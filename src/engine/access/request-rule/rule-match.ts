@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 
 import type { RequestRuleContent, RuleInput } from '../../../ir/request-rule.js';
-import type { PathCaptures } from '../../exchange/contracts/route-entry.js';
+import type { PathCaptures } from '../../exchange/contracts/path-captures.js';
 import { compilePattern, PathPattern } from '../../routing/pattern.js';
 
 /** Whether an input is a match, and what the groups of a pattern have caught. */

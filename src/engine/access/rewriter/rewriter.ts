@@ -3,7 +3,8 @@ import { instructionProblem, type RewriteInstruction } from '../../../formats/ht
 import type { Exchange } from '../../exchange/exchange.js';
 import { removeEverySpelling } from '../../exchange/message/field-spellings.js';
 import type { RequestHead } from '../../exchange/message/heads.js';
-import { type Captures, CONTINUE, type StepOutcome } from '../../exchange/contracts/route-entry.js';
+import type { Captures } from '../../exchange/contracts/path-captures.js';
+import { CONTINUE, type StepOutcome } from '../../exchange/contracts/step-outcome.js';
 import { toFieldValue, toPathLiteral, toQueryLiteral } from '../../filters/literal.js';
 import type { CompiledControl } from '../compiled-control.js';
 import { QueryEdit } from './query-edit.js';

@@ -1,5 +1,5 @@
 import type { Exchange } from '../../exchange/exchange.js';
-import type { Captures } from '../../exchange/contracts/route-entry.js';
+import type { Captures } from '../../exchange/contracts/path-captures.js';
 import { newRequestId } from '../../exchange/message/request-id.js';
 
 /** What a template may name of a request; a group of the same name comes first. */

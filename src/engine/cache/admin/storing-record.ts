@@ -1,5 +1,5 @@
 import type { StoringState } from '../../../ir/storing-state.js';
-import type { BackendEntry, RuleEntry } from '../../exchange/contracts/route-entry.js';
+import type { BackendEntry, RuleEntry } from '../../exchange/exchange.js';
 import { Topic } from '../../threads/message-bus.js';
 
 /** What a worker has observed since its last report. */

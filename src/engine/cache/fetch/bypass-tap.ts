@@ -1,7 +1,7 @@
-import type { Exchange } from '../../exchange/exchange.js';
+import type { Exchange, ResponseTap } from '../../exchange/exchange.js';
 import type { ResponseHead } from '../../exchange/message/heads.js';
-import { RELAY, type ResponseTap, type TapVerdict } from '../../exchange/contracts/response-cache.js';
-import { type CachePlan } from '../cache-plan.js';
+import { RELAY, type TapVerdict } from '../../exchange/contracts/tap-verdict.js';
+import type { CachePlan } from '../cache-plan.js';
 import { applyPolicy, markMiss } from '../semantics/received-fields.js';
 
 /** Lets a response pass that is not for the store; the policy's header operations and result header still apply. */

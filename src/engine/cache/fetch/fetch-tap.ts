@@ -1,13 +1,8 @@
-import type { Exchange } from '../../exchange/exchange.js';
+import type { Exchange, ResponseTap } from '../../exchange/exchange.js';
 import type { Fields } from '../../exchange/message/fields.js';
 import type { ResponseHead } from '../../exchange/message/heads.js';
 import type { BodyChunk } from '../../exchange/body/body-chunk.js';
-import {
-  RELAY,
-  type ResponseTap,
-  SWALLOW,
-  type TapVerdict,
-} from '../../exchange/contracts/response-cache.js';
+import { RELAY, SWALLOW, type TapVerdict } from '../../exchange/contracts/tap-verdict.js';
 import type { TimerWheel } from '../../time/timer-wheel.js';
 import { renewWithVariants } from '../encodings/encoded-variants.js';
 import { ArrivingResponse } from './arriving-response.js';

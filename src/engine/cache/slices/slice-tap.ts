@@ -1,8 +1,8 @@
-import type { Exchange } from '../../exchange/exchange.js';
+import type { Exchange, ResponseTap } from '../../exchange/exchange.js';
 import type { Fields } from '../../exchange/message/fields.js';
 import type { ResponseHead } from '../../exchange/message/heads.js';
 import type { BodyChunk } from '../../exchange/body/body-chunk.js';
-import { type ResponseTap, SWALLOW, type TapVerdict } from '../../exchange/contracts/response-cache.js';
+import { SWALLOW, type TapVerdict } from '../../exchange/contracts/tap-verdict.js';
 import type { ByteRange } from '../semantics/byte-ranges.js';
 import type { CacheRequest } from '../cache-request.js';
 import { describeResponse } from '../admin/describe-response.js';

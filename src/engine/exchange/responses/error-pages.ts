@@ -1,5 +1,5 @@
 import type { ErrorPage } from '../../../ir/access-control.js';
-import type { Exchange } from '../exchange.js';
+import type { ExchangeRecord } from '../exchange-record.js';
 import { FieldBlock, FieldList } from '../message/fields.js';
 import { type GatewayResponse, gatewayResponse } from './gateway-response.js';
 import { PlainResponseHead, type ResponseHead } from '../message/heads.js';
@@ -14,7 +14,7 @@ export interface PageCause {
 /** Has pages for errors. */
 export interface PageService {
   /** Undefined when it gives none. Never rejects, and never calls back at once. */
-  ask(exchange: Exchange, cause: PageCause): Promise<GatewayResponse | undefined>;
+  ask(exchange: ExchangeRecord, cause: PageCause): Promise<GatewayResponse | undefined>;
 }
 
 /** An error page. If it names a service to fetch the page from, this response is the fallback. */

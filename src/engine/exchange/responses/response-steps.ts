@@ -1,6 +1,5 @@
-import type { Exchange } from '../exchange.js';
+import type { Exchange, BackendEntry, ResponseStep, RuleEntry } from '../exchange.js';
 import type { ResponseHead } from '../message/heads.js';
-import type { BackendEntry, ResponseStep, RuleEntry } from '../contracts/route-entry.js';
 
 /** An exchange whose way is known. */
 interface RoutedExchange extends Exchange {

@@ -1,5 +1,5 @@
 import type { ExternalAuth } from '../../../ir/http-filter.js';
-import type { RequestStep, ResponseStep } from '../../exchange/contracts/route-entry.js';
+import type { RequestStep, ResponseStep } from '../../exchange/exchange.js';
 import type { TimerWheel } from '../../time/timer-wheel.js';
 import type { UpstreamTarget } from '../../exchange/contracts/upstream.js';
 import { GrpcAuthorization } from './grpc-authorization.js';

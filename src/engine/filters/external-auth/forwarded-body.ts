@@ -1,5 +1,5 @@
 import type { Exchange } from '../../exchange/exchange.js';
-import { RESPONDED, SUSPENDED, type StepOutcome } from '../../exchange/contracts/route-entry.js';
+import { RESPONDED, SUSPENDED, type StepOutcome } from '../../exchange/contracts/step-outcome.js';
 
 const TOO_LARGE = 'external authorization: the body is larger than forwardBody.maxSize';
 

@@ -1,16 +1,10 @@
 import type { ExternalAuth } from '../../../ir/http-filter.js';
-import type { Exchange } from '../../exchange/exchange.js';
+import type { Exchange, RequestStep, ResponseStep } from '../../exchange/exchange.js';
 import { removeEverySpelling } from '../../exchange/message/field-spellings.js';
 import { FieldList, type Fields } from '../../exchange/message/fields.js';
 import { PlainRequestHead, type ResponseHead } from '../../exchange/message/heads.js';
 import { BodyChunk } from '../../exchange/body/body-chunk.js';
-import {
-  RESPONDED,
-  type RequestStep,
-  type ResponseStep,
-  type StepOutcome,
-  SUSPENDED,
-} from '../../exchange/contracts/route-entry.js';
+import { RESPONDED, type StepOutcome, SUSPENDED } from '../../exchange/contracts/step-outcome.js';
 import type { TimerWheel } from '../../time/timer-wheel.js';
 import { CERTAIN, isUnavailable, type UpstreamTarget } from '../../exchange/contracts/upstream.js';
 import { FAILED, WRITTEN, type WriteOutcome } from '../../transport/transport.js';

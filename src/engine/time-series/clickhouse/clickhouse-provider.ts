@@ -1,4 +1,5 @@
-import type { Provider, QueryRequest, RangeQuery, SubQuery } from '../provider.js';
+import type { Provider, RangeQuery, SubQuery } from '../provider.js';
+import type { QueryRequest } from '../query/database-request.js';
 import { alignmentOf, statementHints } from '../query/query-hints.js';
 import { UncacheableResponse, type SeriesResponse } from '../series.js';
 import { NotSplittable } from '../syntax/statement-tokens.js';

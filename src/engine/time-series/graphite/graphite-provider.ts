@@ -1,4 +1,5 @@
-import type { Provider, QueryRequest, RangeQuery, SubQuery } from '../provider.js';
+import type { Provider, RangeQuery, SubQuery } from '../provider.js';
+import type { QueryRequest } from '../query/database-request.js';
 import { intervalQueries, intervalOf } from './archive-interval.js';
 import {
   compareRenderSeries,

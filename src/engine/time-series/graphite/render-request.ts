@@ -1,4 +1,4 @@
-import type { QueryRequest } from '../provider.js';
+import type { QueryRequest } from '../query/database-request.js';
 import { NotSplittable } from '../syntax/statement-tokens.js';
 import { looksBack } from './graphite-target.js';
 import { graphiteTime } from './graphite-time.js';

@@ -1,4 +1,5 @@
-import type { QueryRequest, SubQuery } from '../provider.js';
+import type { SubQuery } from '../provider.js';
+import type { QueryRequest } from '../query/database-request.js';
 
 const FORM = 'application/x-www-form-urlencoded';
 

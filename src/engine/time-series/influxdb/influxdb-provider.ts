@@ -1,4 +1,5 @@
-import type { JoinedSeries, Provider, QueryRequest, RangeQuery } from '../provider.js';
+import type { JoinedSeries, Provider, RangeQuery } from '../provider.js';
+import type { QueryRequest } from '../query/database-request.js';
 import { alignmentOf, statementHints } from '../query/query-hints.js';
 import { NotSplittable } from '../syntax/statement-tokens.js';
 import { lengthOf, type StepRange } from '../step-grid.js';

@@ -1,4 +1,5 @@
-import type { Provider, QueryRequest, RangeQuery, Reading, SubQuery } from '../provider.js';
+import type { Provider, RangeQuery, Reading, SubQuery } from '../provider.js';
+import type { QueryRequest } from '../query/database-request.js';
 import { alignmentOf, statementHints } from '../query/query-hints.js';
 import { timeOf, type StepGrid, type StepRange } from '../step-grid.js';
 import { TextMemo } from '../text-memo.js';

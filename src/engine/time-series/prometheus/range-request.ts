@@ -1,5 +1,5 @@
 import type { StepAlignment } from '../../../ir/cache-policy.js';
-import type { QuerySize } from '../query/query-limits.js';
+import type { QuerySize } from '../query/query-size.js';
 import { gridOf, stepAt, type StepGrid, type StepRange } from '../step-grid.js';
 import { readStep, readTime } from './times.js';
 

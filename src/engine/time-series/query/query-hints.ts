@@ -1,5 +1,5 @@
 import type { StepAlignment } from '../../../ir/cache-policy.js';
-import type { QueryRequest } from '../provider.js';
+import type { QueryRequest } from './database-request.js';
 import { commentsOf, type TokenRules } from '../syntax/statement-tokens.js';
 
 /** The cache hints in a query comment, in Trickster's syntax. */

@@ -1,12 +1,7 @@
 import type { CachePolicy } from '../../../ir/cache-policy.js';
 import type { Reading } from '../provider.js';
 import { lengthOf } from '../step-grid.js';
-
-/** The size of a query. */
-export interface QuerySize {
-  readonly rangeMs: number;
-  readonly points: number;
-}
+import type { QuerySize } from './query-size.js';
 
 /** What is wrong with a query by the limits of its policy; undefined when nothing is. */
 export function exceededLimit(reading: Reading, policy: CachePolicy): string | undefined {

@@ -1,7 +1,8 @@
 import type { Exchange } from '../../exchange/exchange.js';
 import { PlainRequestHead, type RequestHead } from '../../exchange/message/heads.js';
 import { acceptedCodings } from './accepted-codings.js';
-import type { QueryRequest, SubQuery } from '../provider.js';
+import type { SubQuery } from '../provider.js';
+import type { QueryRequest } from './database-request.js';
 
 export function queryRequestOf(
   { request, backend }: Exchange,

@@ -1,4 +1,5 @@
-import type { Provider, QueryRequest, RangeQuery, Reading } from '../provider.js';
+import type { Provider, RangeQuery, Reading } from '../provider.js';
+import type { QueryRequest } from './database-request.js';
 import { timeOf } from '../step-grid.js';
 import { NotSplittable } from '../syntax/statement-tokens.js';
 

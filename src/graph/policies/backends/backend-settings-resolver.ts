@@ -4,7 +4,7 @@ import { amendMap } from '../../../util/collections/versioned-map.js';
 import type { ClassParameters } from '../../nodes/class-parameters.js';
 import type { BackendNode } from '../../nodes/http-rule.js';
 import type { ResolvedRoute, RouteNode } from '../../nodes/route.js';
-import type { ResolvedBackend } from '../../references/backend-ref.js';
+import type { ResolvedBackend } from '../../references/resolved-backend.js';
 import { type Governed, GovernedRoutes, type RulesByGateway } from '../governed-routes.js';
 import { targetKeysOf } from '../policy-target.js';
 import { type CachePolicyNode, winnerOf } from '../cache-policy.js';

@@ -2,8 +2,9 @@ import type { TricksterTrafficPolicy } from '../../../apis/policy/traffic/tricks
 import { itemPath } from '../../../apis/validation/field-problem.js';
 import type { Scope } from '../../context.js';
 import { describeAbsent } from '../../references/absence.js';
-import { type BackendTarget, resolveBackend } from '../../references/backend-ref.js';
-import type { SettingsReading } from './traffic-settings.js';
+import { resolveBackend } from '../../references/backend-ref.js';
+import type { BackendTarget } from '../../references/resolved-backend.js';
+import type { SettingsReading } from './settings-reading.js';
 
 type ErrorPageSpec = NonNullable<TricksterTrafficPolicy['spec']['errorPages']>[number];
 

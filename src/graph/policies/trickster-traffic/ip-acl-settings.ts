@@ -2,7 +2,7 @@ import type { TricksterTrafficPolicy } from '../../../apis/policy/traffic/tricks
 import { parseNetworkList } from '../../../formats/network/network-list.js';
 import type { Scope } from '../../context.js';
 import { describeAbsent } from '../../references/absence.js';
-import type { SettingsReading } from './traffic-settings.js';
+import type { SettingsReading } from './settings-reading.js';
 
 type IpAclSpec = NonNullable<TricksterTrafficPolicy['spec']['ipACL']>;
 

@@ -1,10 +1,9 @@
 import type { TricksterTrafficPolicy } from '../../../apis/policy/traffic/trickster-traffic-policy.js';
-import { parseDirectives } from '../../../snippets/parse-directives.js';
+import { parseDirectives, type Directive } from '../../../snippets/parse-directives.js';
 import { type CompiledSnippets, compileSnippets } from '../../../snippets/compile-snippets.js';
 import { describeSnippetProblem } from '../../../snippets/describe-problem.js';
-import type { Directive } from '../../../snippets/parse-directives.js';
 import type { Scope } from '../../context.js';
-import type { SettingsReading } from './traffic-settings.js';
+import type { SettingsReading } from './settings-reading.js';
 
 type NginxSpec = NonNullable<TricksterTrafficPolicy['spec']['nginx']>;
 

@@ -1,9 +1,10 @@
 import type { BackendObjectReference } from '../../../apis/gateway/references.js';
 import type { Scope } from '../../context.js';
-import { type BackendTarget, resolveBackend } from '../../references/backend-ref.js';
+import { resolveBackend } from '../../references/backend-ref.js';
+import type { BackendTarget } from '../../references/resolved-backend.js';
 import { readCaBundle } from '../../references/ca-bundle.js';
-import type { NamedEndpoint } from '../../references/destination.js';
-import type { SettingsReading } from './traffic-settings.js';
+import type { NamedEndpoint } from '../../references/named-endpoint.js';
+import type { SettingsReading } from './settings-reading.js';
 import { resolveUrl } from './url-destination.js';
 
 /** A port of a Service, or a URL. `endpoint` is what is dialed for a URL that a namespaced object names. */

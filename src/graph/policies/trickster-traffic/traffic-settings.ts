@@ -10,6 +10,7 @@ import { readErrorPages, type ErrorPageSettings } from './error-page-settings.js
 import { type NginxSettings, readNginxSettings } from './nginx-settings.js';
 import { readServiceAddress, type ServiceSettings } from './service-address.js';
 import { readIpAcl, type IpAclSettings } from './ip-acl-settings.js';
+import type { SettingsReading } from './settings-reading.js';
 
 type Spec = TricksterTrafficPolicy['spec'];
 
@@ -40,9 +41,6 @@ export interface TrafficSettings extends Omit<Spec, (typeof RESOLVED_FIELDS)[num
 export interface MirrorSettings extends Pick<NonNullable<Spec['mirror']>, 'host' | 'withoutBody'> {
   readonly address: ServiceSettings;
 }
-
-/** The settings of one group of fields, or why a reference of it leads to nothing. */
-export type SettingsReading<T> = { readonly settings: T } | { readonly unresolved: string };
 
 export function readTrafficSettings(
   { metadata: { namespace }, spec }: TricksterTrafficPolicy,

@@ -5,7 +5,7 @@ import { DerivedMap } from '../../memory/derived-map.js';
 import type { Tables } from '../../memory/lookup.js';
 import type { Rows } from '../../memory/rows.js';
 import type { BackendNode } from '../../nodes/http-rule.js';
-import type { ListenerNode } from '../../nodes/listener.js';
+import type { ListenerNode } from '../../nodes/listener-node.js';
 import type { ResolvedRoute, RouteNode } from '../../nodes/route.js';
 import { type Governed, GovernedRoutes, type RulesByGateway } from '../governed-routes.js';
 import { targetKeysOf, listenerKeysOf, sectionOf, wholeKeyOf } from '../policy-target.js';

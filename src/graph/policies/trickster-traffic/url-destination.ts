@@ -1,13 +1,13 @@
 import { TRICKSTER_GROUP } from '../../../apis/groups.js';
 import type { Scope } from '../../context.js';
 import {
-  type NamedEndpoint,
   type ServiceName,
   findDestinationFault,
   isClusterDomain,
   namedEndpoint,
   serviceNamedBy,
 } from '../../references/destination.js';
+import type { NamedEndpoint } from '../../references/named-endpoint.js';
 import { isPermitted } from '../../references/reference-grant.js';
 
 type UrlDestination = { readonly endpoint: NamedEndpoint } | { readonly problem: string };

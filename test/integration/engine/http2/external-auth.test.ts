@@ -2,7 +2,7 @@ import * as grpc from '@grpc/grpc-js';
 import { expect } from 'chai';
 import { FieldList } from '../../../../src/engine/exchange/message/fields.js';
 import { PlainResponseHead } from '../../../../src/engine/exchange/message/heads.js';
-import { RESPONDED, SUSPENDED } from '../../../../src/engine/exchange/contracts/route-entry.js';
+import { RESPONDED, SUSPENDED } from '../../../../src/engine/exchange/contracts/step-outcome.js';
 import { TimerWheel } from '../../../../src/engine/time/timer-wheel.js';
 import type { UpstreamTarget } from '../../../../src/engine/exchange/contracts/upstream.js';
 import {

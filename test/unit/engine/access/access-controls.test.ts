@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { AccessControls } from '../../../../src/engine/access/access-controls.js';
-import { CONTINUE } from '../../../../src/engine/exchange/contracts/route-entry.js';
+import { CONTINUE } from '../../../../src/engine/exchange/contracts/step-outcome.js';
 import type { PlainControl } from '../../../../src/engine/access/plain-control.js';
 import type { IpAcl } from '../../../../src/ir/access-control.js';
 import { FakeExchange } from '../../../support/engine/fake-exchange.js';

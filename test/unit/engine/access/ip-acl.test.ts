@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { AddressGuard } from '../../../../src/engine/access/ip-acl.js';
-import { RESPONDED, CONTINUE } from '../../../../src/engine/exchange/contracts/route-entry.js';
+import { RESPONDED, CONTINUE } from '../../../../src/engine/exchange/contracts/step-outcome.js';
 import { DEFAULT_LISTENER_SETTINGS } from '../../../../src/ir/listener.js';
 import type { IpAcl } from '../../../../src/ir/access-control.js';
 import { ipAclOf } from '../../../support/engine/access-fixture.js';

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { type RuleServices, RuleCompiler } from '../../../../src/engine/data-plane/rule-compiler.js';
-import { CONTINUE } from '../../../../src/engine/exchange/contracts/route-entry.js';
+import { CONTINUE } from '../../../../src/engine/exchange/contracts/step-outcome.js';
 import { NO_FILTERS } from '../../../../src/engine/filters/compile-filters.js';
 import { SessionTokens } from '../../../../src/engine/filters/session-token.js';
 import { SessionTable } from '../../../../src/engine/upstream/session-table.js';

@@ -7,7 +7,7 @@ import {
   RESPONDED,
   CONTINUE,
   type StepOutcome,
-} from '../../../../src/engine/exchange/contracts/route-entry.js';
+} from '../../../../src/engine/exchange/contracts/step-outcome.js';
 import type { UpstreamTarget } from '../../../../src/engine/exchange/contracts/upstream.js';
 import {
   type CompiledFilters,

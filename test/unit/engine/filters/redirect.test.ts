@@ -1,10 +1,7 @@
 import { expect } from 'chai';
 
-import {
-  RESPONDED,
-  type ResponseStep,
-  type StepOutcome,
-} from '../../../../src/engine/exchange/contracts/route-entry.js';
+import type { ResponseStep } from '../../../../src/engine/exchange/exchange.js';
+import { RESPONDED, type StepOutcome } from '../../../../src/engine/exchange/contracts/step-outcome.js';
 import { Redirect } from '../../../../src/engine/filters/redirect.js';
 import type { RequestRedirect } from '../../../../src/ir/http-filter.js';
 import { FakeExchange, routeEntryOf } from '../../../support/engine/fake-exchange.js';

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
-import type { BackendEntry } from '../../../../src/engine/exchange/contracts/route-entry.js';
+import type { BackendEntry } from '../../../../src/engine/exchange/exchange.js';
 import { WeightedBackends } from '../../../../src/engine/upstream/weighted-backends.js';
 
 const entry = (weight: number): BackendEntry => ({

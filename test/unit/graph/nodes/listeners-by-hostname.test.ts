@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import type { ListenerNode } from '../../../../src/graph/nodes/listener.js';
+import type { ListenerNode } from '../../../../src/graph/nodes/listener-node.js';
 import { listenersFor } from '../../../../src/graph/nodes/listeners-by-hostname.js';
 import { intersectHostnames, normalizeHostname } from '../../../../src/graph/references/hostname.js';
 

@@ -1,4 +1,5 @@
-import type { QueryRequest, RangeQuery } from '../../provider.js';
+import type { RangeQuery } from '../../provider.js';
+import type { QueryRequest } from '../../query/database-request.js';
 import { alignmentOf, statementHints } from '../../query/query-hints.js';
 import { type StepRange, timeOf } from '../../step-grid.js';
 import { boundsFor, type InfluxWindow, windowOf } from '../influx-window.js';

@@ -1,5 +1,6 @@
 import { isRecord } from '../../../../util/is-record.js';
-import type { QueryRequest, SubQuery } from '../../provider.js';
+import type { SubQuery } from '../../provider.js';
+import type { QueryRequest } from '../../query/database-request.js';
 import { NotSplittable } from '../../syntax/statement-tokens.js';
 
 /**

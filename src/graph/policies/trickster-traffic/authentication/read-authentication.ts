@@ -8,9 +8,9 @@ import { revocationListsOf } from '../../../../formats/tls/x509-details.js';
 import type { Scope } from '../../../context.js';
 import { describeAbsent } from '../../../references/absence.js';
 import { readCaBundle } from '../../../references/ca-bundle.js';
-import { decodeBase64 } from '../../../references/certificate.js';
+import { decodeBase64 } from '../../../references/examine-secret.js';
 import { readServiceAddress, type ServiceSettings } from '../service-address.js';
-import type { SettingsReading } from '../traffic-settings.js';
+import type { SettingsReading } from '../settings-reading.js';
 import type {
   AuthenticationSettings,
   AuthenticationSpec,

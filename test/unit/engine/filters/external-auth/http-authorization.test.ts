@@ -4,7 +4,7 @@ import {
   RESPONDED,
   type StepOutcome,
   SUSPENDED,
-} from '../../../../../src/engine/exchange/contracts/route-entry.js';
+} from '../../../../../src/engine/exchange/contracts/step-outcome.js';
 import { TimerWheel } from '../../../../../src/engine/time/timer-wheel.js';
 import { compileExternalAuth } from '../../../../../src/engine/filters/external-auth/external-auth.js';
 import { PlayedService } from '../../../../support/engine/played-service.js';

@@ -5,7 +5,7 @@ import {
 } from '../../../../../../src/engine/access/authentication/auth-request/auth-request.js';
 import { AuthenticationGuard } from '../../../../../../src/engine/access/authentication/authentication-guard.js';
 import { PlainResponseHead } from '../../../../../../src/engine/exchange/message/heads.js';
-import { SUSPENDED } from '../../../../../../src/engine/exchange/contracts/route-entry.js';
+import { SUSPENDED } from '../../../../../../src/engine/exchange/contracts/step-outcome.js';
 import { TimerWheel } from '../../../../../../src/engine/time/timer-wheel.js';
 import { FakeExchange, fieldsOf } from '../../../../../support/engine/fake-exchange.js';
 import { PlayedService } from '../../../../../support/engine/played-service.js';

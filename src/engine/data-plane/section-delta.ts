@@ -1,0 +1,5 @@
+/** Changed and removed elements of one section of the configuration. */
+export interface SectionDelta<T> {
+  readonly upserts: readonly T[];
+  readonly removals: readonly string[];
+}

@@ -1,0 +1,24 @@
+import type { CachePolicy } from '../../../ir/cache-policy.js';
+import type { UpstreamTarget } from './upstream.js';
+
+/** What logs, metrics and traces know of a rule. */
+export interface RuleInfo {
+  /** `HttpRoute.key`. */
+  readonly route: string;
+  /** The namespace of the route. */
+  readonly namespace: string;
+  readonly index: number;
+  readonly name: string | undefined;
+  readonly isUnlogged?: boolean | undefined;
+}
+
+/** What logs, metrics and traces know of a backend. */
+export interface BackendInfo {
+  /** Undefined exactly when `refusal` is given. */
+  readonly upstream: UpstreamTarget | undefined;
+  /**
+   * The effective policy: the backend's, otherwise the rule's. Undefined or `handler: 'proxy'` bypasses the
+   * cache.
+   */
+  readonly policy: CachePolicy | undefined;
+}

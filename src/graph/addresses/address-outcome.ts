@@ -1,0 +1,34 @@
+import type { Condition } from '../../apis/meta.js';
+import type { OwnService } from './own-service.js';
+
+/** Where a Gateway is reached and where its listeners are bound. */
+export interface AddressOutcome {
+  /** Addresses to bind, `::` for all of both families; empty when there is none yet. */
+  readonly bind: readonly string[];
+  readonly addresses: readonly StatusAddress[];
+  /** Why Programmed is False. */
+  readonly problem?: Condition;
+  /** Which entries of `spec.addresses` are not satisfied while the Gateway is served at the others. */
+  readonly unassigned?: string;
+  /** The only ports that clients reach at these addresses; absent: all. */
+  readonly reachable?: PublishedPorts;
+  /** Ports of the pod by what clients connect to, `80/TCP`; absent: the same ones. */
+  readonly podPorts?: Readonly<Record<string, number>>;
+  /** What the Gateway is to have for itself. */
+  readonly service?: OwnService;
+}
+
+export interface StatusAddress {
+  readonly type: 'IPAddress' | 'Hostname';
+  readonly value: string;
+  /** GEP-5093; absent for the default. */
+  readonly routability?: string;
+}
+
+/** Ports of the published Service. */
+export interface PublishedPorts {
+  /** `namespace/name`. */
+  readonly service: string;
+  /** `80/TCP`, in the order of the Service. */
+  readonly ports: readonly string[];
+}

@@ -1,0 +1,7 @@
+/** What decides between objects that want the same: the older wins, then the first in `namespace/name` order. */
+export interface Aged {
+  /** Ms since 1970; `LEAVING` for what is being deleted. */
+  readonly createdAt: number;
+  /** `namespace/name`. */
+  readonly id: string;
+}

@@ -1,0 +1,32 @@
+import type { LabelSelector } from '../../apis/label-selector.js';
+import type { Condition } from '../../apis/meta.js';
+import type { AddressRequests } from '../addresses/address-requests.js';
+import type { CertificateNode } from '../references/certificate-node.js';
+import type { ClassParameters } from './class-parameters.js';
+import type { ListenerNode } from './listener-node.js';
+import type { Aged } from '../conflicts/aged.js';
+import type { ObjectRef } from '../../apis/object-ref.js';
+import type { WithIgnoredFields } from './unsupported-fields.js';
+
+/** A Gateway of one of our classes on its own. Does not hold the object, which changes with our own status writes. */
+export interface GatewayNode extends Aged, WithIgnoredFields, AddressRequests {
+  readonly ref: ObjectRef;
+  readonly generation: number;
+  readonly className: string;
+  readonly parameters: ClassParameters;
+  readonly listeners: readonly ListenerNode[];
+  readonly allowedListeners: { readonly from: string; readonly selector?: LabelSelector };
+  /** Why nothing of it can be served, whatever its listeners are. */
+  readonly refused?: Condition;
+  /** References outside of listeners. */
+  readonly unresolved?: Condition;
+  readonly clientCertificate?: CertificateNode;
+  readonly insecureFallback: boolean;
+  readonly infrastructure: Infrastructure;
+}
+
+/** What everything made for the Gateway is labelled with. */
+export interface Infrastructure {
+  readonly labels: Readonly<Record<string, string>>;
+  readonly annotations: Readonly<Record<string, string>>;
+}

@@ -1,0 +1,49 @@
+import type { Condition } from '../../apis/meta.js';
+import type { Aged } from '../conflicts/aged.js';
+import type { ObjectRef } from '../../apis/object-ref.js';
+import type { CertificateNode } from '../references/certificate-node.js';
+import type { HandshakeSettings } from './handshake-settings.js';
+import type { WithIgnoredFields } from '../nodes/unsupported-fields.js';
+
+/** A BackendTLSPolicy on its own, its references followed. */
+export interface BackendTlsNode extends Aged, WithIgnoredFields {
+  readonly ref: ObjectRef;
+  readonly generation: number;
+  readonly targets: readonly BackendTlsTarget[];
+  /** How TLS is made; absent when nothing may be sent to what the policy governs. */
+  readonly tls?: BackendTlsSettings;
+  /** What is shown to the backend, instead of what the Gateway has. */
+  readonly certificate?: CertificateNode;
+  /** Before it is compared with other policies. */
+  readonly accepted: Condition;
+  readonly resolvedRefs: Condition;
+}
+
+/** A Service, or the port of it that `sectionName` names. */
+export interface BackendTlsTarget {
+  /** `namespace/name`. */
+  readonly service: string;
+  readonly sectionName?: string;
+}
+
+export interface BackendTlsSettings extends HandshakeSettings {
+  /** SNI; and the name of the certificate when there are no `subjectAltNames`. */
+  readonly serverName: string;
+  /** PEM; absent: the roots of the system. */
+  readonly caBundle?: string;
+  readonly subjectAltNames: readonly SubjectAltNameSetting[];
+  /** Key of {@link BackendTlsNode.certificate}. */
+  readonly clientCertificate?: string;
+}
+
+export interface SubjectAltNameSetting {
+  readonly type: 'hostname' | 'uri';
+  readonly value: string;
+}
+
+/** The policies of one Service: of its ports, and of the whole of it. */
+export type ServiceTls = readonly {
+  /** Name of the port. */
+  readonly sectionName?: string | undefined;
+  readonly policy: BackendTlsNode;
+}[];

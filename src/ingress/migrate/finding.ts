@@ -1,0 +1,13 @@
+/** Something that a user must know or do for an Ingress to behave as before. */
+export interface Finding {
+  /** The annotation or field. */
+  readonly what: string;
+  readonly message: string;
+  /**
+   * `closed`: requests fail until it is fixed. `different`: they are served differently. `none`: a precondition to
+   * check.
+   */
+  readonly effect: 'closed' | 'different' | 'none';
+  /** Set if only the migrated objects are affected, not the Ingress as the gateway serves it. */
+  readonly isOfMigration?: boolean;
+}

@@ -1,0 +1,4 @@
+export interface KeyProblem {
+  readonly key: string;
+  readonly problem: string;
+}
