@@ -41,7 +41,7 @@ export const TOKENS = {
       }
   >('Engine'),
   Tracing: token<Tracing>('Tracing'),
-  /** Whether anything is stored where a policy wants it. */
+  /** Whether backends with a cache policy actually get responses stored. */
   StoringReport: token<StoringReport>('StoringReport'),
   /** Parsers for regular expressions, certificates and addresses, which the pure layers do not import. */
   Libraries: token<Libraries>('Libraries'),

@@ -38,7 +38,7 @@ export interface MigrateOptions {
 export interface MigrateOutput {
   /** For standard output. */
   readonly text: string;
-  /** For people, beside it. */
+  /** The accompanying human-readable report. */
   readonly report: string;
   readonly exitCode: number;
 }

@@ -48,7 +48,7 @@ const PROTOCOLS: Readonly<Record<RouteKind, Omit<WantedListener, 'name'>>> = {
   UDPRoute: { protocol: 'UDP', port: 9000 },
 };
 
-/** Listeners that routes want of each Gateway, by name. Without hostnames each needs a port of its own. */
+/** The listeners that routes require of each Gateway, by name. Without hostnames, each needs its own port. */
 function wantedGateways(cluster: ClusterSnapshot): ReadonlyMap<string, Map<string, WantedListener>> {
   const gateways = new Map<string, Map<string, WantedListener>>();
   for (const { kind, metadata, spec } of routesOf(cluster))

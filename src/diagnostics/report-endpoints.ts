@@ -26,7 +26,7 @@ function labelsOf({ upstream, endpoint }: EndpointHealth): Record<string, string
   return { backend: backendNameOf(upstream), endpoint };
 }
 
-/** Says once when an endpoint is out and when it is back; to be called when something has changed. */
+/** Logs once when an endpoint leaves service and once when it returns. Call it after each change. */
 export class EndpointLog {
   readonly #logger: Logger;
   #out: ReadonlyMap<string, EndpointHealth> = new Map();

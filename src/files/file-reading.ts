@@ -56,7 +56,7 @@ export function joinDocuments(
   };
 }
 
-/** A template is one as a whole, in however many places it is no YAML. */
+/** A template is reported once, however many YAML errors it causes. */
 function withoutRepeatedTemplate(problems: readonly FileProblem[]): readonly FileProblem[] {
   const first = problems.find(({ message }) => message === TEMPLATE);
   return first ? problems.filter((problem) => problem === first || problem.message !== TEMPLATE) : problems;

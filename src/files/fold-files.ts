@@ -81,7 +81,7 @@ export function foldAllFiles(
   };
 }
 
-/** Puts something in the place of a faulty object of which there was no good version. */
+/** Creates a substitute for an invalid object that never had a valid version. */
 function standIn(found: Found, before: FilesState, objects: Map<string, TrackedObject>, now: string): void {
   const { key } = found.read;
   const held = objects.get(key);

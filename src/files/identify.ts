@@ -7,7 +7,10 @@ export type RawObject = Readonly<Record<string, unknown>>;
 
 export type Identity =
   | { readonly description: KindDescription }
-  /** Of an API that is not read, or no Kubernetes object: Deployments and Helm's values may lie beside routes. */
+  /**
+   * An object of an unused API, or not a Kubernetes object. Deployments and Helm values may be stored beside
+   * routes.
+   */
   | { readonly foreign: string }
   /** `meant`: kinds that it may have been, or is becoming. */
   | { readonly problem: FieldProblem; readonly meant: readonly KindDescription[] };

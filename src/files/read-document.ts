@@ -107,7 +107,7 @@ function isOtherFormat(text: string): boolean {
   return text.includes('{{') || (/^[[{/]/.test(start) && (text.includes('//') || text.includes('/*')));
 }
 
-/** What a conversion leaves in the place of bytes that are no text. */
+/** The character that decoding substitutes for invalid bytes. */
 const LOST = '\uFFFD';
 
 function readDocumentValue(text: string, { value, lineOf }: ParsedDocument, builder: ReadingBuilder): void {

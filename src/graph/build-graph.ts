@@ -42,7 +42,7 @@ interface GraphInput {
   readonly installedKinds?: ReadonlySet<Kind>;
 }
 
-/** Builds graphs one after the other and remembers what it can use again. */
+/** Builds successive graphs and reuses their unchanged parts. */
 export class GraphBuilder {
   readonly #memories = new Memories();
   readonly #tables: GraphTables;
@@ -154,7 +154,7 @@ export class GraphBuilder {
   }
 }
 
-/** Endpoints shape upstreams only. */
+/** Endpoints affect only upstreams. */
 function inputsOf({
   cluster,
   publishedAddresses,

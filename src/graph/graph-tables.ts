@@ -74,7 +74,7 @@ export class GraphTables {
     };
     const backendTls = this.#backendTls.resolve(cluster.BackendTLSPolicy, tables);
     for (const [service, policies] of backendTls.winners) tlsOfServices.set(service, policies);
-    // Each looks into the table before it.
+    // Each table looks things up in the previous one.
     for (const [key, backend] of cluster.XBackend) {
       backends.set(
         key,

@@ -11,13 +11,16 @@ import type { ResolvedRoute } from './nodes/route.js';
 import type { NearMiss } from './references/near-misses.js';
 import type { List } from '../util/collections/list.js';
 
-/** The cluster as it is meant: linked, validated, every conflict resolved. Translation and statuses are made from it. */
+/**
+ * The cluster's objects, linked, validated and with every conflict resolved. Translation and statuses derive
+ * from it.
+ */
 export interface Graph {
   /** Sorted by name, as everything here is by `namespace/name`. */
   readonly classes: readonly ClassNode[];
   readonly gateways: readonly ResolvedGateway[];
   readonly listenerSets: readonly ResolvedListenerSet[];
-  /** Those with at least one parent that is ours. */
+  /** The routes with at least one parent that this controller manages. */
   readonly routes: List<ResolvedRoute>;
   /** Number of accepted routes by listener key. */
   readonly attachedRoutes: ReadonlyMap<string, number>;
@@ -44,11 +47,11 @@ export interface ResolvedListenerSet {
 
 export interface ResolvedListener {
   readonly node: ListenerNode;
-  /** Another listener is in its way. */
+  /** Set if the listener conflicts with another. */
   readonly verdict?: Verdict;
   /** Whether the engine gets it. */
   readonly served: boolean;
-  /** Why clients do not get to it although it is served. */
+  /** Why clients cannot reach it although it is served. */
   readonly unreachable?: Condition;
   /** Whether HTTP/3 is offered; absent where it is off. */
   readonly http3?: Condition;

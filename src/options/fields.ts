@@ -19,7 +19,7 @@ import {
 
 import type { Reader } from './readers.js';
 
-/** What a user wants to know of a key. */
+/** The documentation of a key. */
 export interface FieldFacts {
   readonly meaning: string;
   /** As it would stand in the file. A key without one may be left out. */

@@ -9,7 +9,7 @@ export function describeErrors(root: TSchema, values: unknown): readonly string[
   const problems = new Map<string, string>();
   for (const error of Value.Errors(root, values)) {
     for (const path of placesOf(error, values)) {
-      // The first error of a place says what is wrong, the others what follows from it.
+      // The first error at a path states the problem, and the others are its consequences.
       if (problems.has(path)) continue;
       problems.set(path, `${placeOf(path)}: ${describe(root, { ...error, path })}`);
     }

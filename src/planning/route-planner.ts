@@ -15,7 +15,7 @@ interface PlannedRoutes {
   readonly events: readonly PlannedEvent[];
 }
 
-/** Says what is said about routes, one version of their list after the other: others than before are looked at. */
+/** Plans the statuses of routes incrementally: only routes that changed are examined. */
 export class RoutePlanner {
   readonly #controllerName: string;
   readonly #interner = new Interner();

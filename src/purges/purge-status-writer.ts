@@ -154,7 +154,7 @@ export class PurgeStatusWriter implements PurgeReports {
     return 0;
   }
 
-  /** Unless it says so already. */
+  /** Writes the status unless it is already up to date. */
   async #write(purge: CachePurge, next: ObservedStatus, path: string): Promise<void> {
     const { kind, metadata } = purge;
     const { apiVersion, resourceVersion, uid, status } = next;

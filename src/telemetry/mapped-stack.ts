@@ -7,8 +7,9 @@ const LOCATION = /(file:\/\/[^\s()]{1,4096}\.js):(\d+):(\d+)/g;
 const maps = new Map<string, SourceMap | undefined>();
 
 /**
- * A stack with places of the sources instead of those of compiled modules. Node could do so by itself, but would read the maps
- * of all modules at the start of each thread, which takes 10 MB in each; here they are read for an error that is reported.
+ * Maps a stack trace from compiled modules to source locations. Node could do that itself, but would read the
+ * source maps of all modules when each thread starts, which takes 10 MB per thread. Here they are read only
+ * when an error is reported.
  */
 export function mappedStack(stack: string): string {
   return stack.replace(LOCATION, (place: string, module: string, line: string, column: string) => {

@@ -6,7 +6,7 @@ import { METRICS, type MetricDescription } from './metrics-catalog.js';
 type Labels = Readonly<Record<string, string>>;
 type MetricName = keyof typeof METRICS;
 
-/** Between two samples that prom-client takes of the event loop: {@link EventLoopLag} does it in its place. */
+/** The interval of prom-client's own event-loop sampling, which {@link EventLoopLag} replaces. */
 const HARDLY_EVER_MS = 2 ** 31 - 1;
 
 /** What counts something. Names are keys of the catalog, so nothing unlisted can be published. */

@@ -12,7 +12,7 @@ export interface UpstreamRequest {
   readonly routingMode: 'endpoint' | 'service';
   /** Whether a BackendTLSPolicy of the Service applies: not to bytes that are relayed as they are. */
   readonly allowsTls: boolean;
-  /** Key of the certificate to present when TLS is spoken. */
+  /** The key of the client certificate to present over TLS. */
   readonly clientCertificate?: string;
   /** How its endpoints are chosen and watched; nothing of it is the default. */
   readonly settings?: BackendSettings;

@@ -1,4 +1,7 @@
-/** Stable codes of the errors that the operator throws on purpose; the text beside a code is for people. */
+/**
+ * The stable codes of the errors that the operator throws deliberately. The accompanying message is for
+ * humans.
+ */
 export type ErrorCode =
   | 'ERR_CONFIG_INVALID'
   | 'ERR_USAGE'

@@ -7,7 +7,7 @@ export function productVersion(): string {
       const parsed: unknown = JSON.parse(readFileSync(new URL(path, import.meta.url), 'utf8'));
       if (typeof parsed === 'object' && parsed !== null && 'version' in parsed) return String(parsed.version);
     } catch {
-      // the other place, then
+      // Try the other location.
     }
   }
   return 'unknown';

@@ -6,7 +6,7 @@ import { constantsOf, type SchemaNode } from './schema-node.js';
 /** Whether the values at fault may be shown: not those of Secrets. */
 export type Shown = 'values' | 'no-values';
 
-/** Says in words what TypeBox found, once for each place. */
+/** Describes the errors that TypeBox found, once per field path. */
 export function describeErrors(
   errors: Iterable<ValueError>,
   root: unknown,

@@ -17,7 +17,7 @@ export interface Environment {
   readonly sharedKeys$: Observable<SharedKeys>;
   /** Identifies the user of a token and checks whether that user may purge. Absent without a cluster. */
   readonly tokens?: TokenReviewer;
-  /** What should be served and is not, by these statuses, for people: another replica may serve it. */
+  /** Describes what these statuses show as not served although it should be. Another replica may serve it. */
   findMissing(statuses: StatusPlan, isLeading: boolean): readonly string[];
   /** After the writers have stopped. */
   close(): Promise<void>;
@@ -40,7 +40,7 @@ export interface ObjectSources {
 export interface OutcomeWriters {
   /** Whether this replica writes. */
   readonly leadership$: Observable<Leadership>;
-  /** Hears what this replica has done about CachePurges. */
+  /** Receives this replica's results of CachePurges. */
   readonly purges: PurgeReports;
   /** State: what is published later replaces it. */
   publish(outcome: PassOutcome): void;

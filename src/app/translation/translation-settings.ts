@@ -118,7 +118,7 @@ function reserved({ address, port }: { readonly address: string; readonly port: 
   return [{ port, ...(ip && { address: formatIp(ip) }) }];
 }
 
-/** The same object for the same port, as the translation wants it. */
+/** Returns the same object for the same port, as translation requires. */
 function settingsByPort(listeners: Options['listeners']): (port: number) => ListenerSettings {
   const { default: fallback = DEFAULT_LISTENER_SETTINGS } = listeners;
   return (port) => listeners[String(port)] ?? fallback;

@@ -14,7 +14,7 @@ export interface MirrorServices {
 export class RequestMirrorStep implements CompiledControl {
   readonly #control: RequestMirrors;
   readonly #services: MirrorServices;
-  /** What stands before the path of each request. */
+  /** The prefix for the path of each request. */
   readonly #base: string;
 
   constructor(control: RequestMirrors, services: MirrorServices) {

@@ -20,7 +20,7 @@ export interface CacheStores {
   readonly tagFields?: readonly string[] | undefined;
   readonly misses?: MissReasons;
   readonly entryPointOf?: EntryPointOf;
-  /** Hears how storing goes. */
+  /** Receives updates on whether responses are being stored. */
   readonly onStoring?: (update: StoringUpdate) => void;
 }
 

@@ -3,7 +3,10 @@ import { amendSortedArray } from '../../util/collections/amend-sorted.js';
 import { listDifference, type ListDifference } from '../../util/collections/differences.js';
 import type { SectionDelta } from './section-delta.js';
 
-/** Keys of virtual hosts that come to a server and leave it, or another server in its place; undefined: it goes. */
+/**
+ * The keys of the virtual hosts added to and removed from a server, or a replacement server. Undefined
+ * removes the server.
+ */
 export type ServerChange = {
   readonly listener: string;
   /** Hostname of the server. */

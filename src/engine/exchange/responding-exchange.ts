@@ -224,7 +224,10 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
     return this.#swallowing;
   }
 
-  /** What the tap has heard goes on to the client: with the last byte it has what others will be given. */
+  /**
+   * Relays to the client what the tap has seen. By the time the client has the last byte, other clients get
+   * the same response.
+   */
   protected relayData(chunk: BodyChunk): WriteOutcome {
     if (chunk.last && !this.tunnel) this.#endTap(undefined);
     return this.#swallowing ? WRITTEN : this.#send(chunk);
@@ -259,7 +262,7 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
     return this.#transmit(head, chunk, now);
   }
 
-  /** Sends a head that has our own fields, as the rule wants it. */
+  /** Sends a head that already has the gateway's own headers, with the rule's changes applied. */
   #transmit(head: ResponseHead, chunk: BodyChunk, now: number): WriteOutcome {
     const page = this.errorPages?.replace(head);
     if (page && !isGrpc(this.request)) return this.#sendPage(page, head.status, chunk.last);
@@ -348,7 +351,7 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
     return this.#sendHead(heads.encoded(coding, body.length), scratch.set(body, 0, body.length, true));
   }
 
-  /** In place of a response that has come; what there is of it behind its head is not wanted. */
+  /** Sends a page instead of a response that has arrived. The body of that response is discarded. */
   #sendPage(page: ErrorResponse, status: number, isOver: boolean): WriteOutcome {
     if (isOver) this.source = undefined;
     this.responded = false;

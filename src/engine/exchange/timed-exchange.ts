@@ -191,7 +191,7 @@ export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Ca
     if (this.#deadlines) this.#deadlines.head = 0;
   }
 
-  /** What has begun and goes on must carry something now and then, where the listener wants it. */
+  /** Arms the listener's idle timeout, if it has one, for a stream that has started. */
   protected awaitBytes(): void {
     const idleMs = this.context.settings.streamIdleTimeoutMs;
     if (idleMs > 0 && !this.#mayBeQuiet)

@@ -65,7 +65,7 @@ export function joinEnds(client: TunnelEnd, backend: TunnelEnd): ForwardedBytes 
   return bytes;
 }
 
-/** Stands before a codec: bytes go past it, everything else to it. */
+/** Sits in front of a codec. Bytes bypass the codec, and all other events go to it. */
 class TunnelForwarder extends Forwarder {
   readonly #codec: TunnelCodec;
   readonly #other: TunnelCodec;

@@ -46,7 +46,7 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler {
   readonly #request: CgiRequest;
   readonly #response: CgiResponse;
   readonly #onOver: () => void;
-  /** Undefined once it has heard the last. */
+  /** Undefined after the last callback. */
   #handler: UpstreamHandler | undefined;
   /** Made when there is something to send: it occupies a process of the application. */
   #connection: Connection | undefined;
@@ -150,7 +150,7 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler {
   #refuseWhenTooLong(): void {
     const { refusal } = this.#request;
     if (refusal === undefined) return;
-    // The handler hears nothing within a call of its own.
+    // The handler is never called back from within its own call.
     queueMicrotask(() => {
       this.#deliver({ ...gatewayResponse(refusal), isLast: true });
     });

@@ -6,7 +6,7 @@ import type { UpstreamTarget } from '../exchange/contracts/upstream.js';
 
 /** Sends mirrored requests and discards their responses. Must neither throw nor delay the exchange. */
 export interface MirrorSender {
-  /** The exchange's head as it is now; the body is heard with `exchange.tapBody`. */
+  /** Mirrors the exchange's current head. The body is received through `exchange.tapBody`. */
   send(exchange: Exchange, upstream: UpstreamTarget, change?: MirrorChange): void;
 }
 
@@ -18,7 +18,8 @@ export interface MirrorChange {
 }
 
 /**
- * Copies the given share of requests, spread evenly: of each `denominator` in a row, at whatever workers, exactly `numerator`.
+ * Mirrors the given share of requests evenly: exactly `numerator` of every `denominator` consecutive
+ * requests, across all workers.
  */
 export class Mirror implements RequestStep {
   readonly #numerator: number;

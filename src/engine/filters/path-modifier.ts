@@ -51,7 +51,7 @@ function replacePrefix(literal: string): PathRewrite {
   };
 }
 
-/** A prefix matches without regard to how many slashes stand between elements. */
+/** A prefix matches regardless of the number of slashes between elements. */
 function withMergedSlashes(
   target: string,
   queryStart: number,

@@ -16,7 +16,7 @@ export interface ProbeLoopInit {
   /** A new one for each time: how an endpoint is reached may change. */
   readonly probe: () => Probe;
   readonly onResult: (result: ProbeResult) => void;
-  /** It is out, and why; or it is back. */
+  /** Called with the problem when the endpoint becomes unhealthy, and with undefined when it recovers. */
   readonly onVerdict: (problem: string | undefined) => void;
 }
 

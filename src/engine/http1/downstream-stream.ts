@@ -14,7 +14,7 @@ import type { ResponseWriter } from './response-writer.js';
 /** What the connection does for the request in progress. */
 export interface StreamConnection {
   readonly context: DownstreamContext;
-  /** The exchange wants the body now, or it does not. */
+  /** The exchange resumes or pauses the body. */
   onBodyWanted(): void;
   onBodyHeld(): void;
   /** Some of the response was written. */
@@ -99,7 +99,7 @@ export class Http1DownstreamStream implements DownstreamStream {
     this.#exchange?.onResponseDrain();
   }
 
-  /** The exchange has heard its last when this returns. */
+  /** The exchange gets no further calls after this returns. */
   lose(detail: string): void {
     const exchange = this.#exchange;
     this.#exchange = undefined;

@@ -25,7 +25,7 @@ export interface Http1ServerOptions {
   readonly timeouts?: DownstreamTimeouts;
   /** Takes over clear-text connections that begin with the preface of HTTP/2; absent: they are refused with 505. */
   readonly http2?: Http2Takeover;
-  /** Hears of every connection that is no longer served here: it has closed, or HTTP/2 has taken it over. */
+  /** Called for every connection that is no longer served here, because it closed or HTTP/2 took it over. */
   readonly onClosed?: (context: DownstreamContext) => void;
 }
 

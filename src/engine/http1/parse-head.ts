@@ -83,7 +83,7 @@ function takeRequestFields(head: RawRequestHead, marks: number): number {
   head.acceptsTrailers = said.acceptsTrailers;
   head.hostStart = said.hostStart;
   head.hostEnd = said.hostEnd;
-  // RFC 9112 section 6.1: chunked is not of 1.0, and a message that says so is suspect.
+  // RFC 9112 section 6.1: HTTP/1.0 has no chunked coding, so such a message is suspect.
   if (said.chunked && head.minor === 0) return fault(head, 400, 'Transfer-Encoding in HTTP/1.0');
   if (said.hosts > 1) return fault(head, 400, 'Host is repeated');
   if (said.hosts === 0 && head.minor === 1) return fault(head, 400, 'Host is missing');

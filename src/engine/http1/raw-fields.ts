@@ -96,7 +96,7 @@ export class RawFields implements Fields {
     this.#end = end;
   }
 
-  /** The lines lie in `store` now, each byte `shift` further than before. */
+  /** The lines have moved to `store`, at offsets increased by `shift`. */
   moveTo(store: Buffer, shift: number): void {
     const offsets = this.#offsets;
     for (let i = 0; i < this.count; i++) {

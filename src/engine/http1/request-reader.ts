@@ -36,7 +36,7 @@ export const ENDLESS = 5;
 export const BAD_REQUEST = 6;
 /** No HTTP at all, likewise: the connection is closed without a response. */
 export const NO_HTTP = 7;
-/** The connection speaks HTTP/2: {@link InboundBuffer.takeRest} has what came. */
+/** The connection uses HTTP/2. {@link InboundBuffer.takeRest} returns the bytes received. */
 export const PREFACE = 8;
 export type ReadEvent =
   | typeof NOTHING
@@ -71,7 +71,7 @@ export class RequestReader {
   head: RawRequestHead | undefined = undefined;
   status = 0;
   problem = '';
-  /** The exchange does not want the body now. */
+  /** The exchange has paused the body. */
   held = false;
   /** The client waits for 100 Continue before it sends the body. */
   continueDue = false;
@@ -129,7 +129,7 @@ export class RequestReader {
     this.releaseBuffer();
   }
 
-  /** The exchange wants the body (again), and has done with the chunk before. */
+  /** The exchange resumes the body, and has finished with the previous chunk. */
   resume(): void {
     this.held = false;
     this.buffer.borrowed = false;
@@ -161,7 +161,10 @@ export class RequestReader {
     this.buffer.leave();
   }
 
-  /** Reads or not, as the phase wants. While a response is awaited reading goes on, to notice that the client leaves. */
+  /**
+   * Starts or stops reading according to the phase. Reading continues while a response is awaited, to detect
+   * a client disconnect.
+   */
   setReading(): void {
     if (this.phase === CLOSED) return;
     const isBodyTurn = this.phase === SERVING && this.body.active;

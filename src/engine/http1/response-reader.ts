@@ -117,7 +117,7 @@ export class ResponseReader {
     this.#transport?.readInto(this.#worker.trap);
   }
 
-  /** `length` bytes have come; the handler hears of interim responses, and may give up. */
+  /** `length` bytes have arrived. The handler receives interim responses, and may abort. */
   read(length: number, handler: InterimHandler): Progress {
     const own = this.#buffer;
     if (!own) return NOTHING;

@@ -21,7 +21,7 @@ import { FrameReader, type FrameSink, type Payload } from './frame-reader.js';
 import { dependencyAt, HeaderAssembler, MAX_HEADER_LENGTH } from './header-assembler.js';
 import { HeaderBlocks, type HeaderBlock } from './header-block.js';
 
-/** What hears the frames of a connection by what they mean: well-formed, and only where they may come. */
+/** Receives the decoded frames of a connection. They are well-formed and valid at their position. */
 export interface FrameListener<T> {
   /** True once no more frames are wanted: the rest of the input is dropped. */
   readonly stopped: boolean;
@@ -80,8 +80,8 @@ export class FrameDispatcher<T> implements FrameSink {
   }
 
   onBadFrame(code: 'size' | 'padding'): void {
-    // RFC 9113 §4.2 lets some be errors of the stream; a peer that ignores our limit is not worth the difference.
-    // What speaks another protocol begins with a "length" beyond all limits.
+    // RFC 9113 §4.2 allows some of these to be stream errors, but a peer that ignores the limit is not worth
+    // the distinction. Another protocol's first bytes read as a "length" beyond all limits.
     const problem = this.#settingsReceived ? 'frame of a wrong size' : 'this is not HTTP/2';
     if (code === 'size') this.#fail(FRAME_SIZE_ERROR, problem);
     else this.#fail(PROTOCOL_ERROR, 'padding longer than its frame');

@@ -1,6 +1,6 @@
 import { DATA, FLAG_END_STREAM, FLAG_PADDED, FRAME_HEADER_LENGTH, MAX_FRAME_LENGTH } from './frame.js';
 
-/** What hears the frames of one connection, in order. */
+/** Receives the frames of one connection, in order. */
 export interface FrameSink {
   /** True once no more frames are wanted: the rest of the input is dropped. */
   readonly stopped: boolean;

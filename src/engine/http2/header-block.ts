@@ -1,7 +1,10 @@
 import { FieldBlock, FieldList } from '../exchange/message/fields.js';
 import { HeaderDecoder } from './hpack/header-decoder.js';
 
-/** Longest block that is remembered, and places for them: a power of two. Blocks that share one push each other out. */
+/**
+ * The longest cached block, and the number of cache slots (a power of two). Blocks that share a slot evict
+ * each other.
+ */
 const REMEMBERED_LENGTH = 512;
 const SLOTS = 128;
 /** Looking up costs about as much as it saves when nothing repeats: credit for trying. */

@@ -158,7 +158,8 @@ function finish(draft: Draft, bytes: number): RequestTemplate | number {
   const authority = draft.authority ?? host;
   const extended = protocol !== undefined;
   if (method === 'CONNECT' && !extended) {
-    // RFC 9113 §8.5: neither scheme nor path. A reverse proxy opens no tunnels to where a client wants.
+    // RFC 9113 §8.5: CONNECT has neither scheme nor path. A reverse proxy opens no tunnels to destinations
+    // that a client chooses.
     return scheme === undefined && path === undefined && draft.authority !== undefined
       ? NOT_IMPLEMENTED
       : MALFORMED;

@@ -39,7 +39,7 @@ export class StreamTable<S extends Numbered> {
     const mask = slots.length - 1;
     slots[hole] = undefined;
     this.#size--;
-    // Streams that were put further for want of a place move back, so that no search meets the hole.
+    // Streams that were displaced by collisions move back, so that no search stops at the hole.
     for (let at = (hole + 1) & mask; ; at = (at + 1) & mask) {
       const other = slots[at];
       if (other === undefined) return stream;

@@ -42,7 +42,7 @@ export interface UpstreamConnectionOptions {
   readonly secure: boolean;
   readonly wheel: TimerWheel;
   readonly limits: WatchLimits;
-  /** What the backend is expected to allow until it says so itself. */
+  /** The assumed limit until the backend announces its own. */
   readonly maxStreams: number | undefined;
 }
 
@@ -117,7 +117,7 @@ export class Http2UpstreamConnection extends Http2Connection<Http2UpstreamStream
       stream.sendFirst(request.chunk);
       this.#waiting.push({ stream, head: PlainRequestHead.of(head) });
     } else {
-      // The handler hears nothing before this call has returned.
+      // The handler is not called before this call returns.
       setImmediate(() => {
         stream.onUnconnected({ kind: 'connect', detail: 'too many requests are waiting for a stream' });
       });
@@ -131,7 +131,7 @@ export class Http2UpstreamConnection extends Http2Connection<Http2UpstreamStream
       this.#upgrades.push({ stream, head: PlainRequestHead.of(head) });
       return;
     }
-    // The handler hears nothing before this call has returned.
+    // The handler is not called before this call returns.
     setImmediate(() => {
       stream.onUnconnected(NO_TUNNELS);
     });

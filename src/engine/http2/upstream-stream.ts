@@ -56,7 +56,7 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
   #isTunnel = false;
   #endsWithHead = false;
   #owesDrain = false;
-  /** The handler hears nothing more. */
+  /** The handler gets no further calls. */
   #over = false;
 
   constructor(
@@ -167,7 +167,7 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
       return true;
     }
     this.#response = new PlainResponseHead(status, fields, contentLength, '2.0');
-    // RFC 9110 §6.4.1: content-length may speak of a body that is not sent.
+    // RFC 9110 §6.4.1: content-length may describe a body that is not sent.
     const isBodyless = this.#isHead || status === 304 || status === 204;
     this.expectedLength = isBodyless ? 0 : contentLength;
     return status !== 204 || contentLength <= 0;

@@ -2,7 +2,7 @@ import type { BufferPool, PooledBuffer } from '../transport/buffer-pool.js';
 import { Forwarder, type Direction, type ForwardedBytes } from '../transport/forwarder.js';
 import type { Connection, ConnectionHandler, TransportError } from '../transport/transport.js';
 
-/** Hears of a side what is not bytes. */
+/** Receives the events of a side other than data. */
 export interface RelayOwner {
   sideConnected(side: RelaySide): void;
   sideEnded(side: RelaySide): void;
@@ -12,7 +12,7 @@ export interface RelayOwner {
 export interface RelaySideInit {
   readonly bytes: ForwardedBytes;
   readonly direction: Direction;
-  /** The connection, which wants its handler first. */
+  /** Opens the connection, which needs its handler first. */
   readonly connect: (handler: ConnectionHandler) => Connection;
 }
 

@@ -3,7 +3,7 @@ import type { EndpointReport } from '../upstream/endpoint-report.js';
 import { addressOf, type Connector } from '../upstream/balanced-upstream.js';
 import type { ClientTlsOptions } from '../transport/transport.js';
 
-/** A relay or a session: it hears whether its endpoint is still one. */
+/** A relay or a session. It is notified when its endpoint is removed. */
 export interface EndpointUser {
   onEndpointGone(): void;
   /** Gone and come back, as an endpoint does that was not ready for a moment. */
@@ -14,7 +14,7 @@ export interface EndpointUser {
 export class StreamEndpoint implements Connector {
   readonly endpoint: UpstreamEndpoint;
   readonly tls: ClientTlsOptions | undefined;
-  /** Wants to hear how connections go. */
+  /** Receives the outcome of each connection. */
   report: EndpointReport | undefined;
   connectTimeoutMs: number;
   readonly proxyProtocol: 1 | 2 | undefined;

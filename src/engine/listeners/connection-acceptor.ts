@@ -38,7 +38,7 @@ export interface ListenerRuntime {
   readonly stream: StreamDestination | undefined;
 }
 
-/** Where connections go once it is known what they speak. */
+/** The servers that receive connections once their protocol is known. */
 export interface ProtocolServers {
   http1(connection: Connection, context: DownstreamContext, received: Buffer): void;
   http2(connection: Connection, context: DownstreamContext, received: Buffer): void;

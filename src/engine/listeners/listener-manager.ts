@@ -34,7 +34,8 @@ export class ListenerManager {
     const wanted = [...listeners];
     const keys = new Set(wanted.map(({ key }) => key));
     const gone = [...this.#open].filter(([key]) => !keys.has(key));
-    // A new listener may want what an old one held (`::` after `127.0.0.1`), so closing comes first.
+    // A new listener may need an address that an old one held (`::` after `127.0.0.1`), so closing comes
+    // first.
     await Promise.all(
       gone.map(([key, acceptor]) => {
         this.#open.delete(key);

@@ -64,7 +64,7 @@ function parseV2(bytes: Buffer): ProxyHeader | NoProxyHeader {
   if (length > MAX_V2_BYTES) return refused('the PROXY header is too long');
   if (bytes.length < length) return INCOMPLETE;
   const unnamed = { length, source: undefined, destination: undefined };
-  // LOCAL: the proxy speaks for itself, whatever the addresses say.
+  // LOCAL: the connection is the proxy's own, and the addresses are ignored.
   if (version === 0x20) return unnamed;
   if (family === 0x11) return length < 28 ? refused('the PROXY header is too short') : parseV4(bytes, length);
   if (family === 0x21) return length < 52 ? refused('the PROXY header is too short') : parseV6(bytes, length);

@@ -15,7 +15,7 @@ type Names<T> = ReadonlyMap<string, T>;
  */
 export class HostTable<T> {
   #exact: Names<T>;
-  /** Exact names that are otherwise than in `#exact`, which earlier versions have as well. */
+  /** The exact names that differ from `#exact`, which is shared with earlier versions. */
   #recent: ReadonlyMap<string, T | typeof GONE> | undefined;
   /** By what follows `*.`. */
   #wildcards: Names<T>;

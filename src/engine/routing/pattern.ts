@@ -29,7 +29,7 @@ export class PathPattern implements PathCaptures {
   }
 
   capture(text: string): Captures {
-    // Few rules want it, so it is not compiled before.
+    // Compiled on demand, because few rules need it.
     const compiled = (this.#compiled ??= compileWholeText(this.source));
     return compiled.capture(text) ?? compiled.capture(mergeSlashes(text)) ?? (() => '');
   }

@@ -1,7 +1,7 @@
 import { latin1Slice } from './latin1.js';
 import { hashAt, KnownBytes } from './known-bytes.js';
 
-/** A power of two. Texts that share a place push each other out. */
+/** A power of two. Strings that share a slot evict each other. */
 const SLOTS = 1024;
 /** What is kept: longest text, and all of them together, in bytes. */
 const LONGEST = 4096;

@@ -16,8 +16,8 @@ export class Topic<T> {
 }
 
 /**
- * What is published in one thread is heard in every other one, in the order of each sender, never by the sender.
- * Values are copied by structured clone; shared memory stays shared.
+ * A value published in one thread is delivered to every other thread, in each sender's order, but never to
+ * the sender. Values are copied by structured clone, and shared memory stays shared.
  */
 export interface MessageBus {
   publish<T>(topic: Topic<T>, value: NoInfer<T>): void;
@@ -38,8 +38,8 @@ export interface BusLink {
 }
 
 /**
- * A thread's place on the bus. The main thread's is linked to every worker and passes on what one of them says; a
- * worker's is linked to the main thread alone.
+ * A thread's node on the bus. The main thread's node is linked to every worker and relays their messages. A
+ * worker's node is linked only to the main thread.
  */
 export class BusNode implements MessageBus {
   readonly #links = new Set<BusLink>();

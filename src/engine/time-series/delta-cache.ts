@@ -135,7 +135,7 @@ export class DeltaCache {
   }
 }
 
-/** The backend never hears of it. */
+/** Rejects the query without contacting the backend. */
 function refuse({ exchange, provider }: ProviderQuery, problem: string): CacheVerdict {
   const description = provider.describeProblem?.(problem) ?? { error: problem };
   const body = Buffer.from(JSON.stringify(description));

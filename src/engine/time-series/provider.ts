@@ -119,7 +119,7 @@ export interface SubQuery {
 
 /** How the points of one series stand in a response: text in the order of their times, which is cut and never rewritten. */
 export interface PointFormat {
-  /** What stands between two points. */
+  /** The separator between two points. */
   readonly separator: Buffer;
   /** The points from one time to another, both included, in ms: a view without separators around it. */
   crop(points: Buffer, fromMs: number, toMs: number): Buffer;

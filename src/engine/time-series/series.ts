@@ -4,7 +4,7 @@ export interface SeriesResponse {
   readonly series: readonly Series[];
 }
 
-/** What stands before and after the series. */
+/** The text before and after the series. */
 export interface SeriesFrame {
   readonly head: string;
   readonly tail: string;

@@ -1,7 +1,7 @@
 import type { Ejection } from '../../ir/upstream.js';
 import type { EndpointState, ErrorKind } from './endpoint-state.js';
 
-/** Hears how requests to an endpoint go, and has it taken out when they go badly. */
+/** Records the outcomes of requests to an endpoint, and ejects it if they fail. */
 export class EndpointReport {
   readonly #state: EndpointState;
   readonly #ejection: Ejection | undefined;

@@ -19,7 +19,7 @@ export class EndpointStates {
     this.#shared = shared;
   }
 
-  /** Another number when an endpoint is out or back. */
+  /** Changes when an endpoint leaves or returns to service. */
   get version(): number {
     return (this.#shared?.version ?? 0) + (this.#own?.version ?? 0);
   }

@@ -12,7 +12,7 @@ export const IN_FLIGHT = 0;
 /** Average time to the head of a response, in µs, and when it was last changed. */
 export const LATENCY = 1;
 export const LATENCY_AT = 2;
-/** Says the prober: 1 while it is out. */
+/** Set by the prober: 1 while the endpoint is unhealthy. */
 export const PROBED_OUT = 3;
 /** Errors in a row. */
 export const ERRORS = 4;

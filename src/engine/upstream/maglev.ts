@@ -42,7 +42,7 @@ export class MaglevTable<T extends MaglevMember> {
 }
 
 const NO_TABLE = new Uint16Array();
-/** After a round without end e⁻³ of the free places are still free. */
+/** After an unfinished round, e⁻³ of the free slots are still free. */
 const ROUND = 3;
 /** The length of each step, chosen so that a member that is twice as fast wins twice as many slots. */
 const DISTANCES = Float64Array.from(

@@ -20,7 +20,7 @@ interface RegisteredUpstream<C extends Connector> {
   readonly target: BalancedUpstream<C>;
 }
 
-/** What a revision has otherwise than the one before. */
+/** The differences between a revision and the previous one. */
 export interface UpstreamChanges {
   readonly upserts: readonly Upstream[];
   /** Keys. */

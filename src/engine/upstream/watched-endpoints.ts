@@ -30,7 +30,10 @@ export interface Watched<C> {
 
 interface WatchedMember<C> extends Watched<C>, Member {}
 
-/** Chooses among the endpoints of an upstream that has settings of its own; those that are out get nothing. */
+/**
+ * Chooses among the endpoints of an upstream that has its own settings. Unhealthy and ejected endpoints get
+ * no traffic.
+ */
 export class WatchedEndpoints<C extends { readonly endpoint: UpstreamEndpoint }> {
   readonly #options: WatchedEndpointsOptions;
   readonly #now: () => number;
@@ -43,7 +46,7 @@ export class WatchedEndpoints<C extends { readonly endpoint: UpstreamEndpoint }>
   /** For retries, while `#picker` is limited to the nearest endpoints. */
   #remotePicker: Picker<WatchedMember<C>> | undefined;
   #version = -1;
-  /** When the next one that is out comes back. */
+  /** When the next ejected endpoint returns. */
   #dueAt = Infinity;
 
   constructor(options: WatchedEndpointsOptions) {

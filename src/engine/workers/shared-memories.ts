@@ -39,7 +39,7 @@ export class SharedMemories {
     return [...this.#ofRoutes, ...this.#ofControls];
   }
 
-  /** Its requests have ended, and it cannot say so any more. */
+  /** The requests of a lost worker have ended, but it can no longer report that. */
   workerLost(): void {
     for (const [key, memory] of this.#ofControls) if (this.#limits.has(key)) resetActive(memory);
   }

@@ -1,7 +1,7 @@
 /** A request rewrite in Trickster's format: `['path', 'replace', '/old/', '/new/']`. */
 export type RewriteInstruction = readonly string[];
 
-/** What may stand at a place of an instruction. */
+/** The values allowed at a position of an instruction. */
 interface Place {
   readonly is: string;
   readonly allows: RegExp;

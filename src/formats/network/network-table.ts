@@ -79,7 +79,7 @@ function findWide({ starts, verdicts }: Intervals, value: Uint32Array): number {
   return low === 0 ? 0 : (verdicts[low - 1] ?? 0);
 }
 
-/** Compares the addresses at two places. */
+/** Compares the addresses at two indexes. */
 type Comparison = (a: Uint32Array, atA: number, b: Uint32Array, atB: number) => number;
 
 const compareWide: Comparison = (a, atA, b, atB) => {

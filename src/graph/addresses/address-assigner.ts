@@ -50,7 +50,7 @@ export class AddressAssigner {
       ...pools,
       '|',
       ...held.values(),
-      // Services change often, and matter to those alone that have one.
+      // Services change often, and matter only to Gateways that have their own.
       ...(owning.length > 0 ? [cluster.Service, ...input.tables.listenerSets.values()] : []),
     ];
     const assigned = this.#assigned.get('all', inputs, () => {
@@ -98,7 +98,7 @@ export class AddressAssigner {
     return new Map(outcomes);
   }
 
-  /** Our own memory, or after a start what the status of the Gateway says. */
+  /** From this process's memory, or after a start from the status of the Gateway. */
   #heldBy(id: string, cluster: ClusterSnapshot): readonly { readonly value: string }[] {
     return this.#held.get(id) ?? cluster.Gateway.get(id)?.status?.addresses ?? NOTHING_HELD;
   }

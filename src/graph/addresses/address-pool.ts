@@ -11,7 +11,9 @@ import type { GraphLookup } from '../memory/rows.js';
 import type { Checked } from '../checks/checked.js';
 import { checkAddressPool } from '../checks/address-pool.js';
 
-/** Addresses that Gateways hold already, by `namespace/name`: what was assigned before is kept while it can be. */
+/**
+ * The addresses that Gateways already hold, by `namespace/name`. An assignment is kept as long as possible.
+ */
 export type HeldAddresses = ReadonlyMap<string, readonly { readonly value: string }[]>;
 
 interface Pool {

@@ -69,7 +69,7 @@ export function notUsable(addresses: readonly GatewayAddress[], why: string): Co
   return gatewayConditions.addressNotUsable(`spec.addresses: ${values} ${why}`);
 }
 
-/** Why clients do not get to a listener at the address of its Gateway. */
+/** Why clients cannot reach a listener at the address of its Gateway. */
 export function findUnreachable(
   listener: ListenerNode,
   { reachable }: AddressOutcome,

@@ -14,13 +14,17 @@ import { placeOf } from './socket.js';
 import { trimEnd } from '../../util/text/trim-end.js';
 import type { OwnService, OwnPort } from './own-service.js';
 
-/** Ports of a pod that are handed out: above those of services, below those that the kernel gives to clients. */
+/**
+ * The range of pod ports to assign: above the usual service ports, and below the kernel's ephemeral ports.
+ */
 const FIRST_PORT = 10_000;
 const LAST_PORT = 32_767;
 
 const PREFIX = 'gateway-address-';
 
-/** On a Service that is the address of a Gateway: whose, as `namespace/name`. */
+/**
+ * On the Service that provides a Gateway's address, this annotation names the Gateway as `namespace/name`.
+ */
 export const GATEWAY_ANNOTATION = 'trickstercache.org/address-of';
 
 export interface OwnServiceInput {
@@ -72,7 +76,7 @@ function withoutAddress(problem: string): AddressOutcome {
   return { bind: [], addresses: [], problem: gatewayConditions.addressNotAssigned(problem) };
 }
 
-/** Distinct for each Gateway of the cluster: the Services of all are in one namespace. */
+/** Unique for each Gateway in the cluster, because all these Services share one namespace. */
 function serviceNameOf(gateway: string): string {
   const [, name = ''] = gateway.split('/');
   const readable = name.replaceAll(/[^a-z0-9-]/g, '-').slice(0, 30);
@@ -92,7 +96,7 @@ function targetOf({ targetPort }: ServicePort): number | undefined {
     : undefined;
 }
 
-/** Each port keeps what it leads to; `taken` grows by what is new. */
+/** Each port keeps its target port. Newly assigned ones are added to `taken`. */
 function portsOf(
   listeners: readonly ListenerNode[],
   existing: Service | undefined,

@@ -7,7 +7,10 @@ export function serviceAddresses(service: Service): readonly StatusAddress[] {
   return addressesOf(service).filter(isAddress).map(toStatusAddress);
 }
 
-/** What its load balancer says, else its external IPs, else, when no load balancer is to come, its cluster IPs. */
+/**
+ * The addresses of its load balancer, or else its external IPs, or else its cluster IPs if no load balancer
+ * is expected.
+ */
 function addressesOf({ spec, status }: Service): readonly string[] {
   const ingress = (status?.loadBalancer?.ingress ?? []).flatMap(({ ip, hostname }) => ip ?? hostname ?? []);
   if (ingress.length > 0) return ingress;

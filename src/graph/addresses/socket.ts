@@ -14,7 +14,7 @@ export function placeOf({ protocol, port }: Pick<ListenerNode, 'protocol' | 'por
   return `${port}/${protocol === 'udp' ? 'UDP' : 'TCP'}`;
 }
 
-/** One for each address of its Gateway; none while the port leads to none of the pod. */
+/** One socket for each address of its Gateway. Empty while the port maps to no pod port. */
 export function socketsOf(
   listener: ListenerNode,
   { bind, podPorts }: AddressOutcome,

@@ -8,12 +8,15 @@ import type { HostClaim } from './host-owner.js';
 import type { List } from '../../util/collections/list.js';
 import { Isolation } from './isolation.js';
 
-/** What takes part: a listener that is served on the shared address, or on one that all Ingresses of a class have. */
+/**
+ * A listener that takes part in host ownership: one served on the shared address, or on an address that all
+ * Ingresses of a class share.
+ */
 export interface SharedListener {
   readonly listener: ListenerNode;
   /** `''` is the shared one. */
   readonly address: string;
-  /** Of the class: lifts the rules between route namespaces. */
+  /** A class parameter that lifts the restrictions between route namespaces. */
   readonly crossNamespacePaths: boolean;
 }
 
@@ -26,7 +29,7 @@ interface Claim extends HostClaim {
   readonly route?: string;
 }
 
-/** Which listeners and routes do not get a hostname that they want, while both come and go. */
+/** Incrementally tracks the listeners and routes that are refused a hostname. */
 export class HostOwnership {
   #listeners: SharedListeners = new Map();
   readonly #isolation = new Isolation();
@@ -66,7 +69,7 @@ export class HostOwnership {
     });
   }
 
-  /** Gives the keys of listeners whose routes may claim something else than before. */
+  /** Returns the keys of the listeners whose routes may have changed claims. */
   #watchListeners(listeners: SharedListeners): ReadonlySet<string> {
     const before = this.#listeners;
     if (listeners === before) return new Set();
@@ -117,7 +120,7 @@ export class HostOwnership {
   }
 }
 
-/** Those of `wanted` that `listeners` does not have, or has otherwise. */
+/** The entries of `wanted` that are missing or different in `listeners`. */
 function missingFrom(listeners: SharedListeners, wanted: SharedListeners): readonly SharedListener[] {
   return [...wanted.values()].filter(({ listener, address, crossNamespacePaths }) => {
     const known = listeners.get(listener.key);
@@ -133,7 +136,7 @@ function isAttachedTo(listeners: ReadonlySet<string>, { parents }: RouteNode): b
   return parents.some(({ attached }) => attached.some(({ listener }) => listeners.has(listener.key)));
 }
 
-/** Of claims of one age those of Ingresses come before all others. */
+/** Among claims of the same age, those of Ingresses come first. */
 const FIRST = '-';
 
 function gatewayNamespaceOf({ owner }: ListenerNode): string {
@@ -148,7 +151,7 @@ function claimOfListener({ listener, address, crossNamespacePaths }: SharedListe
     address,
     hostname: listener.hostname,
     gatewayNamespace: gatewayNamespaceOf(listener),
-    // Certificates of Ingresses lie in the namespace of those.
+    // The certificates of Ingresses are in the namespace of those Ingresses.
     ...(isOfIngresses && { routeNamespace: namespace }),
     delegatedBelow: '',
     mayShare: crossNamespacePaths,

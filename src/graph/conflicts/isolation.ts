@@ -15,14 +15,14 @@ export class Isolation {
     this.#listeners.remove(placeOf(listener), listener.key);
   }
 
-  /** Whether no listener beside it takes every host of `hostname` from it. */
+  /** Whether the listener serves some host of `hostname`, rather than being fully shadowed by another. */
   answers(listener: ListenerNode, hostname: string): boolean {
     return (
       hostnameChain(hostname).find((one) => this.#listeners.has(placeOf(listener, one))) === listener.hostname
     );
   }
 
-  /** Keys of those from which it may take hosts. */
+  /** The keys of the listeners that it may shadow. */
   above(listener: ListenerNode): readonly string[] {
     return hostnameChain(listener.hostname).flatMap((one) => [...this.#listeners.of(placeOf(listener, one))]);
   }

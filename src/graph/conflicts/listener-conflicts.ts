@@ -4,7 +4,7 @@ import { listenerConditions } from '../conditions/listener.js';
 import { printHostname } from '../references/hostname.js';
 import type { ListenerNode, TerminationSpec } from '../nodes/listener-node.js';
 
-/** Why a listener is not served although nothing is wrong with it on its own. */
+/** Why a listener is not served although it is valid on its own. */
 export interface Verdict {
   readonly reason: 'HostnameConflict' | 'ProtocolConflict';
   readonly accepted: Condition;
@@ -82,7 +82,7 @@ export class PortClaims {
   refuse(listener: ListenerNode): Verdict | undefined {
     const holder = this.#ports.get(placeOf(listener));
     if (!holder) return undefined;
-    // That the port is taken is true whether or not we serve the protocol.
+    // The port is in use whether or not the protocol is supported.
     const conflicts =
       holder.first.protocol !== (listener.protocol ?? listener.unserved ?? holder.first.protocol);
     // A listener that is rejected anyway claims nothing and blocks no other.

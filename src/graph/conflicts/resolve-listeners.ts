@@ -7,7 +7,7 @@ import type { ListenerNode } from '../nodes/listener-node.js';
 import type { ListenerSetNode } from '../nodes/listener-set-node.js';
 import { compareAge } from './precedence.js';
 
-/** What the comparison of all listeners gives. */
+/** The result of comparing all listeners. */
 export interface ListenerResolution {
   readonly gateways: readonly GatewayNode[];
   readonly listenerSets: readonly ListenerSetNode[];
@@ -17,7 +17,10 @@ export interface ListenerResolution {
   readonly joined: ReadonlySet<string>;
 }
 
-/** Gateways go first, then ListenerSets, each the older first; only Gateways of mode `shared` meet on an address. */
+/**
+ * Gateways come first, then ListenerSets, each oldest first. Only Gateways of mode `shared` can conflict on
+ * an address.
+ */
 export function resolveListeners(
   gateways: readonly GatewayNode[],
   listenerSets: readonly ListenerSetNode[],

@@ -16,7 +16,7 @@ import { sameItems } from '../memory/memo.js';
 
 export interface RouteResolution {
   readonly routes: List<ResolvedRoute>;
-  /** Those of the listeners' comparison and those that ownership of hosts adds. */
+  /** The verdicts from comparing listeners, and those from host ownership. */
   readonly verdicts: ReadonlyMap<string, Verdict>;
   /** Number of accepted routes by listener key. */
   readonly attachedRoutes: ReadonlyMap<string, number>;
@@ -66,7 +66,10 @@ export class RouteResolver {
     };
   }
 
-  /** Gives the keys of routes whose refusals may be others than before, besides those that changed themselves. */
+  /**
+   * Returns the keys of the routes whose refusals may have changed, apart from routes that changed
+   * themselves.
+   */
   #compare(difference: ListDifference<RouteNode>, resolution: ListenerResolution): Iterable<string> {
     const routes = this.#routes;
     const before = this.#listenerConflicts;
@@ -167,7 +170,8 @@ function sharedListeners({
     if (parent.refused || !(isShared || isImplied(parent.ref))) return;
     const address = isShared ? '' : parent.id;
     for (const listener of node.listeners) {
-      // A TCP or UDP port is one listener's, and of its routes the oldest serves: no hostname to own.
+      // A TCP or UDP port belongs to one listener and is served by its oldest route, so there is no hostname
+      // to own.
       const hasHostnames = listener.protocol === 'http' || listener.protocol === 'tls';
       if (!hasHostnames || !listener.servable || verdicts.has(listener.key)) continue;
       const { crossNamespacePaths } = parent.parameters;

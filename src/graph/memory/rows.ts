@@ -18,7 +18,7 @@ export interface Rows {
   readonly services: Service;
   readonly secrets: Secret;
   readonly configMaps: ConfigMap;
-  /** By the namespace they open. */
+  /** By the namespace that they grant access to. */
   readonly grants: readonly ReferenceGrant[];
   /** Those that govern a Service, the winner of each setting first; by `namespace/name` of the Service. */
   readonly trafficPolicies: readonly BackendTrafficPolicy[];
@@ -31,7 +31,7 @@ export interface Rows {
   readonly backends: XBackendNode;
   /** Why the patterns of an object exceed the limit of its namespace, by `kind/namespace/name`. */
   readonly patternOverflows: string;
-  /** Classes that are ours, by name. */
+  /** The classes that this controller manages, by name. */
   readonly classes: ClassNode;
   /** Gateways of our classes, by `namespace/name`. */
   readonly gateways: GatewayNode;

@@ -69,7 +69,7 @@ function fillIn(parentRef: ParentRef, routeNamespace: string): ParentReference {
 
 interface Parent {
   readonly listeners: readonly ListenerNode[];
-  /** Nothing attaches to a Gateway of which nothing can be served. */
+  /** No route attaches to a Gateway that cannot be served at all. */
   readonly refused?: Condition;
 }
 

@@ -16,7 +16,7 @@ interface ResolvedClientValidation {
   readonly validation?: ClientValidationNode;
   /** The first reference that is bad. */
   readonly resolvedRefs?: Condition;
-  /** No reference is good: the listener must not be served, or it would let everyone in. */
+  /** No reference is valid. The listener fails closed, because it would otherwise accept every client. */
   readonly accepted?: Condition;
 }
 
@@ -39,7 +39,7 @@ function requirementOf(
   return validation && { ...validation, field: 'spec.tls.frontend of the Gateway' };
 }
 
-/** Whether the Gateway lets in clients whose certificate is bad or missing on any port. */
+/** Whether any port of the Gateway accepts clients with an invalid or missing certificate. */
 export function usesInsecureFallback(gateway: Gateway): boolean {
   const frontend = gateway.spec.tls?.frontend;
   const configs = [frontend?.default, ...(frontend?.perPort ?? []).map((entry) => entry.tls)];
@@ -63,7 +63,8 @@ export function resolveClientValidation(
     resolveCaBundle(ref, validation.field, gateway, scope),
   );
   const bundles = found.filter((one) => typeof one === 'string');
-  // Ingresses share the port, and each verifies what it wants: what one of them lacks is no matter of the others.
+  // Ingresses share the port and each does its own verification, so a problem of one must not affect the
+  // others.
   const isShared = isImplied(gateway.metadata);
   if (isShared && bundles.length === 0) return {};
   const problem = isShared ? undefined : found.find((one) => typeof one !== 'string');

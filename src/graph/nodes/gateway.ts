@@ -77,7 +77,7 @@ function refuseClass({ name, parameters, accepted }: ClassNode): Condition | und
     : gatewayConditions.invalidParameters(`GatewayClass ${name} has invalid parameters: ${accepted.message}`);
 }
 
-/** The certificate that backends with TLS are shown (GEP-3155). */
+/** The client certificate that is presented to TLS backends (GEP-3155). */
 function resolveClientCertificate(
   gateway: Gateway,
   scope: Scope,

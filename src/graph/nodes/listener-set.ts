@@ -14,7 +14,7 @@ import type { Checked } from '../checks/checked.js';
 import { checkListeners, type ListenerCheck } from '../checks/listeners.js';
 import type { ListenerSetNode } from './listener-set-node.js';
 
-/** `namespace/name` of the Gateway it wants to be part of; undefined when the parent is no Gateway. */
+/** The `namespace/name` of the parent Gateway. Undefined if the parent is not a Gateway. */
 export function parentOf({ metadata, spec }: ListenerSet): string | undefined {
   const { group, kind, namespace, name } = spec.parentRef;
   if (group !== GATEWAY_GROUP || kind !== 'Gateway') return undefined;

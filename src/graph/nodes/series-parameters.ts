@@ -1,6 +1,6 @@
 import type { CacheSettings } from '../policies/cache-settings.js';
 
-/** How range queries are stored where no policy says so. */
+/** The default settings for caching range queries where no policy sets them. */
 export type SeriesParameters = Pick<CacheSettings, (typeof NAMES)[number]>;
 
 const NAMES = [

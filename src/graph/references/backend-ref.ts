@@ -73,7 +73,7 @@ function resolveExternalName(
   ]);
 }
 
-/** Bytes and datagrams of TCPRoutes and UDPRoutes are forwarded as they come, so anything may speak there. */
+/** TCPRoutes and UDPRoutes forward bytes and datagrams unchanged, so any protocol is allowed. */
 function examinePort(
   { metadata: { namespace, name } }: Service,
   port: ServicePort,

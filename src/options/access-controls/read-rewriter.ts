@@ -4,7 +4,10 @@ import type { RewriteInstruction } from '../../formats/http/rewrite-instruction.
 /** Trickster allows as many. */
 const MAX_CHAINED = 32;
 
-/** A rewriter with those that it names in `chain exec` in their places. Throws when one is not there, or names itself. */
+/**
+ * Reads a rewriter and inlines those that it names in `chain exec`. Throws if one is missing or refers to
+ * itself.
+ */
 export function readRewriter(
   key: string,
   instructions: readonly RewriteInstruction[],

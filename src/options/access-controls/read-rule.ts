@@ -6,7 +6,7 @@ import type { RewriteInstruction } from '../../formats/http/rewrite-instruction.
 import type { RuleOptions } from '../sections/rules.js';
 import { readRewriter } from './read-rewriter.js';
 
-/** A rule with the rewriters that it names in their places. Throws when it cannot be carried out. */
+/** Reads a rule and inlines the rewriters that it names. Throws if the rule is invalid. */
 export function readRule(
   key: string,
   { beforeName, afterName, noMatchName, redirectUrl, cases, ...rule }: RuleOptions,

@@ -4,7 +4,7 @@ import type { FilesOptions } from '../../engine/cache/tiers/tier-options.js';
 import { section, value } from '../fields.js';
 import { readDuration, type Reader, readName, sizeFrom } from '../readers.js';
 
-/** There has to be place for some objects, and for a log of what changes. */
+/** There must be room for some objects, and for a log of changes. */
 const LEAST_BYTES = 16 * 1024 * 1024;
 
 const readBudget: Reader<number> = (given) => {

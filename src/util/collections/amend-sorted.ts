@@ -100,7 +100,7 @@ function merge<V extends object | string>(
   return { list: toExactLength(merged), removed };
 }
 
-/** An element that was put in the place of itself is no difference. */
+/** An element that was replaced by itself is not a difference. */
 function withoutCommon<V>(removed: readonly V[], added: readonly V[]): ListDifference<V> {
   if (removed.length === 0 || added.length === 0) return { removed, added };
   const [gone, present] = [new Set(removed), new Set(added)];

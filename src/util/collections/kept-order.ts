@@ -2,9 +2,9 @@ import { listDifference, type ListDifference, noteDifference } from './differenc
 import { areFewSplices, firstPlace, spliceList, toArray, toList, type List } from './list.js';
 
 /**
- * Sorts one version of a list after the other. Comparing thousands of elements anew costs more than everything else
- * that has to be done for those that did not change, so what is new goes to its place among them. The result is the
- * same list while the elements are the same.
+ * Sorts successive versions of a list. Sorting thousands of unchanged elements again would cost more than all
+ * other work on them, so new elements are inserted at their positions. The result keeps its identity while
+ * the elements do.
  */
 export class KeptOrder<V extends object> {
   readonly #compare: (a: V, b: V) => number;
@@ -35,7 +35,7 @@ export class KeptOrder<V extends object> {
     for (const element of added) {
       const place = this.#placeOf(element, amended);
       const before = amended.at(place);
-      // Mostly an element comes in the place of another.
+      // Usually a new element replaces another at the same position.
       const isSuccessor = before !== undefined && leaving.has(before) && this.#compare(before, element) === 0;
       if (isSuccessor) leaving.delete(before);
       amended = spliceList(amended, place, isSuccessor ? 1 : 0, element);
@@ -48,7 +48,7 @@ export class KeptOrder<V extends object> {
     return amended;
   }
 
-  /** The first place whose element is not before the one that is given. */
+  /** The first index whose element does not sort before the given one. */
   #placeOf(element: V, sorted: List<V>): number {
     return firstPlace(sorted, (other) => this.#compare(other, element) < 0);
   }

@@ -1,6 +1,6 @@
 /**
- * Lists of which there is one version after the other. A short one is an array. A long one consists of chunks, and shares with
- * the next version all but those that changed: of forty thousand elements a change copies a few hundred.
+ * Persistent lists. A short list is an array. A long one consists of chunks, and shares all unchanged chunks
+ * with its next version, so a change to forty thousand elements copies a few hundred.
  */
 import { chunksOf } from './collections.js';
 
@@ -81,7 +81,7 @@ class ChunkedList<V> implements List<V> {
     return toArray(this);
   }
 
-  /** The last one has the place behind the list. */
+  /** The index after the end of the list belongs to the last chunk. */
   #chunkAt(place: number): number {
     let [low, high] = [0, this.ends.length - 1];
     while (low < high) {
@@ -147,7 +147,7 @@ export function spliceList<V>(list: List<V>, place: number, removed: 0 | 1, ...a
     : toList(toArray(list).toSpliced(place, removed, ...added));
 }
 
-/** Of a sorted list: the first place whose element is not before what is looked for. */
+/** Binary search: the first index whose element does not sort before the target. */
 export function firstPlace<V>(sorted: List<V>, isBefore: (element: V) => boolean): number {
   let [low, high] = [0, sorted.length];
   while (low < high) {

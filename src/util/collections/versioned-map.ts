@@ -10,9 +10,9 @@ const NOTHING: Bucket<never> = new Map<string, never>();
 export type MapChanges<V> = Iterable<readonly [string, V | undefined]>;
 
 /**
- * An immutable map whose next version shares with it what did not change: of forty thousand objects a change copies a
- * few dozen, and two versions are compared as fast. The order of the keys is that of their hashes and means nothing.
- * It grows by one bucket at a time (linear hashing), so no change has to move all elements.
+ * An immutable map that shares unchanged parts with its next version. A change to forty thousand objects
+ * copies a few dozen, and comparing two versions is just as fast. Keys are in hash order, which has no
+ * meaning. The map grows one bucket at a time (linear hashing), so no change moves all elements.
  */
 export class VersionedMap<V> implements ReadonlyMap<string, V> {
   readonly #buckets: readonly Bucket<V>[];
@@ -56,7 +56,7 @@ export class VersionedMap<V> implements ReadonlyMap<string, V> {
     const places = Math.max(were.length, are.length);
     for (let place = nextUnshared(were, are, 0); place < places; place = nextUnshared(were, are, place + 1)) {
       const [was = NOTHING, is = NOTHING] = [were[place], are[place]];
-      // What is not in the bucket at the same place may have moved to one that was added.
+      // A key that is missing from the bucket at the same index may have moved to a new bucket.
       for (const [key, value] of is) if ((was.get(key) ?? this.get(key)) !== value) changed.add(key);
       for (const key of was.keys()) if (!is.has(key) && !after.has(key)) changed.add(key);
     }

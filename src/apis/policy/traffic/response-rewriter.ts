@@ -4,7 +4,7 @@ import { atomicList, oneOf } from '../../schema.js';
 
 const RESPONSE_PARTS = ['location', 'cookieDomain', 'cookiePath'] as const;
 
-/** What backends say of places that clients know by another name. */
+/** Rewrites the locations in backend responses to the names that clients use. */
 export const responseRewriter = Type.Optional(
   atomicList(
     Type.Object({

@@ -5,7 +5,7 @@ import { detailsOf, type RevocationList } from '../../../formats/tls/x509-detail
 /** Whose certificates count. */
 export interface Trust {
   readonly authorities: readonly X509Certificate[];
-  /** How many certificates of the client may stand between its own and an authority; none when absent. */
+  /** The maximum number of intermediate certificates between the client's and a CA. Default: 0. */
   readonly intermediates?: number;
   /** Where there are lists, every issuer has to have a current one. They are believed like the authorities beside them. */
   readonly revocations?: readonly RevocationList[] | undefined;

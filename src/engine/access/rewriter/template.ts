@@ -34,7 +34,10 @@ export class Template {
     this.#needsCaptures = needsCaptures;
   }
 
-  /** Undefined where it wants groups and the rule has no regular expression. `captures` stand before those of the rule. */
+  /**
+   * Undefined if the template uses capture groups and the rule has no regular expression. `captures` take
+   * precedence over those of the rule.
+   */
   expand(exchange: Exchange, captures?: Captures): string | undefined {
     const { request, route } = exchange;
     if (captures || !this.#needsCaptures) return this.#join(exchange, captures);

@@ -72,7 +72,7 @@ const KEPT_BY_304: ReadonlySet<string> = new Set([
   'set-cookie',
 ]);
 
-/** The stored fields with those of a 304 in place of their namesakes (RFC 9111 §4.3.4). */
+/** The stored headers, updated with those of a 304 (RFC 9111 §4.3.4). */
 export function updatedFields(stored: StoredResponse, notModified: Fields): string[] {
   const names = new Set<string>();
   const added: string[] = [];

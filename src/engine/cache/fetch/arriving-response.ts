@@ -77,7 +77,7 @@ export class ArrivingResponse {
     return true;
   }
 
-  /** Undefined: there was no place for it, or a purge has meant it. */
+  /** Undefined if there was no room for it, or a purge matched it. */
   commit(): StoredObject | undefined {
     const stored = this.#writer.commit({ ...this.description, length: this.#written });
     if (!stored) return undefined;

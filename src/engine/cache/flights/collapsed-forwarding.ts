@@ -174,7 +174,7 @@ function patienceOf(
   const headWaitMs = headWaitOf(exchange);
   const loopWaitMs = hasPassedGateway(exchange.cdnLoop) ? LOOP_WAIT_MS : Infinity;
   const collapseWaitMs = Math.min(plan.policy.collapseWaitMs ?? Infinity, loopWaitMs);
-  // 0 would be for ever.
+  // 0 would mean no limit.
   if (collapseWaitMs < (headWaitMs || Infinity))
     return { waitMs: Math.max(1, collapseWaitMs), giveUp: fetchAlone };
   const giveUp = (): void => {
@@ -183,7 +183,7 @@ function patienceOf(
   return { waitMs: headWaitMs, giveUp };
 }
 
-/** How long the backend may take to begin its response, in ms; 0: as long as it wants. */
+/** How long the backend may take to start its response, in ms. 0 means no limit. */
 function headWaitOf({ route, backend }: Exchange): number {
   const headMs = backend?.awaitHeadMs ?? route?.rule.awaitHeadMs ?? 0;
   const backendMs = route?.rule.backendRequestMs ?? 0;

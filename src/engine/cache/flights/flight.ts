@@ -24,7 +24,7 @@ export interface Arriving {
 /** A request that waits for the response to another request. */
 export interface WaitingRequest {
   readonly exchange: Exchange;
-  /** How long it waits, in ms; 0: for ever. */
+  /** How long it waits, in ms. 0 means no limit. */
   readonly waitMs: number;
   /** It has waited so long. */
   giveUp(): void;
@@ -149,7 +149,10 @@ export class Flight {
     this.#waiters.delete(waiter);
   }
 
-  /** A leader is gone without a response for all: the one that waits longest takes its place, or another thread does. */
+  /**
+   * The leader ended without a shared response. The longest-waiting request takes over, or another thread
+   * does.
+   */
   handOver(leader: Exchange | undefined): void {
     // Another leader has already replaced this one.
     if (leader !== this.#leader) return;

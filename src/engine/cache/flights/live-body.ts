@@ -23,7 +23,7 @@ export interface StoredBody {
  */
 export class LiveBody {
   readonly length: number;
-  /** All of it has arrived and is stored, if there was place: clients may have the last byte. */
+  /** The body is complete, and stored if there was room, so clients may receive the last byte. */
   isOver = false;
   parts: Part[] = [];
   readonly #followers = new Set<LiveBodySource>();

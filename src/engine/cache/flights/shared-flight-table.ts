@@ -15,11 +15,11 @@ import {
 
 /** The lock comes first. */
 const HEADER_CELLS = 4;
-/** Fetches at one time that threads can agree about; each key has some places where it may be. */
+/** The number of concurrent fetches that threads can coordinate. Each key can occupy one of several slots. */
 const SLOTS = 4096;
 const PLACES_OF_KEY = 16;
 
-/** Cells of a place. */
+/** The cells of a slot. */
 const OWNER = 0;
 const HASH = 1;
 /** Changes when a fetch ends: how many have, and what came of the last one in the lower bits. */
@@ -99,7 +99,7 @@ export class SharedFlightTable implements FlightTable {
     await Atomics.waitAsync(this.#cells, at + TURN, turn).value;
     const now = Atomics.load(this.#cells, at + TURN);
     const isNext = Math.floor(now / OUTCOMES) === Math.floor(turn / OUTCOMES) + 1;
-    // After others have ended in the same place only the store knows.
+    // Once later fetches have ended in the same slot, only the store shows the outcome.
     return isNext ? outcomeOf(now) : STORED;
   }
 

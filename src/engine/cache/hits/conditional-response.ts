@@ -42,7 +42,7 @@ function lengthOf(part: BodyPart): number {
   return Buffer.isBuffer(part) ? part.length : part.last - part.first + 1;
 }
 
-/** What a request wants of a response; undefined: all of it. */
+/** The requested ranges of a response. Undefined means the whole response. */
 export function rangesOf(
   response: StoredResponse,
   { conditions, nowMs }: Pick<Hit, 'conditions' | 'nowMs'>,

@@ -71,7 +71,7 @@ export class CacheKeys {
     this.#owner = owner;
     this.#entryPointOf = entryPointOf;
     this.#query = queryChoiceOf(keyQuery);
-    // What the backend allows may be for one origin, whether it says so in Vary or not.
+    // The backend's CORS headers may apply to only one origin, whether or not Vary names Origin.
     const isCorsKept = corsMode === 'preserve' || corsMode === 'merge';
     this.#headers = isCorsKept ? [...keyHeaders, 'origin'] : keyHeaders;
     this.#cookies = keyCookies;

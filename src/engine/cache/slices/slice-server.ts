@@ -162,7 +162,7 @@ export class SliceServer {
     new SlicedBodySource(exchange, this.#sourceOf(request, whole, slice), form).resume();
   }
 
-  /** `arriving` is a slice that is on its way, and may find no place in the store. */
+  /** `arriving` is a slice that is still being received, and may not fit in the store. */
   #sourceOf(request: CacheRequest, whole: StoredResponse, arriving: ArrivingSlice | undefined): SliceSource {
     const { store } = request;
     const key = variantKeyOf(request.uriKey, whole.selectors);
@@ -177,7 +177,7 @@ export class SliceServer {
         const [object] = store.lookup(sliceKeyOf(key, whole, slice));
         const body = object && store.lease(object);
         if (body) return leased(store, object, { first: slice.first, body });
-        // There was no place for it.
+        // There was no room to store it.
         if (isCurrent) return current;
         const isNew = recalledAt !== slice.first;
         recalledAt = slice.first;
@@ -306,7 +306,9 @@ function sliceRequest(
   return head;
 }
 
-/** Where a range begins that says so; the end of what is not known cannot be found. */
+/**
+ * The start of a range with an explicit start. A suffix range cannot be located while the length is unknown.
+ */
 function firstByteOf(range: string | undefined): number | undefined {
   const first = /^bytes=(\d{1,15})-/i.exec(range ?? '')?.[1];
   return first === undefined ? undefined : Number(first);

@@ -59,7 +59,7 @@ interface Arrival {
   readonly slice: ArrivingSlice;
 }
 
-/** Hears the response to a request for one slice and stores it. */
+/** Receives the response to a request for one slice and stores it. */
 export class SliceTap implements ResponseTap {
   readonly #fetch: SliceFetch;
   readonly #now: () => number;

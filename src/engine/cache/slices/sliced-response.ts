@@ -11,7 +11,7 @@ import type { StoredResponse } from '../stored-response.js';
 import { type CacheKey, cacheKeyOf } from '../stores/cache-key.js';
 import type { CacheStore, StoredObject } from '../stores/cache-store.js';
 
-/** More is fetched at once than a client may want; less makes more requests. */
+/** Larger slices fetch more than a client may need. Smaller ones cause more requests. */
 const SLICE_BYTES = 1024 * 1024;
 
 export function sliceBytesOf({ maxObjectBytes }: CacheStore): number {

@@ -24,7 +24,8 @@ export interface CacheStore {
   /** Every variant stored under a key, newest first. */
   lookup(key: CacheKey): readonly StoredObject[];
   /**
-   * Begins to store a body. Undefined when there is no place for it. Nothing can be looked up before the writer commits.
+   * Starts storing a body. Undefined if there is no room for it. It cannot be looked up until the writer
+   * commits.
    */
   begin(key: CacheKey, body: ExpectedBody): BodyWriter | undefined;
   /**

@@ -7,7 +7,10 @@ const LAST_OF_ALL = 1;
 const PLACES_AT = 2;
 const SLOTS = 2048;
 
-/** Cells of a place: the URI that was purged there last, and when; and when the one before it was, if that was another. */
+/**
+ * The cells of a slot: the last purged URI, the time of that purge, and the time of the previous purge of
+ * another URI.
+ */
 const URI = 0;
 const LAST = 1;
 const OTHER = 2;

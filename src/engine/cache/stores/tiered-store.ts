@@ -7,7 +7,7 @@ import type { Purge } from './purge.js';
 import { SharedObject } from './shared/shared-object.js';
 import { SharedStore, type SharedStoreOptions } from './shared/shared-store.js';
 
-/** Shared memory with a tier below it, which hears of every change. */
+/** Shared memory backed by a second tier, which is notified of every change. */
 export class TieredStore extends SharedStore {
   readonly below: LowerTier;
 
@@ -39,7 +39,8 @@ export class TieredStore extends SharedStore {
   }
 
   override async purge(purge: Purge): Promise<number> {
-    // The tier goes first, so that it recalls nothing that the purge covers. Memory is purged even if the tier fails.
+    // The tier goes first, so that it cannot reload anything that the purge covers. Memory is purged even if
+    // the tier fails.
     const failure = this.below.purge(purge).then(
       () => undefined,
       (error: unknown) => this.#purgeFailure(error),

@@ -1,6 +1,6 @@
 import type { Purge } from '../stores/purge.js';
 
-/** What a lower tier finds an object by. */
+/** The address of an object in the second tier. */
 export interface TierAddress {
   /** Text of the `CacheKey`. */
   readonly key: string;

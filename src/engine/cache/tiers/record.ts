@@ -34,7 +34,7 @@ export function decodeRecord(key: string, record: Buffer): StoredRecord | undefi
   if (record.length < DESCRIPTION_AT || record.readUInt32LE() !== RECORD_VERSION) return undefined;
   if (record.readUInt32LE(CHECKSUM_AT) !== checksumOf(key, record)) return undefined;
   const bodyAt = DESCRIPTION_AT + record.readUInt32LE(LENGTH_AT);
-  // What `describe` has made: the checksum says so.
+  // The checksum confirms that `describe` produced this.
   const description = JSON.parse(record.toString('utf8', DESCRIPTION_AT, bodyAt)) as Description;
   return { response: responseOf(description), body: record.subarray(bodyAt) };
 }

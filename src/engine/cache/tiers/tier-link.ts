@@ -45,7 +45,7 @@ export class TierLink implements LowerTier {
     this.#readTimeoutMs = readTimeoutMs;
   }
 
-  /** Until then, and when the tier's thread is gone, there is nothing to recall. */
+  /** Nothing can be loaded before this call, or after the tier's thread is gone. */
   connect({ port, counts }: TierConnection): void {
     const link = { channel: new ThreadChannel(port), counts: new ConnectionCounts(counts), kept: 0 };
     this.#link = link;
@@ -90,7 +90,7 @@ export class TierLink implements LowerTier {
       this.#missed.add(purge);
       throw new Error(`${this.name} is restarting`);
     }
-    // Seen by the tier before this thread's client hears anything: see `TierHost`.
+    // The tier sees this before this thread's client gets a response. See `TierHost`.
     link.counts.announcePurge();
     try {
       await within(PURGE_MS, link.channel.ask(PURGE, purge));

@@ -42,7 +42,7 @@ export class ConnectionCounts {
     return new SharedArrayBuffer(CELLS * Int32Array.BYTES_PER_ELEMENT);
   }
 
-  /** Purges that the worker has begun: the tier has heard of them or is about to. */
+  /** The purges that the worker has started. The tier has received them or is about to. */
   get purges(): number {
     return Atomics.load(this.#cells, PURGES);
   }

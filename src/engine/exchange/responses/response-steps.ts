@@ -13,7 +13,7 @@ export function changesResponses({ backend, rule }: RoutedExchange): boolean {
   return rule !== undefined && (rule.responseSteps.length > 0 || rule.affinity !== undefined);
 }
 
-/** Makes the head of a response what backend, rule and session persistence, in this order, want it to be. */
+/** Applies the response changes of the backend, the rule and session persistence, in this order. */
 export function applyResponseSteps(exchange: RoutedExchange, head: ResponseHead): void {
   const { backend, rule } = exchange;
   if (backend) run(backend.responseSteps, exchange, head);

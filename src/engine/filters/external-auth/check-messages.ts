@@ -9,7 +9,7 @@ import { shortVersion } from '../../exchange/message/short-version.js';
  * definition.
  */
 
-/** A field that the service wants on the request or on the response. */
+/** A header that the service adds to the request or the response. */
 export interface AuthorizedHeader {
   /** In lower case. */
   readonly name: string;
@@ -46,7 +46,7 @@ export function encodeCheckRequest(
     http.message(3, new ProtoWriter().text(1, name).bytes(2, utf8Of(value)));
   }
   http.text(4, request.path).text(5, request.authority).text(6, request.scheme);
-  // -1 where it is not known, as the protocol wants it.
+  // -1 if unknown, as the protocol requires.
   http.number(9, request.contentLength).text(10, `HTTP/${shortVersion(request.protocol)}`);
   // A protobuf string is UTF-8; anything else has a field of its own.
   if (body) http.bytes(isUtf8(body) ? 11 : 12, body);

@@ -30,7 +30,7 @@ const MAX_RESPONSE_BYTES = 256 * 1024;
  * allows the request. Everything else denies it, including malformed responses.
  */
 export class GrpcAuthorization implements RequestStep {
-  /** Puts what the service wants on the response there. */
+  /** Adds the service's headers to the response. */
   readonly responseStep: ResponseStep = {
     run: (exchange, head) => {
       change(head.fields, this.#responseHeaders.get(exchange) ?? []);

@@ -110,7 +110,7 @@ function settle(
   exchange.proceed();
 }
 
-/** The names in a response, without those that speak of its own body: the request has another one. */
+/** The header names of a response, except those that describe its body, which do not apply to the request. */
 function describing(fields: Fields): readonly string[] {
   const names = new Set<string>();
   fields.forEach((name) => {

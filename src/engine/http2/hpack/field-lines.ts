@@ -4,7 +4,7 @@ import { headerName, type HeaderName } from './header-names.js';
 import { hashAt, KNOWN_BYTES_SPARE, KnownBytes } from '../../text/known-bytes.js';
 import { TextPool, type PooledText } from '../../text/text-pool.js';
 
-/** Spellings of names that are remembered: a power of two. Those that share a place push each other out. */
+/** The number of cached name spellings, a power of two. Those that share a slot evict each other. */
 const SLOTS = 512;
 /** Longer ones are not. */
 const LONGEST_NAME = 128;

@@ -2,7 +2,7 @@ import { UncacheableResponse } from '../series.js';
 import type { ResponseFormat } from './response-format.js';
 import { STAMP, type StampedRow } from './stamped-rows.js';
 
-/** What stands between the rows and the end: nothing that speaks of all rows, such as totals. */
+/** The text after the rows. It must contain nothing that summarises all rows, such as totals. */
 const TAIL = /^\n\t\],\n\n\t"rows": (\d+)(?:,\n\n\t"statistics":\n\t\{\n[^{}]*\n\t\})?\n\}\n$/;
 const DATA = '\n\t"data":\n\t[\n';
 const BETWEEN = ',\n';

@@ -10,7 +10,7 @@ export interface RangeRequest {
   readonly steps: StepRange;
   /** Everything else that was sent, sorted: it may change the response. */
   readonly others: readonly (readonly [name: string, value: string])[];
-  /** The steps are others than the client names. */
+  /** The steps differ from those that the client requested. */
   readonly isRealigned: boolean;
 }
 

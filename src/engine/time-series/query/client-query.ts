@@ -16,7 +16,7 @@ export interface ClientQuery {
   readonly store: CacheStore;
   /** The identity of the caller, as far as it determines which data is visible. */
   readonly tenant: string;
-  /** Wants what the backend says now; it is stored in place of what is there. */
+  /** Forces a fetch from the backend, whose result replaces the stored data. */
   readonly isReload: boolean;
 }
 
@@ -64,7 +64,7 @@ export function forwardUncached(client: ClientQuery, reason: string): void {
   client.exchange.forward();
 }
 
-/** Likewise, because the client or the policy wants it. */
+/** Also passes the query to the backend, but because the client or the policy requires it. */
 export function passUnchanged({ exchange, plan }: ClientQuery, reason: string): CacheVerdict {
   exchange.tap = new BypassTap(plan, `bypass; detail=${reason}`);
   return FETCH;

@@ -3,7 +3,7 @@ import { NO_TERMS, requestTermsOf } from '../../cache/semantics/request-terms.js
 import type { Exchange } from '../../exchange/exchange.js';
 
 export interface ClientTerms {
-  /** Wants what the backend says now. */
+  /** Forces a fetch from the backend. */
   readonly isReload: boolean;
   /** Why it is kept away from the store; undefined when it is not. */
   readonly refusal: string | undefined;

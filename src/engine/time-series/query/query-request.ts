@@ -21,7 +21,7 @@ export function queryRequestOf(
   };
 }
 
-/** Fields of a client that speak of its own response. */
+/** Client headers that apply only to the client's own response. */
 const STRIPPED_HEADERS = ['if-none-match', 'if-modified-since', 'range', 'if-range'];
 
 /** Has the backend give the whole response, in a coding that is read here as well. */

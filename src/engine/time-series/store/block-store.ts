@@ -15,7 +15,7 @@ const CHUNK_HEAD_BYTES = 8;
 
 interface WrittenBlock {
   readonly parts: readonly JoinedPart[];
-  /** What stands between two points. */
+  /** The separator between two points. */
   readonly separator: Buffer;
   /** For operators. */
   readonly query: string;

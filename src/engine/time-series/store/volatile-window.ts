@@ -2,7 +2,7 @@ import type { CachePolicy } from '../../../ir/cache-policy.js';
 import type { RangeQuery } from '../provider.js';
 import { overlapOf, stepAt, type StepRange } from '../step-grid.js';
 
-/** How long data may still change when no policy says so, for scrapes that arrive late. */
+/** The default time during which data may still change because of late scrapes. */
 export const DEFAULT_VOLATILE_MS = 90_000;
 
 /** Before which time data is final, in ms since 1970. */

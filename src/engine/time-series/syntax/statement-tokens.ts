@@ -7,7 +7,7 @@ export const MAX_DEPTH = 32;
 const MAX_NUMBER_LENGTH = 64;
 export const TOO_COMPLEX = 'query-too-complex';
 
-/** A token of a query language, with the place where it stands in the statement. */
+/** A token of a query language, with its position in the statement. */
 export interface Token {
   readonly type: 'name' | 'quoted' | 'text' | 'number' | 'duration' | 'regex' | 'sign';
   /** As it was written. */

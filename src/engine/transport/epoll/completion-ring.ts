@@ -10,7 +10,7 @@ const HEADER_BYTES = 7;
 const HEADER_WORDS = 8;
 const RING_MAGIC = 0xa10a10a1 | 0;
 
-/** An `io_event`. Its first word is the place of the transfer. */
+/** An `io_event`. Its first word is the index of the transfer. */
 export const COMPLETION_WORDS = 8;
 export const RESULT = 4;
 

@@ -22,7 +22,7 @@ const BROKEN = EPOLLERR | EPOLLHUP;
 const INTERRUPTED = BROKEN | EPOLLRDHUP | EPOLLPRI;
 /** Reads before others have their turn. */
 const MAX_READS = 8;
-/** Beside the events of epoll: a read was made ahead, and the handler has not heard all of it. */
+/** A flag beside the epoll events: a read-ahead has data that the handler has not received yet. */
 const AHEAD = 0x100000;
 /** Short reads after a long one before the socket is read ahead again. */
 const DIRECT_READS = 16;

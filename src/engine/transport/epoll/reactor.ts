@@ -251,7 +251,7 @@ export class Reactor {
     if (this.#deferred.length > 0) this.#schedule();
   }
 
-  /** The events at these places. */
+  /** Dispatches the events in this index range. */
   #dispatch(start: number, end: number): void {
     const events = this.#events;
     if (end - start >= MIN_READERS) {
@@ -264,7 +264,8 @@ export class Reactor {
       if (watcher !== undefined) this.#call(watcher, events[at] ?? 0);
       if (end - start < MIN_READERS) this.batch.flush();
     }
-    // Before others are read to the same place. Connections that close with their last write hear of it in this turn.
+    // Flush before other reads reuse the buffer. Connections that close with their last write are notified in
+    // this iteration.
     this.batch.flush();
   }
 

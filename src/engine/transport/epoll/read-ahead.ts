@@ -15,7 +15,7 @@ export interface PreliminaryReader {
   takeAhead(buffer: Buffer, start: number, result: number): void;
 }
 
-/** Reads sockets that are ready all at once, before their handlers say where they want the bytes. */
+/** Reads all ready sockets at once, before their handlers provide a buffer. */
 export class ReadAhead {
   readonly landing = Buffer.allocUnsafeSlow(MAX_TRANSFERS * AHEAD_BYTES);
   readonly #transfers: Transfers;

@@ -181,7 +181,10 @@ export class SecuredStream implements ConnectionHandler, Watcher {
     return this.#held.length > 0 || this.#session.hasClearText || this.#session.hasEnded;
   }
 
-  /** The handshake reads whatever the handler wants. After it, what is held comes before what is in the socket. */
+  /**
+   * The handshake reads even if the handler is paused. Afterwards, buffered data comes before data in the
+   * socket.
+   */
   #followHandler(): void {
     const isWanted = this.#mayRead() && this.#buffer !== undefined;
     if (!this.#session.isSecure || (isWanted && !this.#holdsSomething())) {

@@ -175,7 +175,10 @@ export class AuthRequest implements Authenticator {
     return fields;
   }
 
-  /** What only the service may say it must not hear from the client, unless it is what the client is known by. */
+  /**
+   * Headers that only the service may set must not reach it from the client, unless they carry the client's
+   * credentials.
+   */
   #isClaim(name: string): boolean {
     return name !== 'authorization' && name !== 'cookie' && this.identityFields.has(name);
   }

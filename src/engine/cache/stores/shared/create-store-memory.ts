@@ -1,7 +1,7 @@
 import { SlabSpace } from './slab-space.js';
 import { HEADER_CELLS, LEASE_CELLS, StoreMemory, UNUSED_SLOT } from './store-memory.js';
 
-/** Less has hardly place beside the tables. */
+/** Anything smaller leaves hardly any room beside the tables. */
 const LEAST_BYTES = 64 * 1024;
 
 /**

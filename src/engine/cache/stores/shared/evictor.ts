@@ -8,7 +8,7 @@ const LARGE_SHARE = 1 / 128;
 /** Evicted objects are scattered. After this many evictions, contiguous room is cleared for a large body. */
 const MAX_EVICTIONS = 64;
 const MAX_LOOKS_BY_UNIT = 4;
-/** No place. */
+/** No room was found. */
 export const NONE = -1;
 
 /** The objects that may have to go. */

@@ -7,7 +7,10 @@ import { StoreMemory } from './store-memory.js';
 
 const RETRY_MS = 5;
 
-/** The memory that the threads of a process have in common, as the thread sees it that starts them and hears of their end. */
+/**
+ * The shared memory of a process, as seen by the thread that starts the other threads and is notified when
+ * they exit.
+ */
 export class SharedCaches {
   readonly #threads: number;
   readonly #memories: Readonly<Record<string, SharedArrayBuffer>>;

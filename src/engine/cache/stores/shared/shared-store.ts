@@ -30,7 +30,7 @@ export interface SharedStoreOptions {
   readonly maxObjectBytes: number;
 }
 
-/** Place for a body whose length is not known, to begin with. */
+/** The initial room for a body of unknown length. */
 const FIRST_BYTES = 16 * 1024;
 /** Of objects with one tag: when there are more, it is as fast to look at all objects. */
 const MAX_BY_TAG = 16_384;

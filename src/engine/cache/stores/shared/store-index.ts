@@ -117,8 +117,8 @@ export class StoreIndex {
   }
 
   /**
-   * Makes a slot that was written, or taken out of sight, visible with a description; it replaces the same variant of its
-   * key. False: there is no place for it, and the slot is free.
+   * Publishes a written or hidden slot with a description, replacing the same variant of its key. Returns
+   * false, and frees the slot, if there is no room for the description.
    */
   publish(slot: number, text: EncodedDescription): boolean {
     const { keyHash, variantHash, uriHash, textLength, uses, header } = this.#memory;
@@ -148,7 +148,7 @@ export class StoreIndex {
     this.#noteChange(slot);
   }
 
-  /** The body has ended: keeps the place that it needs, and what is behind it for a description of so many bytes. */
+  /** Ends the body. Keeps the room that it needs, plus room after it for a description of this many bytes. */
   close(slot: number, bytes: number, textBytes: number): void {
     const { header, bodyAt, bodyUnits, textAt, textUnits } = this.#memory;
     const region = { slot, at: bodyAt.get(slot), units: bodyUnits.get(slot) };
@@ -242,7 +242,7 @@ export class StoreIndex {
     for (const slot of new Set([...same, ...surplus])) this.remove(slot);
   }
 
-  /** Whether a slot has place for its description, after some was made where it had not. */
+  /** Whether a slot has room for its description, after making room if necessary. */
   #hasPlaceForText(slot: number, bytes: number): boolean {
     const { textAt, textUnits } = this.#memory;
     const units = unitsFor(bytes);

@@ -20,7 +20,7 @@ export class StoreLock {
     while (!this.#tryFor(SPINS)) this.#sleep();
   }
 
-  /** For the thread that hears of the death of others: it must not wait for one of them. */
+  /** For the thread that cleans up after dead threads, which must never wait for one of them. */
   tryTake(): boolean {
     return this.#tryFor(SPINS);
   }

@@ -5,7 +5,7 @@ import { Cells } from '../cells.js';
 export const UNIT = 128;
 /** Lists of free space: eight for each power of two of units. */
 export const SIZE_CLASSES = 256;
-/** One place for an object for so many bytes of the budget. */
+/** One object slot per this many bytes of the budget. */
 const BYTES_PER_SLOT = 1536;
 const MAX_SLOTS = 2 ** 22;
 const CELL = Int32Array.BYTES_PER_ELEMENT;
@@ -80,7 +80,7 @@ export class StoreMemory {
   readonly older: Cells;
   readonly newer: Cells;
   readonly uses: Cells;
-  /** How often the object was leased, for people. */
+  /** How often the object was leased, for reports. */
   readonly hits: Cells;
 
   /** First slot of each hash of keys, and of URIs. */

@@ -27,7 +27,10 @@ const MAX_LOG_PAGES = 1_000;
 /** For indexes and the tree above a record. */
 const SPARE_PAGES = 16;
 const VICTIMS_AT_ONCE = 32;
-/** What memory has is spared, but not for ever: memory may be larger than the file. */
+/**
+ * Objects that are in memory are spared, but only up to this number, because memory may be larger than the
+ * file.
+ */
 const MAX_SPARED = 256;
 const MAX_PURGES = 20_000;
 /** When an object was used last is written down when it has changed by so much. */

@@ -21,7 +21,7 @@ const USUAL = new Map<string, readonly unknown[]>([
 
 export interface FluxRequest {
   readonly script: string;
-  /** Those that the client wants, in its order. */
+  /** The annotations that the client requested, in its order. */
   readonly annotations: readonly Annotation[];
 }
 
