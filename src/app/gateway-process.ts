@@ -83,7 +83,7 @@ export class GatewayProcess {
   /** Set by `start`. */
   ports: OperatorPorts = { management: 0, metrics: 0 };
   readonly #isStandalone: boolean;
-  /** What holds; ends with the process. */
+  /** The current options. Completes with the process. */
   readonly #options$: BehaviorSubject<Options>;
   readonly #reloads$: Observable<OptionsState>;
   readonly #reloadReport: ReloadReport;
@@ -170,7 +170,7 @@ export class GatewayProcess {
     });
   }
 
-  /** Resolves when the ports for operators are open; rejects with ERR_ENVIRONMENT when they cannot be had. */
+  /** Resolves when the management ports are open. Rejects with ERR_ENVIRONMENT if they cannot be opened. */
   async start(): Promise<void> {
     await this.#openEndpoints();
     await this.#startOrigin();
@@ -211,7 +211,7 @@ export class GatewayProcess {
     this.#environment.writers.start();
   }
 
-  /** Not ready, then drained, then ended. `immediately` ends everything at once. */
+  /** Turns readiness off, drains, then shuts down. Aborting `immediately` closes everything at once. */
   async stop(immediately: AbortSignal): Promise<void> {
     const { shutdownDelayMs, drainTimeoutMs } = this.#options$.value.management;
     const engine = this.#container.get(TOKENS.Engine);
@@ -350,7 +350,7 @@ export class GatewayProcess {
     return statuses ? this.#environment.findMissing(statuses, this.#isLeading) : [];
   }
 
-  /** Again when requests have shown something that is worth saying. */
+  /** Also called when traffic has revealed something that a status should report. */
   #publishStatuses(outcome: PassOutcome): void {
     const { states } = this.#container.get(TOKENS.StoringReport);
     const statuses = overlayStoring(outcome.statuses, states);

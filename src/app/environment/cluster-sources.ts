@@ -9,7 +9,7 @@ import type { ClusterAccess, ClusterConnection } from './cluster-access.js';
 import type { KubernetesOptions } from '../../options/sections/kubernetes.js';
 import type { ObjectSources } from './environment.js';
 
-/** Follows the objects of the API server. */
+/** Watches the objects of the API server. */
 export function clusterSources(
   { options, logger, metrics }: ClusterConnection,
   { client, discovery, statuses }: ClusterAccess,

@@ -50,7 +50,7 @@ export function connectFiles({ directory, debounceMs, clock, logger }: FilesOpti
   };
 }
 
-/** One wait for both: that files are written to their end, and that what belongs together becomes one pass. */
+/** One delay serves two purposes: files are written completely, and related changes become one pass. */
 function timingOf(debounceMs: number): WatchTiming {
   const { quietMs, maxMs } = DEFAULT_TIMING;
   return {

@@ -9,11 +9,17 @@ import type { TokenReviewer } from '../../management/action-gate.js';
 import type { PurgeReports } from '../../purges/purge-report.js';
 import type { StatusPlan } from '../../planning/status-plan.js';
 
-/** What differs between a cluster and a directory of files; everything between the two halves is the same. */
+/**
+ * The parts that differ between a cluster and a directory of files. Everything between the sources and the
+ * writers is shared.
+ */
 export interface Environment {
   readonly sources: ObjectSources;
   readonly writers: OutcomeWriters;
-  /** Keys that all replicas know, for sessions. State; nothing where there are no others, or none is known yet. */
+  /**
+   * State: the session keys that all replicas share. Emits nothing without other replicas, or until the keys
+   * are known.
+   */
   readonly sharedKeys$: Observable<SharedKeys>;
   /** Identifies the user of a token and checks whether that user may purge. Absent without a cluster. */
   readonly tokens?: TokenReviewer;
@@ -23,10 +29,10 @@ export interface Environment {
   close(): Promise<void>;
 }
 
-/** Reads. */
+/** The input side of an environment. */
 export interface ObjectSources {
   sourceOf(kind: Kind): ResourceSource;
-  /** Changes that arrive within this many ms become one pass; 0 when the sources see to that themselves. */
+  /** Changes that arrive within this many ms become one pass. 0 if the sources debounce themselves. */
   readonly debounceMs: number;
   /** Kinds whose objects can exist. State. */
   readonly installedKinds$: Observable<ReadonlySet<Kind>>;
@@ -36,7 +42,7 @@ export interface ObjectSources {
   requestSecrets(keys: ReadonlySet<string>): void;
 }
 
-/** Writes what passes came to: statuses, Events, and the objects that Gateways are to have beside them. */
+/** Writes the outcomes of passes: statuses, Events, and the objects that are created for Gateways. */
 export interface OutcomeWriters {
   /** Whether this replica writes. */
   readonly leadership$: Observable<Leadership>;

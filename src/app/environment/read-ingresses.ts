@@ -21,7 +21,7 @@ import { productVersion } from '../../util/version.js';
 
 export interface ReadIngresses {
   readonly cluster: ClusterSnapshot;
-  /** Of objects that could not be read. */
+  /** The problems of objects that could not be read. */
   readonly problems: readonly string[];
   /**
    * Whether a CA Secret that is missing from the objects is known not to exist. Not every user may read
@@ -98,7 +98,7 @@ async function readKind<K extends Kind>(
   const path = collectionPath(servedKind(kind));
   const { items } = await firstValueFrom(
     new KubeListWatch(client, { path }).list().pipe(
-      // A cluster that we do not serve yet has no definitions of our own kinds.
+      // A cluster without this controller installed lacks its CRDs.
       catchError((error: unknown) => {
         if (emptyOn.some((status) => isStatus(error, status))) return EMPTY;
         throw error;

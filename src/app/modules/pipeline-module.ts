@@ -28,7 +28,7 @@ interface PipelineParts {
   readonly spanTaker: SpanConsumer;
 }
 
-/** Sources, reconcilers, and what folds their snapshots into what is served. */
+/** The sources, the reconcilers, and the aggregator that turns their snapshots into a configuration. */
 export function pipelineModule({
   controllerName,
   settings$,

@@ -41,7 +41,7 @@ export function tracingModule(version: string, options$: BehaviorSubject<Options
   });
 }
 
-/** What the gateway does itself goes to the tracer that `kubernetes.defaults` names. */
+/** The gateway's own spans go to the tracer that `kubernetes.defaults` names. */
 export function spanTaker(container: Container, options$: BehaviorSubject<Options>): SpanConsumer {
   return () => {
     const { tracingName } = options$.value.classDefaults;

@@ -5,7 +5,7 @@ import { constants, getPriority, setPriority } from 'node:os';
 const THREADS = '/proc/self/task';
 /** What Node calls the threads that compile and collect garbage for all others. */
 const V8_HELPER = 'V8Worker';
-/** Beside a worker that has always work, such a thread still gets a quarter of the core. */
+/** Beside a busy worker, such a thread still gets a quarter of the core. */
 const NICE_STEP = 5;
 
 /**

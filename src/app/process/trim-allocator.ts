@@ -7,7 +7,7 @@ const WORTHWHILE_BYTES = 4e6;
 
 export interface Allocator {
   readonly residentBytes: () => number;
-  /** Begins to give free pages back, and says when that is over. */
+  /** Starts returning free pages to the system, and calls back when done. */
   readonly trim: (done: () => void) => void;
 }
 
@@ -42,7 +42,7 @@ function glibc(): Allocator {
     residentBytes: () => process.memoryUsage.rss(),
     trim: (done) => {
       trim ??= loadKoffi().load(null).func('int malloc_trim(size_t)');
-      // In the pool of threads: it takes some ms.
+      // Runs in the thread pool, because it takes a few ms.
       trim.async(0, done);
     },
   };

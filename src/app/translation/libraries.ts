@@ -43,7 +43,7 @@ export function createLibraries(
 const SEPARATOR = '\0';
 const MEMO_SIZE = 10_000;
 
-/** Remembers results; starts anew when there are too many, so inputs that come and go do not fill the memory. */
+/** Caches results. The cache is cleared when it is full, so changing inputs cannot exhaust memory. */
 function memoised<R>(calculate: (argument: string) => R): (argument: string) => R {
   let results = new Map<string, R>();
   return (argument) => {
@@ -77,7 +77,7 @@ function checkCertificate(chain: string, privateKey: string, now: number): Certi
     const leaf = certificates[at];
     if (!leaf) return { ok: false, problem: 'has a key that does not match the certificate' };
     const ordered = at === 0 ? chain : [blocks[at], ...blocks.toSpliced(at, 1), ''].join('\n');
-    // What TLS itself says of the pair is what counts in the end.
+    // The TLS library has the final say on whether the pair is usable.
     createSecureContext({ cert: ordered, key: privateKey });
     const expired = leaf.validToDate.getTime() < now;
     return {

@@ -20,7 +20,10 @@ import type { Options } from '../../options/options.js';
 
 const POLL_MS = 1_000;
 
-/** New settings when something has changed that the translation knows of: it then begins without a memory. */
+/**
+ * Emits new settings when an option that affects translation changes. Translation then starts without cached
+ * results.
+ */
 export function translationSettings$(
   options$: Observable<Options>,
   logger: Pick<Logger, 'error'>,
@@ -44,7 +47,7 @@ export function translationSettings$(
         map(() => options),
       );
     }),
-    // A file that is gone for a moment, or written just now: what it said before holds.
+    // If a file is briefly missing or being written, its previous content stays in effect.
     concatMap((options) => {
       try {
         return [translationSettings(options, input)];
@@ -56,7 +59,7 @@ export function translationSettings$(
   );
 }
 
-/** What the translation has to know of the options. Throws ERR_CONFIG_INVALID when a file of theirs cannot be read. */
+/** The options that translation needs. Throws ERR_CONFIG_INVALID if a file that they name cannot be read. */
 export function translationSettings(options: Options, input: Input['type'] = 'files'): TranslationSettings {
   const { kubernetes, management, metrics } = options;
   const defaultCertificate = readDefaultCertificate(options.tls.defaultCertificate);

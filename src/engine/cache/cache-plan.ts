@@ -11,12 +11,12 @@ import type { CacheStore } from './stores/cache-store.js';
 import type { StoringRules } from './semantics/storability.js';
 import { type StoringUpdate, StoringRecord } from './admin/storing-record.js';
 
-/** The caches of the configuration file, by name, and what holds for all of them. */
+/** The caches of the configuration file by name, and the settings that apply to all of them. */
 export interface CacheStores {
   readonly stores: ReadonlyMap<string, CacheStore>;
   /** Name → status → lifetime in ms. */
   readonly negativeCaches: ReadonlyMap<string, ReadonlyMap<number, number>>;
-  /** Response fields that have tags, in lower case; absent: {@link DEFAULT_TAG_FIELDS}. */
+  /** The response headers that carry tags, in lower case. Default: {@link DEFAULT_TAG_FIELDS}. */
   readonly tagFields?: readonly string[] | undefined;
   readonly misses?: MissReasons;
   readonly entryPointOf?: EntryPointOf;
@@ -24,7 +24,7 @@ export interface CacheStores {
   readonly onStoring?: (update: StoringUpdate) => void;
 }
 
-/** What a backend's policy means, made once. */
+/** The compiled form of a backend's cache policy. */
 export interface CachePlan {
   /** Unique among the plans of all rules and backends. */
   readonly owner: string;
@@ -37,7 +37,7 @@ export interface CachePlan {
   readonly reloads: ReloadRules | undefined;
   readonly keys: CacheKeys;
   readonly entryPointOf: EntryPointOf;
-  /** Of the route. */
+  /** The namespace of the route. */
   readonly namespace: string;
   readonly tagFields: readonly string[];
   /** The codings in which the rule compresses responses; undefined if it has no compression settings. */
@@ -103,7 +103,7 @@ function keyOwner(rule: RuleEntry, backend: BackendEntry, policy: CachePolicy): 
   const parts = [
     rule.route,
     rule.name ?? String(rule.index),
-    // Whatever its settings: what is stored is the same.
+    // Ignores the upstream's settings, which do not affect the stored responses.
     backendNameOf(backend.upstream?.key ?? ''),
     JSON.stringify([
       policy.requestHeaders,

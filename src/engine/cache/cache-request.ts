@@ -18,7 +18,7 @@ export interface CacheRequest {
   readonly plan: CachePlan;
   readonly store: CacheStore;
   readonly uriKey: CacheKey;
-  /** Of the variant that this request selects; that of the URI when none is known. */
+  /** The key of the variant that this request selects, or of the URI if no variant is known. */
   readonly key: CacheKey;
   readonly terms: RequestTerms;
   readonly authorized: Authorization;

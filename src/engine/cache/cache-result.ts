@@ -7,7 +7,7 @@ export interface CacheResult {
   readonly status: ResultStatus;
   /** Parameters of our member of `Cache-Status` (RFC 9211 §2): `hit; ttl=5`, `fwd=uri-miss; stored`. */
   readonly cacheStatus: string;
-  /** What `X-Trickster-Result` says beyond its two words; mostly nothing. */
+  /** Details in `X-Trickster-Result` after its two standard parameters. Usually absent. */
   readonly explanation?: string;
 }
 

@@ -112,7 +112,7 @@ export class ObjectCache implements ResponseCache {
     return this.#sendResponse({ exchange, plan, store, uriKey, key, terms, authorized, isPlain }, found);
   }
 
-  /** A plain GET gets what others were given a moment ago. */
+  /** A plain GET reuses the response that was just sent to other clients. */
   #serveAgain(exchange: Exchange, { store, policy }: CachePlan, stored: StoredObject | undefined): boolean {
     if (!stored || !store || exchange.request.method !== 'GET') return false;
     if (exchange.caller && !mayServe(stored.response, authorizationOf(exchange, policy))) return false;
@@ -158,7 +158,7 @@ export class ObjectCache implements ResponseCache {
     const { exchange, store, key, recalled } = request;
     const { below } = store;
     if (!below || recalled?.key === key.text || this.#flights.of(key)) return false;
-    // What only this process writes to has nothing newer.
+    // A tier that only this process writes to has nothing newer than memory.
     if ((stored && !below.isShared) || this.#flights.isUncacheable(key)) return false;
     return below.loadFromTier({ key: key.text, uri: request.plan.keys.uriOf(exchange) }, (isFound) => {
       const from = isFound ? below.name : undefined;
@@ -182,7 +182,7 @@ export class ObjectCache implements ResponseCache {
     return this.#hits.serve(exchange, hitOf(request, stored, { status, cacheStatus, conditions, nowMs }));
   }
 
-  /** After waiting, as if the request came now. */
+  /** After waiting, restarts the request as if it had just arrived. */
   #respondAgain(request: CacheRequest): void {
     const key = this.#variants.keyNowOf(request);
     if (this.#sendResponse({ ...request, key }) === FETCH) request.exchange.forward();
@@ -194,7 +194,10 @@ export class ObjectCache implements ResponseCache {
   }
 }
 
-/** A body has no meaning in a GET, but a backend may give it one; the other conditions are the origin's to judge. */
+/**
+ * A body has no meaning in a GET, but a backend may give it one. The other preconditions are left to the
+ * origin.
+ */
 function isOdd({ contentLength, fields }: RequestHead, isPlain: boolean): boolean {
   if (contentLength !== 0) return true;
   return !isPlain && (fields.has('if-match') || fields.has('if-unmodified-since'));

@@ -1,6 +1,9 @@
 import type { StoringTerms } from './semantics/storability.js';
 
-/** A response in a store, without its body: what is needed to decide about it. Immutable. */
+/**
+ * The immutable metadata of a stored response, without its body. It holds everything that cache decisions
+ * need.
+ */
 export interface StoredResponse {
   /** `https://a.test/path?query` as the client requested it. Invalidation refers to this URI. */
   readonly uri: string;
@@ -17,11 +20,14 @@ export interface StoredResponse {
   readonly dateMs: number;
   readonly etag: string | undefined;
   readonly lastModified: string | undefined;
-  /** What the backend calls it together with others, for purges. */
+  /** The tags that the backend assigned, for purges. */
   readonly tags: readonly string[];
-  /** Of the route that fetched it: purges of another namespace do not reach it. */
+  /** The namespace of the route that fetched it. Purges from other namespaces do not affect it. */
   readonly namespace: string;
-  /** Request fields that chose it (Vary), in lower case and sorted, each with its value then. */
+  /**
+   * The request headers that select it (Vary), in lower case and sorted, each with its value in the original
+   * request.
+   */
   readonly selectors: readonly Selector[];
 }
 

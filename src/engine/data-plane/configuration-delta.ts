@@ -19,10 +19,13 @@ export interface PlainCertificate {
   readonly privateKey: string;
 }
 
-/** What leads from one configuration to the next; sections without a change are absent. */
+/** The changes from one configuration to the next. Unchanged sections are absent. */
 export interface ConfigurationDelta {
   readonly listeners?: SectionDelta<Listener>;
-  /** Of listeners that have nothing else changed: one may have thousands of servers, and a server as many hosts. */
+  /**
+   * For listeners in which only servers changed. A listener may have thousands of servers, and a server as
+   * many hosts.
+   */
   readonly servers?: readonly ServerChange[];
   readonly virtualHosts?: SectionDelta<VirtualHost>;
   readonly routes?: SectionDelta<HttpRoute>;

@@ -11,14 +11,14 @@ export interface DataPlaneInit {
   readonly transport: Transport;
   readonly options: DataPlaneOptions;
   readonly counters: TrafficCounters;
-  /** Those of the other workers. */
+  /** The counters of the other workers. */
   readonly peers?: readonly TrafficCounters[];
   readonly logger: Logger;
-  /** Updates of the other workers and for them. */
+  /** Carries messages to and from the other workers. */
   readonly bus: MessageBus;
-  /** What it has in common with them; absent when it is alone. */
+  /** The memory shared with the other workers. Absent for a single worker. */
   readonly share?: CacheShare;
-  /** What all of them know of endpoints. */
+  /** The endpoint state that all workers share. */
   readonly endpoints?: EndpointTable;
   /** Of the process; absent: unlimited. */
   readonly descriptorLimit?: number;

@@ -40,7 +40,7 @@ import { HTTP3_UNAVAILABLE } from './http3-problems.js';
 
 /** How often a draining worker checks whether all clients have disconnected, in ms. */
 const DRAIN_CHECK_MS = 20;
-/** How often the levels of caches and heap are published, in ms. */
+/** How often the gauges of caches and heap are published, in ms. */
 const LEVELS_MS = 1_000;
 
 export class DataPlane {
@@ -120,7 +120,7 @@ export class DataPlane {
     return this.#caches.administration;
   }
 
-  /** For everything that begins from now on. */
+  /** Applies to everything that starts from now on. */
   adjust({ accessLog, negativeCaches, tracers }: LiveOptions): void {
     this.#tracing.setTracers(tracers);
     this.#observer.setAccessLog(accessLog.enabled ? new AccessLogWriter(accessLog) : undefined);

@@ -5,10 +5,13 @@ import type { ConfigurationDelta } from './configuration-delta.js';
  * The sections that may have thousands of elements. A referenced section comes before those that refer to it.
  */
 const LONG_SECTIONS = ['routes', 'virtualHosts', 'upstreams', 'certificates'] as const;
-/** Read from a message, or put into tables, within a ms or two. */
+/** Few enough elements to deserialise or index within a ms or two. */
 const FEW = 100;
 
-/** Small deltas that, one after the other, lead where a large one does. A small one is its only part. */
+/**
+ * Splits a large delta into a sequence of small ones with the same result. A small delta is returned as the
+ * only part.
+ */
 export function splitDelta(delta: ConfigurationDelta): readonly ConfigurationDelta[] {
   if (LONG_SECTIONS.every((name) => (delta[name]?.upserts.length ?? 0) <= FEW)) return [delta];
   const parts: ConfigurationDelta[] = [];

@@ -18,7 +18,7 @@ interface CompiledServer extends TlsServer {
   readonly certificates: readonly (Certificate | undefined)[];
 }
 
-/** Made within a few ms: OpenSSL reads the certificates of each. */
+/** Few enough to create within a few ms, as OpenSSL parses the certificates of each. */
 const FEW_SERVERS = 4;
 
 export interface ListenerRuntimeOptions {
@@ -29,7 +29,9 @@ export interface ListenerRuntimeOptions {
   readonly onFault: (server: string, problem: string) => void;
 }
 
-/** Makes what connections are accepted with; by identity, so only servers that changed are made anew. */
+/**
+ * Creates the state with which connections are accepted. Only servers that changed (by identity) are rebuilt.
+ */
 export class ListenerRuntimes {
   readonly #options: ListenerRuntimeOptions;
   readonly #servers = new WeakMap<Server, CompiledServer>();

@@ -1,7 +1,10 @@
 import { Topic } from '../threads/message-bus.js';
 
-/** What signs session tokens, in hex: the key to sign with, then those whose tokens are still good. */
+/** The keys for session tokens, in hex: the signing key, then older keys whose tokens are still valid. */
 export const SESSION_KEYS = new Topic<readonly [string, ...string[]]>('session keys', { keepsLast: true });
 
-/** What encrypts TLS session tickets, in hex, so that a ticket of one worker is good at another. */
+/**
+ * The key that encrypts TLS session tickets, in hex. It is shared so that a ticket from one worker is valid
+ * at another.
+ */
 export const TICKET_KEYS = new Topic<string>('TLS ticket keys', { keepsLast: true });

@@ -33,7 +33,10 @@ interface RevisionServices {
   readonly listeners: Pick<ListenerManager, 'update'>;
 }
 
-/** The revision that is served, and the way to the next one: prepared first, then committed or discarded. */
+/**
+ * The served revision and the transition to the next one, which is first prepared and then committed or
+ * discarded.
+ */
 export class Revisions {
   readonly #servants: RevisionServices;
   #serving: Revision = { number: 0, tables: new ConfigurationTables(undefined, {}), runtimes: new Map() };

@@ -95,7 +95,10 @@ export class RuleCompiler {
     return shared;
   }
 
-  /** Undefined for a backend that is anything else besides an upstream: what a cache keeps is of one rule. */
+  /**
+   * Undefined for a backend with anything besides an upstream. Such backends cannot be shared, because cached
+   * responses belong to one rule.
+   */
   #plainUpstream({
     weight,
     upstream,
@@ -131,7 +134,7 @@ function affinityOf(
     : new SessionAffinity({ ...common, rule: persistence.scope ?? name, persistence, tokens });
 }
 
-/** GEP-1742: what the route says holds, longer or shorter. */
+/** GEP-1742: the route's own timeouts apply, whether they are longer or shorter. */
 function awaitHeadMsOf(
   { requestMs, backendRequestMs, answerMs = DEFAULT_AWAIT_HEAD_MS }: HttpTimeouts,
   policy: CachePolicy | undefined,

@@ -12,7 +12,7 @@ export interface AccessLog {
   write(record: ExchangeRecord): void;
 }
 
-/** Of a name that the main thread gave no row: nothing is counted for it. */
+/** The row of a name that the main thread assigned none. Nothing is counted for it. */
 const NO_ROW = -1;
 
 /** Counts every exchange in shared memory, and hands it to the access log when there is one. */
@@ -80,7 +80,7 @@ export class TrafficObserver implements ExchangeObserver {
   }
 
   onExchangeEnd(record: ExchangeRecord): void {
-    // A client that left before a response gets the status that the log of many proxies gives it.
+    // If the client disconnected before a response, log the status that many proxies use for that.
     const status = record.status === 0 ? 499 : record.status;
     const bytes = this.#bytes;
     bytes.received = record.request.bytes + record.requestBytes;

@@ -14,7 +14,7 @@ export interface AddressOutcome {
   readonly reachable?: PublishedPorts;
   /** Ports of the pod by what clients connect to, `80/TCP`; absent: the same ones. */
   readonly podPorts?: Readonly<Record<string, number>>;
-  /** What the Gateway is to have for itself. */
+  /** The Gateway's own Service. */
   readonly service?: OwnService;
 }
 

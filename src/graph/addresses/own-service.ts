@@ -1,6 +1,6 @@
 import type { ServiceTemplate } from './service-template.js';
 
-/** The Service that a Gateway is to have for itself; it selects the pods that the published Service selects. */
+/** A Gateway's own Service. It selects the same pods as the published Service. */
 export interface OwnService extends ServiceTemplate {
   readonly namespace: string;
   readonly name: string;
@@ -13,6 +13,6 @@ export interface OwnService extends ServiceTemplate {
 export interface OwnPort {
   readonly protocol: 'TCP' | 'UDP';
   readonly port: number;
-  /** The port of the pod that is this listener's alone. */
+  /** The pod port that is dedicated to this listener. */
   readonly targetPort: number;
 }

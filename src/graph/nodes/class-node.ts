@@ -3,7 +3,7 @@ import type { ClassParameters } from './class-parameters.js';
 import type { ObjectRef } from '../../apis/object-ref.js';
 import type { WithIgnoredFields } from './unsupported-fields.js';
 
-/** A GatewayClass that is ours. */
+/** A GatewayClass that this controller manages. */
 export interface ClassNode extends WithIgnoredFields {
   readonly name: string;
   readonly ref: ObjectRef;

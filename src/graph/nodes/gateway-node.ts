@@ -8,7 +8,10 @@ import type { Aged } from '../conflicts/aged.js';
 import type { ObjectRef } from '../../apis/object-ref.js';
 import type { WithIgnoredFields } from './unsupported-fields.js';
 
-/** A Gateway of one of our classes on its own. Does not hold the object, which changes with our own status writes. */
+/**
+ * A Gateway of a managed class, before it is compared with others. It does not hold the object, which changes
+ * with every status write.
+ */
 export interface GatewayNode extends Aged, WithIgnoredFields, AddressRequests {
   readonly ref: ObjectRef;
   readonly generation: number;
@@ -16,7 +19,7 @@ export interface GatewayNode extends Aged, WithIgnoredFields, AddressRequests {
   readonly parameters: ClassParameters;
   readonly listeners: readonly ListenerNode[];
   readonly allowedListeners: { readonly from: string; readonly selector?: LabelSelector };
-  /** Why nothing of it can be served, whatever its listeners are. */
+  /** Why the whole Gateway cannot be served, regardless of its listeners. */
   readonly refused?: Condition;
   /** References outside of listeners. */
   readonly unresolved?: Condition;
@@ -25,7 +28,7 @@ export interface GatewayNode extends Aged, WithIgnoredFields, AddressRequests {
   readonly infrastructure: Infrastructure;
 }
 
-/** What everything made for the Gateway is labelled with. */
+/** The labels and annotations of everything that is created for the Gateway. */
 export interface Infrastructure {
   readonly labels: Readonly<Record<string, string>>;
   readonly annotations: Readonly<Record<string, string>>;

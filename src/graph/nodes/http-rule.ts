@@ -4,14 +4,14 @@ import type { Condition } from '../../apis/meta.js';
 import type { ResolvedBackend } from '../references/resolved-backend.js';
 import type { RetryBudgetSpec } from '../policies/retry-budget-spec.js';
 
-/** A rule of an HTTPRoute or GRPCRoute with its references followed. */
+/** A rule of an HTTPRoute or GRPCRoute with its references resolved. */
 export interface RuleNode<Match, Options> {
   readonly index: number;
   readonly name?: string;
   readonly matches: readonly Match[];
   readonly filters: readonly FilterNode[];
   readonly backends: readonly BackendNode[];
-  /** What only one of the kinds has: timeouts and retries. */
+  /** The options that only one of the kinds has: timeouts and retries. */
   readonly options: Options;
   readonly sessionPersistence?: SessionPersistence;
   readonly retryBudget?: RetryBudgetSpec;
@@ -22,7 +22,7 @@ export interface RuleNode<Match, Options> {
 /** Filters of GRPCRoutes have the shape of those of HTTPRoutes. */
 export interface FilterNode {
   readonly filter: HttpRouteFilter;
-  /** Of RequestMirror and ExternalAuth. */
+  /** The backend of a RequestMirror or ExternalAuth filter. */
   readonly backend?: ResolvedBackend;
 }
 
@@ -40,11 +40,11 @@ export interface RuleFault {
   readonly dropsPatterns?: boolean;
 }
 
-/** What the rules of a route say about it as a whole, whatever its parents. */
+/** The result of evaluating all rules of a route, independent of its parents. */
 export interface RulesVerdict {
   /** Why ResolvedRefs is False. */
   readonly unresolved?: Condition;
-  /** The same at listeners where TLS ends; absent when that makes no difference. */
+  /** Like `unresolved`, for listeners that terminate TLS. Absent if there is no difference. */
   readonly unresolvedAfterTls?: Condition;
   readonly faults: readonly (RuleFault & { readonly index: number })[];
   /** Every rule is faulty. */

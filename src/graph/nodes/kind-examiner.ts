@@ -23,35 +23,38 @@ import type { List } from '../../util/collections/list.js';
 export type AnyRoute = HttpRoute | GrpcRoute | TlsRoute | TcpRoute | UdpRoute;
 
 export interface ExaminedRoutes {
-  /** Every route with a parent of ours, sorted by kind, then `namespace/name`. */
+  /** Every route with a managed parent, sorted by kind, then `namespace/name`. */
   readonly routes: List<RouteNode>;
-  /** Those with a parent that is not ours. */
+  /** The routes with a parent that this controller does not manage. */
   readonly strangers: List<AnyRoute>;
 }
 
-/** What is particular to a kind. */
+/** The behaviour that is specific to a route kind. */
 interface KindOfRoute<R, Rules> {
   readonly kind: RouteKind;
   readonly examineRules: (route: R, scope: Scope) => Rules;
   readonly toNode: (base: RouteBase, rules: Rules) => RouteNode;
 }
 
-/** What is remembered of a route. Parents and rules are found apart: a change of listeners leaves rules alone. */
+/**
+ * The cached results for a route. Parents and rules are examined separately, so a listener change does not
+ * affect the rules.
+ */
 interface RememberedRoute<R, Rules> {
   readonly route: R;
   readonly parents: Recorded<Rows, readonly ParentNode[]>;
   readonly rules?: Recorded<Rows, Rules>;
-  /** Absent when no parent is ours. */
+  /** Absent if the route has no managed parent. */
   readonly node?: RouteNode;
 }
 
-/** What the pass before was made from. */
+/** The inputs of the previous pass. */
 interface Examined<R> {
   readonly routes: ReadonlyMap<string, R>;
   readonly tables: Tables<Rows>;
 }
 
-/** Examines the routes of one kind: those that are other objects than before, and those that looked up what is. */
+/** Examines the routes of one kind that changed, or that looked up an object that changed. */
 export class KindExaminer<R extends AnyRoute, Rules extends RulesVerdict> {
   readonly #context: GraphContext;
   readonly #particular: KindOfRoute<R, Rules>;
@@ -135,7 +138,7 @@ export class KindExaminer<R extends AnyRoute, Rules extends RulesVerdict> {
   }
 }
 
-/** A route with a parent that is not ours. */
+/** A route with a parent that this controller does not manage. */
 function strangerOf<R extends AnyRoute>(known: RememberedRoute<R, unknown> | undefined): R | undefined {
   return known && known.parents.result.length !== known.route.spec.parentRefs?.length
     ? known.route

@@ -19,7 +19,7 @@ export interface ListenerNode {
   readonly hostname: string;
   /** Absent when the protocol is not served at all. */
   readonly protocol?: PortProtocol;
-  /** What it would be on its port, when the protocol is known but not served. */
+  /** The protocol family on its port, if the protocol is known but not served. */
   readonly unserved?: PortProtocol;
   readonly supportedKinds: readonly RouteKind[];
   readonly namespaces: { readonly from: string; readonly selector?: LabelSelector };
@@ -30,13 +30,13 @@ export interface ListenerNode {
   readonly isClosed?: true;
   /** Why it is not Accepted. */
   readonly notAccepted?: Condition;
-  /** Why ResolvedRefs is False; whether it is served nevertheless says `servable`. */
+  /** Why ResolvedRefs is False. `servable` says whether the listener is still served. */
   readonly unresolved?: Condition;
-  /** Whether it can be served when no other listener is in its way. */
+  /** Whether it can be served, provided that it has no conflict with another listener. */
   readonly servable: boolean;
 }
 
-/** What is spoken on a port: listeners share a port only within one of these. */
+/** The protocol family of a port. Listeners can share a port only within one family. */
 export type PortProtocol = 'http' | 'tls' | 'tcp' | 'udp';
 
 export interface ListenerOwner {

@@ -9,7 +9,7 @@ export interface ListenerSetNode extends Aged, WithIgnoredFields {
   readonly generation: number;
   /** `namespace/name` of the parent. */
   readonly gateway: string;
-  /** Whether `spec.allowedListeners` of the parent lets it in. */
+  /** Whether `spec.allowedListeners` of the parent allows it. */
   readonly allowed: boolean;
   readonly listeners: readonly ListenerNode[];
 }

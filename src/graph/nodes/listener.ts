@@ -95,9 +95,9 @@ function refusalOf(
 
 const EVERYWHERE: ReadonlySet<string | undefined> = new Set([undefined, '0.0.0.0', '::']);
 
-/** Whether the operator itself listens on the port where the Gateway would have to. */
+/** Whether the operator itself listens on the port that the Gateway would need. */
 function isReserved(port: number, { settings, parameters }: GatewayScope): boolean {
-  // The pod's port is another one.
+  // The pod uses a different port.
   if (parameters.addressing === 'service') return false;
   // The addresses of a pool are bound individually, so only a socket on all addresses conflicts with them.
   return settings.reservedPorts.some(

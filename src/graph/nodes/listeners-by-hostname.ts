@@ -1,7 +1,7 @@
 import { hostnameChain, normalizeHostname } from '../references/hostname.js';
 import type { ListenerNode } from './listener-node.js';
 
-/** Fewer are looked at one by one. */
+/** Fewer listeners than this are scanned without an index. */
 const MANY = 16;
 
 /**
@@ -10,7 +10,7 @@ const MANY = 16;
  */
 const places = new WeakMap<readonly ListenerNode[], ReadonlyMap<string, readonly number[]>>();
 
-/** Those that may have hosts in common with these hostnames, in their order. */
+/** The listeners that may overlap with these hostnames, in their original order. */
 export function listenersFor(
   hostnames: readonly string[] | undefined,
   listeners: readonly ListenerNode[],

@@ -11,7 +11,7 @@ interface CheckedPattern {
   readonly value: string;
 }
 
-/** The first thing about a match that cannot be supported. */
+/** The first unsupported part of a match. */
 export function findHttpMatchFault(
   match: HttpRouteMatch,
   field: string,

@@ -19,7 +19,7 @@ export type RouteNode = RouteBase &
     | { readonly kind: 'TLSRoute' | 'TCPRoute' | 'UDPRoute'; readonly rules: StreamRulesNode }
   );
 
-/** What routes of all kinds have. */
+/** The fields that routes of all kinds share. */
 export interface RouteBase extends Aged, WithIgnoredFields {
   /** `HTTPRoute/namespace/name`. */
   readonly key: string;
@@ -40,7 +40,7 @@ export interface HostRefusal {
   readonly message: string;
 }
 
-/** A route with all that was decided about it. */
+/** A route with the results of conflict resolution. */
 export interface ResolvedRoute {
   readonly route: RouteNode;
   readonly parents: readonly ResolvedParent[];

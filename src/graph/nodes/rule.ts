@@ -21,7 +21,7 @@ interface RuleOwner {
 
 type FilteredBackendRef = BackendRef & { readonly filters?: readonly HttpRouteFilter[] | undefined };
 
-/** One for all rules and backends without filters: most are. */
+/** Shared by all rules and backends without filters, which are the majority. */
 const NO_FILTERS: readonly FilterNode[] = [];
 
 export function resolveFilters(
@@ -110,7 +110,7 @@ interface EvaluatedRule {
   readonly fault?: RuleFault;
 }
 
-/** Puts what is wrong with single rules together. */
+/** Combines the faults of the individual rules. */
 export function evaluateRules(rules: readonly EvaluatedRule[]): RulesVerdict {
   const faults = rules.flatMap(({ index, fault }) => (fault ? [{ index, ...fault }] : []));
   const unresolved = combineProblems(rules.flatMap(referencesOf));

@@ -14,7 +14,7 @@ const NAMES = [
   'maxQueryPoints',
 ] as const;
 
-/** Of the parameters of a class those that are about range queries. */
+/** The parameters of a class that concern range queries. */
 export function seriesParametersOf(parameters: SeriesParameters): SeriesParameters {
   return Object.fromEntries(
     NAMES.flatMap((name) => (parameters[name] === undefined ? [] : [[name, parameters[name]]])),

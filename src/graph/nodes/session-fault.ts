@@ -4,7 +4,7 @@ import type { RuleFault } from './http-rule.js';
 
 const TOKEN = /^[A-Za-z0-9!#$%&'*+\-.^_`|~]+$/;
 
-/** What cannot be supported of a session persistence (GEP-1619). */
+/** The unsupported part of a session persistence (GEP-1619), if any. */
 export function findSessionFault(session: SessionPersistence | undefined): RuleFault | undefined {
   if (!session) return undefined;
   const { type, cookie, cookieConfig, absoluteTimeout } = session;

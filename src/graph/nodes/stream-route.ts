@@ -36,7 +36,7 @@ export function examineStreamRules(
   };
 }
 
-/** How TLS to a backend is made is no matter for bytes that are encrypted by the client. */
+/** Backend TLS settings are irrelevant to bytes that the client has encrypted. */
 function withoutFault(node: BackendNode): BackendNode {
   return 'target' in node.backend ? { ...node, backend: { target: node.backend.target } } : node;
 }

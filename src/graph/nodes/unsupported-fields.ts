@@ -14,7 +14,9 @@ const NARROWING = new RegExp(
   ].join('|'),
 );
 
-/** The narrowing fields that are not known here: all of them, or those below a path as they are called there. */
+/**
+ * The unknown fields that may restrict behaviour: all of them, or those below a path, named relative to it.
+ */
 export function narrowingFields(
   { unsupportedFields = [] }: KubernetesObject,
   path?: string,
@@ -25,14 +27,14 @@ export function narrowingFields(
   );
 }
 
-/** Everything that is not known here, for objects of which any part may narrow. */
+/** All unknown fields, for objects in which any field may restrict behaviour. */
 export function unknownFields({ unsupportedFields = [] }: KubernetesObject): readonly string[] {
   return unsupportedFields;
 }
 
 /** What the nodes of objects have in common. */
 export interface WithIgnoredFields {
-  /** Fields that are not known here and do not narrow: all is served as if they were not there. */
+  /** Unknown fields that do not restrict behaviour. The object is served as if they were absent. */
   readonly ignoredFields?: readonly string[];
 }
 

@@ -5,14 +5,14 @@ import type { CertificateNode } from '../references/certificate-node.js';
 import type { HandshakeSettings } from './handshake-settings.js';
 import type { WithIgnoredFields } from '../nodes/unsupported-fields.js';
 
-/** A BackendTLSPolicy on its own, its references followed. */
+/** A BackendTLSPolicy with its references resolved, before it is compared with others. */
 export interface BackendTlsNode extends Aged, WithIgnoredFields {
   readonly ref: ObjectRef;
   readonly generation: number;
   readonly targets: readonly BackendTlsTarget[];
-  /** How TLS is made; absent when nothing may be sent to what the policy governs. */
+  /** The TLS settings. Absent if no request may be sent to the policy's targets. */
   readonly tls?: BackendTlsSettings;
-  /** What is shown to the backend, instead of what the Gateway has. */
+  /** The client certificate to present instead of the Gateway's. */
   readonly certificate?: CertificateNode;
   /** Before it is compared with other policies. */
   readonly accepted: Condition;

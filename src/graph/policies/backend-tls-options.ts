@@ -7,11 +7,14 @@ import type { CertificateNode } from '../references/certificate-node.js';
 import { readTlsParameters } from '../references/tls-options.js';
 import type { HandshakeSettings } from './handshake-settings.js';
 
-/** Of `spec.options`: whether the certificate of the backend is looked at, and which one it is shown. */
+/**
+ * Keys of `spec.options`: whether the backend's certificate is verified, and which client certificate is
+ * presented.
+ */
 export const UNVERIFIED = 'trickstercache.org/insecure-skip-verify';
 export const CLIENT_CERTIFICATE = 'trickstercache.org/client-certificate';
 
-/** Whether requests that came without TLS go on without. */
+/** Whether requests that arrived without TLS are forwarded without TLS. */
 export const HTTPS_ONLY = 'trickstercache.org/only-for-https';
 
 interface BackendTlsOptions extends HandshakeSettings {

@@ -31,7 +31,7 @@ export function trafficSettingsOf(backends: readonly BackendNode[], { lookup }: 
   return found;
 }
 
-/** The one of several policies of a Service that counts: the oldest. */
+/** The policy that applies among several of a Service: the oldest. */
 export function winnerOf(policies: readonly BackendTrafficPolicy[]): BackendTrafficPolicy | undefined {
   const [winner] = policies.map((policy) => ({ policy, ...agedOf(policy) })).sort(compareAge);
   return winner?.policy;

@@ -11,7 +11,7 @@ export interface BackendUse {
   gatewaysOf(service: string, portName?: string): ReadonlySet<string>;
 }
 
-/** Finds out what routes send to, one version of their list after the other: those that changed are looked at. */
+/** Incrementally finds the backends of routes. Only routes that changed are examined. */
 export class BackendUseFinder {
   /** By Service, and by Service and name of the port. */
   readonly #gateways = new Map<string, Map<string, number>>();

@@ -18,9 +18,9 @@ export interface CachePolicyNode extends Aged, WithIgnoredFields, ReadSettings {
   readonly ref: ObjectRef;
   readonly generation: number;
   readonly targets: readonly PolicyTarget[];
-  /** What it says about the endpoints of backends. */
+  /** Its settings for the endpoints of backends. */
   readonly backends: BackendSettings;
-  /** Why it governs nothing, whatever its targets are. */
+  /** Why the policy has no effect, regardless of its targets. */
   readonly refused?: Condition;
   readonly resolvedRefs: Condition;
 }
@@ -50,7 +50,7 @@ export function examineCachePolicy(
   };
 }
 
-/** Of the policies of a target, youngest first, the oldest governs. */
+/** The oldest policy of a target applies. The list is sorted newest first. */
 export function winnerOf(nodes: readonly CachePolicyNode[] | undefined): CachePolicyNode | undefined {
   return nodes?.at(-1);
 }

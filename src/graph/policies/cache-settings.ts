@@ -3,7 +3,7 @@ import { type HeaderEdit, mergeEdits } from './header-edits.js';
 
 type Spec = TricksterCachePolicy['spec'];
 
-/** What one policy, or several merged, say about caching and forwarding. Absent: nothing. */
+/** The caching and forwarding settings of one policy, or of several merged. An absent field sets nothing. */
 export interface CacheSettings {
   readonly handler?: 'proxy' | 'proxycache';
   readonly provider?: NonNullable<Spec['provider']>;
@@ -59,18 +59,18 @@ export interface CacheSettings {
 /** Which query parameters are in the key: those named, or all but those named. */
 export interface KeyQuery {
   readonly mode: 'include' | 'exclude';
-  /** One that ends with `*` stands for all that begin so. */
+  /** A name that ends with `*` matches every name with that prefix. */
   readonly names: readonly string[];
-  /** Their order makes no difference. */
+  /** Whether the order of the parameters is ignored. */
   readonly isSorted: boolean;
 }
 
-/** What serves. A cache that is named is meant to be used, and so is what a provider is named for. */
+/** The effective handler. Naming a cache or a provider implies caching. */
 export function handlerOf({ handler, cacheName, provider }: CacheSettings): 'proxy' | 'proxycache' {
   return handler ?? (cacheName === undefined && provider === undefined ? 'proxy' : 'proxycache');
 }
 
-/** Settings of which both sides hold: see {@link mergeEdits}. */
+/** Settings that are combined instead of overridden: see {@link mergeEdits}. */
 export const FOLDED = ['requestHeaders', 'responseHeaders', 'corsHeaders'] as const;
 
 /** The more specific settings over the less specific ones, field by field. Lists replace as a whole. */

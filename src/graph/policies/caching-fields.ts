@@ -11,7 +11,7 @@ type Bypass = NonNullable<Spec['bypass']>;
 
 const SHARING = { Private: 'private', PerUser: 'per-user', Shared: 'shared' } as const;
 
-/** Fields of a policy that mean something only where responses are stored. */
+/** The fields of a policy that apply only where responses are cached. */
 export const CACHING_FIELDS: readonly SettingField[] = [
   field(
     'cacheName',

@@ -19,7 +19,7 @@ export class CountedKeys {
     return this.#keys;
   }
 
-  /** What one of them needed before, and needs now. */
+  /** Replaces the keys that one user needed before with those that it needs now. */
   exchange(before: readonly string[] = NONE, after: readonly string[] = NONE): void {
     if (before === after) return;
     for (const key of after) this.#changes.set(key, addCount(this.#counts, key, 1) || undefined);

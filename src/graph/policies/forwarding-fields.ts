@@ -1,6 +1,6 @@
 import { duration, edits, field, type SettingField } from './setting-field.js';
 
-/** Fields of a policy that hold whether or not anything is stored, and for gRPC as well. */
+/** The fields of a policy that apply with or without caching, and also to gRPC. */
 export const FORWARDING_FIELDS: readonly SettingField[] = [
   field(
     'timeout',

@@ -9,7 +9,7 @@ import type { List } from '../../util/collections/list.js';
 /** By Gateway (`namespace/name`), then key of the route; routes that nothing governs are not there. */
 export type RulesByGateway<Rule> = ReadonlyMap<string, ReadonlyMap<string, readonly Rule[]>>;
 
-/** What governs a route at one Gateway, and keys of targets by what is so of them because of it. */
+/** The settings of a route at one Gateway, and the keys of the targets that it reaches, by kind of reach. */
 export type Governed<Rule, Reach extends string> = Readonly<Record<Reach, readonly string[]>> & {
   readonly rules: readonly Rule[];
 };
@@ -20,9 +20,9 @@ interface Governance<Rule, Reach extends string> {
   readonly reach: Readonly<Record<Reach, KeySet>>;
 }
 
-/** What decides besides a route and the name of its Gateway. */
+/** The inputs other than the route and the name of its Gateway. */
 interface ResolutionInputs {
-  /** What policies say, by the key of their target. */
+  /** The settings of policies, by target key. */
   readonly said: ReadonlyMap<string, unknown>;
   /** The parameters of each Gateway, where they count. */
   readonly parameters?: ReadonlyMap<string, unknown>;
@@ -99,7 +99,7 @@ export class GovernedRoutes<Rule, Reach extends string> {
   }
 }
 
-/** Those that serve a route, each once. */
+/** The distinct Gateways that serve a route. */
 export function gatewaysOf({ parents }: ResolvedRoute): ReadonlySet<string> {
   return new Set(parents.flatMap(({ attached }) => attached.map(({ listener }) => listener.gateway)));
 }

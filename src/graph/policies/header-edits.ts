@@ -58,7 +58,7 @@ export function mergeEdits(
   return sortedEdits([...byName.values()]);
 }
 
-/** Appending to what was set is setting both; to what was removed, setting the new one alone. */
+/** Appending to a set value sets both. Appending to a removed header sets only the new value. */
 function foldEdit(before: HeaderEdit | undefined, change: HeaderEdit): HeaderEdit {
   if (change.operation !== 'append' || before === undefined) return change;
   if (before.operation === 'remove') return { ...change, operation: 'set' };

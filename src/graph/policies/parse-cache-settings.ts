@@ -9,9 +9,9 @@ type Spec = TricksterCachePolicy['spec'];
 
 export interface ReadSettings {
   readonly settings: CacheSettings;
-  /** Those that hold whether or not anything is stored. */
+  /** The settings that apply with or without caching. */
   readonly forwarding: CacheSettings;
-  /** Fields that the policy has and that do nothing where nothing is stored. */
+  /** The fields of the policy that have no effect without caching. */
   readonly cachingFields: readonly string[];
 }
 
@@ -29,14 +29,14 @@ export function parseCacheSettings(spec: Spec): ParsedCacheSettings {
   return {
     settings: { ...(handler && { handler }), ...forwarding.settings, ...caching.settings },
     forwarding: forwarding.settings,
-    // A provider makes the handler one that stores.
+    // A provider implies the caching handler.
     cachingFields: caching.paths.filter((path) => path !== 'provider'),
   };
 }
 
 class SettingsReader {
   readonly #spec: Spec;
-  /** Setting → the field that has made it. */
+  /** Setting → the field that set it. */
   readonly #pathOf = new Map<string, string>();
   settings: CacheSettings = {};
 

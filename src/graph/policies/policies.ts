@@ -75,7 +75,7 @@ const NO_ROUTES: List<ResolvedRoute> = [];
 
 const UNUSED: BackendUse = { gatewaysOf: () => new Set() };
 
-/** Examines and resolves policies; what did not change is the same object as in the pass before. */
+/** Examines and resolves policies. Unchanged results are the same objects as in the previous pass. */
 export class PolicyResolver {
   readonly #cacheNodes: DerivedMap<Rows, TricksterCachePolicy, CachePolicyNode>;
   readonly #cache = new AttachedPolicies<CachePolicyNode>();

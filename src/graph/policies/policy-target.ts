@@ -7,7 +7,7 @@ import { describeAbsent } from '../references/absence.js';
 import type { ObjectsByKind } from '../../apis/objects.js';
 import type { Lookup } from '../memory/lookup.js';
 
-/** What a policy of ours governs. */
+/** The target of one of this project's policies. */
 export interface PolicyTarget {
   /** As the status repeats it. */
   readonly ancestor: ParentReference;
@@ -17,7 +17,7 @@ export interface PolicyTarget {
   /** `namespace/name`. */
   readonly id: string;
   readonly sectionName?: string;
-  /** Why it can be no target. */
+  /** Why it is not a valid target. */
   readonly fault?: string;
 }
 
@@ -65,7 +65,7 @@ export type TargetRows = Pick<ObjectsByKind, (typeof TARGET_KINDS)[number]>;
 
 const TARGET_KINDS = ['Gateway', 'ListenerSet', 'HTTPRoute', 'GRPCRoute', 'Service', 'Ingress'] as const;
 
-/** What of the target is not there. */
+/** Describes the part of the target that does not exist. */
 export function findMissing(target: PolicyTarget, targets: Lookup<TargetRows>): string | undefined {
   const { kind, id, sectionName } = target;
   const table = TARGET_KINDS.find((one) => one === kind);
@@ -110,8 +110,8 @@ export function describeTarget({ kind, id, sectionName }: PolicyTarget): string 
 }
 
 /**
- * By which policies name a route, least specific first: an Ingress is what its routes were made of, and what policies say of it
- * comes before its annotations.
+ * The target keys under which policies apply to a route, least specific first. An Ingress is the source of
+ * its routes, so its policies come before its annotations.
  */
 export function targetKeysOf({
   kind,

@@ -67,7 +67,7 @@ export function winnerOfTarget(
   return winners.get(service)?.find((one) => one.sectionName === sectionName)?.policy;
 }
 
-/** The policy for what is sent to a port of a Service: that of the port before that of the Service. */
+/** The policy for a port of a Service. A policy for the port overrides one for the whole Service. */
 export function backendTlsOf(policies: ServiceTls | undefined, portName: string): BackendTlsNode | undefined {
   const find = (name: string | undefined): BackendTlsNode | undefined =>
     policies?.find(({ sectionName }) => sectionName === name)?.policy;

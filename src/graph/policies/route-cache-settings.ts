@@ -26,13 +26,13 @@ export interface GovernedRoute {
   readonly parameters: Pick<ClassParameters, 'cacheName' | 'negativeCacheName'> & SeriesParameters;
 }
 
-/** The settings of each rule, and whose say they are. */
+/** The settings of each rule, and the policies that they come from. */
 export interface RouteCacheSettings {
   /** Rules that nothing governs are not there. */
   readonly rules: readonly RuleCacheSettings[];
   /** The sorted keys of the targets whose policies were consulted. */
   readonly reached: readonly string[];
-  /** Those of which a setting was left. */
+  /** The targets that contribute at least one setting after merging. */
   readonly effective: readonly string[];
   /** Those that govern something whose responses are stored. */
   readonly caching: readonly string[];
@@ -140,13 +140,13 @@ class Winners {
   }
 }
 
-/** What the class says to all its routes, and what it says to those whose backend is a time series database. */
+/** The settings of a class for all its routes, and for those whose backend is a time series database. */
 interface ClassSettings {
   readonly base: CacheSettings;
   readonly series: SeriesParameters;
 }
 
-/** What governs one thing, least specific first. */
+/** The layers of settings for one rule or backend, least specific first. */
 class Layers {
   readonly #ofClass: ClassSettings;
   readonly policies: readonly Governing[];
@@ -170,7 +170,7 @@ class Layers {
     return merged.provider === undefined ? merged : { ...series, ...merged };
   }
 
-  /** The policies of which a setting is left after all that is more specific. */
+  /** The policies that have a setting that no more specific layer overrides. */
   contributors(): readonly Governing[] {
     return this.policies.filter(({ settings }, index) => {
       const later = this.policies.slice(index + 1);
@@ -179,7 +179,7 @@ class Layers {
   }
 }
 
-/** Header changes of both sides stand beside each other. */
+/** Header changes are combined, not replaced. */
 function replaces(settings: CacheSettings, field: string): boolean {
   return !FOLDED.some((name) => name === field) && Object.hasOwn(settings, field);
 }

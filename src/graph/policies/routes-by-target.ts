@@ -5,7 +5,7 @@ import type { ResolvedRoute, RouteNode } from '../nodes/route.js';
 import { targetsOfRoute } from './backend-targets.js';
 import { targetKeysOf } from './policy-target.js';
 
-/** Leads from the target of a policy to the routes that it may govern. */
+/** Maps the target of a policy to the routes that it may govern. */
 export class RoutesByTarget {
   /** Keys of routes by their Services and Ingresses. */
   readonly #links = new Links();

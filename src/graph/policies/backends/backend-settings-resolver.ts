@@ -13,7 +13,7 @@ import type { TricksterTrafficNode } from '../trickster-traffic/trickster-traffi
 import { type BackendSettings, mergeBackendSettings, settingsOfClass } from './backend-settings.js';
 import type { List } from '../../../util/collections/list.js';
 
-/** What holds for one rule of a route as one Gateway serves it. Routes of bytes have one rule. */
+/** The settings of one rule of a route at one Gateway. L4 routes have one rule. */
 export interface RuleBackendSettings {
   readonly index: number;
   /** Of the rule, and of each backend that has nothing of its own. */
@@ -25,7 +25,7 @@ export interface RuleBackendSettings {
 /** How the endpoints of backends are chosen and watched. */
 export interface BackendGovernance {
   readonly rules: RulesByGateway<RuleBackendSettings>;
-  /** Keys of the targets of policies that say something about it, over all served routes. */
+  /** The keys of the targets whose policies have backend settings, across all served routes. */
   readonly reached: KeySet;
 }
 
@@ -41,7 +41,10 @@ export interface BackendGovernanceInput extends TargetPolicies {
   readonly routes: List<ResolvedRoute>;
 }
 
-/** Merges what class, Gateway, route, rule, Service and port say, least specific first; of one target a traffic policy wins. */
+/**
+ * Merges the settings of class, Gateway, route, rule, Service and port, least specific first. At the same
+ * target, a traffic policy wins.
+ */
 export class BackendSettingsResolver {
   readonly #governed = new GovernedRoutes<RuleBackendSettings, 'reached'>('reached');
   #policies: TargetPolicies = { cache: new Map(), traffic: new Map() };
@@ -72,7 +75,7 @@ export class BackendSettingsResolver {
   }
 }
 
-/** What the policies of a target say about backends, by the key of the target. */
+/** The backend settings of the policies of each target, by target key. */
 type SettingsByTarget = ReadonlyMap<string, BackendSettings>;
 
 function settingsAt(target: string, { cache, traffic }: TargetPolicies): BackendSettings | undefined {

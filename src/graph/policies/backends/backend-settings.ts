@@ -3,7 +3,7 @@ import type { BackendsSpec } from '../../../apis/policy/traffic/backends.js';
 import type { TricksterCachePolicy } from '../../../apis/policy/trickster-cache-policy.js';
 import { parseDuration } from '../../../util/text/duration.js';
 
-/** What one policy or class, or several merged, say about the endpoints of backends. Absent: nothing. */
+/** The endpoint settings of one policy or class, or of several merged. An absent field sets nothing. */
 export interface BackendSettings {
   readonly balancing?: BalancingMethod;
   /** `client_ip`, `host`, `uri`, `header:NAME`, `cookie:NAME` or `query:NAME`. */
@@ -12,7 +12,7 @@ export interface BackendSettings {
   readonly healthMode?: 'probe' | 'provider';
   /** A health check of the configuration file. */
   readonly healthCheckName?: string;
-  /** One of a policy, which wins over a name. */
+  /** A health check from a policy, which overrides a named one. */
   readonly healthCheck?: NonNullable<BackendsSpec['healthCheck']>;
   readonly ejection?: NonNullable<BackendsSpec['ejection']>;
   readonly connectTimeoutMs?: number;
@@ -34,7 +34,7 @@ export interface BackendSettings {
 
 export const LEAST_SESSION_MS = 1_000;
 
-/** Of a TricksterCachePolicy, whose fields have the names that Trickster gives them. */
+/** Reads a TricksterCachePolicy, whose fields have Trickster's names. */
 export function settingsOfCachePolicy(spec: TricksterCachePolicy['spec']): BackendSettings {
   const { healthMode, loadBalancing, loadBalancingKey, sticky, stickyKey } = spec;
   const stickyTtlMs = parseDuration(spec.stickyTTL ?? '');
@@ -135,7 +135,7 @@ const CLASS_SETTINGS = [
 /** Those that parameters of a class can set. */
 export type ClassBackendSettings = Pick<BackendSettings, (typeof CLASS_SETTINGS)[number]>;
 
-/** What a class says, without its other parameters. */
+/** The backend settings of a class, without its other parameters. */
 export function settingsOfClass(parameters: ClassBackendSettings): BackendSettings {
   return Object.fromEntries(
     CLASS_SETTINGS.flatMap((name) => (parameters[name] === undefined ? [] : [[name, parameters[name]]])),

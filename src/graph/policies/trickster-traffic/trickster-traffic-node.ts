@@ -15,7 +15,7 @@ import {
 } from '../../checks/trickster-traffic-policy.js';
 import { patternKeyOf } from '../../conflicts/namespace-patterns.js';
 
-/** A TricksterTrafficPolicy on its own, its references followed. */
+/** A TricksterTrafficPolicy with its references resolved, before it is compared with others. */
 export interface TricksterTrafficNode extends Aged {
   readonly ref: ObjectRef;
   readonly generation: number;

@@ -20,7 +20,7 @@ import { examineTricksterTraffic, type TricksterTrafficNode } from './trickster-
 import type { List } from '../../../util/collections/list.js';
 import type { TricksterTrafficPolicy } from '../../../apis/policy/traffic/trickster-traffic-policy.js';
 
-/** The policies that hold for one rule of a route as one Gateway serves it, least specific first. */
+/** The policies that apply to one rule of a route at one Gateway, least specific first. */
 export interface RuleTraffic {
   readonly index: number;
   /** The listener, if it has policies of its own; absent for all the others. */
@@ -28,9 +28,12 @@ export interface RuleTraffic {
   readonly policies: readonly TricksterTrafficNode[];
 }
 
-/** The TricksterTrafficPolicies of the cluster. All those of a target hold, and where only one can, the oldest does. */
+/**
+ * The TricksterTrafficPolicies of the cluster. All policies of a target apply. Where only one can, the oldest
+ * does.
+ */
 export interface TricksterTraffic extends PolicyAttachments<TricksterTrafficNode> {
-  /** Keys of the targets that a served route meets. */
+  /** The keys of the targets that a served route reaches. */
   readonly reached: KeySet;
   /** Rules that nothing governs are not there. */
   readonly rules: RulesByGateway<RuleTraffic>;
@@ -44,7 +47,7 @@ interface TrafficInput {
 
 type HttpCarryingRoute = Extract<RouteNode, { kind: 'HTTPRoute' | 'GRPCRoute' }>;
 
-/** Examines TricksterTrafficPolicies and finds what each governs; what did not change is the same object as before. */
+/** Examines TricksterTrafficPolicies and finds what each governs. Unchanged results keep their identity. */
 export class TricksterTrafficResolver {
   readonly #nodes: DerivedMap<Rows, TricksterTrafficPolicy, TricksterTrafficNode>;
   readonly #attached = new AttachedPolicies(placementsOf);

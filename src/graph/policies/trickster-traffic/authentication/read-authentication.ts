@@ -26,7 +26,7 @@ type Given<AuthenticationMethod extends keyof AuthenticationSpec> = NonNullable<
   AuthenticationSpec[AuthenticationMethod]
 >;
 
-/** A reference leads to nothing, or to what cannot be used. Caught where the group is read. */
+/** A reference is missing or unusable. Caught where the group is read. */
 class Unresolved extends Error {}
 
 /** Reads `spec.authentication` with the Secrets, ConfigMaps and Services that it names. */
