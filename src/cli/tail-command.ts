@@ -13,7 +13,7 @@ export interface TailOptions extends ManagementAccess {
 }
 
 export interface TailOutput {
-  /** Returns false when nobody reads any more. */
+  /** Returns false when the output has no reader any more. */
   readonly print: (line: string) => boolean;
   readonly warn: (line: string) => void;
 }

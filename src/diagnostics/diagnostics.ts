@@ -40,7 +40,7 @@ export interface DiagnosticSources {
 
 const MAX_AFFECTED_ROUTES = 100;
 
-/** What operators are told about the running gateway. Nothing is computed before it is requested. */
+/** Reports on the running gateway for operators. Nothing is computed before it is requested. */
 export class Diagnostics {
   readonly #sources: DiagnosticSources;
   /** Weak, so that nothing is kept once the next pass has replaced its input. */

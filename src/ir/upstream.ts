@@ -76,7 +76,7 @@ export interface FastCgi {
  * - `rr`: in turn
  * - `p2c`: of two, drawn by lot, the one with fewer requests in flight
  * - `lc`: fewest requests in flight
- * - `lt`: shortest time to answer, times requests in flight
+ * - `lt`: shortest response time, times requests in flight
  * - `hrw`: the same one for the same key; the key's next one when it is gone
  */
 export interface Balancing {

@@ -27,7 +27,7 @@ const CONTENT_SECURITY_POLICY = [
   "require-trusted-types-for 'script'",
 ].join('; ');
 
-/** The dashboard's static files. They are read for each request, so they take no memory while nobody looks. */
+/** The dashboard's static files. They are read for each request, so they take no memory while unused. */
 export function dashboardFiles(directory = DIRECTORY): Record<string, Handler> {
   const files = FILES.map(
     ([path, file, type]) => [DASHBOARD_PATH + path, () => fileReply(new URL(file, directory), type)] as const,

@@ -31,7 +31,7 @@ export interface ReadIngresses {
 }
 
 /**
- * The Ingresses of a cluster at this moment, with what they refer to. Rejects when the API server does not answer.
+ * The Ingresses of a cluster at this moment, with what they refer to. Rejects when the API server does not respond.
  *
  * @param nginxConfigMaps the `namespace/name` of the ConfigMaps of ingress-nginx
  */

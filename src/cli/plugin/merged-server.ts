@@ -20,7 +20,7 @@ import type { Failure, Responses } from './replica-responses.js';
 
 /**
  * A management port on loopback whose routes query all replicas and merge the results. The commands and the dashboard
- * use it as they use the port of a single gateway. `warn` is told once about each replica whose data is missing.
+ * use it as they use the port of a single gateway. `warn` is called once for each replica whose data is missing.
  */
 export function serveMerged(
   replicas: Replicas,

@@ -5,7 +5,7 @@ export class Signer {
   #current: Buffer;
   #earlier: readonly Buffer[] = [];
 
-  /** @param key at least 32 random bytes; without it nobody else understands the tokens. */
+  /** @param key at least 32 random bytes; only holders of this key can verify the tokens. */
   constructor(key: Buffer = randomBytes(32)) {
     this.#current = key;
   }

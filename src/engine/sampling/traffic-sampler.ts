@@ -14,7 +14,7 @@ const SAMPLE_BATCH_MS = 250;
 const MAX_BATCH_SAMPLES = 500;
 /** More requests for one URL within a batch would all be hits, and show nothing new. */
 const MAX_REPEATS = 3;
-/** Repeats are told apart by the headers that responses usually vary by. */
+/** Repeats are distinguished by the headers that responses usually vary by. */
 const VARYING_HEADERS = ['accept-encoding', 'accept-language', 'user-agent', 'cookie'];
 
 /** A worker's part of `advise`: counts all requests, and sends samples of some to the main thread. */

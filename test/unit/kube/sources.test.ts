@@ -94,7 +94,7 @@ describe('kube/filter-objects', () => {
   );
 });
 
-describe('kube/follow-keys', () => {
+describe('kube/watch-keys', () => {
   it(
     'opens and closes a source for each key',
     marbles(({ hot, cold, expectObservable, expectSubscriptions }) => {
@@ -134,7 +134,7 @@ describe('kube/follow-keys', () => {
   );
 });
 
-describe('kube/follow-discovery', () => {
+describe('kube/watch-discovery', () => {
   const v1 = { group: 'g', version: 'v1', plural: 'things', namespaced: true };
   const v2 = { ...v1, version: 'v2' };
   const description = {

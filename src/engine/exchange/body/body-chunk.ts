@@ -3,12 +3,12 @@ import type { PooledBuffer } from '../../transport/buffer-pool.js';
 /**
  * A run of body bytes on its way through an exchange: decoded payload, never chunk framing or DATA frame heads.
  *
- * A chunk is a view that its producer owns and fills again for the next run; nobody keeps one. Its bytes may be
+ * A chunk is a view that its producer owns and fills again for the next run; never retain one. Its bytes may be
  * read during the call it is passed to, and:
- * - when the callee answers `WRITTEN`, it is done with them;
- * - when the callee answers `PENDING`, they belong to the callee until it asks for more (`resume`, `resumeBody`,
+ * - when the callee returns `WRITTEN`, it is done with them;
+ * - when the callee returns `PENDING`, they belong to the callee until it requests more (`resume`, `resumeBody`,
  *   `onUpstreamDrain`): the producer neither changes the buffer nor produces another chunk until then;
- * - when the callee answers `FAILED`, nobody wants any more of them.
+ * - when the callee returns `FAILED`, it accepts no more data.
  *
  * `roomBefore` and `roomAfter` bytes on either side of the run may be overwritten by the callee, so that a codec
  * can put its framing around the payload without copying it. A producer whose buffer holds something else there

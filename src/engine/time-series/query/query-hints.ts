@@ -35,7 +35,7 @@ export function statementHints(statement: string, rules: TokenRules): QueryHints
 
 const NONE: QueryHints = {};
 
-/** @param comments of the query; what is not known in them is for somebody else. */
+/** @param comments of the query; unknown content is ignored. */
 function readHints(comments: string): QueryHints {
   const hints = new Map([...comments.matchAll(HINT)].map(([, name = '', value = '']) => [name, value]));
   const seconds = hints.get('volatile-window') ?? hints.get('backfill-tolerance');

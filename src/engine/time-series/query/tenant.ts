@@ -20,7 +20,7 @@ export class Tenants {
       this.#sharedHeaders = [...(keyCookies.length > 0 ? ['cookie'] : []), ...SCOPES, ...keyHeaders];
   }
 
-  /** `''` for a request that names nobody. Undefined for an authenticated caller that nothing tells from the others. */
+  /** `''` for an anonymous request. Undefined for an authenticated caller without a distinct identity. */
   of({ request: { fields }, caller = ANONYMOUS }: Exchange): string | undefined {
     const { identity, principal } = caller;
     const valuesOf = (names: readonly string[]): unknown => names.map((name) => fields.getAll(name));

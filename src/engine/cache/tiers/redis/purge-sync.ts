@@ -187,7 +187,7 @@ export class PurgeSync {
 
   /**
    * After a restart of Redis, a replica that was connected before has just restored the lost purges. A new replica waits for
-   * such a replica. If none appears, nobody knows which purges were lost, and everything in Redis is invalidated. In a cluster
+   * such a replica. If none appears, the lost purges are unknown, and everything in Redis is invalidated. In a cluster
    * the node that lost a deletion need not hold the streams, so there the data is always invalidated.
    */
   async #verifyServer(): Promise<boolean> {
