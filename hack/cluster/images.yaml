@@ -17,6 +17,11 @@ e2e-identity-provider:
   command: [/app/node_modules/node/bin/node, /app/test/e2e/tools/identity-provider.ts]
   user: 65532
   mounts: { /app: '{repo}' }
+# The oidc-provider library, as an OpenID Connect provider.
+e2e-oidc-provider:
+  command: [/app/node_modules/node/bin/node, /app/test/e2e/tools/oidc-provider.ts]
+  user: 65532
+  mounts: { /app: '{repo}' }
 # Debian's redis-server, which cases share a cache by.
 redis:
   command: [redis-server]
