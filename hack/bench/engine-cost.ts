@@ -24,6 +24,7 @@ import { createLogger } from '../../src/telemetry/logger.js';
 import { TrafficCounters } from '../../src/telemetry/traffic-counters.js';
 import { toAuthentication } from '../../src/translation/authentication.js';
 import { UpstreamNames } from '../../src/translation/upstream-request.js';
+import { OIDC_CONTROL, sendSessionKey, sessionCookie } from './oidc-session.js';
 import { spreadOf } from './spread.js';
 import { ipAclOf, rateLimitOf } from '../../test/support/engine/access-fixture.js';
 import { CACHING_POLICY } from '../../test/support/engine/cache-harness.js';
@@ -83,6 +84,7 @@ const TOKEN = await new SignJWT({ sub: 'alice', scope: 'orders' })
   .setProtectedHeader({ alg: 'ES256' })
   .setExpirationTime('1h')
   .sign(privateKey);
+const COOKIE = await sessionCookie();
 
 /** Networks of 256 addresses, side by side; the client is in none of them. */
 const networks = (count: number): readonly string[] =>
@@ -107,6 +109,7 @@ const CONTROLS: readonly AccessControl[] = [
     },
     { key: 'jwt', upstreams: new UpstreamNames({ routingMode: 'endpoint' }), addresses: undefined },
   ),
+  OIDC_CONTROL,
 ];
 
 /** Backends that were asked and have not answered yet. */
@@ -187,6 +190,7 @@ async function serve(share?: CacheShare): Promise<(connection: Connection) => vo
       return socket;
     },
   };
+  const bus = new BusNode();
   const plane = new DataPlane({
     transport,
     options: {
@@ -200,11 +204,12 @@ async function serve(share?: CacheShare): Promise<(connection: Connection) => vo
     },
     counters: new TrafficCounters(),
     logger: createLogger('silent'),
-    bus: new BusNode(),
+    bus,
     ...(share && { share }),
   });
   await plane.prepare(1, [configurationDelta(EMPTY_CONFIGURATION, configuration())], [[keyOfPort(PORT), 0]]);
   await plane.commit(1);
+  sendSessionKey(bus);
   if (!accept) throw new Error('nothing listens');
   return accept;
 }
@@ -256,8 +261,10 @@ class Target {
     name: string,
     expected: RegExp,
   ): Promise<Target> {
+    const credentials =
+      name === `/${OIDC_CONTROL.key}` ? `Cookie: ${COOKIE}` : `Authorization: Bearer ${TOKEN}`;
     const request = Buffer.from(
-      `GET ${name} HTTP/1.1\r\nHost: a.test:8080\r\nX-Bench: yes\r\nAuthorization: Bearer ${TOKEN}\r\n\r\n`,
+      `GET ${name} HTTP/1.1\r\nHost: a.test:8080\r\nX-Bench: yes\r\n${credentials}\r\n\r\n`,
       'latin1',
     );
     const clients = await connect(accept, request);

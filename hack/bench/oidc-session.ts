@@ -1,0 +1,65 @@
+/** An OpenID Connect policy and the cookie of a logged-in user, for `make bench-engine`. No provider is contacted. */
+import { hash, randomBytes } from 'node:crypto';
+import { generateKeyPair, SignJWT } from 'jose';
+
+import {
+  randomId,
+  Sealer,
+  type Session,
+  splitIdToken,
+} from '../../src/engine/access/authentication/oidc/session.js';
+import { SESSION_KEYS } from '../../src/engine/data-plane/process-keys.js';
+import { Signer } from '../../src/engine/filters/signer.js';
+import type { BusNode } from '../../src/engine/threads/message-bus.js';
+import { toAuthentication } from '../../src/translation/authentication.js';
+import { UpstreamNames } from '../../src/translation/upstream-request.js';
+import { SecretBytes } from '../../src/util/secret-bytes.js';
+
+const POLICY = 'oidc';
+const ISSUER = 'https://login.test';
+const CLIENT_ID = 'shop';
+const KEY = randomBytes(32);
+
+export const OIDC_CONTROL = toAuthentication(
+  {
+    oidc: {
+      issuer: ISSUER,
+      origins: [],
+      clientId: CLIENT_ID,
+      clientSecret: new SecretBytes('unused'),
+      claimHeaders: { sub: 'X-User' },
+    },
+  },
+  { key: POLICY, upstreams: new UpstreamNames({ routingMode: 'endpoint' }) },
+);
+
+/** Sends the key of {@link sessionCookie} to the data plane on this bus, as the main thread does. */
+export function sendSessionKey(bus: BusNode): void {
+  bus.join({
+    notify: () => undefined,
+    onBusMessage: (listener) => {
+      listener({ topic: SESSION_KEYS.name, value: [KEY.toString('hex')], keepsLast: true });
+    },
+  });
+}
+
+/** A `Cookie` value with an RS256 ID token and a refresh token. No refresh is due for an hour. */
+export async function sessionCookie(): Promise<string> {
+  const { privateKey } = await generateKeyPair('RS256');
+  const idToken = await new SignJWT({ iss: ISSUER, aud: CLIENT_ID, sub: 'alice', nonce: randomId() })
+    .setProtectedHeader({ alg: 'RS256' })
+    .setExpirationTime('1h')
+    .sign(privateKey);
+  const inAnHourMs = Date.now() + 3_600_000;
+  const purpose = JSON.stringify(['oidc session 1', POLICY, ISSUER, CLIENT_ID]);
+  const sealed = new Sealer<Session>(new Signer(KEY), purpose).seal({
+    id: randomId(),
+    idToken: splitIdToken(idToken),
+    refreshToken: randomBytes(32).toString('base64url'),
+    refreshAtMs: inAnHourMs,
+    expiresAtMs: inAnHourMs,
+    endsAtMs: inAnHourMs,
+    replica: randomId(),
+  });
+  return `trickster-oidc-${hash('sha256', `${POLICY} `).slice(0, 8)}-0=1.${sealed}`;
+}
