@@ -1,6 +1,6 @@
 import type { VNode } from 'preact';
 
-import type { ExplainedAnswer, Explanation } from '../../src/management/api/routes.js';
+import type { ExplainedResponse, Explanation } from '../../src/management/api/routes.js';
 import { Empty, Failure } from '../components/parts.js';
 import { RuleFlow } from '../components/rule-flow.js';
 import { submitToQuery } from '../data/location.js';
@@ -77,7 +77,7 @@ function Result({ parameters }: { parameters: string }): VNode {
 function Answer({
   answer: { summary, routeId, entrances, rule, backends = [] },
 }: {
-  answer: ExplainedAnswer;
+  answer: ExplainedResponse;
 }): VNode {
   const notes = backends.flatMap(({ query, nothingStored }) => [
     ...(query ? [`Time series query: ${query}`] : []),

@@ -12,6 +12,10 @@ describe('the public interface', () => {
     expect(findBreaks(promised, currentFacts())).to.deep.equal([]);
   });
 
+  it('has every addition recorded in its snapshot (make interface)', () => {
+    expect([...currentFacts().keys()].filter((name) => !promised.has(name))).to.deep.equal([]);
+  });
+
   const FIELD = 'crd K/v1 $.spec.a';
   const cases = [
     ['a removed flag', 'flag run --wire', '', true],
