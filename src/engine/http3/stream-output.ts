@@ -46,22 +46,33 @@ export class StreamOutput {
   }
 
   flush(): WriteOutcome {
-    const waiting = this.#waiting.splice(0);
-    for (const [index, bytes] of waiting.entries())
-      this.#write(bytes, this.isEnded && index === waiting.length - 1);
+    const waiting = this.#waiting;
+    for (let bytes = waiting[0]; bytes; bytes = waiting[0]) {
+      const rest = this.#offer(bytes, this.isEnded && waiting.length === 1);
+      if (rest) {
+        waiting[0] = rest;
+        break;
+      }
+      waiting.shift();
+    }
     return this.#outcome();
   }
 
   #write(bytes: Buffer, ends: boolean): void {
-    const taken = this.isWaiting ? 0 : this.#stream.write(bytes, ends);
+    const rest = this.isWaiting ? bytes : this.#offer(bytes, ends);
+    if (rest) this.#waiting.push(rest.buffer === joined.buffer ? Buffer.from(rest) : rest);
+  }
+
+  /** Returns what still has to be written. */
+  #offer(bytes: Buffer, ends: boolean): Buffer | undefined {
+    const taken = this.#stream.write(bytes, ends);
     if (taken === BROKEN) {
       this.#isBroken = true;
-      return;
+      return undefined;
     }
     this.written += taken;
-    if (taken === bytes.length) return;
-    const rest = bytes.subarray(taken);
-    this.#waiting.push(rest.buffer === joined.buffer ? Buffer.from(rest) : rest);
+    if (taken === bytes.length) return undefined;
+    return taken === 0 ? bytes : bytes.subarray(taken);
   }
 
   #outcome(): WriteOutcome {

@@ -16,8 +16,8 @@ const SET_LOCAL_ADDRESS_ENABLE = 84;
 const SET_CAPABILITIES = 87;
 const ALL_ADDRESSES = 0xf;
 
-/** `bytes` are datagrams of {@link DATAGRAM_BYTES}, the last of which may be shorter. Both buffers are valid during the call. */
-type Send = (bytes: Buffer, address: Buffer) => void;
+/** `bytes` are datagrams of `size` bytes, the last of which may be shorter. Both buffers are valid during the call. */
+export type Send = (bytes: Buffer, size: number, address: Buffer) => void;
 
 /** Moves datagrams, with their addresses, into and out of OpenSSL's memory queues. OpenSSL never sees a socket. */
 export class DatagramQueues {
@@ -80,16 +80,28 @@ export class DatagramQueues {
     }
   }
 
-  /** Full datagrams for one address lie next to each other, and leave together. */
+  /** Datagrams of one size for one address leave together, with at most one shorter one at their end. */
   #sendRuns(count: number, send: Send): void {
-    for (let first = 0, index = 0; index < count; index++) {
-      const length = this.#messages.get(index * MESSAGE.words + MESSAGE.length);
-      if (length === DATAGRAM_BYTES && index + 1 < count && this.#isSameAddress(index, index + 1)) continue;
-      const address = this.#addressViews[index];
-      if (address)
-        send(this.#data.bytes.subarray(first * DATAGRAM_BYTES, index * DATAGRAM_BYTES + length), address);
-      first = index + 1;
+    const { bytes } = this.#data;
+    for (let next = 0; next < count;) {
+      const first = next++;
+      const size = this.#lengthOf(first);
+      const start = first * DATAGRAM_BYTES;
+      let end = start + size;
+      for (let length = size; length === size && next < count; next++) {
+        length = this.#lengthOf(next);
+        if (length > size || !this.#isSameAddress(first, next)) break;
+        // Full datagrams are often a few bytes shorter than their slots.
+        bytes.copyWithin(end, next * DATAGRAM_BYTES, next * DATAGRAM_BYTES + length);
+        end += length;
+      }
+      const address = this.#addressViews[first];
+      if (address) send(bytes.subarray(start, end), size, address);
     }
+  }
+
+  #lengthOf(index: number): number {
+    return this.#messages.get(index * MESSAGE.words + MESSAGE.length);
   }
 
   #isSameAddress(a: number, b: number): boolean {

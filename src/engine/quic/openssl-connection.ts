@@ -1,7 +1,7 @@
 import { readPeerCertificate } from '../transport/openssl/peer-certificate.js';
 import type { PeerCertificate } from '../transport/transport.js';
 import type { QuicLibrary } from './library.js';
-import { OpenSslStream } from './openssl-stream.js';
+import { OpenSslStream, OpenStreams } from './openssl-stream.js';
 import type { QuicConnection, QuicHandler, QuicStream } from './quic.js';
 
 const NO_DEFAULT_STREAM = 0;
@@ -22,7 +22,7 @@ export class OpenSslConnection implements QuicConnection {
   handler: QuicHandler | undefined = undefined;
   readonly #library: QuicLibrary;
   readonly #wake: (connection: OpenSslConnection) => void;
-  readonly #streams = new Set<OpenSslStream>();
+  readonly #streams = new OpenStreams();
   #ssl: number;
   #closeCode: number | undefined = undefined;
   #peer: PeerCertificate | undefined = undefined;

@@ -17,18 +17,23 @@ const ERROR = { wantsRead: 2, wantsWrite: 3, ended: 6 } as const;
 /** Stream states from this one on: reset by us, which is how OpenSSL answers STOP_SENDING; reset by the peer; closed. */
 const RESET = 4;
 
+/** The streams of one connection, which must be freed before it. */
+export class OpenStreams extends Set<OpenSslStream> {
+  /** The size of their send buffers together. */
+  sendBytes = 0;
+}
+
 /** Owns one stream object of OpenSSL. After `release` every method is harmless. */
 export class OpenSslStream implements QuicStream {
   readonly id: number;
   readonly #library: QuicLibrary;
-  readonly #open: Set<OpenSslStream>;
+  readonly #open: OpenStreams;
   /** OpenSSL's send buffer grows and never shrinks, so the lease follows its high-water mark. */
   readonly #memory = quicLease();
   #ssl: number;
   #hasWritten = false;
 
-  /** @param open the streams of the connection, which must be freed before it. */
-  constructor(library: QuicLibrary, ssl: number, open: Set<OpenSslStream>) {
+  constructor(library: QuicLibrary, ssl: number, open: OpenStreams) {
     this.#library = library;
     this.#ssl = ssl;
     this.#open = open.add(this);
@@ -73,6 +78,7 @@ export class OpenSslStream implements QuicStream {
     const taken = q.SSL_write_ex2(ssl, bytes, length, flags, scratch.address) === 1 ? scratch.get(0) : 0;
     // OpenSSL takes no more than the peer's flow control allows.
     this.#memory.shrink(this.#memory.bytes - Math.max(held, used + taken));
+    this.#open.sendBytes += this.#memory.bytes - held;
     return taken > 0 || openssl.c.SSL_get_error(ssl, 0) === ERROR.wantsWrite ? taken : this.#broken();
   }
 
@@ -85,6 +91,7 @@ export class OpenSslStream implements QuicStream {
   release(): void {
     this.#library.openssl.c.SSL_free(this.#ssl);
     this.#ssl = 0;
+    this.#open.sendBytes -= this.#memory.bytes;
     this.#memory.release();
     this.#open.delete(this);
   }
@@ -95,9 +102,7 @@ export class OpenSslStream implements QuicStream {
     memory.force(Math.max(Math.min(bytes, MIN_SEND_BYTES) - memory.bytes, 0));
     let more = Math.min(bytes, MAX_SEND_BYTES) - memory.bytes;
     if (more <= 0) return memory.bytes;
-    let free = MAX_CONNECTION_BYTES;
-    for (const stream of this.#open) free -= stream.#memory.bytes;
-    more = Math.min(more, free);
+    more = Math.min(more, MAX_CONNECTION_BYTES - this.#open.sendBytes);
     if (more > 0) memory.grow(more);
     return memory.bytes;
   }

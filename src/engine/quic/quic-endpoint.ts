@@ -79,6 +79,7 @@ export class QuicEndpoint<T extends QuicTls> implements DatagramHandler, ShardHo
   readonly #connections = new Map<OpenSslConnection, Accepted>();
   /** By connection object, from the ClientHello on. */
   readonly #selected = new Map<number, T>();
+  #recent: Client | undefined;
   #unfinished = 0;
   #validatesUntil = 0;
   #clock: NodeJS.Timeout | undefined;
@@ -118,7 +119,7 @@ export class QuicEndpoint<T extends QuicTls> implements DatagramHandler, ShardHo
   }
 
   onDatagram(datagram: Buffer, from: DatagramPeer): void {
-    const client = this.#clients.get(keyOf(from));
+    const client = this.#find(from);
     if (mayOpenConnection(datagram)) this.#onInitial(datagram, from, client);
     else client?.shard.receive(datagram, client.address);
     if (client) for (const connection of client.connections) connection.wake();
@@ -134,13 +135,14 @@ export class QuicEndpoint<T extends QuicTls> implements DatagramHandler, ShardHo
     return selected;
   };
 
-  readonly send = (bytes: Buffer, address: Buffer): void => {
+  readonly send = (bytes: Buffer, size: number, address: Buffer): void => {
     const decoded = decodeAddress(this.#system, address);
     // The socket remembers the encoded form of a peer by its identity.
-    const peer = this.#clients.get(keyOf(decoded))?.peer ?? decoded;
-    if (bytes.length > DATAGRAM_BYTES && this.#socket.sendSegments?.(bytes, DATAGRAM_BYTES, peer)) return;
-    for (let at = 0; at < bytes.length; at += DATAGRAM_BYTES)
-      this.#socket.sendTo(bytes.subarray(at, at + DATAGRAM_BYTES), peer);
+    const peer = this.#find(decoded)?.peer ?? decoded;
+    if (bytes.length === size) this.#socket.sendTo(bytes, peer);
+    else if (!this.#socket.sendSegments?.(bytes, size, peer))
+      for (let at = 0; at < bytes.length; at += size)
+        this.#socket.sendTo(bytes.subarray(at, at + size), peer);
   };
 
   serve(connection: OpenSslConnection): void {
@@ -161,6 +163,7 @@ export class QuicEndpoint<T extends QuicTls> implements DatagramHandler, ShardHo
     this.#selected.delete(ssl);
     memory.release();
     client.connections.delete(connection);
+    this.#recent = undefined;
     if (client.connections.size === 0) this.#clients.delete(keyOf(client.peer));
     if (!connection.handler) this.#unfinished--;
     this.#service.onClosed(connection.handler !== undefined);
@@ -169,6 +172,13 @@ export class QuicEndpoint<T extends QuicTls> implements DatagramHandler, ShardHo
     } catch (error) {
       this.onFault(error);
     }
+  }
+
+  /** Datagrams come and go in bursts of one client. */
+  #find(peer: DatagramPeer): Client | undefined {
+    const recent = this.#recent;
+    if (recent?.peer.port === peer.port && recent.peer.address === peer.address) return recent;
+    return (this.#recent = this.#clients.get(keyOf(peer)));
   }
 
   #onInitial(datagram: Buffer, peer: DatagramPeer, known: Client | undefined): void {
@@ -181,7 +191,8 @@ export class QuicEndpoint<T extends QuicTls> implements DatagramHandler, ShardHo
     const client = known ?? this.#createClient(peer, this.#isUnderLoad() || hasToken(datagram));
     client?.shard.receiveInitial(datagram, client.address, (connection, ssl) => {
       const memory = quicLease();
-      const isWelcome = (!known || (this.isAccepting && this.#hasRoom())) && memory.grow(CONNECTION_BYTES);
+      const isWelcome = !known || (this.isAccepting && this.#hasRoom());
+      memory.force(CONNECTION_BYTES);
       this.#clients.set(keyOf(peer), client);
       client.connections.add(connection);
       this.#connections.set(connection, { client, ssl, memory });
@@ -206,8 +217,14 @@ export class QuicEndpoint<T extends QuicTls> implements DatagramHandler, ShardHo
     return now < this.#validatesUntil;
   }
 
+  /** Asked before the handshake costs anything. */
   #hasRoom(): boolean {
-    return this.size < MAX_CONNECTIONS && this.#unfinished < MAX_HANDSHAKES && this.#service.admits();
+    if (this.size >= MAX_CONNECTIONS || this.#unfinished >= MAX_HANDSHAKES || !this.#service.admits())
+      return false;
+    const memory = quicLease();
+    const isAvailable = memory.grow(CONNECTION_BYTES);
+    memory.release();
+    return isAvailable;
   }
 
   /** The shard depends on the address alone, so the token of a Retry returns to the shard that can read it. */

@@ -1,6 +1,6 @@
 import { toAlpnList } from '../transport/tls/alpn.js';
 import { atTurnEnd, type TurnEndTask } from '../transport/turn-end.js';
-import type { DatagramQueues } from './datagram-queues.js';
+import type { DatagramQueues, Send } from './datagram-queues.js';
 import type { Handshakes } from './handshakes.js';
 import type { QuicLibrary } from './library.js';
 import { OpenSslConnection } from './openssl-connection.js';
@@ -17,7 +17,7 @@ export interface ShardHost {
   readonly handshakes: Handshakes;
   readonly alpn: readonly string[];
   readonly choose: NonNullable<Handshakes['choose']>;
-  readonly send: (bytes: Buffer, address: Buffer) => void;
+  readonly send: Send;
   /** The connection had activity and is still open. Must not throw. */
   serve(connection: OpenSslConnection): void;
   /** The connection has been freed. Must not throw. */

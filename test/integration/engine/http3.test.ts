@@ -1,7 +1,10 @@
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { connect as connectHttp2 } from 'node:http2';
+import { connect as connectHttp2, createServer as createHttp2Server } from 'node:http2';
 import { get } from 'node:https';
+import { buffer } from 'node:stream/consumers';
+import type { AddressInfo } from 'node:net';
+import { gunzipSync } from 'node:zlib';
 import { expect } from 'chai';
 import { ERROR, frame, GOAWAY, varints } from '../../../src/engine/http3/frames.js';
 import { VALIDATE_FROM } from '../../../src/engine/quic/quic-endpoint.js';
@@ -65,9 +68,9 @@ const ignore = (): void => undefined;
 
   async function goAwayOf(client: Http3Client, id: number): Promise<void> {
     const control = await client.until(() => client.acceptStream());
-    const buffer = Buffer.alloc(64);
+    const bytes = Buffer.alloc(64);
     await client.until(() =>
-      buffer.subarray(0, Math.max(control.read(buffer), 0)).includes(frame(GOAWAY, varints(id))),
+      bytes.subarray(0, Math.max(control.read(bytes), 0)).includes(frame(GOAWAY, varints(id))),
     );
   }
 
@@ -177,6 +180,89 @@ const ignore = (): void => undefined;
     await until(
       () => origin.held[1]?.request.socket.destroyed === true && memoryBudget.usedBytes('http3') === 0,
     );
+  });
+
+  it('frees the streams of cancelled downloads', async () => {
+    const client = await connect();
+    await client.until(() => client.acceptStream());
+    const idle = memoryBudget.usedBytes('http3');
+    for (const size of [100_000, 3_000_000]) {
+      const call = await client.open(requestFrame(`/bytes/${size}`), true);
+      await client.until(() => call.stream.read(Buffer.alloc(1)) > 0);
+      call.stream.release();
+    }
+    await until(() => memoryBudget.usedBytes('http3') === idle);
+  });
+
+  it('stops reading an upload while the backend does not read, and goes on when it does', async () => {
+    await serve(undefined, { maxRequestBodyBytes: -1 });
+    const client = await connect();
+    const call = await client.open(requestFrame('/held', POST), false);
+    const body = patterned(40_000_000);
+    let isSent = false;
+    const sent = call.send(dataFrame(body), true).then(() => (isSent = true));
+    await until(() => origin.held[0]?.request.socket.isPaused() === true);
+    expect(isSent).to.equal(false);
+    const { request, response } = origin.held[0] ?? expect.fail();
+    response.end(digestOf(await buffer(request)));
+    await sent;
+    expect(String((await call.receive()).body)).to.equal(digestOf(body));
+  });
+
+  it('still serves responses, but no new connection, while the memory budget is used up', async () => {
+    const client = await connect();
+    await client.request('/');
+    const { limitBytes } = memoryBudget;
+    memoryBudget.setLimit(0);
+    try {
+      expect(digestOf((await client.request('/bytes/200000')).body)).to.equal(digestOf(patterned(200_000)));
+      clients.push(new QuicClient(port, { serverName: 'a.test' }));
+      await until(() => lab.counters.readListener(0).connectionsRefused > 0);
+    } finally {
+      memoryBudget.setLimit(limitBytes);
+    }
+  });
+
+  it('does not offer HTTP/3 on a port that expects the PROXY protocol', async () => {
+    await serve(undefined, { proxyProtocol: true });
+    const other = createSocket('udp4');
+    await once(other.bind(port, '127.0.0.1'), 'listening');
+    expect(other.address().port).to.equal(port);
+    other.close();
+  });
+
+  it('compresses a large response', async () => {
+    const { routes } = http3Configuration(port, originPort);
+    const compression = { codings: ['gzip' as const], contentTypes: ['*'], minBytes: 0 };
+    await lab.serve({
+      routes: routes.map((route) => ({
+        ...route,
+        rules: route.rules.map((rule) => ({ ...rule, compression })),
+      })),
+    });
+    const call = await (await connect()).open(requestFrame('/held', { 'accept-encoding': 'gzip' }), true);
+    await until(() => origin.held.length === 1);
+    origin.held[0]?.response.setHeader('content-type', 'text/plain').end(patterned(2_000_000));
+    expect(digestOf(gunzipSync((await call.receive()).body))).to.equal(digestOf(patterned(2_000_000)));
+  });
+
+  it('streams in both directions with an HTTP/2 backend, as gRPC does', async () => {
+    const backend = createHttp2Server((request, response) => {
+      response.addTrailers({ 'grpc-status': '0' });
+      request.pipe(response);
+    });
+    await once(backend.listen(0, '127.0.0.1'), 'listening');
+    const { upstreams } = http3Configuration(port, (backend.address() as AddressInfo).port);
+    await lab.serve({ upstreams: upstreams.map((upstream) => ({ ...upstream, protocol: 'h2c' })) });
+    const head = requestFrame('/', { ...POST, 'content-type': 'application/grpc', te: 'trailers' });
+    const call = await (await connect()).open(Buffer.concat([head, dataFrame('ping')]), false);
+    await call.receive(() => String(call.body) === 'ping');
+    await Promise.all([call.send(dataFrame(patterned(2_000_000)), true), call.receive()]);
+    backend.close();
+    expect([digestOf(call.body.subarray(4)), call.sections[1]]).to.eql([
+      digestOf(patterned(2_000_000)),
+      { 'grpc-status': '0' },
+    ]);
   });
 
   it('applies the body limit of the listener', async () => {

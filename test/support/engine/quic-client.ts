@@ -1,7 +1,7 @@
 import { createSocket } from 'node:dgram';
 import { DatagramQueues } from '../../../src/engine/quic/datagram-queues.js';
 import { loadQuic, NativeMemory } from '../../../src/engine/quic/library.js';
-import { OpenSslStream } from '../../../src/engine/quic/openssl-stream.js';
+import { OpenSslStream, OpenStreams } from '../../../src/engine/quic/openssl-stream.js';
 import { encodeAddress } from '../../../src/engine/transport/epoll/socket-addresses.js';
 import { loadSystemCalls } from '../../../src/engine/transport/epoll/system-calls.js';
 import { loadKoffi } from '../../../src/engine/transport/load-koffi.js';
@@ -30,7 +30,7 @@ export class QuicClient {
   readonly #input = this.#queues.create();
   readonly #output = this.#queues.create();
   readonly #socket = createSocket('udp4');
-  readonly #streams = new Set<OpenSslStream>();
+  readonly #streams = new OpenStreams();
   readonly #port: number;
   readonly #options: QuicClientOptions;
   readonly #connect = bind('int SSL_connect(uintptr_t)');
@@ -137,9 +137,9 @@ export class QuicClient {
     this.#library.q.SSL_handle_events(this.#ssl);
     for (const waiter of this.#waiters) waiter();
     this.#library.openssl.c.ERR_clear_error();
-    this.#queues.take(this.#output, (bytes) => {
-      for (let at = 0; at < bytes.length; at += 1200) {
-        const datagram = Buffer.from(bytes.subarray(at, at + 1200));
+    this.#queues.take(this.#output, (bytes, size) => {
+      for (let at = 0; at < bytes.length; at += size) {
+        const datagram = Buffer.from(bytes.subarray(at, at + size));
         if (!this.#options.loses?.(datagram, false)) this.#socket.send(datagram, this.#port, '127.0.0.1');
       }
     });
