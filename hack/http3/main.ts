@@ -172,8 +172,8 @@ try {
     console.log(
       `     resident memory: ${Math.round(before / 1e6)} MB, grown by ${Math.round(grown / 1e3)} KB`,
     );
-    // A connection that is not freed holds over 100 KB.
-    assert.ok(grown < CONNECTIONS * 30_000);
+    // The heaps of the workers still grow by some MB. The budget reckons 128 KiB for a connection that is not freed.
+    assert.ok(grown < CONNECTIONS * 50_000);
   });
   await list.check('shutdown completes the accepted requests', async () => {
     const responses = Promise.all(Array.from({ length: 6 }, () => gtlsclient('/held')));
