@@ -15,6 +15,9 @@ import {
 import { joinIdToken, randomId, type Sealer, type Session, splitIdToken } from './session.js';
 import { claimRefresh, type RefreshOutcome, type SharedRefreshes } from './shared-refreshes.js';
 
+/** Opened cookies are found by their last characters, because hashing a whole cookie takes over a microsecond. */
+const KEY_LENGTH = 32;
+
 export interface SessionOptions extends ClaimRules {
   readonly sessionLifetimeMs: number;
   readonly forwardAccessToken: boolean;
@@ -47,7 +50,9 @@ const REFRESH_AFTER = 0.75;
 export class Sessions {
   readonly #options: SessionOptions;
   /** By the first cookie, which holds the authentication tag of the whole. Decrypting costs far more than a request. */
-  readonly #opened = new ExpiringMap<OpenSession>(MAX_REMEMBERED);
+  readonly #opened = new ExpiringMap<{ readonly cookie: string; readonly opened: OpenSession }>(
+    MAX_REMEMBERED,
+  );
 
   constructor(options: SessionOptions) {
     this.#options = options;
@@ -67,12 +72,13 @@ export class Sessions {
   find(own: OwnCookies): OpenSession | undefined {
     const first = own.get('0');
     if (first === undefined) return undefined;
-    const known = this.#opened.get(first, this.#options.now());
-    if (known) return known;
+    const known = this.#opened.get(first.slice(-KEY_LENGTH), this.#options.now());
+    if (known?.cookie === first) return known.opened;
     const opened = this.#open(sealedSessionOf(own));
+    if (!opened) return undefined;
     // A copy, because a slice would keep the whole Cookie header alive.
-    if (opened)
-      this.#opened.set(Buffer.from(first, 'latin1').toString('latin1'), opened, opened.session.endsAtMs);
+    const cookie = Buffer.from(first, 'latin1').toString('latin1');
+    this.#opened.set(cookie.slice(-KEY_LENGTH), { cookie, opened }, opened.session.endsAtMs);
     return opened;
   }
 
