@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { TSchema } from '@sinclair/typebox';
 
 import { isRecord } from '../util/is-record.js';
-import { type FieldFacts, isValueSchema, memberOf, type NameFacts } from './fields.js';
+import { type FieldFacts, isValueSchema, memberOf, type NameFacts } from '../formats/options/fields.js';
 
 /** A key of the configuration file, on the way down. */
 interface Place {

@@ -1,18 +1,19 @@
+import type { Stage } from '../apis/controls/control-definition.js';
+import { CLASS_CONTROLS } from '../graph/nodes/class-controls.js';
 import type { TricksterTrafficNode } from '../graph/policies/trickster-traffic/trickster-traffic-node.js';
 import type { RuleTraffic } from '../graph/policies/trickster-traffic/trickster-traffic-resolver.js';
 import type { AccessControl } from '../ir/access-control.js';
 import type { HttpRule } from '../ir/http.js';
 import { isBelowPath } from '../formats/http/lies-below.js';
 import { identityHeadersOf } from './authentication.js';
-import { toAccessControls, toErrorPages } from './controls/policy-controls.js';
+import { comesBack } from './comes-back.js';
+import { toPolicyControls } from './controls/policy-controls.js';
 import {
   toProxyHeaderControls,
   toSnippetControls,
   toUnderscoreFilters,
   withSnippetsLast,
 } from './nginx-controls.js';
-import { toResponse, toCopies } from './policy-responses.js';
-import { comesBack, toRewriters } from './rewriters.js';
 import { withRuleSettings } from './rule-settings.js';
 import { UpstreamNames, type UpstreamRequest } from './upstream-request.js';
 
@@ -34,10 +35,7 @@ interface Guards {
   readonly isChallengeSolver?: boolean;
 }
 
-const PAGES = 'error_pages';
-/** These controls act on requests that passed access control. */
-const LAST = new Set(['request_rewriters', 'rules']);
-const AUTHENTICATORS = 'authenticators';
+const AUTHENTICATORS = 'authenticators/';
 
 /**
  * Adds to each rule the keys of all controls that run before it: class, Gateway, route, rule. No level
@@ -57,45 +55,56 @@ export function guardRules(
     const policies = policiesOf.get(rule.index) ?? [];
     const closing = policies.find(({ closes }) => closes);
     if (closing) return closeRule(rule, closing);
-    const pages = policies.flatMap((policy) => toErrorPages(policy, upstreams));
+    const inStages = (...stages: readonly Stage[]): readonly AccessControl[] =>
+      policies.flatMap((policy) => stages.flatMap((stage) => toPolicyControls(policy, stage, upstreams)));
+    const pages = inStages('errors');
     // A redirect requires no authentication, least of all one to https: the password would be sent in clear
     // text first.
     const isRedirect = rule.filters.some(({ type }) => type === 'redirect');
     // A certificate authority has no credentials. A policy of the route's own could rewrite the path, so it ends the exemption.
     const isChallenge = isChallengeSolver && policies.every(targetsOnlyListeners);
     const own = withSnippetsLast(policies).flatMap((policy) => {
-      const all = [...toSnippetControls(policy, rule), ...toAccessControls(policy, upstreams)];
+      const all = [...toSnippetControls(policy, rule), ...toPolicyControls(policy, 'access', upstreams)];
       if (isRedirect) return all.filter(({ type }) => type !== 'authentication');
       if (isChallenge) return all.flatMap(withoutAuthentication);
       return isExempt(rule, policy) ? all.flatMap(withoutCredentials) : all;
     });
-    const copies = isRedirect
-      ? []
-      : policies.flatMap((policy) => [...toCopies(policy, upstreams), ...toResponse(policy)]);
-    const rewriters = [
-      ...policies.flatMap((policy) => toRewriters(policy, rule)),
-      ...toProxyHeaderControls(policies),
+    const dispatch: readonly Stage[] = isRedirect ? [] : ['dispatch'];
+    const rewrite: readonly Stage[] = [
+      ...(comesBack(rule) ? [] : (['request'] as const)),
+      ...(isRedirect ? [] : (['response'] as const)),
     ];
+    const dispatchers = inStages(...dispatch);
+    const rewriters = [...inStages(...rewrite), ...toProxyHeaderControls(policies)];
     const first = toUnderscoreFilters(policies);
-    controls.push(...first, ...pages, ...own, ...copies, ...rewriters);
+    controls.push(...first, ...pages, ...own, ...dispatchers, ...rewriters);
     const keys = (some: readonly AccessControl[]): readonly string[] => some.map(({ key }) => key);
-    const sectionsOfClass = (test: (section: string) => boolean): readonly string[] =>
-      ofClass.filter((key) => test(key.slice(0, key.indexOf('/'))));
-    const others = new Set([PAGES, ...LAST, ...(isRedirect || isChallenge ? [AUTHENTICATORS] : [])]);
+    const classKeys =
+      isRedirect || isChallenge ? ofClass.filter((key) => !key.startsWith(AUTHENTICATORS)) : ofClass;
     const accessControls = [
       ...keys(first),
-      ...sectionsOfClass((section) => section === PAGES),
+      ...keysInStages(classKeys, ['errors']),
       ...keys(pages),
-      ...sectionsOfClass((section) => !others.has(section)),
+      ...keysInStages(classKeys, ['access']),
       ...keys(own),
-      ...keys(copies),
-      ...sectionsOfClass((section) => LAST.has(section) && !comesBack(rule)),
+      ...keysInStages(classKeys, dispatch),
+      ...keys(dispatchers),
+      ...keysInStages(classKeys, rewrite),
       ...keys(rewriters),
     ];
     const set = withRuleSettings(rule, policies, optionalTelemetry);
     return accessControls.length === 0 ? set : { ...set, accessControls };
   });
   return { rules: guarded, controls, requests: upstreams.requests };
+}
+
+const STAGE_OF_SECTION = new Map(CLASS_CONTROLS.map(({ section, stage }) => [section, stage]));
+
+/** Selects from the keys of a class's controls, which are `section/name`. */
+function keysInStages(keys: readonly string[], stages: readonly Stage[]): readonly string[] {
+  return keys.filter((key) =>
+    stages.includes(STAGE_OF_SECTION.get(key.slice(0, key.indexOf('/'))) ?? 'access'),
+  );
 }
 
 function targetsOnlyListeners({ targets }: TricksterTrafficNode): boolean {

@@ -1,7 +1,7 @@
 import type { TricksterTrafficNode } from '../graph/policies/trickster-traffic/trickster-traffic-node.js';
 import type { AccessControl } from '../ir/access-control.js';
 import type { HttpRule } from '../ir/http.js';
-import { comesBack } from './rewriters.js';
+import { comesBack } from './comes-back.js';
 
 /** Runs first of all, so that no access control or snippet sees such a header. */
 export function toUnderscoreFilters(policies: readonly TricksterTrafficNode[]): readonly AccessControl[] {

@@ -1,60 +1,37 @@
-/**
- * The sections of the configuration file whose entries a class can apply to all its routes, by the class
- * parameter that selects them. Listed in the order in which the controls run.
- */
-export const CLASS_CONTROLS = [
-  {
-    section: 'error_pages',
-    parameter: 'error_pages_name',
-    field: 'errorPagesName',
-    meaning: 'The error pages for all routes of the class. Policies override them per status.',
-  },
-  {
-    section: 'ip_acls',
-    parameter: 'ip_acl_name',
-    field: 'ipAclName',
-    meaning: 'The [IP ACL](../guides/class-controls.md) for all routes of the class.',
-  },
-  {
-    section: 'rate_limiters',
-    parameter: 'rate_limiter_name',
-    field: 'rateLimiterName',
-    meaning: 'The rate limiter, shared by all routes of the class.',
-  },
-  {
-    section: 'response_rates',
-    parameter: 'response_rate_name',
-    field: 'responseRateName',
-    meaning: 'The bandwidth limit for each response, on all routes of the class.',
-  },
-  {
-    section: 'authenticators',
-    parameter: 'authenticator_name',
-    field: 'authenticatorName',
-    meaning: 'The [authenticator](../guides/class-controls.md#authenticators) for all routes of the class.',
-  },
-  {
-    section: 'request_rewriters',
-    parameter: 'req_rewriter_name',
-    field: 'requestRewriterName',
-    meaning: 'The rewriter for all requests that pass access control.',
-  },
-  {
-    section: 'rules',
-    parameter: 'rule_name',
-    field: 'ruleName',
-    meaning:
-      'The [rule](../guides/class-controls.md#rules) that conditionally rewrites or redirects requests.',
-  },
-] as const;
+import { type ControlDefinition, type Stage, STAGES } from '../../apis/controls/control-definition.js';
+import type { ConfigOf } from '../../apis/controls/control-schemas.js';
+import { CONTROLS, type KnownControl } from '../../apis/controls/registry.js';
+
+/** A section of the configuration file, with the class parameter that applies an entry to all routes of a class. */
+interface ClassControl {
+  readonly stage: Stage;
+  readonly section: string;
+  readonly parameter: string;
+  readonly field: string;
+  readonly meaning: string;
+}
+
+/** The controls that a class can apply, in the order in which they run. */
+export function classControlsOf(controls: readonly ControlDefinition[]): readonly ClassControl[] {
+  return controls
+    .flatMap(({ stage, config }) => {
+      if (!config) return [];
+      const { name, field, meaning } = config.parameter;
+      return [{ stage, section: config.section, parameter: name, field, meaning }];
+    })
+    .toSorted((a, b) => STAGES.indexOf(a.stage) - STAGES.indexOf(b.stage));
+}
+
+export const CLASS_CONTROLS = classControlsOf(CONTROLS);
 
 /** Names of the entries that a class has chosen. */
-export type ClassControls = Readonly<Partial<Record<(typeof CLASS_CONTROLS)[number]['field'], string>>>;
+export type ClassControls = Readonly<Partial<Record<ConfigOf<KnownControl>['parameter']['field'], string>>>;
 
 /** The controls that a class applies to all its routes, as `section/name`. */
 export function controlsOfClass(parameters: ClassControls): readonly string[] {
+  const names: Readonly<Record<string, string | undefined>> = parameters;
   return CLASS_CONTROLS.flatMap(({ field, section }) => {
-    const name = parameters[field];
+    const name = names[field];
     return name === undefined ? [] : [`${section}/${name}`];
   });
 }

@@ -1,31 +1,31 @@
 import { readFileSync } from 'node:fs';
 
+import { RE2JS } from 're2js';
+
+import {
+  type ConfigContext,
+  type ConfigSection,
+  type ControlDefinition,
+  entriesOf,
+} from '../../apis/controls/control-definition.js';
+import type { ConfigOf } from '../../apis/controls/control-schemas.js';
+import type { AuthenticatorOptions } from '../../apis/controls/definitions/authenticator-section.js';
+import { CONTROLS, type KnownControl } from '../../apis/controls/registry.js';
 import { decodeText } from '../../files/decode-text.js';
-import type { AccessControl, ErrorPageSet, IpAcl } from '../../ir/access-control.js';
-import { toIpAcl } from '../../translation/controls/ip-acl.js';
-import { toRateLimit } from '../../translation/controls/rate-limit.js';
-import { toResponseRate } from '../../translation/controls/response-rate.js';
-import { messageOf } from '../../util/errors.js';
-import { parseNetworkList } from '../../formats/network/network-list.js';
+import type { AccessControl } from '../../ir/access-control.js';
 import { shareStructure } from '../../util/collections/share-structure.js';
+import { messageOf } from '../../util/errors.js';
 import type { DecodedSections } from '../schema.js';
-import type { ErrorPageOptions } from '../sections/error-pages.js';
-import type { IpAclOptions } from '../sections/ip-acls.js';
-import { authenticatorFiles, readAuthenticator } from './read-authenticator.js';
-import { readRewriter } from './read-rewriter.js';
-import { readRule } from './read-rule.js';
+import { readAuthenticator } from './read-authenticator.js';
 
-/** Sections of the configuration file that make controls. */
-export type ControlSections = Pick<
-  DecodedSections,
-  'ipAcls' | 'rateLimiters' | 'responseRates' | 'authenticators' | 'errorPages' | 'requestRewriters' | 'rules'
->;
+/** The sections of the configuration file that define controls. */
+export type ControlSections = Partial<Pick<DecodedSections, ConfigOf<KnownControl>['section']>>;
 
-/** Nothing else of the options changes what controls are. */
+/** Drops all other options, which do not affect controls. */
 export function controlSections(options: ControlSections): ControlSections {
-  const { ipAcls, rateLimiters, responseRates, authenticators, errorPages, requestRewriters, rules } =
-    options;
-  return { ipAcls, rateLimiters, responseRates, authenticators, errorPages, requestRewriters, rules };
+  return Object.fromEntries(
+    configsOf(CONTROLS).map((config) => [config.section, entriesOf(options, config)]),
+  );
 }
 
 /** By key, `section/name`. */
@@ -33,16 +33,12 @@ export type ConfiguredControls = ReadonlyMap<string, AccessControl>;
 
 /** Names that a class can give, as `section/name`. */
 export function controlNames(sections: ControlSections): ReadonlySet<string> {
-  return new Set(makersOf(sections).map(([key]) => key));
+  return new Set(allEntries(sections, CONTROLS).map(({ key }) => key));
 }
 
 /** Files whose content is part of controls. */
-export function controlFiles({ ipAcls, authenticators, errorPages }: ControlSections): readonly string[] {
-  const files = [
-    ...Object.values(ipAcls).flatMap(({ allowFile, denyFile }) => [allowFile, denyFile]),
-    ...Object.values(authenticators).flatMap(authenticatorFiles),
-    ...Object.values(errorPages).flatMap((pages) => Object.values(pages).map(({ file }) => file)),
-  ];
+export function controlFiles(sections: ControlSections): readonly string[] {
+  const files = allEntries(sections, CONTROLS).flatMap(({ config, entry }) => config.files?.(entry) ?? []);
   return [...new Set(files.filter((file) => file !== undefined))];
 }
 
@@ -54,13 +50,17 @@ export function controlFiles({ ipAcls, authenticators, errorPages }: ControlSect
 export function readControls(
   sections: ControlSections,
   before: ConfiguredControls = new Map(),
+  definitions: readonly ControlDefinition[] = CONTROLS,
 ): { readonly controls: ConfiguredControls; readonly problems: readonly string[] } {
   const problems: string[] = [];
   const controls = new Map<string, AccessControl>();
-  for (const [key, make] of makersOf(sections)) {
+  for (const { key, name, config, entry } of allEntries(sections, definitions)) {
     const known = before.get(key);
     try {
-      controls.set(key, shareStructure(known, make()));
+      controls.set(
+        key,
+        shareStructure(known, build(config, entry, { key, name, sections, readFile, checkPattern })),
+      );
     } catch (error) {
       problems.push(`${key.replace('/', '.')}: ${messageOf(error)}`);
       if (known) controls.set(key, known);
@@ -69,59 +69,46 @@ export function readControls(
   return { controls, problems };
 }
 
-type Maker = readonly [key: string, make: () => AccessControl];
-
-function makersOf(sections: ControlSections): readonly Maker[] {
-  const { ipAcls, rateLimiters, responseRates, authenticators, errorPages, requestRewriters, rules } =
-    sections;
-  return [
-    ...eachOf('ip_acls', ipAcls, readIpAcl),
-    ...eachOf('rate_limiters', rateLimiters, (key, input, name) => toRateLimit(key, name, input)),
-    ...eachOf('response_rates', responseRates, toResponseRate),
-    ...eachOf('authenticators', authenticators, readAuthenticator),
-    ...eachOf('error_pages', errorPages, readErrorPages),
-    ...eachOf('request_rewriters', requestRewriters, (key, instructions) =>
-      readRewriter(key, instructions, requestRewriters),
-    ),
-    ...eachOf('rules', rules, (key, options) => readRule(key, options, requestRewriters)),
-  ];
+interface Entry {
+  readonly key: string;
+  readonly name: string;
+  readonly config: ConfigSection;
+  readonly entry: unknown;
 }
 
-function eachOf<T>(
-  section: string,
-  entries: Readonly<Record<string, T>>,
-  make: (key: string, options: T, name: string) => AccessControl,
-): readonly Maker[] {
-  return Object.entries(entries).map(([name, options]): Maker => {
-    const key = `${section}/${name}`;
-    return [key, () => make(key, options, name)];
-  });
-}
-
-function readIpAcl(key: string, { allowFile, denyFile, ...options }: IpAclOptions): IpAcl {
-  const { allow, deny = [] } = options;
-  return toIpAcl(key, {
-    ...options,
-    allow: allowFile === undefined ? allow : [...(allow ?? []), ...networksOf(allowFile)],
-    deny: [...deny, ...networksOf(denyFile)],
-  });
-}
-
-function readErrorPages(key: string, pages: Readonly<Record<string, ErrorPageOptions>>): ErrorPageSet {
-  return {
-    key,
-    type: 'error-pages',
-    pages: Object.entries(pages).map(([status, { file, body = '', ...page }]) => ({
-      ...page,
-      statuses: [status],
-      body: file === undefined ? body : decodeText(readFileSync(file)),
+function allEntries(sections: ControlSections, definitions: readonly ControlDefinition[]): readonly Entry[] {
+  return configsOf(definitions).flatMap((config) =>
+    Object.entries(entriesOf(sections, config)).map(([name, entry]) => ({
+      key: `${config.section}/${name}`,
+      name,
+      config,
+      entry,
     })),
-  };
+  );
 }
 
-function networksOf(file: string | undefined): readonly string[] {
-  if (file === undefined) return [];
-  const read = parseNetworkList(decodeText(readFileSync(file)));
-  if ('problem' in read) throw new Error(`${file}: ${read.problem}`);
-  return read.networks;
+function configsOf(definitions: readonly ControlDefinition[]): readonly ConfigSection[] {
+  return definitions.flatMap(({ config }) => config ?? []);
+}
+
+type Builder = Required<Pick<ConfigSection, 'build'>>;
+type SectionWithoutBuilder = Exclude<ConfigOf<KnownControl>, { readonly build: unknown }>['section'];
+
+/** Builders that need the translation, which a definition cannot import. */
+const BUILDERS: Readonly<Record<string, Builder>> = {
+  authenticators: { build: (entry: AuthenticatorOptions, { key }) => readAuthenticator(key, entry) },
+} satisfies Record<SectionWithoutBuilder, Builder>;
+
+function build(config: ConfigSection, entry: unknown, context: ConfigContext): AccessControl {
+  const control = (BUILDERS[config.section] ?? config).build?.(entry, context);
+  if (!control) throw new Error(`${config.section} has no builder`);
+  return control;
+}
+
+function readFile(path: string): string {
+  return decodeText(readFileSync(path));
+}
+
+function checkPattern(pattern: string): void {
+  RE2JS.compile(pattern);
 }

@@ -15,26 +15,7 @@ import { toAuthentication } from '../../translation/authentication.js';
 import { parseHtpasswd, type PasswordList, passwordsOf } from '../../formats/credentials/htpasswd.js';
 import { publicKeysOf } from '../../formats/credentials/public-keys.js';
 import { SecretBytes } from '../../util/secret-bytes.js';
-import type { AuthenticatorOptions } from '../sections/authenticators.js';
-
-/** Files whose content is part of an authenticator. */
-export function authenticatorFiles({
-  users_file,
-  jwt,
-  oidc,
-  auth_request,
-  client_certificate,
-}: AuthenticatorOptions): readonly (string | undefined)[] {
-  return [
-    users_file,
-    jwt?.keys_file,
-    jwt?.ca_file,
-    oidc?.client_secret_file,
-    oidc?.ca_file,
-    auth_request?.ca_file,
-    client_certificate?.ca_file,
-  ];
-}
+import type { AuthenticatorOptions } from '../../apis/controls/definitions/authenticator-section.js';
 
 /** An authenticator with what its files hold now. Throws when it cannot be used. */
 export function readAuthenticator(key: string, options: AuthenticatorOptions): Authentication {

@@ -3,8 +3,8 @@ import { Type } from '@sinclair/typebox';
 import type { TierOptions } from '../../engine/cache/tiers/tier-options.js';
 import { processLimits } from '../../util/process/process-limits.js';
 import { defaultCacheBytes } from '../default-sizes.js';
-import { named, section, value } from '../fields.js';
-import { oneOf, readDuration, sizeFrom } from '../readers.js';
+import { named, section, value } from '../../formats/options/fields.js';
+import { oneOf, readDuration, sizeFrom } from '../../formats/options/readers.js';
 import { filesystemSection, indexSection } from './filesystem.js';
 import { redisSection } from './redis.js';
 

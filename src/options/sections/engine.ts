@@ -2,8 +2,8 @@ import { Type } from '@sinclair/typebox';
 
 import { processLimits } from '../../util/process/process-limits.js';
 import { defaultBudgetBytes } from '../default-sizes.js';
-import { section, value } from '../fields.js';
-import { integerWithin, oneOf, sizeFrom } from '../readers.js';
+import { section, value } from '../../formats/options/fields.js';
+import { integerWithin, oneOf, sizeFrom } from '../../formats/options/readers.js';
 
 /** The threads that serve traffic. */
 export interface EngineOptions {

@@ -1,8 +1,15 @@
 import { Type } from '@sinclair/typebox';
 
 import type { HealthCheck, HttpProbe } from '../../ir/upstream.js';
-import { list, named, section, value } from '../fields.js';
-import { integerWithin, oneOf, readDuration, readName, type Reader, readText } from '../readers.js';
+import { list, named, section, value } from '../../formats/options/fields.js';
+import {
+  integerWithin,
+  oneOf,
+  readDuration,
+  readName,
+  type Reader,
+  readText,
+} from '../../formats/options/readers.js';
 
 const TOKEN = "[A-Za-z0-9!#$%&'*+.^_`|~-]+";
 

@@ -1,6 +1,6 @@
 import { Type } from '@sinclair/typebox';
 
-import { list, named, section, value } from '../fields.js';
+import { list, named, section, value } from '../../formats/options/fields.js';
 import {
   integerWithin,
   readDuration,
@@ -8,7 +8,7 @@ import {
   readName,
   type Reader,
   readAddressRange,
-} from '../readers.js';
+} from '../../formats/options/readers.js';
 import { type IngressOptions, ingressSection } from './ingress.js';
 import { leaderElectionSection, type LeaderElectionOptions } from './leader-election.js';
 import { DEFAULT_NAMESPACE_PATTERN_SIZE } from '../../graph/conflicts/namespace-patterns.js';

@@ -6,8 +6,15 @@ import type {
   RedisPassword,
   RedisTls,
 } from '../../engine/cache/tiers/tier-options.js';
-import { list, section, value } from '../fields.js';
-import { integerWithin, oneOf, readDuration, type Reader, readFlag, readName } from '../readers.js';
+import { list, section, value } from '../../formats/options/fields.js';
+import {
+  integerWithin,
+  oneOf,
+  readDuration,
+  type Reader,
+  readFlag,
+  readName,
+} from '../../formats/options/readers.js';
 
 const readEndpoint: Reader<RedisEndpoint> = (given) => {
   if (typeof given === 'string' && given.startsWith('/')) return { value: { path: given } };

@@ -1,6 +1,14 @@
 import type { TracerOptions } from '../../telemetry/tracing/tracer-options.js';
-import { list, named, section, value } from '../fields.js';
-import { oneOf, readDuration, readFlag, readName, type Reader, readShare, readText } from '../readers.js';
+import { list, named, section, value } from '../../formats/options/fields.js';
+import {
+  oneOf,
+  readDuration,
+  readFlag,
+  readName,
+  type Reader,
+  readShare,
+  readText,
+} from '../../formats/options/readers.js';
 
 const COLLECTOR_PATH = '/v1/traces';
 

@@ -1,68 +1,61 @@
+import type { ControlDefinition, Stage } from '../../apis/controls/control-definition.js';
+import type { PolicyOf } from '../../apis/controls/control-schemas.js';
+import { toIpAcl } from '../../apis/controls/definitions/ip-acl.js';
+import { CONTROLS, type KnownControl } from '../../apis/controls/registry.js';
 import { shownName } from '../../apis/ingress/implied-names.js';
-import type { TricksterTrafficNode } from '../../graph/policies/trickster-traffic/trickster-traffic-node.js';
-import type { AccessControl, ErrorPageSet } from '../../ir/access-control.js';
-import { parseSize } from '../../util/text/size.js';
+import type { AccessControl } from '../../ir/access-control.js';
 import { toAuthentication } from '../authentication.js';
-import { PLAIN_TEXT } from '../policy-responses.js';
 import type { UpstreamNames } from '../upstream-request.js';
-import { toIpAcl } from './ip-acl.js';
-import { toRateLimit } from './rate-limit.js';
-import { toResponseRate } from './response-rate.js';
+import { toErrorPages } from './error-pages.js';
+import { toMirrors } from './mirrors.js';
+import type { PolicySettings } from './policy-settings.js';
 
-/** The access controls of a policy, in the order in which they run. */
-export function toAccessControls(
-  { id, settings }: TricksterTrafficNode,
+type Builder = (policy: PolicySettings, upstreams: UpstreamNames) => readonly AccessControl[];
+type FieldWithoutBuilder = Exclude<PolicyOf<KnownControl>, { readonly build: unknown }>['field'];
+
+/** Builders of the fields that refer to Services or Secrets. They need the graph, which a definition cannot import. */
+const BUILDERS: Readonly<Record<string, Builder>> = {
+  authentication: toPolicyAuthentication,
+  errorPages: toErrorPages,
+  mirror: toMirrors,
+} satisfies Record<FieldWithoutBuilder, Builder>;
+
+/** The controls of a policy in one stage, in the order in which they run. */
+export function toPolicyControls(
+  node: PolicySettings,
+  stage: Stage,
+  upstreams: UpstreamNames,
+  definitions: readonly ControlDefinition[] = CONTROLS,
+): readonly AccessControl[] {
+  return definitions.flatMap(({ stage: own, policy }) => {
+    if (!policy || own !== stage) return [];
+    // With `satisfy: any`, the IP ACL is one of the methods of the authentication.
+    if (policy.field === 'ipACL' && node.settings.authentication?.satisfy === 'any') return [];
+    const settings: unknown = Reflect.get(node.settings, policy.field);
+    if (settings === undefined) return [];
+    const context = { id: node.id, name: shownName(node.id.slice(node.id.indexOf('/') + 1)) };
+    return policy.build?.(settings, context) ?? BUILDERS[policy.field]?.(node, upstreams) ?? [];
+  });
+}
+
+function toPolicyAuthentication(
+  { id, settings }: PolicySettings,
   upstreams: UpstreamNames,
 ): readonly AccessControl[] {
-  const { ipAcl, denyHeaders, authentication, nginx } = settings;
-  const isEnough = authentication?.satisfy === 'any';
+  const { ipACL, authentication, nginx } = settings;
+  if (!authentication) return [];
   // With `any`, a listed address can replace credentials. An unlisted one cannot, or no client would need
   // credentials.
-  const acl = ipAcl && toIpAcl(`ip-acl/${id}`, isEnough ? { default: 'deny', ...ipAcl } : ipAcl);
-  const parts = {
-    key: `authentication/${id}`,
-    upstreams,
-    addresses: isEnough ? acl : undefined,
-    snippet: nginx?.auth,
-  };
+  const addresses =
+    ipACL && authentication.satisfy === 'any'
+      ? toIpAcl(`ip-acl/${id}`, { default: 'deny', ...ipACL })
+      : undefined;
   return [
-    ...(acl && !isEnough ? [acl] : []),
-    ...(denyHeaders ? [{ key: `header-acl/${id}`, type: 'header-acl', deny: denyHeaders } as const] : []),
-    // Limits run before authentication, to slow down password guessing.
-    ...toLimits(id, settings),
-    ...(authentication ? [toAuthentication(authentication, parts)] : []),
-  ];
-}
-
-function toLimits(id: string, settings: TricksterTrafficNode['settings']): readonly AccessControl[] {
-  const { rateLimits = [], requestBody, responseRate } = settings;
-  const maxBytes = parseSize(requestBody?.maxSize ?? '');
-  return [
-    ...rateLimits.map((limit, index) =>
-      toRateLimit(`rate-limit/${id}/${index}`, shownName(`${id.slice(id.indexOf('/') + 1)}-${index}`), limit),
-    ),
-    ...(maxBytes === undefined ? [] : [{ key: `body-limit/${id}`, type: 'body-limit', maxBytes } as const]),
-    ...(responseRate ? [toResponseRate(`response-rate/${id}`, responseRate)] : []),
-  ];
-}
-
-/** Error pages come before all controls that can deny, because denied clients see them. */
-export function toErrorPages(
-  { id, settings }: TricksterTrafficNode,
-  upstreams: UpstreamNames,
-): readonly ErrorPageSet[] {
-  if (!settings.errorPages) return [];
-  const pages = settings.errorPages.map(({ statuses, service, setHeaders = {}, body, ...page }) => ({
-    statuses,
-    ...(service && {
-      service: {
-        upstream: upstreams.http(service),
-        setHeaders: Object.entries(setHeaders).map(([name, value]) => ({ name, value })),
-      },
+    toAuthentication(authentication, {
+      key: `authentication/${id}`,
+      upstreams,
+      addresses,
+      snippet: nginx?.auth,
     }),
-    contentType: page.contentType ?? PLAIN_TEXT,
-    ...(body !== undefined && { body }),
-    replacesBackends: page.replaceBackends ?? false,
-  }));
-  return [{ key: `error-pages/${id}`, type: 'error-pages', pages }];
+  ];
 }

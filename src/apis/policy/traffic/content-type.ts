@@ -9,3 +9,6 @@ export const contentType = Type.Optional(
     description: 'The Content-Type of the body. Defaults to text/plain; charset=utf-8.',
   }),
 );
+
+/** The default of {@link contentType}. */
+export const PLAIN_TEXT = 'text/plain; charset=utf-8';

@@ -1,45 +1,24 @@
 import { Type } from '@sinclair/typebox';
 
+import { policySchemas } from '../../controls/control-schemas.js';
+import { CONTROLS } from '../../controls/registry.js';
 import { namespaced, type Described } from '../../schema.js';
 import { groupsOf, policyTargetRefs } from '../policy-targets.js';
-import { answer } from './answer.js';
-import { authentication } from './authentication/authentication.js';
 import { backends } from './backends.js';
 import { compression } from './compression.js';
-import { denyHeaders } from './deny-headers.js';
-import { errorPages } from './error-pages.js';
-import { ipAcl } from './ip-acl.js';
-import { mirror } from './mirror.js';
 import { nginx } from './nginx.js';
-import { rateLimits } from './rate-limits.js';
 import { redirects } from './redirects.js';
-import { requestRewriter } from './request-rewriter.js';
-import { responseRewriter } from './response-rewriter.js';
-import { requestBody } from './request-body.js';
-import { responseRate } from './response-rate.js';
 import { telemetry } from './telemetry.js';
 
 const TARGETS = ['Gateway', 'ListenerSet', 'HTTPRoute', 'GRPCRoute', 'Service', 'Ingress'] as const;
 export const TRAFFIC_POLICY_TARGETS = groupsOf(TARGETS);
 
 /** Access controls and limits. They apply to client requests, so they cannot target a Service. */
-const accessControls = {
-  ipACL: ipAcl,
-  denyHeaders,
-  rateLimits,
-  requestBody,
-  responseRate,
-  authentication,
-  nginx,
-};
+const accessControls = { ...policySchemas(CONTROLS, ['access']), nginx };
 
 /** How routes handle the requests that they allow. */
 const routeSettings = {
-  errorPages,
-  requestRewriter,
-  responseRewriter,
-  mirror,
-  answer,
+  ...policySchemas(CONTROLS, ['errors', 'dispatch', 'request', 'response']),
   compression,
   redirects,
   telemetry,

@@ -30,7 +30,7 @@ const OWN_FIELDS: ReadonlySet<string> = new Set(
 
 /** The settings of a policy, with all references resolved. An absent field sets nothing. */
 export interface TrafficSettings extends Omit<Spec, (typeof RESOLVED_FIELDS)[number]> {
-  readonly ipAcl?: IpAclSettings;
+  readonly ipACL?: IpAclSettings;
   readonly authentication?: AuthenticationSettings;
   readonly backends?: BackendSettings;
   readonly errorPages?: readonly ErrorPageSettings[];
@@ -49,7 +49,7 @@ export function readTrafficSettings(
   const { ipACL, authentication, errorPages, mirror, nginx } = spec;
   const readings: readonly (SettingsReading<TrafficSettings> | undefined)[] = [
     nginx && as(readNginxSettings(nginx, scope), (settings) => ({ nginx: settings })),
-    ipACL && as(readIpAcl(ipACL, namespace, scope), (ipAcl) => ({ ipAcl })),
+    ipACL && as(readIpAcl(ipACL, namespace, scope), (settings) => ({ ipACL: settings })),
     authentication &&
       as(readAuthentication(authentication, namespace, scope), (settings) => ({ authentication: settings })),
     errorPages && as(readErrorPages(errorPages, namespace, scope), (pages) => ({ errorPages: pages })),

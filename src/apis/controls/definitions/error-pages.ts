@@ -1,11 +1,13 @@
 import { Type } from '@sinclair/typebox';
 
+import { named, section, value } from '../../../formats/options/fields.js';
+import { readFlag, readName, readText } from '../../../formats/options/readers.js';
 import { BackendObjectReferenceSchema } from '../../gateway/references.js';
+import { contentType, PLAIN_TEXT } from '../../policy/traffic/content-type.js';
 import { atomicList, headerValue, mapOf, objectName } from '../../schema.js';
-import { contentType } from './content-type.js';
+import { configSection, defineControl } from '../control-definition.js';
 
-/** What clients see instead of errors. */
-export const errorPages = Type.Optional(
+const policySchema = Type.Optional(
   atomicList(
     Type.Object(
       {
@@ -77,3 +79,64 @@ export const errorPages = Type.Optional(
     },
   ),
 );
+
+/** An error page as written in the configuration file. The file that it names is read by its watcher. */
+interface ErrorPageOptions {
+  readonly body?: string;
+  readonly file?: string;
+  readonly contentType: string;
+  readonly replacesBackends: boolean;
+}
+
+const errorPageSection = section(
+  {
+    body: Type.Optional(value(readText, { meaning: 'The page, sent verbatim.' })),
+    file: Type.Optional(value(readName, { meaning: 'A file with the page. Reloaded when it changes.' })),
+    content_type: value(readName, {
+      default: PLAIN_TEXT,
+      meaning: 'The `Content-Type` of the page.',
+    }),
+    replace_backends: value(readFlag, {
+      default: false,
+      meaning: "Also replaces backend errors, not only the gateway's own.",
+    }),
+  },
+  ({ body, file, content_type: type, replace_backends: replacesBackends }): ErrorPageOptions => ({
+    ...(body !== undefined && { body }),
+    ...(file !== undefined && { file }),
+    contentType: type,
+    replacesBackends,
+  }),
+);
+
+const pagesByStatus = named(errorPageSection, {
+  named: 'status',
+  pattern: '^[45](\\d\\d|xx)$',
+  mustBe: 'an error status such as 404, or a class such as 5xx',
+  default: {}, // Without it, the defaults of its keys are not filled in.
+});
+
+/** Replaces error responses. The pages of a policy can come from a Service, so the translation builds those. */
+export const errorPages = defineControl({
+  stage: 'errors',
+  policy: { field: 'errorPages', schema: policySchema },
+  config: configSection({
+    section: 'error_pages',
+    entry: pagesByStatus,
+    parameter: {
+      name: 'error_pages_name',
+      field: 'errorPagesName',
+      meaning: 'The error pages for all routes of the class. Policies override them per status.',
+    },
+    files: (pages) => Object.values(pages).map(({ file }) => file),
+    build: (pages, { key, readFile }) => ({
+      key,
+      type: 'error-pages',
+      pages: Object.entries(pages).map(([status, { file, body = '', ...page }]) => ({
+        ...page,
+        statuses: [status],
+        body: file === undefined ? body : readFile(file),
+      })),
+    }),
+  }),
+});

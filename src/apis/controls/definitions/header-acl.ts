@@ -1,9 +1,9 @@
 import { Type } from '@sinclair/typebox';
 
 import { atomicList, headerName } from '../../schema.js';
+import { defineControl, policyField } from '../control-definition.js';
 
-/** Denies requests by their headers. */
-export const denyHeaders = Type.Optional(
+const policySchema = Type.Optional(
   atomicList(
     Type.Object({
       name: headerName(),
@@ -16,3 +16,13 @@ export const denyHeaders = Type.Optional(
     { minItems: 1, maxItems: 16, description: 'Requests with a matching header get 403.' },
   ),
 );
+
+/** Denies requests by their headers. */
+export const headerAcl = defineControl({
+  stage: 'access',
+  policy: policyField({
+    field: 'denyHeaders',
+    schema: policySchema,
+    build: (deny, { id }) => [{ key: `header-acl/${id}`, type: 'header-acl', deny }],
+  }),
+});

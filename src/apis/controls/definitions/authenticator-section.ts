@@ -1,8 +1,15 @@
 import { type StaticDecode, Type } from '@sinclair/typebox';
 
-import { JWT_ALGORITHMS } from '../../apis/policy/traffic/authentication/jwt.js';
-import { list, named, section, value } from '../fields.js';
-import { oneOf, readDuration, readFlag, readName, type Reader, readText } from '../readers.js';
+import { list, named, section, value } from '../../../formats/options/fields.js';
+import {
+  oneOf,
+  readDuration,
+  readFlag,
+  readName,
+  type Reader,
+  readText,
+} from '../../../formats/options/readers.js';
+import { JWT_ALGORITHMS } from '../../policy/traffic/authentication/jwt.js';
 
 const name = (meaning: string) => Type.Optional(value(readName, { meaning }));
 const names = (meaning: string) => Type.Optional(list(value(readName, { meaning: '' }), { meaning }));
@@ -224,7 +231,7 @@ const certificateSection = section(
   {},
 );
 
-const authenticatorSection = section(
+export const authenticatorSection = section(
   {
     provider: value(oneOf(['basic', 'jwt', 'oidc', 'auth_request', 'client_certificate']), {
       default: 'basic',
@@ -261,12 +268,6 @@ const authenticatorSection = section(
   },
   (given) => given,
 );
-
-export const authenticatorsSection = named(authenticatorSection, {
-  named: 'name',
-  isLive: true,
-  default: {},
-});
 
 /**
  * An authenticator as written in the configuration file. The files that it names are read by their watcher.

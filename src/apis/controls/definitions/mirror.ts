@@ -1,12 +1,12 @@
 import { Type } from '@sinclair/typebox';
 
-import { flag, oneOfFields } from './authentication/fields.js';
-import { serviceAddress } from './authentication/service-address.js';
+import { flag, oneOfFields } from '../../policy/traffic/authentication/fields.js';
+import { serviceAddress } from '../../policy/traffic/authentication/service-address.js';
+import { defineControl } from '../control-definition.js';
 
 const { backendRef, url, caFrom } = serviceAddress;
 
-/** The targets of mirrored requests. */
-export const mirror = Type.Optional(
+const policySchema = Type.Optional(
   Type.Object(
     {
       backendRef,
@@ -30,3 +30,6 @@ export const mirror = Type.Optional(
     },
   ),
 );
+
+/** Mirrors allowed requests. It refers to a Service, so the translation builds it. */
+export const mirror = defineControl({ stage: 'dispatch', policy: { field: 'mirror', schema: policySchema } });

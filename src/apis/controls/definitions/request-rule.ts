@@ -1,11 +1,20 @@
 import { Type } from '@sinclair/typebox';
 
-import { RULE_OPERATIONS, RULE_SOURCES, type RequestRuleContent } from '../../ir/request-rule.js';
-import { list, named, section, value } from '../fields.js';
-import { integerWithin, oneOf, readName, type Reader } from '../readers.js';
+import type { RewriteInstruction } from '../../../formats/http/rewrite-instruction.js';
+import { list, named, section, value } from '../../../formats/options/fields.js';
+import { integerWithin, oneOf, readName, type Reader } from '../../../formats/options/readers.js';
+import type { RequestRule } from '../../../ir/access-control.js';
+import {
+  RULE_OPERATIONS,
+  RULE_SOURCES,
+  type RequestRuleContent,
+  type RuleOutcome,
+} from '../../../ir/request-rule.js';
+import { type ConfigContext, configSection, defineControl } from '../control-definition.js';
+import { readRewriter } from './request-rewriter.js';
 
 /** A rule as the configuration file has it: rewriters are names. */
-export interface RuleOptions extends Pick<RequestRuleContent, 'input' | 'operation' | 'operand'> {
+interface RuleOptions extends Pick<RequestRuleContent, 'input' | 'operation' | 'operand'> {
   readonly beforeName?: string;
   readonly afterName?: string;
   readonly noMatchName?: string;
@@ -99,4 +108,45 @@ const ruleSection = section(
   }),
 );
 
-export const rulesSection = named(ruleSection, { named: 'name', isLive: true, default: {} });
+/** Conditionally rewrites or redirects requests that passed access control. */
+export const requestRule = defineControl({
+  stage: 'request',
+  config: configSection({
+    section: 'rules',
+    entry: ruleSection,
+    parameter: {
+      name: 'rule_name',
+      field: 'ruleName',
+      meaning:
+        'The [rule](../guides/class-controls.md#rules) that conditionally rewrites or redirects requests.',
+    },
+    build: readRule,
+  }),
+});
+
+/** Reads a rule and inlines the rewriters that it names. Throws if the rule is invalid. */
+function readRule(
+  { beforeName, afterName, noMatchName, redirectUrl, cases, ...rule }: RuleOptions,
+  context: ConfigContext,
+): RequestRule {
+  const named = (name: string | undefined): readonly RewriteInstruction[] =>
+    name === undefined ? [] : readRewriter([['chain', 'exec', name]], context).instructions;
+  const after = named(afterName);
+  const outcome = (name: string | undefined, url: string | undefined): RuleOutcome => ({
+    instructions: [...named(name), ...after],
+    ...(url !== undefined && { redirectUrl: url }),
+  });
+  const matches = Object.values(cases).flatMap((one) => one.matches);
+  if (rule.operation === 'rmatch') for (const match of matches) context.checkPattern(match);
+  return {
+    key: context.key,
+    type: 'request-rule',
+    ...rule,
+    before: named(beforeName),
+    cases: Object.values(cases).map((one) => ({
+      matches: one.matches,
+      ...outcome(one.rewriterName, one.redirectUrl),
+    })),
+    otherwise: outcome(noMatchName, redirectUrl),
+  };
+}

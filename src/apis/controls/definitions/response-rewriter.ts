@@ -1,11 +1,11 @@
 import { Type } from '@sinclair/typebox';
 
 import { atomicList, oneOf } from '../../schema.js';
+import { defineControl, policyField } from '../control-definition.js';
 
 const RESPONSE_PARTS = ['location', 'cookieDomain', 'cookiePath'] as const;
 
-/** Rewrites the locations in backend responses to the names that clients use. */
-export const responseRewriter = Type.Optional(
+const policySchema = Type.Optional(
   atomicList(
     Type.Object({
       part: oneOf(RESPONSE_PARTS, {
@@ -33,3 +33,13 @@ export const responseRewriter = Type.Optional(
     },
   ),
 );
+
+/** Rewrites the locations in backend responses to the names that clients use. */
+export const responseRewriter = defineControl({
+  stage: 'response',
+  policy: policyField({
+    field: 'responseRewriter',
+    schema: policySchema,
+    build: (changes, { id }) => [{ key: `response-rewriter/${id}`, type: 'response-rewriter', changes }],
+  }),
+});

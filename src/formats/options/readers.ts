@@ -1,0 +1,102 @@
+import ipaddr from 'ipaddr.js';
+
+import { parseDuration } from '../../util/text/duration.js';
+import { parseSize } from '../../util/text/size.js';
+
+/** What a value of the file means, or what it must be instead. */
+export type Reading<T> = { readonly value: T } | { readonly problem: string };
+
+/** Reads a value as YAML gives it. */
+export type Reader<T> = (given: unknown) => Reading<T>;
+
+/** Milliseconds. */
+export const readDuration: Reader<number> = (given) =>
+  orProblem(
+    typeof given === 'string' ? parseDuration(given) : undefined,
+    'must be a duration with a unit, such as 30s or 1m30s',
+  );
+
+/** Longest time that timers can wait, in ms: 24 days. */
+const NO_LIMIT_MS = 2 ** 31 - 1;
+
+/** Reads a timeout in milliseconds. `0s` means no limit. */
+export const readTimeLimit: Reader<number> = (given) => {
+  const reading = readDuration(given);
+  if ('problem' in reading) return reading;
+  return { value: reading.value === 0 ? NO_LIMIT_MS : Math.min(reading.value, NO_LIMIT_MS) };
+};
+
+/** Bytes, from `least` on: -1 stands for "no limit" where it is allowed. */
+export function sizeFrom(least: number): Reader<number> {
+  const problem = `must be a size, such as 512Mi, 10MB or 10485760 (bytes)${least < 0 ? '; -1 is no limit' : ''}`;
+  return (given) => {
+    const bytes = String(given) === '-1' ? -1 : parseSize(plainText(given));
+    return orProblem(bytes !== undefined && bytes >= least ? bytes : undefined, problem);
+  };
+}
+
+export function integerWithin(least: number, most: number): Reader<number> {
+  const range =
+    most === Number.MAX_SAFE_INTEGER
+      ? `from ${String(least)} on`
+      : `from ${String(least)} to ${String(most)}`;
+  return (given) => {
+    const text = plainText(given);
+    const number = /^-?\d+$/.test(text) ? Number(text) : NaN;
+    return orProblem(
+      number >= least && number <= most ? number : undefined,
+      `must be a whole number ${range}`,
+    );
+  };
+}
+
+/** A number from 0 to 1. */
+export const readShare: Reader<number> = (given) => {
+  const text = plainText(given);
+  const number = text === '' ? NaN : Number(text);
+  return orProblem(
+    number >= 0 && number <= 1 ? number : undefined,
+    'must be a number from 0 to 1, such as 0.1',
+  );
+};
+
+export const readFlag: Reader<boolean> = (given) => {
+  const text = String(given).toLowerCase();
+  return orProblem(
+    text === 'true' || text === 'false' ? text === 'true' : undefined,
+    'must be true or false',
+  );
+};
+
+export const readText: Reader<string> = (given) =>
+  orProblem(typeof given === 'string' ? given : undefined, 'must be a string; put it in quotes');
+
+export const readName: Reader<string> = (given) =>
+  given === '' ? { problem: 'must not be empty' } : readText(given);
+
+/** One of some words, in any case; `synonyms` are other words for them. */
+export function oneOf<const W extends string>(
+  words: readonly W[],
+  synonyms: ReadonlyMap<string, W> = new Map(),
+): Reader<W> {
+  return (given) => {
+    const word = plainText(given).toLowerCase();
+    const known = words.find((each) => each === word) ?? synonyms.get(word);
+    return orProblem(known, `must be one of ${words.join(', ')}`);
+  };
+}
+
+export const readAddressRange: Reader<string> = (given) =>
+  orProblem(
+    typeof given === 'string' && (ipaddr.isValidCIDR(given) || ipaddr.isValid(given)) ? given : undefined,
+    'must be an IP address or a CIDR range, such as 10.0.0.0/8',
+  );
+
+function orProblem<T>(value: T | undefined, problem: string): Reading<T> {
+  return value === undefined ? { problem } : { value };
+}
+
+/** Numbers are often in quotes: templates write them so. */
+function plainText(given: unknown): string {
+  return typeof given === 'string' || typeof given === 'number' ? String(given).trim() : '';
+}
