@@ -6,7 +6,7 @@ import { buffer } from 'node:stream/consumers';
 
 import { Command, InvalidArgumentError, type Option } from 'commander';
 
-import { integerWithin, type Reader } from '../options/readers.js';
+import { integerWithin, type Reader } from '../formats/options/readers.js';
 import { MAX_WORKERS, readTransport } from '../options/sections/engine.js';
 import { readLogLevel } from '../options/sections/logging.js';
 import { STANDARD_INPUT } from '../files/read-files.js';

@@ -4,8 +4,10 @@ import { condition } from './condition.js';
 /** Only on HTTPS listeners for which HTTP/3 is turned on. Whatever it says, TCP is served. */
 export const HTTP3_CONDITION = 'trickstercache.org/HTTP3';
 
-const notOffered = (reason: string, problem: string): Condition =>
-  condition(HTTP3_CONDITION, 'False', reason, `HTTP/3 is not offered: ${problem}`);
+const notOffered = (
+  reason: 'UnsupportedValue' | 'ProtocolConflict' | 'PortUnavailable',
+  problem: string,
+): Condition => condition(HTTP3_CONDITION, 'False', reason, `HTTP/3 is not offered: ${problem}`);
 
 /** One constructor per outcome. */
 export const http3Conditions = {

@@ -42,6 +42,7 @@ export const DEFAULT_CLASS_PARAMETERS: ClassParameters = {
   crossNamespacePaths: false,
   allowMixedRoutes: false,
   optionalTelemetry: false,
+  http3: false,
   timeoutMs: 60_000,
 };
 

@@ -115,7 +115,7 @@ configuration:
           timeouts: {}
           refusal:
             status: 500
-            reason: "TricksterTrafficPolicy shop/service cannot be honoured: spec.targetRefs[0] must not be a Service, because ipACL applies to client requests: target the route instead"
+            reason: "TricksterTrafficPolicy shop/service cannot be applied: spec.targetRefs[0] must not be a Service, because ipACL applies to client requests: target the route instead"
     - key: HTTPRoute/shop/shop@Gateway/shop/edge
       kind: HTTPRoute
       namespace: shop
@@ -195,7 +195,7 @@ configuration:
           timeouts: {}
           refusal:
             status: 500
-            reason: 'TricksterTrafficPolicy shop/typo cannot be honoured: Gateway shop/typo in spec.targetRefs has no listener named "stuff"'
+            reason: 'TricksterTrafficPolicy shop/typo cannot be applied: Gateway shop/typo in spec.targetRefs has no listener named "stuff"'
   upstreams:
     - key: Service/shop/admin/80
       protocol: http

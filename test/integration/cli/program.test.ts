@@ -112,7 +112,7 @@ describe('trickster-gateway', function () {
   it('exits with 3 when the environment is at fault', () => {
     const status = run('status', '--mgmt', 'http://127.0.0.1:1');
     expect(status.status).to.equal(3);
-    expect(status.error).to.include('no running trickster-gateway answers');
+    expect(status.error).to.include('No gateway responds at');
     const cluster = run('run', '--kubeconfig', join(directory, 'none'));
     expect(cluster.status).to.equal(3);
     expect(cluster.error).to.include('cannot be read');

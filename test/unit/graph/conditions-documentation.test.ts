@@ -2,11 +2,14 @@ import { readdirSync, readFileSync } from 'node:fs';
 
 import { expect } from 'chai';
 
+import { HTTP3_CONDITION } from '../../../src/graph/conditions/http3.js';
+
 /** Sections of docs/reference/conditions.md by the files whose constructors they describe. */
 const SECTIONS: Readonly<Record<string, readonly string[]>> = {
   GatewayClass: ['gateway-class'],
   Gateway: ['gateway'],
   Listener: ['listener'],
+  'HTTP/3': ['http3'],
   ListenerSet: ['listener-set'],
   Routes: ['route'],
   BackendTLSPolicy: ['backend-tls-policy'],
@@ -20,12 +23,12 @@ const DIRECTORY = 'src/graph/conditions/';
 
 /** `Type=Status Reason` of every constructor of a file; a reason that is a parameter counts with each of its values. */
 function constructed(file: string): string[] {
-  const source = readFileSync(file, 'utf8');
-  const fixed = [...source.matchAll(/condition\(\s*'(\w+)',\s*'(\w+)',\s*'(\w+)'/g)].map(
+  const source = readFileSync(file, 'utf8').replaceAll('(HTTP3_CONDITION,', `('${HTTP3_CONDITION}',`);
+  const fixed = [...source.matchAll(/condition\(\s*'([\w./]+)',\s*'(\w+)',\s*'(\w+)'/g)].map(
     ([, type, status, reason]) => `${type ?? ''}=${status ?? ''} ${reason ?? ''}`,
   );
   const given = [
-    ...source.matchAll(/reason: ([^,]+),[^)]*\)[^=]*=>\s*condition\(\s*'(\w+)',\s*'(\w+)',\s*reason/g),
+    ...source.matchAll(/reason: ([^,]+),[^)]*\)[^=]*=>\s*condition\(\s*'([\w./]+)',\s*'(\w+)',\s*reason/g),
   ].flatMap(([, values = '', type = '', status = '']) =>
     [...values.matchAll(/'(\w+)'/g)].map(([, reason = '']) => `${type}=${status} ${reason}`),
   );
@@ -35,7 +38,7 @@ function constructed(file: string): string[] {
 function documented(section: string): string[] {
   const text = readFileSync('docs/reference/conditions.md', 'utf8');
   const [, body = ''] = new RegExp(`## ${section}\n([\\s\\S]*?)(?=\n## |$)`).exec(text) ?? [];
-  return [...body.matchAll(/^\| (\w+=\w+) \| (\w+) \|/gm)].map(
+  return [...body.matchAll(/^\| ([\w./]+=\w+) \| (\w+) \|/gm)].map(
     ([, name, reason]) => `${name ?? ''} ${reason ?? ''}`,
   );
 }

@@ -212,10 +212,10 @@ function speakTls(client: Probe, text: string): void {
         expect(tries).to.equal(1);
       });
 
-    it('asks for the results of transfers where their ring has another form', async () => {
+    it('transfers one by one where the ring of results has another form, as under gVisor', async () => {
       loadSystemCalls().wordsAt = (_address, count) => new Int32Array(count);
       await expectEchoes(() => 100);
-      expect(descriptors.ioContext).to.be.above(0);
+      expect(descriptors.ioContext).to.equal(0);
     });
 
     it('goes on with a ring of results that has turned over many times', async () => {

@@ -1,1 +1,0 @@
-export type { FieldFacts, NameFacts } from '../formats/options/fields.js';

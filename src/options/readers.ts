@@ -1,1 +1,0 @@
-export { integerWithin, type Reader } from '../formats/options/readers.js';
