@@ -29,7 +29,7 @@ export interface CachePlan {
   /** Unique among the plans of all rules and backends. */
   readonly owner: string;
   readonly policy: CachePolicy;
-  /** Undefined when the configuration file has no cache of that name: nothing is stored. */
+  /** Undefined if the configuration file has no cache of that name. Nothing is stored in that case. */
   readonly store: CacheStore | undefined;
   readonly rules: StoringRules;
   readonly responseOperations: ResponseChanges | undefined;

@@ -22,13 +22,13 @@ export interface CacheRequest {
   readonly key: CacheKey;
   readonly terms: RequestTerms;
   readonly authorized: Authorization;
-  /** It has none of {@link SPECIAL}. */
+  /** The request has none of the {@link SPECIAL} headers. */
   readonly isPlain: boolean;
   /**
    * Set once the second tier was searched for this key. `from` is the name of the tier if it had the object.
    */
   readonly recalled?: { readonly key: string; readonly from: string | undefined };
-  /** What the request has waited for already, so that it does not wait for it again. */
+  /** The events that the request has already waited for, so that it does not wait for them again. */
   readonly attempts?: readonly Attempt[];
 }
 
@@ -87,7 +87,7 @@ export function freshnessContext({ terms, plan }: CacheRequest, nowMs: number): 
   return { nowMs, request: terms, policy: plan.policy };
 }
 
-/** A stored response as the response to a request. */
+/** Describes a stored response as a hit for a request. */
 export function hitOf(
   request: CacheRequest,
   stored: StoredObject,

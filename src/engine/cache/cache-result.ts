@@ -13,7 +13,7 @@ export interface CacheResult {
 
 const CACHE_NAME = 'trickster-gateway';
 
-/** `flat` is name, value, …: our member comes after those of the caches before us (RFC 9211 §2). */
+/** `flat` alternates names and values. The gateway's member follows those of upstream caches (RFC 9211 §2). */
 export function resultFields(
   { status, cacheStatus, explanation = '' }: CacheResult,
   resultHeader: 'expose' | 'hide',

@@ -39,9 +39,9 @@ import { Variants } from './keys/variants.js';
 
 export interface ObjectCacheOptions extends CacheStores {
   readonly timers: TimerWheel;
-  /** For stale-while-revalidate; without it such responses are validated before they are served. */
+  /** Used for stale-while-revalidate. Without it, stale responses are validated before they are served. */
   readonly background?: BackgroundFetcher;
-  /** In ms since 1970. */
+  /** Returns the time in ms since the Unix epoch. */
   readonly now?: () => number;
   /** Coordinates fetches between workers. Without it, requests are collapsed only within this worker. */
   readonly sharedTable?: FlightTable;
@@ -94,7 +94,7 @@ export class ObjectCache implements ResponseCache {
     return this.#admitRead(exchange, plan, plan.store);
   }
 
-  /** A GET or HEAD. */
+  /** Handles a GET or HEAD request. */
   #admitRead(exchange: Exchange, plan: CachePlan, store: CacheStore): CacheVerdict {
     const { request } = exchange;
     if (plan.bypass?.concerns(request.fields) === true)
@@ -142,7 +142,7 @@ export class ObjectCache implements ResponseCache {
     return this.#collapsing.fetch(request, { stale: wholeOnly(stored), reason });
   }
 
-  /** Tries what may save a fetch: the second tier, and the gzip variant of another client. */
+  /** Tries the sources that may avoid a fetch: the second tier, and the gzip variant stored for another client. */
   #findElsewhere(request: CacheRequest, stored: StoredObject | undefined): boolean {
     if (stored || request.key === request.uriKey) return this.#loadFromTier(request, stored);
     return (

@@ -30,7 +30,7 @@ export function privateKeyOf({ caller, request }: Exchange, key: CacheKey, polic
   return cacheKeyOf(`${key.text}u${user}`);
 }
 
-/** What a response under that key must say to be stored for this request, and served to it. */
+/** Determines which directives a response needs in order to be stored for this request and served to it. */
 export function authorizationOf(exchange: Exchange, policy: CachePolicy): Authorization {
   if (exchange.caller && hasOwnKey(exchange.caller, policy)) return false;
   return isIdentified(exchange) ? 'identified' : exchange.request.fields.has('authorization');

@@ -10,13 +10,13 @@ export interface StoredResponse {
   readonly status: number;
   /** name, value, name, value, …: names in lower case, without Age and Content-Length. */
   readonly fields: readonly string[];
-  /** Bytes of the body. */
+  /** The length of the body in bytes. */
   readonly length: number;
   readonly terms: StoringTerms;
-  /** Age in ms when it arrived, and when that was, in ms since 1970. */
+  /** The age in ms on arrival, and the arrival time in ms since the Unix epoch. */
   readonly ageAtArrivalMs: number;
   readonly arrivedAtMs: number;
-  /** Its Date, or when it arrived, in ms since 1970. */
+  /** The Date header, or else the arrival time, in ms since the Unix epoch. */
   readonly dateMs: number;
   readonly etag: string | undefined;
   readonly lastModified: string | undefined;
@@ -39,7 +39,7 @@ export interface Selector {
   readonly line?: string;
 }
 
-/** In ms. */
+/** Returns the current age in ms. */
 export function currentAge({ ageAtArrivalMs, arrivedAtMs }: StoredResponse, nowMs: number): number {
   return ageAtArrivalMs + Math.max(0, nowMs - arrivedAtMs);
 }

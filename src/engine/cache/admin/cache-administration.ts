@@ -14,13 +14,13 @@ import type { CacheStore } from '../stores/cache-store.js';
 import { SurveyBuilder } from './survey-builder.js';
 import { VARIANT_INDEX_STATUS } from '../keys/variants.js';
 
-/** The spellings of one URL leave memory together, without waiting for a slow tier in between. */
+/** All spellings of one URL are purged from memory together, without waiting for a slow tier in between. */
 const PURGES_AT_ONCE = 16;
 
 interface AdministeredCaches {
   readonly stores: Iterable<CacheStore>;
   readonly misses: MissReasons;
-  /** Those in force now. */
+  /** Returns the policies that currently apply. */
   readonly policies: () => Iterable<CachePolicy>;
 }
 
@@ -76,7 +76,7 @@ export class CacheAdministration {
       .filter(({ status }) => status !== VARIANT_INDEX_STATUS);
     const series = found.filter(isOfSeries);
     const bytes = series.reduce((sum, { length }) => sum + length, 0);
-    // Of a query, and no other to the same address.
+    // For a URL with a query, lists only the entries for that query, not the others for the same path.
     const own = storedFormsOf(
       url,
       policies.filter(({ provider }) => provider === undefined),
@@ -92,9 +92,7 @@ export class CacheAdministration {
   }
 }
 
-/**
- * Such an object is never fresh and has no validators. Only the time series cache knows how long it is valid.
- */
+/** A time series record is never fresh and has no validators. Only the time series cache knows its lifetime. */
 function isOfSeries({ terms, etag, lastModified }: StoredResponse): boolean {
   const isValidated = etag !== undefined || lastModified !== undefined;
   return terms.lifetimeMs === 0 && terms.staleIfErrorMs === 0 && !terms.mustRevalidate && !isValidated;

@@ -18,7 +18,8 @@ interface Arrival {
 }
 
 /**
- * Made again for each response, meant for one connection or one client (RFC 9111 §3.1), or for the hop before us.
+ * Headers that are generated for each response, or are meant for one connection, one client (RFC 9111 §3.1) or an
+ * intermediate proxy.
  */
 const NEVER_STORED: readonly string[] = [
   'age',
@@ -29,7 +30,7 @@ const NEVER_STORED: readonly string[] = [
   'x-trickster-result',
 ];
 
-/** What is stored of a response; its length is known when its body has ended. */
+/** Builds the stored metadata of a response. The length is omitted because it is known only when the body has ended. */
 export function describeResponse(fields: Fields, arrival: Arrival): Omit<StoredResponse, 'length'> {
   const { uri, status, terms, tags, plan, requestFields, requestedAtMs, receivedAtMs } = arrival;
   return {
@@ -48,7 +49,7 @@ export function describeResponse(fields: Fields, arrival: Arrival): Omit<StoredR
   };
 }
 
-/** An encoding that a client cannot read is no response for it, whatever the policy says. */
+/** A client must never receive an encoding that it cannot decode, regardless of the policy. */
 function varyOf(fields: Fields, { vary }: CachePlan['policy']): readonly string[] {
   const lines = fields.getAll('vary');
   if (vary !== 'ignore') return lines;
@@ -63,7 +64,7 @@ function storedFields(fields: Fields, withheld: readonly string[]): string[] {
   return flat;
 }
 
-/** A 304 describes the body that is stored already: these would describe another (RFC 9111 §3.2). */
+/** A 304 must not update these headers, because they describe the body that is already stored (RFC 9111 §3.2). */
 const KEPT_BY_304: ReadonlySet<string> = new Set([
   'content-encoding',
   'content-length',

@@ -6,7 +6,7 @@ const GENERATION = 1024;
 const LONGEST = 1024;
 
 interface MissReason {
-  /** As in `Cache-Status`. */
+  /** The reason as it appears in `Cache-Status`. */
   readonly said: string;
   readonly atMs: number;
 }
@@ -37,7 +37,7 @@ export class MissReasons {
     return miss && { said: miss.said, atMs: miss.atMs };
   }
 
-  /** For each reason, over the remembered URIs. */
+  /** Returns the number of misses for each reason, summed over the remembered URIs. */
   counts(): readonly MissCount[] {
     const misses = [...new Map([...this.#older, ...this.#recent])].sort(([, a], [, b]) => b.count - a.count);
     return [...Map.groupBy(misses, ([, { said }]) => reasonOf(said))].map(([reason, group]) => ({

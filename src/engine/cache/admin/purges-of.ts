@@ -8,7 +8,7 @@ const SCHEMES = ['https', 'http'];
 
 interface PurgeTerms {
   readonly nowMs: number;
-  /** Policies in force: each stores addresses with the query parameters that are in its key. */
+  /** The current policies. Each stores URLs with only the query parameters that are in its key. */
   readonly policies: Iterable<CachePolicy>;
 }
 
@@ -53,7 +53,7 @@ function tagFormsOf(tag: string): readonly string[] {
   return [...new Set([tag, asHeaderText(tag)])];
 }
 
-/** What an address may be stored as. */
+/** Returns the forms under which a URL may be stored. */
 export function storedFormsOf(url: string, policies: Iterable<CachePolicy>): readonly string[] {
   const uris = writtenFormsOf(url);
   const others = Array.from(policies, ({ keyQuery, provider }) => [

@@ -2,7 +2,7 @@ import type { StoringState } from '../../../ir/storing-state.js';
 import type { MessageBus } from '../../threads/message-bus.js';
 import { STORING, type StoringUpdate } from './storing-record.js';
 
-/** Fewer responses than this say nothing about a backend. */
+/** The minimum number of responses from which a conclusion about a backend is drawn. */
 const ENOUGH_RESPONSES = 8;
 /** The least recently reported backends are evicted first, because routes come and go. */
 const MAX_BACKENDS = 10_000;
@@ -12,7 +12,7 @@ interface Tally {
   readonly refusals: ReadonlyMap<string, number>;
 }
 
-/** What all workers together have seen of storing. `onChange` is called when what they say is something else. */
+/** Aggregates the workers' reports on whether responses are stored. `onChange` is called when the result changes. */
 export class StoringReport {
   readonly #tallies = new Map<string, Tally>();
   onChange: () => void = () => undefined;
@@ -23,7 +23,7 @@ export class StoringReport {
     });
   }
 
-  /** Of backends about which there is something to say. */
+  /** The states of the backends that have something to report. */
   get states(): readonly StoringState[] {
     return [...this.#tallies.values()].filter(isPublishing).map(({ state }) => state);
   }

@@ -57,7 +57,7 @@ export class SurveyBuilder {
 class TopList {
   readonly #most: number;
   readonly #rank: (entry: StoredEntry) => number;
-  /** The first one first. */
+  /** Sorted by rank, highest first. */
   readonly #entries: StoredEntry[] = [];
 
   constructor(most: number, rank: (entry: StoredEntry) => number) {

@@ -14,9 +14,9 @@ import { type CacheKey, cacheKeyOf } from '../stores/cache-key.js';
 import type { CacheStore, StoredObject } from '../stores/cache-store.js';
 import { transcode, type VariantCoding } from './transcode.js';
 
-/** Variants that one worker makes at a time. Further hits are compressed for their client alone. */
+/** The maximum number of variants that one worker creates at a time. Further hits are compressed per client. */
 const MAX_JOBS = 32;
-/** How long a variant that could not be made is not tried again. */
+/** The delay before retrying a variant that could not be created. */
 const RETRY_MS = 10_000;
 
 interface Job {
@@ -29,7 +29,7 @@ interface Job {
 export class EncodedVariants {
   readonly #now: () => number;
   readonly #sharedTable: FlightTable;
-  /** The callbacks that wait for each variant in the making. */
+  /** The callbacks that wait for each variant that is being created. */
   readonly #jobs = new Map<string, (() => void)[]>();
   readonly #failed = new RecentKeys(RETRY_MS);
 
@@ -86,7 +86,7 @@ export class EncodedVariants {
 interface Renewal {
   readonly stale: StoredObject;
   readonly response: StoredResponse;
-  /** The store's moment when the backend request was sent. */
+  /** The value of `CacheStore.moment` when the backend request was sent. */
   readonly since: number;
   readonly codings: readonly ContentCoding[];
 }

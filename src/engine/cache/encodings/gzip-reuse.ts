@@ -15,7 +15,7 @@ interface ReuseServices {
   readonly encoded: EncodedVariants;
   /** Sends a fresh object. Returns false if it is gone. */
   readonly serve: (request: CacheRequest, stored: StoredObject) => boolean;
-  /** Handles the request as if it came now. */
+  /** Restarts the request as if it had just arrived. */
   readonly again: (request: CacheRequest) => void;
 }
 

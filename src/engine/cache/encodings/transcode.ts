@@ -21,7 +21,7 @@ interface Transcoding {
 }
 
 const MIB = 1024 * 1024;
-/** The working memory of each codec. Input and output lie in the store. */
+/** The working memory of each codec. Input and output are in the store and are not counted here. */
 const CODEC_BYTES: Readonly<Record<VariantCoding, number>> = {
   identity: MIB / 4,
   gzip: MIB / 2,

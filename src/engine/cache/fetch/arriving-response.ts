@@ -9,16 +9,16 @@ import type { BodyWriter, StoredObject } from '../stores/cache-store.js';
 import { isStream } from './endless-responses.js';
 import { putVariantIndex, variantKeyOf } from '../keys/variants.js';
 
-/** When and how the response came. */
+/** The timing and circumstances of the response's arrival. */
 export interface ArrivalTerms {
   readonly tags: readonly string[];
   readonly requestedAtMs: number;
   readonly receivedAtMs: number;
-  /** The store's moment when the backend request was sent. */
+  /** The value of `CacheStore.moment` when the backend request was sent. */
   readonly since: number;
 }
 
-/** A response on its way into the store: its body is written while it passes. */
+/** A response that is being stored. Its body is written to the store while it is forwarded. */
 export class ArrivingResponse {
   readonly description: Omit<StoredResponse, 'length'>;
   readonly #request: CacheRequest;
@@ -38,7 +38,7 @@ export class ArrivingResponse {
     this.#maxBytes = maxBytes;
   }
 
-  /** The word why it is not stored, when it is not. */
+  /** Starts storing the response, or returns the reason why it is not stored. */
   static begin(
     request: CacheRequest,
     exchange: Exchange,
@@ -56,7 +56,7 @@ export class ArrivingResponse {
       terms,
       tags,
       plan,
-      // Not those of the request's own exchange: its head is gone when the client has left meanwhile.
+      // Does not use the request's own exchange, whose head is gone if the client has disconnected meanwhile.
       requestFields: exchange.request.fields,
       requestedAtMs,
       receivedAtMs,
@@ -68,7 +68,7 @@ export class ArrivingResponse {
     return writer ? new ArrivingResponse(request, description, writer, maxBytes) : 'size';
   }
 
-  /** False: it is too large after all, and nothing of it is kept. */
+  /** Returns false, and discards the body, if the body turns out to be too large. */
   write(chunk: BodyChunk): boolean {
     const isFitting = this.#written + chunk.length <= this.#maxBytes;
     if (!isFitting) this.#writer.discard();

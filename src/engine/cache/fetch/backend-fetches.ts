@@ -28,12 +28,12 @@ export class BackendFetches {
     this.#services = services;
   }
 
-  /** By the request itself; `flight`: on behalf of others too. */
+  /** Fetches through the request's own exchange. With `flight`, the fetch also serves the collapsed requests. */
   begin(request: CacheRequest, { stale, reason }: FetchCause, flight?: Flight): typeof FETCH {
     const { exchange } = request;
     const { fields } = exchange.request;
     flight?.beLedBy(exchange);
-    // Without a store for the response the client's own conditions save more than ours.
+    // If the response will not be stored, keeping the client's conditional headers saves more traffic.
     const conditions = flight || stale ? takeConditions(fields) : new FieldList();
     if (stale) addValidators(fields, stale.response);
     const fetch = { request, stale, conditions, flight, reason, isBackground: false };
@@ -41,7 +41,7 @@ export class BackendFetches {
     return FETCH;
   }
 
-  /** By a request that had to wait. */
+  /** Starts the fetch for a request that had to wait. */
   forward(request: CacheRequest, cause: FetchCause, flight?: Flight): void {
     this.begin(request, cause, flight);
     request.exchange.forward();

@@ -4,10 +4,10 @@ import { RELAY, type TapVerdict } from '../../exchange/contracts/tap-verdict.js'
 import type { CachePlan } from '../cache-plan.js';
 import { applyPolicy, markMiss } from '../semantics/received-fields.js';
 
-/** Lets a response pass that is not for the store; the policy's header operations and result header still apply. */
+/** Forwards a response without storing it. The policy's header operations and result header still apply. */
 export class BypassTap implements ResponseTap {
   readonly #plan: CachePlan;
-  /** Parameter `fwd` of Cache-Status. */
+  /** The `fwd` parameter of Cache-Status. */
   readonly #reason: string;
   readonly #inspect: ((head: ResponseHead) => void) | undefined;
 
@@ -30,15 +30,15 @@ export class BypassTap implements ResponseTap {
   }
 
   onData(): void {
-    // Nothing is kept.
+    // Nothing is stored.
   }
 
   onEnd(): void {
-    // Nothing is kept.
+    // Nothing is stored.
   }
 
   onAbort(): void {
-    // Nothing is kept.
+    // Nothing is stored.
   }
 
   onFailure(): boolean {

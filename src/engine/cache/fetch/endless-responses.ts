@@ -4,9 +4,9 @@ import { Timer, type TimerWheel } from '../../time/timer-wheel.js';
 
 const STREAM_TYPES: ReadonlySet<string> = new Set(['text/event-stream', 'multipart/x-mixed-replace']);
 
-/** How long other requests wait for a body of unknown length, from its head. */
+/** How long other requests wait for a body of unknown length, measured from the arrival of its head. */
 const SHARED_MS = 3_000;
-/** How long such a body may take if it is to be stored. */
+/** How long a body of unknown length may take and still be stored. */
 const STORED_MS = 60_000;
 
 /** Whether a response declares itself to be a stream. */
@@ -24,7 +24,7 @@ interface OpenBodyHandler {
 interface OpenBodyTerms {
   /** An earlier response for the same key has ended. */
   readonly hasEndedBefore: boolean;
-  /** `collapse.waitTimeout`, by which a policy allows for a slow backend. */
+  /** The policy's `collapse.waitTimeout`, which allows for a slow backend. */
   readonly waitMs: number | undefined;
 }
 

@@ -20,12 +20,12 @@ import { markMiss, receiveFields } from '../semantics/received-fields.js';
 import { renewedResponse } from './renewed-response.js';
 import { standsInForError } from '../semantics/usability.js';
 
-/** What a fetch is for. */
+/** The purpose and context of a backend fetch. */
 export interface Fetch {
   readonly request: CacheRequest;
   /** The stale response that is being validated. */
   readonly stale: StoredObject | undefined;
-  /** The client's conditions that were taken off the forwarded request. */
+  /** The client's conditional headers, which were removed from the forwarded request. */
   readonly conditions: Fields;
   /** The collapsed requests that wait for this fetch. */
   readonly flight: Flight | undefined;
@@ -41,7 +41,7 @@ interface FetchServices {
   readonly timers: TimerWheel;
 }
 
-/** RFC 5861 §4. */
+/** The statuses that count as errors for stale-if-error (RFC 5861 §4). */
 const ERRORS: readonly number[] = [500, 502, 503, 504];
 /** An unwanted body up to this size is read to its end, which keeps the connection to the backend. */
 const MAX_DRAINED_BYTES = 64 * 1024;
@@ -52,16 +52,16 @@ function storedStatusOf(reason: string, status: number): string {
   return isUsual ? 'fwd=uri-miss; fwd-status=200; stored' : `fwd=${reason}; fwd-status=${status}; stored`;
 }
 
-/** Stores the response to a GET while it passes, or renews what was stored. */
+/** Stores the response to a GET while it is forwarded, or revalidates the stored response. */
 export class FetchTap implements ResponseTap {
   readonly #fetch: Fetch;
   readonly #services: FetchServices;
   readonly #requestedAtMs: number;
-  /** The store's moment then. */
+  /** The value of `CacheStore.moment` when the backend request was sent. */
   readonly #since: number;
-  /** What is being stored. */
+  /** The response that is being stored. */
   #arriving: ArrivingResponse | undefined;
-  /** Leased, so that what is validated can be served even when it is evicted meanwhile. */
+  /** The stale response is leased so that it can be served even if it is evicted during validation. */
   #staleLease: Lease | undefined;
   /** For clients that receive the body while it arrives. */
   #live: LiveBody | undefined;
@@ -165,7 +165,7 @@ export class FetchTap implements ResponseTap {
     this.#arriving = arriving;
     if (head.contentLength < 0) this.#watchBody();
     if (isBackground) return SWALLOW;
-    // The client has it already: it gets the head only, while the body goes on to the store.
+    // The client already has this version, so it receives only the head. The body is still written to the store.
     const { conditions } = this.#fetch;
     if (head.status === 200 && isNotModified(conditions, arriving.description, nowMs)) {
       toNotModified(head, request.plan.codings !== undefined);
@@ -243,12 +243,12 @@ export class FetchTap implements ResponseTap {
     this.#takeFlight()?.handOver(isBackground ? undefined : request.exchange);
   }
 
-  /** The response is not for the store. */
+  /** Handles a response that will not be stored. */
   #decline(status: number, refusal: string): void {
     const { request, stale } = this.#fetch;
     // A policy is not meant to store errors, and the slice server has already looked at partial responses.
     if (status < 400 && status !== 206) request.plan.record.noteRefusal(refusal);
-    // What is stored is not what the origin says now.
+    // The stored response no longer matches the origin's.
     if (stale && status < 400) request.store.remove(stale);
     if (status < 500) this.#takeFlight()?.end(refusal === 'stream' ? ENDLESS : ALONE);
     else this.#handOver();
@@ -279,7 +279,7 @@ export class FetchTap implements ResponseTap {
     return SWALLOW;
   }
 
-  /** RFC 5861 §4: the stored response instead of an error. */
+  /** RFC 5861 §4: serves the stored response instead of an error. */
   #serveInstead(exchange: Exchange, stale: StoredObject): boolean {
     const { request, conditions, isBackground } = this.#fetch;
     const nowMs = this.#services.now();

@@ -8,13 +8,13 @@ import type { CachePlan } from '../cache-plan.js';
 /** A tier that misses the purge reports that itself, and receives the purge later. */
 const ignore = (): void => undefined;
 
-/** Forwards a request other than GET or HEAD, and invalidates what it may have changed. */
+/** Forwards a request other than GET or HEAD, and invalidates the responses that it may have changed. */
 export function methodTap(exchange: Exchange, plan: CachePlan, now: () => number): BypassTap {
   const { method } = exchange.request;
   if (method === 'OPTIONS' || method === 'TRACE') return new BypassTap(plan, 'method');
   const uri = cacheUriOf(exchange);
   return new BypassTap(plan, 'method', ({ status, fields }) => {
-    // RFC 9111 §4.4: a response that is no error.
+    // RFC 9111 §4.4: only a non-error response invalidates.
     if (status < 200 || status >= 400) return;
     const atMs = now();
     for (const each of invalidatedUris(uri, fields)) {
@@ -40,7 +40,7 @@ function invalidatedUris(uri: string, response: Fields): readonly string[] {
   return [uri, ...others];
 }
 
-/** With the authority as it is stored. */
+/** Returns the URL with the authority in its stored form. */
 function asStored({ pathname, search }: URL, uri: string): string {
   const pathAt = uri.indexOf('/', uri.indexOf('://') + 3);
   return (pathAt < 0 ? uri : uri.slice(0, pathAt)) + normalTarget(pathname + search);

@@ -8,7 +8,7 @@ import type { StoredResponse } from '../stored-response.js';
 
 interface Renewal {
   readonly response: StoredResponse;
-  /** The origin no longer allows it to be stored. */
+  /** The origin no longer allows the response to be stored. */
   readonly isWithdrawn: boolean;
 }
 
@@ -17,7 +17,7 @@ export interface RenewalTimes {
   readonly receivedAtMs: number;
 }
 
-/** A stored response after a 304 or HEAD said that it is current (RFC 9111 §4.3.4, §4.3.5). */
+/** Updates a stored response after a 304 or a HEAD response confirmed that it is current (RFC 9111 §4.3.4, §4.3.5). */
 export function renewedResponse(
   { authorized, plan }: CacheRequest,
   stored: StoredResponse,

@@ -26,9 +26,9 @@ interface CollapsingServices {
 }
 
 interface ArrivedTerms {
-  /** When the request came. */
+  /** When the request arrived. */
   readonly sinceMs: number;
-  /** An error came, and what is stored stands in for it. */
+  /** The fetch failed, and the stored response replaces the error. */
   readonly isStale: boolean;
   /** The stored response that was found unusable for this request. */
   readonly seen?: StoredObject | undefined;
@@ -47,7 +47,7 @@ export class CollapsedForwarding {
     const { now, flights, fetches } = this.#services;
     const { exchange, key, plan } = request;
     const { stale, reason } = cause;
-    // A part of it is of no use to the others.
+    // A partial response is of no use to other requests.
     const isPartial = exchange.request.fields.has('range') && !stale;
     if (
       isPartial ||
@@ -63,7 +63,7 @@ export class CollapsedForwarding {
       flight.join(this.#waiting(request, { reason, flight, sinceMs }));
       return TAKEN;
     }
-    // Another thread may have ended its fetch after this one looked and before it claimed the next.
+    // Another thread may have finished its fetch between this thread's lookup and its claim.
     if (!this.#serveArrived(request, { sinceMs, isStale: false, seen: stale }))
       return fetches.begin(request, cause, flight);
     flight.end(STORED);
@@ -93,7 +93,7 @@ export class CollapsedForwarding {
     };
   }
 
-  /** The response that this request waited for is not for it. */
+  /** Fetches separately, because the response that this request waited for is not usable for it. */
   #fetchAlone(request: CacheRequest, reason: string): void {
     const { variants, again } = this.#services;
     // The response was another variant. All requests for this variant restart, and one of them fetches it.
@@ -105,7 +105,7 @@ export class CollapsedForwarding {
     this.#services.fetches.forward(request, { stale: wholeOnly(selectedOf(request)), reason }, flight);
   }
 
-  /** Serves what another fetch has stored since this request arrived, if it is usable for this request. */
+  /** Serves a response that another fetch has stored since this request arrived, if it is usable for this request. */
   #serveArrived(request: CacheRequest, { sinceMs, isStale, seen }: ArrivedTerms): boolean {
     const { now, hits, variants } = this.#services;
     const { exchange } = request;
@@ -129,7 +129,7 @@ export class CollapsedForwarding {
     const nowMs = now();
     if (!isPlain || !isSelected(response, conditions)) return false;
     if (!mayHave(request, response, { sinceMs, nowMs })) return false;
-    // It may be what a purge meant that was over before this request came.
+    // A purge that completed before this request arrived may cover the response.
     if (store.hasPurged(response.uri, since)) return false;
     const result = { status: 'proxy-hit', cacheStatus: COLLAPSED, conditions, nowMs } as const;
     const hit = hitOf(request, { response }, result);
@@ -161,7 +161,7 @@ function mayHave(
   return isNewEnough || usabilityOf(response, freshnessContext(request, nowMs)) !== 'validate';
 }
 
-/** A request that has passed a gateway may be the very fetch that it waits for, come back through a looping route. */
+/** A request that has passed through a gateway may be waiting for itself, if a route loops. */
 const LOOP_WAIT_MS = 2_000;
 
 /**

@@ -4,7 +4,7 @@ import type { CacheKey } from '../stores/cache-key.js';
 export type FlightOutcome =
   /** The response is in the store. */
   | typeof STORED
-  /** What is in the store may stand in for the error that the backend gave. */
+  /** The stored response may replace the backend's error. */
   | typeof STALE
   /** The response cannot be shared, so each request fetches its own. */
   | typeof ALONE
@@ -23,17 +23,17 @@ export const ENDLESS = 5;
 
 /** Tracks which request fetches each key on behalf of the others. */
 export interface FlightTable {
-  /** Undefined when another thread fetches it: `ended` is called when it has ended. */
+  /** Returns undefined if another thread is fetching the key. `ended` is then called when that fetch ends. */
   claim(key: CacheKey, ended: (outcome: FlightOutcome) => void): FlightClaim | undefined;
 }
 
 export interface FlightClaim {
-  /** Another thread waits for it. */
+  /** Another thread is waiting for this fetch. */
   readonly isAwaited: boolean;
   end(outcome: FlightOutcome): void;
 }
 
-/** For a thread that has no others to agree with. */
+/** The table for a thread that has no other threads to coordinate with. */
 export const OWN_TABLE: FlightTable = {
   claim: () => OWN_CLAIM,
 };

@@ -17,16 +17,16 @@ import type { LiveBody } from './live-body.js';
 export interface Arriving {
   readonly response: StoredResponse;
   readonly body: LiveBody;
-  /** The store's moment when the backend request was sent. */
+  /** The value of `CacheStore.moment` when the backend request was sent. */
   readonly since: number;
 }
 
 /** A request that waits for the response to another request. */
 export interface WaitingRequest {
   readonly exchange: Exchange;
-  /** How long it waits, in ms. 0 means no limit. */
+  /** How long the request waits, in ms. 0 means no limit. */
   readonly waitMs: number;
-  /** It has waited so long. */
+  /** Called when the wait times out. */
   giveUp(): void;
   /** Serves the arriving response. Returns false if it is unusable for this request. */
   follow(arriving: Arriving): boolean;
@@ -81,7 +81,7 @@ export interface FlightOptions {
   readonly onEnd: (outcome: FlightOutcome) => void;
 }
 
-/** When so many have failed one after the other, the rest no longer waits for the next. */
+/** After this many consecutive failed fetches, the remaining requests stop waiting for the next one. */
 const MAX_FAILURES = 3;
 
 /**
@@ -96,7 +96,7 @@ export class Flight {
   #claim: FlightClaim | undefined;
   #failures = 0;
   #leader: Exchange | undefined;
-  /** What its client had when it was looked at last. */
+  /** The number of bytes that the leader's client had received at the last check. */
   #leaderBytes = -1;
   #arriving: Arriving | undefined;
   #isOver = false;
@@ -131,7 +131,7 @@ export class Flight {
   /** Streams the arriving response to the waiting requests that can use it. */
   share(arriving: Arriving): void {
     this.#arriving = arriving;
-    // Each gets it as fast as it reads.
+    // Each client now receives the body at its own pace.
     this.#options.timers.remove(this.#watch);
     for (const waiter of this.#waiters) {
       if (waiter.request.exchange.closed || waiter.request.follow(arriving)) this.#dismiss(waiter);
@@ -185,7 +185,7 @@ export class Flight {
     });
   }
 
-  /** The thread that fetched has given up. */
+  /** Called when the thread that was fetching has given up. */
   #takeOver(): void {
     const next = this.#next();
     if (next) this.#claim = this.#tryClaim();
@@ -213,7 +213,7 @@ export class Flight {
     else this.#options.timers.arm(this.#watch, CHECK_INTERVAL_MS);
   }
 
-  /** The one that has waited longest and whose client is still there. */
+  /** Returns the longest-waiting request whose client is still connected. */
   #next(): Waiter | undefined {
     for (const waiter of this.#waiters) if (!waiter.request.exchange.closed) return waiter;
     return undefined;

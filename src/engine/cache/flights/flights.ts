@@ -5,9 +5,11 @@ import type { CacheKey } from '../stores/cache-key.js';
 import { ALONE, ENDLESS, type FlightTable } from './flight-table.js';
 import { Flight } from './flight.js';
 
-/** How long requests for a key whose response could not be stored do not wait for each other. */
+/** How long requests are not collapsed for a key whose response could not be stored. */
 const UNCACHEABLE_MS = 5_000;
-/** The same after a stream. It is longer, because finding out again makes requests wait for seconds. */
+/**
+ * The same period after a streaming response. It is longer, because detecting a stream makes requests wait for seconds.
+ */
 const STREAM_MS = 60_000;
 
 interface FlightServices {
@@ -16,7 +18,7 @@ interface FlightServices {
   readonly sharedTable: FlightTable;
 }
 
-/** The flights that this thread knows of, and the keys that are not worth one. */
+/** The flights that this thread knows of, and the keys for which requests are not collapsed. */
 export class Flights {
   readonly #services: FlightServices;
   readonly #open = new Map<string, Flight>();
@@ -30,7 +32,7 @@ export class Flights {
     return this.#open.get(key.text);
   }
 
-  /** What came for this key a moment ago was for one request alone. */
+  /** Whether the most recent response for this key could not be shared. */
   isUncacheable(key: CacheKey): boolean {
     return this.#uncacheable.has(key.text, this.#services.now());
   }

@@ -6,7 +6,7 @@ import type { ResponseHead } from '../../exchange/message/heads.js';
 import { BodyChunk } from '../../exchange/body/body-chunk.js';
 
 interface Part {
-  /** Offset of its first byte. */
+  /** The offset of the chunk's first byte. */
   readonly at: number;
   readonly bytes: Buffer;
 }
@@ -18,8 +18,8 @@ export interface StoredBody {
 }
 
 /**
- * A body of known length while it arrives, for clients that get it at the same time, each as fast as it reads. It is kept until
- * the last one has it, at first here and then in the store.
+ * An arriving body of known length that several clients stream concurrently, each at its own pace. The body is kept
+ * until the last client has received it, first in this object and then in the store.
  */
 export class LiveBody {
   readonly length: number;
@@ -89,7 +89,7 @@ export class LiveBody {
   }
 }
 
-/** What one client gets of it. */
+/** Streams a live body to one client. */
 class LiveBodySource implements ResponseSource {
   readonly #live: LiveBody;
   readonly #exchange: Exchange;
@@ -119,7 +119,7 @@ class LiveBodySource implements ResponseSource {
     this.#exchange.respondAbort('the backend aborted its response');
   }
 
-  /** Sends what is there, until the client has to read. */
+  /** Sends the available bytes until the client applies backpressure. */
   advance(): void {
     while (!this.#isWaiting) {
       const bytes = this.#next();
@@ -128,7 +128,7 @@ class LiveBodySource implements ResponseSource {
     }
   }
 
-  /** The head goes at once. */
+  /** The head is sent immediately. */
   #next(): Buffer | undefined {
     const { parts, isOver, length } = this.#live;
     const part = parts.findLast(({ at }) => at <= this.#sent);

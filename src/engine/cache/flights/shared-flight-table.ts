@@ -13,7 +13,7 @@ import {
   NO_RESPONSE,
 } from './flight-table.js';
 
-/** The lock comes first. */
+/** The first header cell is the lock. */
 const HEADER_CELLS = 4;
 /** The number of concurrent fetches that threads can coordinate. Each key can occupy one of several slots. */
 const SLOTS = 4096;
@@ -22,7 +22,7 @@ const PLACES_OF_KEY = 16;
 /** The cells of a slot. */
 const OWNER = 0;
 const HASH = 1;
-/** Changes when a fetch ends: how many have, and what came of the last one in the lower bits. */
+/** Changes when a fetch ends. It holds the number of completed fetches, with the last outcome in the lower bits. */
 const TURN = 2;
 const AWAITED = 3;
 const CELLS = 4;
@@ -34,13 +34,13 @@ export function createFlightTable(): SharedArrayBuffer {
   return new SharedArrayBuffer((HEADER_CELLS + SLOTS * CELLS) * Int32Array.BYTES_PER_ELEMENT);
 }
 
-/** In shared memory: one thread fetches, and the others are woken when it has. */
+/** A flight table in shared memory. One thread fetches, and the others are woken when it has finished. */
 export class SharedFlightTable implements FlightTable {
   readonly #cells: Int32Array;
   readonly #lock: StoreLock;
   readonly #owner: number;
 
-  /** `thread` from 0. */
+  /** Threads are numbered from 0. */
   constructor(memory: SharedArrayBuffer, thread: number) {
     this.#cells = new Int32Array(memory);
     this.#lock = new StoreLock(memory, thread);

@@ -13,22 +13,22 @@ export interface HitTerms {
   readonly cacheStatus: string;
   readonly explanation?: string;
   readonly policy: CachePolicy;
-  /** What is left of the lifetime, in ms. */
+  /** The remaining lifetime, in ms. */
   readonly remainingMs: number;
   readonly nowMs: number;
 }
 
 interface PreparedHit {
   readonly policy: CachePolicy;
-  /** While it says the truth, and the response is fresh. */
+  /** The period during which the head is accurate and the response is fresh. */
   readonly fromMs: number;
   readonly untilMs: number;
   readonly head: SharedResponseHead;
 }
 
-/** Most stored responses whose heads are kept within a second. */
+/** The maximum number of stored responses whose prepared heads are kept within one second. */
 const MAX_PREPARED = 2048;
-/** Preparing a head costs as much as it saves on this many hits, so the long tail goes without. */
+/** Preparing a head costs as much as it saves on this many hits, so rarely requested responses are not prepared. */
 const HITS_BEFORE_PREPARING = 7;
 const COUNTERS = 8192;
 
@@ -42,19 +42,21 @@ export class HitHeads {
   /** Hits in this second, by the hash of their key. */
   readonly #hits = new Uint8Array(COUNTERS);
 
-  /** A whole response. */
+  /** Builds the head of a complete response. */
   full(stored: StoredResponse, terms: HitTerms): PlainResponseHead {
     return new PlainResponseHead(stored.status, new FieldList(wholeFields(stored, terms)), stored.length);
   }
 
-  /** What was prepared for a plain hit of another request; undefined when this one needs a closer look. */
+  /** Returns the head prepared for an earlier plain hit, or undefined if this request needs the full evaluation. */
   prepared(stored: StoredResponse, policy: CachePolicy, nowMs: number): SharedResponseHead | undefined {
     const known = this.#prepared.get(stored);
     if (known?.policy !== policy) return undefined;
     return nowMs >= known.fromMs && nowMs < known.untilMs ? known.head : undefined;
   }
 
-  /** A whole response for everybody; undefined if it is too special or too rarely requested. */
+  /**
+   * Returns a full-response head that all clients share, or undefined if the response is unusual or rarely requested.
+   */
   shared(stored: StoredResponse, terms: HitTerms, keyHash: number): SharedResponseHead | undefined {
     if (
       terms.explanation !== '' ||
@@ -72,7 +74,7 @@ export class HitHeads {
     addResponseFields(plain);
     const block = new FieldBlock(plain.fields.toList().toFlat());
     const head = new SharedResponseHead(stored.status, new FieldList([], block), stored.length);
-    // Until its age or what is left of its lifetime is another number of seconds.
+    // Valid until the age or the remaining lifetime changes to another whole second.
     const untilMs = nowMs + Math.min(1000 - (currentAge(stored, nowMs) % 1000), remainingMs % 1000);
     this.#prepared.set(stored, { policy, fromMs: nowMs, untilMs, head });
     return head;
@@ -85,7 +87,7 @@ export class HitHeads {
     return hits === HITS_BEFORE_PREPARING;
   }
 
-  /** What was prepared in another second is of no more use. */
+  /** Drops the heads that were prepared in another second, because they are outdated. */
   #forgetOthers(nowMs: number): void {
     const second = Math.floor(nowMs / 1000);
     if (second === this.#second) return;
@@ -102,7 +104,7 @@ export class HitHeads {
     return new PlainResponseHead(304, new FieldList([...flat, ...addedFields(stored, terms)]), stored.length);
   }
 
-  /** One range of the body (RFC 9110 §15.3.7). */
+  /** Builds the head for one range of the body (RFC 9110 §15.3.7). */
   partial(stored: StoredResponse, { first, last }: ByteRange, terms: HitTerms): PlainResponseHead {
     const length = last - first + 1;
     const own = [
@@ -115,7 +117,7 @@ export class HitHeads {
     return new PlainResponseHead(206, fields, length);
   }
 
-  /** Several, as `multipart/byteranges` of the given boundary and length. */
+  /** Builds the head for several ranges, as `multipart/byteranges` with the given boundary and length. */
   multipart(
     stored: StoredResponse,
     terms: HitTerms,

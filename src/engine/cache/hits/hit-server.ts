@@ -17,7 +17,7 @@ export class HitServer {
     this.#encoded = encoded;
   }
 
-  /** Responds to an unconditional GET with the head that others got a moment ago. Returns false if there is none. */
+  /** Responds to an unconditional GET with the head prepared for a recent hit. Returns false if there is none. */
   serveAgain(exchange: Exchange, hit: PlainHit): boolean {
     const head = this.#heads.prepared(hit.stored.response, hit.policy, hit.nowMs);
     const lease = head && leaseOf(hit);

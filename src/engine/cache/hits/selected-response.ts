@@ -18,7 +18,7 @@ function variantOf(
   { uriKey, key, exchange }: CacheRequest,
   found: readonly StoredObject[],
 ): StoredObject | undefined {
-  // The key of a variant says already what the request has to say.
+  // The key of a variant already includes the request's selecting headers.
   if (key !== uriKey) return found[0];
   const { fields } = exchange.request;
   for (const stored of found) {
@@ -28,7 +28,7 @@ function variantOf(
   return undefined;
 }
 
-/** What surely is selected, whatever the request says: the key of a variant has said all of it. */
+/** Returns the response that is selected without examining the request, because a variant key already identifies it. */
 export function surelySelectedOf(
   [first]: readonly StoredObject[],
   isVariant: boolean,
@@ -36,7 +36,7 @@ export function surelySelectedOf(
   return isVariant || first?.response.selectors.length === 0 ? first : undefined;
 }
 
-/** A backend that says that a sliced response is current has not sent its body. */
+/** Excludes sliced responses, because a backend that confirms one as current has not sent its body. */
 export function wholeOnly(stored: StoredObject | undefined): StoredObject | undefined {
   return stored && !isSliced(stored) ? stored : undefined;
 }

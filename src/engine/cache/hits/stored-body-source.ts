@@ -13,7 +13,7 @@ export interface Lease {
   readonly body: Buffer;
 }
 
-/** Where a hit comes from. */
+/** The origin of a hit's body. */
 interface HitOrigin {
   readonly store: CacheStore;
   readonly stored: StoredObject;
@@ -33,7 +33,7 @@ export class StoredBodySource implements ResponseSource, StoredBody {
   readonly #origin: HitOrigin;
   readonly #variants: EncodedVariants;
   #lease: Lease | undefined;
-  /** What is left of the current part. */
+  /** The unsent remainder of the current part. */
   #buffer: Buffer;
   #at = 0;
   #end: number;

@@ -7,7 +7,7 @@ import { normalAuthority, normalTarget } from './normal-uri.js';
 import { cookiesOf } from './request-cookies.js';
 import { type CacheKey, cacheKeyOf } from '../stores/cache-key.js';
 
-/** Hosts whose beginnings are kept. */
+/** The number of hosts whose key prefixes are cached. */
 const KEPT_HOSTS = 1024;
 /**
  * The number of paths whose keys are cached, each for the host that requested it last. Long paths are not
@@ -16,7 +16,10 @@ const KEPT_HOSTS = 1024;
 const KEPT_PATHS = 1024;
 const LONGEST_KEPT_PATH = 256;
 
-/** Hashes of the keys that were made last. Only one that comes again soon is kept, so a long tail makes no old garbage. */
+/**
+ * Hashes of the most recent keys. A key is cached only if it recurs soon, so that rarely requested URLs create no
+ * old-generation garbage.
+ */
 const recentHashes = new Uint32Array(256);
 
 function isRepeated({ hash }: CacheKey): boolean {
@@ -26,7 +29,7 @@ function isRepeated({ hash }: CacheKey): boolean {
   return before === hash;
 }
 
-/** The name of where a request came in, the same in every process that serves the same objects. */
+/** Returns the name of the listener that received a request. It is the same in every process that shares the cache. */
 export type EntryPointOf = (exchange: Exchange) => string;
 
 /** The fallback if no listener names are known. Sockets have different addresses on other replicas. */
@@ -52,7 +55,7 @@ export class CacheKeys {
   readonly #query: QueryChoice | undefined;
   readonly #headers: readonly string[];
   readonly #cookies: readonly string[];
-  /** Of a request only the URL counts, and all of it. */
+  /** The key depends on the whole URL and on no other part of the request. */
   readonly #isUrlAll: boolean;
   readonly #entryPointOf: EntryPointOf;
   readonly #beginnings = new Map<string, string>();
@@ -60,7 +63,7 @@ export class CacheKeys {
   #listener = '';
   #authority = '';
   #forwardedOrigin = '';
-  /** Of the last listener and host. */
+  /** The key prefix for the most recent listener and host. */
   #beginning = '';
 
   constructor(
@@ -96,7 +99,7 @@ export class CacheKeys {
       : this.#keyOfParts(exchange);
   }
 
-  /** What purges and invalidation find a response by: its URI, with those query parameters only that are in the key. */
+  /** Returns the URI by which purges and invalidation find a response. It has only the query parameters in the key. */
   uriOf(exchange: Exchange): string {
     return this.normalUri(cacheUriOf(exchange));
   }
@@ -124,7 +127,7 @@ export class CacheKeys {
     return cacheKeyOf(key);
   }
 
-  /** The part that is the same for a listener and host: short, for a key that is not known is hashed. */
+  /** Returns the key prefix for a listener and host. It is kept short, because every uncached key has to be hashed. */
   #beginningOf(exchange: Exchange): string {
     const scheme = exchange.context.secure ? 'https' : 'http';
     const authority = exchange.originalAuthority.toLowerCase();
@@ -147,7 +150,7 @@ export function cacheUriOf({ context: { secure }, originalAuthority, originalPat
   return `${secure ? 'https' : 'http'}://${normalAuthority(originalAuthority)}${normalTarget(originalPath)}`;
 }
 
-/** With its length before it, so that no two lists of parts look alike. */
+/** Prefixes the text with its length, so that different lists of parts never give the same key. */
 export function keyPart(text: string): string {
   return `${text.length}:${text}`;
 }
@@ -159,7 +162,7 @@ function chosenQuery(path: string, choice: QueryChoice): string {
   return keyPart(path.slice(0, queryAt)) + keyPart(pairs.map(keyPart).join(''));
 }
 
-/** Each cookie that counts, with all its values. */
+/** Encodes each cookie that is part of the key, with all its values. */
 function cookiePart(fields: Fields, names: readonly string[]): string {
   const cookies = cookiesOf(fields);
   const parts = names.map((name) =>

@@ -13,10 +13,10 @@ export class QueryChoice {
     this.#tests = names.map(nameTest);
   }
 
-  /** `name=value` of each that counts, as it was sent, in an order that is the same for requests that are. */
+  /** Returns `name=value` for each selected parameter as it was sent, in the same order for equivalent requests. */
   of(query: string): readonly string[] {
     const pairs = query.split('&').filter((pair) => pair !== '');
-    // Of those that are named each comes with all its values; the request's order of names does not matter.
+    // Each named parameter is listed with all its values. The order of names in the request does not matter.
     if (this.#isIncluding)
       return this.#tests.flatMap((isMeant) => sortedByName(pairs.filter((pair) => isMeant(nameOf(pair)))));
     const rest = pairs.filter((pair) => !this.#tests.some((isMeant) => isMeant(nameOf(pair))));
@@ -24,13 +24,13 @@ export class QueryChoice {
   }
 }
 
-/** Undefined: the whole query string counts, as it was sent. */
+/** Returns undefined if the whole query string is part of the key, exactly as it was sent. */
 export function queryChoiceOf(query: KeyQuery | undefined): QueryChoice | undefined {
   const isAll = !query || (query.mode === 'exclude' && query.names.length === 0 && !query.isSorted);
   return isAll ? undefined : new QueryChoice(query);
 }
 
-/** An address with those query parameters only that count. */
+/** Returns the URI with only the query parameters that are part of the key. */
 export function withChosenQuery(uri: string, choice: QueryChoice | undefined): string {
   const at = uri.indexOf('?');
   if (!choice || at < 0) return uri;
@@ -43,7 +43,7 @@ function nameOf(pair: string): string {
   return at < 0 ? pair : pair.slice(0, at);
 }
 
-/** Values of one name stay in their order, which may mean something. */
+/** Values of the same name keep their order, which may be significant. */
 function sortedByName(pairs: readonly string[]): readonly string[] {
   if (pairs.length < 2) return pairs;
   const named = pairs.map((pair) => ({ pair, name: nameOf(pair) }));

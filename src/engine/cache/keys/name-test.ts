@@ -1,6 +1,6 @@
 export type NameTest = (name: string) => boolean;
 
-/** `utm_*` is every name that begins so. */
+/** A pattern such as `utm_*` matches every name with that prefix. */
 export function nameTest(pattern: string): NameTest {
   if (!pattern.endsWith('*')) return (name) => name === pattern;
   const beginning = pattern.slice(0, -1);

@@ -6,7 +6,7 @@ import { type CacheKey, cacheKeyOf } from '../stores/cache-key.js';
 import type { CacheStore, StoredObject } from '../stores/cache-store.js';
 import { selectorsOf } from './vary.js';
 
-/** No response has it. */
+/** No real response has this status. */
 export const VARIANT_INDEX_STATUS = 0;
 /** Combinations of request fields whose keys are kept for each variant index. */
 const KEPT_KEYS = 64;
@@ -33,12 +33,12 @@ export class Variants {
     return variantIndex.keyOf(request);
   }
 
-  /** For a request that has waited: by now its URI may have variants. */
+  /** Recomputes the key for a request that has waited, because its URI may have gained variants meanwhile. */
   keyNowOf({ store, uriKey, exchange }: CacheRequest): CacheKey {
     return this.keyOf(store, uriKey, exchange.request.fields, store.lookup(uriKey));
   }
 
-  /** For eviction: without the variant index its variants are not found. Now and then is often enough. */
+  /** Occasionally marks the variant index as used, because its variants cannot be found once it is evicted. */
   #use(store: CacheStore, variantIndex: StoredObject): void {
     if (this.#looks++ % LOOKS_PER_USE !== 0) return;
     const body = store.lease(variantIndex);
@@ -53,7 +53,7 @@ class VariantIndex {
   readonly #single: string | undefined;
   readonly #keys = new Map<string, CacheKey>();
   #absent: CacheKey | undefined;
-  /** Compared first: that costs less than to read the field. */
+  /** The last header line is compared first, which is cheaper than reading the field. */
   #lastLine = '';
   #lastKey: CacheKey | undefined;
 
@@ -69,7 +69,7 @@ class VariantIndex {
     if (this.#lastKey && request.isExactly(name, this.#lastLine)) return this.#lastKey;
     const line = request.get(name);
     if (line === undefined) return (this.#absent ??= this.#make(request));
-    // Several lines are rare enough to be put together each time.
+    // Headers with several lines are rare enough to be combined on every request.
     return request.isExactly(name, line) ? this.#keyOfLine(line, request) : this.#make(request);
   }
 
@@ -90,7 +90,7 @@ class VariantIndex {
   }
 }
 
-/** What a response that was chosen by these fields is stored under. */
+/** Returns the key of the variant that these header values select. */
 export function variantKeyOf(uriKey: CacheKey, selectors: readonly Selector[]): CacheKey {
   if (selectors.length === 0) return uriKey;
   const parts = selectors.map(

@@ -27,10 +27,13 @@ export function isSelected({ selectors }: StoredResponse, request: Fields): bool
   return true;
 }
 
-/** Lists whose members are tokens of any case, and whose order says nothing: quality values do (RFC 9110 §12.4.2). */
+/** Headers whose members are case-insensitive tokens, ranked by quality values rather than order (RFC 9110 §12.4.2). */
 const PREFERENCES: ReadonlySet<string> = new Set(['accept-charset', 'accept-encoding', 'accept-language']);
 
-/** Without the differences that never mean anything: lines, white space between members, and those of preferences. */
+/**
+ * Normalizes a header value by removing insignificant differences: line splits, white space between members, and the
+ * case and order of preferences.
+ */
 function selectingValue(request: Fields, name: string): string | undefined {
   if (!request.has(name)) return undefined;
   const members = request.getAll(name).join(',').split(',');

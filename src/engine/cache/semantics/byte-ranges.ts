@@ -1,10 +1,10 @@
-/** First and last byte, both included. */
+/** The first and last byte, both inclusive. */
 export interface ByteRange {
   readonly first: number;
   readonly last: number;
 }
 
-/** More ranges than that in one request are taken for an attack (CVE-2011-3192) and the field is ignored. */
+/** A request with more ranges than this is treated as an attack (CVE-2011-3192), and its Range header is ignored. */
 const MAX_RANGES = 16;
 
 /**
@@ -26,7 +26,7 @@ export function parseRanges(field: string, length: number): readonly ByteRange[]
   return overlaps(ranges) ? 'ignored' : ranges;
 }
 
-/** Undefined: valid, but nothing of the body is in it. */
+/** Returns undefined if the range is valid but lies outside the body. */
 function parseRange(part: string, length: number): ByteRange | undefined | 'ignored' {
   const [, first, last] = /^(\d*)-(\d*)$/.exec(part) ?? [];
   if (first === undefined || last === undefined || (first === '' && last === '')) return 'ignored';

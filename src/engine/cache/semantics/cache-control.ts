@@ -1,10 +1,10 @@
 import type { Fields } from '../../exchange/message/fields.js';
 import { type Directives, parseDirectives } from './directives.js';
 
-/** What the origin says to this cache. */
+/** The origin's directives for this cache. */
 export interface CacheControl {
   readonly directives: Directives;
-  /** From `CDN-Cache-Control`: then neither Cache-Control nor Expires counts (RFC 9213 §2.2). */
+  /** The directives come from `CDN-Cache-Control`, so Cache-Control and Expires are ignored (RFC 9213 §2.2). */
   readonly isTargeted: boolean;
 }
 
@@ -19,10 +19,10 @@ export function cacheControlOf(fields: Fields): CacheControl {
 const KEY = '[a-z*][a-z0-9_.*-]*';
 const STRING = '"(?:[ !#-\\[\\]-~]|\\\\["\\\\])*"';
 const ITEM = `(?:${STRING}|-?\\d{1,15}(?:\\.\\d{1,3})?|[A-Za-z*][!#$%&'*+.^_\`|~:/\\w-]*|\\?[01]|:[A-Za-z0-9+/=]*:)`;
-/** A member of a dictionary (RFC 9651 §3.2); what it has as parameters means nothing here. */
+/** Matches a dictionary member (RFC 9651 §3.2). Its parameters are ignored. */
 const MEMBER = new RegExp(`[ \\t]*(${KEY})(?:=(${ITEM}))?(?:; *${KEY}(?:=${ITEM})?)*[ \\t]*(,|$)`, 'y');
 
-/** Undefined when it is empty or no dictionary: then the field is as good as absent (RFC 9213 §2.1). */
+/** Returns undefined if the field is empty or not a dictionary. It is then treated as absent (RFC 9213 §2.1). */
 function parseTargeted(text: string): Directives | undefined {
   const directives = new Map<string, string | true>();
   MEMBER.lastIndex = 0;

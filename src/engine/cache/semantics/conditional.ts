@@ -2,7 +2,7 @@ import type { Fields } from '../../exchange/message/fields.js';
 import type { ResponseHead } from '../../exchange/message/heads.js';
 import { parseHttpDate } from './http-date.js';
 
-/** What a request's conditions are compared with. */
+/** The values that a request's conditional headers are compared with. */
 interface Validators {
   readonly etag: string | undefined;
   readonly lastModified: string | undefined;
@@ -26,7 +26,7 @@ export function isNotModified(request: Fields, validators: Validators, nowMs: nu
   return modifiedMs !== undefined && modifiedMs <= sinceMs;
 }
 
-/** Not in a 304: they would describe a body that is not sent (RFC 9110 §15.4.5). */
+/** Headers omitted from a 304, because they would describe a body that is not sent (RFC 9110 §15.4.5). */
 const REPRESENTATION_FIELDS: ReadonlySet<string> = new Set([
   'content-encoding',
   'content-language',
@@ -46,7 +46,7 @@ export function fieldsNotIn304(isNegotiated: boolean): ReadonlySet<string> {
   return isNegotiated ? UNNEGOTIATED_FIELDS : REPRESENTATION_FIELDS;
 }
 
-/** Makes the head of a 200 that of a 304; a body that follows is dropped by the codec. */
+/** Converts the head of a 200 into a 304. The codec drops any body that follows. */
 export function toNotModified(head: ResponseHead, isNegotiated: boolean): void {
   head.status = 304;
   for (const name of fieldsNotIn304(isNegotiated)) head.fields.remove(name);
@@ -61,12 +61,12 @@ export function isRangeCurrent(
   if (ifRange.startsWith('"')) return ifRange === etag;
   if (ifRange.startsWith('W/')) return false;
   if (lastModified === undefined || ifRange !== lastModified) return false;
-  // §8.8.2.2: a date is strong once a second has passed over it.
+  // §8.8.2.2: a modification date is a strong validator once it is at least a second old.
   const modifiedMs = parseHttpDate(lastModified, nowMs);
   return modifiedMs !== undefined && dateMs - modifiedMs >= 1000;
 }
 
-/** Opaque parts: If-None-Match compares weakly (RFC 9110 §8.8.3.2). */
+/** Returns only the opaque tags, because If-None-Match uses weak comparison (RFC 9110 §8.8.3.2). */
 function entityTagsOf(list: string): ReadonlySet<string> {
   return new Set(Array.from(list.matchAll(/(?:W\/)?("[^"]*")/g), ([, tag = '']) => tag));
 }

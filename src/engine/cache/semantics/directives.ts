@@ -7,8 +7,8 @@ let last = { text: '', directives: NO_DIRECTIVES };
 const DIRECTIVE = /([!#$%&'*+.^_`|~\w-]+)(?:=(?:"((?:[^"\\]|\\.)*)"?|([^\s,;"]*)))?/g;
 
 /**
- * Every line of a Cache-Control field as one list (RFC 9111 §5.2): any case, token or quoted arguments. Of a
- * directive that is repeated the first counts (§4.2.1).
+ * Parses all lines of a Cache-Control header as one list (RFC 9111 §5.2). Names are case-insensitive, and arguments are
+ * tokens or quoted strings. If a directive is repeated, the first occurrence applies (§4.2.1).
  */
 export function parseDirectives(lines: readonly string[]): Directives {
   if (lines.length === 0) return NO_DIRECTIVES;
@@ -29,12 +29,15 @@ function directivesOf(text: string): Directives {
 /** Larger numbers of seconds are clamped to this value (RFC 9111 §1.2.2). */
 const MAX_SECONDS = 2 ** 31;
 
-/** Text of digits as ms; undefined when it is anything else. */
+/** Converts a string of digits from seconds to ms. Returns undefined for any other text. */
 export function parseSeconds(text: string): number | undefined {
   return /^\d+$/.test(text) ? Math.min(Number(text), MAX_SECONDS) * 1000 : undefined;
 }
 
-/** A directive's argument in ms: absent without the directive; what is no number of seconds counts as 0 (§4.2.1). */
+/**
+ * Returns a directive's argument in ms, or undefined if the directive is absent. An invalid number counts as 0
+ * (§4.2.1).
+ */
 export function secondsOf(directives: Directives, name: string): number | undefined {
   const argument = directives.get(name);
   if (argument === undefined) return undefined;

@@ -7,11 +7,13 @@ import type { StoredObject } from '../stores/cache-store.js';
 
 interface HeadResponse extends RenewalTimes {
   readonly head: ResponseHead;
-  /** The store's moment when the backend request was sent. */
+  /** The value of `CacheStore.moment` when the backend request was sent. */
   readonly since: number;
 }
 
-/** Lets the response to a HEAD pass: it renews a stored GET, or shows that it is outdated (RFC 9111 §4.3.5). */
+/**
+ * Forwards the response to a HEAD, which either refreshes a stored GET or shows that it is outdated (RFC 9111 §4.3.5).
+ */
 export function headTap(
   request: CacheRequest,
   stored: StoredObject | undefined,

@@ -4,7 +4,7 @@ const LONG_DAY = '(?:Mon|Tues|Wednes|Thurs|Fri|Satur|Sun)day';
 const MONTH = `(?<month>${MONTHS.join('|')})`;
 const TIME = '(?<hour>\\d\\d):(?<minute>\\d\\d):(?<second>\\d\\d)';
 
-/** RFC 9110 §5.6.7: the preferred form and the two that recipients must accept; in any letter case, as backends write them. */
+/** RFC 9110 §5.6.7: the preferred format and the two that recipients must accept. Backends use any letter case. */
 const FORMS = [
   new RegExp(`^${DAY}, (?<day>\\d\\d) ${MONTH} (?<year>\\d{4}) ${TIME} GMT$`, 'i'),
   new RegExp(`^${LONG_DAY}, (?<day>\\d\\d)-${MONTH}-(?<year>\\d\\d) ${TIME} GMT$`, 'i'),
@@ -15,7 +15,10 @@ const FORMS = [
 let lastText = '';
 let lastTime: number | undefined;
 
-/** Time in ms since 1970, or undefined when it is no HTTP date. `nowMs` decides the century of two digits. */
+/**
+ * Returns ms since the Unix epoch, or undefined for an invalid date. `nowMs` determines the century of a two-digit
+ * year.
+ */
 export function parseHttpDate(text: string, nowMs: number): number | undefined {
   if (text === lastText) return lastTime;
   for (const form of FORMS) {
@@ -37,7 +40,7 @@ function toTime(parts: Readonly<Record<string, string>>, nowMs: number): number 
   return new Date(Date.UTC(year, month, number('day'))).getUTCDate() === number('day') ? time : undefined;
 }
 
-/** RFC 9110 §5.6.7: two digits that would be more than 50 years ahead are of the century before. */
+/** RFC 9110 §5.6.7: a two-digit year that would be more than 50 years in the future belongs to the previous century. */
 function fullYear(digits: string, nowMs: number): number {
   const year = Number(digits);
   if (digits.length === 4) return year;

@@ -4,7 +4,7 @@ import type { CacheControl } from './cache-control.js';
 import { parseSeconds, secondsOf } from './directives.js';
 import { parseHttpDate } from './http-date.js';
 
-/** What a policy adds to the lifetimes that origins give. */
+/** The policy settings that adjust the freshness lifetimes given by origins. */
 export type FreshnessRules = Pick<
   CachePolicy,
   'defaultTtlMs' | 'overrideTtlMs' | 'minTtlMs' | 'heuristicPercent' | 'heuristicMaxMs'
@@ -16,9 +16,9 @@ export interface ArrivedResponse {
   readonly receivedAtMs: number;
 }
 
-/** Codes that a lifetime may be guessed for (RFC 9110 §15.1). */
+/** The status codes that are heuristically cacheable (RFC 9110 §15.1). */
 const GUESSABLE: ReadonlySet<number> = new Set([200, 203, 204, 206, 300, 301, 308, 404, 405, 410, 414, 501]);
-/** RFC 9111 §4.2.2 warns of guesses beyond a day. */
+/** RFC 9111 §4.2.2 warns about heuristic lifetimes longer than a day. */
 const DEFAULT_LONGEST_GUESS_MS = 24 * 60 * 60 * 1000;
 
 /**
@@ -47,11 +47,13 @@ function givenLifetime(
   const expires = isTargeted ? undefined : fields.get('expires');
   if (maxAge !== undefined || expires === undefined) return maxAge;
   const dateMs = dateOf(fields, receivedAtMs);
-  // §5.3: what is no date, `0` above all, is in the past.
+  // §5.3: an invalid date, especially `0`, represents a time in the past.
   return Math.max(0, (parseHttpDate(expires, receivedAtMs) ?? dateMs) - dateMs);
 }
 
-/** RFC 9111 §4.2.2: what has not changed for long will not change soon. */
+/**
+ * RFC 9111 §4.2.2: the heuristic assumes that a resource which has not changed for a long time will not change soon.
+ */
 function guessedLifetime(
   { status, fields, receivedAtMs }: ArrivedResponse,
   { directives }: CacheControl,
@@ -66,7 +68,7 @@ function guessedLifetime(
   return Math.min(heuristicMaxMs, (unchangedMs * percent) / 100);
 }
 
-/** The response's Date, or when it came. */
+/** Returns the response's Date, or else its arrival time. */
 export function dateOf(fields: Fields, receivedAtMs: number): number {
   const date = fields.get('date');
   return (date === undefined ? undefined : parseHttpDate(date, receivedAtMs)) ?? receivedAtMs;

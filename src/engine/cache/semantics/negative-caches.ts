@@ -1,7 +1,7 @@
 /** Name → status → TTL in ms. Rules hold a reference to the inner map, so that changes reach them. */
 export type NegativeCaches = Map<string, Map<number, number>>;
 
-/** Gives every name the lifetimes it has now. */
+/** Updates each negative cache in place with its current TTLs. */
 export function updateNegativeCaches(
   caches: NegativeCaches,
   lifetimes: Readonly<Record<string, Readonly<Record<string, number>>>>,

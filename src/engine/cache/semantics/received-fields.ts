@@ -19,7 +19,7 @@ export function applyPolicy({ responseOperations }: CachePlan, fields: Fields): 
 export function receiveFields(plan: CachePlan, fields: Fields, nowMs: number): readonly string[] {
   const tags = tagsOf(fields, plan.tagFields);
   applyPolicy(plan, fields);
-  // RFC 9110 §6.6.1: a recipient with a clock adds what is missing.
+  // RFC 9110 §6.6.1: a recipient with a clock adds a missing Date header.
   if (!fields.has('date')) fields.add('date', new Date(nowMs).toUTCString());
   return tags;
 }

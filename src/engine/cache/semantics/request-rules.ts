@@ -5,7 +5,7 @@ import type { Fields } from '../../exchange/message/fields.js';
 import { type NameTest, nameTest } from '../keys/name-test.js';
 import { cookiesOf } from '../keys/request-cookies.js';
 
-/** Finds the requests that a policy keeps away from the cache. */
+/** Matches the requests that bypass the cache under a policy. */
 export class Bypass {
   readonly #headers: readonly string[];
   readonly #cookies: readonly NameTest[];
@@ -15,7 +15,7 @@ export class Bypass {
     this.#cookies = cookies.map(nameTest);
   }
 
-  /** Undefined: there are none. */
+  /** Returns undefined if the policy has no bypass rules. */
   static of({ bypassHeaders = [], bypassCookies = [] }: CachePolicy): Bypass | undefined {
     const isAny = bypassHeaders.length > 0 || bypassCookies.length > 0;
     return isAny ? new Bypass(bypassHeaders, bypassCookies) : undefined;
@@ -28,7 +28,7 @@ export class Bypass {
   }
 }
 
-/** Finds the clients whose Cache-Control and Pragma do not count. */
+/** Matches the clients whose Cache-Control and Pragma headers are ignored. */
 export class ReloadRules {
   readonly #allowed: TrustedProxies;
 
@@ -36,7 +36,7 @@ export class ReloadRules {
     this.#allowed = new TrustedProxies(allowed);
   }
 
-  /** Undefined: those of all count. */
+  /** Returns undefined if the headers of all clients apply. */
   static of({ reloadsFrom = 'all' }: CachePolicy): ReloadRules | undefined {
     return reloadsFrom === 'all' ? undefined : new ReloadRules(reloadsFrom);
   }

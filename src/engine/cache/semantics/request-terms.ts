@@ -10,7 +10,7 @@ export interface RequestTerms {
   readonly onlyIfCached: boolean;
   readonly maxAgeMs: number | undefined;
   readonly minFreshMs: number;
-  /** How long stale is fine; `Infinity` for any. */
+  /** How long a response may have been stale. `Infinity` means no limit. */
   readonly maxStaleMs: number;
 }
 
@@ -25,7 +25,7 @@ export const NO_TERMS: RequestTerms = {
 
 export function requestTermsOf(fields: Fields): RequestTerms {
   if (!fields.has('cache-control')) {
-    // §5.4: Pragma counts only where there is no Cache-Control.
+    // §5.4: Pragma applies only if there is no Cache-Control header.
     const pragma = fields.get('pragma');
     return pragma !== undefined && /(^|[\s,])no-cache($|[\s,])/i.test(pragma)
       ? { ...NO_TERMS, noCache: true }

@@ -1,6 +1,6 @@
 import type { Fields } from '../../exchange/message/fields.js';
 
-/** Fields whose members name what a response shows, so that it can be purged with others by one of them. */
+/** The headers that carry a response's tags. A purge by tag removes all responses with that tag. */
 export const DEFAULT_TAG_FIELDS: readonly string[] = ['cache-tag', 'surrogate-key'];
 
 const NO_TAGS: readonly string[] = [];

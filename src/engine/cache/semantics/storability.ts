@@ -3,18 +3,18 @@ import { cacheControlOf } from './cache-control.js';
 import { type Directives, fieldNamesOf, secondsOf } from './directives.js';
 import { type ArrivedResponse, type FreshnessRules, lifetimeOf } from './lifetime.js';
 
-/** What a cache may do with a response, decided once when it arrives. Durations in ms. */
+/** The caching rules for a response, determined once when it arrives. Durations are in ms. */
 export interface StoringTerms {
-  /** How long it is fresh, counted from its creation at the origin. */
+  /** The freshness lifetime, measured from the response's creation at the origin. */
   readonly lifetimeMs: number;
-  /** Bare `no-cache`: not even fresh without validation. */
+  /** Set by a bare `no-cache`: the response must be validated even while it is fresh. */
   readonly alwaysValidate: boolean;
-  /** Not used once it is stale, whatever the client says or the origin fails at. */
+  /** The response is never served stale, even if the client allows it or the origin fails. */
   readonly mustRevalidate: boolean;
-  /** RFC 5861; undefined: the origin does not say. */
+  /** From RFC 5861. Undefined if the origin does not specify it. */
   readonly staleWhileRevalidateMs: number | undefined;
   readonly staleIfErrorMs: number | undefined;
-  /** Its lifetime comes from the negative cache. */
+  /** The lifetime comes from the negative cache. */
   readonly negative: boolean;
   /** Fields that must not be stored, in lower case (`private="x"`, `no-cache="x"`). */
   readonly withheld: readonly string[];
@@ -24,22 +24,25 @@ export interface StoringTerms {
 export type Authorization = boolean | 'identified';
 
 export interface StoringRules extends FreshnessRules {
-  /** Status → lifetime in ms, for responses that say nothing themselves or otherwise. */
+  /** Status → lifetime in ms. It applies whether or not the response specifies a lifetime itself. */
   readonly negativeTtls: ReadonlyMap<number, number>;
-  /** Likewise, from the policy itself: these come first. */
+  /** The same mapping from the policy itself, which takes precedence. */
   readonly statusTtls?: Readonly<Record<string, number>>;
   readonly storesWithoutCookies?: boolean;
 }
 
-/** Why not, in a word for `Cache-Status`; the terms otherwise. */
+/** The terms for storing a response, or the reason for `Cache-Status` why it cannot be stored. */
 export type Storability = StoringTerms | { readonly refusal: string };
 
-/** Codes whose meaning for caches we know, so that `must-understand` may lift `no-store` (RFC 9111 §5.2.2.3). */
+/**
+ * The status codes whose caching rules are implemented, so that `must-understand` may override `no-store` (RFC 9111
+ * §5.2.2.3).
+ */
 const UNDERSTOOD: ReadonlySet<number> = new Set([
   200, 203, 204, 300, 301, 302, 303, 307, 308, 404, 405, 410, 414, 421, 451, 501,
 ]);
 
-/** RFC 9111 §3, for a shared cache and a request whose method is GET. */
+/** Decides whether a shared cache may store the response to a GET (RFC 9111 §3). */
 export function assess(
   response: ArrivedResponse,
   authorized: Authorization,
@@ -54,7 +57,7 @@ export function assess(
   const statusTtl = rules.statusTtls?.[status] ?? rules.negativeTtls.get(status);
   const lifetimeMs = statusTtl ?? lifetimeOf(response, control, rules) ?? 0;
   const alwaysValidate = isBare(directives, 'no-cache');
-  // Nothing to be fresh by and nothing to validate with: it could never be used.
+  // A response with neither a freshness lifetime nor a validator could never be reused.
   if ((lifetimeMs === 0 || alwaysValidate) && !hasValidator(fields))
     return { refusal: alwaysValidate ? 'no-cache' : 'no-lifetime' };
   return {
@@ -88,7 +91,7 @@ function refusalOf(
   directives: Directives,
   withheld: readonly string[],
 ): string | undefined {
-  // Partial content is not combined, and a 304 is no response of its own.
+  // Partial content is not combined, and a 304 is not a complete response.
   if (status < 200 || status === 206 || status === 304) return 'status';
   if (directives.has('must-understand')) {
     if (!UNDERSTOOD.has(status)) return 'must-understand';
@@ -96,7 +99,8 @@ function refusalOf(
     return 'no-store';
   }
   if (isBare(directives, 'private')) return 'private';
-  // A cookie is for one client; the origin or the policy may say that the rest is for all (§7.3 leaves it to the cache).
+  // A cookie belongs to one client. The origin or the policy may allow the rest of the response to be shared (§7.3
+  // leaves this to the cache).
   if (fields.has('set-cookie') && !withheld.includes('set-cookie')) return 'set-cookie';
   return fields.getAll('vary').some((line) => line.includes('*')) ? 'vary' : undefined;
 }

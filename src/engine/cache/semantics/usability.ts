@@ -15,10 +15,10 @@ export interface FreshnessContext {
   readonly policy: StalePolicy;
 }
 
-/** What a policy says of stored responses; a change holds at once. */
+/** The policy settings for stored responses. A change takes effect immediately. */
 export type StalePolicy = Pick<CachePolicy, 'maxTtlMs' | 'staleWhileRevalidateMs' | 'staleIfErrorMs'>;
 
-/** How much longer it is fresh, in ms; negative: how long it has been stale. */
+/** Returns the remaining freshness in ms. A negative value is how long the response has been stale. */
 export function remainingMs(
   stored: StoredResponse,
   { nowMs, policy: { maxTtlMs = Infinity } }: FreshnessContext,
@@ -49,7 +49,7 @@ function staleUsability(
   return request.maxStaleMs > 0 && staleMs <= request.maxStaleMs ? 'stale-allowed' : 'validate';
 }
 
-/** RFC 5861 §4: whether it may stand in for a response that failed. */
+/** RFC 5861 §4: whether the stored response may replace an error. */
 export function standsInForError(stored: StoredResponse, context: FreshnessContext): boolean {
   const { terms } = stored;
   if (terms.mustRevalidate || terms.alwaysValidate || context.request.noCache) return false;

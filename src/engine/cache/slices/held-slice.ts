@@ -1,20 +1,20 @@
 /** A slice that a response reads from, until `release`. */
 export interface HeldSlice {
-  /** Offset of its first byte in the response. */
+  /** The offset of the slice's first byte in the response. */
   readonly first: number;
   readonly body: Buffer;
-  /** Bytes of the body that are there; all of them, unless it is still on its way. */
+  /** The number of bytes available. This is the whole slice unless it is still arriving. */
   readonly available: number;
   /** The slice is still arriving. Retaining any of its bytes retains all of its memory. */
   readonly isArriving: boolean;
-  /** No more will come. */
+  /** The transfer failed, so no more bytes will arrive. */
   readonly isBroken: boolean;
-  /** Calls back once, when more is there or none will come. */
+  /** Calls back once, when more bytes are available or the transfer has failed. */
   whenMore(callback: () => void): void;
   release(): void;
 }
 
-/** A slice that the backend is sending: read while it grows. */
+/** A slice that the backend is still sending. It can be read while it grows. */
 export class ArrivingSlice implements HeldSlice {
   readonly first: number;
   readonly body: Buffer;
@@ -25,7 +25,7 @@ export class ArrivingSlice implements HeldSlice {
 
   constructor(first: number, length: number) {
     this.first = first;
-    // Not from the pool of small buffers: a slice of it would keep its neighbours alive.
+    // Avoids Node's pool of small buffers, where a view would keep the neighbouring buffers alive.
     this.body = Buffer.allocUnsafeSlow(length);
   }
 
@@ -33,7 +33,7 @@ export class ArrivingSlice implements HeldSlice {
     return !this.isBroken && this.available === this.body.length;
   }
 
-  /** More than was announced breaks it. */
+  /** Receiving more bytes than announced marks the slice as broken. */
   grow(bytes: Buffer): void {
     if (this.isBroken) return;
     if (this.available + bytes.length > this.body.length) {

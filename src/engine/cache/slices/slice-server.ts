@@ -28,9 +28,11 @@ import { SlicedBodySource, type SliceSource } from './sliced-body-source.js';
 import { isSliced, sliceAt, sliceBytesOf, sliceKeyOf, versionOf, wholeOf } from './sliced-response.js';
 import { StoredSlices } from './stored-slices.js';
 
-/** How long ranges of what has no slices are left to the backend. */
+/** How long range requests are passed to the backend for a resource that cannot be sliced. */
 const UNSLICED_MS = 60_000;
-/** With more slices on their way, or without room for one in the memory budget, new requests go to the backend as they are. */
+/**
+ * With more slice fetches in flight, or no room for a slice in the memory budget, new requests are forwarded unchanged.
+ */
 const MAX_FETCHES = 128;
 
 interface SliceServices {
@@ -39,11 +41,11 @@ interface SliceServices {
   readonly sharedTable: FlightTable;
   /** Restarts the request as if it had just arrived. */
   readonly again: (request: CacheRequest) => void;
-  /** Leaves the request to the backend as it is. */
+  /** Forwards the request to the backend unchanged. */
   readonly forward: (request: CacheRequest) => void;
 }
 
-/** Another thread has fetched it: what it stored is in the store. */
+/** Another thread has fetched the slice, so the store has to be checked. */
 const ELSEWHERE = 'elsewhere';
 type SliceCallback = (fetched: FetchedSlice | typeof ELSEWHERE | undefined) => void;
 
@@ -177,7 +179,7 @@ export class SliceServer {
         const [object] = store.lookup(sliceKeyOf(key, whole, slice));
         const body = object && store.lease(object);
         if (body) return leased(store, object, { first: slice.first, body });
-        // There was no room to store it.
+        // There was no room to store the slice.
         if (isCurrent) return current;
         const isNew = recalledAt !== slice.first;
         recalledAt = slice.first;
@@ -191,7 +193,8 @@ export class SliceServer {
             return;
           }
           const isSame = fetched && versionOf(fetched.whole) === versionOf(whole);
-          // Another version now, or each endpoint has one of its own: then no parts of theirs fit together.
+          // The version has changed, or each endpoint has its own version. Slices of different versions cannot be
+          // combined.
           if (fetched && !isSame) this.#unsliced.add(request.key.text, this.#services.now());
           current = isSame ? fetched.slice : undefined;
           done(current !== undefined);
@@ -235,7 +238,7 @@ export class SliceServer {
       notify(outcome === ALONE ? undefined : ELSEWHERE);
     });
     if (!claim) return;
-    // A response that has started needs its slices, whatever the budget says by now.
+    // A response that has started needs its slices, even if the memory budget is now exhausted.
     const memory = new MemoryLease('ranges', request.plan.namespace);
     memory.force(slice.last - slice.first + 1);
     const what = { request, slice, stale, requestedAtMs: now(), since: store.moment };
@@ -253,7 +256,7 @@ export class SliceServer {
     background.fetch(exchange, sliceRequest(exchange, slice, stale), tap);
   }
 
-  /** How much of what is wanted is stored. */
+  /** Reports how much of the requested range is stored. */
   #resultOf(request: CacheRequest, whole: StoredResponse): CacheResult {
     const coverage = slicesOf(request, whole).coverageOf(this.#wanted(request, whole));
     const from = request.recalled?.from;

@@ -33,26 +33,26 @@ export interface SliceFetch {
   /** The sliced response that is being validated. */
   readonly stale: StoredObject | undefined;
   readonly requestedAtMs: number;
-  /** The store's moment then. */
+  /** The value of `CacheStore.moment` when the backend request was sent. */
   readonly since: number;
 }
 
 /** The slice that the backend returned, whether or not there is room to store it. */
 export interface FetchedSlice {
-  /** The response that it is a part of. */
+  /** The response that the slice is a part of. */
   readonly whole: StoredResponse;
-  /** Undefined when the backend only said that what is stored is current. */
+  /** Undefined if the backend only confirmed that the stored response is current. */
   readonly slice: ArrivingSlice | undefined;
 }
 
 export interface SliceHandler {
-  /** As soon as the backend's head is there; undefined: there is no slice to be had. */
+  /** Called as soon as the backend's head arrives, with undefined if no slice is available. */
   onResponse(fetched: FetchedSlice | undefined): void;
-  /** Once, when the slice is in the store or nothing more comes; `onAnswer(undefined)` may follow. */
+  /** Called once, when the slice is stored or the transfer has ended. `onResponse(undefined)` may follow. */
   onEnd(outcome: FlightOutcome): void;
 }
 
-/** A slice on its way into the store. */
+/** A slice that is being stored. */
 interface Arrival {
   readonly key: CacheKey;
   readonly whole: StoredResponse;
@@ -134,9 +134,9 @@ export class SliceTap implements ResponseTap {
 
   #refuse(status: number): void {
     const { request, stale } = this.#fetch;
-    // What is stored is not what the origin says now.
+    // The stored response no longer matches the origin's.
     if (stale && status < 400) request.store.remove(stale);
-    // An error, or a range behind the end, says nothing about the next request.
+    // An error, or a range past the end, does not predict the outcome of the next request.
     this.#outcome = status === 416 || status >= 500 ? FAILED : ALONE;
   }
 
@@ -149,7 +149,7 @@ export class SliceTap implements ResponseTap {
       return undefined;
     if (length > (request.plan.policy.maxObjectBytes ?? Infinity)) return undefined;
     const receivedAtMs = this.#now();
-    // Its parts are stored as the whole would be.
+    // Slices are stored under the same rules as the whole response.
     const terms = assess({ status: 200, fields, receivedAtMs }, request.authorized, request.plan.rules);
     if ('refusal' in terms) {
       request.plan.record.noteRefusal(terms.refusal);
@@ -195,7 +195,7 @@ export class SliceTap implements ResponseTap {
     if (writer?.write(body) === true) writer.commit(response);
   }
 
-  /** What is stored is still the current version (RFC 9111 §4.3.4). */
+  /** The stored response is still the current version (RFC 9111 §4.3.4). */
   #renew(fields: Fields): FetchedSlice | undefined {
     const { request, stale, requestedAtMs, since } = this.#fetch;
     if (!stale) return undefined;

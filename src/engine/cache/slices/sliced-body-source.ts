@@ -7,7 +7,7 @@ import type { ResponseLayout, BodyPart } from '../hits/conditional-response.js';
 import { MAX_VIEW_BYTES } from '../stores/limits.js';
 import type { HeldSlice } from './held-slice.js';
 
-/** Where a response has its bytes from. */
+/** Provides the slices of a response. */
 export interface SliceSource {
   /**
    * Returns the slice that contains `offset`. If it is neither stored nor arriving, returns undefined, starts
@@ -21,14 +21,14 @@ export interface SliceSource {
 /** A client that does not read must not keep a slice in memory beside the store. */
 const COPIED_BYTES = 64 * 1024;
 
-/** Sends ranges of a sliced response, one slice after the other, as fast as the client takes them. */
+/** Sends ranges of a sliced response, one slice after the other, as fast as the client reads them. */
 export class SlicedBodySource implements ResponseSource {
   readonly #exchange: Exchange;
   readonly #source: SliceSource;
   readonly #chunk = new BodyChunk();
   #head: ResponseHead | undefined;
   #parts: readonly BodyPart[];
-  /** What the client has not taken yet. */
+  /** The slice that the client has not finished reading. */
   #held: HeldSlice | undefined;
   #isOver = false;
 
@@ -39,7 +39,7 @@ export class SlicedBodySource implements ResponseSource {
     this.#parts = parts;
   }
 
-  /** Sends until the client has to read or a slice has to be fetched. */
+  /** Sends until the client applies backpressure or a slice has to be fetched. */
   resume(): void {
     this.#release();
     let canGoOn = !this.#isOver && !this.#exchange.closed;
@@ -88,7 +88,7 @@ export class SlicedBodySource implements ResponseSource {
     else this.#exchange.respondAbort('a slice of the response could not be fetched');
   }
 
-  /** Whether the client takes more. */
+  /** Returns whether the client accepts more data. */
   #send(bytes: Buffer, left: readonly BodyPart[]): boolean {
     const exchange = this.#exchange;
     const head = this.#head;

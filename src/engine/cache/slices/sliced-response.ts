@@ -22,7 +22,7 @@ export function isSliced({ response }: StoredObject): boolean {
   return response.status === 206;
 }
 
-/** What is stored of a response of `length` bytes before any of its slices. */
+/** Returns the description that is stored for a response of `length` bytes before any of its slices. */
 export function slicedDescription(whole: StoredResponse): StoredResponse {
   return {
     ...whole,
@@ -34,7 +34,7 @@ export function slicedDescription(whole: StoredResponse): StoredResponse {
 
 const wholes = new WeakMap<StoredResponse, StoredResponse>();
 
-/** As if all of it were stored. */
+/** Returns the description as if the whole response were stored. */
 export function wholeOf(sliced: StoredResponse): StoredResponse {
   let whole = wholes.get(sliced);
   if (!whole) {
@@ -46,8 +46,8 @@ export function wholeOf(sliced: StoredResponse): StoredResponse {
 }
 
 /**
- * Undefined if there is none, so that parts of two responses cannot safely be combined (RFC 9110 §15.3.7.3,
- * §8.8.2.2).
+ * Returns undefined without a strong validator, in which case parts of two responses cannot safely be combined (RFC
+ * 9110 §15.3.7.3, §8.8.2.2).
  */
 export function strongValidatorOf({ etag, lastModified, dateMs }: StoredResponse): string | undefined {
   if (etag !== undefined) return etag.startsWith('W/') ? undefined : etag;
@@ -56,17 +56,17 @@ export function strongValidatorOf({ etag, lastModified, dateMs }: StoredResponse
   return modifiedMs !== undefined && dateMs - modifiedMs >= 1000 ? lastModified : undefined;
 }
 
-/** The same for two responses: a slice of one is a slice of the other. */
+/** Two responses with the same version have interchangeable slices. */
 export function versionOf(whole: StoredResponse): string {
   return `${whole.length}/${strongValidatorOf(whole) ?? ''}`;
 }
 
-/** `key` is that of the description. */
+/** `key` is the key of the response's description. */
 export function sliceKeyOf(key: CacheKey, whole: StoredResponse, slice: ByteRange): CacheKey {
   return cacheKeyOf(`${key.text}/${versionOf(whole)}/${slice.first}-${slice.last}`);
 }
 
-/** The slice that has the byte at `offset`; without `length` its end is not known. */
+/** Returns the range of the slice that contains `offset`. Without `length`, the end of the response is unknown. */
 export function sliceAt(offset: number, sliceBytes: number, length = Infinity): ByteRange {
   const first = offset - (offset % sliceBytes);
   return { first, last: Math.min(first + sliceBytes, length) - 1 };

@@ -4,7 +4,7 @@ import type { CacheKey } from '../stores/cache-key.js';
 import type { CacheStore } from '../stores/cache-store.js';
 import { sliceAt, sliceBytesOf, sliceKeyOf } from './sliced-response.js';
 
-/** A backend may declare any length, so only this many slices are looked at in one go. */
+/** A backend may declare any length, so only this many slices are examined at a time. */
 const MAX_EXAMINED = 4096;
 /** Slices that are read from the second tier before a response starts. The others are read when the client gets to them. */
 const MAX_LOADED_SLICES = 8;
@@ -34,7 +34,7 @@ export class StoredSlices {
   }
 
   /**
-   * Brings the first missing slices of the ranges from the second tier to memory, and calls back with whether any came.
+   * Loads the first missing slices of the ranges from the second tier, and calls back with whether any were found.
    * Returns false if there is nothing to wait for.
    */
   loadFromTier(ranges: readonly ByteRange[], done: (isAnyFound: boolean) => void): boolean {

@@ -19,7 +19,7 @@ export interface StoredObject {
 }
 
 export interface CacheStore {
-  /** Most bytes of a body; larger ones are never begun. */
+  /** The maximum size of a body in bytes. `begin` refuses larger ones. */
   readonly maxObjectBytes: number;
   /** Every variant stored under a key, newest first. */
   lookup(key: CacheKey): readonly StoredObject[];
@@ -47,46 +47,52 @@ export interface CacheStore {
   survey(notify: (entry: StoredEntry) => void): Promise<void>;
   /** Every variant of a URI, whatever its key. */
   variantsOf(uri: string): readonly StoredResponse[];
-  /** Now, for what is fetched from now on: see {@link ExpectedBody.since}. */
+  /** The current point in the store's purge history, recorded when a fetch starts. See {@link ExpectedBody.since}. */
   readonly moment: number;
   /** Whether a response requested at the given moment may have been purged since. */
   hasPurged(uri: string, since: number): boolean;
-  /** The body, to be read until it is released; undefined when it is gone. A use, for eviction. */
+  /**
+   * Returns the body, which stays readable until it is released, or undefined if it is gone. Counts as a use for
+   * eviction.
+   */
   lease(object: StoredObject): Buffer | undefined;
-  /** Gives back what `lease` gave. */
+  /** Releases a body that `lease` returned. */
   release(object: StoredObject, body: Buffer): void;
   readonly statistics: StoreStatistics;
-  /** What may have more than memory. */
+  /** The second tier, which may hold objects that are not in memory. */
   readonly below?: LowerTier;
 }
 
-/** What a survey says of an object. */
+/** An object as a survey reports it. */
 export interface StoredEntry {
   readonly uri: string;
   readonly namespace: string;
   readonly arrivedAtMs: number;
-  /** All that it takes. */
+  /** The total memory that the object occupies. */
   readonly bytes: number;
-  /** How often it was leased; threads that count at the same moment may count as one. */
+  /** How often the object was leased. Simultaneous leases by several threads may be counted once. */
   readonly hits: number;
-  /** Of a record of the time series cache. */
+  /** The query, for a record of the time series cache. */
   readonly query?: string;
 }
 
 export interface ExpectedBody {
-  /** Undefined when it is not known. */
+  /** Undefined if the length is unknown. */
   readonly length: number | undefined;
-  /** The store's moment when its fetch began: it is not stored when it was purged since. */
+  /** The value of `CacheStore.moment` when the fetch began. The body is not stored if its URI was purged since. */
   readonly since: number;
-  /** With it, the store allocates no more than the object needs, so that it fits where one of the same size was evicted. */
+  /**
+   * With a description, the store allocates no more than the object needs, so that it fits where an object of the same
+   * size was evicted.
+   */
   readonly description?: Omit<StoredResponse, 'length'>;
 }
 
-/** Exactly one of `commit` and `discard` ends it. */
+/** A writer must be ended with exactly one call of either `commit` or `discard`. */
 export interface BodyWriter {
-  /** Copies the bytes. False: they do not fit, and the writer is discarded. */
+  /** Copies the bytes. Returns false, and discards the writer, if they do not fit. */
   write(bytes: Buffer): boolean;
-  /** Makes the response visible; it replaces the same variant of its key. Undefined: it could not be stored. */
+  /** Makes the response visible, replacing the same variant of its key. Returns undefined if it could not be stored. */
   commit(response: StoredResponse): StoredObject | undefined;
   discard(): void;
 }

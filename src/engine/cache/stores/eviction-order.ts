@@ -6,20 +6,20 @@ export interface Fifo<T> {
   remove(member: T): void;
 }
 
-/** What the order of eviction is made from; a store keeps it where it keeps its objects. */
+/** The state of the eviction algorithm. A store keeps it in the same memory as its objects. */
 export interface EvictionLists<T> {
   readonly small: Fifo<T>;
   readonly main: Fifo<T>;
-  /** Uses since it came or was last passed over, at most {@link MAX_USES}. */
+  /** The number of uses since the member was added or last skipped by eviction, at most {@link MAX_USES}. */
   usesOf(member: T): number;
   setUses(member: T, uses: number): void;
-  /** Whether its key was thrown out lately. */
+  /** Whether the member's key was evicted recently. */
   isGhost(member: T): boolean;
   addGhost(member: T): void;
 }
 
 export const MAX_USES = 3;
-/** Share of the size that objects which were not used again may take. */
+/** The share of the total size for objects that have not been reused. */
 const SMALL_SHARE = 0.1;
 
 /**

@@ -2,5 +2,5 @@
 export const MAX_VARIANTS = 32;
 /** Share of the budget that bodies being written may take, so that slow responses cannot empty the cache. */
 export const PENDING_SHARE = 0.5;
-/** The most bytes of a body that are handed to a client's connection at once. A codec or TLS may copy that much. */
+/** The maximum number of body bytes passed to a client connection at once. A codec or TLS may copy that much. */
 export const MAX_VIEW_BYTES = 128 * 1024;

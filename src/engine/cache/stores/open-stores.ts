@@ -6,7 +6,7 @@ import { SharedStore } from './shared/shared-store.js';
 import { TieredStore } from './tiered-store.js';
 
 export interface NamedCacheOptions {
-  /** Of the whole process. */
+  /** The limit for the whole process. */
   readonly maxSizeBytes: number;
   readonly maxObjectSizeBytes: number;
   /** The second tier. */
@@ -15,13 +15,13 @@ export interface NamedCacheOptions {
 
 export type NamedCaches = Readonly<Record<string, NamedCacheOptions>>;
 
-/** A thread's part in the caches of the process. */
+/** A thread's access to the caches of the process. */
 export interface CacheShare {
-  /** From 0. */
+  /** The number of this thread, starting at 0. */
   readonly thread: number;
-  /** How many serve. */
+  /** The number of threads that serve requests. */
   readonly threads: number;
-  /** The stores that they have in common, by name. */
+  /** The shared memory of each store, by name. */
   readonly memories: Readonly<Record<string, SharedArrayBuffer>>;
   /** The shared table in which threads coordinate their fetches. */
   readonly flights: SharedArrayBuffer;
@@ -30,7 +30,7 @@ export interface CacheShare {
 /** The caches of the configuration file as one thread sees them. */
 export interface OpenStores {
   readonly stores: ReadonlyMap<string, CacheStore>;
-  /** Those whose statistics this thread publishes: each store of the process is in one thread's list. */
+  /** The stores whose statistics this thread publishes. Each store of the process is reported by exactly one thread. */
   readonly reported: ReadonlyMap<string, CacheStore>;
   /** The links of the caches with a second tier. They must be connected to that tier. */
   readonly links: ReadonlyMap<string, TierLink>;

@@ -33,7 +33,7 @@ export class PurgeLog {
     return this.#cells.load(MOMENT);
   }
 
-  /** One at a time. */
+  /** Calls must not run concurrently. */
   note(purge: Purge): void {
     const moment = this.#cells.get(MOMENT) + 1;
     if (purge.by === 'uri') this.#noteUri(hashOf(purge.value), moment);
@@ -41,7 +41,7 @@ export class PurgeLog {
     this.#cells.store(MOMENT, moment);
   }
 
-  /** Not while another one is noted. */
+  /** Must not run concurrently with `note`. */
   hasPurged(uri: string, since: number): boolean {
     const cells = this.#cells;
     if (cells.get(MOMENT) === since) return false;

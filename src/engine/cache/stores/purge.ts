@@ -1,11 +1,11 @@
 import { currentAge, type StoredResponse } from '../stored-response.js';
 
-/** A wish that stored responses be gone. It means those that arrived up to `atMs`, in ms since 1970. */
+/** A request to remove stored responses. It covers those that arrived up to `atMs`, in ms since the Unix epoch. */
 export type Purge = {
   readonly atMs: number;
-  /** Only stale from then on, as if their lifetime had ended: validated before or while they are served. */
+  /** A soft purge only marks responses as stale, so they are validated before or while they are served. */
   readonly isSoft: boolean;
-  /** Only what routes of this namespace have fetched; absent: whatever is meant. */
+  /** Restricts the purge to responses fetched by routes of this namespace. If absent, all namespaces are covered. */
   readonly namespace?: string;
 } & PurgeTarget;
 
@@ -33,14 +33,14 @@ export function isMeant({ uri, arrivedAtMs, tags, namespace }: Purgeable, purge:
   }
 }
 
-/** A response after a soft purge: its lifetime ended then. Undefined: it had ended before. */
+/** Returns the response with its lifetime ended at `atMs` by a soft purge, or undefined if it had already expired. */
 export function expiredAt(response: StoredResponse, atMs: number): StoredResponse | undefined {
   const { terms } = response;
   const lifetimeMs = currentAge(response, atMs);
   return terms.lifetimeMs > lifetimeMs ? { ...response, terms: { ...terms, lifetimeMs } } : undefined;
 }
 
-/** With a port, only that one; in lower case. */
+/** `host` is in lower case. If it includes a port, only that port matches. */
 export function isOnHost(uri: string, host: string): boolean {
   const at = uri.indexOf('://') + 3;
   if (!uri.startsWith(host, at)) return false;

@@ -1,7 +1,7 @@
 /** Begins every key of the time series cache. No key of an HTTP response begins with it. */
 export const SERIES_KEY_PREFIX = 'series:';
 
-/** The first of the fields of a record of the time series cache: its query, for operators. It is never sent. */
+/** The name of the first field of a time series record. It holds the query for operators and is never sent. */
 export const QUERY_FIELD = ':query';
 
 /**

@@ -6,7 +6,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
  */
 const OBJECTS_AT_ONCE = 128;
 
-/** Does long work in runs. The first one is done at once, and the thread serves between the others. */
+/** Does long work in batches. The first batch runs synchronously, and the thread serves requests between the others. */
 export async function inTurns<T>(runs: Iterable<T>, work: (run: T) => void): Promise<void> {
   let isFirst = true;
   for (const run of runs) {

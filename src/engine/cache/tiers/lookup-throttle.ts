@@ -11,7 +11,7 @@ export class LookupThrottle {
   mayLookUp(nowMs: number): boolean {
     if (this.#late < MAX_LATE) return true;
     if (nowMs < this.#pausedUntilMs) return false;
-    // This one finds out for all.
+    // This lookup probes the tier on behalf of all others.
     this.#pause(nowMs);
     return true;
   }

@@ -13,7 +13,7 @@ export interface TierAddress {
  * from it directly; objects are loaded into memory first. A failure in it costs hits, never a response.
  */
 export interface LowerTier {
-  /** As users name it: `filesystem`, `redis`. */
+  /** The name that users configure: `filesystem` or `redis`. */
   readonly name: string;
   /** Other replicas write to it, so it may have something newer than memory. */
   readonly isShared: boolean;
@@ -23,7 +23,7 @@ export interface LowerTier {
    * calls back, if a lookup is pointless now.
    */
   loadFromTier(address: TierAddress, done: (isFound: boolean) => void): boolean;
-  /** Memory has something new under the key. */
+  /** Notifies the tier that memory has a new object under the key. */
   keep(address: TierAddress): void;
   remove(address: TierAddress): void;
   /**

@@ -51,12 +51,12 @@ export class LowerTiers {
     return [...this.#threads.keys()];
   }
 
-  /** What each tier said last. */
+  /** Returns the last reported state of each tier. */
   states(): readonly TierState[] {
     return [...this.#threads.values()].flatMap(({ state }) => state ?? []);
   }
 
-  /** A new way to a tier, for one worker. Undefined: its thread has just ended. */
+  /** Creates a connection to a tier for one worker. Returns undefined if the tier's thread has just exited. */
   async connect(cache: string): Promise<TierConnection | undefined> {
     const { port1, port2 } = new MessageChannel();
     const counts = ConnectionCounts.create();
@@ -69,7 +69,7 @@ export class LowerTiers {
     }
   }
 
-  /** Lets the successor of this process have the files. */
+  /** Releases the cache files for the successor of this process. */
   async leave(): Promise<void> {
     this.#isClosing = true;
     await Promise.allSettled([...this.#threads.values()].map(({ channel }) => channel.ask(LEAVE, undefined)));

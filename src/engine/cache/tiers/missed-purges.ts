@@ -1,7 +1,7 @@
 import type { Purge } from '../stores/purge.js';
 
 const MAX_PURGES = 10_000;
-/** A purge counts once more for each this many characters of its target. */
+/** A purge counts as one more entry for every this many characters of its target. */
 const CHARACTERS_PER_PURGE = 1024;
 
 /** Purges that a tier has to apply when it is available again. */

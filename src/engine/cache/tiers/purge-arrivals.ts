@@ -2,7 +2,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import type { ConnectionCounts } from './tier-protocol.js';
 
-/** Messages between threads take less than one; a thread that is busy may take longer. */
+/** A message between threads takes less than one event loop iteration, but a busy thread may take longer. */
 const MAX_TURNS = 1_000;
 
 interface Sender {
@@ -28,7 +28,7 @@ export class PurgeArrivals {
     };
   }
 
-  /** Waits for what is on its way; false: it takes too long. */
+  /** Waits for the purges in transit. Resolves with false if that takes too long. */
   async complete(): Promise<boolean> {
     for (let turn = 0; turn < MAX_TURNS; turn++) {
       if (this.#isComplete()) return true;

@@ -3,7 +3,7 @@ import { ObjectSets } from '../stores/object-sets.js';
 import { expiredAt, isMeant, type Purge } from '../stores/purge.js';
 
 const MAX_PURGES = 20_000;
-/** Of all remembered URLs together. */
+/** The limit for all remembered URLs together. */
 const MAX_URL_CHARACTERS = 4 * 1024 * 1024;
 
 /**
@@ -15,13 +15,13 @@ const MAX_URL_CHARACTERS = 4 * 1024 * 1024;
  */
 export class PurgeList {
   readonly #capacity: number;
-  /** By what they mean, each with its last time; the last one comes last. */
+  /** The latest purge for each target, oldest first. */
   readonly #uris = new Map<string, Purge>();
   readonly #others = new Map<string, Purge>();
   readonly #byTag = new ObjectSets<string>();
-  /** Names of those that have to be looked at for every object. */
+  /** The names of the purges that have to be checked against every object. */
   readonly #broad = new Set<string>();
-  /** Everything from before then is gone. */
+  /** Every object that arrived before this time counts as purged. */
   #forgottenMs = -Infinity;
   #urlCharacters = 0;
 
@@ -42,7 +42,7 @@ export class PurgeList {
     while (this.#urlCharacters > MAX_URL_CHARACTERS) this.#evictFirst(this.#uris);
   }
 
-  /** What a stored response is worth now: undefined when it was purged, stale from then on when that was soft. */
+  /** Applies the purges to a response. Returns undefined if it was purged, or a stale copy after a soft purge. */
   apply(response: StoredResponse): StoredResponse | undefined {
     if (response.arrivedAtMs <= this.#forgottenMs) return undefined;
     let left = response;
@@ -81,7 +81,7 @@ export class PurgeList {
     }
     this.#broad.delete(name);
     if (purge.by === 'tag') this.#byTag.delete(purge.value, name);
-    // What it meant must not come back.
+    // The objects that the dropped purge covered must not return.
     this.#forgottenMs = Math.max(this.#forgottenMs, purge.atMs);
   }
 }

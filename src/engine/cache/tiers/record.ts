@@ -29,7 +29,7 @@ export function encodeRecord(key: string, { response, body }: StoredRecord): Buf
   return record;
 }
 
-/** Undefined: another format, torn, or not what was stored under this key. */
+/** Returns undefined if the record has another format, is corrupt, or was not stored under this key. */
 export function decodeRecord(key: string, record: Buffer): StoredRecord | undefined {
   if (record.length < DESCRIPTION_AT || record.readUInt32LE() !== RECORD_VERSION) return undefined;
   if (record.readUInt32LE(CHECKSUM_AT) !== checksumOf(key, record)) return undefined;
@@ -45,7 +45,7 @@ function checksumOf(key: string, record: Buffer): number {
 
 type Description = ReturnType<typeof describe>;
 
-/** Field by field, so that what is new in a response does not get into files unseen. JSON knows no undefined. */
+/** Copies field by field, so that a new field of a response is not persisted by accident. JSON has no undefined. */
 function describe(response: StoredResponse) {
   const { uri, status, fields, length, tags, namespace, selectors, terms } = response;
   const { ageAtArrivalMs, arrivedAtMs, dateMs, etag, lastModified } = response;

@@ -10,7 +10,7 @@ export interface TierRecord {
 }
 
 export interface TierUsage {
-  /** Undefined where it is not ours to count. */
+  /** Undefined if the backing does not count its objects. */
   readonly objects: number | undefined;
   readonly bytes: number | undefined;
   readonly maxBytes: number | undefined;
@@ -44,6 +44,6 @@ export interface BackingEvents {
   readonly purged: (purge: Purge, mayBeInMemory: boolean) => void;
   /** Purges of other replicas were missed and cannot be recovered, so nothing in memory can be trusted. */
   readonly missedPurges?: () => void;
-  /** Whether memory has something under a key: what is in use there is not evicted first. */
+  /** Whether memory has an object under the key. Such objects are in use, so they are not evicted first. */
   readonly isInMemory: (key: string) => boolean;
 }

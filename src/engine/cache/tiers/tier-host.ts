@@ -38,7 +38,7 @@ const COPIES_PER_WRITE = 3;
 export interface TierHostOptions {
   readonly memory: SharedStore;
   readonly open: (events: BackingEvents) => TierBacking;
-  /** In ms since 1970. */
+  /** Returns the time in ms since the Unix epoch. */
   readonly now?: () => number;
 }
 
@@ -87,9 +87,9 @@ export class TierHost {
     });
   }
 
-  /** Whether something was brought to memory. */
+  /** Resolves with whether anything was loaded into memory. */
   async loadFromTier(address: TierAddress): Promise<boolean> {
-    // What is purged from here on is not put into memory.
+    // Objects that are purged after this point are not loaded into memory.
     const since = this.#memory.moment;
     if (!(await this.#arrivals.complete())) return false;
     const found = await this.#read(address);
@@ -103,7 +103,7 @@ export class TierHost {
     return writer?.write(body) === true && writer.commit(response) !== undefined;
   }
 
-  /** Resolves when what memory has under the key is kept, or cannot be. */
+  /** Resolves when the objects in memory under the key have been persisted, or when that has failed. */
   keep(address: TierAddress): Promise<void> {
     return new Promise((resolve) => {
       this.#queue.add(address, resolve);
@@ -126,7 +126,7 @@ export class TierHost {
     }
   }
 
-  /** What memory has and the backing has not yet is kept first, as far as there is time. */
+  /** Flushes pending writes to the backing before closing, as far as time allows. */
   async close(): Promise<void> {
     await Promise.race([this.#queue.settled(), setTimeout(MAX_CLOSING_MS, undefined, { ref: false })]);
     await this.backing.close();
@@ -174,7 +174,7 @@ export class TierHost {
     );
   }
 
-  /** A backing reports itself what is wrong. */
+  /** The backing reports its own failures. */
   async #counted(operation: 'set' | 'del', work: Promise<void>, bytes = 0): Promise<void> {
     try {
       await work;

@@ -15,7 +15,7 @@ import {
   type TierConnection,
 } from './tier-protocol.js';
 
-/** Objects that wait for a tier which does not take them: beyond so many, it goes without. */
+/** The maximum number of objects that wait for a stalled tier. Further objects are not persisted. */
 const MAX_WAITING = 10_000;
 const PURGE_MS = 5_000;
 
@@ -95,7 +95,7 @@ export class TierLink implements LowerTier {
     try {
       await within(PURGE_MS, link.channel.ask(PURGE, purge));
     } catch (error) {
-      // A running thread retries by itself. One that has ended took the purge with it.
+      // A running thread retries by itself. If the thread has exited, the purge was lost with it.
       if (this.#link !== link) this.#missed.add(purge);
       throw error;
     }

@@ -2,14 +2,14 @@
 export type TierOptions = FilesOptions | RedisOptions;
 
 interface AnyTierOptions {
-  /** How long a request waits for what may be in the tier, in ms. */
+  /** How long a request waits for a lookup in the tier, in ms. */
   readonly readTimeoutMs: number;
 }
 
 export interface FilesOptions extends AnyTierOptions {
   readonly provider: 'filesystem';
   readonly folder: string;
-  /** Of all that is in it. */
+  /** The limit for the total size of the contents. */
   readonly maxSizeBytes: number;
 }
 

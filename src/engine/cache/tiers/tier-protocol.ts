@@ -13,15 +13,15 @@ export const PURGE = new ThreadMethod<Purge, undefined>('purge');
 export const KEEP = new Topic<TierAddress>('keep');
 export const REMOVE = new Topic<TierAddress>('remove');
 
-/** The way between a worker and the tier. */
+/** The connection between a worker and the tier. */
 export interface TierConnection {
   readonly port: MessagePort;
-  /** Of a {@link ConnectionCounts}. */
+  /** The memory of a {@link ConnectionCounts}. */
   readonly counts: SharedArrayBuffer;
 }
 
 export const ATTACH = new ThreadMethod<TierConnection, undefined>('attach');
-/** Lets another process have the files, while this one still serves. */
+/** Releases the cache files for another process while this one is still serving. */
 export const LEAVE = new ThreadMethod<undefined, undefined>('leave');
 /** Published once a second. */
 export const TIER_STATE = new Topic<TierState>('tier state');
@@ -30,7 +30,7 @@ const PURGES = 0;
 const TAKEN = 1;
 const CELLS = 2;
 
-/** What both ends of a connection have to know before a message arrives. */
+/** Counters that both ends of a connection must see before the corresponding message arrives. */
 export class ConnectionCounts {
   readonly #cells: Int32Array;
 

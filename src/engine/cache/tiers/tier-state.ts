@@ -1,7 +1,7 @@
 import { Topic } from '../../threads/message-bus.js';
 import type { TierUsage } from './tier-backing.js';
 
-/** In Trickster's words, for metrics. */
+/** The operations, named as in Trickster's metrics. */
 type TierOperation = 'get' | 'set' | 'del' | 'purge';
 type OperationStatus = 'hit' | 'miss' | 'ok' | 'error';
 
@@ -12,7 +12,7 @@ export interface OperationCount {
   readonly bytes: number;
 }
 
-/** What a tier has done since it began, and what it holds. */
+/** A tier's cumulative counters and current contents. */
 export interface TierState {
   readonly cache: string;
   readonly provider: string;
@@ -22,7 +22,7 @@ export interface TierState {
   readonly operations: readonly OperationCount[];
 }
 
-/** Of the memory of a cache; published at most once a second, when it has changed. */
+/** The state of a cache's memory. It is published on change, at most once a second. */
 export const MEMORY_STATE = new Topic<TierState>('memory of a cache');
 
 export class OperationCounts {

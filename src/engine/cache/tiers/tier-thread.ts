@@ -15,7 +15,7 @@ export interface TierStart {
   readonly cache: string;
   readonly tier: TierOptions;
   readonly memory: SharedArrayBuffer;
-  /** Its number among those that use the memory. */
+  /** The thread's number among the threads that use the memory. */
   readonly thread: number;
   readonly maxObjectBytes: number;
   readonly logLevel: LogLevel;
@@ -27,7 +27,7 @@ async function backingOf(
   { cache, tier }: TierStart,
   logger: Logger,
 ): Promise<(events: BackingEvents) => TierBacking> {
-  // Each loads what it needs alone.
+  // Each provider loads only the modules that it needs.
   if (tier.provider === 'redis') {
     const { RedisTier } = await import('./redis/redis-tier.js');
     return (events) => new RedisTier({ ...tier, cache, logger }, events);

@@ -2,7 +2,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import type { TierAddress } from './lower-tier.js';
 
-/** More are on their way to a backing at one time only if it is slow, and then they would only wait there. */
+/** The maximum number of concurrent writes. Only a slow backing would have more, and they would merely queue there. */
 const LANES = 8;
 
 interface Waiting {

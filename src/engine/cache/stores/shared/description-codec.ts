@@ -1,7 +1,8 @@
 /**
- * How the description of a response lies in shared memory. The layout is private to one process.
+ * The layout of a response's description in shared memory. The layout is private to one process.
  *
- * 1. The nodes of {@link TagChains}. The first holds the number of tags, the number of strings, and the time of a soft purge.
+ * 1. The nodes of {@link TagChains}. The first holds the number of tags, the number of strings, and the time of a soft
+ * purge.
  * 2. The numbers, as 64-bit floats. NaN stands for undefined.
  * 3. The length of each string, as a 32-bit integer. -1 stands for undefined.
  * 4. All strings, concatenated, in UTF-8.
@@ -13,7 +14,7 @@ import { QUERY_FIELD } from '../series-key.js';
 import { type StoreMemory, UNIT } from './store-memory.js';
 import { NODE_CELLS } from './tag-chains.js';
 
-/** What purges need to know of a response. */
+/** The attributes of a response that purges need. */
 export interface Facts extends Purgeable {
   readonly freshUntilMs: number;
 }

@@ -3,7 +3,7 @@ import type { Region, SlabSpace } from './slab-space.js';
 import type { SlotLeases } from './slot-leases.js';
 import { EVICTIONS, LIVE, STATE_BITS, type StoreMemory } from './store-memory.js';
 
-/** Share of the slab from which on a body that grows is rather not moved. */
+/** A growing body that exceeds this share of the slab is extended in place if possible, rather than moved. */
 const LARGE_SHARE = 1 / 128;
 /** Evicted objects are scattered. After this many evictions, contiguous room is cleared for a large body. */
 const MAX_EVICTIONS = 64;
@@ -11,7 +11,7 @@ const MAX_LOOKS_BY_UNIT = 4;
 /** No room was found. */
 export const NONE = -1;
 
-/** The objects that may have to go. */
+/** The objects that can be evicted. */
 export interface Removable {
   remove(slot: number): void;
   /** Frees objects that still had readers when they were removed. Returns whether there were any. */
@@ -38,20 +38,20 @@ export class Evictor {
     this.#objects = objects;
   }
 
-  /** The first unit of a run that the slot has now; throws out what has to go next until there is one. */
+  /** Allocates a run to the slot and returns its first unit. Evicts objects in eviction order until there is room. */
   take(units: number, slot: number): number {
     for (let evictions = 0; evictions <= MAX_EVICTIONS; evictions++) {
       const at = this.#space.take(units, slot);
       if (at !== NONE) return at;
       if (!this.#objects.reap() && this.evict() === 0) return NONE;
     }
-    // What went lay here and there.
+    // The evicted objects were scattered and left no contiguous room.
     return this.#clear(units) ? this.#space.take(units, slot) : NONE;
   }
 
   /**
-   * Makes a run longer where it is. For a large one others have to go for that: it would need its size once more to move, and throw
-   * out as much.
+   * Extends a run in place. Neighbours are evicted to extend a large run, because moving it would need its size a
+   * second time and evict as much.
    */
   extend(region: Region, more: number): boolean {
     if (this.#space.extend(region, more)) return true;
@@ -80,7 +80,7 @@ export class Evictor {
     return victim;
   }
 
-  /** Evicts what lies behind the largest free run, until that run has the size. */
+  /** Evicts the objects that follow the largest free run, until that run has the required size. */
   #clear(units: number): boolean {
     let start = this.#space.largest();
     let at = start;

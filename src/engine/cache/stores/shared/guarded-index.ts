@@ -4,7 +4,7 @@ import { StoreIndex } from './store-index.js';
 import { StoreLock } from './store-lock.js';
 import { GONE, PENDING, type StoreMemory, UNUSED_SLOT } from './store-memory.js';
 
-/** The index of a store as one thread may use it: alone, and whole again whatever happens. */
+/** One thread's access to the index of a store. Access is exclusive, and the index is repaired after any failure. */
 export class GuardedIndex {
   readonly leases: SlotLeases;
   readonly #memory: StoreMemory;
@@ -25,8 +25,8 @@ export class GuardedIndex {
   }
 
   /**
-   * Gives back what a thread held that has ended: the lock, what it was writing and what it was reading. False: another
-   * thread has the lock, which may be dead as well; to be tried again later.
+   * Releases the lock, pending writes and leases of a thread that has exited. Returns false if another thread, which
+   * may also be dead, holds the lock. The caller must then retry later.
    */
   forget(thread: number): boolean {
     if (!this.#lock.inherit(thread) && !this.#lock.tryTake()) return false;

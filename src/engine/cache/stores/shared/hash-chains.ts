@@ -1,12 +1,12 @@
 import type { Cells } from '../cells.js';
 
-/** Slots by hash: those of a bucket hang together, the newest first. */
+/** Indexes slots by hash. The slots of a bucket form a chain, newest first. */
 export class HashChains {
   readonly #heads: Cells;
   readonly #next: Cells;
   readonly #hashes: Cells;
 
-  /** `heads` has a power of two of cells. */
+  /** The number of cells in `heads` must be a power of two. */
   constructor(heads: Cells, next: Cells, hashes: Cells) {
     this.#heads = heads;
     this.#next = next;
@@ -17,7 +17,7 @@ export class HashChains {
     return hash & (this.#heads.length - 1);
   }
 
-  /** Every slot of the bucket of a hash; those of the same hash are for the caller to find. */
+  /** Returns every slot in the bucket of a hash. The caller must filter for the hash itself. */
   inBucket(hash: number): number[] {
     const slots: number[] = [];
     for (let slot = this.#heads.get(this.bucketOf(hash)); slot > 0; slot = this.#next.get(slot))

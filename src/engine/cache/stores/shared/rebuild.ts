@@ -33,12 +33,12 @@ export function rebuild(memory: StoreMemory, index: StoreIndex, leases: SlotLeas
   }
 }
 
-/** Frees the others. */
+/** Returns the slots to keep, and frees the others. */
 function keptSlots(memory: StoreMemory, index: StoreIndex, leases: SlotLeases): readonly number[] {
   const { header, bodyUnits, textUnits } = memory;
   const kept: number[] = [];
   for (let slot = 1; slot < header.get(UNUSED_SLOT); slot++) {
-    // Only what is live has a description that is whole.
+    // Only a live slot has a complete description.
     if (index.stateOf(slot) !== LIVE) textUnits.set(slot, 0);
     if (index.stateOf(slot) === GONE && !leases.isLeased(slot)) index.setState(slot, FREE);
     if (index.stateOf(slot) === FREE) {

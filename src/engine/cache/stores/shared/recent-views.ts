@@ -1,15 +1,15 @@
 import type { SharedObject } from './shared-object.js';
 
-/** What a thread found under a key, and when that was. */
+/** The objects that a thread found under a key, and the time of that lookup. */
 export interface KeyView {
   readonly version: number;
   readonly objects: readonly SharedObject[];
 }
 
-/** Keys in half of it. */
+/** The number of keys in each half of the cache. */
 const HALF = 8192;
 
-/** What a thread has read of a shared store lately, so that it need not be read again. */
+/** Caches a thread's recent lookups in a shared store, so that they need not be decoded again. */
 export class RecentViews {
   #recent = new Map<string, KeyView>();
   #before = new Map<string, KeyView>();

@@ -36,7 +36,7 @@ export class SharedCaches {
         return memory ? [[name, memory]] : [];
       }),
     );
-    // This thread counts after those that serve.
+    // This thread is numbered after the workers.
     this.#holders = [
       ...Object.values(this.#memories).map((memory) => new GuardedIndex(new StoreMemory(memory), threads)),
       new SharedFlightTable(this.#flights, threads),
@@ -47,13 +47,13 @@ export class SharedCaches {
     return { thread, threads: this.#threads, memories: this.#memories, flights: this.#flights };
   }
 
-  /** For the thread of the tier below a cache; undefined when there is no memory for it. */
+  /** Returns the memory and thread number for a cache's second tier, or undefined if the cache has no memory. */
   placeBelow(cache: string): { readonly memory: SharedArrayBuffer; readonly thread: number } | undefined {
     const memory = this.#memories[cache];
     return memory && { memory, thread: this.#threads + 1 + this.#tiered.indexOf(cache) };
   }
 
-  /** Gives back what a thread held that has ended; until then no other one may take its number. */
+  /** Releases the resources of a thread that has exited. Its number must not be reused before this resolves. */
   async forget(thread: number): Promise<void> {
     for (const holder of this.#holders) while (!holder.forget(thread)) await pause(RETRY_MS);
   }

@@ -2,7 +2,7 @@ import type { StoredResponse } from '../../stored-response.js';
 import type { CacheKey } from '../cache-key.js';
 import type { StoredObject } from '../cache-store.js';
 
-/** An object of a shared store as one thread knows it. */
+/** One thread's view of an object in a shared store. */
 export class SharedObject implements StoredObject {
   readonly key: CacheKey;
   readonly response: StoredResponse;

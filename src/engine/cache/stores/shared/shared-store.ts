@@ -23,20 +23,20 @@ import type { StoreIndex } from './store-index.js';
 import { EVICTIONS, LIVE, OBJECTS, StoreMemory, UNIT, UNUSED_SLOT, USED_UNITS } from './store-memory.js';
 
 export interface SharedStoreOptions {
-  /** Made by `createStoreMemory`; its size is the budget. */
+  /** Created by `createStoreMemory`. Its size is the budget. */
   readonly memory: SharedArrayBuffer;
-  /** Which of the threads this is, from 0. */
+  /** The number of this thread, starting at 0. */
   readonly thread: number;
   readonly maxObjectBytes: number;
 }
 
 /** The initial room for a body of unknown length. */
 const FIRST_BYTES = 16 * 1024;
-/** Of objects with one tag: when there are more, it is as fast to look at all objects. */
+/** If more objects than this have a tag, scanning all objects is as fast as using the tag index. */
 const MAX_BY_TAG = 16_384;
 const NOTHING: readonly SharedObject[] = [];
 
-/** Responses in memory that all threads of the process share; each thread has one of these. */
+/** Stores responses in memory that all threads of the process share. Each thread has its own instance. */
 export class SharedStore implements CacheStore {
   readonly maxObjectBytes: number;
   readonly #thread: number;
@@ -44,7 +44,7 @@ export class SharedStore implements CacheStore {
   readonly #index: GuardedIndex;
   readonly #purges: PurgeLog;
   readonly #views = new RecentViews();
-  /** How often this thread reads the body of a slot at the moment. */
+  /** The number of leases that this thread currently holds on each slot. */
   readonly #readers: Uint32Array;
   /**
    * The object that this thread stored last, for the requests that waited for it. Other objects stay off the heap until
@@ -169,7 +169,7 @@ export class SharedStore implements CacheStore {
       if (purge.by === 'uri') return index.uris.inBucket(hashOf(purge.value));
       return purge.by === 'tag' ? index.tags.find(hashOf(purge.value) | 0, MAX_BY_TAG) : undefined;
     });
-    // By URI it is done in one run, before this returns.
+    // A purge by URI runs in one batch, before this method returns.
     const runs = slots && purge.by === 'uri' ? [slots] : runsOf(slots ?? this.#usedSlots());
     let purged = 0;
     await inTurns(runs, (run) => {

@@ -3,7 +3,7 @@ import type { CacheKey } from '../cache-key.js';
 import type { BodyWriter, StoredObject } from '../cache-store.js';
 import { copyBytes } from './copy-bytes.js';
 
-/** What writers may do with their store. */
+/** The store operations that writers use. */
 export interface WriterHost {
   /** The space that is allocated for the body. */
   readonly spaceOf: (slot: number) => Buffer;
@@ -17,11 +17,11 @@ export interface WriterHost {
 export interface PendingBody {
   readonly key: CacheKey;
   readonly slot: number;
-  /** The store's moment when its fetch began. */
+  /** The value of `CacheStore.moment` when the fetch began. */
   readonly since: number;
 }
 
-/** Writes a body where it will be read. */
+/** Writes a body directly to its final location in the store. */
 export class SharedWriter implements BodyWriter {
   readonly #host: WriterHost;
   readonly #body: PendingBody;

@@ -2,10 +2,10 @@ import { SIZE_CLASSES, type StoreMemory, UNIT, USED_UNITS } from './store-memory
 
 const NONE = -1;
 const WORDS_PER_UNIT = UNIT / Int32Array.BYTES_PER_ELEMENT;
-/** Free runs of about the right size that are looked at before a larger one is cut. */
+/** The number of free runs of a similar size that are examined before a larger run is split. */
 const MAX_LOOKS = 16;
 
-/** A run of units that a slot has. */
+/** A run of units that is allocated to a slot. */
 export interface Region {
   readonly at: number;
   readonly units: number;
@@ -36,7 +36,7 @@ export class SlabSpace {
     return at;
   }
 
-  /** Makes a run that was taken longer by what is free behind it; false when that is too short. */
+  /** Extends an allocated run into the free space that follows it. Returns false if that space is too small. */
   extend({ at, units, slot }: Region, more: number): boolean {
     const { tags, header } = this.#memory;
     const end = at + units;
@@ -69,7 +69,7 @@ export class SlabSpace {
     this.#list(from, size);
   }
 
-  /** Keeps the beginning of a run that was taken, as runs of these sizes. */
+  /** Shrinks an allocated run, keeping its beginning as runs of these sizes. */
   cut({ at, units, slot }: Region, ...kept: readonly number[]): void {
     let end = at;
     for (const size of kept) {
@@ -93,7 +93,7 @@ export class SlabSpace {
     return tag > 0 ? { free: tag } : { slot: -tag };
   }
 
-  /** Begins anew: everything is free but these. */
+  /** Resets the allocator so that everything except these regions is free. */
   reset(taken: readonly Region[]): void {
     const { header, spaces, units } = this.#memory;
     spaces.fill(0);

@@ -27,7 +27,7 @@ export class SlotLeases {
     leases.clearBits(slot * leaseCells + this.#cell, this.#bit);
   }
 
-  /** By any thread. */
+  /** Whether any thread holds a lease on the slot. */
   isLeased(slot: number): boolean {
     const { leases, leaseCells } = this.#memory;
     for (let i = 0; i < leaseCells; i++) if (leases.load(slot * leaseCells + i) !== 0) return true;

@@ -1,7 +1,7 @@
 import type { Fifo } from '../eviction-order.js';
 import { QUEUES, type StoreMemory } from './store-memory.js';
 
-/** Numbers of queues, as a slot's `place` has them. */
+/** The queue numbers that are stored in a slot's `place` column. */
 export const SMALL_QUEUE = 1;
 export const MAIN_QUEUE = 2;
 /** Removed objects, until their last reader has finished. */
@@ -13,7 +13,7 @@ const NEWEST = 1;
 const SIZE = 2;
 const CELLS = 3;
 
-/** Slots in the order in which they came. */
+/** A FIFO queue of slots. */
 export class SlotQueue implements Fifo<number> {
   readonly #memory: StoreMemory;
   readonly #number: QueueNumber;
@@ -29,7 +29,7 @@ export class SlotQueue implements Fifo<number> {
     return this.#memory.header.get(this.#at + OLDEST) || undefined;
   }
 
-  /** In units. */
+  /** The total size, in units. */
   get size(): number {
     return this.#memory.header.get(this.#at + SIZE);
   }
@@ -65,7 +65,7 @@ export class SlotQueue implements Fifo<number> {
     for (let i = 0; i < CELLS; i++) this.#memory.header.set(this.#at + i, 0);
   }
 
-  /** Does not change while it is in a queue. */
+  /** The size of a slot does not change while the slot is in a queue. */
   #sizeOf(slot: number): number {
     return this.#memory.bodyUnits.get(slot) + this.#memory.textUnits.get(slot);
   }

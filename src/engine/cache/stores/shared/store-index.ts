@@ -139,7 +139,7 @@ export class StoreIndex {
     return true;
   }
 
-  /** Of a live slot that is in no list. */
+  /** Adds a live slot that is in no list to the lists. */
   link(slot: number): void {
     this.keys.add(slot);
     this.uris.add(slot);
@@ -174,7 +174,7 @@ export class StoreIndex {
     this.#freeLater(slot);
   }
 
-  /** Takes a live object out of sight. */
+  /** Hides a live object from lookups. */
   withdraw(slot: number): void {
     this.setState(slot, GONE);
     const { place } = this.#memory;
@@ -212,7 +212,7 @@ export class StoreIndex {
 
   setState(slot: number, state: number): void {
     const { stamp } = this.#memory;
-    // Another generation each time it changes: nothing that was known of the slot holds any more.
+    // Every state change starts a new generation, which invalidates all cached information about the slot.
     stamp.store(slot, ((stamp.get(slot) | STATE_BITS) + 1) | state);
   }
 
@@ -255,7 +255,7 @@ export class StoreIndex {
     return true;
   }
 
-  /** 0 when every object is in use. */
+  /** Returns 0 if every object is in use. */
   #takeSlot(): number {
     const { header, older, slots } = this.#memory;
     const unused = header.get(UNUSED_SLOT);
@@ -269,7 +269,7 @@ export class StoreIndex {
     return free;
   }
 
-  /** What was withdrawn may still be read. */
+  /** A withdrawn object may still have readers. */
   #freeLater(slot: number): void {
     if (this.#leases.isLeased(slot)) this.gone.push(slot);
     else this.#free(slot);
@@ -282,7 +282,7 @@ export class StoreIndex {
     this.space.give(at, units);
   }
 
-  /** Of a slot that is in no list. */
+  /** The slot must not be in any list. */
   #free(slot: number): void {
     const { bodyAt, bodyUnits, textAt, textUnits } = this.#memory;
     const bodySize = bodyUnits.get(slot);

@@ -1,16 +1,18 @@
 import { LOCK, LOCK_WAITERS } from './store-memory.js';
 
-/** Looks before a thread goes to sleep: what is done under the lock takes some microseconds. */
+/** The number of attempts before a thread sleeps. Work under the lock takes only microseconds. */
 const SPINS = 200;
 /** The longest sleep in ms. Releasing the lock wakes the waiters earlier. */
 const SLEEP_MS = 5;
 
-/** One thread at a time changes a store. The lock says whose it is, so that it can be taken from one that has died. */
+/**
+ * Ensures that one thread at a time changes a store. The lock records its owner, so it can be taken from a dead thread.
+ */
 export class StoreLock {
   readonly #cells: Int32Array;
   readonly #owner: number;
 
-  /** `thread` from 0. */
+  /** Threads are numbered from 0. */
   constructor(memory: SharedArrayBuffer, thread: number) {
     this.#cells = new Int32Array(memory, 0, LOCK_WAITERS + 1);
     this.#owner = thread + 1;
@@ -25,7 +27,7 @@ export class StoreLock {
     return this.#tryFor(SPINS);
   }
 
-  /** Takes it from a thread that has died; false when that had not got it. */
+  /** Takes the lock over from a dead thread. Returns false if that thread did not hold it. */
   inherit(thread: number): boolean {
     const dead = thread + 1;
     return Atomics.compareExchange(this.#cells, LOCK, dead, this.#owner) === dead;

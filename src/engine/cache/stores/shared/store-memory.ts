@@ -1,23 +1,23 @@
 import { PURGE_LOG_CELLS } from '../purge-log.js';
 import { Cells } from '../cells.js';
 
-/** Bytes that are handed out at once. */
+/** The allocation unit, in bytes. */
 export const UNIT = 128;
-/** Lists of free space: eight for each power of two of units. */
+/** The number of free lists: eight for each power of two of units. */
 export const SIZE_CLASSES = 256;
 /** One object slot per this many bytes of the budget. */
 const BYTES_PER_SLOT = 1536;
 const MAX_SLOTS = 2 ** 22;
 const CELL = Int32Array.BYTES_PER_ELEMENT;
 
-/** Without the leases. */
+/** The number of columns for each slot, excluding the leases. */
 const SLOT_COLUMNS = 16;
 const BUCKET_COLUMNS = 6;
-/** 32-bit numbers of a node before a description. */
+/** The number of nodes, made of 32-bit numbers, that fit in a unit. Nodes precede a description. */
 const NODES_PER_UNIT = UNIT / 16;
 export const HEADER_CELLS = 64;
 
-/** What an object in the store is at the moment; the lower bits of its stamp. */
+/** The states of a slot, stored in the lower bits of its stamp. */
 export const FREE = 0;
 /** Its body is being written. */
 export const PENDING = 1;
@@ -33,13 +33,13 @@ export const OBJECTS = 2;
 export const EVICTIONS = 3;
 export const USED_UNITS = 4;
 export const PENDING_UNITS = 5;
-/** First of the slots that were given back. */
+/** The head of the list of freed slots. */
 export const FREE_SLOT = 6;
 /** Slots from here on were never used. */
 export const UNUSED_SLOT = 7;
 /** Three cells for each queue. */
 export const QUEUES = 8;
-/** Cells that the leases of a slot take: a bit for each thread. */
+/** The number of cells that the leases of a slot occupy, with one bit for each thread. */
 export const LEASE_CELLS = 20;
 
 /**
@@ -60,7 +60,7 @@ export class StoreMemory {
   /** Heads of the lists of free space. */
   readonly spaces: Cells;
 
-  /** Generation and state: another one than before means that what was known of the slot no longer holds. */
+  /** The generation and state of a slot. A changed stamp invalidates all cached information about the slot. */
   readonly stamp: Cells;
   readonly keyHash: Cells;
   readonly keyNext: Cells;
@@ -75,7 +75,7 @@ export class StoreMemory {
   /** A bit for each thread that reads the body, in {@link leaseCells} cells for each slot. */
   readonly leases: Cells;
   readonly leaseCells: number;
-  /** The thread that writes the body; later the queue that it waits in. */
+  /** The thread that writes the body, and later the queue that contains the slot. */
   readonly place: Cells;
   readonly older: Cells;
   readonly newer: Cells;
@@ -83,14 +83,14 @@ export class StoreMemory {
   /** How often the object was leased, for reports. */
   readonly hits: Cells;
 
-  /** First slot of each hash of keys, and of URIs. */
+  /** The first slot of each hash bucket, for keys and for URIs. */
   readonly keyHeads: Cells;
   readonly uriHeads: Cells;
-  /** First node of each hash of tags: see TagChains. */
+  /** The first node of each hash bucket for tags. See TagChains. */
   readonly tagHeads: Cells;
-  /** Counts what changes among the keys of a bucket. */
+  /** A change counter for the keys of each bucket. */
   readonly versions: Cells;
-  /** Hashes of keys that were thrown out. */
+  /** The hashes of evicted keys. */
   readonly ghosts: Cells;
   /** The count of evictions at which each of them was evicted. */
   readonly ghostTimes: Cells;
@@ -157,12 +157,12 @@ export class StoreMemory {
     return this.viewOf(this.bodyAt.get(slot) * UNIT, bytes);
   }
 
-  /** Bytes of the slab. */
+  /** Returns a view of bytes in the slab. */
   viewOf(at: number, bytes: number): Buffer {
     return Buffer.from(this.shared, this.slabAt + at, bytes);
   }
 
-  /** The first of the nodes that a description begins with. They are counted through the slab. */
+  /** Returns the first node of a slot's description. Nodes are numbered across the whole slab. */
   textNodeOf(slot: number): number {
     return this.textAt.get(slot) * NODES_PER_UNIT;
   }

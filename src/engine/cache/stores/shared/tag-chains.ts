@@ -1,6 +1,6 @@
 import type { StoreMemory } from './store-memory.js';
 
-/** 32-bit numbers of a node. */
+/** The number of 32-bit cells in a node. */
 export const NODE_CELLS = 4;
 const HASH = 0;
 const NEXT = 1;
@@ -19,7 +19,7 @@ export class TagChains {
     this.#memory = memory;
   }
 
-  /** Of a slot whose description is written. */
+  /** The slot's description must already be written. */
   add(slot: number): void {
     const { words, tagHeads } = this.#memory;
     for (const node of this.#nodesOf(slot)) {
@@ -33,7 +33,7 @@ export class TagChains {
     }
   }
 
-  /** As long as its description is where it was. */
+  /** Must be called before the slot's description is moved or freed. */
   remove(slot: number): void {
     const { words, tagHeads } = this.#memory;
     for (const node of this.#nodesOf(slot)) {
@@ -45,7 +45,9 @@ export class TagChains {
     }
   }
 
-  /** Slots with a tag of this hash; undefined when one would have to look at more nodes than `most`. */
+  /**
+   * Returns the slots that have a tag with this hash, or undefined if that requires examining more than `most` nodes.
+   */
   find(hash: number, most: number): readonly number[] | undefined {
     const { words, tagHeads } = this.#memory;
     const slots: number[] = [];

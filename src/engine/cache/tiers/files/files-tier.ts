@@ -37,7 +37,7 @@ export class FilesTier implements TierBacking {
   readonly #path: string;
   readonly #log: ProblemLog;
   readonly #timer: NodeJS.Timeout;
-  /** What happened while the file was closed. */
+  /** The purges that arrived while the file was closed. */
   readonly #missed = new MissedPurges();
   readonly #outdated = new OutdatedRecords();
   #file: ObjectFile | undefined;
@@ -115,7 +115,7 @@ export class FilesTier implements TierBacking {
     }
   }
 
-  /** What cannot be deleted from the file is deleted with the file. */
+  /** If the records cannot be deleted from the file, the whole file is deleted. */
   #erase(work: (file: ObjectFile) => void): Promise<void> {
     try {
       if (this.#file) work(this.#file);
@@ -181,7 +181,7 @@ export class FilesTier implements TierBacking {
     try {
       this.#file?.close();
     } catch {
-      // The file is of no more use, whatever is wrong with it.
+      // The file is being abandoned, so the error does not matter.
     }
     this.#file = undefined;
   }
@@ -205,7 +205,7 @@ export class FilesTier implements TierBacking {
     this.#log.report(problem, this.#reasonOf(error));
   }
 
-  /** SQLite does not say that a folder is read-only or belongs to another user. */
+  /** SQLite's errors do not reveal that a folder is read-only or belongs to another user. */
   #reasonOf(error: unknown): string {
     try {
       accessSync(dirname(this.#path), constants.R_OK | constants.W_OK);

@@ -2,8 +2,8 @@ import { existsSync, mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 
 /**
- * Makes a folder and those above it. Node's own way never ends where the system denies a folder below one that is there, as in /proc
- * and below automatic mounts.
+ * Creates a folder and its parents. Node's recursive `mkdir` loops forever if the system refuses to create a folder
+ * inside an existing one, as in /proc and under automounts.
  */
 export function makeFolder(path: string): void {
   if (existsSync(path)) return;

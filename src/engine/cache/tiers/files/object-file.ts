@@ -22,9 +22,9 @@ import { DamagedPurges, purgeOf, rowOf } from './purge-rows.js';
 export const FILE_VERSION = 1;
 
 const PAGE_BYTES = 16 * 1024;
-/** Of the log that is written before the tables are: as large as this, or an eighth of the budget. */
+/** The maximum size of the write-ahead log, unless an eighth of the budget is smaller. */
 const MAX_LOG_PAGES = 1_000;
-/** For indexes and the tree above a record. */
+/** Pages reserved for indexes and for the B-tree nodes above a record. */
 const SPARE_PAGES = 16;
 const VICTIMS_AT_ONCE = 32;
 /**
@@ -33,7 +33,7 @@ const VICTIMS_AT_ONCE = 32;
  */
 const MAX_SPARED = 256;
 const MAX_PURGES = 20_000;
-/** When an object was used last is written down when it has changed by so much. */
+/** The last-use time of an object is updated only after it has changed by this much. */
 const USE_MS = 10 * 60_000;
 
 const TABLES = `
@@ -70,7 +70,7 @@ const STATEMENTS = {
 
 export interface ObjectFileOptions {
   readonly path: string;
-  /** Of the file and its log together. */
+  /** The size limit for the file and its log together. */
   readonly maxBytes: number;
   readonly isInMemory: (key: string) => boolean;
 }
@@ -86,12 +86,12 @@ export class ObjectFile {
   readonly #statements = new Map<string, StatementSync>();
   #purgesNoted = 0;
 
-  /** Throws when the file cannot be had. */
+  /** Throws if the file cannot be opened. */
   constructor({ path, maxBytes, isInMemory }: ObjectFileOptions) {
     this.#isInMemory = isInMemory;
     this.#path = path;
     const logPages = Math.min(MAX_LOG_PAGES, Math.floor(maxBytes / PAGE_BYTES / 8));
-    // One change may be as large as the log before it.
+    // A single change may be as large as the log that precedes it.
     this.#maxPages = Math.floor(maxBytes / PAGE_BYTES) - 2 * logPages;
     makeFolder(dirname(path));
     this.#database = new DatabaseSync(path, { timeout: 0 });
@@ -105,7 +105,7 @@ export class ObjectFile {
         PRAGMA wal_autocheckpoint = ${String(logPages)};
         PRAGMA max_page_count = ${String(this.#maxPages)};
         BEGIN IMMEDIATE; ${TABLES} COMMIT;`);
-      // The group as well: a volume may be handed from one user to another.
+      // The group also gets access, because a volume may be handed from one user to another.
       chmodSync(path, 0o660);
       this.#inode = statSync(path, { bigint: true }).ino;
       this.objects = Number(this.#get('count')?.['objects']);
@@ -131,7 +131,7 @@ export class ObjectFile {
     return Number(this.#get('pages')?.['pages']) * PAGE_BYTES;
   }
 
-  /** Most bytes of a record. */
+  /** The maximum size of a record in bytes. */
   get maxRecordBytes(): number {
     return (this.#maxPages * PAGE_BYTES) / 4;
   }
@@ -190,7 +190,7 @@ export class ObjectFile {
     this.#run('purge', ...rowOf(purge));
   }
 
-  /** What the oldest ones meant must not come back: everything from before then is gone. */
+  /** Drops the oldest purges. The objects that they covered must not return, so everything older is invalidated. */
   #forgetPurges(): void {
     const at = this.#get('surplus', MAX_PURGES)?.['at'];
     if (at === undefined) return;

@@ -24,7 +24,7 @@ type ConnectionSettings = Pick<
   | 'tls'
 >;
 
-/** Where the server is found. */
+/** The settings that locate the server. */
 type PlaceSettings = Omit<ClientOptions, 'replyMapping' | 'retryStrategy'>;
 
 interface Address {
@@ -32,7 +32,7 @@ interface Address {
   readonly port: number;
 }
 
-/** The shortest time between two reconnections because of READONLY, in ms: the address may name a replica for good. */
+/** The minimum time between two reconnections caused by READONLY, in ms. The address may permanently name a replica. */
 const READONLY_PAUSE_MS = 2_000;
 
 /**

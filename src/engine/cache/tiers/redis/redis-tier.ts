@@ -127,7 +127,7 @@ export class RedisTier implements TierBacking {
       )
         await Promise.all(batch.map((address) => this.remove(address)));
     } catch {
-      // The failure is reported, and what is left stays queued.
+      // The failure has been reported, and the remaining work stays queued.
     } finally {
       this.#isRetrying = false;
     }
