@@ -8,7 +8,7 @@ interface Unopened {
   fail(error: TransportError): void;
 }
 
-/** Opens it at once to an IP address, to a name when that is resolved. */
+/** Opens the connection immediately for an IP address, or after resolution for a host name. */
 export function openResolved(connection: Unopened, options: ConnectOptions): void {
   const { address, port } = options;
   if (isIP(address) !== 0) {

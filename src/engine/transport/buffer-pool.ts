@@ -1,41 +1,41 @@
 /**
- * Who owns the buffer that a connection reads into, in one place.
+ * The ownership rules for the buffers that connections read into.
  *
- * - The pool owns a buffer until `acquire` hands it to a connection: one to a backend, or a client's while a body or a
- *   tunnel is read.
- * - The connection owns it while it reads into it and while the chunks that it has passed on are `WRITTEN`.
- * - A chunk whose write is `PENDING` pins the whole buffer: it then belongs to that write. When the chunk is not the
- *   last one of its message the connection waits for the end of the write and goes on with the buffer.
- * - When it is the last one (`Chunk.pooled`) the connection goes on at once, with another buffer; the pinned one belongs
- *   to who has written it, and goes back to the pool when that is drained. Who cannot tell when that is, or whose
- *   connection breaks before, leaves it to the garbage collector.
- * - Nobody keeps a view of a buffer that it has released.
+ * - The pool owns a buffer until `acquire` hands it to a backend connection, or to a client connection that is reading
+ * a body or a tunnel.
+ * - The connection owns the buffer while it reads into it and while the chunks that it has passed on are `WRITTEN`.
+ * - A chunk whose write is `PENDING` pins the whole buffer, which then belongs to that write. If the chunk is not the
+ * last of its message, the connection waits for the write to finish and continues with the same buffer.
+ * - If the chunk is the last (`Chunk.pooled`), the connection continues immediately with another buffer. The pinned
+ * buffer belongs to the writer, which returns it to the pool once drained. A writer that cannot detect the drain, or
+ * whose connection breaks first, leaves the buffer to the garbage collector.
+ * - No code may keep a view of a buffer that it has released.
  *
- * In debug mode released buffers are filled with 0xDB and checked before they are used again, so that a view that was
- * kept shows as garbage in a response and a write that came late stops the test.
+ * In debug mode, released buffers are filled with 0xDB and checked before reuse. A retained view then shows as garbage
+ * in a response, and a late write fails the test.
  */
 
-/** Room before the bytes that are read: for a rewritten head or the size of a chunk. */
+/** The space before the bytes that are read, for a rewritten head or a chunk size line. */
 export const HEADROOM = 1024;
-/** Most bytes of one read; measured best for bulk. */
+/** The maximum size of one read. This size performed best in bulk transfer measurements. */
 export const READ_BYTES = 64 * 1024;
-/** Most bytes of one read of a response: scripts and images mostly pass with one read and one write. */
+/** The maximum size of one read of a response. Most scripts and images then need only one read and one write. */
 export const WIDE_READ_BYTES = 128 * 1024;
-/** Room behind them: the end of a chunk and the last chunk. */
+/** The space after the bytes that are read, for the end of a chunk and the last chunk. */
 export const TAILROOM = 16;
 
 const FILL = 0xdb;
-/** 16 MiB of free buffers for each thread at most; what is released beyond goes to the garbage collector. */
+/** Each thread keeps at most 16 MiB of free buffers. Further released buffers are left to the garbage collector. */
 const FREE_LIMIT = 128;
 
 export class PooledBuffer {
-  /** All of it, headroom first. */
+  /** The whole buffer, starting with the headroom. */
   readonly full = Buffer.allocUnsafeSlow(HEADROOM + WIDE_READ_BYTES + TAILROOM);
-  /** What is given to `readInto`: reads land behind the headroom. */
+  /** The view that is passed to `readInto`. It starts after the headroom. */
   readonly landing = this.full.subarray(HEADROOM, HEADROOM + READ_BYTES);
-  /** The same for responses. Pages that are never read into take no memory. */
+  /** The larger view for responses. Pages that are never read into take no memory. */
   readonly wideLanding = this.full.subarray(HEADROOM, HEADROOM + WIDE_READ_BYTES);
-  /** Kept by the pool. */
+  /** Maintained by the pool. */
   isFree = false;
 }
 
@@ -47,7 +47,7 @@ export class BufferPool {
     this.#debug = options.debug;
   }
 
-  /** The last released one first: it is the likeliest to be in the processor's cache. */
+  /** Returns the most recently released buffer, which is the most likely to be in the CPU cache. */
   acquire(): PooledBuffer {
     const buffer = this.#free.pop();
     if (buffer === undefined) return new PooledBuffer();
@@ -56,7 +56,7 @@ export class BufferPool {
     return buffer;
   }
 
-  /** Doing it twice is a bug that would give one buffer to two connections: the second time does nothing. */
+  /** A second release is ignored. It would be a bug that gives one buffer to two connections. */
   release(buffer: PooledBuffer): void {
     if (buffer.isFree) {
       if (this.#debug) throw new Error('a buffer was released twice');

@@ -5,7 +5,9 @@ export const RECEIVED = 0;
 export const SENT = 1;
 export type Direction = typeof RECEIVED | typeof SENT;
 
-/** What has been forwarded from the client ({@link RECEIVED}) and to it ({@link SENT}); two cells, for plain increments. */
+/**
+ * The bytes forwarded from the client ({@link RECEIVED}) and to it ({@link SENT}), in two cells for cheap increments.
+ */
 export type ForwardedBytes = Float64Array;
 
 /**
@@ -16,7 +18,7 @@ export type ForwardedBytes = Float64Array;
  * until it is accepted.
  */
 export abstract class Forwarder implements ConnectionHandler {
-  /** Chunks that have come: a change is a sign of life. */
+  /** The number of chunks received. A change indicates activity. */
   chunks = 0;
   readonly #bytes: ForwardedBytes;
   readonly #direction: Direction;
@@ -27,7 +29,7 @@ export abstract class Forwarder implements ConnectionHandler {
     this.#direction = direction;
   }
 
-  /** Where the bytes go; before it is known none are expected. */
+  /** The destination connection. No bytes are expected before it is set. */
   protected get to(): Connection | undefined {
     return this.#to;
   }
@@ -40,7 +42,7 @@ export abstract class Forwarder implements ConnectionHandler {
     const to = this.#to;
     if (to === undefined) return;
     this.#count(length);
-    // A closed connection reports that itself: its handler's `onClose` follows.
+    // A closed connection reports the failure itself, through its handler's `onClose`.
     if (to.write(length === buffer.length ? buffer : buffer.subarray(0, length)) === PENDING)
       this.onBlocked();
   }
@@ -56,7 +58,7 @@ export abstract class Forwarder implements ConnectionHandler {
     this.#bytes[this.#direction] = (this.#bytes[this.#direction] ?? 0) + length;
   }
 
-  /** The chunk that was read last is `PENDING`. */
+  /** Called when the write of the last chunk is `PENDING`. */
   protected abstract onBlocked(): void;
 
   abstract onConnect(): void;

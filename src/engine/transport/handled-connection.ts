@@ -1,7 +1,10 @@
 import { messageOf } from '../../util/errors.js';
 import type { ConnectionHandler, FaultReport, TransportError } from './transport.js';
 
-/** How a connection calls its handler: what the handler throws is a bug, which is reported and ends the connection. */
+/**
+ * Guards the calls from a connection to its handler. An exception in the handler is a bug, which is reported and ends
+ * the connection.
+ */
 export abstract class HandledConnection {
   handler: ConnectionHandler;
   readonly #report: FaultReport;
@@ -32,7 +35,7 @@ export abstract class HandledConnection {
     }
   }
 
-  /** The last call. */
+  /** The last call to the handler. */
   notifyClose(error: TransportError | undefined): void {
     try {
       this.handler.onClose(error);

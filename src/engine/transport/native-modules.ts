@@ -3,7 +3,7 @@ import { messageOf } from '../../util/errors.js';
 type Module = Readonly<Record<string, unknown>>;
 type AnyFunction = (...values: readonly unknown[]) => unknown;
 
-/** A native module of Node. Takes what it comes from, `process.binding`, so that its absence can be tested. */
+/** Returns a native module of Node. It takes `process.binding` as a parameter, so that its absence can be tested. */
 export function binding(get: unknown, name: string): Module {
   if (typeof get !== 'function') throw new Error('process.binding is gone');
   try {

@@ -10,7 +10,7 @@ import type { FaultReport, Transport } from './transport.js';
 
 export type TransportPreference = 'auto' | Transport['name'];
 
-/** Each throws where its transport cannot be had. */
+/** Each factory throws if its transport is unavailable. */
 export type TransportFactories = Readonly<Record<Transport['name'], (report: FaultReport) => Transport>>;
 
 export function transportFactories(descriptors?: DescriptorSet): TransportFactories {
@@ -21,7 +21,7 @@ export function transportFactories(descriptors?: DescriptorSet): TransportFactor
   };
 }
 
-/** Long for a megabyte over loopback, short for a start. */
+/** Ample time for a megabyte over loopback, yet short enough not to delay startup much. */
 const SELF_TEST_MS = 2_000;
 
 /**
@@ -64,8 +64,8 @@ const TRANSPORTS: readonly Transport['name'][] = ['handle', 'net', 'epoll'];
 const FIRST_TRANSPORT = 2;
 
 /**
- * Selects a transport for all threads that share `choice`, one zero of 32 bits: the first of them tests, the others wait for what
- * it says. When it dies over it, another one tests.
+ * Selects one transport for all threads that share `choice`, a zeroed 32-bit cell. The first thread runs the self-test,
+ * and the others wait for its result. If that thread dies during the test, another one takes over.
  */
 export async function shareTransport(
   choice: Int32Array,
@@ -83,7 +83,7 @@ export async function shareTransport(
       Atomics.notify(choice, 0);
       return transport;
     }
-    // A thread that has nothing else to do yet would end while it waits.
+    // A thread with no other work yet would exit while it waits.
     const awake = setInterval(() => undefined, SELF_TEST_MS);
     const woken = await Atomics.waitAsync(choice, 0, TESTING, 2 * SELF_TEST_MS).value;
     clearInterval(awake);

@@ -76,7 +76,7 @@ async function echo(
   return verdict;
 }
 
-/** Sends back what comes, pausing while its own writes wait. */
+/** Echoes its input, and pauses while its own writes are pending. */
 class Echo implements ConnectionHandler {
   readonly #connection: Connection;
   #ended = false;
@@ -87,7 +87,7 @@ class Echo implements ConnectionHandler {
   }
 
   onConnect(): void {
-    // Accepted, not connected.
+    // The connection was accepted, so this is never called.
   }
 
   onSecure(): void {
@@ -116,7 +116,7 @@ class Echo implements ConnectionHandler {
   }
 }
 
-/** Sends everything at once, reads only when the kernel takes no more, and compares. */
+/** Sends everything at once, starts reading only when the kernel accepts no more, and compares the echo. */
 class Sender implements ConnectionHandler {
   readonly #done: (verdict: string | undefined) => void;
   readonly #bytes = randomBytes(SIZE);
@@ -140,7 +140,7 @@ class Sender implements ConnectionHandler {
     for (let offset = 0; offset < SIZE; offset += 2 * CHUNK) {
       const middle = offset + CHUNK;
       const end = middle + CHUNK;
-      // Every other time as two.
+      // Every second write is made with two buffers.
       const outcome =
         offset % (4 * CHUNK) === 0
           ? connection.write(bytes.subarray(offset, middle), bytes.subarray(middle, end))

@@ -19,7 +19,7 @@ export function toTransportError(error: unknown): TransportError {
   return { code: codeOf(error), message: messageOf(error) };
 }
 
-/** From libuv's negative errno. */
+/** Converts a negative libuv errno. */
 export function toSystemError(status: number): TransportError {
   systemErrors ??= getSystemErrorMap();
   const [code, message] = systemErrors.get(status) ?? ['ERR_UNKNOWN', `error ${status}`];

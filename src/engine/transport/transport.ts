@@ -1,23 +1,23 @@
 /**
  * The transport under every protocol: accept, connect, read into a given buffer, try-write, pause, half-close, TLS.
  *
- * In: sockets. Out: bytes to {@link ConnectionHandler}s. It must not know a protocol above TLS.
+ * It reads from sockets and passes bytes to {@link ConnectionHandler}s. It must not depend on a protocol above TLS.
  * Three implementations pass one contract suite: `net` (documented Node API only), `handle` (libuv handles) and `epoll`
- * (system calls of Linux).
+ * (Linux system calls).
  *
- * Ownership of buffers, for all:
- * - The buffer given to {@link Connection.readInto} stays the handler's. The transport writes into it between
- *   {@link Connection.resume} and {@link Connection.pause}. Bytes are valid only during `onRead`, unless the
- *   handler owns the buffer alone; a buffer that several connections share must be consumed within `onRead`.
- * - Buffers given to {@link Connection.write} may be reused at once when the response is `WRITTEN`. When it is
- *   `PENDING` they belong to the transport until `onDrain`.
+ * Buffer ownership, in all implementations:
+ * - The handler keeps ownership of the buffer given to {@link Connection.readInto}. The transport writes into it
+ * between {@link Connection.resume} and {@link Connection.pause}. Bytes are valid only during `onRead`, unless the
+ * handler owns the buffer alone. A buffer that several connections share must be consumed within `onRead`.
+ * - Buffers given to {@link Connection.write} may be reused at once if the result is `WRITTEN`. If it is `PENDING`,
+ * they belong to the transport until `onDrain`.
  *
- * Order of calls, for all:
- * - No callback runs within a call of a {@link Connection}'s method; `onClose` follows later, exactly once, last.
- * - After `destroy` or `reset` only `onClose` follows.
- * - When both sides have sent FIN (`onEnd` was called and `end` has been carried out) the connection closes itself.
- * - While a connection is paused only writes notice that the peer is gone.
- * - A handler that throws is reported and its connection destroyed (`ERR_HANDLER_FAULT`): no input ends the process.
+ * Order of calls, in all implementations:
+ * - No callback runs within a call of a {@link Connection}'s method. `onClose` follows later, exactly once, and last.
+ * - After `destroy` or `reset`, only `onClose` follows.
+ * - When both sides have sent FIN (`onEnd` was called and `end` has completed), the connection closes itself.
+ * - While a connection is paused, only writes detect that the peer is gone.
+ * - A handler that throws is reported and its connection destroyed (`ERR_HANDLER_FAULT`), so no input ends the process.
  */
 import type { SecureContext } from 'node:tls';
 import type { DatagramHandler, DatagramSocket } from './datagrams/datagram-socket.js';
@@ -26,9 +26,9 @@ import type { TransportError } from './transport-error.js';
 
 export type { TransportError };
 
-/** Every byte was taken: it leaves by the end of this turn of the event loop. */
+/** Every byte was accepted, and is sent by the end of this event loop iteration. */
 export const WRITTEN = 0;
-/** The bytes are on their way; stop producing and wait for `onDrain`. Writes made meanwhile are queued in order. */
+/** The bytes are queued. Stop producing and wait for `onDrain`. Writes made meanwhile are queued in order. */
 export const PENDING = 1;
 /** The connection is gone; `onClose` has been or will be called. */
 export const FAILED = 2;
@@ -42,17 +42,17 @@ export const PROBE_AFTER_MS = 60_000;
 
 export interface Transport {
   readonly name: 'net' | 'handle' | 'epoll';
-  /** Its connections work on a handshake only after {@link Connection.secure} has returned. */
+  /** The transport's connections process a handshake only after {@link Connection.secure} has returned. */
   readonly defersHandshakes?: boolean;
   /** Binds and listens. Rejects with the system's code (`EADDRINUSE`, `EACCES`, `EADDRNOTAVAIL`). */
   listen(options: ListenOptions): Promise<Acceptor>;
   /**
-   * Starts to connect; `onConnect` or `onClose` follows. The address may be a name, which is resolved each time.
-   * What is written before `onConnect` waits for it, and is `PENDING`.
+   * Starts to connect, after which `onConnect` or `onClose` follows. The address may be a name, which is resolved each
+   * time. Writes before `onConnect` are queued and return `PENDING`.
    */
   connect(options: ConnectOptions, handler: ConnectionHandler): Connection;
   createDatagramSocket(handler: DatagramHandler): DatagramSocket;
-  /** Throws what OpenSSL says when a PEM is bad or a key does not belong to its certificate. */
+  /** Throws OpenSSL's error if a PEM is invalid or a key does not match its certificate. */
   createServerContext(options: ServerContextOptions): ServerContext;
   /** Why the transport must not be used although its connections work. Called while it has no connections. */
   findProblem?(): Promise<string | undefined>;
@@ -63,7 +63,10 @@ export interface ListenOptions {
   /** 0 lets the system choose. */
   readonly port: number;
   readonly backlog: number;
-  /** Several threads bind the same port and the kernel spreads connections over them. Else: refused when it is in use. */
+  /**
+   * Lets several threads bind the same port, and the kernel spreads connections over them. Otherwise, binding a port in
+   * use fails.
+   */
   readonly reusePort: boolean;
   /** Must set the connection's handler; the connection is paused until it is resumed. */
   readonly accept: (connection: Connection) => void;
@@ -72,15 +75,18 @@ export interface ListenOptions {
 /** Receives errors that belong to no connection, and bugs in handlers, for the log. */
 export type FaultReport = (fault: { readonly code: string; readonly error: unknown }) => void;
 
-/** When TCP first repeats its response to SYN. */
+/** The time after which TCP first retransmits its SYN-ACK. */
 export const SILENT_ACCEPT_MS = 1_000;
 
 export interface Acceptor {
   readonly address: string;
   readonly port: number;
-  /** From now on connections are accepted with their first bytes, silent ones after {@link SILENT_ACCEPT_MS}; or at once again. */
+  /**
+   * When enabled, connections are accepted only when their first bytes arrive, or after {@link SILENT_ACCEPT_MS} if
+   * they stay silent. When disabled, they are accepted immediately.
+   */
   deferAccept?(isDeferred: boolean): void;
-  /** Stops accepting; connections that were accepted stay. */
+  /** Stops accepting. Connections that were already accepted stay open. */
   close(): Promise<void>;
 }
 
@@ -99,11 +105,11 @@ export interface ClientTlsOptions {
   readonly context: SecureContext;
   /** Sent as SNI, unless it is an IP address (RFC 6066 section 3). */
   readonly serverName: string;
-  /** Empty: ALPN is not offered. */
+  /** If empty, ALPN is not offered. */
   readonly alpn: readonly string[];
   /**
-   * Whether the leaf is the right one; the text is the reason to refuse. Absent: it must be valid for `serverName`.
-   * See `createIdentityCheck`.
+   * Checks the leaf certificate, and returns the reason for rejecting it. If absent, the certificate must be valid for
+   * `serverName`. See `createIdentityCheck`.
    */
   readonly verify?: (certificate: PeerCertificate) => string | undefined;
   readonly isUnverified?: boolean;
@@ -112,9 +118,12 @@ export interface ClientTlsOptions {
 }
 
 export interface ServerTlsOptions {
-  /** Made by the transport of the connection. */
+  /** Must have been created by the connection's transport. */
   readonly context: ServerContext;
-  /** Most wanted first. Empty: ALPN is ignored. No common one: the handshake fails (RFC 7301 section 3.2). */
+  /**
+   * In order of preference. If empty, ALPN is ignored. With no common protocol, the handshake fails (RFC 7301 section
+   * 3.2).
+   */
   readonly alpn: readonly string[];
   /**
    * `none`: request no certificate. `request`: request one but accept every client; the context must have no
@@ -129,12 +138,12 @@ export interface PeerCertificate {
   readonly subjectAltName: string;
   /** DER. */
   readonly raw: Buffer;
-  /** Of a client: those that it has sent along, its own issuer first. A session that is resumed has none. */
+  /** The chain that a client sent, starting with its own issuer. A resumed session has none. */
   readonly issuers?: readonly Buffer[];
 }
 
 export interface TlsSession {
-  /** `TLSv1.3`. */
+  /** For example, `TLSv1.3`. */
   readonly protocol: string;
   /** As OpenSSL names it: `TLS_AES_256_GCM_SHA384`. */
   readonly cipher: string;
@@ -153,24 +162,34 @@ export interface Connection {
   readonly alpn: string;
   /** The peer's certificate. A client has one only if it was requested and sent. */
   peerCertificate(): PeerCertificate | undefined;
-  /** What the handshake has agreed on; absent on a connection without TLS. */
+  /** Returns the negotiated TLS parameters, or undefined on a connection without TLS. */
   tlsSession(): TlsSession | undefined;
   /**
-   * Where the next bytes land. Within `onRead` a switch is free. Elsewhere it costs the `handle` transport some 50 bytes
-   * of native memory until the connection closes: keep the buffer as long as the connection, or switch in `onRead`.
+   * Sets the buffer for the next read. Switching buffers within `onRead` is free. Elsewhere it costs the `handle`
+   * transport about 50 bytes of native memory until the connection closes, so keep one buffer for the connection's
+   * lifetime or switch in `onRead`.
    */
   readInto(buffer: Buffer): void;
   resume(): void;
   pause(): void;
-  /** The peer has said that nothing more will come. That it leaves, or sends more all the same, may be noticed some ms late. */
+  /**
+   * Declares that the peer has announced no further data. A disconnect or unexpected data may then be noticed a few ms
+   * late.
+   */
   expectNothing?(): void;
-  /** `more` follows `bytes`: together they cost one call of the system, or one TLS record where they fit into it. */
+  /** `more` is sent after `bytes`. Together they cost one system call, and one TLS record if they fit. */
   write(bytes: Buffer, more?: Buffer): WriteOutcome;
-  /** As `write`, for bytes that never change: what is `WRITTEN` may be taken later, and no copy is made. */
+  /**
+   * Like `write`, for bytes that never change. They are not copied, and may be read later even if the result is
+   * `WRITTEN`.
+   */
   writeConstant(bytes: Buffer): WriteOutcome;
-  /** Takes `buffer[start, end)`, mostly as a copy, as `WRITTEN`, if that is cheap; false: nothing has happened. */
+  /**
+   * Writes `buffer[start, end)` as `WRITTEN`, usually by copying, if that is cheap. Otherwise does nothing and returns
+   * false.
+   */
   writeCopy?(buffer: Buffer, start: number, end: number): boolean;
-  /** Sends FIN (and the TLS close alert) after everything written. Reading goes on. */
+  /** Sends FIN (and the TLS close alert) after everything written. Reading continues. */
   end(): void;
   /**
    * Like `end`, but closes without waiting for the peer's FIN. Use it for peers that have announced that they
@@ -178,17 +197,19 @@ export interface Connection {
    * (RFC 9112 section 9.6).
    */
   close(): void;
-  /** Ends at once, without waiting for what was `PENDING`. The peer may take it for an orderly end: see `reset`. */
+  /**
+   * Closes at once, without waiting for `PENDING` writes. The peer may mistake this for an orderly end. See `reset`.
+   */
   destroy(): void;
-  /** As `destroy`, and `onClose` gets the error. */
+  /** Like `destroy`, but passes the error to `onClose`. */
   fail?(error: TransportError): void;
-  /** Ends with RST: the peer cannot take what it has for the whole. */
+  /** Closes with RST, so that the peer cannot mistake partial data for a complete message. */
   reset(): void;
   /**
-   * Makes an accepted connection a TLS server. `received` are bytes that were already read (the ClientHello);
-   * `onSecure` or `onClose` follows; a handshake that takes too long is the handler's to destroy. Only before anything
-   * was written. `received` is consumed within the call.
-   * Application data flows as {@link Connection.resume} and {@link Connection.pause} say, before or after.
+   * Starts server-side TLS on an accepted connection, before anything was written. `received` holds the bytes already
+   * read (the ClientHello) and is consumed within the call. `onSecure` or `onClose` follows. The handler must destroy
+   * the connection if the handshake takes too long. {@link Connection.resume} and {@link Connection.pause} control
+   * application data, whether they are called before or after.
    */
   secure(options: ServerTlsOptions, received: Buffer): void;
 }
@@ -204,16 +225,19 @@ export interface ConnectionHandler {
   onConnect(): void;
   /** The handshake of {@link Connection.secure} has succeeded. */
   onSecure(): void;
-  /** The last moment for `readInto`. A connection calls it before each of its reads, or never. */
+  /** The last opportunity to call `readInto`. A connection calls this either before every read or never. */
   beforeRead?(): void;
   /** `length` bytes arrived at the start of `buffer`, the one given to `readInto`. */
   onRead(buffer: Buffer, length: number): void;
-  /** Bytes arrived in a buffer of the transport's, valid within this call. False: they are wanted by `onRead`. */
+  /**
+   * Bytes arrived in a transport buffer that is valid only during this call. Return false to receive them through
+   * `onRead`.
+   */
   onLent?(buffer: Buffer, start: number, end: number): boolean;
   /** The peer sent FIN: no more bytes will come. */
   onEnd(): void;
-  /** Everything that was `PENDING` has been taken. */
+  /** All `PENDING` writes have been accepted. */
   onDrain(): void;
-  /** Called exactly once, last; with the system's or TLS code when it was not an orderly end. */
+  /** Called exactly once, and last. The error has the system or TLS code if the close was not orderly. */
   onClose(error: TransportError | undefined): void;
 }

@@ -1,6 +1,6 @@
 /** A task that runs at the end of an event-loop iteration. */
 export interface TurnEndTask {
-  /** Must not throw: others come after it. */
+  /** Must not throw, because other tasks run after it. */
   atTurnEnd(): void;
 }
 
@@ -16,7 +16,7 @@ export function atTurnEnd(task: TurnEndTask): void {
   if (due.push(task) === 1) setImmediate(endTurn);
 }
 
-/** Whether the tasks run now: what is left for later now would be late by a turn. */
+/** Whether the tasks are running now. Work that is deferred at this point would be delayed by a whole iteration. */
 export function isTurnEnding(): boolean {
   return isEnding;
 }

@@ -2,17 +2,20 @@ import { atTurnEnd, isTurnEnding, type TurnEndTask } from './turn-end.js';
 
 /** Longer writes are not worth a copy. */
 const MAX_BYTES = 4096;
-/** What is copied before all of it is written. */
+/** The number of bytes that are copied before the batch is flushed. */
 const ARENA_BYTES = 64 * 1024;
-/** A turn with fewer writes gains less than the batch costs. */
+/** With fewer writes in an iteration, batching costs more than it saves. */
 const WORTHWHILE_WRITES = 8;
-/** Writes that are made at once behind such a turn, before it is tried again. */
+/** The number of unbatched writes after such an iteration, before batching is tried again. */
 const SINGLE_WRITES = 64;
 const FILL = 0xdb;
 
-/** Whose writes wait. */
+/** A connection whose writes are batched. */
 export interface BatchedWriter {
-  /** One of its waiting writes, `buffer[start, end)`, in their order. False: the bytes are needed for longer. */
+  /**
+   * Called for each batched write, `buffer[start, end)`, in order. Returns false if the bytes are still needed
+   * afterwards.
+   */
   writeBatched(buffer: Buffer, start: number, end: number): boolean;
 }
 
@@ -25,24 +28,24 @@ export interface BatchedWriter {
  * kernel accepts only part of a write, the arena stays with that write and a new one is used.
  */
 export class WriteBatch implements TurnEndTask {
-  /** Where writers may leave their bytes: it has written or copied them at the end of each flush. */
+  /** A sink to which writers may pass their bytes. It has written or copied them by the end of each flush. */
   joint: { flush(): void } | undefined = undefined;
-  /** Bytes in this buffer stay as they are until the next flush, and are not copied. Their writers keep none of them. */
+  /** Bytes in this buffer stay unchanged until the next flush, so they are not copied. Writers must not retain them. */
   steady: Buffer | undefined = undefined;
   readonly #debug: boolean;
   #arena = Buffer.allocUnsafeSlow(ARENA_BYTES);
   #used = 0;
   #isCorked = false;
   #isDue = false;
-  /** Writes of this turn. */
+  /** The number of writes in this iteration. */
   #count = 0;
-  /** Writes that are still to be made at once. */
+  /** The remaining number of writes to make without batching. */
   #singles = 0;
-  /** Only the first `#waiting` count: an array that is emptied loses its memory. */
+  /** Only the first `#waiting` entries are valid. The array is not emptied, because that would free its memory. */
   readonly #writers: (BatchedWriter | undefined)[] = [];
   /** Undefined stands for the arena. */
   readonly #buffers: (Buffer | undefined)[] = [];
-  /** Start and end of each. */
+  /** The start and end offset of each write. */
   readonly #ranges: number[] = [];
   #waiting = 0;
 
@@ -51,7 +54,7 @@ export class WriteBatch implements TurnEndTask {
     this.#debug = debug;
   }
 
-  /** False: these bytes are the writer's to write; what it has here must go before them. */
+  /** Returns false if the writer must write the bytes itself. Its batched writes must be sent before them. */
   add(writer: BatchedWriter, bytes: Buffer, start = 0, end = bytes.length): boolean {
     const length = end - start;
     if (length > MAX_BYTES || !this.#isWorthwhile(length)) return false;
@@ -66,7 +69,7 @@ export class WriteBatch implements TurnEndTask {
     return true;
   }
 
-  /** As `add`, for bytes that never change: they are not copied. */
+  /** Like `add`, for bytes that never change and therefore are not copied. */
   addConstant(writer: BatchedWriter, bytes: Buffer): boolean {
     if (!this.#isWorthwhile(bytes.length)) return false;
     this.#push(writer, bytes, 0, bytes.length);
@@ -114,7 +117,7 @@ export class WriteBatch implements TurnEndTask {
     this.flush();
   }
 
-  /** Everything that waits is written now. */
+  /** Performs all batched writes now. */
   flush(): void {
     if (this.#waiting === 0) return;
     let isFree = true;

@@ -7,7 +7,7 @@ export class AttemptClock {
   /** When the endpoint was last given bytes of the request. */
   #sentAt: number;
   #isComplete: boolean;
-  /** Since when the endpoint has been waiting for the client; undefined while it is not. */
+  /** The time since which the endpoint has been waiting for the client. Undefined while it is not waiting. */
   #starvedSince: number | undefined;
   #clientMs = 0;
 
@@ -17,7 +17,7 @@ export class AttemptClock {
     this.#starvedSince = isComplete ? undefined : now;
   }
 
-  /** The client sent more. `isBlocked`: the endpoint has not taken it yet. */
+  /** Records that the client sent more. `isBlocked` means that the endpoint has not accepted the bytes yet. */
   sent(now: number, isLast: boolean, isBlocked: boolean): void {
     this.#clientMs += this.#starvedMs(now);
     this.#sentAt = now;
@@ -25,12 +25,14 @@ export class AttemptClock {
     this.#starvedSince = isLast || isBlocked ? undefined : now;
   }
 
-  /** The endpoint has taken everything. */
+  /** Records that the endpoint has accepted all bytes. */
   drained(now: number): void {
     if (!this.#isComplete) this.#starvedSince ??= now;
   }
 
-  /** The latency of the endpoint: from the last byte of the request, and 0 while the client owes that. */
+  /**
+   * The endpoint's latency, measured from the last byte of the request. It is 0 until the client has sent that byte.
+   */
   latencyMs(now: number): number {
     return this.#starvedSince === undefined ? now - this.#sentAt : 0;
   }

@@ -7,7 +7,7 @@ import type { EndpointState } from './endpoint-state.js';
 import type { EndpointStates } from './endpoint-states.js';
 import { type Watched, WatchedEndpoints } from './watched-endpoints.js';
 
-/** What every way of reaching an endpoint has in common. */
+/** The members common to all kinds of connector. */
 export type Connector = Pick<EndpointConnector, 'endpoint' | 'retire' | 'close'>;
 
 /**
@@ -21,7 +21,7 @@ export type ConnectorFactory<C extends Connector = EndpointConnector> = (
   report: EndpointReport | undefined,
 ) => C;
 
-/** What an upstream is now: its endpoints, or why no request may be sent. */
+/** The current state of an upstream: its endpoints, or the reason why no request may be sent. */
 export interface UpstreamState {
   readonly upstream: Upstream;
   readonly tls: ClientTlsOptions | undefined;
@@ -30,8 +30,8 @@ export interface UpstreamState {
 }
 
 /**
- * One upstream of a worker through all its revisions. Endpoints that stay keep their connections; those that go finish
- * what is in flight.
+ * One upstream of a worker across all its revisions. Remaining endpoints keep their connections, and removed endpoints
+ * finish their requests in flight.
  */
 export class BalancedUpstream<C extends Connector = EndpointConnector> {
   readonly key: string;
@@ -66,11 +66,11 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> {
     return this.#state.upstream.sendTimeoutMs;
   }
 
-  /** Takes over a new state of the same key. */
+  /** Applies a new state for the same key. */
   update(state: UpstreamState): void {
     const before = this.#state;
     this.#state = state;
-    // Another protocol or other TLS: what is connected already was verified by other rules.
+    // If the protocol or TLS settings changed, existing connections were verified under outdated rules.
     const isOtherTransport =
       state.tls !== before.tls ||
       state.upstream.protocol !== before.upstream.protocol ||
@@ -108,7 +108,7 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> {
     return 'endpoint' in next && next.endpoint === avoided ? this.#next() : next;
   }
 
-  /** The upstream is no longer of the configuration. */
+  /** Called when the upstream has been removed from the configuration. */
   retire(): void {
     this.#unavailable = NO_ENDPOINT;
     this.#retireAll();
@@ -198,7 +198,10 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> {
   }
 }
 
-/** Bytes go on while an endpoint leaves; a pool of HTTP connections is made anew, so that those that idle do not hold it up. */
+/**
+ * Byte streams continue while an endpoint terminates. An HTTP connection pool is replaced, so that its idle connections
+ * do not delay the shutdown.
+ */
 function stillGood<C extends Connector>(
   known: C | undefined,
   endpoint: UpstreamEndpoint,

@@ -9,22 +9,22 @@ import { hashOf } from './request-key.js';
 export interface Member {
   /** `address:port`. */
   readonly name: string;
-  /** Of the name. */
+  /** The hash of the name. */
   readonly hash: number;
   readonly weight: number;
   readonly state: EndpointState;
 }
 
-/** One way of balancing over members that are all usable; there is at least one. `avoided` is taken when it is alone. */
+/** A balancing algorithm over a non-empty list of usable members. `avoided` is picked only if it is the sole member. */
 export interface Picker<M extends Member> {
   pick(avoided: M | undefined, subject: BalancingSubject | undefined): M | undefined;
 }
 
 export interface PickerOptions {
   readonly slowStartMs: number;
-  /** Keys are looked up in a table: for connections, which come less often and may have many endpoints. */
+  /** Keys are looked up in a table. This suits connections, which arrive less often and may have many endpoints. */
   readonly usesTable: boolean;
-  /** From 0 up to 1. */
+  /** Returns a number from 0 up to 1. */
   readonly random: () => number;
 }
 
@@ -104,7 +104,7 @@ class RoundRobin<M extends Member> implements Picker<M> {
     this.#members = members;
     this.#share = share;
     this.#random = random;
-    // Every change of the members begins anew, in every thread: not always with the same one.
+    // Each change of members restarts the rotation in every thread, so the starting member is chosen at random.
     this.#turn = Math.floor(random() * members.length);
   }
 
@@ -142,7 +142,7 @@ class PowerOfTwoChoices<M extends Member> implements Picker<M> {
   pick(avoided: M | undefined): M | undefined {
     const { length } = this.#members;
     const first = Math.floor(this.#random() * length);
-    // Another one: any of the rest, as likely as each other.
+    // Picks a second member uniformly from the rest.
     const second = length > 1 ? (first + 1 + Math.floor(this.#random() * (length - 1))) % length : first;
     const [a, b] = [this.#members[first], this.#members[second]];
     if (!a || !b || a === b) return a;
@@ -161,7 +161,7 @@ class LeastLoaded<M extends Member> implements Picker<M> {
     this.#load = load;
   }
 
-  /** Begins with another one each time, so that equals get equally much. */
+  /** Starts with a different member each time, so that equally loaded members get equal shares. */
   pick(avoided: M | undefined): M | undefined {
     const { length } = this.#members;
     const start = (this.#turn = (this.#turn + 1) % length);

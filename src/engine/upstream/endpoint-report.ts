@@ -13,7 +13,7 @@ export class EndpointReport {
     this.#eject = eject;
   }
 
-  /** A request or connection is under way; `end` follows once. */
+  /** Records the start of a request or connection. `end` must follow exactly once. */
   begin(): void {
     this.#state.begin();
   }

@@ -16,7 +16,7 @@ import {
   WARM_SINCE,
 } from './endpoint-table.js';
 
-/** Errors that have no status, as the shared table keeps them: smaller than any status. */
+/** Errors without a status. The shared table stores them as numbers smaller than any status. */
 export const ERROR_KINDS = [
   '',
   'connection failed',
@@ -26,7 +26,7 @@ export const ERROR_KINDS = [
 ] as const;
 export type ErrorKind = Exclude<(typeof ERROR_KINDS)[number], ''>;
 
-/** Statuses of gRPC stand above those of HTTP. */
+/** gRPC statuses are stored with this offset, above the HTTP statuses. */
 export const GRPC_STATUS = 1_000;
 
 /** The decay time of the latency average. */
@@ -36,7 +36,7 @@ const LATENCY_MEMORY_MS = 10_000;
  * requests.
  */
 const ERROR_LATENCY_MS = 1_000;
-/** The least share of an endpoint that has just come. */
+/** The minimum share of a newly added endpoint. */
 const LEAST_WARMTH = 0.1;
 
 /** One endpoint as all threads see it. */
@@ -74,7 +74,7 @@ export class EndpointState {
     return this.#read(PROBED_OUT) === 1;
   }
 
-  /** Time in ms until it comes back; 0: it is not ejected. */
+  /** The time in ms until the endpoint returns to service, or 0 if it is not ejected. */
   get ejectedForMs(): number {
     if (this.#read(EJECTED) === 0) return 0;
     return Math.max(0, msOf((this.#read(EJECTED_UNTIL) - this.#sharedTable.ticks) | 0));
@@ -86,7 +86,7 @@ export class EndpointState {
     return ERROR_KINDS[error] ?? `status ${String(error)}`;
   }
 
-  /** What it may get of its full share, up to 1, while it starts slowly. */
+  /** Returns the fraction of its full share, up to 1, that the endpoint receives during slow start. */
   warmth(slowStartMs: number): number {
     const since = this.#read(WARM_SINCE);
     if (since === 0) return 1;
@@ -123,8 +123,8 @@ export class EndpointState {
   }
 
   /**
-   * It has failed. True: as often in a row as `ejection` allows. What was on its way while it was taken out says nothing
-   * new.
+   * Records a failure, and returns true once the consecutive failures reach the limit in `ejection`. Requests that were
+   * in flight when the endpoint was ejected are not counted.
    */
   failed(ms: number, error: number | ErrorKind, ejection: Ejection | undefined): boolean {
     this.#noteLatency(Math.max(ms, ERROR_LATENCY_MS));
@@ -133,7 +133,7 @@ export class EndpointState {
     return Atomics.add(this.#cells, this.#at + ERRORS, 1) + 1 >= ejection.errors;
   }
 
-  /** To be called within `EndpointBoard.decide`. */
+  /** Must be called within `EndpointStates.decide`. */
   eject(ejection: Ejection): void {
     const streak = this.#read(STREAK) + 1;
     this.#write(STREAK, streak);
@@ -143,7 +143,7 @@ export class EndpointState {
     this.#sharedTable.changed();
   }
 
-  /** Its time out is over: it is back, and out again with its next error. True: now. */
+  /** Restores the endpoint if its ejection has expired, and returns whether it did. The next error ejects it again. */
   returnWhenDue(errors: number): boolean {
     if (this.#read(EJECTED) === 0 || this.ejectedForMs > 0) return false;
     this.#write(ERRORS, errors - 1);
@@ -152,7 +152,7 @@ export class EndpointState {
     return true;
   }
 
-  /** What the prober has found. */
+  /** Records the result of active health checks. */
   setProbedOut(isOut: boolean): void {
     if (this.isProbedOut === isOut) return;
     this.#write(PROBED_OUT, isOut ? 1 : 0);
@@ -160,18 +160,18 @@ export class EndpointState {
     this.#sharedTable.changed();
   }
 
-  /** In service for as long as it was out before: it is like any other. */
+  /** Whether the endpoint has been back in service for as long as it was ejected. It is then treated like any other. */
   #isSteady(ejection: Ejection): boolean {
     const sinceReturn = (this.#sharedTable.ticks - this.#read(EJECTED_UNTIL)) | 0;
     return msOf(sinceReturn) >= timeOut(ejection, this.#read(STREAK));
   }
 
-  /** Threads may overwrite each other's: it is an average. */
+  /** Threads may overwrite each other's updates, which is acceptable for an average. */
   #noteLatency(ms: number): void {
     const { ticks } = this.#sharedTable;
     const before = this.#read(LATENCY);
     const passedMs = msOf((ticks - this.#read(LATENCY_AT)) | 0);
-    // What came within the same instant counts a little, too.
+    // A sample that arrives in the same instant as the previous one still gets a small weight.
     const weight = before === 0 ? 1 : 1 - Math.exp(-Math.max(passedMs, 10) / LATENCY_MEMORY_MS);
     this.#write(LATENCY, Math.max(1, Math.min(before + weight * (ms * 1_000 - before), 2 ** 31 - 1)));
     this.#write(LATENCY_AT, ticks);
@@ -186,7 +186,7 @@ export class EndpointState {
   }
 }
 
-/** In ms, for the `streak`th time in a row. */
+/** Returns the duration in ms of the `streak`th consecutive ejection. */
 function timeOut({ baseMs, maxMs }: Ejection, streak: number): number {
   return Math.min(maxMs, baseMs * 2 ** (streak - 1));
 }

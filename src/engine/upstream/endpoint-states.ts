@@ -2,12 +2,12 @@ import type { Upstream } from '../../ir/upstream.js';
 import { EndpointTable, joinedRows } from './endpoint-table.js';
 import { EndpointState } from './endpoint-state.js';
 
-/** Endpoints that no other thread knows, at a time. */
+/** The number of rows allocated at a time for endpoints that no other thread knows. */
 const OWN_ROWS = 1_024;
 
 /**
- * Finds what is known of endpoints. Those that the main thread gave no row, because there are too many or because the
- * data plane is alone, are known in this thread only.
+ * Looks up the state of endpoints. An endpoint has thread-local state if the main thread gave it no row, because there
+ * are too many endpoints or the data plane runs alone.
  */
 export class EndpointStates {
   readonly #shared: EndpointTable | undefined;

@@ -6,7 +6,7 @@
 import type { Upstream } from '../../ir/upstream.js';
 import { monotonicMs } from './monotonic.js';
 
-/** Cells of a row, 32 bits each: a line of the processor's cache. */
+/** The number of 32-bit cells in a row. A row fills one CPU cache line. */
 export const CELLS = 16;
 export const IN_FLIGHT = 0;
 /** Average time to the head of a response, in µs, and when it was last changed. */
@@ -14,15 +14,17 @@ export const LATENCY = 1;
 export const LATENCY_AT = 2;
 /** Set by the prober: 1 while the endpoint is unhealthy. */
 export const PROBED_OUT = 3;
-/** Errors in a row. */
+/** The number of consecutive errors. */
 export const ERRORS = 4;
-/** 1 while it is ejected, until when, and for how many times in a row. */
+/**
+ * 1 while the endpoint is ejected. The next cells hold the end of the ejection and the number of consecutive ejections.
+ */
 export const EJECTED = 5;
 export const EJECTED_UNTIL = 6;
 export const STREAK = 7;
-/** Ever. */
+/** The total number of ejections. */
 export const EJECTIONS = 8;
-/** When it came; 0: long ago. */
+/** When the endpoint was added. 0 means long ago. */
 export const WARM_SINCE = 9;
 /** Status or {@link ERROR_KINDS} of the last error. */
 export const LAST_ERROR = 10;
@@ -35,18 +37,18 @@ const HEAD = 16;
 const VERSION = 0;
 const LOCK = 1;
 
-/** Points in time on the shared table: 10 ms each, so that differences hold for 248 days. */
+/** Times in the shared table are in ticks of 10 ms, so that differences are valid for 248 days. */
 const TICK_MS = 10;
 
 export class EndpointTable {
   readonly memory: SharedArrayBuffer;
   readonly cells: Int32Array;
-  /** What of the requests in flight is this thread's, by row: it is taken back when the thread dies. */
+  /** This thread's share of the requests in flight, by row. It is subtracted if the thread dies. */
   readonly own: Int32Array;
   readonly #thread: number;
   readonly #now: () => number;
 
-  /** @param thread from 0; every thread that counts has its own. */
+  /** @param thread numbered from 0. Every thread that counts requests has its own number. */
   constructor(memory: SharedArrayBuffer, thread: number, now: () => number = monotonicMs) {
     this.memory = memory;
     this.#thread = thread;
@@ -69,7 +71,7 @@ export class EndpointTable {
     return HEAD + row * CELLS;
   }
 
-  /** Never 0, which stands for never. */
+  /** Never 0, because 0 means that an event has not happened. */
   get ticks(): number {
     return Math.floor(this.#now() / TICK_MS) | 0 || 1;
   }
@@ -82,7 +84,7 @@ export class EndpointTable {
     Atomics.add(this.cells, VERSION, 1);
   }
 
-  /** Runs a short decision that only one thread may make at a time; not at all while another one does. */
+  /** Runs a short decision that only one thread may make at a time. It is skipped if another thread is making one. */
   decide(decision: () => void): void {
     if (Atomics.compareExchange(this.cells, LOCK, 0, this.#thread + 1) !== 0) return;
     try {
@@ -92,7 +94,7 @@ export class EndpointTable {
     }
   }
 
-  /** A thread has died: its requests are over, and whatever it was deciding. */
+  /** Cleans up after a dead thread: its requests in flight, and any decision that it was making. */
   forget(thread: number): void {
     const { own } = new EndpointTable(this.memory, thread);
     for (const [row, count] of own.entries()) {
@@ -103,7 +105,7 @@ export class EndpointTable {
   }
 }
 
-/** Where the shared table says how many rows it has. */
+/** The cell that stores the number of rows in the shared table. */
 const ROWS = 2;
 
 function rowsOf(memory: SharedArrayBuffer): number {
@@ -125,7 +127,7 @@ export function joinRows(upstream: Upstream, rows: readonly number[] | undefined
   if (rows) joined.set(upstream, rows);
 }
 
-/** Undefined: no other thread knows the upstream. */
+/** Returns undefined if no other thread knows the upstream. */
 export function joinedRows(upstream: Upstream): readonly number[] | undefined {
   return joined.get(upstream);
 }

@@ -7,7 +7,7 @@ export function hashText(text: string, seed = 0): number {
   return mix(value);
 }
 
-/** Another 32 bits made of two: as good as a hash of both. */
+/** Combines two 32-bit values into one that is as good as a hash of both. */
 export function combine(a: number, b: number): number {
   return mix(a ^ Math.imul(b, 0x9e3779b1));
 }

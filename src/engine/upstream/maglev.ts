@@ -12,7 +12,7 @@ export const TABLE_SIZE = 65_537;
 
 export interface MaglevMember {
   readonly name: string;
-  /** 0: gets nothing. */
+  /** A member with weight 0 gets no keys. */
   readonly weight: number;
 }
 
@@ -80,7 +80,7 @@ class Places {
   }
 }
 
-/** The way of one member. */
+/** One member's walk through the slots. */
 class Walk {
   readonly #index: number;
   readonly #weight: number;

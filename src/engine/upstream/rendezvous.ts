@@ -6,7 +6,7 @@ import { combine } from './hash.js';
 
 /** A member that keys are assigned to. */
 export interface Ranked {
-  /** Of the name, see `hashText`. */
+  /** The hash of the name. See `hashText`. */
   readonly hash: number;
 }
 
@@ -36,7 +36,7 @@ export function highestOnes<T extends Ranked>(
 
 const SPAN = 2 ** 32;
 
-/** The same with shares: over all keys each member gets its part of the sum of the weights. Weight 0 gets nothing. */
+/** The weighted form. Across all keys, each member gets its share of the total weight. Weight 0 gets no keys. */
 export function highestByWeight<T extends Ranked & { readonly weight: number }>(
   members: readonly T[],
   key: number,
@@ -45,7 +45,8 @@ export function highestByWeight<T extends Ranked & { readonly weight: number }>(
   let bestScore = -1;
   for (const member of members) {
     if (member.weight <= 0) continue;
-    // An exponential distribution for each; the shortest wait wins in proportion to the weights.
+    // Each member draws an exponentially distributed wait. The shortest wins, with a probability proportional to its
+    // weight.
     const score = -member.weight / Math.log((combine(key, member.hash) + 0.5) / SPAN);
     if (score > bestScore) {
       best = member;

@@ -6,7 +6,7 @@ import type {
   UpstreamStream,
 } from '../exchange/contracts/upstream.js';
 
-/** Reaches an endpoint with TLS or without, as each request came. */
+/** Connects to an endpoint with or without TLS, according to the scheme of each request. */
 export class SchemeConnector implements EndpointConnector {
   readonly endpoint: UpstreamEndpoint;
   readonly #byScheme: Readonly<Record<'http' | 'https', EndpointConnector>>;

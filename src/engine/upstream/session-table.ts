@@ -15,11 +15,11 @@ const TEXT = 6;
 const CELLS = 20;
 const MAX_TEXT = (CELLS - TEXT) * Int32Array.BYTES_PER_ELEMENT;
 
-/** Entries that a key may stand in. */
+/** The number of entries that a key may occupy (the associativity of the table). */
 const WAYS = 8;
 const BUCKETS = 4_096;
 
-/** Where a client is. Times in ms since 1970, kept to the second. */
+/** The endpoint that a client is assigned to. Times are in ms since the Unix epoch, stored to the second. */
 export interface TableEntry {
   /** Hash of the backend's name. */
   readonly backend: number;
@@ -55,7 +55,7 @@ export class SessionTable {
     };
   }
 
-  /** Of a full bucket the entry that was used the longest ago gives way. */
+  /** If the bucket is full, its least recently used entry is evicted. */
   set(client: string, { backend, endpoint, createdAtMs, usedAtMs }: TableEntry): void {
     if (endpoint.length > MAX_TEXT) return;
     const known = this.#placeOf(client);

@@ -7,15 +7,15 @@ import type { SessionTable, TableEntry } from './session-table.js';
 
 export interface TableAffinityOptions {
   readonly persistence: TablePersistence;
-  /** Names the rule: sessions are not shared with others. */
+  /** Identifies the rule. Sessions are not shared between rules. */
   readonly rule: string;
   readonly entries: readonly BackendEntry[];
   readonly table: SessionTable;
-  /** In ms since 1970. */
+  /** Returns the time in ms since the Unix epoch. */
   readonly now: () => number;
 }
 
-/** Keeps clients on their endpoint without anything that they carry. */
+/** Keeps clients on the same endpoint without a cookie or header. */
 export class TableAffinity implements Affinity {
   readonly #options: TableAffinityOptions;
 
@@ -60,7 +60,7 @@ export class TableAffinity implements Affinity {
   }
 }
 
-/** The same for a backend with other settings. */
+/** The ID does not change with the backend's settings. */
 function idOf({ upstream }: BackendEntry): number {
   return hashText(backendNameOf(upstream?.key ?? ''));
 }

@@ -23,15 +23,15 @@ interface RegisteredUpstream<C extends Connector> {
 /** The differences between a revision and the previous one. */
 export interface UpstreamChanges {
   readonly upserts: readonly Upstream[];
-  /** Keys. */
+  /** The keys of the removed upstreams. */
   readonly removals: readonly string[];
 }
 
 /**
  * The upstreams of a worker by key.
  *
- * In: the sections `upstreams` and `certificates` of a configuration. Out: targets that compiled rules hold; a key
- * has the same target as long as it is configured, so that a change of endpoints touches no rule.
+ * It takes the `upstreams` and `certificates` sections of a configuration, and provides the targets that compiled rules
+ * reference. A key keeps its target as long as it is configured, so a change of endpoints touches no rule.
  */
 export class UpstreamRegistry<C extends Connector = EndpointConnector> {
   readonly #contexts: SecureContexts;
@@ -49,14 +49,14 @@ export class UpstreamRegistry<C extends Connector = EndpointConnector> {
     this.#states = states;
   }
 
-  /** These are all. Unchanged elements must be the same objects (`===`) as before: nothing is done for them. */
+  /** Replaces all upstreams. Unchanged elements must be the same objects (`===`) as before, and are skipped. */
   apply(upstreams: readonly Upstream[], certificates: ReadonlyMap<string, Certificate>): void {
     const keys = new Set(upstreams.map(({ key }) => key));
     const removals = [...this.#entries.keys()].filter((key) => !keys.has(key));
     this.amend({ upserts: upstreams, removals }, certificates);
   }
 
-  /** All others stay as they are. */
+  /** Applies the changes, and leaves all other upstreams as they are. */
   amend({ upserts, removals }: UpstreamChanges, certificates: ReadonlyMap<string, Certificate>): void {
     for (const upstream of upserts) {
       const certificate = certificates.get(upstream.tls?.clientCertificate ?? '');
@@ -104,7 +104,7 @@ export class UpstreamRegistry<C extends Connector = EndpointConnector> {
     if (tls.clientCertificate !== undefined && !certificate) {
       return { upstream, tls: undefined, fault: `client certificate ${tls.clientCertificate} is missing` };
     }
-    // Endpoints change often, TLS seldom: equal settings keep the connections.
+    // Endpoints change often and TLS settings rarely. Equal settings keep the connections.
     if (known?.state.tls && known.certificate === certificate && isSameTls(known.upstream, upstream)) {
       return { upstream, tls: known.state.tls, fault: undefined };
     }
@@ -142,7 +142,7 @@ function isSameTls(a: Upstream, b: Upstream): boolean {
   return a.protocol === b.protocol && JSON.stringify(a.tls) === JSON.stringify(b.tls);
 }
 
-/** A session stands for a verification that was made, so it is resumed under the same rules only. */
+/** A session represents a completed verification, so it is resumed only under the same verification rules. */
 function sessionKeyOf(key: string, tls: UpstreamTls, certificate: Certificate | undefined): string {
   return JSON.stringify([key, tls, certificate?.chain]);
 }

@@ -46,7 +46,7 @@ export class WatchedConnector implements EndpointConnector {
   }
 }
 
-/** Undefined: no fault of the endpoint. */
+/** Undefined means that the failure is not the endpoint's fault. */
 const ERROR_OF: Readonly<Record<UpstreamFailure['kind'], ErrorKind | undefined>> = {
   connect: 'connection failed',
   exhausted: undefined,
@@ -66,10 +66,10 @@ class WatchedAttempt implements UpstreamHandler, UpstreamStream {
   readonly #clock: AttemptClock;
   #stream: UpstreamStream | undefined;
   #isOver = false;
-  /** Until the head of the response; -1: none has come. */
+  /** The time until the response head arrived, or -1 if it has not. */
   #headMs = -1;
   #isEvaluated = false;
-  /** After 101: both directions are open, and end one by one. Else only the backend's counts. */
+  /** After a 101, both directions are open and end separately. Otherwise only the backend's direction matters. */
   #isTunnel = false;
   #open = 1;
 
@@ -98,7 +98,7 @@ class WatchedAttempt implements UpstreamHandler, UpstreamStream {
     const { last } = chunk;
     const outcome = this.#inner().sendData(chunk);
     if (this.#headMs < 0) this.#clock.sent(performance.now(), last, outcome === PENDING);
-    // Of a plain request the response is still to come.
+    // For an ordinary request, the response is still outstanding.
     if (last && this.#isTunnel) this.#endDirection();
     return outcome;
   }
@@ -122,7 +122,7 @@ class WatchedAttempt implements UpstreamHandler, UpstreamStream {
     this.#inner().abort(isLate);
   }
 
-  // — what the backend says —
+  // — callbacks from the backend —
 
   onUpstreamInformational(head: ResponseHead): void {
     this.#handler.onUpstreamInformational(head);
@@ -175,7 +175,7 @@ class WatchedAttempt implements UpstreamHandler, UpstreamStream {
     return this.#stream;
   }
 
-  /** A call of gRPC says last how it went. */
+  /** A gRPC call reports its status at the end. */
   #evaluateHead({ status, fields }: ResponseHead, isOver: boolean): void {
     if (status >= 500) this.#failed(status);
     else if (isOver) this.#evaluateCall(fields);

@@ -17,12 +17,12 @@ export interface WatchedEndpointsOptions {
   readonly now?: () => number;
 }
 
-/** What can be chosen, with how it is. */
+/** A selectable connector with the state of its endpoint. */
 export interface Watched<C> {
   readonly name: string;
   readonly connector: C;
   readonly state: EndpointState;
-  /** Chosen for its own sessions only. */
+  /** The endpoint is chosen only for its existing sessions. */
   readonly isLeaving: boolean;
   /** See `UpstreamEndpoint`. */
   readonly distance?: number | undefined;
@@ -77,7 +77,7 @@ export class WatchedEndpoints<C extends { readonly endpoint: UpstreamEndpoint }>
     return picker?.pick(failed, subject)?.connector;
   }
 
-  /** An endpoint has failed once more than it may. */
+  /** Called when an endpoint has exceeded its allowed number of failures. */
   eject(state: EndpointState, ejection: Ejection): void {
     this.#options.states.decide(() => {
       const out = this.#members.filter((one) => one.state.ejectedForMs > 0).length;

@@ -1,9 +1,9 @@
 import { binding, functionOf, numberOf, recordOf, requireMethods } from '../native-modules.js';
 import type { DatagramHandler, DatagramPeer } from './datagram-socket.js';
 
-/** Numbers that are returned are 0 or a negative errno, unless it says otherwise. */
+/** Methods that return a number return 0 or a negative errno, unless documented otherwise. */
 export interface UdpHandle {
-  /** Ours: set before any callback can come. */
+  /** A property that the gateway adds before any callback can run. */
   socket: { readonly handler: DatagramHandler; readonly isClosed: boolean };
   onmessage: (
     status: number,
@@ -44,7 +44,7 @@ export interface UdpHandle {
 }
 
 export interface SendRequest {
-  /** Held until the kernel has them. */
+  /** Referenced until the kernel has accepted the datagrams. */
   datagrams?: readonly Buffer[];
 }
 
@@ -58,7 +58,7 @@ const METHODS = ['bind', 'bind6', 'connect', 'connect6', 'recvStart', 'send', 's
 
 let loaded: UdpBindings | undefined;
 
-/** The bindings, or an error that names what is missing on this Node. Loaded once for each thread. */
+/** Returns the bindings, or throws an error that names what this Node version lacks. Loaded once per thread. */
 export function loadUdpBindings(): UdpBindings {
   loaded ??= findUdpBindings();
   return loaded;
@@ -73,6 +73,6 @@ function findUdpBindings(): UdpBindings {
     SendWrap: functionOf(udp, 'SendWrap'),
     reusePortFlag: numberOf(recordOf(udp, 'constants'), 'UV_UDP_REUSEPORT'),
   };
-  // Node does not describe these objects: names were checked above.
+  // Node has no type declarations for these objects. Their names were checked above.
   return bindings as unknown as UdpBindings;
 }

@@ -1,6 +1,6 @@
 import type { TransportError } from '../transport-error.js';
 
-/** One end of datagrams. */
+/** The address of a datagram's sender or receiver. */
 export interface DatagramPeer {
   readonly address: string;
   readonly port: number;
@@ -14,28 +14,31 @@ export interface DatagramHandler {
 }
 
 /**
- * A UDP socket, which is either bound or connected. What the system has no room for is dropped, as a full queue anywhere on
- * the way would drop it.
+ * A UDP socket, which is either bound or connected. Datagrams that do not fit in the system's queue are dropped, as
+ * they would be by any full queue in the network.
  */
 export interface DatagramSocket {
-  /** Rejects with the code of the system. `reusePort`: several threads bind the same port. */
+  /** Rejects with the system's error code. `reusePort` lets several threads bind the same port. */
   bind(local: DatagramPeer, reusePort: boolean): Promise<void>;
   /**
    * Connects the socket, so that it receives datagrams only from this peer and learns if the peer's port is
    * closed. Returns the error if the peer is unreachable.
    */
   connect(peer: DatagramPeer): TransportError | undefined;
-  /** To the peer that it is connected to. False: the system says that it cannot be reached. */
+  /** Sends to the connected peer. Returns false if the system reports that the peer is unreachable. */
   send(datagram: Buffer): boolean;
-  /** Whether the peer can be reached does not matter. */
+  /** Sends to a peer, and ignores whether it is reachable. */
   sendTo(datagram: Buffer, peer: DatagramPeer): void;
-  /** Sends `bytes` as datagrams of `size` bytes, with one system call. False: the system cannot, and nothing was sent. */
+  /**
+   * Sends `bytes` as datagrams of `size` bytes in one system call. Returns false, and sends nothing, if this is
+   * unsupported.
+   */
   sendSegments?(bytes: Buffer, size: number, peer: DatagramPeer): boolean;
   /** Asks for a receive queue of this size. The system may grant less. */
   reserveReceiveQueue?(bytes: number): void;
-  /** Resolves when the port is free. No call of the handler follows. */
+  /** Resolves when the port is free. The handler is not called afterwards. */
   close(): Promise<void>;
 }
 
-/** Most bytes that wait to be sent. */
+/** The maximum number of bytes queued for sending. */
 export const SEND_QUEUE_BYTES = 1024 * 1024;

@@ -9,16 +9,18 @@ import {
   type DatagramSocket,
 } from './datagram-socket.js';
 
-/** A UDP handle of libuv: no events, and no object for a datagram that the kernel takes at once. */
+/**
+ * Wraps a libuv UDP handle. It emits no events, and allocates no object for a datagram that the kernel accepts at once.
+ */
 export class HandleDatagramSocket implements DatagramSocket {
   readonly handler: DatagramHandler;
   isClosed = false;
   readonly #bindings: UdpBindings;
   readonly #handle: UdpHandle;
-  /** What the next datagram is sent with; those that wait in libuv keep theirs. */
+  /** The request object for the next datagram. Datagrams that are queued in libuv keep their own. */
   #request: SendRequest;
   #datagrams: Buffer[] = [];
-  /** Some may still wait in libuv. */
+  /** Some datagrams may still be queued in libuv. */
   #isBehind = false;
   #isIPv6 = false;
 
@@ -88,7 +90,10 @@ export class HandleDatagramSocket implements DatagramSocket {
     return this.#datagrams;
   }
 
-  /** More than 0: the kernel has it. 0: it waits, and libuv knows the bytes only as a pointer. Less: an error. */
+  /**
+   * A positive status means that the kernel accepted the datagram, and a negative one is an error. 0 means that it is
+   * queued, and libuv holds only a pointer to its bytes.
+   */
   #sent(status: number): boolean {
     if (status !== 0) return status > 0;
     this.#isBehind = true;

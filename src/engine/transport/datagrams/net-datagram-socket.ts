@@ -9,10 +9,10 @@ import {
   type DatagramSocket,
 } from './datagram-socket.js';
 
-/** Datagrams that may wait for the socket to be connected: a turn of the event loop. */
+/** The number of datagrams that may be queued while the socket connects, which takes one event loop iteration. */
 const EARLY_LIMIT = 64;
 
-/** By the documented API of Node. */
+/** A datagram socket that uses only Node's documented API. */
 export class NetDatagramSocket implements DatagramSocket {
   readonly #handler: DatagramHandler;
   #socket: Socket | undefined;
@@ -85,7 +85,7 @@ export class NetDatagramSocket implements DatagramSocket {
     this.#socket = createSocket({
       reusePort,
       type: family === 6 ? 'udp6' : 'udp4',
-      // Only addresses are sent to, which need no look-up.
+      // Destinations are always IP addresses, which need no DNS lookup.
       lookup: (literal, _options, done) => {
         done(null, literal, family);
       },
@@ -104,5 +104,5 @@ export class NetDatagramSocket implements DatagramSocket {
 }
 
 function ignore(): void {
-  // A client that cannot be reached any more is no fault of the socket.
+  // An unreachable client is not a failure of the socket.
 }

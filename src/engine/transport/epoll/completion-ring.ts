@@ -15,8 +15,8 @@ export const COMPLETION_WORDS = 8;
 export const RESULT = 4;
 
 /**
- * The results of transfers, where Linux has put them: the number of a context is the address of their ring. That saves
- * `io_getevents`. The memory goes with the context.
+ * Reads the results of transfers directly from the kernel's ring, whose address is the context ID. This saves an
+ * `io_getevents` call. The memory is unmapped when the context is destroyed.
  */
 export class CompletionRing {
   readonly #words: Int32Array;
@@ -25,7 +25,7 @@ export class CompletionRing {
     this.#words = words;
   }
 
-  /** Undefined where the ring has another form, as in a sandbox that plays the kernel. */
+  /** Returns undefined if the ring has a different layout, as in a sandbox that emulates the kernel. */
   static of(system: SystemCalls, context: number): CompletionRing | undefined {
     const header = system.wordsAt(context, HEADER_WORDS);
     const isKnown =

@@ -1,7 +1,7 @@
 import { closeSync } from 'node:fs';
 import { loadSystemCalls } from './system-calls.js';
 
-/** A bit for each of 16 million descriptors; pages without one take no memory. */
+/** One bit for each of 16 million descriptors. Pages with no bit set take no memory. */
 const BYTES = 2 * 1024 * 1024;
 
 /**
@@ -18,7 +18,7 @@ export class DescriptorSet {
     this.#ioContext = new Float64Array(memory, 0, 1);
   }
 
-  /** That of the thread's transfers, which outlives it like a socket; 0 without one. */
+  /** The I/O context of the thread's transfers, or 0 if there is none. Like a socket, it outlives the thread. */
   get ioContext(): number {
     return this.#ioContext[0] ?? 0;
   }
@@ -37,12 +37,12 @@ export class DescriptorSet {
     this.#words[fd >> 5] = (this.#words[fd >> 5] ?? 0) | (1 << fd);
   }
 
-  /** Before it is closed: afterwards its number may be that of another thread's. */
+  /** Call this before closing the descriptor. Afterwards, another thread may reuse its number. */
   delete(fd: number): void {
     this.#words[fd >> 5] = (this.#words[fd >> 5] ?? 0) & ~(1 << fd);
   }
 
-  /** Only when the thread has ended. */
+  /** Must be called only after the thread has exited. */
   closeAll(): void {
     const words = this.#words;
     for (let index = 0; index < words.length; index++) {

@@ -1,6 +1,6 @@
 import type { SystemCalls } from './system-calls.js';
 
-/** Half a megabyte of the kernel's memory. */
+/** A table of this size takes half a megabyte of kernel memory. */
 const DESCRIPTORS = 65_536;
 
 /**
@@ -12,7 +12,7 @@ export function growDescriptorTable(system: SystemCalls): void {
   const fd = system.createEpoll();
   if (fd < 0) return;
   let high = -1;
-  // Beyond the limit of the process it is refused.
+  // The call fails for a number above the descriptor limit of the process.
   for (let lowest = DESCRIPTORS / 2; high < 0 && lowest > fd; lowest >>= 1)
     high = system.duplicate(fd, lowest);
   if (high >= 0) system.close(high);

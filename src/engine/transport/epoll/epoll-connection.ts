@@ -15,7 +15,7 @@ import { localAddressOf, type SocketAddress } from './socket-addresses.js';
 import { connectedSocket } from './sockets.js';
 import { SOCK_STREAM } from './system-calls.js';
 
-/** A connection of the epoll transport. `secure` hands the socket over to TLS, and from then on every call. */
+/** A connection of the epoll transport. After `secure`, the socket and all further calls are delegated to TLS. */
 export class EpollConnection extends EpollStream implements Connection {
   #secured: SecuredStream | undefined = undefined;
   remoteAddress: string;
@@ -36,7 +36,7 @@ export class EpollConnection extends EpollStream implements Connection {
     this.attach(fd, true);
   }
 
-  /** It fails unless it is connected within this time. */
+  /** Fails the connection unless it is established within this time. */
   limit(timeoutMs: number): void {
     this.#timer = setTimeout(() => {
       this.fail(CONNECT_TIMEOUT);

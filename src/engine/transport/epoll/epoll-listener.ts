@@ -7,12 +7,12 @@ import { ADDRESS_BYTES, decodeAddress, localAddressOf, type SocketAddress } from
 import { boundSocket } from './sockets.js';
 import { SOCK_STREAM, WOULD_BLOCK, type Pinned } from './system-calls.js';
 
-/** Without a descriptor for them connections wait in the backlog, and it is tried again after this time. */
+/** When descriptors run out, connections wait in the backlog and `accept` is retried after this time. */
 const RETRY_MS = 50;
-/** A fault that goes on is reported once in this time. */
+/** A persistent error is reported once in this interval. */
 const REPORT_MS = 10_000;
 
-/** `local` is where a connection was accepted, when all of them have the same. */
+/** `local` is the local address, if it is the same for all connections of the listener. */
 type OnAccept = (fd: number, remote: SocketAddress, local: SocketAddress | undefined) => void;
 
 export class EpollListener implements Acceptor, Watcher {
@@ -76,7 +76,7 @@ export class EpollListener implements Acceptor, Watcher {
 
   #waitAfter(status: number): void {
     const { code, message } = toSystemError(status);
-    // That is the fault of one connection, and the next may be well.
+    // This error concerns only one connection, so the next `accept` may succeed.
     if (code === 'ECONNABORTED') return;
     if (performance.now() - this.#reportedAt > REPORT_MS) {
       this.#reportedAt = performance.now();

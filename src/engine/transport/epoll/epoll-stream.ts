@@ -18,56 +18,59 @@ import { AHEAD_BYTES, type PreliminaryReader, type ReadAhead } from './read-ahea
 import { NOT_DONE } from './transfers.js';
 
 const BROKEN = EPOLLERR | EPOLLHUP;
-/** After these a read that does not fill its buffer has not seen everything: an end follows, or it stopped at urgent data. */
+/**
+ * After these events, a short read does not mean that the socket is drained: the end of the stream follows, or the read
+ * stopped at urgent data.
+ */
 const INTERRUPTED = BROKEN | EPOLLRDHUP | EPOLLPRI;
-/** Reads before others have their turn. */
+/** The maximum number of consecutive reads before other sockets are served. */
 const MAX_READS = 8;
 /** A flag beside the epoll events: a read-ahead has data that the handler has not received yet. */
 const AHEAD = 0x100000;
-/** Short reads after a long one before the socket is read ahead again. */
+/** The number of short reads after a long one before read-ahead is used for the socket again. */
 const DIRECT_READS = 16;
 const NOTHING = Buffer.alloc(0);
 
 const CONNECTING = 0;
 const OPEN = 1;
-/** `onClose` is due. */
+/** `onClose` has yet to be called. */
 const CLOSED = 2;
 const GONE = 3;
 
-/** The bytes of a TCP socket in both directions, and its end. One object, because every request touches all of it. */
+/** Reading, writing and closing of a TCP socket. They share one object, because every request touches all of them. */
 export abstract class EpollStream
   extends HandledConnection
   implements Watcher, BatchedWriter, JointSender, PreliminaryReader
 {
   serial = 0;
   protected readonly reactor: Reactor;
-  /** Negative before there is a socket and after it. */
+  /** Negative before the socket is opened and after it is closed. */
   fd = -1;
   protected buffer: Buffer | undefined = undefined;
-  /** The handler wants bytes. */
+  /** The handler is ready for more bytes. */
   protected isWanted = false;
   #state = CONNECTING;
-  /** Events that reads have not used up. */
+  /** The readiness events that reads have not consumed yet. */
   #readable = 0;
-  /** What was read ahead: bytes of a buffer, or the status of a read that brought none. */
+  /** The result of a read-ahead: a range of a buffer, or the status of a read that returned no bytes. */
   #ahead: Buffer = NOTHING;
   #aheadStart = 0;
   #aheadResult = 0;
-  /** The buffer is the reactor's, until the events at hand are over. */
+  /** The buffer is borrowed from the reactor until the current events have been handled. */
   #isAheadLent = false;
   #directReads = 0;
-  /** Bytes that wait in the batch of this turn. */
+  /** The number of bytes in the write batch of this event loop iteration. */
   #batched = 0;
-  /** What the kernel has not taken. */
+  /** The data that the kernel has not accepted yet. */
   #queue: Buffer[] | undefined = undefined;
   #isEnding = false;
   #hasPeerEnded = false;
   #isDeferred = false;
   #owesDrain = false;
-  /** From the first time that it is needed: it makes an event at once. */
+  /** Writability is watched only once it is first needed, because registering for it triggers an event immediately. */
   #watchesRoom = false;
   #isShut = false;
-  /** The peer's FIN is not waited for. */
+  /** The connection closes without waiting for the peer's FIN. */
   #isClosing = false;
   #error: TransportError | undefined = undefined;
 
@@ -76,14 +79,14 @@ export abstract class EpollStream
     this.reactor = reactor;
   }
 
-  /** It is not connecting any more, for better or worse. */
+  /** Called when the connection attempt has ended, whether it succeeded or failed. */
   protected abstract settled(): void;
 
   protected get isClosed(): boolean {
     return this.#state >= CLOSED;
   }
 
-  /** Takes a descriptor, or the negative errno of the try to get one. */
+  /** Takes a descriptor, or the negative errno of the failed attempt to open one. */
   protected attach(fd: number, isConnected: boolean): void {
     this.fd = fd;
     if (isConnected) this.#state = OPEN;
@@ -269,7 +272,7 @@ export abstract class EpollStream
       this.reactor.sends.add(this, buffer, start, end);
     else this.#send(buffer, start, end, end - start <= JOINT_BYTES);
     if (this.#isEnding) this.#shutWhenIdle();
-    // What is longer is constant.
+    // Longer writes are constant buffers.
     return true;
   }
 
@@ -296,7 +299,7 @@ export abstract class EpollStream
     return PENDING;
   }
 
-  /** `isLent`: what has to wait is copied. */
+  /** With `isLent`, the buffer is borrowed, so bytes that have to be queued are copied. */
   #send(buffer: Buffer, start: number, end: number, isLent: boolean): void {
     // A short response and the FIN are sent in one segment.
     const isFollowed = this.#isEnding || this.#batched > 0;
@@ -304,7 +307,7 @@ export abstract class EpollStream
     if (sent !== end - start) this.#keepRest(sent, buffer.subarray(start, end), isLent);
   }
 
-  /** After a write that has not sent all of the bytes, or has failed. */
+  /** Handles a partial or failed write. */
   #keepRest(sent: number, bytes: Buffer, isLent: boolean): void {
     const rest = bytes.subarray(Math.max(sent, 0));
     if (sent < 0 && sent !== WOULD_BLOCK) this.#writeFailed(sent);
@@ -368,14 +371,15 @@ export abstract class EpollStream
     this.#close(undefined);
   }
 
-  /** With an error, or with a negative errno. */
+  /** Fails the connection with an error or a negative errno. */
   fail(error: TransportError | number): void {
     this.#close(typeof error === 'number' ? toSystemError(error) : error);
   }
 
   #shutWhenIdle(): void {
     if (this.#state !== OPEN || this.#batched > 0 || this.#queue !== undefined) return;
-    // A close with unread bytes drops what the kernel holds back for FIN, so FIN is sent by itself first.
+    // Closing with unread input discards the data that the kernel holds back for the FIN, so the FIN is sent separately
+    // first.
     const status = this.#isShut ? 0 : this.reactor.system.shutdown(this.fd);
     this.#isShut = true;
     if (this.#isClosing || this.#hasPeerEnded) this.#close(undefined);

@@ -26,14 +26,17 @@ import { Reactor } from './reactor.js';
 import type { SecuredServices } from './secured-stream.js';
 import { loadSystemCalls } from './system-calls.js';
 
-/** The transport that calls Linux itself: no native object for a socket. TLS towards backends is left to the `handle` transport. */
+/**
+ * The transport that makes Linux system calls directly, without a native object for each socket. TLS to backends is
+ * delegated to the `handle` transport.
+ */
 export class EpollTransport implements Transport {
   readonly name = 'epoll';
   readonly #handles: HandleTransport;
   readonly #reactor: Reactor;
   readonly #services: SecuredServices;
 
-  /** Throws where it cannot be had. */
+  /** Throws if epoll is unavailable. */
   constructor(report: FaultReport, descriptors = new DescriptorSet()) {
     this.#handles = new HandleTransport(report);
     const { batch } = this.#handles;

@@ -1,17 +1,17 @@
 import { MAX_TRANSFERS, NOT_DONE, type Transfers, WRITE } from './transfers.js';
 
-/** Of one write: what the kernel does not take of it is copied. */
+/** The size limit for one write. Any part that the kernel does not accept is copied. */
 export const JOINT_BYTES = 4096;
-/** Fewer are cheaper one by one. */
+/** Fewer sends than this are cheaper to make individually. */
 const MIN_SENDS = 3;
 
 export interface JointSender {
   readonly fd: number;
-  /** Unless all of `buffer[start, end)` was taken: with the result of the transfer. */
+  /** Called with the result of the transfer if the kernel did not accept all of `buffer[start, end)`. */
   sentShort(result: number, buffer: Buffer, start: number, end: number): void;
 }
 
-/** The last write of each socket in a batch, made together. */
+/** Submits the last write of each socket in a batch together. */
 export class JointSends {
   readonly #transfers: Transfers;
   readonly #senders: (JointSender | undefined)[] = [];
@@ -24,7 +24,7 @@ export class JointSends {
     this.#transfers = transfers;
   }
 
-  /** The socket must stay open, and the bytes as they are, until `flush`. */
+  /** The socket must stay open, and the bytes unchanged, until `flush`. */
   add(sender: JointSender, buffer: Buffer, start: number, end: number): void {
     if (this.#count === MAX_TRANSFERS) this.flush();
     const place = this.#count++;

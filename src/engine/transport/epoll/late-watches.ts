@@ -28,7 +28,7 @@ export class LateWatches {
     this.#states[fd] = DUE;
   }
 
-  /** It is closed, or entered by the caller. False: it was not here. */
+  /** Removes a socket that was closed, or that the caller registers itself. Returns false if it was not in the set. */
   delete(fd: number): boolean {
     if (fd >= this.#states.length || this.#states[fd] === WATCHED) return false;
     this.#states[fd] = WATCHED;
@@ -41,7 +41,7 @@ export class LateWatches {
     if (this.#postponed.push(fd) === 1) setTimeout(this.#enterPostponed, POSTPONED_MS).unref();
   }
 
-  /** Its first read is over. */
+  /** Called after the socket's first read. */
   enterIfDue(fd: number): void {
     if (this.#states[fd] === DUE && this.delete(fd)) this.#enter(fd);
   }

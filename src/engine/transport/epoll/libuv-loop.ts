@@ -6,7 +6,7 @@ const PATIENCE_MS = 1_000;
 
 let loaded: LibuvLoop | undefined;
 
-/** That of this thread. Throws where Node does not show it. */
+/** Returns the loop of this thread. Throws if Node does not expose it. */
 export function loadLibuvLoop(): LibuvLoop {
   return (loaded ??= new LibuvLoop(loadKoffi()));
 }
@@ -15,7 +15,7 @@ export function loadLibuvLoop(): LibuvLoop {
 export class LibuvLoop {
   /** Readable when libuv has events. */
   readonly fd: number;
-  /** Runs what Node runs behind each callback: ticks and reactions to promises. */
+  /** Runs what Node runs after each callback: the `nextTick` queue and promise microtasks. */
   readonly runTicks: () => void;
   readonly #loop: number;
   readonly #timeout: (loop: number) => number;
@@ -38,13 +38,15 @@ export class LibuvLoop {
 
   /** Call it within an immediate, before `timeoutMs`. */
   beginWaiting(): void {
-    // Node keeps libuv from waiting until all immediates of a turn have run, or the last one that is set is cleared.
+    // Node keeps libuv from blocking until all immediates of an iteration have run, or the last pending one is cleared.
     clearImmediate(setImmediate(() => undefined));
     this.#updateTime(this.#loop);
     this.#updatedAt = performance.now();
   }
 
-  /** How long libuv would wait now; 0: it has work, -1: no timer is set. Too short rather than too long. */
+  /**
+   * Returns how long libuv would block now: 0 if it has work, -1 if no timer is set. The result errs on the short side.
+   */
   timeoutMs(): number {
     const timeout = this.#timeout(this.#loop);
     return timeout <= 0 ? timeout : Math.max(timeout - Math.floor(performance.now() - this.#updatedAt), 0);

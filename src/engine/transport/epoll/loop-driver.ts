@@ -2,7 +2,10 @@
 import type { HandleBindings, TcpHandle } from '../handle/handle-bindings.js';
 import type { LibuvLoop } from './libuv-loop.js';
 
-/** A way through libuv costs ten times a look for more events: up to so many are handled while it has work. */
+/**
+ * A libuv iteration costs ten times as much as another poll, so up to this many events are handled while libuv has
+ * work.
+ */
 const EVENTS_OF_A_TURN = 64;
 const LONGEST_TIMER_MS = 2 ** 31 - 1;
 const NO_ROOM = Buffer.alloc(0);
@@ -10,7 +13,7 @@ const NO_ROOM = Buffer.alloc(0);
 /** Waits for events up to the timeout (-1: forever), handles them, and returns their number. */
 export type Poll = (timeoutMs: number) => number;
 
-/** It keeps the thread alive until it is stopped, which closes the epoll instance. */
+/** A driver keeps the thread alive until it is stopped, which closes the epoll instance. */
 export interface LoopDriver {
   stop(): void;
 }
@@ -26,12 +29,12 @@ export class HostDriver implements LoopDriver {
   readonly #loop: LibuvLoop;
   readonly #poll: Poll;
   readonly #close: () => void;
-  /** A loop that nothing keeps alive would say that it has no time to wait. */
+  /** Without an active handle, the loop would always report a timeout of zero. */
   readonly #alive = setInterval(() => undefined, LONGEST_TIMER_MS);
   #isLibuvReady = false;
   #isStopped = false;
 
-  /** Only one can wait for a thread. */
+  /** Only one driver can poll for a thread. */
   static get isTaken(): boolean {
     return HostDriver.#isTaken;
   }
@@ -44,7 +47,7 @@ export class HostDriver implements LoopDriver {
     setImmediate(this.#drive);
   }
 
-  /** Of libuv's descriptor. */
+  /** Handles the events of libuv's descriptor. */
   onEvents(): void {
     this.#isLibuvReady = true;
   }
@@ -62,7 +65,7 @@ export class HostDriver implements LoopDriver {
       this.#loop.beginWaiting();
       for (let left = EVENTS_OF_A_TURN; left > 0 && !this.#isStopped;) left = this.#handleSome(left);
     } finally {
-      // Not before: libuv would have an immediate to run, and no time to wait.
+      // Scheduled only now, because a pending immediate would make libuv report a timeout of zero.
       if (!this.#isStopped) setImmediate(this.#drive);
     }
   };
@@ -78,8 +81,8 @@ export class HostDriver implements LoopDriver {
 }
 
 /**
- * For a second reactor of a thread: its epoll instance is one descriptor in libuv's. A stream that is given no room to read
- * into says that it is readable (`UV_ENOBUFS`) and reads nothing.
+ * Drives a second reactor in a thread, whose epoll instance is one descriptor in libuv's. A stream that is given no
+ * room to read into reports readability (`UV_ENOBUFS`) without reading anything.
  */
 export class GuestDriver implements LoopDriver {
   readonly #handle: TcpHandle;
@@ -97,7 +100,7 @@ export class GuestDriver implements LoopDriver {
     this.#handle.useUserBuffer(NO_ROOM);
   }
 
-  /** 0 or a negative errno. */
+  /** Returns 0 or a negative errno. */
   open(epoll: number): number {
     return this.#handle.open(epoll) || this.#handle.readStart();
   }

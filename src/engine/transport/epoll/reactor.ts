@@ -16,29 +16,29 @@ export const EPOLLOUT = 0x4;
 export const EPOLLERR = 0x8;
 export const EPOLLHUP = 0x10;
 export const EPOLLRDHUP = 0x2000;
-/** An event says that something has changed, and is not repeated. */
+/** Edge-triggered mode: an event reports a change and is not repeated. */
 export const EPOLLET = 1 << 31;
 
 /** The events that a TCP socket is registered for, once, so that pausing needs no system call. */
 export const STREAM_EVENTS = EPOLLIN | EPOLLPRI | EPOLLRDHUP | EPOLLET;
 
 const MAX_EVENTS = 512;
-/** Behind the events of epoll there is room for those that sockets get when they are accepted. */
+/** The slots after epoll's events hold the events that are synthesized for newly accepted sockets. */
 const EVENT_SLOTS = 2 * MAX_EVENTS;
 const SERIALS = 0x3fffffff;
 
-/** A socket, as the reactor calls it. */
+/** The callbacks through which the reactor notifies a socket. */
 export interface Watcher {
   /**
    * Set by the reactor. Distinguishes the socket's events from those of an earlier socket with the same
    * descriptor.
    */
   serial: number;
-  /** With the events of epoll, or with 0 after {@link Reactor.defer}. */
+  /** Called with the epoll events, or with 0 after {@link Reactor.defer}. */
   onEvents(events: number): void;
-  /** Before `onEvents`, while many are ready: it may have itself read with them. */
+  /** Called before `onEvents` when many sockets are ready, so that the socket can join their batched read. */
   beforeEvents?(events: number, ahead: ReadAhead): void;
-  /** After {@link Reactor.adopt}: it cannot be watched, for this negative errno. */
+  /** Called after {@link Reactor.adopt} with a negative errno if the socket cannot be watched. */
   onUnwatchable?(status: number): void;
 }
 
@@ -52,11 +52,11 @@ export interface ReactorParts {
 }
 
 /**
- * An epoll instance beside Node's event loop: all sockets that are ready are handled in one go, not in a callback each.
- * It exists, and keeps the thread alive, as long as it has sockets.
+ * An epoll instance beside Node's event loop. All ready sockets are handled in one batch, instead of one callback each.
+ * The instance exists, and keeps the thread alive, as long as it has sockets.
  */
 export class Reactor {
-  /** Counts the times that every socket that was ready has had its turn. */
+  /** Counts the rounds in which every ready socket has been served. */
   round = 0;
   readonly system: SystemCalls;
   readonly batch: WriteBatch;
@@ -68,7 +68,7 @@ export class Reactor {
   readonly #descriptors: DescriptorSet;
   readonly #events = new Int32Array(EVENT_SLOTS * EVENT_WORDS);
   readonly #pinnedEvents: Pinned<Int32Array>;
-  /** By descriptor. */
+  /** Indexed by descriptor. */
   readonly #watchers: (Watcher | undefined)[] = [];
   readonly #late = new LateWatches((fd) => {
     this.#enter(fd, STREAM_EVENTS);
@@ -97,17 +97,17 @@ export class Reactor {
     batch.steady = this.#ahead.landing;
   }
 
-  /** A new socket, to be ended by `close`; or a negative errno. */
+  /** Returns a new socket, which must be closed with `close`, or a negative errno. */
   open(family: number, type: number): number {
     return this.#own(this.system.socket(family, type));
   }
 
-  /** As `open`, for the next connection that waits at a socket. */
+  /** Like `open`, but accepts the next pending connection of a listening socket. */
   accept(fd: number, peer: Pinned<Buffer>): number {
     return this.#own(this.system.accept(fd, peer));
   }
 
-  /** 0 or a negative errno. */
+  /** Returns 0 or a negative errno. */
   watch(fd: number, watcher: Watcher, events: number): number {
     const status = this.#start() || this.#add(fd, watcher, events);
     if (status === 0) this.#watched++;
@@ -131,12 +131,12 @@ export class Reactor {
     return 0;
   }
 
-  /** A socket that was adopted and has all that it waits for is watched later, if it is still open then. */
+  /** Delays watching an adopted socket that expects no more input. It is watched later if it is still open. */
   postpone(fd: number): void {
     this.#late.postpone(fd);
   }
 
-  /** Other events for a socket that is watched. */
+  /** Changes the events of a watched socket. */
   rewatch(fd: number, watcher: Watcher, events: number): void {
     if (this.#late.delete(fd)) this.#enter(fd, events);
     else this.system.rewatch(this.#epoll, fd, events, watcher.serial);
@@ -148,7 +148,7 @@ export class Reactor {
     this.system.close(fd);
   }
 
-  /** From now on the events of a socket that is watched are another one's. */
+  /** Delivers the events of a watched socket to another watcher from now on. */
   handOver(fd: number, heir: Watcher): void {
     heir.serial = this.#watchers[fd]?.serial ?? 0;
     this.#watchers[fd] = heir;
@@ -280,7 +280,7 @@ export class Reactor {
     for (const watcher of deferred) this.#call(watcher, 0);
   }
 
-  /** The events of the others would not come again. */
+  /** An exception must not abort the batch, because the events of the other sockets would not be repeated. */
   #call(watcher: Watcher, events: number): void {
     try {
       watcher.onEvents(events);

@@ -1,9 +1,9 @@
 import { WOULD_BLOCK } from './system-calls.js';
 import { MAX_TRANSFERS, NOT_DONE, READ, type Transfers } from './transfers.js';
 
-/** Of a socket. What is longer is not worth the copy. */
+/** The read-ahead limit for one socket. Longer reads are not worth the copy. */
 export const AHEAD_BYTES = 4096;
-/** Fewer are cheaper one by one. */
+/** Fewer reads than this are cheaper to make individually. */
 export const MIN_READERS = 6;
 
 export interface PreliminaryReader {

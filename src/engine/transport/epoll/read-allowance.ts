@@ -14,7 +14,7 @@ export class ReadAllowance {
     return Math.floor(this.#count);
   }
 
-  /** Nothing more waited after so many. */
+  /** Records that the socket was drained after `count` items. */
   emptied(count: number): void {
     this.#count = Math.max(count / 2, 1);
   }

@@ -16,7 +16,7 @@ import {
 import { EpollStream } from './epoll-stream.js';
 import type { Reactor, Watcher } from './reactor.js';
 
-/** Records up to this length are copied when they have to wait; longer ones keep the buffer they are in. */
+/** Records up to this length are copied when they have to be queued. Longer records keep their buffer. */
 const COPIED_BYTES = 4096;
 /**
  * The maximum number of OpenSSL's own responses that are queued for a peer that triggers them and does not
@@ -29,23 +29,23 @@ const UNREAD_ALERTS: TransportError = {
 };
 const NOTHING = Buffer.alloc(0);
 
-/** What the secured streams of a transport share. */
+/** The resources that the TLS streams of a transport share. */
 export interface SecuredServices {
   readonly reactor: Reactor;
   readonly openssl: OpenSsl;
   readonly queues: RecordQueues;
-  /** Where records arrive. */
+  /** The buffer that TLS records are read into. */
   readonly landing: Buffer;
 }
 
-/** The socket below TLS. */
+/** The TCP socket underneath TLS. */
 class RecordStream extends EpollStream {
   protected settled(): void {
-    // It was accepted.
+    // The connection was accepted, so this is never called.
   }
 }
 
-/** TLS between a socket, whose handler it is, and the handler of a connection, for which it reads and writes. */
+/** The TLS layer. It acts as the handler of the socket, and reads and writes on behalf of the connection's handler. */
 export class SecuredStream implements ConnectionHandler, Watcher {
   serial = 0;
   readonly socket: EpollStream;
@@ -55,17 +55,17 @@ export class SecuredStream implements ConnectionHandler, Watcher {
   readonly #queues: RecordQueues;
   #buffer: Buffer | undefined = undefined;
   #isWanted = false;
-  /** Records that have left the socket while the handler wanted nothing. */
+  /** Records that were read from the socket while the handler was paused. */
   #held: Buffer = NOTHING;
   #hasPeerEnded = false;
-  /** Clear text that waits for the handshake or the socket. */
+  /** Plaintext that waits for the handshake or for the socket to drain. */
   #queue: Buffer[] | undefined = undefined;
   #isBlocked = false;
   #unreadAlerts = 0;
   #owesDrain = false;
   #isEnding = false;
   #isShut = false;
-  /** The peer's end is not waited for. */
+  /** The connection closes without waiting for the peer to close. */
   #isClosing = false;
   #isClosed = false;
   #error: TransportError | undefined = undefined;
@@ -83,7 +83,7 @@ export class SecuredStream implements ConnectionHandler, Watcher {
     this.socket.readInto(landing);
   }
 
-  /** Once the socket is there. */
+  /** Called once the socket is attached. */
   start(received: Buffer): void {
     this.#take(received, 0, received.length);
   }
@@ -129,7 +129,7 @@ export class SecuredStream implements ConnectionHandler, Watcher {
     return true;
   }
 
-  /** What was held is wanted now. */
+  /** Delivers the buffered records after the handler has resumed. */
   onEvents(): void {
     if (this.#holdsSomething()) this.#take(this.#held, 0, this.#held.length);
   }
@@ -233,7 +233,7 @@ export class SecuredStream implements ConnectionHandler, Watcher {
     return PENDING;
   }
 
-  /** No more is encrypted than the socket takes, and one chunk. */
+  /** Encrypts at most one chunk more than the socket accepts. */
   #sendQueue(): void {
     while (this.#queue !== undefined && this.#mayWrite()) {
       this.#session.encryptSome(this.#queue);
@@ -242,7 +242,7 @@ export class SecuredStream implements ConnectionHandler, Watcher {
     }
   }
 
-  /** After each call of the session. An alert leaves before the connection fails. */
+  /** Runs after each call to the session, so that an alert is sent before the connection fails. */
   #sendOutput(): void {
     const { outputBytes: length, error } = this.#session;
     const { output } = this.#queues;
@@ -300,7 +300,7 @@ export class SecuredStream implements ConnectionHandler, Watcher {
   }
 
   onConnect(): void {
-    // It was accepted.
+    // The connection was accepted, so this is never called.
   }
 
   onSecure(): void {

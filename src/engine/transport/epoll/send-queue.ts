@@ -1,6 +1,9 @@
 import { MAX_VECTORS, WOULD_BLOCK, type SystemCalls } from './system-calls.js';
 
-/** Sends from the front until nothing is left or the kernel has no room, and takes off what has left. 0 or a negative errno. */
+/**
+ * Sends from the front of the queue until it is empty or the kernel has no room, and removes the data that was sent.
+ * Returns 0 or a negative errno.
+ */
 export function sendQueue(system: SystemCalls, fd: number, queue: Buffer[]): number {
   while (queue.length > 0) {
     const offered = Math.min(queue.length, MAX_VECTORS);

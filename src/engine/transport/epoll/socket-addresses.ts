@@ -1,4 +1,4 @@
-/** Between `sockaddr_in` or `sockaddr_in6` and addresses as Node writes them. */
+/** Converts between `sockaddr_in` or `sockaddr_in6` and addresses in Node's text form. */
 import { AF_INET, AF_INET6, type SystemCalls } from './system-calls.js';
 
 export interface SocketAddress {
@@ -18,7 +18,7 @@ export function familyOf(encoded: Buffer): number {
   return encoded.readUInt16LE(0);
 }
 
-/** Undefined when it is no IP address and port. */
+/** Returns undefined if the input is not a valid IP address and port. */
 export function encodeAddress(system: SystemCalls, { address, port }: SocketAddress): Buffer | undefined {
   const [host = '', zone] = address.split('%');
   const family = host.includes(':') ? AF_INET6 : AF_INET;
@@ -51,7 +51,7 @@ function hostOf(system: SystemCalls, encoded: Buffer): string {
   return isMapped ? `::ffff:${dotted(encoded.readInt32BE(MAPPED_AT))}` : system.formatHost(encoded);
 }
 
-/** By the last byte of the address: behind a load balancer the same few come again and again. */
+/** A cache indexed by the last byte of the address. Behind a load balancer, the same few addresses recur. */
 const recent = Array.from({ length: 256 }, () => ({ host: 0, text: '0.0.0.0' }));
 
 function dotted(host: number): string {

@@ -21,7 +21,7 @@ export function boundSocket(
   });
 }
 
-/** One of TCP is still connecting. */
+/** A TCP socket is still connecting when this returns. */
 export function connectedSocket(reactor: Reactor, type: number, peer: SocketAddress): number {
   return openSocket(reactor, type, peer, (fd, address) => {
     const status = reactor.system.connect(fd, address);
@@ -44,7 +44,7 @@ function openSocket(
   return status || fd;
 }
 
-/** Accepted sockets inherit these from the one that listens. */
+/** Accepted sockets inherit these options from the listening socket. */
 function tune(system: SystemCalls, fd: number): number {
   return (
     system.setOption(fd, 'TCP_NODELAY', 1) ||

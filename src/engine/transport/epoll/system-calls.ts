@@ -48,9 +48,12 @@ const IPV6_BYTES = 16;
 /** An IPv6 address as text, with the name of an interface. */
 const HOST_BYTES = 80;
 
-/** Most buffers of one `sendAll`. */
+/** The maximum number of buffers in one `sendAll`. */
 export const MAX_VECTORS = 64;
-/** An `epoll_event` in words of 32 bits; it is packed on x86-64 only. The first has the events, the last two are ours. */
+/**
+ * The size of an `epoll_event` in 32-bit words. It is packed only on x86-64. The first word holds the events, and the
+ * last two are user data.
+ */
 export const EVENT_WORDS = process.arch === 'x64' ? 3 : 4;
 
 /** The C library has no functions for these. */
@@ -101,7 +104,7 @@ interface SentRange {
   readonly isFollowed: boolean;
 }
 
-/** Memory with its address, for calls that are made all the time: a number is passed faster than an array. */
+/** A buffer with its memory address, for frequent calls. Passing a number is faster than passing an array. */
 export interface Pinned<V extends ArrayBufferView> {
   readonly view: V;
   readonly address: number;
@@ -109,7 +112,7 @@ export interface Pinned<V extends ArrayBufferView> {
 
 let loaded: SystemCalls | undefined;
 
-/** Throws where the layouts above do not hold, or the library that makes the calls cannot be loaded. */
+/** Throws on platforms where the layouts above do not apply, or if the FFI library cannot be loaded. */
 export function loadSystemCalls(): SystemCalls {
   if (!hasEpoll()) throw new Error('it needs Linux on x86-64 or ARM64');
   return (loaded ??= new SystemCalls(loadKoffi()));
@@ -175,7 +178,7 @@ export class SystemCalls {
     return this.#result(this.#c.setsockopt(fd, level, name, this.#option, this.#option.byteLength));
   }
 
-  /** Why a connection was not made, or 0. */
+  /** Returns the reason why connecting failed, or 0. */
   takeError(fd: number): number {
     const value = this.#option;
     const status = this.#c.getsockopt(fd, ...OPTIONS.SO_ERROR, value, this.#lengthOf(value));
@@ -212,7 +215,7 @@ export class SystemCalls {
     return this.#result(this.#c.sendto(fd, bytes, bytes.length, MSG_NOSIGNAL, peer, peer.length));
   }
 
-  /** The first {@link MAX_VECTORS} of them, which the caller still holds afterwards. Node ignores SIGPIPE. */
+  /** Sends the first {@link MAX_VECTORS} buffers, which the caller still owns afterwards. Node ignores SIGPIPE. */
   sendAll(fd: number, buffers: readonly Buffer[]): number {
     let count = 0;
     for (const bytes of buffers) {
@@ -232,7 +235,7 @@ export class SystemCalls {
     this.#c.close(fd);
   }
 
-  /** Another descriptor of the same file, the first free one from `lowest` on. */
+  /** Duplicates a descriptor to the first free number at or above `lowest`. */
   duplicate(fd: number, lowest: number): number {
     return this.#result(this.#c.fcntl(fd, F_DUPFD_CLOEXEC, lowest));
   }
@@ -259,34 +262,34 @@ export class SystemCalls {
     return this.#result(this.#c.ioSetup(IO_CALLS.setup, transfers, context)) || Number(context[0]);
   }
 
-  /** Memory that the kernel has mapped, for as long as it is. */
+  /** Returns a view of memory that the kernel has mapped. It is valid only while the mapping exists. */
   wordsAt(address: number, count: number): Int32Array {
     return new Int32Array(this.#koffi.view(BigInt(address), count * Int32Array.BYTES_PER_ELEMENT));
   }
 
-  /** Takes some ten ms. */
+  /** This call takes tens of milliseconds. */
   destroyIoContext(context: number): void {
     this.#c.ioDestroy(IO_CALLS.destroy, context);
   }
 
-  /** How many of the first `count` were begun. */
+  /** Submits the first `count` transfers, and returns how many were started. */
   submit(context: number, { view, address }: Pinned<BigUint64Array>, count: number): number {
     return this.#result(this.#c.ioSubmit(IO_CALLS.submit, context, Math.min(count, view.length), address));
   }
 
-  /** Waits for so many transfers to be over. */
+  /** Waits for `count` transfers to complete. */
   complete(context: number, { view, address }: Pinned<Int32Array>, count: number): number {
     const room = Math.floor(view.byteLength / IO_EVENT_BYTES);
     return this.#result(this.#c.ioGetEvents(IO_CALLS.getEvents, context, count, room, address, 0));
   }
 
-  /** Sixteen bytes, of which an IPv4 address has the first four; undefined when it is no address of the family. */
+  /** Returns 16 bytes, of which IPv4 uses the first four, or undefined if the text is not an address of this family. */
   parseHost(family: number, host: string): Buffer | undefined {
     const bytes = Buffer.allocUnsafe(IPV6_BYTES).fill(0);
     return this.#c.inetPton(family, host, bytes) === 1 ? bytes : undefined;
   }
 
-  /** The host of a socket address in digits; no name is looked up. */
+  /** Formats the host of a socket address numerically, without a DNS lookup. */
   formatHost(address: Buffer): string {
     const text = Buffer.allocUnsafe(HOST_BYTES);
     const status = this.#c.getnameinfo(address, address.length, text, text.length, null, 0, NI_NUMERICHOST);

@@ -10,19 +10,22 @@ import type { Pinned, SystemCalls } from './system-calls.js';
 export const READ = 0;
 export const WRITE = 1;
 export const MAX_TRANSFERS = 64;
-/** The result of a transfer that the system has not begun: it is the caller's to make. */
+/** The result of a transfer that the system did not start. The caller must perform it instead. */
 export const NOT_DONE = -0x10000;
 
-/** An `iocb`, in words of 32 bits. The first is ours. */
+/** The size of an `iocb` in 32-bit words. The first word is user data. */
 const BLOCK_WORDS = 16;
 const OPERATION = 4;
 const DESCRIPTOR = 5;
 const ADDRESS = 6;
 const LENGTH = 8;
 
-/** The kernel gets addresses from here: each is checked against its buffer, which is held until the transfer is over. */
+/**
+ * Passes memory addresses to the kernel. Each is checked against its buffer, which is referenced until the transfer
+ * ends.
+ */
 export class Transfers {
-  /** False for good once the system has refused them. */
+  /** Permanently false once the system has refused batched transfers. */
   isAvailable = true;
   readonly #system: SystemCalls;
   readonly #descriptors: DescriptorSet;
@@ -45,7 +48,7 @@ export class Transfers {
     this.#completions = system.pin(new Int32Array(MAX_TRANSFERS * COMPLETION_WORDS));
   }
 
-  /** At most one for a socket: behind a short write a second one would leave a gap. */
+  /** Add at most one transfer per socket. After a short write, a second one would leave a gap in the stream. */
   add(fd: number, buffer: Buffer, start: number, end: number): void {
     if (this.#count === MAX_TRANSFERS) throw new RangeError('too many transfers');
     const address = this.#system.addressOf(buffer, start, end);
@@ -59,7 +62,7 @@ export class Transfers {
     this.#held[this.#count++] = buffer;
   }
 
-  /** Of each that was added: a number of bytes, a negative errno or {@link NOT_DONE}. Valid until the next time. */
+  /** Returns each transfer's result: a byte count, a negative errno or {@link NOT_DONE}. Valid until the next call. */
   submit(operation: typeof READ | typeof WRITE): Int32Array {
     const count = this.#count;
     for (let place = 0; place < count; place++) {
@@ -74,7 +77,7 @@ export class Transfers {
     return this.#results;
   }
 
-  /** A machine has a limited number of contexts (`fs.aio-max-nr`), so none is taken before there is load. */
+  /** A machine has a limited number of contexts (`fs.aio-max-nr`), so one is allocated only under load. */
   #open(): void {
     const context = this.#system.createIoContext(MAX_TRANSFERS);
     if (context > 0) this.#descriptors.ioContext = context;
@@ -86,7 +89,7 @@ export class Transfers {
     if (!this.isAvailable) this.#descriptors.closeIoContext();
   }
 
-  /** That of another context may be unmapped. */
+  /** The ring of a different context may have been unmapped. */
   #ringOf(context: number): CompletionRing | undefined {
     if (context !== this.#ringContext) this.#ring = CompletionRing.of(this.#system, context);
     this.#ringContext = context;

@@ -1,44 +1,46 @@
 /**
- * The shapes of libuv's handles as `process.binding` gives them on Node 24. When Node takes it away or changes it,
- * {@link loadBindings} says so and the `net` transport serves.
+ * The types of libuv's handles as `process.binding` exposes them on Node 24. If Node removes or changes them,
+ * {@link loadBindings} reports it and the `net` transport is used instead.
  */
 import { binding, functionOf, numberOf, recordOf, requireMethods } from '../native-modules.js';
 import type { DescribedCertificate } from '../tls/shown-issuers.js';
 import type { TransportError } from '../transport.js';
 
-/** A connection, as what it hangs on calls it. */
+/** The callbacks through which the parts of a connection notify it. */
 export interface HandleOwner {
-  /** The TCP connection is there. */
+  /** The TCP connection is established. */
   readonly isConnected: boolean;
   readonly closed: boolean;
   connectDone(status: number): void;
   writeDone(status: number): void;
-  /** Fails the connection, unless it stays open for reading: then it returns true and the write never completes. */
+  /**
+   * Fails the connection, unless it stays open for reading. In that case it returns true and the write never completes.
+   */
   writeFailed(status: number): boolean;
   shutdownDone(status: number): void;
-  /** Nothing of it waits for the end of the turn any more. */
+  /** None of the connection's writes are left in the batch. */
   batchWritten(): void;
   /** The connection is open. With TLS, the handshake is complete and the peer is verified. */
   ready(): void;
-  /** Every buffer that was `PENDING` is free. */
+  /** Every buffer whose write was `PENDING` may be reused. */
   drained(): void;
-  /** With an error, or with a negative errno of libuv. */
+  /** Fails the connection with an error or a negative libuv errno. */
   fail(error: TransportError | number): void;
   /** `length` bytes are at the start of the handler's buffer. */
   received(buffer: Buffer, length: number): void;
   /** The peer sent FIN, and everything before it was received. */
   ended(): void;
-  /** libuv has let go of the handle. */
+  /** libuv has released the handle. */
   released(): void;
 }
 
-/** The reading side of a connection, as libuv calls it. */
+/** The callbacks through which libuv notifies the reading side of a connection. */
 export interface StreamReader {
   /** Bytes have arrived, or the stream has ended. Returns the buffer for the next read. */
   read(): Buffer | undefined;
 }
 
-/** The TLS layer of a connection, as OpenSSL calls it. */
+/** The callbacks through which OpenSSL notifies the TLS layer of a connection. */
 export interface TlsOwner {
   handshakeDone(): void;
   newSession(session: Buffer): void;
@@ -51,13 +53,13 @@ export interface SocketName {
   port?: number;
 }
 
-/** What TCP and TLS streams share. Numbers that are returned are 0 or a negative errno. */
+/** The members common to TCP and TLS streams. Methods that return a number return 0 or a negative errno. */
 export interface StreamHandle {
-  /** Called with `this` = the handle; may return the buffer that the next bytes shall land in. */
+  /** Called with the handle as `this`. It may return the buffer for the next read. */
   onread: (this: StreamHandle) => Buffer | undefined;
-  /** Ours: set before any callback can come. */
+  /** A property that the gateway adds before any callback can run. */
   connection: HandleOwner;
-  /** Ours, likewise. */
+  /** Also added by the gateway. */
   reader: StreamReader;
   readStart(): number;
   readStop(): number;
@@ -89,7 +91,7 @@ export interface TcpHandle extends StreamHandle {
  * object is weak, so its user must hold a reference.
  */
 export interface TlsHandle extends StreamHandle {
-  /** Ours. */
+  /** A property that the gateway adds. */
   layer: TlsOwner;
   onhandshakedone: (this: TlsHandle) => void;
   onerror: (this: TlsHandle, error: unknown) => void;
@@ -107,7 +109,9 @@ export interface TlsHandle extends StreamHandle {
   getProtocol(): string;
   getCipher(): { readonly name: string };
   isSessionReused(): boolean;
-  /** Never `getPeerX509Certificate`: on a client that one takes the leaf out of the chain, so it works once. */
+  /**
+   * Do not use `getPeerX509Certificate` instead. On a client it removes the leaf from the chain, so it works only once.
+   */
   getPeerCertificate(detailed: boolean): DescribedCertificate | undefined;
   destroySSL(): void;
 }
@@ -118,7 +122,7 @@ export interface WriteRequest {
   connection: HandleOwner | undefined;
   /** The owner of a TLS write. */
   layer: TlsOwner | undefined;
-  /** Held until the kernel has them: libuv keeps bare pointers. */
+  /** Referenced until the kernel has accepted the bytes, because libuv keeps only raw pointers. */
   bytes: Buffer | undefined;
   more: Buffer | undefined;
 }
@@ -153,13 +157,13 @@ export const UV_EOF = -4095;
 
 let loaded: HandleBindings | undefined;
 
-/** The bindings, or an error that names what is missing on this Node. Loaded once for each thread. */
+/** Returns the bindings, or throws an error that names what this Node version lacks. Loaded once per thread. */
 export function loadBindings(): HandleBindings {
   loaded ??= findBindings(Reflect.get(process, 'binding'));
   return loaded;
 }
 
-/** Takes what they come from, `process.binding`, so that its absence can be tested. */
+/** Takes `process.binding` as a parameter, so that its absence can be tested. */
 export function findBindings(get: unknown): HandleBindings {
   const tcp = binding(get, 'tcp_wrap');
   const stream = binding(get, 'stream_wrap');
@@ -185,7 +189,7 @@ export function findBindings(get: unknown): HandleBindings {
     readBytesOrError: numberOf(stream, 'kReadBytesOrError'),
     lastWriteWasAsync: numberOf(stream, 'kLastWriteWasAsync'),
   };
-  // Node does not describe these objects: names were checked above, behaviour is checked by the self-test.
+  // Node has no type declarations for these objects. Names were checked above, and the self-test checks behaviour.
   return bindings as unknown as HandleBindings;
 }
 

@@ -1,6 +1,6 @@
 /**
- * What libuv calls. Plain functions that find their connection through the native object, so that a connection costs
- * no closures and every call site stays monomorphic.
+ * The callbacks for libuv. They are plain functions that find their connection through the native object, so that a
+ * connection needs no closures and every call site stays monomorphic.
  */
 import type {
   ConnectRequest,
@@ -25,14 +25,14 @@ export function newWriteRequest(bindings: HandleBindings): WriteRequest {
   return request;
 }
 
-/** What plain writes share. */
+/** The state that all plaintext writes share. */
 export interface WriteContext {
   readonly bindings: HandleBindings;
   /** A request that the next write may use: a write that completes at once leaves it free. */
   freeWrite: WriteRequest;
 }
 
-/** 0: the kernel has everything. 1: the rest is on its way, and held until then. Negative: the system's error number. */
+/** Returns 0 if the kernel accepted everything, 1 if the rest is queued and stays referenced, or a negative errno. */
 export function startWrite(raw: TcpHandle, context: WriteContext, bytes: Buffer, more?: Buffer): number {
   const { bindings, freeWrite } = context;
   const status =
@@ -99,6 +99,6 @@ export function remoteName(handle: TcpHandle): SocketName {
   return handle.getpeername(peer) === 0 ? peer : UNKNOWN;
 }
 
-/** One for all, complete from the start: filling it in changes no shape. */
+/** One shared object with all its properties from the start, so that filling it in does not change its shape. */
 const peer: SocketName = { address: '', family: '', port: 0 };
 const UNKNOWN: SocketName = {};

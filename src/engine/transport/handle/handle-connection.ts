@@ -28,25 +28,25 @@ import {
   type WriteOutcome,
 } from '../transport.js';
 
-/** What all connections of a transport share. */
+/** The state that all connections of a transport share. */
 export interface HandleContext extends OutputContext {
   readonly report: FaultReport;
   readonly sessions: ClientSessions;
 }
 
 /**
- * A TCP handle of libuv, with or without OpenSSL on it.
+ * A libuv TCP handle, optionally wrapped in OpenSSL.
  *
- * A native handle is strong until it is closed and holds its connection by a property, so neither is collected while
- * the kernel may still call. What libuv knows only as a pointer is held too: the read buffer by `#input`, bytes on
- * their way by their request.
+ * A native handle is strongly referenced until it is closed, and references its connection through a property, so
+ * neither is collected while callbacks may still run. Memory to which libuv has only a pointer is referenced too: the
+ * read buffer by `#input`, and pending writes by their request.
  */
 export class HandleConnection extends HandledConnection implements Connection, HandleOwner {
   closed = false;
   isConnected: boolean;
   remoteAddress: string;
   readonly remotePort: number;
-  /** Our own end, once it is known. */
+  /** The local address, once it is known. */
   #local: SocketName | undefined;
   readonly #context: HandleContext;
   readonly #raw: TcpHandle;
@@ -56,7 +56,7 @@ export class HandleConnection extends HandledConnection implements Connection, H
   #ending = false;
   #shutting = false;
   #shut = false;
-  /** The peer's FIN is not waited for. */
+  /** The connection closes without waiting for the peer's FIN. */
   #closing = false;
   #error: TransportError | undefined;
   #timer: NodeJS.Timeout | undefined;
@@ -79,7 +79,7 @@ export class HandleConnection extends HandledConnection implements Connection, H
     this.#output = new HandleOutput(context, raw, this);
   }
 
-  /** `local`: where it was accepted, when all connections of its listener have the same. */
+  /** `local` is the local address, if it is the same for all connections of the listener. */
   static accepted(context: HandleContext, raw: TcpHandle, local: SocketName | undefined): HandleConnection {
     const connection = new HandleConnection(context, raw, NO_HANDLER, {
       remote: remoteName(raw),
@@ -102,7 +102,7 @@ export class HandleConnection extends HandledConnection implements Connection, H
     return connection;
   }
 
-  /** Second half of `connecting`: the address is an IP address by now. */
+  /** The second half of `connecting`, called once the address is resolved to an IP address. */
   open(address: string, port: number): void {
     if (this.closed) return;
     this.remoteAddress = address;
@@ -172,7 +172,7 @@ export class HandleConnection extends HandledConnection implements Connection, H
 
   close(): void {
     this.#closing = true;
-    // The kernel sends what it has taken, then FIN: no shutdown is needed.
+    // The kernel sends the data that it has accepted and then a FIN, so no shutdown is needed.
     if (this.#shut || this.#output.isInKernel) this.#close(undefined);
     this.end();
   }
@@ -230,7 +230,7 @@ export class HandleConnection extends HandledConnection implements Connection, H
     return false;
   }
 
-  /** Every buffer that was `PENDING` is free. */
+  /** Every buffer whose write was `PENDING` may be reused. */
   drained(): void {
     if (this.closed) return;
     if (this.#output.takeDrain()) this.notify('onDrain');
@@ -243,7 +243,7 @@ export class HandleConnection extends HandledConnection implements Connection, H
     if (this.#input.isEndReported || this.#closing) this.#close(undefined);
   }
 
-  /** With an error, or with a negative errno of libuv. */
+  /** Fails the connection with an error or a negative libuv errno. */
   fail(error: TransportError | number): void {
     this.#close(typeof error === 'number' ? toSystemError(error) : error);
   }
@@ -253,9 +253,9 @@ export class HandleConnection extends HandledConnection implements Connection, H
     if (this.#shut || this.writeFault) this.#close(this.writeFault);
   }
 
-  /** libuv has let go of the handle. */
+  /** libuv has released the handle. */
   released(): void {
-    // Only now: within a callback of OpenSSL it would be freed under its own feet.
+    // Deferred until now, because inside an OpenSSL callback the object would be freed while still in use.
     this.#tls?.stream.destroySSL();
     this.notifyClose(this.#error);
   }

@@ -17,20 +17,22 @@ import { HANDSHAKE_CUT } from '../transport-faults.js';
 export class HandleInput implements StreamReader {
   readonly #bindings: HandleBindings;
   readonly #owner: HandleOwner;
-  /** What application data comes from: the TCP handle or OpenSSL on it. */
+  /** The source of application data: the TCP handle, or the OpenSSL layer on top of it. */
   #stream: StreamHandle;
   #tls: TlsLayer | undefined;
-  /** The handler's. */
+  /** The handler's read buffer. */
   #buffer: Buffer | undefined;
-  /** What the stream writes into: the handler's buffer, or {@link SCRATCH}; absent before the first `readInto`. */
+  /**
+   * The buffer that the stream reads into: the handler's buffer or {@link SCRATCH}. Absent before the first `readInto`.
+   */
   #landing: Buffer | undefined;
   #inRead = false;
-  /** Decrypted bytes that came after a pause: OpenSSL cannot be stopped in the middle of what it has. */
+  /** Decrypted bytes that arrived after a pause. OpenSSL cannot be stopped while it processes buffered records. */
   #rest: Buffer | undefined;
   #flushing = false;
-  /** The handler wants bytes. */
+  /** The handler is ready for more bytes. */
   #wanted = false;
-  /** The handle reads. */
+  /** The handle is currently reading. */
   #reading = false;
   #peerEnded = false;
   #endReported = false;
@@ -71,7 +73,7 @@ export class HandleInput implements StreamReader {
     this.readOrStop();
   }
 
-  /** From now on through OpenSSL. */
+  /** Reads through OpenSSL from now on. */
   secure(layer: TlsLayer): void {
     const { stream } = layer;
     this.#tls = layer;
@@ -119,7 +121,7 @@ export class HandleInput implements StreamReader {
     this.#rest = undefined;
   }
 
-  /** Delivers what waited. */
+  /** Delivers the buffered input. */
   flush(): void {
     this.#flushing = false;
     const rest = this.#rest;
@@ -148,7 +150,8 @@ export class HandleInput implements StreamReader {
   }
 
   #switchLanding(landing: Buffer): Buffer | undefined {
-    // OpenSSL goes on with what it has, although paused: not into a buffer that the handler may be writing from.
+    // OpenSSL keeps decrypting buffered records while paused. It must not overwrite a buffer that the handler may be
+    // writing from.
     const next = this.#tls !== undefined && !this.#wanted ? SCRATCH : this.#buffer;
     if (next === landing) return undefined;
     this.#landing = next;
@@ -166,7 +169,7 @@ export class HandleInput implements StreamReader {
     if (this.#wanted) this.#flushLater();
   }
 
-  /** Bytes that waited are delivered from a fresh stack: callbacks never run within `resume`. */
+  /** Delivers buffered bytes from a fresh stack, because callbacks must never run within `resume`. */
   #flushLater(): void {
     if (this.#flushing) return;
     this.#flushing = true;
@@ -179,7 +182,7 @@ function flush(input: HandleInput): void {
 }
 
 /**
- * Where bytes of TLS connections land when the handler's buffer must not be touched; copied out at once. One for each
- * thread: a read is consumed before the next one starts.
+ * Receives the bytes of TLS connections while the handler's buffer must not be touched. They are copied out at once.
+ * One buffer per thread is enough, because each read is consumed before the next one starts.
  */
 const SCRATCH = Buffer.allocUnsafeSlow(64 * 1024);

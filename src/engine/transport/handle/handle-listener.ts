@@ -13,7 +13,7 @@ const SOCKETS = 4;
 
 type Where = Pick<ListenOptions, 'address' | 'port'>;
 
-/** `local` is where a connection was accepted, when all of them have the same. */
+/** `local` is the local address, if it is the same for all connections of the listener. */
 type OnAccept = (local: SocketName | undefined, status: number, client: TcpHandle | undefined) => void;
 
 /** The sockets of one listener. */
@@ -42,7 +42,8 @@ export class HandleListener implements Acceptor {
       const handle = new bindings.TCP(bindings.serverType);
       handles.push(handle);
       const where = { ...options, port: name.port ?? options.port };
-      // Accepted sockets inherit from the one that listens that they do not delay and are probed: no call for each.
+      // Accepted sockets inherit TCP_NODELAY and keep-alive from the listening socket, which saves calls per
+      // connection.
       status =
         bind(handle, where, bindings.reusePortFlag) ||
         handle.setNoDelay(true) ||

@@ -8,19 +8,22 @@ export interface OutputContext extends WriteContext {
   readonly batch: WriteBatch;
 }
 
-/** The writing side of a connection: before it is there, in the batch of a turn, to the kernel, or to OpenSSL. */
+/**
+ * The writing side of a connection. Data is queued while connecting, added to the write batch, or passed to the kernel
+ * or OpenSSL.
+ */
 export class HandleOutput implements BatchedWriter {
   readonly #context: OutputContext;
   readonly #raw: TcpHandle;
   readonly #owner: HandleOwner;
   #tls: TlsLayer | undefined;
-  /** Written before the connection was there. */
+  /** The data written before the connection was established. */
   #early: Buffer[] | undefined;
-  /** Bytes that wait in the batch of this turn. */
+  /** The number of bytes in the write batch of this event loop iteration. */
   #batched = 0;
-  /** Writes that the kernel has not taken all of. */
+  /** The number of writes that the kernel has not fully accepted. */
   #inFlight = 0;
-  /** `onDrain` is due. */
+  /** `onDrain` has yet to be called. */
   #owesDrain = false;
 
   constructor(context: OutputContext, raw: TcpHandle, owner: HandleOwner) {
@@ -49,7 +52,7 @@ export class HandleOutput implements BatchedWriter {
     return outcome !== PENDING;
   }
 
-  /** What waits in the batch goes to the kernel now. */
+  /** Passes the batched writes to the kernel now. */
   flush(): void {
     if (this.#batched > 0) this.#context.batch.flush();
   }
@@ -61,7 +64,7 @@ export class HandleOutput implements BatchedWriter {
     return early.every((bytes) => this.#writePlain(bytes) !== FAILED);
   }
 
-  /** From now on through OpenSSL. */
+  /** Writes through OpenSSL from now on. */
   secure(layer: TlsLayer): void {
     this.#tls = layer;
     const early = this.#early;
@@ -75,7 +78,7 @@ export class HandleOutput implements BatchedWriter {
     return this.#inFlight === 0;
   }
 
-  /** Whether `onDrain` is due; it is then the caller's. */
+  /** Returns whether `onDrain` must be called. If so, the caller is responsible for calling it. */
   takeDrain(): boolean {
     const owed = this.#owesDrain;
     this.#owesDrain = false;
@@ -88,17 +91,17 @@ export class HandleOutput implements BatchedWriter {
     return this.#tls === undefined || this.#isFree();
   }
 
-  /** No write is under way; of writes through OpenSSL the TLS layer reports the end. */
+  /** No write is in progress. The TLS layer reports the completion of writes through OpenSSL. */
   get isDrained(): boolean {
     return this.#tls === undefined && this.#inFlight === 0;
   }
 
-  /** The kernel has everything, and there is no close alert to be sent. */
+  /** The kernel has accepted all data, and no close alert has to be sent. */
   get isInKernel(): boolean {
     return this.isDrained && this.#batched === 0 && this.#early === undefined;
   }
 
-  /** The kernel, or OpenSSL, takes bytes at once. */
+  /** Whether the kernel or OpenSSL can accept bytes immediately. */
   #isFree(): boolean {
     const tls = this.#tls;
     return tls === undefined ? this.#owner.isConnected && this.#inFlight === 0 : tls.secured && tls.idle;

@@ -45,8 +45,8 @@ export class TlsLayer implements TlsOwner {
   #writing = false;
   #queue: Buffer[] = [];
   /**
-   * Two requests in turn: the one that completes is still on the native stack while the next write starts. Made when
-   * they are needed: many connections write nothing, most write once.
+   * Two requests alternate, because the completing one is still on the native stack when the next write starts. They
+   * are created lazily: many connections write nothing, and most write once.
    */
   #request: WriteRequest | undefined;
   #spare: WriteRequest | undefined;
@@ -123,7 +123,10 @@ export class TlsLayer implements TlsOwner {
     return layer;
   }
 
-  /** 0: taken. 1: queued, the buffers stay with us until `drained`. Negative: the system's error number. */
+  /**
+   * Returns 0 if the bytes were accepted, 1 if they are queued and the buffers are held until `drained`, or a negative
+   * errno.
+   */
   write(bytes: Buffer, more?: Buffer): number {
     if (this.#writing || !this.secured) {
       this.#queue.push(bytes);
@@ -162,7 +165,7 @@ export class TlsLayer implements TlsOwner {
     };
   }
 
-  /** From OpenSSL, in the middle of a read. */
+  /** Called by OpenSSL in the middle of a read. */
   handshakeDone(): void {
     if (this.secured) return;
     const refusal = this.#evaluate(this);
@@ -179,7 +182,10 @@ export class TlsLayer implements TlsOwner {
     if (!this.#writing) this.#flush();
   }
 
-  /** TLS 1.2 gives the session within the handshake, TLS 1.3 after it: only a verified peer's is kept. */
+  /**
+   * TLS 1.2 provides the session during the handshake, and TLS 1.3 after it. Only the session of a verified peer is
+   * kept.
+   */
   newSession(session: Buffer): void {
     if (this.secured) this.#keepSession?.(session);
     else this.#pendingSession = session;
@@ -260,7 +266,7 @@ function accept(): undefined {
 }
 
 function clientRefusal(layer: TlsLayer): TransportError | undefined {
-  // With a resumed TLS 1.3 session OpenSSL may be content without any certificate.
+  // With a resumed TLS 1.3 session, OpenSSL may report success without any certificate.
   return layer.peerCertificate() === undefined ? NO_CLIENT_CERTIFICATE : chainRefusal(layer);
 }
 
@@ -274,7 +280,7 @@ function chainRefusal(layer: TlsLayer): TransportError | undefined {
   return verdict === null || verdict === undefined ? undefined : toTransportError(verdict);
 }
 
-/** A SecureContext is a thin object around the native one, which `wrap` wants. */
+/** A SecureContext is a thin wrapper around the native object that `wrap` needs. */
 function nativeContext(context: SecureContext): unknown {
   return Reflect.get(context, 'context');
 }

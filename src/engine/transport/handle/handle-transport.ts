@@ -28,7 +28,7 @@ export class HandleTransport implements Transport {
   readonly batch = new WriteBatch({ debug: debugBuffers(process.env) });
   readonly #context: HandleContext;
 
-  /** Throws when this Node has no such handles. */
+  /** Throws if this Node version does not expose the handles. */
   constructor(report: FaultReport) {
     const bindings = loadBindings();
     // This transport always includes its UDP bindings.

@@ -21,8 +21,8 @@ import {
 import { interceptWriteErrors } from './write-errors.js';
 
 /**
- * Where every plain upstream read of this thread lands before it is copied to the handler's buffer. A handler may
- * take its buffer away at any time, so Node never gets to know it.
+ * Receives every plaintext upstream read of this thread before it is copied to the handler's buffer. A handler may
+ * withdraw its buffer at any time, so that buffer is never passed to Node.
  */
 const LANDING = Buffer.allocUnsafeSlow(64 * 1024);
 
@@ -32,20 +32,20 @@ interface ConnectContext {
   readonly sessions: ClientSessions;
 }
 
-/** A TCP socket of Node's, with or without its TLS socket on it. */
+/** A Node TCP socket, optionally wrapped in a TLS socket. */
 export class NetConnection extends HandledConnection implements Connection, NetInputOwner, NetTlsOwner {
   closed = false;
   handshaking: boolean;
   readonly remoteAddress: string;
   readonly remotePort: number;
-  /** The TCP socket. Its `close` is the connection's. */
+  /** The TCP socket. Its `close` event closes the connection. */
   readonly #raw: Socket;
   readonly #input: NetInput;
   readonly #isClient: boolean;
-  /** What application data flows through: the TCP socket or the TLS socket on it. */
+  /** The socket that carries application data: the TCP socket, or the TLS socket on top of it. */
   #socket: Socket;
   #tls: NetTls | undefined;
-  /** Written before there was a TLS socket. */
+  /** The data written before the TLS socket was created. */
   #early: Buffer[] = [];
   #pending = false;
   #ending = false;
@@ -138,7 +138,7 @@ export class NetConnection extends HandledConnection implements Connection, NetI
   write(bytes: Buffer, more?: Buffer): WriteOutcome {
     if (this.closed || this.#ending) return FAILED;
     if (this.#awaitsTls()) {
-      // Not in the clear: OpenSSL comes first.
+      // The bytes must not be sent unencrypted, so they wait for the TLS socket.
       this.#early.push(bytes);
       if (more !== undefined) this.#early.push(more);
       this.#pending = true;
@@ -147,7 +147,7 @@ export class NetConnection extends HandledConnection implements Connection, NetI
     if (more === undefined) this.#socket.write(bytes, this.#onWritten);
     else this.#writeBoth(bytes, more);
     if (this.#socket.destroyed) return FAILED;
-    // Node hands bytes to the kernel within write(); what is left counts here.
+    // Node passes bytes to the kernel within write(). `writableLength` counts the remainder.
     if (this.#socket.writableLength === 0) return WRITTEN;
     this.#pending = true;
     return PENDING;
@@ -192,7 +192,7 @@ export class NetConnection extends HandledConnection implements Connection, NetI
     this.handshaking = true;
     const first = Buffer.from(received);
     this.#input.release();
-    // Within onRead the rest of the chunk is not known yet: it is by the next tick.
+    // Within onRead, the rest of the chunk is not known yet. It is known by the next tick.
     process.nextTick(() => {
       if (this.closed) return;
       const rest = this.#input.takeRest();
@@ -226,7 +226,7 @@ export class NetConnection extends HandledConnection implements Connection, NetI
     this.#raw.destroy();
   }
 
-  /** There will be TLS, but there is no socket for it yet. */
+  /** Whether TLS is required but its socket has not been created yet. */
   #awaitsTls(): boolean {
     return this.handshaking && this.#tls === undefined;
   }
@@ -259,7 +259,7 @@ export class NetConnection extends HandledConnection implements Connection, NetI
   };
 
   readonly #onClose = (): void => {
-    // The socket was closed under us, by both sides' FIN or by an error that #onError has kept.
+    // The socket closed by itself, after a FIN from both sides or after an error that #onError has recorded.
     if (!this.closed) this.#stop(this.handshaking ? HANDSHAKE_CUT : undefined);
     this.notifyClose(this.#error);
   };

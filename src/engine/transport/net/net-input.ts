@@ -2,10 +2,10 @@ import type { Socket } from 'node:net';
 import { HANDSHAKE_CUT } from '../transport-faults.js';
 import type { TransportError } from '../transport.js';
 
-/** A connection, as its reading side calls it. */
+/** The callbacks through which the reading side notifies its connection. */
 export interface NetInputOwner {
   readonly closed: boolean;
-  /** TLS is meant to be there, but is not yet: nothing that is read is for the handler. */
+  /** TLS is required but not yet established, so nothing that is read goes to the handler. */
   readonly handshaking: boolean;
   /** `length` bytes are at the start of the handler's buffer. */
   received(buffer: Buffer, length: number): void;
@@ -15,19 +15,19 @@ export interface NetInputOwner {
 }
 
 /**
- * The reading side of a connection: cuts what Node's sockets emit to the handler's buffer, and keeps what comes while
- * the handler has paused.
+ * The reading side of a connection. It splits the data from Node's socket to fit the handler's buffer, and buffers data
+ * that arrives while the handler is paused.
  */
 export class NetInput {
   readonly #owner: NetInputOwner;
-  /** What application data comes from. */
+  /** The source of application data. */
   #socket: Socket;
   #buffer: Buffer | undefined;
   /** Bytes that came while paused, or that did not fit into the handler's buffer. */
   #rest: Buffer | undefined;
   #reading = false;
   #flushing = false;
-  /** The peer's FIN has come, but is not reported while bytes before it wait. */
+  /** The peer's FIN has arrived. It is not reported while earlier bytes are still buffered. */
   #peerEnded = false;
   #endReported = false;
 
@@ -36,7 +36,7 @@ export class NetInput {
     this.#owner = owner;
   }
 
-  /** From now on bytes come from there. */
+  /** Reads from this socket from now on. */
   listen(socket: Socket): void {
     this.#socket = socket;
     socket.on('data', this.onData);
@@ -44,14 +44,14 @@ export class NetInput {
     socket.pause();
   }
 
-  /** Leaves the socket to someone else. */
+  /** Detaches from the socket so that another reader can take it over. */
   release(): void {
     this.#socket.off('data', this.onData);
     this.#socket.off('end', this.#onEnd);
     this.#socket.pause();
   }
 
-  /** What waits is the caller's from now on. */
+  /** Hands the buffered input over to the caller. */
   takeRest(): Buffer | undefined {
     const rest = this.#rest;
     this.#rest = undefined;
@@ -74,13 +74,13 @@ export class NetInput {
     if (!this.#owner.handshaking) this.#socket.pause();
   }
 
-  /** Stops reading for good. */
+  /** Stops reading permanently. */
   stop(): void {
     this.#reading = false;
     this.#rest = undefined;
   }
 
-  /** The connection, and TLS on it, is there: now it is read if that is wanted. */
+  /** Called when the connection and any TLS are established. Starts reading if the handler wants data. */
   ready(): void {
     if (this.#reading) this.#socket.resume();
   }
@@ -111,7 +111,7 @@ export class NetInput {
     let offset = 0;
     while (offset < chunk.length && !this.#owner.closed) {
       const buffer = this.#buffer;
-      // Behind `secure` the rest of the chunk is OpenSSL's.
+      // After `secure`, the rest of the chunk belongs to OpenSSL.
       if (!this.#mayDeliver() || buffer === undefined || buffer.length === 0) {
         this.#rest = chunk.subarray(offset);
         return;
@@ -122,14 +122,14 @@ export class NetInput {
     }
   }
 
-  /** Bytes that waited are delivered from a fresh stack: callbacks never run within `resume`. */
+  /** Delivers buffered bytes from a fresh stack, because callbacks must never run within `resume`. */
   #flushLater(): void {
     if (this.#flushing) return;
     this.#flushing = true;
     process.nextTick(flush, this);
   }
 
-  /** Delivers what waited. */
+  /** Delivers the buffered input. */
   flush(): void {
     this.#flushing = false;
     if (!this.#mayDeliver()) return;

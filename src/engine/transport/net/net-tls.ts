@@ -13,7 +13,7 @@ import type {
   TransportError,
 } from '../transport.js';
 
-/** A connection, as its TLS calls it. */
+/** The callbacks through which the TLS layer notifies its connection. */
 export interface NetTlsOwner {
   readonly closed: boolean;
   /** The handshake is complete and the peer is verified. */

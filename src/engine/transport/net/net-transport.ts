@@ -21,7 +21,7 @@ import {
 
 const SOCKET = { noDelay: true, keepAlive: true, keepAliveInitialDelay: PROBE_AFTER_MS };
 
-/** The transport on documented Node API only: slower than `handle`, but nothing that Node may take away. */
+/** The transport that uses only Node's documented API. It is slower than `handle`, but relies on no internals. */
 export class NetTransport implements Transport {
   readonly name = 'net';
   readonly defersHandshakes = true;

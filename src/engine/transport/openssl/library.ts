@@ -7,7 +7,7 @@ import type Koffi from 'koffi';
 import { loadKoffi } from '../load-koffi.js';
 import type { TransportError } from '../transport-error.js';
 
-/** `uintptr_t` stands for a pointer to something of OpenSSL's. */
+/** `uintptr_t` represents a pointer to an OpenSSL object. */
 const PROTOTYPES = {
   ERR_clear_error: 'void ERR_clear_error()',
   ERR_peek_error: 'unsigned long ERR_peek_error()',
@@ -85,14 +85,14 @@ const NOTHING = Buffer.alloc(0);
 
 let loaded: OpenSsl | undefined;
 
-/** Throws where Node does not show its OpenSSL. */
+/** Throws if Node does not export its OpenSSL symbols. */
 export function loadOpenSsl(): OpenSsl {
   return (loaded ??= new OpenSsl(loadKoffi()));
 }
 
 export class OpenSsl {
   readonly c: Functions;
-  /** The ProtocolNameList of the handshake that is being made: `selectProtocol` chooses from it. */
+  /** The ProtocolNameList for the current handshake, from which `selectProtocol` chooses. */
   protocols: Buffer = NOTHING;
   /** Functions for OpenSSL to call. */
   readonly selectProtocol: bigint;
@@ -130,7 +130,7 @@ export class OpenSsl {
     return Number(this.#koffi.address(buffer));
   }
 
-  /** So many bytes that OpenSSL has pointed at. */
+  /** Reads `length` bytes as text from an address that OpenSSL returned. */
   textAt(address: bigint, length: number): string {
     return String(this.#koffi.decode(address, 'char', length));
   }
@@ -150,21 +150,24 @@ export class OpenSsl {
     this.c.BIO_ctrl(bio, BIO_CTRL_RESET, 0, 0);
   }
 
-  /** All that it holds. */
+  /** Removes and returns all bytes in the BIO. */
   takeAll(bio: number): Buffer {
     const bytes = Buffer.alloc(this.pending(bio));
     this.c.BIO_read(bio, bytes, bytes.length);
     return bytes;
   }
 
-  /** Why the last call failed, with the code that Node would give. Node shares the thread's queue of errors: it is left empty. */
+  /**
+   * Returns why the last call failed, with the code that Node would use. Clears the thread's error queue, which Node
+   * shares.
+   */
   takeError(): TransportError {
     const message = this.c.ERR_reason_error_string(this.c.ERR_peek_error()) ?? 'unknown error';
     this.c.ERR_clear_error();
     return { code: `ERR_SSL_${message.toUpperCase().replaceAll(/\W+/g, '_')}`, message };
   }
 
-  /** The same, to be thrown. */
+  /** Like `takeError`, but returns an Error to throw. */
   failure(what: string): Error {
     const { code, message } = this.takeError();
     return Object.assign(new Error(`${what}: ${message}`), { code });

@@ -16,26 +16,26 @@ const SET_MAX_VERSION = 124;
 const NO_AUTO_CHAIN = 0x8;
 /** An intermediate CA in the bundle is a trust anchor (RFC 5280 section 6.1.1). */
 const PARTIAL_CHAIN = 0x80000;
-/** A connection that is idle has no buffers. */
+/** Releases the buffers of idle connections. */
 const RELEASE_BUFFERS = 0x10;
 const NO_CERTIFICATE_COMPRESSION = (1n << 33n) | (1n << 34n);
 const VERSIONS = { 'TLSv1.2': 0x303, 'TLSv1.3': 0x304 } as const;
-/** A name, and keys to sign and to encrypt with. */
+/** A key name, a signing key and an encryption key. */
 const OWN_KEY_BYTES = 80;
 /** Without a passphrase, OpenSSL would prompt for one on the terminal. */
 const NO_PASSPHRASE = '';
 
-/** Sessions hold what they need of a context themselves. */
+/** Sessions keep their own references to the context, so it can be freed independently. */
 const unused = new FinalizationRegistry<readonly [OpenSsl, number]>(([{ c }, context]) => {
   c.SSL_CTX_free(context);
 });
 
-/** An `SSL_CTX` that agrees on what one of Node's with the same options would. */
+/** An `SSL_CTX` that negotiates the same parameters as a Node context with the same options. */
 export class OpenSslContext implements ServerContext {
   readonly #openssl: OpenSsl;
   readonly #context: number;
 
-  /** Throws what OpenSSL says when a PEM is bad or a key does not belong to its certificate. */
+  /** Throws OpenSSL's error if a PEM is invalid or a key does not match its certificate. */
   constructor(openssl: OpenSsl, options: ServerContextOptions) {
     const { c } = openssl;
     const { keyPairs, clientCa, ticketKeys, parameters = {} } = options;
@@ -45,12 +45,12 @@ export class OpenSslContext implements ServerContext {
     this.#context = context;
     this.#check(context, 'context');
     unused.register(this, [openssl, context]);
-    // Without CAs there is nothing to complete a chain with, and each handshake would look for it.
+    // Without CAs the chain cannot be completed automatically, yet each handshake would try.
     c.SSL_CTX_ctrl(context, SET_MODE, RELEASE_BUFFERS | (clientCa === undefined ? NO_AUTO_CHAIN : 0), 0);
     c.SSL_CTX_set_alpn_select_cb(context, openssl.selectProtocol, 0);
     this.#setOptions(parameters);
     this.#setCiphers(parameters);
-    // Sessions are in their tickets alone.
+    // Session state is kept only in tickets, not in a server-side cache.
     c.SSL_CTX_ctrl(context, SET_SESSION_CACHE_MODE, 0, 0);
     const id = Buffer.from(sessionIdContext(options));
     this.#check(c.SSL_CTX_set_session_id_context(context, id, id.length), 'sessions');
@@ -72,7 +72,7 @@ export class OpenSslContext implements ServerContext {
     );
   }
 
-  /** An `SSL`, which is the caller's to free. */
+  /** Returns an `SSL`, which the caller must free. */
   createSession(): number {
     const session = this.#openssl.c.SSL_new(this.#context);
     this.#check(session, 'session');
@@ -81,7 +81,7 @@ export class OpenSslContext implements ServerContext {
 
   #setOptions({ honorCipherOrder = true, resumesSessions = true }: TlsParameters): void {
     const { c } = this.#openssl;
-    // A client must not make a server work for nothing by renegotiating (CVE-2011-1473).
+    // Renegotiation is disabled, because a client could use it to waste the server's CPU (CVE-2011-1473).
     const options =
       constants.SSL_OP_NO_RENEGOTIATION |
       (honorCipherOrder ? constants.SSL_OP_CIPHER_SERVER_PREFERENCE : 0) |
@@ -90,7 +90,10 @@ export class OpenSslContext implements ServerContext {
     if (!resumesSessions) c.SSL_CTX_set_num_tickets(this.#context, 0);
   }
 
-  /** One list names the suites of TLS 1.3 and the older ciphers, as in Node. Without older ones there is no TLS 1.2. */
+  /**
+   * As in Node, one list names both the TLS 1.3 suites and the older ciphers. Without older ciphers, TLS 1.2 is
+   * disabled.
+   */
   #setCiphers({
     ciphers = DEFAULT_CIPHERS,
     minVersion = 'TLSv1.2',

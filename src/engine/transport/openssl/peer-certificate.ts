@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import type { PeerCertificate } from '../transport.js';
 import type { OpenSsl } from './library.js';
 
-/** The certificate that the client of the connection `ssl` has shown. */
+/** Reads the certificate that the client of the connection `ssl` presented. */
 export function readPeerCertificate(openssl: OpenSsl, ssl: number): PeerCertificate | undefined {
   const { c } = openssl;
   const own = c.SSL_get0_peer_certificate(ssl);

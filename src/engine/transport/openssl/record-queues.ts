@@ -1,8 +1,8 @@
 import type { OpenSsl } from './library.js';
 
-/** Of one record (RFC 8446 section 5.1). */
+/** The maximum plaintext size of one record (RFC 8446 section 5.1). */
 export const RECORD_BYTES = 16 * 1024;
-/** Clear text that is encrypted at a time. */
+/** The amount of plaintext that is encrypted at a time. */
 export const CHUNK_BYTES = 4 * RECORD_BYTES;
 const OUTPUT_BYTES = CHUNK_BYTES + 1024;
 
@@ -14,12 +14,12 @@ const OUTPUT_BYTES = CHUNK_BYTES + 1024;
 export class RecordQueues {
   /** The result of `collect`. To retain it beyond the next call, call `giveAway`. */
   output = Buffer.allocUnsafeSlow(OUTPUT_BYTES);
-  /** Where short writes are joined to one record. */
+  /** The buffer in which short writes are joined into one record. */
   readonly joined = Buffer.allocUnsafeSlow(RECORD_BYTES);
   readonly #openssl: OpenSsl;
   readonly #incoming: number;
   readonly #outgoing: number;
-  /** Mostly the transport's own landing. */
+  /** Usually the transport's own read buffer. */
   #source: Buffer | undefined = undefined;
   #sourceAddress = 0;
 
@@ -48,7 +48,7 @@ export class RecordQueues {
       throw this.#openssl.failure('memory');
   }
 
-  /** Bytes of the offer that OpenSSL has not read. */
+  /** The number of offered bytes that OpenSSL has not read. */
   get unread(): number {
     return this.#openssl.pending(this.#incoming);
   }
@@ -62,7 +62,7 @@ export class RecordQueues {
     const { output } = this;
     const length = this.#openssl.c.BIO_read(this.#outgoing, output, output.length);
     if (length < output.length) return Math.max(length, 0);
-    // A long list of authorities, or a client that wants small records.
+    // The output is larger than usual, because of a long list of CAs or a client that requests small records.
     this.output = Buffer.concat([output, this.#openssl.takeAll(this.#outgoing)]);
     return this.output.length;
   }

@@ -11,24 +11,24 @@ const FAIL_WITHOUT_CERTIFICATE = 2;
 const WANTS_READ = 2;
 const CLOSE_ALERT = 6;
 
-/** Where OpenSSL says which protocol was agreed on. */
+/** Receives the negotiated protocol from OpenSSL. */
 const selected = { address: new BigUint64Array(1), length: new Uint32Array(1) };
 
 /**
- * The server's side of one TLS connection: records in, clear text out, and the other way. It knows no socket.
- * Each method leaves what is to be sent in the `output` of the queues, `outputBytes` long.
+ * The server side of one TLS connection. It converts between records and plaintext, and has no socket. Each method
+ * leaves `outputBytes` bytes to send in the `output` of the queues.
  */
 export class ServerSession {
   isSecure = false;
   alpn = '';
   /** The peer has sent its close alert. */
   hasEnded = false;
-  /** Of a record that was longer than the buffer. */
+  /** Plaintext is left over from a record that was longer than the buffer. */
   hasClearText = false;
-  /** Once it is set, nothing but `free` is of use. */
+  /** Once this is set, only `free` may be called. */
   error: TransportError | undefined = undefined;
   outputBytes = 0;
-  /** Where the bytes begin that `accept` or `decrypt` has not used. */
+  /** The offset of the first byte that `accept` or `decrypt` did not consume. */
   unusedFrom = 0;
   readonly #openssl: OpenSsl;
   readonly #queues: RecordQueues;
@@ -50,7 +50,7 @@ export class ServerSession {
       openssl.c.SSL_set_verify(this.#ssl, VERIFY_PEER, openssl.acceptEverybody);
   }
 
-  /** Goes on with the handshake. */
+  /** Continues the handshake. */
   accept(bytes: Buffer, start: number, end: number): void {
     const openssl = this.#openssl;
     const ssl = this.#alive();
@@ -84,13 +84,13 @@ export class ServerSession {
     return filled;
   }
 
-  /** At most {@link CHUNK_BYTES}. */
+  /** Encrypts at most {@link CHUNK_BYTES}. */
   encrypt(bytes: Buffer): void {
     this.#write(bytes, bytes.length);
     this.outputBytes = this.#queues.collect();
   }
 
-  /** Takes about {@link CHUNK_BYTES} off the front. */
+  /** Removes and encrypts about {@link CHUNK_BYTES} from the front of the queue. */
   encryptSome(queue: Buffer[]): void {
     for (let room = CHUNK_BYTES; room >= RECORD_BYTES && this.error === undefined;) {
       const [first] = queue;
@@ -149,9 +149,9 @@ export class ServerSession {
   #accepted(): void {
     const { c } = this.#openssl;
     const ssl = this.#ssl;
-    // What was wrong with a certificate that is accepted all the same.
+    // Clears the errors of a certificate that is accepted although it is invalid.
     c.ERR_clear_error();
-    // With a resumed TLS 1.3 session OpenSSL may be content without any certificate.
+    // With a resumed TLS 1.3 session, OpenSSL may report success without any certificate.
     if (
       this.#options.clientCertificate === 'require' &&
       (c.SSL_get0_peer_certificate(ssl) === 0 || c.SSL_get_verify_result(ssl) !== 0)
@@ -165,7 +165,7 @@ export class ServerSession {
     if (length > 0) this.alpn = this.#openssl.textAt(selected.address[0] ?? 0n, length);
   }
 
-  /** Fails as well while the peer has sent half a message of the handshake: the rest would have to be read first. */
+  /** Also fails if the peer has sent half of a handshake message, because the rest would have to be read first. */
   #write(bytes: Buffer, length: number): void {
     if (length > bytes.length) throw new RangeError('the bytes are not within the buffer');
     if (length > 0 && this.#openssl.c.SSL_write(this.#alive(), bytes, length) !== length)
@@ -181,7 +181,7 @@ export class ServerSession {
   }
 }
 
-/** Of the first buffer, at most so many bytes. */
+/** Removes and returns at most `most` bytes from the first buffer. */
 function takeFront(queue: Buffer[], most: number): Buffer {
   const [first = Buffer.alloc(0)] = queue;
   if (first.length <= most) queue.shift();

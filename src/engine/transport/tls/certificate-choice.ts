@@ -19,7 +19,7 @@ export class CertificateChoice<T> {
     this.#fallback = create(keyPairs.length > 1 ? firstOfEachType(this.#candidates) : keyPairs);
     const byIndexes = new Map<string, T>();
     for (const name of this.#candidates.flatMap(({ names }) => [...names])) {
-      // The star stands for a label that no other name has.
+      // The `*` acts as a label that matches no other name.
       const suited = this.#suited(name);
       const key = keyOf(suited);
       if (!byIndexes.has(key)) byIndexes.set(key, create(suited));
@@ -33,7 +33,9 @@ export class CertificateChoice<T> {
     return this.#byIndexes.get(keyOf(this.#suited(serverName))) ?? this.#fallback;
   }
 
-  /** One of each type of key: those that name the host itself, then wildcards, then the order in which they were given. */
+  /**
+   * Picks one certificate per key type. Exact names are preferred over wildcards, and ties go by configuration order.
+   */
   #suited(serverName: string): readonly Candidate[] {
     const wildcard = `*${serverName.slice(serverName.indexOf('.'))}`;
     const exact = this.#candidates.filter(({ names }) => names.has(serverName));
@@ -44,7 +46,7 @@ export class CertificateChoice<T> {
 interface Candidate extends KeyPair {
   readonly index: number;
   readonly keyType: string;
-  /** Of its subjectAltName, in lower case; a wildcard stands for one label (RFC 9525 section 6.3). */
+  /** The subjectAltName entries, in lower case. A wildcard matches one label (RFC 9525 section 6.3). */
   readonly names: ReadonlySet<string>;
 }
 

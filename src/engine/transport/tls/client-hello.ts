@@ -2,9 +2,9 @@ import { isIP } from 'node:net';
 
 /** What a server needs to know before it chooses a certificate. */
 export type ClientHello =
-  /** The bytes so far are a good start: read on. */
+  /** The bytes so far are valid, but more are needed. */
   | { readonly state: 'more' }
-  /** No ClientHello will come of these bytes. */
+  /** These bytes cannot be the start of a ClientHello. */
   | { readonly state: 'invalid'; readonly reason: string }
   | {
       readonly state: 'complete';
@@ -30,8 +30,8 @@ const ALPN = 16;
 const MORE: ClientHello = { state: 'more' };
 
 /**
- * Reads the first `length` bytes of `buffer` as the start of a TLS connection (RFC 8446 sections 4.1.2 and 5.1,
- * RFC 6066 section 3, RFC 7301). Strict: what is not well-formed is invalid as soon as it can be seen. Pure.
+ * Parses the first `length` bytes of `buffer` as the start of a TLS connection (RFC 8446 sections 4.1.2 and 5.1, RFC
+ * 6066 section 3, RFC 7301). Malformed input is rejected as early as possible. The function has no side effects.
  */
 export function readClientHello(buffer: Buffer, length: number): ClientHello {
   const body = bodyOfOneRecord(buffer, length) ?? bodyOfRecords(buffer, length);
@@ -44,7 +44,7 @@ export function readClientHello(buffer: Buffer, length: number): ClientHello {
   }
 }
 
-/** As nearly all clients send it: a whole record that is the message and nothing else. */
+/** The fast path for nearly all clients: one complete record that contains exactly the message. */
 function bodyOfOneRecord(buffer: Buffer, length: number): Reader | undefined {
   const start = RECORD_HEADER + HANDSHAKE_HEADER;
   if (length < start || recordFault(buffer, 0, length) !== undefined) return undefined;
@@ -83,7 +83,7 @@ function bodyOfRecords(buffer: Buffer, length: number): Reader | ClientHello {
   return new Reader(joined(parts), HANDSHAKE_HEADER, want);
 }
 
-/** What is wrong with a record header of which only a part may be there. */
+/** Returns the problem with a record header, which may still be incomplete. */
 function recordFault(buffer: Buffer, offset: number, length: number): string | undefined {
   if (length > offset && buffer[offset] !== HANDSHAKE) return 'not a TLS handshake record';
   if (length > offset + 1 && buffer[offset + 1] !== 3) return 'not a TLS version';
@@ -131,7 +131,7 @@ function readServerName(extension: Reader): string {
   if (list.uint8() !== 0) throw new Malformed('server name is no host name');
   const name = list.vector(2).text().toLowerCase();
   list.mustEnd();
-  // RFC 6066 section 3 forbids addresses; clients that send one mean no name.
+  // RFC 6066 section 3 forbids IP addresses, so one is treated as if no name had been sent.
   if (isIP(name) !== 0) return '';
   const bare = name.endsWith('.') ? name.slice(0, -1) : name;
   if (!HOST_NAME.test(bare)) throw new Malformed('bad server name');
@@ -188,7 +188,7 @@ class Reader {
     return this.#bytes.readUInt16BE(at);
   }
 
-  /** A reader of what follows a length of that many bytes. */
+  /** Returns a reader for a vector with a length prefix of `lengthBytes` bytes. */
   vector(lengthBytes: 1 | 2): Reader {
     const length = lengthBytes === 1 ? this.uint8() : this.uint16();
     const at = this.#offset;

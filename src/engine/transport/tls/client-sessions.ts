@@ -1,7 +1,7 @@
 import type { SecureContext } from 'node:tls';
 import type { PeerCertificate } from '../transport.js';
 
-/** Most sessions kept for one context; the oldest goes first. */
+/** The maximum number of sessions kept for one context. The oldest is evicted first. */
 const LIMIT = 1024;
 
 /**

@@ -1,8 +1,11 @@
 import type { Connection, ServerTlsOptions, Transport } from '../transport.js';
 
-/** What handshakes may take of one turn: forty resumed ones, four full ones, or one with a long RSA key. */
+/**
+ * The time budget for handshakes in one event loop iteration: forty resumed ones, four full ones, or one with a long
+ * RSA key.
+ */
 const TURN_MS = 2;
-/** Work that is done after the call cannot be timed: each counts as a full one. */
+/** A handshake that runs after the call returns cannot be timed, so it is charged as a full handshake. */
 const UNTIMED_MS = 0.5;
 
 /**
@@ -13,7 +16,7 @@ export class HandshakeGate {
   readonly #leastMs: number;
   readonly #now: () => number;
   readonly #waiting: (() => void)[] = [];
-  /** Since the turn that was counted last: at least what this turn has taken. */
+  /** The time spent since the last tracked iteration, which is at least the time spent in the current one. */
   #spentMs = 0;
 
   constructor(transport: Pick<Transport, 'defersHandshakes'>, now = (): number => performance.now()) {
@@ -21,14 +24,16 @@ export class HandshakeGate {
     this.#now = now;
   }
 
-  /** As {@link Connection.secure}, now or in a later turn; `received` is consumed within the call either way. */
+  /**
+   * Like {@link Connection.secure}, but may defer to a later iteration. `received` is always consumed within the call.
+   */
   secure(connection: Connection, options: ServerTlsOptions, received: Buffer): void {
     if (this.#spentMs < TURN_MS) {
       this.#start(connection, options, received);
       return;
     }
     const hello = Buffer.from(received);
-    // Nothing of what follows the ClientHello may be taken for clear text.
+    // The bytes after the ClientHello must not be mistaken for plaintext.
     connection.pause();
     this.#waiting.push(() => {
       this.#start(connection, options, hello);

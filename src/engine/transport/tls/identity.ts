@@ -54,8 +54,8 @@ export interface AlternativeName {
 }
 
 /**
- * The names in Node's text form. Entries are read one after the other, because a name may hold `, URI:` itself:
- * Node prints such a value as a JSON string. What cannot be read to the end has no names at all.
+ * Parses the names in Node's text form. Entries are read sequentially, because a name may itself contain `, URI:`, in
+ * which case Node prints it as a JSON string. Text that cannot be parsed completely yields no names.
  */
 export function alternativeNamesOf(subjectAltName: string): readonly AlternativeName[] {
   const entry = /([A-Za-z ]+):("(?:[^"\\]|\\.)*"|[^",]*)(?:, |$)/y;

@@ -17,12 +17,12 @@ export interface ClientContextOptions {
   readonly parameters?: TlsParameters | undefined;
 }
 
-/** TLS 1.2 and later: RFC 8996 has retired the rest. */
+/** Requires TLS 1.2 or later, because RFC 8996 deprecates the earlier versions. */
 const COMMON: SecureContextOptions = { minVersion: 'TLSv1.2' };
 
 /**
- * Makes contexts and remembers those in use: parsing certificates and keys takes a millisecond or more, and a
- * configuration names the same ones again and again.
+ * Creates contexts and caches the ones in use. Parsing certificates and keys takes a millisecond or more, and a
+ * configuration refers to the same ones repeatedly.
  */
 export class SecureContexts {
   readonly #createServer: (options: ServerContextOptions) => ServerContext;
@@ -36,7 +36,7 @@ export class SecureContexts {
     this.#createServer = createServer;
   }
 
-  /** Throws what OpenSSL says when a PEM is bad or a key does not belong to its certificate. */
+  /** Throws OpenSSL's error if a PEM is invalid or a key does not match its certificate. */
   server(options: Omit<ServerContextOptions, 'ticketKeys'>): ServerContext {
     return this.#servers.remember(serverDigest(options), () =>
       this.#createServer({ ...options, ticketKeys: this.#ticketKeys }),
@@ -53,7 +53,7 @@ export class SecureContexts {
     for (const context of this.#servers.values()) context.setTicketKeys(keys);
   }
 
-  /** Throws what OpenSSL says. */
+  /** Throws OpenSSL's error if the options are invalid. */
   client(options: ClientContextOptions): SecureContext {
     const { ca, keyPair, parameters } = options;
     const digest = digestOf('client', JSON.stringify(parameters), ca, keyPair?.chain, keyPair?.privateKey);
@@ -83,7 +83,7 @@ class WeakValues<T extends object> {
   }
 }
 
-/** For the transports whose TLS is Node's. */
+/** The server context for transports that use Node's TLS. */
 export class NodeServerContext implements ServerContext {
   readonly secureContext: SecureContext;
 
@@ -92,7 +92,7 @@ export class NodeServerContext implements ServerContext {
   }
 
   setTicketKeys(keys: Buffer): void {
-    // What `tls.Server.setTicketKeys` calls; Node's type declaration leaves it open.
+    // `tls.Server.setTicketKeys` calls the same method, which Node's type declarations omit.
     (this.secureContext.context as ServerContext).setTicketKeys(keys);
   }
 }
@@ -114,12 +114,12 @@ function createServerContext(options: ServerContextOptions): SecureContext {
     sessionIdContext: sessionIdContext(options),
     honorCipherOrder: true,
     ...handshake,
-    // A client must not make a server work for nothing by renegotiating (CVE-2011-1473).
+    // Renegotiation is disabled, because a client could use it to waste the server's CPU (CVE-2011-1473).
     secureOptions: constants.SSL_OP_NO_RENEGOTIATION | (resumesSessions ? 0 : constants.SSL_OP_NO_TICKET),
   });
 }
 
-/** Throws what OpenSSL says. */
+/** Throws OpenSSL's error if the options are invalid. */
 export function createClientContext({ ca, keyPair, parameters }: ClientContextOptions): SecureContext {
   return createSecureContext({
     ...COMMON,
@@ -132,8 +132,8 @@ export function createClientContext({ ca, keyPair, parameters }: ClientContextOp
 }
 
 /**
- * All contexts share their ticket keys. A session must not be resumed where other certificates are shown or other
- * client CAs are trusted (RFC 8446 section 4.6.1), so that goes into its context; 32 bytes are OpenSSL's limit.
+ * All contexts share their ticket keys. A session must not be resumed with different certificates or client CAs (RFC
+ * 8446 section 4.6.1), so these are part of the session ID context. OpenSSL limits it to 32 bytes.
  */
 export function sessionIdContext({ keyPairs, clientCa, parameters }: ServerContextOptions): string {
   return digestOf(
@@ -149,7 +149,7 @@ function serverDigest({ keyPairs, clientCa, parameters }: Omit<ServerContextOpti
   return digestOf('server', JSON.stringify(parameters), clientCa, ...pairs);
 }
 
-/** Each part goes in with its length, so that no two lists of parts are one text. */
+/** Each part is prefixed with its length, so that different lists of parts never give the same text. */
 function digestOf(...parts: readonly (string | undefined)[]): string {
   const hash = createHash('sha256');
   for (const part of parts) hash.update(part === undefined ? '-;' : `${part.length};`).update(part ?? '');

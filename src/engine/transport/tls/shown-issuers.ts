@@ -1,4 +1,4 @@
-/** A certificate as Node describes it. One that has issued itself names itself. */
+/** A certificate as Node describes it. A self-signed certificate names itself as its issuer. */
 export interface DescribedCertificate {
   readonly raw?: Buffer;
   readonly issuerCertificate?: DescribedCertificate;

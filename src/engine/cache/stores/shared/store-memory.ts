@@ -39,7 +39,7 @@ export const FREE_SLOT = 6;
 export const UNUSED_SLOT = 7;
 /** Three cells for each queue. */
 export const QUEUES = 8;
-/** The number of cells that the leases of a slot occupy, with one bit for each thread. */
+/** The header cell that stores how many cells the leases of a slot occupy, with one bit for each thread. */
 export const LEASE_CELLS = 20;
 
 /**
