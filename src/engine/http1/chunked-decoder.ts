@@ -7,7 +7,7 @@ const CR = 13;
 const LF = 10;
 const SEMICOLON = 59;
 
-/** 48 bits: exact in a double, and no body is larger. */
+/** Allows 48 bits, which a double represents exactly and no body exceeds. */
 const MAX_SIZE_DIGITS = 12;
 /** Chunk extensions are ignored, but a body made of them is an attack. */
 const MAX_EXTENSION_BYTES = 16 * 1024;
@@ -35,7 +35,7 @@ export class ChunkedDecoder {
   /** The last chunk and the trailer section have been read. */
   done = false;
   problem = '';
-  /** Set when `done` and there are any. */
+  /** Set when `done` is true and the body has trailers. */
   trailers: FieldList | undefined = undefined;
   #state = SIZE;
   /** Bytes of the chunk that are still to come. */

@@ -1,16 +1,16 @@
 import type { TransportError } from '../transport/transport.js';
 
-/** What its pool does for a connection. */
+/** The pool's interface for its connections. */
 export interface ConnectionOwner<Connection> {
-  /** A connection carries one request. */
+  /** Each connection carries only one request. */
   readonly isSingleUse: boolean;
   /** The response is complete and the connection can take another request. */
   onIdle(connection: Connection): void;
-  /** An idle connection is still there after so long, in ms. */
+  /** Reports that a connection is still open after being idle for this many ms. */
   onKept(idleMs: number): void;
-  /** The backend has ended it after so long without a request, in ms. */
+  /** Reports that the backend closed a connection after it was idle for this many ms. */
   onDropped(idleMs: number): void;
   onGone(connection: Connection): void;
-  /** Why a connection could not be made, as a kind of failure. */
+  /** Classifies the error of a failed connection attempt. */
   kindOf(error: TransportError | undefined): 'connect' | 'exhausted' | 'tls';
 }

@@ -29,9 +29,10 @@ import { ResponseWriter } from './response-writer.js';
 import { type Evictable, IDLE_GRACE_MS, OPENING_GRACE_MS } from '../time/idle-connections.js';
 
 /**
- * A client's HTTP/1.1 connection: requests one after the other (RFC 9112 section 9.3.2), each handed to the runner.
+ * A client's HTTP/1.1 connection. Requests are handled one after the other (RFC 9112 section 9.3.2), and each is handed
+ * to the runner.
  *
- * In: bytes. Out: exchanges, and their responses in order. It must not know routes, filters or backends.
+ * It turns bytes into exchanges and writes their responses in order. It must not depend on routes, filters or backends.
  */
 export class Http1DownstreamConnection extends Timer implements StreamConnection, TunnelCodec, Evictable {
   rosterPlace = -1;
@@ -41,9 +42,9 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
   readonly #requests: RequestReader;
   readonly #response: ResponseWriter;
   readonly #stream: Http1DownstreamStream;
-  /** Within {@link #process}: what would begin the next request is left to it. */
+  /** True within {@link #process}, which then starts the next request itself. */
   #busy = false;
-  /** The client has said that it will send nothing behind the request in progress, which has no body. */
+  /** The client has announced that it will send nothing after the current request, which has no body. */
   #final = false;
   /** The client sent FIN. */
   #ended = false;
@@ -58,7 +59,7 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
     this.#stream = new Http1DownstreamStream(this, worker, this.#requests, this.#response);
   }
 
-  /** Begins to read; `received` came before (behind a PROXY header, for example). */
+  /** Starts reading. `received` holds bytes that were already read, for example after a PROXY header. */
   start(received: Buffer): void {
     this.#transport.handler = this;
     this.#requests.buffer.share();
@@ -76,7 +77,7 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
     if (phase === AWAITING_HEAD && !buffer.ahead && !this.#response.pending) this.#finish();
   }
 
-  /** Ends at once. */
+  /** Closes the connection immediately. */
   destroy(): void {
     if (this.#requests.phase !== CLOSED) this.#transport.destroy();
   }
@@ -91,7 +92,7 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
     this.destroy();
   }
 
-  /** Of the request in progress. */
+  /** The namespace of the request in progress. */
   get namespace(): string | undefined {
     return this.#stream.namespace;
   }
@@ -99,11 +100,11 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
   // — the client —
 
   onConnect(): void {
-    // Accepted connections are connected.
+    // Accepted connections are already connected.
   }
 
   onSecure(): void {
-    // The handshake is over before a connection comes here.
+    // The handshake completes before a connection is handed to this class.
   }
 
   onRead(buffer: Buffer, length: number): void {
@@ -119,7 +120,7 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
       // A client that has half-closed the connection may still read the response.
       else if (!this.#response.done) this.#lose('the client closed before the response');
     } else if (this.#requests.phase !== CLOSED && !this.#response.pending) {
-      // Nothing that was written is still on its way.
+      // No written data is still pending.
       this.#transport.destroy();
     }
   }
@@ -153,7 +154,7 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
 
   abort(): void {
     if (this.#requests.phase === CLOSED) return;
-    // An end of the connection would pass for the end of such a body.
+    // An orderly close would be mistaken for the end of a close-delimited body.
     if (this.#response.framing === FRAMING_CLOSE) this.#transport.reset();
     else this.#transport.destroy();
   }
@@ -198,16 +199,16 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
     this.onWritten(PENDING);
   }
 
-  // — what came —
+  // — input —
 
-  /** Goes on with what was read before, then with reading. */
+  /** Processes the buffered input, then resumes reading. */
   #goOn(): void {
     this.#requests.buffer.locateAhead();
     this.#process();
     this.#requests.setReading();
   }
 
-  /** Does what can be done now with what was read. */
+  /** Processes as much of the buffered input as possible. */
   #process(): void {
     const requests = this.#requests;
     this.#busy = true;
@@ -270,7 +271,7 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
     if (phase !== SERVING) return;
     buffer.abandon();
     if (body.tunnel) {
-      // What the head said of bytes behind it was not said of the tunnel's.
+      // The head's announcement that no more bytes follow does not apply to the tunnel.
       this.#final = false;
       this.#stopBody();
       this.#finish();
@@ -299,7 +300,7 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
     else this.#worker.wheel.arm(this, this.#worker.timeouts.bodyMs);
   }
 
-  /** Our last word was said: FIN, and time for the client to read it before unread bytes would make it a reset. */
+  /** After the last response, sends FIN and gives the client time to read before unread input would cause a reset. */
   #finish(): void {
     this.#requests.linger();
     const { wheel, timeouts } = this.#worker;
@@ -309,7 +310,10 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
     else wheel.arm(this, this.#response.pending ? timeouts.writeMs : timeouts.lingerMs);
   }
 
-  /** The client is gone, or stalls, or broke its framing: the exchange ends; `status` is said if it still can be. */
+  /**
+   * Ends the exchange because the client disconnected, stalled or sent invalid framing. Sends `status` if still
+   * possible.
+   */
   #lose(detail: string, status = 0): void {
     const isSilent = status === 0 || this.#response.begun || this.#response.pending;
     this.#requests.phase = LINGERING;
@@ -343,7 +347,7 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
     this.#worker.http2?.(this.#transport, this.context, buffer.takeRest());
   }
 
-  /** The connection is no longer ours. */
+  /** Stops serving the connection. */
   #leave(): void {
     this.#stopBody();
     this.#requests.leave();

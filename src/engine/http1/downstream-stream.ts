@@ -11,25 +11,25 @@ import { SERVING, type RequestReader } from './request-reader.js';
 import { FRAMING_TUNNEL } from './response-encoder.js';
 import type { ResponseWriter } from './response-writer.js';
 
-/** What the connection does for the request in progress. */
+/** The connection's interface for the request in progress. */
 export interface StreamConnection {
   readonly context: DownstreamContext;
   /** The exchange resumes or pauses the body. */
   onBodyWanted(): void;
   onBodyHeld(): void;
-  /** Some of the response was written. */
+  /** Part of the response was written. */
   onWritten(outcome: WriteOutcome): void;
-  /** Our direction of the tunnel has ended. */
+  /** The gateway's direction of the tunnel has ended. */
   onTunnelOutputEnd(): void;
-  /** The exchange is over, and not within the call that began it. */
+  /** The exchange has ended asynchronously, after the call that started it returned. */
   onReleased(): void;
   abort(): void;
   tunnelEnd(): TunnelEnd | undefined;
 }
 
 /**
- * The request in progress of a client connection, one after the other: its exchange, its head, which is the worker's again
- * when it is over, and its response.
+ * The current request of a client connection, reused for each request. It holds the exchange, the response, and the
+ * head, which is returned to the worker when the request ends.
  */
 export class Http1DownstreamStream implements DownstreamStream {
   readonly #connection: StreamConnection;
@@ -53,7 +53,7 @@ export class Http1DownstreamStream implements DownstreamStream {
     this.#response = response;
   }
 
-  /** Of the request in progress. */
+  /** The namespace of the request in progress. */
   get namespace(): string | undefined {
     return this.#exchange?.rule?.namespace;
   }
@@ -64,7 +64,7 @@ export class Http1DownstreamStream implements DownstreamStream {
 
   // — the client —
 
-  /** Begins the exchange with what came of the body. False: it is over already. */
+  /** Starts the exchange with the part of the body received so far. Returns false if the exchange has already ended. */
   begin(head: RawRequestHead): boolean {
     const worker = this.#worker;
     this.#head = head;
@@ -78,7 +78,7 @@ export class Http1DownstreamStream implements DownstreamStream {
     return true;
   }
 
-  /** The worker's chunk is more of the body. */
+  /** Delivers the worker's chunk as the next part of the body. */
   deliverBody(): void {
     const { body, buffer } = this.#requests;
     const { chunk } = this.#worker;

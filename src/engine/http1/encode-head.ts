@@ -6,7 +6,7 @@ import { RawRequestHead } from './raw-heads.js';
 
 const VERSION = Buffer.from(' HTTP/1.1\r\n', 'latin1');
 const CHUNKED = Buffer.from('transfer-encoding: chunked\r\n', 'latin1');
-/** The lines that frame a head take less. */
+/** An upper bound for the lines that frame a head. */
 const FRAMING_BYTES = 512;
 
 /**
@@ -49,7 +49,7 @@ function writeHost(head: RequestHead, target: Buffer, offset: number): number {
   return writeText(target, at, '\r\n');
 }
 
-/** RFC 9110 section 8.6: of methods that are expected to have a body an empty one is announced. */
+/** RFC 9110 section 8.6: an empty body is announced for methods that are expected to have one. */
 function announcesLength(head: RequestHead): boolean {
   if (head.contentLength > 0) return true;
   return head.method === 'POST' || head.method === 'PUT' || head.method === 'PATCH';
@@ -58,13 +58,13 @@ function announcesLength(head: RequestHead): boolean {
 function writeUpgrade(head: RequestHead, target: Buffer, offset: number): number {
   const at = writeText(target, offset, `connection: upgrade\r\nupgrade: ${head.upgrade}\r\n`);
   if (head.upgrade !== 'websocket' || head.fields.has('sec-websocket-key')) return at;
-  // The request came by HTTP/2, which has no key (RFC 8441 section 5).
+  // The request arrived over HTTP/2, which has no WebSocket key (RFC 8441 section 5).
   return writeText(target, at, `sec-websocket-key: ${randomBytes(16).toString('base64')}\r\n`);
 }
 
 const statusLines: (Buffer | undefined)[] = [];
 
-/** `HTTP/1.1 200 OK\r\n`. */
+/** Returns a status line such as `HTTP/1.1 200 OK\r\n`. */
 export function statusLine(status: number): Buffer {
   return (statusLines[status] ??= Buffer.from(
     `HTTP/1.1 ${status} ${STATUS_CODES[status] ?? ''}\r\n`,
@@ -82,7 +82,7 @@ export function writeBytes(target: Buffer, offset: number, bytes: Buffer): numbe
   return offset + length;
 }
 
-/** Writes our own text, line ends included. */
+/** Writes text that the gateway generated, including its line endings. */
 export function writeText(target: Buffer, offset: number, text: string): number {
   const { length } = text;
   for (let i = 0; i < length; i++) target[offset + i] = text.charCodeAt(i);

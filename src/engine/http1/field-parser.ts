@@ -26,12 +26,12 @@ const MAX_LENGTH_DIGITS = 15;
  * FieldParser.parse}.
  */
 export class FieldParser {
-  /** Requests: `Forwarded` and `X-Forwarded-*` of this peer are kept. */
+  /** For requests: the peer is trusted, so its `Forwarded` and `X-Forwarded-*` headers are kept. */
   trusted = false;
   hosts = 0;
   hostStart = 0;
   hostEnd = 0;
-  /** -1: no `Content-Length`. */
+  /** -1 if there is no `Content-Length`. */
   contentLength = -1;
   chunked = false;
   close = false;
@@ -43,7 +43,7 @@ export class FieldParser {
   acceptsTrailers = false;
   expect = '';
   keepAliveSeconds = 0;
-  /** Status to refuse with after -1. */
+  /** The status to reject the message with after `parse` returned -1. */
   status = 400;
   problem = '';
   readonly #section: Section;
@@ -86,7 +86,7 @@ export class FieldParser {
       while (at < end && (buffer[at] === SP || buffer[at] === HTAB)) at++;
       const valueStart = at;
       at = skipPlainValue(view, at, end);
-      // What VALUE says, without a look into it for most bytes.
+      // Equivalent to the VALUE table, but avoids the lookup for most bytes.
       let byte = 0;
       while (at < end && ((byte = buffer[at] ?? 0) > 0x1f ? byte !== DEL : byte === HTAB)) at++;
       if (at >= end) return INCOMPLETE;
@@ -134,13 +134,13 @@ export class FieldParser {
     return -1;
   }
 
-  /** False: the message is refused. */
+  /** Returns false if the message is rejected. */
   #note(id: number, buffer: Buffer, fields: RawFields): boolean {
     const start = fields.lastValueStart;
     const end = fields.lastValueEnd;
     switch (id) {
       case known.CONTENT_LENGTH:
-        // Twice, even with one value, is once too often (RFC 9112 section 6.3).
+        // A repeated header is rejected, even if the values are equal (RFC 9112 section 6.3).
         if (this.contentLength >= 0 || this.chunked)
           return this.#framing('Content-Length is repeated or conflicts with Transfer-Encoding');
         this.contentLength = lengthAt(buffer, start, end);
@@ -247,7 +247,7 @@ export class FieldParser {
   }
 }
 
-/** Fields without which the message means something else, so `Connection` cannot have them removed. */
+/** `Connection` cannot remove these headers, because the message would change its meaning without them. */
 const NOT_BY_NOMINATION: ReadonlySet<string> = new Set([
   'host',
   'content-length',
@@ -256,7 +256,7 @@ const NOT_BY_NOMINATION: ReadonlySet<string> = new Set([
   'cdn-loop',
 ]);
 
-/** Whether a token is this one of lower-case letters and `-`, in any case. */
+/** Compares the bytes case-insensitively with `token`, which consists of lower-case letters and `-`. */
 function isToken(buffer: Buffer, start: number, end: number, token: string): boolean {
   if (end - start !== token.length) return false;
   for (let i = 0; i < token.length; i++)
@@ -268,7 +268,7 @@ function dropNominated(fields: RawFields, names: readonly string[]): void {
   for (const name of names) fields.remove(name);
 }
 
-/** Digits only (RFC 9110 section 8.6), or -1. */
+/** Parses a length of digits only (RFC 9110 section 8.6). Returns -1 if it is invalid. */
 function lengthAt(buffer: Buffer, start: number, end: number): number {
   if (end === start || end - start > MAX_LENGTH_DIGITS) return -1;
   let length = 0;
@@ -287,7 +287,7 @@ function upgradeOf(value: string): string {
   return protocol === 'h2c' ? '' : protocol;
 }
 
-/** `timeout=0` is what servers say that wait for less than a second. */
+/** Servers that wait for less than a second send `timeout=0`. */
 function keepAliveSecondsOf(text: string): number {
   const [, seconds] = /(?:^|[\s,])timeout=(\d{1,6})/i.exec(text) ?? [];
   return seconds === undefined ? 0 : Math.max(Number(seconds), 0.5);

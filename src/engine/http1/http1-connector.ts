@@ -15,22 +15,22 @@ import type { ConnectionOwner } from './connection-owner.js';
 import type { Http1UpstreamWorker } from './http1-upstream-worker.js';
 import { Http1UpstreamConnection } from './upstream-connection.js';
 
-/** How an endpoint is reached. */
+/** The options for connecting to an endpoint. */
 export interface ConnectorOptions {
   readonly endpoint: UpstreamEndpoint;
   readonly connectTimeoutMs: number;
-  /** A connection carries one request. */
+  /** Each connection carries only one request. */
   readonly isSingleUse?: boolean;
   readonly tls?: ClientTlsOptions;
 }
 
-/** Idle connections to one endpoint that are kept. */
+/** The maximum number of idle connections kept for one endpoint. */
 const MAX_IDLE = 256;
 const IDLE_MS = 60_000;
 
 /**
- * The HTTP/1.1 connections of a worker to one endpoint. The one used last is used first, so that those beyond the need
- * grow old and close.
+ * A worker's HTTP/1.1 connections to one endpoint. The most recently used connection is reused first, so that surplus
+ * connections time out and close.
  */
 export class Http1Connector implements EndpointConnector, ConnectionOwner<Http1UpstreamConnection> {
   readonly endpoint: UpstreamEndpoint;
@@ -75,11 +75,11 @@ export class Http1Connector implements EndpointConnector, ConnectionOwner<Http1U
     connection.park(idleMsOf(connection.keepAliveSeconds));
   }
 
-  /** The idle connection that was used last, unless it may end under the request. */
+  /** Returns the most recently used idle connection, unless the backend might close it during the request. */
   #take(reuse: Reuse): Http1UpstreamConnection | undefined {
     if (reuse === ANY) return this.#idle.pop();
     const latest = reuse === CERTAIN ? this.#idle.at(-1) : undefined;
-    // Where the backend says how long it keeps a connection, none is idle for longer.
+    // If the backend announces a keep-alive timeout, no connection stays idle for longer.
     const isCertain = latest && (latest.keepAliveSeconds > 0 || latest.idleMs <= this.#allowance.certainMs);
     return isCertain ? this.#idle.pop() : undefined;
   }
@@ -116,7 +116,9 @@ export class Http1Connector implements EndpointConnector, ConnectionOwner<Http1U
   }
 }
 
-/** Shorter than the backend's `Keep-Alive: timeout`, so that it does not close while our request is on its way. */
+/**
+ * Shorter than the backend's `Keep-Alive: timeout`, so that the backend does not close while a request is in transit.
+ */
 function idleMsOf(keepAliveSeconds: number): number {
   if (keepAliveSeconds === 0) return IDLE_MS;
   return Math.min(IDLE_MS, Math.max(keepAliveSeconds * 1000 - 1000, keepAliveSeconds * 500));

@@ -1,8 +1,8 @@
 /**
- * HTTP/1.1 towards clients.
+ * The HTTP/1.1 server for clients.
  *
- * In: accepted connections (after TLS and PROXY headers) with their contexts. Out: exchanges at an
- * {@link ExchangeRunner}. It must not know routes, filters, caches or backends.
+ * It takes accepted connections (after TLS and PROXY headers) with their contexts, and starts exchanges at an
+ * {@link ExchangeRunner}. It must not depend on routes, filters, caches or backends.
  */
 import type { DownstreamContext } from '../exchange/contracts/downstream.js';
 import type { ExchangeRunner } from '../exchange/exchange-runner.js';
@@ -23,7 +23,7 @@ export interface Http1ServerOptions {
   readonly wheel: TimerWheel;
   readonly buffers: BufferPool;
   readonly timeouts?: DownstreamTimeouts;
-  /** Takes over clear-text connections that begin with the preface of HTTP/2; absent: they are refused with 505. */
+  /** Takes over cleartext connections that begin with the HTTP/2 preface. If absent, they are rejected with 505. */
   readonly http2?: Http2Takeover;
   /** Called for every connection that is no longer served here, because it closed or HTTP/2 took it over. */
   readonly onClosed?: (context: DownstreamContext) => void;
@@ -43,7 +43,7 @@ export class Http1Server {
     this.#worker = new Http1Worker({ ...options, timeouts, closed });
   }
 
-  /** Connections that are open. */
+  /** The number of open connections. */
   get size(): number {
     return this.#connections.size;
   }
@@ -60,7 +60,7 @@ export class Http1Server {
     connection.start(received);
   }
 
-  /** Idle connections close now, the others after the response in progress, which says `Connection: close`. */
+  /** Closes idle connections now, and the others after their current response, which carries `Connection: close`. */
   drain(): void {
     this.#worker.draining = true;
     for (const connection of this.#connections.list()) connection.drain();

@@ -6,23 +6,23 @@ import type { BufferPool } from '../transport/buffer-pool.js';
 import { RawResponseHead } from './raw-heads.js';
 import { newScratch, nextScratch } from './scratch.js';
 
-/** Heads of requests, with a small body behind. */
+/** The buffer size for a request head followed by a small body. */
 const SCRATCH_BYTES = 128 * 1024;
 
 /**
- * What the HTTP/1.1 connections to backends of a worker share; used within one call, nothing is kept across returns to the
- * event loop except buffers that a connection has taken for itself.
+ * The state that a worker's HTTP/1.1 backend connections share. It is used within one call. Nothing is kept across
+ * returns to the event loop, except buffers that a connection has taken for itself.
  */
 export class Http1UpstreamWorker {
   readonly transport: Transport;
   readonly wheel: TimerWheel;
   readonly counters: Counters;
   readonly buffers: BufferPool;
-  /** Where heads are written. */
+  /** The buffer that heads are written to. */
   scratch = newScratch(SCRATCH_BYTES);
   readonly head = new RawResponseHead();
   readonly chunk = new BodyChunk();
-  /** Where idle connections without a buffer read: whatever comes there is one byte too many. */
+  /** The read buffer for idle connections that have no buffer. Any byte that arrives here is unsolicited. */
   readonly trap = Buffer.allocUnsafeSlow(64);
 
   constructor(options: {

@@ -8,7 +8,7 @@ import { RawRequestHead } from './raw-heads.js';
 import { ResponseForm } from './response-encoder.js';
 import { newScratch, nextScratch } from './scratch.js';
 
-/** A client connection, as far as its worker knows it. */
+/** The worker's view of a client connection. */
 interface ServedConnection {
   readonly context: DownstreamContext;
 }
@@ -16,13 +16,13 @@ interface ServedConnection {
 /** The bytes begin an HTTP/2 connection by prior knowledge; the callee takes the connection over. */
 export type Http2Takeover = (transport: Connection, context: DownstreamContext, received: Buffer) => void;
 
-/** Waits of client connections, in ms. */
+/** The timeouts of client connections, in ms. */
 export interface DownstreamTimeouts {
-  /** Without a byte of a request body that is wanted. */
+  /** The maximum wait for the next byte of a request body that is being read. */
   readonly bodyMs: number;
-  /** Without the client taking a byte of the response. */
+  /** The maximum wait for the client to accept another byte of the response. */
   readonly writeMs: number;
-  /** For the client to close after the last response. */
+  /** The maximum wait for the client to close after the last response. */
   readonly lingerMs: number;
 }
 
@@ -32,21 +32,21 @@ export const DEFAULT_DOWNSTREAM_TIMEOUTS: DownstreamTimeouts = {
   lingerMs: 2_000,
 };
 
-/** Nearly every head, with a small body behind it. */
+/** Fits nearly every head, followed by a small body. */
 const SCRATCH_BYTES = 32 * 1024;
-/** A head of the largest size and what is added to it. */
+/** Fits a head of the maximum size with the headers that are added to it. */
 export const LARGE_SCRATCH_BYTES = 192 * 1024;
-/** Heads that wait for a request; each keeps a few KiB. */
+/** The number of pooled head objects. Each retains a few KiB. */
 const KEPT_HEADS = 256;
 
 /**
- * What the client connections of a worker share. Everything here is used within one call and nothing is kept across
- * returns to the event loop, except buffers and heads that a connection has taken for itself.
+ * The state that a worker's client connections share. It is used within one call. Nothing is kept across returns to the
+ * event loop, except buffers and heads that a connection has taken for itself.
  */
 export class Http1Worker {
-  /** Where reads of all connections without a body in progress land; consumed within `onRead`. */
+  /** The read buffer for all connections without a body in progress. It is consumed within `onRead`. */
   readonly landing = Buffer.allocUnsafeSlow(READ_BYTES);
-  /** Where heads are written. */
+  /** The buffer that heads are written to. */
   scratch = newScratch(SCRATCH_BYTES);
   readonly chunk = new BodyChunk();
   readonly form = new ResponseForm();

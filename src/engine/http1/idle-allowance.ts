@@ -1,6 +1,6 @@
 /** Nearly every server keeps an idle connection at least this long, in ms. */
 const LEAST_MS = 500;
-/** Of the time that a connection has lasted: it may have been about to end. */
+/** The share of an observed idle time that is considered safe, because the connection may have been about to close. */
 const CERTAIN_SHARE = 0.75;
 
 /**
@@ -11,12 +11,15 @@ const CERTAIN_SHARE = 0.75;
 export class IdleAllowance {
   certainMs = LEAST_MS;
 
-  /** A connection that has been idle for so long is still there. */
+  /** Records that a connection is still open after being idle for this long. */
   kept(ms: number): void {
     this.certainMs = Math.max(this.certainMs, ms * CERTAIN_SHARE);
   }
 
-  /** The backend has closed one after so long. A restart looks the same, so `kept` may say more again. */
+  /**
+   * Records that the backend closed a connection after this idle time. A restart looks the same, so `kept` may raise
+   * the estimate again.
+   */
   closed(ms: number): void {
     this.certainMs = Math.min(this.certainMs, ms / 2);
   }

@@ -4,16 +4,16 @@ import { HEADROOM, type PooledBuffer } from '../transport/buffer-pool.js';
 import type { Http1Worker } from './http1-worker.js';
 
 /**
- * Where a client connection reads: the landing that all share, or, while a body or a tunnel is read, a buffer of its own,
- * whose bytes the exchange may borrow.
+ * The read buffer of a client connection. Normally this is the buffer that all connections share. While a body or
+ * tunnel is read, the connection has its own buffer, whose bytes the exchange may borrow.
  */
 export class InboundBuffer {
   own: PooledBuffer | undefined = undefined;
   /** The exchange holds the bytes of the last chunk until it requests more. */
   borrowed = false;
-  /** Bytes that were read but whose turn has not come. */
+  /** Bytes that were read ahead and cannot be processed yet. */
   ahead: Buffer | undefined = undefined;
-  /** What was read and is to be looked at: `bytes[from, to)`. */
+  /** The input to process: `bytes[from, to)`. */
   bytes: Buffer = EMPTY;
   from = 0;
   to = 0;
@@ -28,12 +28,12 @@ export class InboundBuffer {
     this.#transport = transport;
   }
 
-  /** Everything that was read has been passed on and taken. */
+  /** Whether all input has been passed on and consumed. */
   get idle(): boolean {
     return !this.borrowed && this.ahead === undefined;
   }
 
-  /** To be looked at: the bytes of a read, behind what was kept before them. */
+  /** Sets the input to the bytes of a read, appended to any bytes that were kept earlier. */
   locate(buffer: Buffer, length: number): void {
     const { ahead, own } = this;
     if (ahead) {
@@ -46,14 +46,14 @@ export class InboundBuffer {
     this.to = this.from + length;
   }
 
-  /** To be looked at: what was kept. */
+  /** Sets the input to the bytes that were kept. */
   locateAhead(): void {
     const { ahead } = this;
     this.ahead = undefined;
     if (ahead) this.put(ahead);
   }
 
-  /** To be looked at: these bytes. */
+  /** Sets the input to these bytes. */
   put(bytes: Buffer): void {
     this.bytes = bytes;
     this.from = 0;
@@ -74,7 +74,7 @@ export class InboundBuffer {
     return rest;
   }
 
-  /** The rest waits for its turn. */
+  /** Keeps the remaining input for later. */
   keepRest(): void {
     if (this.from < this.to) this.ahead = this.takeRest();
     else this.skip();
@@ -91,7 +91,7 @@ export class InboundBuffer {
     else this.#transport.pause();
   }
 
-  /** The chunk ends what was read: in a buffer of our own the room around it is free. */
+  /** Call when the chunk ends the input. In the connection's own buffer, the space around the chunk is then free. */
   giveRoom(chunk: BodyChunk): void {
     if (chunk.buffer !== this.own?.full) return;
     chunk.roomBefore = chunk.start;
@@ -104,7 +104,7 @@ export class InboundBuffer {
     this.#transport.readInto(this.own.landing);
   }
 
-  /** Nothing more of it is needed, unless it is borrowed. */
+  /** Releases the buffer, unless it is borrowed. */
   giveBack(): void {
     const { own } = this;
     if (!own || this.borrowed) return;
@@ -113,7 +113,10 @@ export class InboundBuffer {
     this.#worker.buffers.release(own);
   }
 
-  /** The exchange is over, but the transport towards the backend may still have bytes of it: a borrowed buffer is left to it. */
+  /**
+   * Called when the exchange has ended. The backend transport may still reference its bytes, so a borrowed buffer is
+   * not released.
+   */
   abandon(): void {
     if (!this.borrowed) return;
     this.borrowed = false;

@@ -168,11 +168,11 @@ function methodAt(buffer: Buffer, start: number, end: number): string {
 
 const NEEDS_MORE = -1;
 
-/** Minor version of `HTTP/1.x` at `at`, {@link NEEDS_MORE}, or the negative status to refuse with. */
+/** Returns the minor version of `HTTP/1.x` at `at`, {@link NEEDS_MORE}, or the negated status to reject with. */
 function versionAt(buffer: Buffer, at: number, end: number): number {
   const available = Math.min(end - at, VERSION.length);
   for (let i = 0; i < available; i++) {
-    // A version of HTTP that is not ours, or something that is not HTTP.
+    // The input is either an unsupported HTTP version or not HTTP at all.
     if (buffer[at + i] !== VERSION[i]) return i === 5 || i === 6 ? -505 : -400;
   }
   if (at + 8 > end) return NEEDS_MORE;

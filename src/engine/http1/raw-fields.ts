@@ -14,7 +14,7 @@ const NAME_END = 1;
 const VALUE_START = 2;
 const VALUE_END = 3;
 const ID = 4;
-/** Id of a field that is no longer there. */
+/** The ID of a removed field. */
 const DROPPED = -1;
 
 /**
@@ -32,7 +32,7 @@ export class RawFields implements Fields {
   readonly #capacity: number;
   readonly #offsets: Int32Array;
   #buffer: Buffer = EMPTY;
-  /** Offset behind the last line. */
+  /** The offset after the last line. */
   #end = 0;
   /** Added fields; a block has the name `''`. Only the first `#added` entries count. */
   readonly #addedNames: string[] = [];
@@ -45,7 +45,7 @@ export class RawFields implements Fields {
     this.#offsets = new Int32Array(capacity * STRIDE);
   }
 
-  /** Makes it empty, for lines of this buffer. */
+  /** Clears the fields, and prepares for lines from this buffer. */
   reset(buffer: Buffer): void {
     this.#buffer = buffer;
     this.count = 0;
@@ -55,7 +55,7 @@ export class RawFields implements Fields {
     this.#end = 0;
   }
 
-  /** Notes a field. False: there are too many. */
+  /** Records a field. Returns false if there are too many. */
   append(nameStart: number, nameEnd: number, valueStart: number, valueEnd: number): boolean {
     if (this.count === this.#capacity) return false;
     const at = this.count++ * STRIDE;
@@ -76,18 +76,18 @@ export class RawFields implements Fields {
     return this.#offsets[(this.count - 1) * STRIDE + VALUE_END] ?? 0;
   }
 
-  /** Gives the last field its number and makes it visible under it. */
+  /** Assigns an ID to the last field, so that it can be found by that ID. */
   identify(id: number): void {
     this.#offsets[(this.count - 1) * STRIDE + ID] = id;
     if (id !== HOST) this.mask |= 1 << id;
   }
 
-  /** The last field is not passed on. */
+  /** Excludes the last field from forwarding. */
   dropLast(): void {
     this.#offsets[(this.count - 1) * STRIDE + ID] = DROPPED;
   }
 
-  /** The `Host` line is not passed on as it came. */
+  /** Excludes the received `Host` line from forwarding. */
   dropHost(): void {
     for (let i = 0; i < this.count; i++) if (this.#id(i) === HOST) this.#offsets[i * STRIDE + ID] = DROPPED;
   }
@@ -283,7 +283,7 @@ export class RawFields implements Fields {
     return this.#buffer.toString('latin1', this.#offsets[at + VALUE_START], this.#offsets[at + VALUE_END]);
   }
 
-  /** Index of the next field of this name, whose number is `id`, from `from` on, or -1. */
+  /** Returns the index of the next field with this name and `id`, starting at `from`, or -1. */
   #find(id: number, name: string, from: number): number {
     if (id !== 0) {
       if ((this.mask & (1 << id)) === 0) return -1;

@@ -3,14 +3,14 @@ import { hostnameOf, type RequestHead, type ResponseHead } from '../exchange/mes
 import { RawFields } from './raw-fields.js';
 import { TargetTexts } from './target-texts.js';
 
-/** Most a head may measure, in bytes. */
+/** The maximum size of a head, in bytes. */
 export const MAX_HEAD_BYTES = 64 * 1024;
-/** Most fields a request may have. */
+/** The maximum number of fields in a request. */
 export const MAX_FIELDS = 100;
-/** Backends set many cookies; they are bounded all the same. */
+/** The limit for responses is higher, because backends set many cookies. */
 export const MAX_RESPONSE_FIELDS = 256;
 
-/** Store that a head keeps between requests; larger heads get one of their own. */
+/** The size of the storage that a head object keeps between requests. Larger heads get a separate allocation. */
 const KEPT_STORE_BYTES = 4096;
 
 /**
@@ -109,7 +109,7 @@ export class RawRequestHead implements RequestHead {
     this.fields.dropHost();
   }
 
-  /** Heads that follow each other mostly name the same host: no other text for it, and none to hash anew. */
+  /** Consecutive requests usually name the same host. Reusing the string avoids allocating and hashing a new one. */
   #receivedHost(): string {
     const known = this.#lastHost;
     const { buffer, hostStart, hostEnd } = this;
@@ -127,7 +127,7 @@ export class RawRequestHead implements RequestHead {
     return (this.#hostname ??= authority === this.#lastHost ? this.#lastHostname : hostnameOf(authority));
   }
 
-  /** The target is forwarded as it came. */
+  /** Whether the target is forwarded exactly as received. */
   get isTargetRaw(): boolean {
     return !this.#pathChanged;
   }
@@ -141,7 +141,7 @@ export class RawRequestHead implements RequestHead {
     return offset + length;
   }
 
-  /** The `Host` line is among the fields' lines. */
+  /** Whether the received `Host` line is forwarded with the other header lines. */
   get isHostRaw(): boolean {
     return !this.#authorityChanged && this.hostEnd > 0;
   }
@@ -167,7 +167,7 @@ export class RawRequestHead implements RequestHead {
   }
 }
 
-/** A response head as received: a view that is valid while the call it is passed to lasts. */
+/** A response head as received. It is a view that is valid only during the call that it is passed to. */
 export class RawResponseHead implements ResponseHead {
   status = 0;
   minor = 1;
@@ -198,5 +198,5 @@ export class RawResponseHead implements ResponseHead {
 }
 
 const EMPTY = Buffer.alloc(0);
-/** Of all requests of the thread. */
+/** Shared by all requests of the thread. */
 const TARGETS = new TargetTexts();

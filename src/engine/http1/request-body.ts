@@ -8,9 +8,9 @@ const LENGTH = 1;
 const CHUNKED = 2;
 const TUNNEL = 3;
 
-/** Cuts the bytes behind a request head into the chunks of its body. */
+/** Splits the bytes after a request head into body chunks. */
 export class RequestBody {
-  /** What was wrong with the framing. */
+  /** Describes the framing error, if any. */
   problem = '';
   trailers: FieldList | undefined = undefined;
   #form = NONE;
@@ -26,7 +26,7 @@ export class RequestBody {
     return this.#form === TUNNEL;
   }
 
-  /** Bytes to come; -1 when that is not known. */
+  /** The number of bytes remaining, or -1 if it is unknown. */
   get left(): number {
     return this.#form === LENGTH ? this.#left : this.#form === NONE ? 0 : -1;
   }

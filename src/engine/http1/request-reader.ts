@@ -7,34 +7,34 @@ import { parseRequestHead } from './parse-head.js';
 import type { RawRequestHead } from './raw-heads.js';
 import { RequestBody } from './request-body.js';
 
-/** What the bytes that come are: the head of the next request, */
+/** The phases of the reader. In this phase, the input is the head of the next request. */
 export const AWAITING_HEAD = 0;
-/** the body of the request in progress, or what the client sends ahead of its turn, */
+/** The input is the body of the current request, or pipelined data. */
 export const SERVING = 1;
-/** what is left of a body whose response is complete: it is read and dropped, */
+/** The input is the rest of a body whose response is complete. It is read and discarded. */
 export const DISCARDING = 2;
-/** of no use: the last response was sent, and the client is given time to read it, */
+/** The input is ignored. The last response was sent, and the client is given time to read it. */
 export const LINGERING = 3;
-/** or not ours to read any more. */
+/** The connection is no longer read here. */
 export const CLOSED = 4;
 
-/** Nothing can be done now; also {@link HEAD_BEGUN} and what follows a last event. */
+/** No progress is possible now. The same holds for {@link HEAD_BEGUN} and after a final event. */
 export const NOTHING = 0;
-/** A first part of a head has come. */
+/** The first part of a head has arrived. */
 export const HEAD_BEGUN = -1;
-/** A request: its head is {@link RequestReader.head}, what came of its body is the worker's chunk. */
+/** A request has arrived. Its head is {@link RequestReader.head}, and the start of its body is the worker's chunk. */
 export const REQUEST = 1;
-/** The worker's chunk is more of its body. */
+/** The worker's chunk is the next part of the request body. */
 export const BODY = 2;
-/** The framing of its body is broken: `problem` says how. */
+/** The framing of the body is invalid. `problem` has the details. */
 export const BROKEN_BODY = 3;
-/** The rest of a body was dropped: the next head may come. */
+/** The rest of a body was discarded, so the next head may follow. */
 export const DISCARDED = 4;
-/** The rest of a body is not worth the reading. */
+/** The rest of a body is too long to be worth reading. */
 export const ENDLESS = 5;
-/** No request that is served: `status` and `problem` say why. */
+/** The request is rejected. `status` and `problem` give the reason. */
 export const BAD_REQUEST = 6;
-/** No HTTP at all, likewise: the connection is closed without a response. */
+/** The input is not HTTP. `problem` gives the reason, and the connection is closed without a response. */
 export const NO_HTTP = 7;
 /** The connection uses HTTP/2. {@link InboundBuffer.takeRest} returns the bytes received. */
 export const PREFACE = 8;
@@ -50,15 +50,18 @@ export type ReadEvent =
   | typeof NO_HTTP
   | typeof PREFACE;
 
-/** What a client may send ahead of its turn before we stop reading. */
+/** The amount of pipelined data that is buffered before reading stops. */
 const MAX_AHEAD_BYTES = 64 * 1024;
 /** How much of an unwanted body is read and discarded to keep the connection alive. */
 const MAX_DISCARDED_BYTES = 256 * 1024;
-/** Looks at one unfinished head that are taken whatever little has come; then only for lines and larger parts. */
+/**
+ * The number of times that an incomplete head is parsed after any read. After that, only a complete line or a larger
+ * part triggers parsing.
+ */
 const EAGER_LOOKS = 32;
 const CR = 13;
 const LF = 10;
-/** `PRI `: nothing but the preface of HTTP/2 begins so (RFC 9113 section 3.4). */
+/** `PRI `, which begins only the HTTP/2 preface (RFC 9113 section 3.4). */
 const PRI = 0x50524920;
 
 /**
@@ -79,10 +82,10 @@ export class RequestReader {
   readonly buffer: InboundBuffer;
   readonly #worker: Http1Worker;
   readonly #context: DownstreamContext;
-  /** Times that the unfinished head was looked at. */
+  /** The number of times that the incomplete head has been parsed. */
   #looks = 0;
   #skippedLine = false;
-  /** No request came yet: the preface of HTTP/2 may. */
+  /** No request has arrived yet, so the HTTP/2 preface is still possible. */
   #first = true;
   #discarded = 0;
 
@@ -97,14 +100,14 @@ export class RequestReader {
     return this.body.active && !this.held && !this.buffer.borrowed;
   }
 
-  /** So much is left of the body that it will not be read only to keep the connection. */
+  /** Whether too much of the body is left to read it merely to keep the connection alive. */
   get isRestLong(): boolean {
     return this.body.left > MAX_DISCARDED_BYTES;
   }
 
   /**
-   * Goes on in what was read, until there is {@link NOTHING} or {@link HEAD_BEGUN}. `mayBegin`: the response before has left,
-   * so that another request may begin.
+   * Returns the next event in the input, until the result is {@link NOTHING} or {@link HEAD_BEGUN}. `mayBegin` means
+   * that the previous response has been sent, so another request may start.
    */
   next(mayBegin: boolean): ReadEvent {
     const { buffer } = this;
@@ -122,7 +125,7 @@ export class RequestReader {
     }
   }
 
-  /** Nothing can be done with the rest now: it is kept until its turn comes, and the buffer given back unless it is needed. */
+  /** Keeps the input that cannot be processed yet, and releases the buffer unless it is still needed. */
   pause(): void {
     if (this.phase < LINGERING) this.buffer.keepRest();
     else this.buffer.skip();
@@ -155,7 +158,7 @@ export class RequestReader {
     this.buffer.ahead = undefined;
   }
 
-  /** The transport is no longer ours. */
+  /** Stops using the transport. */
   leave(): void {
     this.phase = CLOSED;
     this.buffer.leave();
@@ -171,7 +174,7 @@ export class RequestReader {
     this.buffer.setReading(isBodyTurn ? this.flows : (this.buffer.ahead?.length ?? 0) <= MAX_AHEAD_BYTES);
   }
 
-  /** Gives the own buffer back when nothing of it is needed any more. */
+  /** Releases the connection's own buffer if none of its contents are still needed. */
   releaseBuffer(): void {
     if (this.phase !== SERVING || !this.body.active) this.buffer.giveBack();
   }
@@ -180,7 +183,7 @@ export class RequestReader {
     const { buffer } = this;
     const { bytes, to } = buffer;
     if (bytes[buffer.from] === CR && !this.#skippedLine) {
-      // RFC 9112 section 2.2: one empty line before a request is an old client's habit.
+      // RFC 9112 section 2.2: old clients may send one empty line before a request.
       if (buffer.from + 1 >= to) return NOTHING;
       this.#skippedLine = bytes[buffer.from + 1] === LF;
       if (this.#skippedLine) buffer.from += 2;
@@ -189,7 +192,7 @@ export class RequestReader {
     const start = buffer.from;
     if (this.#first && this.#worker.http2 && start + 4 <= to && bytes.readUInt32BE(start) === PRI)
       return PREFACE;
-    // A head that dribbles in is parsed again for a whole line or a good part only: the work stays linear.
+    // A slowly arriving head is parsed again only after a whole line or a sizeable part, which keeps the work linear.
     const isWorthLooking = bytes[to - 1] === LF || (to - start) % 256 === 0;
     if (this.#looks++ > EAGER_LOOKS && !isWorthLooking) return NOTHING;
     return this.#parseHead();

@@ -6,7 +6,7 @@ const SLASH = 0x2f;
 /** Marks of the character table: a percent sign, a dot. */
 const NEEDS_NORMALISING = 2 | 4;
 
-/** The authority that was found good last: most requests of a worker come in runs for one host. */
+/** The last authority that passed validation. Most requests of a worker arrive in runs for one host. */
 let lastGood = '';
 
 /**
@@ -46,7 +46,7 @@ function resolveOtherForm(head: RawRequestHead): number {
     head.problem = 'the request target is https on a cleartext connection';
     return 421;
   }
-  // RFC 9112 section 3.2.2: it beats Host, and a new Host is made of it.
+  // RFC 9112 section 3.2.2: the target's authority overrides Host, and a new Host header is generated from it.
   head.authority = authority;
   head.path = rest.startsWith('/') ? rest : `/${rest}`;
   return normalise(head, head.path);

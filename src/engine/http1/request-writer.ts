@@ -11,14 +11,14 @@ import {
 } from './encode-head.js';
 import type { Http1UpstreamWorker } from './http1-upstream-worker.js';
 
-/** Some servers say only then for how long they keep the connection. */
+/** Some servers announce their keep-alive timeout only if the request has this header. */
 const KEEP_ALIVE = Buffer.from('connection: keep-alive\r\n', 'latin1');
 const CLOSE = Buffer.from('connection: close\r\n', 'latin1');
 const CRLF = Buffer.from('\r\n', 'latin1');
 const LAST_CHUNK = Buffer.from('0\r\n\r\n', 'latin1');
 const DATA_END_AND_LAST_CHUNK = Buffer.from('\r\n0\r\n\r\n', 'latin1');
 
-/** The request direction of a connection to a backend. Until it is connected what is written is copied and queued. */
+/** The request direction of a backend connection. Until the connection is established, writes are copied and queued. */
 export class RequestWriter {
   /** The whole request was written (or queued). */
   done = false;
@@ -27,7 +27,7 @@ export class RequestWriter {
   tunnel = false;
   connected = false;
   readonly #worker: Http1UpstreamWorker;
-  /** What the first request says of the connection. */
+  /** The Connection header line for the first request. */
   readonly #connectionField: Buffer;
   #transport: Connection | undefined;
   #chunked = false;
@@ -42,13 +42,13 @@ export class RequestWriter {
     this.#transport = transport;
   }
 
-  /** What follows is a direction of a tunnel, which ends by itself. */
+  /** Switches to relaying one direction of a tunnel, which ends independently. */
   beginTunnel(): void {
     this.tunnel = true;
     this.done = false;
   }
 
-  /** The connection is there: what waited leaves. */
+  /** Sends the queued data once the connection is established. */
   flush(): void {
     this.connected = true;
     this.pending = false;
@@ -58,7 +58,7 @@ export class RequestWriter {
     if (only) this.#write(queue.length === 1 ? only : Buffer.concat(queue));
   }
 
-  /** The head with what there is of the body, in one write unless the body is large. */
+  /** Writes the head and the available part of the body, in one write unless the body is large. */
   begin(head: RequestHead, chunk: BodyChunk): WriteOutcome {
     const { scratch } = this.#worker;
     this.done = chunk.last;

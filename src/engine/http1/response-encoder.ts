@@ -5,9 +5,9 @@ import { statusLine, writeBytes, writeText } from './encode-head.js';
 export const FRAMING_NONE = 0;
 export const FRAMING_LENGTH = 1;
 export const FRAMING_CHUNKED = 2;
-/** By the end of the connection: HTTP/1.0 clients and bodies of unknown length. */
+/** The body ends when the connection closes. Used for HTTP/1.0 clients when the length is unknown. */
 export const FRAMING_CLOSE = 3;
-/** Bytes without a form, after 101. */
+/** Unframed bytes after a 101. */
 export const FRAMING_TUNNEL = 4;
 export type Framing =
   | typeof FRAMING_NONE
@@ -19,13 +19,13 @@ export type Framing =
 const CHUNKED = Buffer.from('transfer-encoding: chunked\r\n', 'latin1');
 const CLOSE = Buffer.from('connection: close\r\n', 'latin1');
 const KEEP_ALIVE = Buffer.from('connection: keep-alive\r\n', 'latin1');
-/** The lines that are added here take less. */
+/** An upper bound for the lines that are added here. */
 const ADDED_BYTES = 256;
 
-/** What the connection knows about the response that the head does not say. */
+/** The connection-level properties of a response that are not in its head. */
 export class ResponseForm {
   framing: Framing = FRAMING_NONE;
-  /** Length to announce where the head has no field for it; -1: none. */
+  /** The length to announce if the head has no Content-Length, or -1 for none. */
   length = -1;
   close = false;
   /** The client uses HTTP/1.0 and requested keep-alive. */

@@ -8,7 +8,7 @@ import type { Http1UpstreamWorker } from './http1-upstream-worker.js';
 import { parseResponseHead } from './parse-head.js';
 import { MAX_HEAD_BYTES, type RawResponseHead } from './raw-heads.js';
 
-/** Nothing is expected: no request was sent, or its response is complete, or given up. */
+/** No input is expected: no request was sent, or its response is complete or was abandoned. */
 export const COMPLETE = 0;
 export const AWAITING_HEAD = 1;
 export const BODY_LENGTH = 2;
@@ -17,17 +17,17 @@ export const BODY_CHUNKED = 3;
 export const BODY_CLOSE = 4;
 export const TUNNEL = 5;
 
-/** What a read has brought: nothing to pass on, */
+/** The outcomes of a read. This one means that there is nothing to pass on. */
 export const NOTHING = 0;
-/** the final head with the first chunk, */
+/** The final head has arrived, with the first chunk. */
 export const HEAD = 1;
-/** another chunk, */
+/** Another chunk has arrived. */
 export const BODY = 2;
-/** or what is no HTTP: `problem` says why. */
+/** The input is not valid HTTP. `problem` gives the reason. */
 export const MALFORMED = 3;
 export type Progress = typeof NOTHING | typeof HEAD | typeof BODY | typeof MALFORMED;
 
-/** Interim responses to one request that are borne. */
+/** The maximum number of interim responses to one request. */
 const MAX_INTERIM = 32;
 const HEAD_TOO_LARGE = 'the response headers are too large';
 
@@ -38,12 +38,12 @@ type InterimHandler = Pick<UpstreamHandler, 'onUpstreamInformational'>;
  * to the worker. The buffer belongs to the connection, and has room for a rewritten head before the bytes.
  */
 export class ResponseReader {
-  /** What the next bytes are. */
+  /** The part of the response that is expected next. */
   phase = COMPLETE;
   problem = '';
   /** The connection can serve another request after this response. */
   keeps = false;
-  /** Seconds that the backend says it keeps it idle; 0: it does not say. */
+  /** The keep-alive timeout that the backend announced, in seconds, or 0 if it announced none. */
   keepAliveSeconds = 0;
   readonly #worker: Http1UpstreamWorker;
   #transport: Connection | undefined;
@@ -64,7 +64,7 @@ export class ResponseReader {
     this.#transport = transport;
   }
 
-  /** Some of the response has come. */
+  /** Whether any part of the response has arrived. */
   get begun(): boolean {
     return this.phase !== AWAITING_HEAD || this.#filled > 0;
   }
@@ -74,7 +74,7 @@ export class ResponseReader {
     return this.#decoder?.trailers;
   }
 
-  /** What comes next is the response to this request. */
+  /** Prepares to read the response to this request. */
   expect(request: RequestHead): void {
     this.phase = AWAITING_HEAD;
     this.keeps = true;
@@ -83,7 +83,7 @@ export class ResponseReader {
     this.#interim = 0;
   }
 
-  /** The end of the connection was the end of the body. */
+  /** Completes a body that is delimited by the end of the connection. */
   complete(): void {
     this.phase = COMPLETE;
   }
@@ -105,12 +105,12 @@ export class ResponseReader {
     this.#transport?.readInto(this.#buffer.wideLanding);
   }
 
-  /** The client's side has the bytes of the last chunk: the buffer is theirs now (`Chunk.pooled`). */
+  /** Hands the buffer over to the client side, which holds the bytes of the last chunk (`Chunk.pooled`). */
   leaveBuffer(): void {
     this.#buffer = undefined;
   }
 
-  /** Nothing is about to be read: the buffer is of more use to others. */
+  /** Returns the buffer to the pool, because no read is imminent. */
   giveBuffer(): void {
     if (this.#buffer) this.#worker.buffers.release(this.#buffer);
     this.#buffer = undefined;
@@ -156,7 +156,7 @@ export class ResponseReader {
     return MALFORMED;
   }
 
-  /** An unfinished head is moved to the start of the buffer, and more is read behind it. */
+  /** Moves an incomplete head to the start of the buffer, so that the next read appends to it. */
   #awaitMore(own: PooledBuffer, at: number, end: number): Progress {
     const length = end - at;
     if (length >= MAX_HEAD_BYTES) return this.#malformed(HEAD_TOO_LARGE);

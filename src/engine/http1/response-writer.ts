@@ -34,29 +34,32 @@ const DATA_END_AND_LAST_CHUNK = Buffer.from('\r\n0\r\n\r\n', 'latin1');
 const COPIED_BYTES = 8 * 1024;
 
 /**
- * The response direction of a client connection: head, framing, body, one response after the other. It writes and says
- * how far it is; what follows from that is the connection's business.
+ * The response direction of a client connection. It writes the head, framing and body of one response after the other,
+ * and reports its progress. The connection decides how to act on that.
  */
 export class ResponseWriter {
   /** A final head was written. */
   begun = false;
-  /** Everything of the response was written. */
+  /** The whole response was written. */
   done = false;
-  /** The transport has not taken everything yet. */
+  /** The transport has not accepted all bytes yet. */
   pending = false;
-  /** The connection ends with this response: said in its head, or the only way to end its body. */
+  /**
+   * The connection closes after this response, because the head says so or because that is the only way to end the
+   * body.
+   */
   close = false;
-  /** The body cannot be ended without the end of the connection. */
+  /** How the end of the body is signalled. */
   framing: Framing = FRAMING_NONE;
   readonly #worker: Http1Worker;
   readonly #transport: Connection;
-  /** Bytes that the announced length leaves to be sent. */
+  /** The number of bytes of the announced length that remain to be sent. */
   #left = 0;
   #isHead = false;
   #minor = 1;
   #upgrade = '';
   #framedEnd = 0;
-  /** The transport still has bytes in it. */
+  /** A buffer that the transport still references. */
   #kept: PooledBuffer | undefined = undefined;
 
   constructor(worker: Http1Worker, transport: Connection) {
@@ -64,7 +67,7 @@ export class ResponseWriter {
     this.#transport = transport;
   }
 
-  /** For the response to this request. `pending` and `close` are of the connection and stay. */
+  /** Prepares for the response to this request. `pending` and `close` belong to the connection and are kept. */
   reset(request: RawRequestHead): void {
     this.#isHead = request.method === 'HEAD';
     this.#minor = request.minor;
@@ -74,7 +77,7 @@ export class ResponseWriter {
     this.framing = FRAMING_NONE;
   }
 
-  /** The transport has taken everything. */
+  /** Called when the transport has accepted all bytes. */
   drained(): void {
     this.pending = false;
     const kept = this.#kept;
@@ -83,7 +86,7 @@ export class ResponseWriter {
     this.#worker.buffers.release(kept);
   }
 
-  /** The response to something that is no request. */
+  /** Responds to input that is not a valid request. */
   refuse(status: number): WriteOutcome {
     this.#isHead = false;
     this.#minor = 1;
@@ -96,7 +99,7 @@ export class ResponseWriter {
   }
 
   informational(head: ResponseHead): void {
-    // RFC 9110 section 15.2: HTTP/1.0 knows no interim responses.
+    // RFC 9110 section 15.2: HTTP/1.0 has no interim responses.
     if (this.begun || this.#minor === 0) return;
     const { scratch } = this.#worker;
     let at = writeBytes(scratch, 0, statusLine(head.status));
@@ -123,7 +126,7 @@ export class ResponseWriter {
     form.close = this.close;
     form.upgrade = this.#upgrade;
     form.announceKeepAlive = this.#minor === 0;
-    // Of what has no body by nature, only what the backend said is passed on.
+    // For a response that never has a body, only the backend's own Content-Length is passed on.
     form.length = this.framing === FRAMING_LENGTH ? this.#left : -1;
     if (head.status === 204) head.fields.remove('content-length');
 
@@ -137,13 +140,13 @@ export class ResponseWriter {
     return this.#keep(chunk, this.#writeHeadAndBody(scratch, end, chunk));
   }
 
-  /** Every client that gets the whole of it with nothing to say about the connection gets the same bytes. */
+  /** Whether the response is complete and needs no connection headers, so that every client gets the same bytes. */
   #isPlain(head: ResponseHead, chunk: BodyChunk): boolean {
     const isWhole = chunk.last && chunk.length > 0 && chunk.length === head.contentLength;
     return isWhole && !this.#isHead && !this.close && this.#minor === 1;
   }
 
-  /** `body`: what `bytes` does not have of it. */
+  /** `body` is the part of the body that is not included in `bytes`. */
   #writeWhole(bytes: Buffer, body: Buffer | undefined): WriteOutcome {
     this.framing = FRAMING_LENGTH;
     this.#left = 0;
@@ -154,7 +157,7 @@ export class ResponseWriter {
     return outcome;
   }
 
-  /** Bytes of their own: they are sent again and again. */
+  /** Encodes into a dedicated buffer, because the bytes are sent repeatedly. */
   #compose(head: ResponseHead, chunk: BodyChunk | undefined): Buffer | undefined {
     const { form, scratch } = this.#worker;
     form.framing = FRAMING_LENGTH;
@@ -171,7 +174,7 @@ export class ResponseWriter {
     return this.#keep(chunk, this.#writeData(chunk));
   }
 
-  /** The buffer of a last chunk is ours when the transport has not taken everything. */
+  /** Takes ownership of the last chunk's buffer if the transport has not accepted all bytes. */
   #keep(chunk: BodyChunk, outcome: WriteOutcome): WriteOutcome {
     if (outcome === PENDING && chunk.pooled) this.#kept = chunk.pooled;
     return outcome;
@@ -236,7 +239,10 @@ export class ResponseWriter {
     }
   }
 
-  /** One write where possible: the head goes before the body in the body's buffer, or the body behind the head. */
+  /**
+   * Uses one write where possible, by placing the head before the body in the body's buffer, or the body after the
+   * head.
+   */
   #writeHeadAndBody(scratch: Buffer, end: number, chunk: BodyChunk): WriteOutcome {
     if (this.framing === FRAMING_NONE || (chunk.length === 0 && !chunk.last))
       return this.#writeScratch(scratch, end);
@@ -309,7 +315,7 @@ export class ResponseWriter {
     return writeChunkSizeBefore(chunk.buffer, chunk.start, chunk.length);
   }
 
-  /** A view costs more than the copy that the transport makes of few bytes. */
+  /** For a few bytes, creating a view costs more than letting the transport copy them. */
   #writeRange(buffer: Buffer, start: number, end: number): WriteOutcome {
     return this.#transport.writeCopy?.(buffer, start, end) === true
       ? WRITTEN

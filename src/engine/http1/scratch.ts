@@ -7,7 +7,7 @@ export function newScratch(length: number): Buffer {
   return Buffer.allocUnsafeSlow(2 * length).subarray(0, length);
 }
 
-/** As long as `scratch`, whose first `end` bytes are left to the transport. */
+/** Returns a buffer of the same length as `scratch`, whose first `end` bytes are left to the transport. */
 export function nextScratch(scratch: Buffer, end: number): Buffer {
   const { buffer, byteOffset, length } = scratch;
   const offset = byteOffset + end;

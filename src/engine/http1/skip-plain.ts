@@ -6,7 +6,7 @@
 const LOW_BITS = 0x7f7f7f7f;
 const TOP_BITS = ~LOW_BITS;
 
-/** Letters and `-`. */
+/** Skips letters and `-`. */
 export function skipPlainName(view: DataView, start: number, end: number): number {
   let at = start;
   for (; at + 4 <= end; at += 4) {
@@ -21,7 +21,7 @@ export function skipPlainName(view: DataView, start: number, end: number): numbe
   return at;
 }
 
-/** Everything but control characters. */
+/** Skips everything except control characters. */
 export function skipPlainValue(view: DataView, start: number, end: number): number {
   let at = start;
   for (; at + 4 <= end; at += 4) {

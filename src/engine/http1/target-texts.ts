@@ -9,7 +9,7 @@ import { viewOf } from '../text/view-of.js';
  */
 export class TargetTexts {
   readonly #pool = new TextPool();
-  /** Mostly the landing that all connections share. */
+  /** Usually the read buffer that all connections share. */
   #buffer: Buffer = EMPTY;
   #view = viewOf(EMPTY);
 

@@ -43,7 +43,7 @@ const CLOSED = 2;
  */
 const WARM_MS = 2_000;
 
-/** An HTTP/1.1 connection to a backend: one request at a time, idle in its pool between two. */
+/** An HTTP/1.1 connection to a backend. It carries one request at a time, and is idle in its pool between requests. */
 export class Http1UpstreamConnection extends Timer implements UpstreamStream, TunnelCodec, Evictable {
   readonly endpoint: UpstreamEndpoint;
   readonly readsAfterWriteFailure = true;
@@ -56,16 +56,19 @@ export class Http1UpstreamConnection extends Timer implements UpstreamStream, Tu
   #state = CONNECTING;
   #handler: UpstreamHandler | undefined;
   #parkedAt = 0;
-  /** How long it stays in the pool after it gave its buffer back. */
+  /** How long the connection stays in the pool after it has released its buffer. */
   #coldMs = 0;
-  /** The handler has the last chunk until it resumes us. */
+  /** The handler holds the last chunk until it resumes the stream. */
   #borrowed = false;
-  /** A call of the handler is running: our buffer may be in use. */
+  /** A handler callback is running, so the buffer may be in use. */
   #calling = false;
-  /** `sendData` said `PENDING`. */
+  /** `sendData` returned `PENDING`. */
   #owesDrain = false;
   #ended = false;
-  /** The transport says when it reads: until then no buffer is needed, and all use the one that is in the processor's cache. */
+  /**
+   * The transport announces each read. No buffer is needed until then, so all connections reuse the one in the CPU
+   * cache.
+   */
   #isNotifiedOfReads = false;
 
   constructor(
@@ -81,7 +84,7 @@ export class Http1UpstreamConnection extends Timer implements UpstreamStream, Tu
     this.#response = new ResponseReader(worker);
   }
 
-  /** Seconds that the backend says it keeps it idle; 0: it does not say. */
+  /** The keep-alive timeout that the backend announced, in seconds, or 0 if it announced none. */
   get keepAliveSeconds(): number {
     return this.#response.keepAliveSeconds;
   }
@@ -122,7 +125,7 @@ export class Http1UpstreamConnection extends Timer implements UpstreamStream, Tu
     this.#request.begin(head, chunk);
   }
 
-  /** In the pool: waits for the next request for `ms`, soon without a buffer of its own. */
+  /** Waits in the pool for the next request for `ms`. The buffer is released after a short time. */
   park(ms: number): void {
     this.#parkedAt = this.#worker.wheel.elapsedMs;
     this.#coldMs = Math.max(ms - WARM_MS, 0);
@@ -135,7 +138,7 @@ export class Http1UpstreamConnection extends Timer implements UpstreamStream, Tu
     else this.#response.keeps = false;
   }
 
-  /** Ends at once: a request in progress fails. */
+  /** Closes immediately. A request in progress fails. */
   close(): void {
     if (this.#handler) this.#fail('truncated', 'the gateway is closing its connections');
     else this.#destroy();
@@ -231,7 +234,7 @@ export class Http1UpstreamConnection extends Timer implements UpstreamStream, Tu
         this.#fail('protocol', this.#response.problem);
         return;
       default:
-      // More must come, or the handler has given up.
+      // More input is needed, or the handler has aborted.
     }
   }
 
@@ -270,7 +273,7 @@ export class Http1UpstreamConnection extends Timer implements UpstreamStream, Tu
     else this.#fail('truncated', code);
   }
 
-  /** Idle for too long. */
+  /** Called when the idle timeout expires. */
   override expire(): void {
     if (!this.#isIdle()) return;
     this.#owner.onKept(this.idleMs);
@@ -278,7 +281,7 @@ export class Http1UpstreamConnection extends Timer implements UpstreamStream, Tu
     else this.#destroy();
   }
 
-  /** The backend ends what is idle. */
+  /** Called when the backend closes an idle connection. */
   #drop(): void {
     this.#owner.onDropped(this.idleMs);
     this.#destroy();
@@ -292,7 +295,7 @@ export class Http1UpstreamConnection extends Timer implements UpstreamStream, Tu
 
   // — the response —
 
-  /** Passes a chunk on, and a head before it. */
+  /** Delivers a chunk, preceded by the head if there is one. */
   #deliver(head: RawResponseHead | undefined, chunk: BodyChunk): void {
     const handler = this.#handler;
     if (!handler) return;
@@ -305,7 +308,7 @@ export class Http1UpstreamConnection extends Timer implements UpstreamStream, Tu
     if (trailers && this.#handler) {
       this.#handler = undefined;
       handler.onUpstreamTrailers(trailers);
-      // Whether its bytes were taken is no longer known.
+      // It is no longer known whether the chunk's bytes were accepted.
       outcome = PENDING;
     }
     this.#calling = false;
@@ -340,7 +343,7 @@ export class Http1UpstreamConnection extends Timer implements UpstreamStream, Tu
     this.#closeTunnel();
   }
 
-  /** Both directions have ended: what is still to be written leaves first. */
+  /** Closes after both directions have ended. Pending writes are sent first. */
   #closeTunnel(): void {
     if (!this.#ended || !this.#request.done) return;
     this.#handler = undefined;

@@ -5,8 +5,8 @@ export const POOLED_LENGTH = 65_536;
 const KEPT = 64;
 
 /**
- * Buffers of one thread that connections borrow while they have something to send or to hold. The borrower is the
- * only one that may touch a buffer until it is given back.
+ * A thread's pool of buffers, which connections borrow while they have data to send or hold. Only the borrower may
+ * touch a buffer until it is released.
  */
 class FrameBufferPool {
   readonly #free: Buffer[] = [];

@@ -2,9 +2,9 @@ const REMEMBERED = 128;
 
 /** The peer reset the stream. */
 export const RESET_BY_PEER = 1;
-/** We did: frames that were on their way are ignored (RFC 9113 §5.4.2). */
+/** This side reset the stream. Frames that were already in transit are ignored (RFC 9113 §5.4.2). */
 export const RESET_BY_US = 2;
-/** Both sides ended it, or it is too long ago. */
+/** Both sides ended the stream, or it closed too long ago to be remembered. */
 export const ENDED = 0;
 
 /**

@@ -1,18 +1,18 @@
 import { Timer, type TimerWheel } from '../time/timer-wheel.js';
 import { type Evictable, IDLE_GRACE_MS } from '../time/idle-connections.js';
 
-/** A connection as its watch sees it. */
+/** The properties of a connection that its watch reads. */
 export interface WatchedConnection {
   readonly closed: boolean;
   readonly stopped: boolean;
   readonly writer: { readonly failed: boolean };
   readonly streams: { readonly size: number };
-  /** A message head is being received, or nothing was yet. */
+  /** A message head is being received, or nothing has been received yet. */
   readonly awaitsHead: boolean;
   readonly hasBacklog: boolean;
   readonly sentBytes: number;
   readonly isDraining: boolean;
-  /** Counts messages: a change is a sign of life. */
+  /** Counts messages. A change indicates activity. */
   readonly activity: number;
   /** Counts reads. */
   readonly reads: number;
@@ -21,7 +21,7 @@ export interface WatchedConnection {
   destroy(): void;
 }
 
-/** In ms. */
+/** All durations are in ms. */
 export interface WatchLimits {
   readonly headMs: number;
   readonly idleMs: number;
@@ -35,7 +35,7 @@ const LONGEST_PERIOD_MS = 2500;
 const PONG_MS = 60_000;
 
 /**
- * Looks at a connection now and then, so that its timeouts cost nothing while frames flow: a limit is met at most one
+ * Checks a connection periodically, so that its timeouts cost nothing while frames flow. A timeout fires at most one
  * period late.
  */
 export class ConnectionWatch extends Timer implements Evictable {

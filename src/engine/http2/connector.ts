@@ -20,7 +20,7 @@ export interface Http2ConnectorOptions {
   readonly endpoint: UpstreamEndpoint;
   /** Time in ms to open a connection. */
   readonly connectTimeoutMs: number;
-  /** HTTP/2 over TLS; `alpn` must be `['h2']`. Absent: h2c by prior knowledge. */
+  /** Enables HTTP/2 over TLS, and `alpn` must be `['h2']`. If absent, h2c with prior knowledge is used. */
   readonly tls?: ClientTlsOptions;
   readonly wheel: TimerWheel;
   readonly counters: Counters;
@@ -29,11 +29,11 @@ export interface Http2ConnectorOptions {
   readonly limits?: WatchLimits;
 }
 
-/** Connections while they have room: fewer mean more frames in each write. */
+/** The number of connections used while they have free streams. Fewer connections mean more frames in each write. */
 const FEW_CONNECTIONS = 4;
-/** Streams on every connection before another one of the few is opened. */
+/** The number of streams on every connection before another of those few connections is opened. */
 const STREAMS_BEFORE_ANOTHER = 128;
-/** Connections when all are full, as with streams that last: beyond, requests wait. */
+/** The connection limit when all connections are full, as with long-lived streams. Beyond it, requests wait. */
 const MAX_CONNECTIONS = 256;
 /**
  * gRPC servers allow one PING per five minutes on a quiet connection, and close connections that send more
@@ -49,11 +49,11 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
   active = 0;
   readonly #options: Http2ConnectorOptions;
   readonly #maxConnections: number;
-  /** Those that take new streams. */
+  /** The connections that accept new streams. */
   #usable: Http2UpstreamConnection[] = [];
-  /** Were open when another one ended, and may have ended with it. */
+  /** Connections that were open when another one ended, and may have been lost with it. */
   #doubtful: readonly Http2UpstreamConnection[] = [];
-  /** Streams that the endpoint has allowed last. */
+  /** The stream limit that the endpoint announced last. */
   #maxStreams: number | undefined;
   readonly #all = new Set<Http2UpstreamConnection>();
   #retired = false;
@@ -79,7 +79,10 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
     for (const connection of [...this.#all]) connection.destroy();
   }
 
-  /** The least loaded, or a new one when all are busy. `isFresh`: of those that were opened since one has ended. */
+  /**
+   * Returns the least loaded connection, or a new one if all are busy. `isFresh` limits the choice to connections
+   * opened since one last ended.
+   */
   #choose(isFresh: boolean): Http2UpstreamConnection {
     let best: Http2UpstreamConnection | undefined;
     for (const connection of this.#usable) {

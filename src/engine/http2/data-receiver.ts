@@ -6,17 +6,17 @@ interface ReceivingStream {
   readonly id: number;
   readonly gone: boolean;
   readonly remoteClosed: boolean;
-  /** @returns false when the body is longer than promised. */
+  /** @returns false if the body is longer than its content-length. */
   countReceived(length: number): boolean;
-  /** Bytes were taken that flow control counts. */
+  /** Records consumed bytes that count towards flow control. */
   consume(length: number): void;
-  /** The message is complete. @returns false when it is shorter than promised. */
+  /** Marks the message as complete. @returns false if it is shorter than its content-length. */
   endRemote(): boolean;
 }
 
 /** What the receiver needs of its connection. */
 export interface DataReceiverHost<S extends ReceivingStream> {
-  /** A stream's turn to take what was gathered. @returns true when the buffer was given away. */
+  /** Delivers the gathered data to a stream. @returns true if the stream took ownership of the buffer. */
   takeGathered(stream: S, last: boolean): boolean;
   onStreamError(id: number, code: number, detail: string): void;
 }
@@ -38,13 +38,13 @@ export class DataReceiver<S extends ReceivingStream> {
     this.#host = host;
   }
 
-  /** A frame for the stream begins. */
+  /** Called at the start of a frame for the stream. */
   begin(stream: S, overhead: number): void {
     this.#stream = stream;
     this.#overhead = overhead;
   }
 
-  /** A part of that frame; `last` when the message ends with it. */
+  /** Receives a part of the current frame. `last` is true if the message ends with it. */
   receive(buffer: Buffer, start: number, end: number, last: boolean): void {
     const stream = this.#stream;
     if (stream === undefined || stream.gone) return;
@@ -71,7 +71,7 @@ export class DataReceiver<S extends ReceivingStream> {
     }
   }
 
-  /** What is received next is this stream's. */
+  /** Assigns the data that is received next to this stream. */
   gatherFor(stream: S): void {
     this.flush();
     this.#gathering = stream;
@@ -81,7 +81,7 @@ export class DataReceiver<S extends ReceivingStream> {
     return this.#gathering === stream;
   }
 
-  /** Hands on what was gathered. */
+  /** Delivers the gathered data. */
   flush(): void {
     const stream = this.#gathering;
     if (stream === undefined) return;
@@ -96,7 +96,7 @@ export class DataReceiver<S extends ReceivingStream> {
     inboundGather.clear();
   }
 
-  /** Nothing more is received. */
+  /** Stops receiving. */
   end(): void {
     this.#stream = undefined;
     this.drop();

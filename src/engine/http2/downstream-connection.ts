@@ -26,13 +26,13 @@ import { inboundGather } from './inbound-gather.js';
 import { CLIENT_PREFACE } from '../http/preface.js';
 import { MALFORMED, readRequest, type RequestTemplate } from './request-head.js';
 
-/** What all HTTP/2 connections of a worker share. */
+/** The options that all HTTP/2 connections of a worker share. */
 export interface Http2DownstreamOptions {
   readonly runner: ExchangeRunner;
   readonly wheel: TimerWheel;
   /** Streams that a client may have open at a time. */
   readonly maxConcurrentStreams: number;
-  /** Time in ms for a client to take any of the DATA that waits for it. */
+  /** The time in ms within which a client must accept some of the pending DATA. */
   readonly writeMs: number;
   /** How long a client with open streams may be silent, in ms, before it is probed with a PING. */
   readonly quietMs: number;
@@ -54,7 +54,7 @@ export class Http2DownstreamConnection extends Http2Connection<
   readonly #onClose: () => void;
   readonly #watch: ConnectionWatch;
   #prefaceLength = 0;
-  /** `announced`: new streams may still be on their way. `final`: the client knows the last one. */
+  /** `announced`: new streams may still be in transit. `final`: the client has been told the last stream ID. */
   #draining: 'no' | 'announced' | 'final' = 'no';
 
   /** @param onClose called once, when the transport has closed. */
@@ -103,12 +103,12 @@ export class Http2DownstreamConnection extends Http2Connection<
     this.writer.ping(PING_PAYLOAD, 0, false);
   }
 
-  /** Ends at once: open requests are lost. */
+  /** Closes immediately. Open requests are lost. */
   close(): void {
     this.fail(NO_ERROR, 'the connection is closed by the gateway');
   }
 
-  /** No stream is open and none will be. */
+  /** Called when no stream is open and no more will be opened. */
   finish(): void {
     if (this.#draining !== 'final' && !this.stopped) this.writer.goAway(this.lastStreamId, NO_ERROR);
     this.#draining = 'final';
@@ -133,7 +133,7 @@ export class Http2DownstreamConnection extends Http2Connection<
   }
 
   protected override isIdle(id: number): boolean {
-    // We never open streams: even identifiers stay idle.
+    // The server never opens streams, so even identifiers stay idle.
     return id % 2 === 0 || id > this.lastStreamId;
   }
 
@@ -210,7 +210,7 @@ export class Http2DownstreamConnection extends Http2Connection<
     if (!isTunnel) stream.expectedLength = contentLength;
     this.streams.add(stream);
     if (ends) stream.endRemote();
-    // What a tunnel carries is not a body: the request is complete without it.
+    // Tunnel data is not a body, so the request is complete without it.
     if (ends || isTunnel) {
       this.flushGathered();
       stream.begin(this.#options.runner, chunk.clear(true));
@@ -230,7 +230,7 @@ export class Http2DownstreamConnection extends Http2Connection<
     stream.takeTrailers(fields.length > 0 ? new FieldList(fields) : undefined);
   }
 
-  /** The codec's own response to what never becomes an exchange. */
+  /** Sends the codec's own response to a request that never becomes an exchange. */
   #sendResponse(id: number, status: number, ends: boolean): void {
     this.#options.runner.reject(this.#context, status, 'refused request head');
     this.encoder.begin();
@@ -238,7 +238,7 @@ export class Http2DownstreamConnection extends Http2Connection<
     this.encoder.field('content-length', '0');
     this.encoder.field(PROXY_STATUS, refusalStatus(status));
     this.writer.headers(id, this.encoder.bytes, this.encoder.length, true);
-    // Also when the client has ended the stream: what else comes on it is then known to be stray.
+    // Also recorded if the client has ended the stream, so that later frames on it are recognised as stray.
     if (!ends) this.refuse(id, NO_ERROR);
     if (!this.control.spend(4)) this.fail(ENHANCE_YOUR_CALM, 'too many bad requests');
   }
@@ -251,7 +251,7 @@ export class Http2DownstreamConnection extends Http2Connection<
   }
 
   override onGoAway(): void {
-    // The client opens no more streams; those that are open are served.
+    // The client opens no more streams. The open streams are still served.
     this.finish();
   }
 
@@ -261,7 +261,7 @@ export class Http2DownstreamConnection extends Http2Connection<
   }
 
   protected override onSettings(): void {
-    // Nothing but the windows concerns requests.
+    // Only the window settings affect requests.
   }
 
   protected override onStreamClosed(): void {
@@ -272,7 +272,7 @@ export class Http2DownstreamConnection extends Http2Connection<
   }
 
   protected override onFailed(): void {
-    // The watch destroys what the client does not close.
+    // The watch destroys the connection if the client does not close it.
   }
 
   protected override onClosed(): void {

@@ -12,7 +12,7 @@ import { Http2Stream, type StreamHost } from './http2-stream.js';
 export class Http2DownstreamStream extends Http2Stream implements DownstreamStream {
   readonly context: DownstreamContext;
   readonly #head: RequestHead;
-  /** Undefined before it begins and after it has released the stream. */
+  /** Undefined before the exchange begins and after it has released the stream. */
   #exchange: InboundExchange | undefined;
   #begun = false;
   #released = false;
@@ -20,18 +20,18 @@ export class Http2DownstreamStream extends Http2Stream implements DownstreamStre
   #isTunnel = false;
   /** The head that was sent has no body after it. */
   #isBodyless = false;
-  /** The tunnel was accepted; what came before flows once the exchange knows. */
+  /** The tunnel was accepted. Data that arrived earlier is delivered once the exchange has been notified. */
   #opensTunnel = false;
 
   constructor(host: StreamHost, context: DownstreamContext, head: RequestHead) {
-    // Bodies flow from the start, but for those that wait for 100 and for tunnels that are not open yet.
+    // Bodies flow from the start, except when the client waits for 100 Continue or a tunnel is not open yet.
     super(host, head.expectContinue || head.upgrade !== '');
     this.context = context;
     this.#head = head;
     this.#awaitsContinue = head.expectContinue;
   }
 
-  /** Of the request in progress. */
+  /** The namespace of the request in progress. */
   get namespace(): string | undefined {
     return this.#exchange?.rule?.namespace;
   }
@@ -40,12 +40,12 @@ export class Http2DownstreamStream extends Http2Stream implements DownstreamStre
     return this.#begun;
   }
 
-  /** @param chunk what came of the body with the head. */
+  /** @param chunk the part of the body that arrived with the head. */
   begin(runner: ExchangeRunner, chunk: BodyChunk): void {
     const { length } = chunk;
     this.#begun = true;
     const exchange = runner.begin(this, this.#head, chunk);
-    // The exchange may be over already: then it may serve another stream by now.
+    // The exchange may already have ended, and may now be serving another stream.
     if (!this.#released) this.#exchange = exchange;
     this.consume(length);
   }
@@ -109,7 +109,7 @@ export class Http2DownstreamStream extends Http2Stream implements DownstreamStre
   }
 
   tunnelEnd(): undefined {
-    // Its connection has other streams.
+    // The connection is shared with other streams.
     return undefined;
   }
 
@@ -134,7 +134,7 @@ export class Http2DownstreamStream extends Http2Stream implements DownstreamStre
 
   protected override onLocalEnd(): void {
     if (this.#isTunnel) return;
-    // RFC 9113 §8.1: the response is complete, the rest of the request is of no interest.
+    // RFC 9113 §8.1: the response is complete, so the rest of the request is not needed.
     this.discardInput();
     this.host.reset(this, NO_ERROR);
   }

@@ -8,7 +8,7 @@ const CONNECTION_SPECIFIC: ReadonlySet<string> = new Set([
   'upgrade',
 ]);
 
-/** What RFC 9110 §6.5.1 says does not belong in trailers, since it would change what was processed already. */
+/** Fields that RFC 9110 §6.5.1 forbids in trailers, because they would affect what has already been processed. */
 const NOT_IN_TRAILERS: ReadonlySet<string> = new Set([
   'content-length',
   'host',
@@ -43,8 +43,8 @@ export function parseContentLength(value: string): number {
 }
 
 /**
- * The fields of a trailer section that may go on.
- * @returns undefined when the section is malformed: pseudo-header fields are not allowed (RFC 9113 §8.1).
+ * Returns the fields of a trailer section that may be forwarded.
+ * @returns undefined if the section is malformed. Pseudo-header fields are not allowed (RFC 9113 §8.1).
  */
 export function readTrailers(fields: readonly string[]): string[] | undefined {
   const kept: string[] = [];

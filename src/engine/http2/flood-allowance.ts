@@ -18,13 +18,13 @@ export class FloodAllowance {
     this.#filledAt = now();
   }
 
-  /** @returns false when the peer has gone too far. */
+  /** @returns false if the peer has exceeded its allowance. */
   spend(amount = 1): boolean {
     this.#left -= amount;
     return this.#left >= 0 || this.#refill();
   }
 
-  /** The peer did something useful. */
+  /** Restores allowance after the peer did useful work. */
   earn(amount: number): void {
     if (this.#left < this.#burst) this.#left = Math.min(this.#burst, this.#left + amount);
   }

@@ -28,13 +28,13 @@ export interface FrameListener<T> {
   /** As {@link FrameSink.onDataBegin}; never stream 0. */
   onDataBegin(id: number, length: number, overhead: number): boolean;
   onData(buffer: Buffer, start: number, end: number, last: boolean): void;
-  /** A whole header block. `form` is what the frames said of it: valid during the call. */
+  /** Receives a complete header block. `form` holds the frames' flags for it, and is valid during the call. */
   onHeaderBlock(id: number, block: HeaderBlock<T>, form: HeaderForm): void;
   onResetFrame(id: number, code: number): void;
-  /** `id` 0: the connection's window. */
+  /** An `id` of 0 refers to the connection's window. */
   onWindowUpdate(id: number, increment: number): void;
   onSettingsFrame(payload: Payload): void;
-  /** The payload is to be sent back. */
+  /** The payload must be echoed in the acknowledgement. */
   onPing(payload: Payload): void;
   onPingAck(): void;
   onGoAway(lastStreamId: number): void;
@@ -70,7 +70,7 @@ export class FrameDispatcher<T> implements FrameSink {
     return this.#listener.stopped;
   }
 
-  /** A message head is being received, or nothing was yet. */
+  /** Whether a message head is being received, or nothing has been received yet. */
   get awaitsHead(): boolean {
     return !this.#settingsReceived || this.#header.stream !== 0 || this.#reader.holdsPart;
   }
@@ -162,7 +162,7 @@ export class FrameDispatcher<T> implements FrameSink {
       return;
     }
     if (!header.complete) return;
-    // Every block is decoded, whatever becomes of its stream: the dynamic table is the connection's.
+    // Every block is decoded regardless of its stream, because the dynamic table belongs to the connection.
     const block = this.#blocks.decode(header.buffer, header.start, header.end);
     if (block === undefined) this.#fail(COMPRESSION_ERROR, 'header block that cannot be decoded');
     else this.#listener.onHeaderBlock(id, block, header);
@@ -175,7 +175,7 @@ export class FrameDispatcher<T> implements FrameSink {
     } else if (!this.#settingsReceived) this.#fail(PROTOCOL_ERROR, 'the first frame is not SETTINGS');
   }
 
-  /** Ignored but for its form (RFC 9113 §5.3.2; RFC 7540 §5.3.1 for the dependency on itself). */
+  /** The frame is validated and then ignored (RFC 9113 §5.3.2; RFC 7540 §5.3.1 for self-dependency). */
   #onPriority(id: number, payload: Payload): void {
     const listener = this.#listener;
     if (payload.end - payload.start !== 5)

@@ -13,7 +13,7 @@ import {
   WINDOW_UPDATE,
 } from './frame.js';
 
-/** What a frame's header alone shows to be an error of the connection (RFC 9113 §6). @returns its code. */
+/** Detects the connection errors that are evident from a frame header alone (RFC 9113 §6). @returns the error code. */
 export function formError(type: number, flags: number, id: number, length: number): number {
   switch (type) {
     case HEADERS:

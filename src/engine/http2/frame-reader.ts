@@ -7,13 +7,13 @@ export interface FrameSink {
   /** A frame's payload is longer than we allow, or its padding longer than its payload. */
   onBadFrame(code: 'size' | 'padding'): void;
   /**
-   * A DATA frame begins. `length` is what flow control counts (RFC 9113 §6.9.1), `overhead` the part of it that is
-   * padding. False: its payload is of no interest.
+   * A DATA frame begins. `length` counts towards flow control (RFC 9113 §6.9.1), and `overhead` is the part of it that
+   * is padding. Returns false to skip the payload.
    */
   onDataBegin(id: number, length: number, overhead: number): boolean;
   /** A part of the payload, perhaps empty; `last` when the frame ends here and has END_STREAM. */
   onData(buffer: Buffer, start: number, end: number, last: boolean): void;
-  /** Any other frame, whole: its payload is `[start, end)`. */
+  /** Receives any other frame, complete. Its payload is `[start, end)`. */
   onFrame(type: number, flags: number, id: number, payload: Payload): void;
 }
 
@@ -33,13 +33,13 @@ class PayloadView implements Payload {
 const NONE: Buffer = Buffer.alloc(0);
 
 /**
- * Cuts a connection's bytes into frames (RFC 9113 §4.1). DATA is handed on as it comes; of other frames a part is
- * kept until the whole is there, so at most 16 KiB are held.
+ * Splits a connection's bytes into frames (RFC 9113 §4.1). DATA is passed on as it arrives. Other frames are buffered
+ * until they are complete, so at most 16 KiB are held.
  */
 export class FrameReader {
   readonly #sink: FrameSink;
   readonly #payload = new PayloadView();
-  /** The beginning of a frame whose end has not come; `#held.length` is what is known to be needed. */
+  /** The start of an incomplete frame. `#held.length` is the number of bytes known to be needed. */
   #held = NONE;
   #heldLength = 0;
   // The DATA frame that is being read.
@@ -55,7 +55,7 @@ export class FrameReader {
     this.#sink = sink;
   }
 
-  /** The beginning of a frame is held whose end has not come; a DATA frame's payload is not held. */
+  /** Whether the start of an incomplete frame is buffered. The payload of a DATA frame is never buffered. */
   get holdsPart(): boolean {
     return this.#heldLength > 0;
   }
@@ -164,7 +164,7 @@ export class FrameReader {
     }
     const taken = Math.min(this.#left, end - at);
     const payload = Math.max(0, Math.min(taken, this.#left - this.#padding));
-    // A zero-length read in the middle of a frame is no updates.
+    // A zero-length read in the middle of a frame has nothing to deliver.
     const isWhole = taken === this.#left;
     this.#left -= taken;
     if (isWhole) this.#inData = false;

@@ -30,9 +30,9 @@ const NONE: Buffer = Buffer.alloc(0);
  * pending, so a slow reader holds one buffer and not one per stream.
  */
 export class FrameWriter implements TurnEndTask {
-  /** The peer, or the transport, can no longer be served: nothing is sent any more. */
+  /** The peer or the transport has failed, so nothing more is sent. */
   failed = false;
-  /** Frames are kept but not written yet (the connection is being made). */
+  /** Frames are buffered but not written yet, because the connection is still being established. */
   corked: boolean;
 
   readonly #transport: Connection;
@@ -46,7 +46,7 @@ export class FrameWriter implements TurnEndTask {
     this.corked = corked;
   }
 
-  /** Nothing waits to be written or to be taken by the transport. */
+  /** Whether no data is waiting to be written or to be accepted by the transport. */
   get idle(): boolean {
     return this.#length === 0 && this.#pending === NONE;
   }
@@ -69,7 +69,7 @@ export class FrameWriter implements TurnEndTask {
 
   payload(source: Buffer, start: number, end: number): void {
     if (this.failed || start === end) return;
-    // The last byte by itself: see `Chunk.copyTo`.
+    // The last byte is copied separately. See `Chunk.copyTo`.
     source.copy(this.#buffer, this.#length, start, end - 1);
     this.#length += end - start;
     this.#buffer[this.#length - 1] = source[end - 1] ?? 0;
@@ -92,7 +92,7 @@ export class FrameWriter implements TurnEndTask {
     } while (at < length);
   }
 
-  /** @param settings identifiers and values by turns. */
+  /** @param settings alternating identifiers and values. */
   settings(settings: readonly number[]): void {
     if (!this.#frame(settings.length * 3, SETTINGS, 0, 0)) return;
     for (let i = 0; i + 1 < settings.length; i += 2) {
@@ -151,14 +151,14 @@ export class FrameWriter implements TurnEndTask {
     else this.failed = true;
   }
 
-  /** The transport has taken what was `PENDING`. */
+  /** Called when the transport has accepted the `PENDING` write. */
   onDrain(): void {
     if (this.#pending !== NONE) bufferPool.release(this.#pending);
     this.#pending = NONE;
     this.#write();
   }
 
-  /** The connection is closed: nothing is with the transport any more. */
+  /** Called when the connection has closed, so the transport no longer holds any buffer. */
   onClose(): void {
     this.failed = true;
     if (this.#pending !== NONE) bufferPool.release(this.#pending);
@@ -189,7 +189,7 @@ export class FrameWriter implements TurnEndTask {
     this.#length = this.#buffer.writeUInt32BE(value, this.#length);
   }
 
-  /** Makes room and sees to it that the turn's end writes it. */
+  /** Makes room in the buffer, and schedules a write at the end of the event loop iteration. */
   #reserve(length: number): boolean {
     if (this.failed) return false;
     if (!this.#scheduled) {

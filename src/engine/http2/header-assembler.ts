@@ -10,9 +10,11 @@ import {
 } from './frame.js';
 import type { Payload } from './frame-reader.js';
 
-/** Most bytes of a header block, coded and decoded. */
+/** The maximum size of a header block in bytes, both encoded and decoded. */
 export const MAX_HEADER_LENGTH = 65_536;
-/** Frames that a header block may be cut into: full ones need five, cutting finer is only done to harm. */
+/**
+ * The maximum number of frames for one header block. Full frames need five, and much finer splitting indicates abuse.
+ */
 const MAX_CONTINUATIONS = 16;
 const NONE: Buffer = Buffer.alloc(0);
 
@@ -75,7 +77,7 @@ export class HeaderAssembler {
     return NO_ERROR;
   }
 
-  /** CVE-2024-27983: a block without end must cost neither memory nor work. */
+  /** CVE-2024-27983: an endless block must not consume unbounded memory or CPU. */
   #collect(source: Buffer, start: number, end: number): number {
     const length = this.#length + end - start;
     if (length > MAX_HEADER_LENGTH || this.#frames > MAX_CONTINUATIONS) return ENHANCE_YOUR_CALM;

@@ -7,14 +7,14 @@ import { HeaderDecoder } from './hpack/header-decoder.js';
  */
 const REMEMBERED_LENGTH = 512;
 const SLOTS = 128;
-/** Looking up costs about as much as it saves when nothing repeats: credit for trying. */
+/** The credit for cache lookups. When nothing repeats, a lookup costs about as much as a hit saves. */
 const CREDIT = 32;
 
-/** A decoded header block and what its reader made of it. */
+/** A decoded header block, with its parsed form. */
 export class HeaderBlock<T> {
-  /** What the reader made of the fields; kept with the block. */
+  /** The parsed form of the fields, cached with the block. */
   template: T | undefined;
-  /** The fields of a trailer section that may go on; kept with the block. */
+  /** The fields of a trailer section that may be forwarded, cached with the block. */
   trailers: readonly string[] | undefined;
   #prepared: FieldBlock | undefined;
   #listed = false;
@@ -26,7 +26,9 @@ export class HeaderBlock<T> {
     readonly neverIndexed: readonly string[] | undefined,
   ) {}
 
-  /** The template's fields for one exchange, which may change them. Those of a block that repeats are prepared once. */
+  /**
+   * Returns the template's fields for one exchange, which may change them. A repeated block's fields are prepared once.
+   */
   list(fields: readonly string[]): FieldList {
     if (this.#prepared) return new FieldList([], this.#prepared);
     // Prepared fields carry no mark that they must not be indexed.
@@ -71,7 +73,7 @@ export class HeaderBlocks<T> {
         return known.block;
       }
       this.#credit -= 2;
-      // After a row of failures a pause, in which each block gives a credit.
+      // After a series of misses, lookups pause, and each block earns one credit.
       if (this.#credit < 0) this.#credit = -CREDIT;
     }
     const decoder = this.#decoder;

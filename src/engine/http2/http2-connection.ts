@@ -41,7 +41,7 @@ export abstract class Http2Connection<S extends Http2Stream, T>
   readonly streams = new StreamTable<S>();
   readonly peer = new PeerSettings();
   sendWindow = DEFAULT_WINDOW;
-  /** Bytes of DATA sent so far: whether a peer that is waited for makes progress. */
+  /** The bytes of DATA sent so far, used to detect whether a slow peer is making progress. */
   sentBytes = 0;
 
   readonly #dispatcher = new FrameDispatcher<T>(this);
@@ -60,9 +60,9 @@ export abstract class Http2Connection<S extends Http2Stream, T>
     this.#isServer = isServer;
   }
 
-  /** A block for a stream: a request, a response or trailers. */
+  /** Receives a header block for a stream: a request, a response or trailers. */
   protected abstract onHeaders(id: number, block: HeaderBlock<T>, ends: boolean): void;
-  /** The peer, or we, never used this stream. */
+  /** Whether neither side has ever used this stream. */
   protected abstract isIdle(id: number): boolean;
   abstract takeGathered(stream: S, last: boolean): boolean;
   abstract onGoAway(lastStreamId: number): void;
@@ -75,12 +75,12 @@ export abstract class Http2Connection<S extends Http2Stream, T>
     return this.peer.maxFrame;
   }
 
-  /** A message head is being received, or nothing was yet. */
+  /** Whether a message head is being received, or nothing has been received yet. */
   get awaitsHead(): boolean {
     return this.#dispatcher.awaitsHead;
   }
 
-  /** DATA waits for the peer. */
+  /** Whether DATA is waiting for the peer to accept it. */
   get hasBacklog(): boolean {
     if (!this.writer.idle) return true;
     for (const stream of this.streams.values()) if (stream.hasOutput) return true;
@@ -111,18 +111,18 @@ export abstract class Http2Connection<S extends Http2Stream, T>
     }
   }
 
-  /** RFC 9113 §5.4.2: RST_STREAM; the peer's fault. */
+  /** RFC 9113 §5.4.2: sends RST_STREAM for an error that the peer caused. */
   protected failStream(id: number, code: number, detail: string): void {
     const stream = this.streams.get(id);
     if (stream) {
       this.reset(stream, code);
       stream.onLost(detail, 'fault');
     } else this.refuse(id, code);
-    // CVE-2025-8671: a peer can make us reset as well as reset itself.
+    // CVE-2025-8671: a peer can provoke resets from this side as well as send its own.
     if (!this.#resets.spend()) this.fail(ENHANCE_YOUR_CALM, 'too many streams were reset');
   }
 
-  /** Resets a stream that never was, or is not any more. */
+  /** Resets a stream that was never opened or is already closed. */
   protected refuse(id: number, code: number): void {
     this.writer.resetStream(id, code);
     this.#remember(id, RESET_BY_US);
@@ -171,7 +171,7 @@ export abstract class Http2Connection<S extends Http2Stream, T>
   // ---- DATA
 
   onDataBegin(id: number, length: number, overhead: number): boolean {
-    // RFC 9113 §6.9: DATA counts for the connection whatever becomes of the stream.
+    // RFC 9113 §6.9: DATA counts towards the connection's window regardless of what happens to the stream.
     if (!this.#receiveFlow.receive(length)) {
       this.fail(FLOW_CONTROL_ERROR, 'more DATA than the connection window allows');
       return false;
@@ -196,7 +196,7 @@ export abstract class Http2Connection<S extends Http2Stream, T>
     this.#data.receive(buffer, start, end, last);
   }
 
-  /** A head was received: it goes on with the body's first part, if that is here already. */
+  /** Called after a head, which is delivered together with the first part of the body if that has already arrived. */
   protected gatherFor(stream: S): void {
     this.#data.gatherFor(stream);
   }
@@ -215,7 +215,7 @@ export abstract class Http2Connection<S extends Http2Stream, T>
     this.failStream(id, code, detail);
   }
 
-  /** A frame that brings nothing. */
+  /** Called for a frame that has no effect. */
   onIdleFrame(): void {
     this.spendControl();
   }
@@ -270,7 +270,7 @@ export abstract class Http2Connection<S extends Http2Stream, T>
       return;
     }
     if (this.#data.isGatheringFor(stream)) {
-      // A response may be complete but for its last, empty frame: what came before the reset counts.
+      // A response may lack only its last, empty frame, so data that arrived before the reset is still delivered.
       if (this.#isServer) this.#data.drop();
       else this.flushGathered();
     }
@@ -321,7 +321,7 @@ export abstract class Http2Connection<S extends Http2Stream, T>
     this.onWritable();
   }
 
-  /** RFC 9113 §6.9.2: windows of open streams move along and may become negative. */
+  /** RFC 9113 §6.9.2: the windows of open streams are adjusted by the difference and may become negative. */
   #moveWindows(delta: number): void {
     for (const stream of this.streams.values()) {
       if (!stream.moveSendWindow(delta)) {

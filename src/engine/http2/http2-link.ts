@@ -6,15 +6,15 @@ import { FrameWriter } from './frame-writer.js';
 /** Bytes that are read and dropped after a fatal error, so that the GOAWAY is not lost to a reset. */
 const MAX_DROPPED = 1_048_576;
 
-/** Where all connections of the thread read; nothing of it is used after `onRead`. */
+/** The read buffer for all connections of the thread. Its contents are not used after `onRead`. */
 const sharedReadBuffer = Buffer.allocUnsafeSlow(65_536);
 
 const PROBE = Buffer.from('presence', 'latin1');
 
-/** An HTTP/2 connection towards its transport: input until it is stopped, output, and the ways in which it ends. */
+/** The transport side of an HTTP/2 connection: reading until it is stopped, writing, and closing. */
 export abstract class Http2Link implements ConnectionHandler {
   readonly writer: FrameWriter;
-  /** A fatal error was made or received: nothing is read any more. */
+  /** A fatal error was sent or received, so nothing more is read. */
   stopped = false;
   /** The transport is closed. */
   closed = false;
@@ -22,10 +22,10 @@ export abstract class Http2Link implements ConnectionHandler {
   protected readonly transport: Connection;
   /** The highest stream that the peer has begun. */
   protected lastStreamId = 0;
-  /** Frames that cost us work and bring nothing: earned back by streams and DATA. */
+  /** The allowance for frames that cost work without carrying data. Streams and DATA replenish it. */
   protected readonly control = new FloodAllowance(1000, 100);
 
-  /** Counts streams: a change is a sign of life. */
+  /** Counts streams. A change indicates activity. */
   get activity(): number {
     return this.lastStreamId;
   }
@@ -43,11 +43,11 @@ export abstract class Http2Link implements ConnectionHandler {
   }
 
   protected abstract onInput(buffer: Buffer, start: number, end: number): void;
-  /** The writer takes DATA again. */
+  /** Called when the writer accepts DATA again. */
   protected abstract onWritable(): void;
-  /** Nothing more is received: streams are lost. */
+  /** Called when nothing more will be received, so open streams are lost. */
   protected abstract onEnded(detail: string): void;
-  /** {@link fail} has ended the connection for us; the peer may still have to notice. */
+  /** {@link fail} has ended the connection on this side. The peer may not have noticed yet. */
   protected abstract onFailed(detail: string): void;
   /** Called once, last. */
   protected abstract onClosed(error: TransportError | undefined): void;
@@ -62,7 +62,7 @@ export abstract class Http2Link implements ConnectionHandler {
   }
 
   onSecure(): void {
-    // TLS was done before the protocol was known.
+    // The TLS handshake completed before the protocol was selected.
   }
 
   onRead(buffer: Buffer, length: number): void {
@@ -81,7 +81,7 @@ export abstract class Http2Link implements ConnectionHandler {
   }
 
   onEnd(): void {
-    // HTTP/2 knows no half-closed connections: streams end by frames.
+    // HTTP/2 has no half-closed connections, because streams end with frames.
     this.transport.destroy();
   }
 

@@ -15,11 +15,11 @@ export interface StreamHost {
   sendWindow: number;
   /** Largest DATA payload. */
   readonly maxFrame: number;
-  /** The stream has DATA that its own window allows: it waits for its turn. */
+  /** Queues a stream that has DATA to send and room in its own window. */
   enqueue(stream: Http2Stream): void;
   /** DATA was sent. */
   onDataSent(length: number, completes: boolean): void;
-  /** How many bytes more than now the stream's receive window may have, for a peer that fills it. */
+  /** Returns by how many bytes the stream's receive window may grow, for a peer that fills it. */
   growth(stream: Http2Stream): number;
   /** We end the stream with RST_STREAM. */
   reset(stream: Http2Stream, code: number): void;
@@ -28,9 +28,9 @@ export interface StreamHost {
 }
 
 /**
- * - `ended`: the connection did.
- * - `fault`: the peer broke a rule on this stream.
- * - `unprocessed`: the peer says that it has not acted on the stream (RFC 9113 §8.7).
+ * - `ended`: the connection ended.
+ * - `fault`: the peer violated the protocol on this stream.
+ * - `unprocessed`: the peer reports that it has not processed the stream (RFC 9113 §8.7).
  */
 export type Loss = 'ended' | 'fault' | 'unprocessed';
 
@@ -53,15 +53,15 @@ export abstract class Http2Stream {
   gone = false;
   /** In the connection's queue of streams that may send. */
   queued = false;
-  /** Bytes of the message that content-length promises, and that came (RFC 9113 §8.1.1); -1: not given. */
+  /** The message length that content-length declares, or -1 if absent, and the length received (RFC 9113 §8.1.1). */
   expectedLength = -1;
   receivedLength = 0;
 
-  /** What the peer may still send, and what it may send at most. */
+  /** The number of bytes that the peer may still send, and the full size of the window. */
   receiveWindow = DEFAULT_WINDOW;
   receiveLimit = DEFAULT_WINDOW;
 
-  // Output that waits: one chunk, then perhaps trailers.
+  // The pending output: one chunk, optionally followed by trailers.
   #out = NONE;
   #outStart = 0;
   #outEnd = 0;
@@ -87,7 +87,7 @@ export abstract class Http2Stream {
     this.#paused = paused;
   }
 
-  /** Becomes as new, on another connection: the peer has not acted on what was sent. */
+  /** Resets the stream for use on another connection, after the peer did not process what was sent. */
   protected renew(host: StreamHost): void {
     this.host = host;
     this.id = 0;
@@ -136,7 +136,7 @@ export abstract class Http2Stream {
     return this.pump(Infinity) ? WRITTEN : PENDING;
   }
 
-  /** Makes what waits independent of its producer. */
+  /** Copies the pending output, so that it no longer depends on its producer's buffer. */
   protected detachOutput(): void {
     if (this.#out === NONE) return;
     this.#out = Buffer.from(this.#out.subarray(this.#outStart, this.#outEnd));
@@ -152,8 +152,8 @@ export abstract class Http2Stream {
   }
 
   /**
-   * Sends at most `frames` DATA frames of what waits, as the windows and the writer allow.
-   * @returns true when nothing waits any more.
+   * Sends at most `frames` DATA frames of the pending output, as the windows and the writer allow.
+   * @returns true if no output is left.
    */
   pump(frames: number): boolean {
     const { host } = this;
@@ -188,7 +188,7 @@ export abstract class Http2Stream {
     return true;
   }
 
-  /** {@link pump} for what was `PENDING`. */
+  /** Runs {@link pump} for a write that was `PENDING`. */
   pumpQueued(frames: number): void {
     if (this.gone || this.#out === NONE) return;
     if (this.pump(frames)) this.onSent();
@@ -210,7 +210,7 @@ export abstract class Http2Stream {
     const { encoder, writer } = this.host;
     encoder.begin();
     encoder.fields(trailers);
-    // Trailers of which nothing is left would be an empty block: an empty DATA frame ends the stream as well.
+    // If no trailers are left, an empty DATA frame ends the stream instead of an empty header block.
     if (encoder.length === 0) writer.data(this.id, 0, true);
     else writer.headers(this.id, encoder.bytes, encoder.length, true);
     this.#closeLocal();
@@ -236,7 +236,7 @@ export abstract class Http2Stream {
     return this.#paused;
   }
 
-  /** The message is complete as far as the peer is concerned. @returns false when it is shorter than promised. */
+  /** Records that the peer has ended the message. @returns false if it is shorter than its content-length. */
   endRemote(): boolean {
     this.remoteClosed = true;
     const complete = this.expectedLength < 0 || this.receivedLength === this.expectedLength;
@@ -244,15 +244,15 @@ export abstract class Http2Stream {
     return complete;
   }
 
-  /** @returns false when the body is longer than promised. */
+  /** @returns false if the body is longer than its content-length. */
   countReceived(length: number): boolean {
     this.receivedLength += length;
     return this.expectedLength < 0 || this.receivedLength <= this.expectedLength;
   }
 
   /**
-   * Hands on received bytes, or keeps a copy while they are not wanted.
-   * @returns true when the chunk's buffer was given away.
+   * Delivers received bytes, or buffers a copy while the input is paused.
+   * @returns true if ownership of the chunk's buffer was transferred.
    */
   take(chunk: BodyChunk): boolean {
     if (this.gone) return false;
@@ -265,7 +265,7 @@ export abstract class Http2Stream {
     return false;
   }
 
-  /** One buffer however small the frames are; the receive window bounds it. */
+  /** Uses one buffer, however small the frames are. The receive window bounds its size. */
   #hold(chunk: BodyChunk): void {
     const needed = this.#heldLength + chunk.length;
     if (needed > this.#held.length) {
@@ -277,7 +277,7 @@ export abstract class Http2Stream {
     this.#heldLength = needed;
   }
 
-  /** The message ended with trailers; without any left it just ends. */
+  /** Ends the message with trailers, or without them if none are left. */
   takeTrailers(fields: FieldList | undefined): void {
     this.#inTrailers = fields;
     if (!this.#paused && this.#heldLength === 0) this.#deliverEnd();
@@ -294,7 +294,7 @@ export abstract class Http2Stream {
     this.#paused = true;
   }
 
-  /** Everything that was handed on has been taken: hand on what came meanwhile. */
+  /** Called when all delivered data has been consumed. Delivers the data that arrived meanwhile. */
   protected resumeInput(): void {
     if (this.#pinned !== NONE) {
       bufferPool.release(this.#pinned);

@@ -15,7 +15,7 @@ class InboundGather {
   #buffer = bufferPool.take();
   #end = ROOM;
 
-  /** @returns how many bytes of `[start, end)` found room. */
+  /** @returns the number of bytes of `[start, end)` that fit. */
   append(source: Buffer, start: number, end: number): number {
     const taken = Math.min(end - start, this.#buffer.length - ROOM_AFTER - this.#end);
     source.copy(this.#buffer, this.#end, start, start + taken);
@@ -23,7 +23,7 @@ class InboundGather {
     return taken;
   }
 
-  /** Everything since the last call, as one chunk; appending starts anew. */
+  /** Returns everything since the last call as one chunk, and starts a new one. */
   finish(last: boolean): BodyChunk {
     const chunk = this.#chunk.set(this.#buffer, ROOM, this.#end, last);
     chunk.roomBefore = ROOM;
@@ -37,7 +37,7 @@ class InboundGather {
     this.#end = ROOM;
   }
 
-  /** The last chunk's buffer belongs to someone else now. */
+  /** Transfers ownership of the last chunk's buffer to its consumer. */
   giveAway(): void {
     this.#buffer = bufferPool.take();
   }

@@ -1,14 +1,14 @@
 import { DEFAULT_WINDOW } from './frame.js';
 import type { FrameWriter } from './frame-writer.js';
 
-/** Receive window of the connection: never what holds a stream back. */
+/** The receive window of the connection. It is large enough never to limit a stream. */
 const CONNECTION_WINDOW = 16 * 1024 * 1024;
-/** What all receive windows may grow together beyond their initial size, and one stream's alone. */
+/** The total growth allowed for all receive windows beyond their initial size, and the limit for a single stream. */
 const GROWTH = 1_835_008;
 const MAX_STREAM_WINDOW = 1_048_576;
 
 /**
- * What a peer may send on one connection (RFC 9113 §5.2): the window of the connection, and how far those of its
+ * Inbound flow control of one connection (RFC 9113 §5.2): the connection's window, and how far the windows of its
  * streams may grow.
  */
 export class ReceiveFlow {
@@ -41,7 +41,7 @@ export class ReceiveFlow {
     return true;
   }
 
-  /** The window of a stream, of which the peer may fill `limit` bytes, grows. @returns by how much. */
+  /** Grows a stream's window from its current size of `limit` bytes. @returns the increase. */
   grow(limit: number): number {
     const growth = Math.min(limit, MAX_STREAM_WINDOW - limit, GROWTH - this.#grown);
     if (growth <= 0) return 0;

@@ -10,21 +10,21 @@ export const MALFORMED = 0;
 const BAD_REQUEST = 400;
 const NOT_IMPLEMENTED = 501;
 
-/** A request as its header block says: what is the same for every request with an equal block. */
+/** The parsed header block of a request, shared by all requests with an identical block. */
 export interface RequestTemplate {
   readonly method: string;
   readonly authority: string;
   /** See {@link hostnameOf}. */
   readonly hostname: string;
   readonly path: string;
-  /** -1: not given. */
+  /** -1 if absent. */
   readonly contentLength: number;
   /** RFC 8441: the `:protocol` of an extended CONNECT, or `''`. */
   readonly upgrade: string;
   readonly expectContinue: boolean;
   readonly acceptsTrailers: boolean;
   readonly bytes: number;
-  /** name, value, …: what is forwarded. */
+  /** The forwarded fields, as alternating names and values. */
   readonly fields: string[];
 }
 
@@ -43,10 +43,10 @@ interface Draft {
 }
 
 /**
- * Checks a decoded header block as RFC 9113 §8 and RFC 8441 ask and takes it apart.
- * @param fields name, value, … as decoded; names are known to be in lower case.
- * @param trusted the peer may say where the request came from.
- * @returns the template, {@link MALFORMED}, or the status to refuse with.
+ * Validates and parses a decoded header block according to RFC 9113 §8 and RFC 8441.
+ * @param fields alternating names and values as decoded. Names are known to be in lower case.
+ * @param trusted the peer is trusted to report where the request came from.
+ * @returns the template, {@link MALFORMED}, or the status to reject with.
  */
 export function readRequest(fields: readonly string[], trusted: boolean): RequestTemplate | number {
   const draft: Draft = {
@@ -81,7 +81,7 @@ function sizeOf(texts: readonly string[]): number {
   return bytes;
 }
 
-/** RFC 9113 §8.3: each at most once, none that is not defined. */
+/** RFC 9113 §8.3: each pseudo-header may occur only once, and unknown ones are invalid. */
 function takePseudoField(draft: Draft, name: string, value: string): boolean {
   switch (name) {
     case ':method':
@@ -116,11 +116,11 @@ function takeField(draft: Draft, name: string, value: string, trusted: boolean):
       draft.host = value;
       return true;
     case 'te':
-      // RFC 9113 §8.2.2: nothing but `trailers`.
+      // RFC 9113 §8.2.2: the only value allowed is `trailers`.
       draft.acceptsTrailers = value.toLowerCase() === 'trailers';
       return draft.acceptsTrailers;
     case 'cookie':
-      // RFC 9113 §8.2.3: crumbs become one field again before they leave HTTP/2.
+      // RFC 9113 §8.2.3: split cookie fields are joined again before they leave HTTP/2.
       draft.cookies = draft.cookies === '' ? value : `${draft.cookies}; ${value}`;
       return true;
     case 'content-length':
@@ -194,7 +194,7 @@ function finish(draft: Draft, bytes: number): RequestTemplate | number {
   };
 }
 
-/** RFC 9113 §8.3.1: origin form, or `*` with OPTIONS. @returns the one form that is matched and forwarded. */
+/** RFC 9113 §8.3.1: origin form, or `*` with OPTIONS. @returns the normalized target that is matched and forwarded. */
 function readTarget(path: string, method: string): string | number {
   if (path.charCodeAt(0) !== 0x2f) return path === '*' && method === 'OPTIONS' ? path : MALFORMED;
   let needsWork = false;

@@ -1,12 +1,12 @@
 import { NEVER_FORWARDED_NAMES } from '../http/known-fields.js';
 import { isConnectionSpecific, parseContentLength } from './field-rules.js';
 
-/** A response as its header block says: what is the same for every response with an equal block. */
+/** The parsed header block of a response, shared by all responses with an identical block. */
 export interface ResponseTemplate {
   readonly status: number;
-  /** -1: not given. */
+  /** -1 if absent. */
   readonly contentLength: number;
-  /** name, value, …: what is forwarded. */
+  /** The forwarded fields, as alternating names and values. */
   readonly fields: string[];
 }
 

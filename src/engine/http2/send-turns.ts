@@ -1,6 +1,6 @@
 import type { Http2Stream } from './http2-stream.js';
 
-/** DATA frames that a waiting stream sends before the next one has its turn. */
+/** The number of DATA frames that a queued stream sends before the next stream is served. */
 const FRAMES_PER_TURN = 1;
 
 /** The round-robin queue of a connection's streams that have DATA to send and room in their own windows. */

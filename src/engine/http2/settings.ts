@@ -17,15 +17,15 @@ import {
 export class PeerSettings {
   headerTableSize = 4096;
   initialWindow = DEFAULT_WINDOW;
-  /** Not more than we ever send. */
+  /** Capped at the largest frame that the gateway sends. */
   maxFrame = MAX_FRAME_LENGTH;
-  /** RFC 9113 leaves it unlimited until the peer says; 100 is what it recommends at least. */
+  /** RFC 9113 sets no limit until the peer announces one. 100 is its recommended minimum. */
   maxConcurrentStreams = 100;
   connectProtocol = false;
 
   /**
-   * Applies one setting; unknown ones are ignored.
-   * @param fromServer the peer is a server, which may not offer to be pushed to.
+   * Applies one setting, and ignores unknown ones.
+   * @param fromServer the peer is a server, which must not enable push.
    * @returns an error code.
    */
   apply(id: number, value: number, fromServer: boolean): number {
@@ -46,7 +46,7 @@ export class PeerSettings {
         if (value < MAX_FRAME_LENGTH || value > 0xff_ffff) return PROTOCOL_ERROR;
         return NO_ERROR;
       case SETTINGS_ENABLE_CONNECT_PROTOCOL:
-        // RFC 8441 §3: once enabled it stays.
+        // RFC 8441 §3: once enabled, the setting cannot be disabled.
         if (value > 1 || (this.connectProtocol && value === 0)) return PROTOCOL_ERROR;
         this.connectProtocol = value === 1;
         return NO_ERROR;

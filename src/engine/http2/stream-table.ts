@@ -24,13 +24,13 @@ export class StreamTable<S extends Numbered> {
 
   /** Adds a stream whose identifier is not in the table yet. */
   add(stream: S): void {
-    // At most half full: a search ends soon.
+    // The table is kept at most half full, so that searches are short.
     if (this.#size * 2 >= this.#slots.length) this.#grow();
     this.#slots[this.#find(stream.id)] = stream;
     this.#size++;
   }
 
-  /** @returns the stream that was there. */
+  /** @returns the removed stream. */
   delete(id: number): S | undefined {
     const slots = this.#slots;
     let hole = this.#find(id);
@@ -51,12 +51,12 @@ export class StreamTable<S extends Numbered> {
     }
   }
 
-  /** The streams now, in no order: the table may change meanwhile. */
+  /** Returns an unordered snapshot of the streams, so the table may change during iteration. */
   values(): S[] {
     return this.#slots.filter((stream) => stream !== undefined);
   }
 
-  /** Where the stream is, or would be. */
+  /** Returns the slot that holds the stream, or the slot where it would be inserted. */
   #find(id: number): number {
     const slots = this.#slots;
     const mask = slots.length - 1;

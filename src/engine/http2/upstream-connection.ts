@@ -21,17 +21,17 @@ import { CLIENT_PREFACE } from '../http/preface.js';
 import { readResponse, type ResponseTemplate } from './response-head.js';
 import { Http2UpstreamStream, type UpstreamStreamOwner } from './upstream-stream.js';
 
-/** Streams we open on one connection, however many the backend allows. */
+/** The maximum number of streams opened on one connection, even if the backend allows more. */
 const MAX_STREAMS = 256;
-/** Requests that wait for a stream of one connection. */
+/** The maximum number of requests that wait for a stream on one connection. */
 const MAX_WAITING = 1024;
-/** Past this identifier a connection is replaced: there are 2^31. */
+/** A connection is replaced past this identifier, because there are only 2^31. */
 const LAST_USABLE_ID = MAX_WINDOW - 2;
 
 /** The callbacks from a connection to the connector that created it. */
 export interface UpstreamConnectionOwner extends UpstreamStreamOwner {
   onConnected(connection: Http2UpstreamConnection): void;
-  /** The backend has said how many streams a connection may have. */
+  /** Called when the backend announces its limit of concurrent streams. */
   onMaxStreams(count: number): void;
   /** Called once: no more streams may be opened. */
   onUnusable(connection: Http2UpstreamConnection): void;
@@ -58,7 +58,7 @@ const NO_TUNNELS: UpstreamFailure = {
 
 const chunk = new BodyChunk();
 
-/** A connection to an HTTP/2 backend: requests out, responses in, many at a time. */
+/** A connection to an HTTP/2 backend, which multiplexes requests and responses. */
 export class Http2UpstreamConnection extends Http2Connection<Http2UpstreamStream, ResponseTemplate> {
   readonly #owner: UpstreamConnectionOwner;
   readonly #secure: boolean;
@@ -84,7 +84,7 @@ export class Http2UpstreamConnection extends Http2Connection<Http2UpstreamStream
     this.sendPreface([SETTINGS_ENABLE_PUSH, 0, SETTINGS_MAX_HEADER_LIST_SIZE, MAX_HEADER_LENGTH]);
   }
 
-  /** Requests on this connection, those that wait included. */
+  /** The number of requests on this connection, including queued ones. */
   get load(): number {
     return this.streams.size + this.#waiting.length + this.#upgrades.length;
   }
@@ -97,7 +97,7 @@ export class Http2UpstreamConnection extends Http2Connection<Http2UpstreamStream
     return this.#nextId;
   }
 
-  /** The watch ends what drains; we only ever finish. */
+  /** The watch closes draining connections. Upstream connections never drain, and only finish their streams. */
   get isDraining(): boolean {
     return !this.#usable;
   }
@@ -125,7 +125,10 @@ export class Http2UpstreamConnection extends Http2Connection<Http2UpstreamStream
     return stream;
   }
 
-  /** RFC 8441 section 3: extended CONNECT is for a server that has said that it knows it, so its settings come first. */
+  /**
+   * RFC 8441 section 3: extended CONNECT requires the server to announce support, so the request waits for its
+   * settings.
+   */
   #holdUpgrade(stream: Http2UpstreamStream, head: RequestHead): void {
     if (!this.#hasSettings && this.#upgrades.length < MAX_WAITING) {
       this.#upgrades.push({ stream, head: PlainRequestHead.of(head) });
@@ -262,7 +265,7 @@ export class Http2UpstreamConnection extends Http2Connection<Http2UpstreamStream
 
   override onGoAway(lastStreamId: number): void {
     this.#retire();
-    // RFC 9113 §6.8: what is above was not and will not be acted upon.
+    // RFC 9113 §6.8: streams above the last identifier were not and will not be processed.
     const detail = 'the backend has sent GOAWAY';
     for (const stream of this.streams.values()) {
       if (stream.id <= lastStreamId) continue;
@@ -296,7 +299,7 @@ export class Http2UpstreamConnection extends Http2Connection<Http2UpstreamStream
     this.#closeIfDone();
   }
 
-  /** Nothing was sent when the connection was never made. */
+  /** If the connection was never established, nothing was sent. */
   protected override onEnded(detail: string): void {
     this.#retire();
     if (!this.#connected) {
@@ -318,7 +321,7 @@ export class Http2UpstreamConnection extends Http2Connection<Http2UpstreamStream
   }
 
   protected override onFailed(): void {
-    // The watch destroys what the backend does not close.
+    // The watch destroys the connection if the backend does not close it.
   }
 
   protected override onClosed(): void {
@@ -327,10 +330,10 @@ export class Http2UpstreamConnection extends Http2Connection<Http2UpstreamStream
   }
 }
 
-/** Codes of the system have no underscore; EPROTO is what an alert of the other side becomes. */
+/** System error codes have no underscore. EPROTO is excluded, because it results from a TLS alert of the peer. */
 const SYSTEM_ERRORS = /^(?:E(?!PROTO)[A-Z0-9]+|ERR_UNKNOWN)$/;
 
-/** Why no connection was made. */
+/** Converts the error of a failed connection attempt. */
 function toFailure(error: TransportError): UpstreamFailure {
   if (isExhaustion(error)) return { kind: 'exhausted', detail: error.code };
   return { kind: SYSTEM_ERRORS.test(error.code) ? 'connect' : 'tls', detail: error.code };

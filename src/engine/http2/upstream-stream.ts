@@ -14,12 +14,12 @@ import { CANCEL, REFUSED_STREAM } from './frame.js';
 import { Http2Stream, type Loss, type StreamHost } from './http2-stream.js';
 import type { ResponseTemplate } from './response-head.js';
 
-/** Where a stream came from, and where it waits. */
+/** The connector that created a stream and queues it. */
 export interface UpstreamStreamOwner {
   readonly endpoint: UpstreamEndpoint;
   /** The stream is over: the request no longer counts as active. */
   onStreamOver(stream: Http2UpstreamStream): void;
-  /** Begins the stream again on another connection. */
+  /** Restarts the stream on another connection. */
   restart(stream: Http2UpstreamStream, head: RequestHead): void;
 }
 
@@ -28,7 +28,7 @@ export interface UpstreamStreamInit {
   readonly reused: boolean;
 }
 
-/** A request of which no more was sent can be begun again when the backend has not acted on it, and how often. */
+/** The size up to which a request that the backend has not processed can be replayed, and the number of replays. */
 const MAX_REPLAYED = 16_384;
 const MAX_RESTARTS = 2;
 
@@ -41,7 +41,7 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
   readonly #owner: UpstreamStreamOwner;
   readonly #handler: UpstreamHandler;
   readonly #head: RequestHead;
-  /** Copies of all that was sent; undefined when that is too much. */
+  /** Copies of all data sent so far. Undefined once that exceeds the replay limit. */
   #sent: Buffer[] | undefined;
   #sentLength = 0;
   #sentLast = false;
@@ -87,14 +87,14 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
 
   // ---- what the connection calls
 
-  /** The first part of the body, which the caller does not keep. */
+  /** Sends the first part of the body, which the caller does not keep. */
   sendFirst(chunk: BodyChunk): void {
     if (this.#endsWithHead || this.#upgrade !== '' || (chunk.length === 0 && !chunk.last)) return;
     this.#note(chunk);
     if (this.send(chunk) === PENDING) this.detachOutput();
   }
 
-  /** Keeps what is sent, for as long as it is little. */
+  /** Keeps a copy of the sent data for replay, as long as it is small. */
   #note(chunk: BodyChunk): void {
     this.#sentLast = chunk.last;
     if (this.#sentLength > MAX_REPLAYED) return;
@@ -121,13 +121,13 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
     if (this.#sentTrailers) this.sendEnd(this.#sentTrailers);
   }
 
-  /** RFC 9113 §8.7: any request may be sent again that the backend has not acted on. */
+  /** RFC 9113 §8.7: any request that the backend has not processed may be sent again. */
   #mayRestart(): boolean {
     if (this.#over || this.#hasHead || this.#upgrade !== '') return false;
     return this.#sentLength <= MAX_REPLAYED && this.#restarts++ < MAX_RESTARTS;
   }
 
-  /** The stream has its identifier: writes the head, and what waited for it. */
+  /** Called once the stream has its identifier. Writes the head and any queued data. */
   start(head: RequestHead, secure: boolean): void {
     this.#writeHead(head, secure, this.#endsWithHead);
     if (this.#endsWithHead) this.endLocal();
@@ -142,7 +142,7 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
     encoder.field(':authority', head.authority);
     encoder.field(':path', head.path);
     if (this.#upgrade !== '') encoder.field(':protocol', this.#upgrade);
-    // RFC 8441 §5: the key is for HTTP/1.1. The head may be tried again, so a copy loses it.
+    // RFC 8441 §5: the key is used only in HTTP/1.1. The head may be retried, so the key is removed from a copy.
     const fields = this.#webSocketKey === '' ? head.fields : head.fields.toList();
     if (this.#webSocketKey !== '') fields.remove('sec-websocket-key');
     encoder.fields(fields);
@@ -154,7 +154,7 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
     this.#handler.onUpstreamInformational(head);
   }
 
-  /** The final head. @returns false when its length cannot be. */
+  /** Handles the final head. @returns false if its content-length is impossible. */
   onHead(template: ResponseTemplate, fields: FieldList): boolean {
     const { status, contentLength } = template;
     this.#hasHead = true;
@@ -201,7 +201,7 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
   }
 
   protected override onLocalEnd(): void {
-    // The response may still come.
+    // The response may still arrive.
   }
 
   override onPeerReset(code: number): void {
@@ -217,7 +217,7 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
     else this.#fail(this.#hasHead ? 'truncated' : 'early', detail);
   }
 
-  /** No connection was made. */
+  /** Called if no connection could be established. */
   onUnconnected(failure: UpstreamFailure): void {
     this.gone = true;
     this.#fail(failure.kind, failure.detail);
@@ -256,7 +256,7 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
   }
 
   tunnelEnd(): undefined {
-    // Its connection has other streams.
+    // The connection is shared with other streams.
     return undefined;
   }
 

@@ -6,7 +6,7 @@ import { TextPool, type PooledText } from '../../text/text-pool.js';
 
 /** The number of cached name spellings, a power of two. Those that share a slot evict each other. */
 const SLOTS = 512;
-/** Longer ones are not. */
+/** Longer names are not cached. */
 const LONGEST_NAME = 128;
 const COLON = 58;
 const CR = 13;
@@ -96,7 +96,7 @@ export class FieldLines {
     this.end = at;
   }
 
-  /** The known bytes come next, and then this one. */
+  /** Whether the known bytes come next, followed by `byte`. */
   #isFollowedBy(known: KnownBytes, byte: number): boolean {
     const end = this.#at + known.length;
     return end < this.#end && this.bytes[end] === byte && known.isAt(this.#view, this.#at);
@@ -113,7 +113,8 @@ export class FieldLines {
     const name = headerName(latin1Slice(bytes, start, end).toLowerCase());
     const line = new LineName(new KnownBytes(this.#view, start, length), name);
     if (length > LONGEST_NAME) return line;
-    // What is pushed out may still be expected after another name: it must not hold a chain of more.
+    // An evicted entry may still be referenced as another name's successor, so it must not keep a chain of entries
+    // alive.
     if (known !== undefined) known.next = undefined;
     return (this.#names[slot] = line);
   }

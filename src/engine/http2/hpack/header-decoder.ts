@@ -12,15 +12,17 @@ const RING = 128;
 let scratch = Buffer.allocUnsafeSlow(4096);
 
 /**
- * Decodes header blocks (RFC 7541) with a dynamic table of at most 4096 bytes. One decoder serves one direction
- * of one connection, and sees every block of it in order: also of streams that were refused or reset.
+ * Decodes header blocks (RFC 7541) with a dynamic table of at most 4096 bytes. One decoder serves one direction of one
+ * connection. It must see every block in order, including those of refused or reset streams.
  */
 export class HeaderDecoder {
-  /** Changes whenever the dynamic table does: what was decoded before holds only within one generation. */
+  /** Changes whenever the dynamic table does. A cached decoding is valid only within one generation. */
   generation = 0;
   /** The last block had a field that RFC 9113 §8.2.1 calls malformed. */
   malformed = false;
-  /** The last block's field list was larger than allowed; its fields are incomplete, the table is right. */
+  /**
+   * The last block's field list exceeded the limit. Its fields are incomplete, but the dynamic table is still correct.
+   */
   tooLarge = false;
   /** Names of the last block's fields that must never be indexed, on any hop (RFC 7541 §6.2.3). */
   neverIndexed: string[] | undefined;
@@ -34,11 +36,11 @@ export class HeaderDecoder {
   #count = 0;
   #size = 0;
   #capacity = MAX_TABLE_SIZE;
-  // Where the block is read, and what the last string and integer were.
+  // The read position in the block, and the results of the last string and integer.
   #at = 0;
   #stringBad = false;
 
-  /** @param maxListSize most bytes of a field list, each field counted with 32 more (RFC 9113 §6.5.2). */
+  /** @param maxListSize the maximum size of a field list in bytes, with 32 added for each field (RFC 9113 §6.5.2). */
   constructor(maxListSize: number) {
     this.#maxListSize = maxListSize;
   }
@@ -154,7 +156,7 @@ export class HeaderDecoder {
     return -1;
   }
 
-  /** RFC 7541 §5.2; checks the bytes on the way. @returns undefined when the coding is wrong. */
+  /** RFC 7541 §5.2. Validates the bytes while decoding. @returns undefined if the encoding is invalid. */
   #string(block: Buffer, end: number, allowed: Uint8Array): string | undefined {
     if (this.#at >= end) return undefined;
     const huffman = ((block[this.#at] ?? 0) & 0x80) !== 0;

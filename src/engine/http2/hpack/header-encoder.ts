@@ -6,14 +6,14 @@ import { FieldLines } from './field-lines.js';
 import { ADAPTIVE, EAGER, headerName, NEVER, PLAIN, type HeaderName } from './header-names.js';
 import { ENTRY_OVERHEAD, STATIC_LENGTH } from './static-table.js';
 
-/** Most bytes of the table we use, however many the peer allows. */
+/** The maximum table size that the encoder uses, even if the peer allows more. */
 const MAX_TABLE_SIZE = 4096;
 /** A power of two that holds every entry of a full table: 4096 / 32. */
 const RING = 128;
-/** Names a connection remembers for indexing; past this it starts anew. */
+/** The number of names that a connection remembers for indexing. Past this limit, the list is pruned. */
 const MAX_NAMES = 256;
 
-/** What one connection remembers of a name. */
+/** The indexing state of a name on one connection. */
 interface SeenName {
   readonly name: HeaderName;
   /** Value → number of the dynamic entry, counted from the connection's first. */
@@ -22,12 +22,12 @@ interface SeenName {
   newest: number;
   /** The last value that did not enter the table. */
   last: string;
-  /** The last value that was found in it, and the number of its entry. */
+  /** The last value that was found in the table, and the number of its entry. */
   found: string;
   foundAt: number;
 }
 
-/** A prepared run of fields as one encoder puts it, while its table is the same. */
+/** A prepared run of fields in one encoder's encoding. It is valid while that encoder's table is unchanged. */
 interface EncodedBlock {
   readonly generation: number;
   readonly bytes: Buffer;
@@ -35,11 +35,11 @@ interface EncodedBlock {
 
 const HOST = headerName('host');
 
-/** Where every encoder of the thread writes: a block is copied out before the next one begins. */
+/** The output buffer for all encoders of the thread. A block is copied out before the next one begins. */
 let scratch = Buffer.allocUnsafeSlow(16_384);
-/** A text on its way to be coded. */
+/** Holds a string before it is encoded. */
 let plain = Buffer.allocUnsafeSlow(4096);
-/** Fields that are bytes. */
+/** Reads fields that are stored as raw bytes. */
 const lines = new FieldLines();
 
 /**
@@ -54,7 +54,7 @@ export class HeaderEncoder {
   #generation = 0;
   readonly #blocks = new WeakMap<FieldBlock, EncodedBlock>();
   readonly #seen = new Map<string, SeenName>();
-  /** Those of them that have a number, by it. */
+  /** The seen names that have an ID, indexed by that ID. */
   readonly #known: (SeenName | undefined)[] = [];
   // The dynamic table: a ring; entry `n` is in slot `n % RING`.
   readonly #owners: SeenName[] = [];
@@ -98,7 +98,7 @@ export class HeaderEncoder {
     else this.field(':status', String(status));
   }
 
-  /** Every field. Prepared ones are copied when they were encoded before. */
+  /** Encodes all fields. Prepared fields are copied if they were encoded before. */
   fields(fields: Fields): void {
     if (!(fields instanceof FieldList)) {
       this.#lines(fields);
@@ -123,19 +123,19 @@ export class HeaderEncoder {
     else this.#indexable(seen, value);
   }
 
-  /** Fields that are bytes as a rule are read from their HTTP/1.1 form: few of them become texts. */
+  /** Fields that are usually stored as bytes are read from their HTTP/1.1 form, so few of them become strings. */
   #lines(fields: Fields): void {
     lines.read(fields);
     for (let name = lines.next(); name !== undefined; name = lines.next()) {
       let value: string | undefined;
       if (name.policy === ADAPTIVE || name.policy === EAGER) value = lines.text();
       else lines.skip();
-      // RFC 9113 §8.3.1: the authority says it.
+      // RFC 9113 §8.3.1: `:authority` replaces the Host header.
       if (name !== HOST) this.#line(this.#seenName(name), value);
     }
   }
 
-  /** @param value undefined when it never repeats: a table is of no use to it. */
+  /** @param value undefined if the value never repeats, so indexing it would be useless. */
   #line(seen: SeenName, value: string | undefined): void {
     const { text, policy } = seen.name;
     if (value !== undefined) {
@@ -208,7 +208,7 @@ export class HeaderEncoder {
     this.#text(value);
   }
 
-  /** The beginning of a literal. */
+  /** Writes the start of a literal. */
   #name(flags: number, { name, newest }: SeenName): void {
     const mask = flags === 0x40 ? 0x3f : 0x0f;
     if (name.staticName > 0) this.#integer(flags, mask, name.staticName);
@@ -260,7 +260,7 @@ export class HeaderEncoder {
     return seen;
   }
 
-  /** Names come without end from a hostile peer: those without a live entry are dropped. */
+  /** A hostile peer can send unlimited names, so names without a live entry are dropped. */
   #forget(): void {
     for (const [text, { name, entries }] of this.#seen) {
       if (entries.size === 0 && name.id < 0) this.#seen.delete(text);

@@ -1,15 +1,15 @@
 import { STATIC_FIELDS, STATIC_LENGTH } from './static-table.js';
 
-/** How a field is put: RFC 7541 §6.2. */
+/** The ways in which a field is encoded (RFC 7541 §6.2). */
 export const ADAPTIVE = 0;
 export const EAGER = 1;
 export const PLAIN = 2;
 export const NEVER = 3;
 
-/** Names whose values are unique: looking for them in the table is of no use. */
+/** Names whose values are unique, so looking them up in the table is useless. */
 const PLAIN_NAMES =
   'x-request-id traceparent tracestate grpc-message grpc-timeout grpc-status-details-bin range';
-/** Names of few values: indexed when first seen. */
+/** Names with few distinct values, which are indexed when first seen. */
 const EAGER_NAMES =
   ':authority user-agent content-type content-encoding accept accept-encoding accept-language cache-control ' +
   'server vary via te grpc-encoding grpc-accept-encoding grpc-status x-forwarded-proto x-forwarded-host ' +
@@ -17,7 +17,7 @@ const EAGER_NAMES =
 /** RFC 7541 §7.1.3: credentials stay out of a table that a guess could probe. */
 const NEVER_NAMES = 'authorization proxy-authorization cookie set-cookie';
 
-/** What is known of a field name, on every connection. */
+/** The properties of a field name that are the same on every connection. */
 export interface HeaderName {
   /** In lower case. */
   readonly text: string;
@@ -25,7 +25,7 @@ export interface HeaderName {
   readonly staticName: number;
   readonly staticValues: ReadonlyMap<string, number>;
   readonly policy: number;
-  /** Number of a name that every connection knows, or -1. */
+  /** The ID of a name that every connection knows, or -1. */
   readonly id: number;
 }
 
