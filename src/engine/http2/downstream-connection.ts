@@ -238,7 +238,7 @@ export class Http2DownstreamConnection extends Http2Connection<
     this.encoder.field('content-length', '0');
     this.encoder.field(PROXY_STATUS, refusalStatus(status));
     this.writer.headers(id, this.encoder.bytes, this.encoder.length, true);
-    // Also recorded if the client has ended the stream, so that later frames on it are recognised as stray.
+    // Also when the client has ended the stream: what else comes on it is then known to be stray.
     if (!ends) this.refuse(id, NO_ERROR);
     if (!this.control.spend(4)) this.fail(ENHANCE_YOUR_CALM, 'too many bad requests');
   }

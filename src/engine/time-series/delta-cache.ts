@@ -28,7 +28,7 @@ import { ObjectResponder } from './respond/object-responder.js';
 import { exceededLimit } from './query/query-limits.js';
 import { RangeResponder } from './respond/range-responder.js';
 
-/** Longest form that is read; a longer query is the backend's alone. */
+/** The maximum size of a form that is read. A longer query is passed to the backend uncached. */
 const MAX_FORM_BYTES = 64 * 1024;
 
 /** Counters for callers that do not read them. */
@@ -36,11 +36,11 @@ const UNREAD = new Float64Array(COUNTERS_LENGTH);
 
 export interface DeltaCacheOptions extends CacheStores {
   readonly background: BackgroundFetcher;
-  /** Where it counts. */
+  /** The counters to increment. */
   readonly counters?: Counters;
-  /** Absent: there is no other thread. */
+  /** Absent if there are no other threads. */
   readonly sharedTable?: FlightTable | undefined;
-  /** In ms since 1970. */
+  /** Returns the time in ms since the Unix epoch. */
   readonly now?: () => number;
 }
 
@@ -70,7 +70,7 @@ export class DeltaCache {
     this.#ahead = new PreliminaryResponses(background, services);
   }
 
-  /** PASS: no query, so the object cache may have it. */
+  /** Returns PASS if the request is not a query, so that the object cache may handle it. */
   admit(exchange: Exchange): CacheVerdict {
     const { request, backend, route } = exchange;
     const policy = backend?.policy;

@@ -14,11 +14,11 @@ const MAX_QUERY_BYTES = 500;
 interface StoredSeriesRecord extends Pick<StoredResponse, 'length' | 'fields'> {
   /** When its oldest data was requested: purges compare with this. */
   readonly arrivedAtMs: number;
-  /** When it was written, which tells two versions of it apart. */
+  /** When the record was written. This distinguishes two versions of it. */
   readonly dateMs: number;
   /** How long after `arrivedAtMs` the second tier keeps it. */
   readonly keepMs: number;
-  /** For operators. */
+  /** The query text, shown to operators. */
   readonly query: string;
 }
 

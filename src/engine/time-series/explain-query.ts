@@ -8,7 +8,7 @@ import { isUnsettled, settledBefore } from './store/volatile-window.js';
 
 interface ExplainTerms {
   readonly requestedAtMs: number;
-  /** What a word of Cache-Status means. */
+  /** Explains a reason that appears in Cache-Status. */
   readonly describeReason: (word: string) => string;
 }
 

@@ -9,40 +9,43 @@ import type { StepGrid, StepRange } from './step-grid.js';
 import type { QueryRequest } from './query/database-request.js';
 
 export interface Provider {
-  /** Whether it may be a query: only then a body is collected, and `read` called. Everything else is the object cache's. */
+  /**
+   * Whether the request may be a query. Only then is its body collected and `read` called. Other requests go to the
+   * object cache.
+   */
   concerns(method: string, path: string): boolean;
-  /** Readings do not depend on when a request came, so that of one that comes again is not made anew. */
+  /** Readings do not depend on the time of the request, so the reading of a repeated request is reused. */
   readonly isTimeless?: true;
-  /** An error in the form of the database; `{"error": …}` when absent. */
+  /** Formats an error the way the database does. Default: `{"error": …}`. */
   describeProblem?(message: string): object;
   /**
-   * What is asked for. It depends only on the request, including its time. Call it through `readQuery`.
+   * Interprets a request. The result depends only on the request, including its time. Call it through `readQuery`.
    * @throws NotSplittable
    */
   read(request: QueryRequest): Reading;
 }
 
 export type Reading =
-  /** Something must be known of the database first. */
+  /** Information from the database is needed first. */
   | {
       readonly type: 'ahead';
       readonly questions: readonly PreliminaryQuery[];
       readonly then: (responses: readonly Buffer[]) => Reading;
     }
-  /** Put together of what is stored and what is missing. */
+  /** The response is assembled from stored and newly fetched steps. */
   | { readonly type: 'range'; readonly seriesQuery: RangeQuery }
-  /** Stored as a whole for a short time. */
+  /** The response is stored as a whole for a short time. */
   | { readonly type: 'object'; readonly seriesQuery: ObjectQuery }
   | {
-      /** For the backend alone. */
+      /** The query is passed to the backend uncached. */
       readonly type: 'backend';
-      /** A word or some with hyphens, for Cache-Status. */
+      /** A word or hyphenated phrase for Cache-Status. */
       readonly reason: string;
-      /** For the limits of the policy; undefined when it cannot be read. */
+      /** Checked against the limits of the policy. Undefined if the size cannot be determined. */
       readonly size?: QuerySize | undefined;
     };
 
-/** A small query, whose response holds for some minutes. */
+/** A small query whose response stays valid for some minutes. */
 export interface PreliminaryQuery {
   /** Everything that the response depends on, except the caller. */
   readonly key: string;
@@ -67,7 +70,7 @@ export interface RangeQuery {
   /** The latest time that every step reads (`@ 1700000000`), in ms since 1970. */
   readonly pinnedMs: number | undefined;
   readonly points: PointFormat;
-  /** Of a response; JSON when absent. */
+  /** The content type of a response. Default: JSON. */
   readonly contentType?: string;
   /** The same query for other steps. */
   ask(steps: StepRange): SubQuery;
@@ -76,18 +79,18 @@ export interface RangeQuery {
    * @throws UncacheableResponse when it is partial, has warnings, is an error or is not understood: it is never stored.
    */
   parse(body: Buffer, steps: StepRange): SeriesResponse;
-  /** The order of two series in a response, by what {@link Series.metric} says of them. */
+  /** Compares two series by their {@link Series.metric}, in the order of a response. */
   compare(metric: string, other: string): number;
   /**
-   * A response as the backend would have written it, in chunks that follow each other. Undefined: what is known in parts does
-   * not say what the whole is.
+   * Writes a response as the backend would have, in consecutive chunks. Returns undefined if the parts do not determine
+   * the whole response.
    */
   write(frame: SeriesFrame, series: readonly JoinedSeries[]): readonly Buffer[] | undefined;
   /** The cache hints in the comments of the query. */
   readonly hints?: QueryHints;
-  /** The frame of a response that is made of neighbouring ones; that of the last when absent. */
+  /** Combines the frames of adjacent responses. By default, the last frame is used. */
   joinFrames?(frames: readonly SeriesFrame[]): SeriesFrame;
-  /** The frame of a response that says that a part of it is missing; without it no such response is given. */
+  /** Adds a warning that part of the response is missing. Without this method, partial responses are not served. */
   warn?(frame: SeriesFrame, warning: string): SeriesFrame;
   /**
    * `ask` requests different rows than the client does, so the two kinds of response are never interchanged.
@@ -100,30 +103,35 @@ export interface ObjectQuery {
   readonly key: string;
   /** The query for operators to read, without credentials. */
   readonly text: string;
-  /** How long a response holds. */
+  /** How long a response stays valid. */
   readonly ttlMs: number;
-  /** The latest data that it reads, in ms since 1970: when that is final, the response holds as long as stored points. */
+  /**
+   * The latest data that the query reads, in ms since the Unix epoch. Once that data is final, the response lasts as
+   * long as stored points.
+   */
   readonly settledAtMs?: number | undefined;
-  /** Whether a response with status 200 may be stored: it is whole and no error. */
+  /** Whether a response with status 200 may be stored, which requires it to be complete and not an error. */
   isWhole(body: Buffer): boolean;
 }
 
 export interface SubQuery {
-  /** With the query string. */
+  /** Includes the query string. */
   readonly path: string;
-  /** In place of the body of the client's request; undefined when that had none. */
+  /** Replaces the body of the client's request. Undefined if that request had none. */
   readonly body: Buffer | undefined;
-  /** Of the body; the client's when absent. */
+  /** The content type of the body. Default: the client's. */
   readonly contentType?: string;
 }
 
-/** How the points of one series stand in a response: text in the order of their times, which is cut and never rewritten. */
+/**
+ * How the points of one series are written in a response: as text in time order, which is sliced but never rewritten.
+ */
 export interface PointFormat {
   /** The separator between two points. */
   readonly separator: Buffer;
   /** The points from one time to another, both included, in ms: a view without separators around it. */
   crop(points: Buffer, fromMs: number, toMs: number): Buffer;
-  /** Times of the first and the last one; undefined when they cannot be read. */
+  /** Returns the times of the first and last point, or undefined if they cannot be read. */
   span(points: Buffer): readonly [firstMs: number, lastMs: number] | undefined;
 }
 

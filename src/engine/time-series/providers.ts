@@ -5,7 +5,7 @@ import { INFLUXDB } from './influxdb/influxdb-provider.js';
 import { PROMETHEUS } from './prometheus/prometheus-provider.js';
 import type { Provider } from './provider.js';
 
-/** What policies may name. */
+/** The providers that a policy may name. */
 export const PROVIDERS: ReadonlyMap<ProviderName, Provider> = new Map([
   ['prometheus', PROMETHEUS],
   ['influxdb', INFLUXDB],

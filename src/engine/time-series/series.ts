@@ -8,7 +8,7 @@ export interface SeriesResponse {
 export interface SeriesFrame {
   readonly head: string;
   readonly tail: string;
-  /** Fields of the response that belong to it, as a flat list of names and values. */
+  /** The response headers that belong to the frame, as a flat list of names and values. */
   readonly fields?: readonly string[];
 }
 
@@ -19,5 +19,5 @@ export interface Series {
   readonly points: Buffer;
 }
 
-/** A response that is for its client alone, and never stored: partial, with warnings, an error, or not understood. */
+/** A response that is sent only to its client and never stored: partial, with warnings, an error, or not understood. */
 export class UncacheableResponse extends Error {}

@@ -28,7 +28,7 @@ export function stepAt({ stepMs, phaseMs }: StepGrid, timeMs: number): number {
   return Math.floor((timeMs - phaseMs) / stepMs);
 }
 
-/** What both have; `to` is before `from` when that is nothing. */
+/** Returns the intersection of two ranges. If it is empty, `to` is before `from`. */
 export function overlapOf(range: StepRange, other: StepRange): StepRange {
   return { from: Math.max(range.from, other.from), to: Math.min(range.to, other.to) };
 }
@@ -37,7 +37,7 @@ export function lengthOf({ from, to }: StepRange): number {
   return to - from + 1;
 }
 
-/** What of `wanted` none of `held` has; `held` is sorted and does not overlap. */
+/** Returns the parts of `wanted` that no range in `held` covers. `held` must be sorted and must not overlap. */
 export function missingRanges(wanted: StepRange, held: readonly StepRange[]): readonly StepRange[] {
   const missing: StepRange[] = [];
   let next = wanted.from;
@@ -49,7 +49,7 @@ export function missingRanges(wanted: StepRange, held: readonly StepRange[]): re
   return [...missing, { from: next, to: wanted.to }];
 }
 
-/** Joins those with the smallest gaps between them until no more than `most` are left. */
+/** Merges the ranges with the smallest gaps between them until at most `most` are left. */
 export function fewerRanges(ranges: readonly StepRange[], most: number): readonly StepRange[] {
   const fewer = [...ranges];
   while (fewer.length > most) {
@@ -62,7 +62,7 @@ export function fewerRanges(ranges: readonly StepRange[], most: number): readonl
   return fewer;
 }
 
-/** What both have; undefined when that is nothing. */
+/** Returns the intersection of two ranges, or undefined if it is empty. */
 export function commonSteps(one: StepRange, other: StepRange): StepRange | undefined {
   const common = overlapOf(one, other);
   return common.from <= common.to ? common : undefined;

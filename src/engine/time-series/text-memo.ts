@@ -1,4 +1,4 @@
-/** Of all keys of one memo together. */
+/** The limit for the total length of all keys in one memo. */
 const MAX_CHARACTERS = 2 * 1024 * 1024;
 
 /** Remembers what was computed from recurring texts. It is emptied when it has too many keys, or too long ones. */

@@ -5,31 +5,34 @@ import { CLICKHOUSE_SQL } from './sql-tokens.js';
 import { timeBucketOf, type TimeBucket } from './time-bucket.js';
 import { timeEndsOf, type TimeEnd } from './time-range.js';
 
-/** `SELECT … FROM … WHERE … GROUP BY bucket, … ORDER BY bucket, …`: its rows come bucket by bucket. */
+/**
+ * A query of the form `SELECT … FROM … WHERE … GROUP BY bucket, … ORDER BY bucket, …`, whose rows are ordered by
+ * bucket.
+ */
 export interface BucketQuery {
   readonly bucket: TimeBucket;
-  /** What stands for a bucket in the query: its alias, or the expression. */
+  /** How the query refers to the bucket: by its alias, or by the expression. */
   readonly bucketName: string;
-  /** From SELECT to the last expression. */
+  /** The text from SELECT to the last expression. */
   readonly selection: string;
   /** The table, with FINAL. */
   readonly source: string;
   /** All conditions, as they were written. */
   readonly where: string;
   readonly ends: readonly TimeEnd[];
-  /** The conditions that say nothing of the window. */
+  /** The conditions that do not concern the window. */
   readonly others: readonly string[];
-  /** From GROUP BY to the last order. */
+  /** The text from GROUP BY to the last ORDER BY term. */
   readonly grouping: string;
   readonly limit: number | undefined;
-  /** As it was written; undefined when none is named. */
+  /** The format as written, or undefined if the query names none. */
   readonly format: string | undefined;
 }
 
 /**
- * Reads a query as deep as the query needs whether every bucket stands for itself; what is not known is taken for
- * dependent on the window.
- * @throws NotCuttable
+ * Parses a query just far enough to decide whether each bucket is independent of the window. Anything unknown is
+ * assumed to depend on the window.
+ * @throws NotSplittable
  */
 export function readBucketQuery(query: string): BucketQuery {
   const reader = new TokenReader(query, CLICKHOUSE_SQL);
@@ -82,14 +85,14 @@ function findBucket(expressions: readonly Expression[]): readonly [Expression, T
   throw new NotSplittable('no-buckets');
 }
 
-/** Words after which a name is no alias. */
+/** Keywords after which a name is not an alias. */
 const BEFORE_COLUMN = /^(?:select|where|and|or|not|by|having|between|in|like|case|when|then|else|from)$/i;
 
-/** An alias that is named like the column would stand for another thing in WHERE. */
+/** An alias with the same name as the column would change the meaning of that name in WHERE. */
 function requireColumn(query: string, column: string): void {
   const name = plainName(column).split('.').at(-1);
   const reader = new TokenReader(query, CLICKHOUSE_SQL);
-  // With or without AS, it follows an expression.
+  // An alias follows an expression, with or without AS.
   let before = reader.next();
   while (reader.peek()) {
     const token = reader.next();
@@ -99,7 +102,7 @@ function requireColumn(query: string, column: string): void {
   }
 }
 
-/** Groups that have the bucket, in the order of buckets. */
+/** Requires the grouping to include the bucket, and the rows to be ordered by bucket. */
 function readGrouping(reader: TokenReader, bucket: Expression): string {
   const start = reader.position;
   if (!reader.accept('group', 'by')) throw new NotSplittable('no-buckets');

@@ -11,21 +11,21 @@ import { queryWindow, type QueryWindow } from './query-window.js';
 import { CLICKHOUSE_SQL } from './sql-tokens.js';
 import { rowsOf, seriesOf, STAMP, STAMPED_ROWS } from './stamped-rows.js';
 
-/** ClickHouse's HTTP interface: the query is in the address, or it is the body. */
+/** ClickHouse's HTTP interface. The query is either in the URL or in the body. */
 export const CLICKHOUSE: Provider = {
   concerns: (method, path) => (method === 'GET' || method === 'POST') && path.endsWith('/'),
   isTimeless: true,
   read: (request) => ({ type: 'range', seriesQuery: queryOf(request) }),
 };
 
-/** Parameters that are understood; others are settings that may change what a response has. */
+/** The supported parameters. Others are settings that may change the contents of a response. */
 const KNOWN = new Set(
   `add_http_cors_header database default_format enable_http_compression max_execution_time
   output_format_json_quote_64bit_integers output_format_json_quote_denormals password query readonly user
   wait_end_of_query`.split(/\s+/),
 );
 
-/** @throws NotCuttable */
+/** @throws NotSplittable */
 function queryOf(request: QueryRequest): RangeQuery {
   const parameters = new URLSearchParams(request.search);
   const others = [...parameters].filter(([name]) => name !== 'query');
@@ -45,7 +45,7 @@ function queryOf(request: QueryRequest): RangeQuery {
     key: JSON.stringify([window.grid, formatName, others.sort(), textOf(query)]),
     text: statement,
     ...window,
-    // A bucket has its time at its start.
+    // A bucket's timestamp is its start.
     lookaheadMs: window.grid.stepMs,
     pinnedMs: undefined,
     points: STAMPED_ROWS,
@@ -68,7 +68,7 @@ const DATE_OF_SECONDS = /\btoDate\((\d{9,10})\)/gi;
 /** A day begins at a multiple of this in every time zone. */
 const ZONE_SECONDS = 900;
 
-/** A query without its window. */
+/** Returns the query text without its window. */
 function textOf({ selection, source, others, grouping, limit }: BucketQuery): readonly unknown[] {
   const conditions = others.map((condition) =>
     condition.includes("'")
@@ -81,7 +81,10 @@ function textOf({ selection, source, others, grouping, limit }: BucketQuery): re
   return [selection, source, conditions, grouping, limit];
 }
 
-/** The client's own conditions stay, for they let all of a whole bucket through; unless the first one begins before them. */
+/**
+ * The client's own conditions are kept, because they match every row of a whole bucket. The exception is a first bucket
+ * that begins before them.
+ */
 function queryFor(
   query: BucketQuery,
   { grid, steps, isRealigned, isWidened }: QueryWindow,
@@ -118,10 +121,10 @@ function subQueryFor(
 
 function readResponse(body: Buffer, format: ResponseFormat, { grid }: QueryWindow): SeriesResponse {
   const text = body.toString();
-  // Texts of a column may be any bytes.
+  // String columns may contain arbitrary bytes.
   if (!Buffer.from(text).equals(body)) throw new UncacheableResponse('no-text');
   const { frame, rows } = format.read(text);
-  // Buckets of hours begin at other times where the server's time zone is no whole number of hours away.
+  // Hourly buckets are shifted if the server's time zone is not a whole number of hours from UTC.
   if (rows.some(({ seconds }) => (Number(seconds) * 1000) % grid.stepMs !== 0))
     throw new UncacheableResponse('buckets-of-another-time-zone');
   return { frame, series: seriesOf(rows) };

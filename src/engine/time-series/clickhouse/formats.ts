@@ -2,7 +2,7 @@ import type { ResponseFormat } from './response-format.js';
 import { JSON_ARRAYS, JSON_OBJECTS } from './json-format.js';
 import { COMMAS, COMMAS_WITH_NAMES, TABS, TABS_WITH_NAMES, TABS_WITH_TYPES } from './lines-format.js';
 
-/** By the names that queries have for them, in lower case. */
+/** The formats by their names in queries, in lower case. */
 export const FORMATS: ReadonlyMap<string, ResponseFormat> = new Map([
   ['json', JSON_OBJECTS],
   ['jsoncompact', JSON_ARRAYS],

@@ -5,7 +5,7 @@ import { STAMP } from './stamped-rows.js';
 interface LinesOptions {
   readonly contentType: string;
   readonly comma: string;
-  /** What the names and types of the columns end with when the last one is the time of the bucket. */
+  /** The endings of the column name and column type lines when the last column is the bucket time. */
   readonly headings: readonly string[];
   readonly lastCell: RegExp;
 }
@@ -16,7 +16,7 @@ function linesFormat({ contentType, comma, headings, lastCell }: LinesOptions): 
     contentType,
     read: (body) => {
       const lines = body.split('\n');
-      // A response that was cut ends within a line, or with the words of an error.
+      // A truncated response ends within a line, or with an error message.
       if (lines.pop() !== '') throw new UncacheableResponse('line-without-an-end');
       const head = headings.map((heading) => {
         const line = lines.shift() ?? '';
@@ -25,7 +25,7 @@ function linesFormat({ contentType, comma, headings, lastCell }: LinesOptions): 
       });
       const rows = lines.map((line) => {
         const [matched, seconds] = lastCell.exec(line) ?? [];
-        // A text in quotes may go on in the next line; where a tab parts columns there are no such texts.
+        // A quoted string may continue on the next line. Tab-separated formats have no such strings.
         const isOpen = comma === ',' && line.split('"').length % 2 === 0;
         if (matched === undefined || seconds === undefined || isOpen)
           throw new UncacheableResponse('row-without-its-time');

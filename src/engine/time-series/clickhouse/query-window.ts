@@ -10,10 +10,10 @@ export interface QueryWindow extends AlignedWindow {
   readonly grid: StepGrid;
 }
 
-/** More buckets are the database's alone. */
+/** A query with more buckets is passed to the database uncached. */
 const MAX_STEPS = 50_000;
 
-/** @throws NotCuttable */
+/** @throws NotSplittable */
 export function queryWindow(
   { ends, bucket: { seconds } }: Pick<BucketQuery, 'ends' | 'bucket'>,
   alignment: StepAlignment,
@@ -24,7 +24,7 @@ export function queryWindow(
   const grid = { stepMs: seconds * 1000, phaseMs: 0 };
   const steps = { from: stepAt(grid, from.ms), to: stepAt(grid, to.isIncluded ? to.ms : to.ms - 1) };
   if (steps.to < steps.from || steps.to - steps.from >= MAX_STEPS) throw new NotSplittable('window');
-  // A column may be finer than a second: only an end that is left out says that all of a bucket is in.
+  // A column may have sub-second precision, so only an exclusive end proves that a whole bucket is included.
   const whole = {
     from: from.isIncluded && from.ms <= timeOf(grid, steps.from) ? steps.from : steps.from + 1,
     to: !to.isIncluded && to.ms >= timeOf(grid, steps.to + 1) ? steps.to : steps.to - 1,

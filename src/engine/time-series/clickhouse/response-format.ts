@@ -1,14 +1,14 @@
 import type { SeriesFrame } from '../series.js';
 import type { StampedRow } from './stamped-rows.js';
 
-/** How ClickHouse writes rows. */
+/** A ClickHouse output format. */
 export interface ResponseFormat {
   readonly contentType: string;
   /**
-   * Takes the column with the time of the bucket out of a response.
+   * Parses a response and extracts the bucket time column.
    * @throws UncacheableResponse
    */
   read(body: string): { readonly frame: SeriesFrame; readonly rows: readonly StampedRow[] };
-  /** @param found how many rows there would be without a limit; undefined when there is none. */
+  /** @param found the number of rows before the limit, or undefined if the query has no limit. */
   write(frame: SeriesFrame, rows: readonly Buffer[], found: number | undefined): readonly Buffer[];
 }

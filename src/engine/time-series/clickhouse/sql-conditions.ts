@@ -38,7 +38,7 @@ function nest(tokens: readonly Token[]): readonly Item[] {
   return items;
 }
 
-/** One part if there is an OR, which binds more weakly. */
+/** Returns a single part if there is an OR, which has lower precedence. */
 function splitAtAnd(items: readonly Item[]): readonly (readonly Item[])[] {
   const parts: Item[][] = [[]];
   let isBetween = false;

@@ -2,12 +2,15 @@ import { NotSplittable, type Token, type TokenReader } from '../syntax/statement
 import { isForbiddenWord, isKnownFunction } from './sql-functions.js';
 
 export interface Expression {
-  /** As it was written, without its alias. */
+  /** The expression as written, without its alias. */
   readonly text: string;
   readonly alias: string | undefined;
 }
 
-/** Reads up to a comma or one of some words outside of brackets, and refuses what depends on more than its rows. */
+/**
+ * Reads up to a comma or one of the `ends` keywords outside brackets. Rejects an expression that depends on more than
+ * its own rows.
+ */
 export function readExpression(reader: TokenReader, ends: readonly string[]): Expression {
   const start = reader.position;
   let depth = 0;
@@ -33,7 +36,7 @@ function requireKnown(reader: TokenReader, token: Token): void {
   if (isForbiddenWord(token.text)) throw new NotSplittable(`word-${token.text.toLowerCase()}`);
   if (reader.is('(') && !isKnownFunction(token.text))
     throw new NotSplittable(`function-${token.text.toLowerCase()}`);
-  // What is looked up in a table changes with the table.
+  // The result of a lookup in a table changes with that table.
   if (token.text.toLowerCase() === 'in' && !isList(reader)) throw new NotSplittable('in-table');
 }
 

@@ -1,6 +1,6 @@
 /**
- * Functions, and words that may stand before a bracket, whose value for a group of rows depends on nothing but these rows:
- * not on the time, other rows, dictionaries or chance.
+ * The functions, and keywords that may precede a bracket, whose value for a group depends only on the rows of that
+ * group, and not on the time, other rows, dictionaries or randomness.
  */
 const KNOWN = new Set(
   `abs and any anyheavy anylast argmax argmin as assumenotnull avg avgif avgweighted between case ceil coalesce concat corr
@@ -16,7 +16,7 @@ const KNOWN = new Set(
     .split(/\s+/),
 );
 
-/** Words that have a value without brackets, or begin what only a whole query has. */
+/** Keywords that yield a value without brackets, or begin a clause that only a complete query has. */
 const FORBIDDEN =
   /^(?:current_\w*|localtime\w*|now|today|yesterday|select|join|over|with|global|offset|any_value)$/;
 

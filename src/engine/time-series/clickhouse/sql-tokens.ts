@@ -1,7 +1,7 @@
 import { enclosed, lineComment, matching, quoted, whitespace } from '../syntax/scanners.js';
 import type { TokenRules } from '../syntax/statement-tokens.js';
 
-/** What ClickHouse's SQL is made of. Parameters (`{name:Type}`), lambdas and casts by `::` are not among it. */
+/** The tokens of ClickHouse SQL. Parameters (`{name:Type}`), lambdas and `::` casts are not supported. */
 export const CLICKHOUSE_SQL: TokenRules = [
   ['skipped', whitespace],
   ['skipped', lineComment('--')],

@@ -14,11 +14,13 @@ export interface StampedRow {
   readonly seconds: string;
 }
 
-/** No format has it within a row. */
+/** This sequence does not occur within a row in any format. */
 const SEPARATOR = Buffer.from('\n\0');
 const COLON = 0x3a;
 
-/** Rows as they are stored, `1700000000:["a", 1]`: a date in a response does not say which moment it means. */
+/**
+ * The stored form of rows, `1700000000:["a", 1]`. The prefix is needed because a date in a response has no time zone.
+ */
 export const STAMPED_ROWS: PointFormat = delimitedPoints({
   separator: SEPARATOR,
   timeAt: (points, start, end) => {
@@ -28,7 +30,7 @@ export const STAMPED_ROWS: PointFormat = delimitedPoints({
   },
 });
 
-/** All rows are one series: those of a bucket have an order of their own. */
+/** All rows form one series, because the rows of a bucket have their own order. */
 export function seriesOf(rows: readonly StampedRow[]): readonly Series[] {
   if (rows.length === 0) return [];
   const text = rows.map(({ seconds, text: row }) => `${seconds}:${row}`).join(SEPARATOR.toString('latin1'));

@@ -4,10 +4,10 @@ import { CLICKHOUSE_SQL } from './sql-tokens.js';
 
 /** An expression that puts rows into buckets of time. */
 export interface TimeBucket {
-  /** The column that it looks at, as it was written. */
+  /** The column that the expression reads, as written. */
   readonly column: string;
   readonly seconds: number;
-  /** What its value is: a date with time, or a number of seconds or ms since 1970. */
+  /** The type of the expression's value: a date and time, or seconds or ms since the Unix epoch. */
   readonly unit: 'date' | 's' | 'ms';
 }
 
@@ -33,7 +33,7 @@ export function timeBucketOf(expression: string): TimeBucket | undefined {
   try {
     const reader = new TokenReader(expression, CLICKHOUSE_SQL);
     const { column, seconds, unit } = readProduct(reader);
-    // Longer ones, and those that do not divide a day, begin at other times in each time zone.
+    // Buckets that are longer than a day, or do not divide a day, begin at different times in each time zone.
     if (reader.peek() || unit === 'quotient' || seconds <= 0 || DAY % seconds !== 0) return undefined;
     return { column, seconds, unit };
   } catch (error) {

@@ -16,7 +16,7 @@ const OPERATORS: ReadonlyMap<string, Omit<TimeEnd, 'ms'>> = new Map([
   ['<', { side: 'to', isIncluded: false }],
 ]);
 
-/** The ends of a window that a condition sets for a column; undefined when it says something else. */
+/** Returns the window bounds that a condition sets for a column, or undefined for any other kind of condition. */
 export function timeEndsOf(condition: string, column: string): readonly TimeEnd[] | undefined {
   try {
     const reader = new TokenReader(condition, CLICKHOUSE_SQL);
@@ -40,7 +40,7 @@ function readEnds(reader: TokenReader): readonly TimeEnd[] {
   return [{ ...operator, ms: readMoment(reader) }];
 }
 
-/** A moment that is the same in every time zone; dates as texts are not. */
+/** Reads a point in time that is independent of the time zone. Date strings do not qualify. */
 function readMoment(reader: TokenReader): number {
   if (reader.accept('fromunixtimestamp64milli', '(')) return readClosing(reader, readNumber(reader));
   if (reader.accept('todatetime', '(')) return readClosing(reader, readSeconds(reader));

@@ -11,22 +11,22 @@ import type { Exchange } from '../../exchange/exchange.js';
 import type { FetchDelays } from './fetch-delays.js';
 
 export interface FetchServices {
-  /** Where the workers agree on who fetches. */
+  /** The table in which workers agree on which of them fetches. */
   readonly sharedTable: FlightTable;
   readonly delays: FetchDelays;
   readonly now: () => number;
 }
 
 interface FetchJob<T> {
-  /** The query, whatever its window: fetches with the same one take about as long. */
+  /** Identifies the query regardless of its window. Fetches with the same key take about equally long. */
   readonly queryKey: string;
-  /** The same in every worker that wants the same response. */
+  /** Identical in every worker that needs the same response. */
   readonly fetchKey: string;
   /** Sends the request in the background, to the backend of an exchange. */
   readonly start: (like: Exchange, done: (outcome: T) => void) => void;
   /** Whether the backend failed. Another fetch that is still running may do better. */
   readonly isFailure: (outcome: T) => boolean;
-  /** Translate an outcome for other workers, and from them. */
+  /** Convert an outcome to and from the form that is shared with other workers. */
   readonly toWorkers: (outcome: T) => FlightOutcome;
   readonly fromWorker: (outcome: FlightOutcome) => T;
   /** Called before the waiting requests get the outcome. */
@@ -41,7 +41,7 @@ export class CollapsedFetch<T> {
   readonly #services: FetchServices;
   readonly #job: FetchJob<T>;
   readonly #callbacks: ((outcome: T) => void)[] = [];
-  /** Requests that wait for a fetch that is not their own. A request alone is never sent twice. */
+  /** The requests that wait for another request's fetch. A request without followers is never sent twice. */
   readonly #followers: Exchange[] = [];
   readonly #claims = new Set<FlightClaim>();
   #fetches = 0;
@@ -79,12 +79,12 @@ export class CollapsedFetch<T> {
     };
   }
 
-  /** For the request that has started the fetch. */
+  /** Waits on behalf of the request that started the fetch. */
   await(done: (outcome: T) => void): void {
     this.#callbacks.push(done);
   }
 
-  /** For any other request. */
+  /** Waits on behalf of any other request. */
   follow(exchange: Exchange, done: (outcome: T) => void): void {
     this.#callbacks.push(done);
     this.#followers.push(exchange);
@@ -118,7 +118,7 @@ export class CollapsedFetch<T> {
     clearTimeout(this.#timer);
     const { delays, now } = this.#services;
     if (!isFailure) delays.note(this.#job.queryKey, now() - startMs);
-    // Workers that wait for a fetch that still hangs look into the store again.
+    // Workers that are waiting for a fetch that still hangs check the store again.
     for (const claim of this.#claims) claim.end(FAILED);
     this.#claims.clear();
     this.#job.onEnd();

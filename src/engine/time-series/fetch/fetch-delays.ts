@@ -1,4 +1,7 @@
-/** How long a fetch may take before a second one starts, in ms: without a history, at least, and at most. */
+/**
+ * How long a fetch may take before a second one starts, in ms: the default without history, the minimum and the
+ * maximum.
+ */
 const DEFAULT_DELAY_MS = 2_000;
 const MIN_DELAY_MS = 1_000;
 const MAX_DELAY_MS = 30_000;
@@ -10,10 +13,10 @@ const MAX_QUERIES = 4096;
 
 /** Learns how long the fetches of each query take, so that a query that is always slow is not sent twice. */
 export class FetchDelays {
-  /** The most recently used comes last. */
+  /** Ordered from least to most recently used. */
   readonly #usualMs = new Map<string, number>();
 
-  /** @param fetches how many have been started. */
+  /** @param fetches the number of fetches started so far. */
   delayMs(key: string, fetches: number): number {
     const usualMs = this.#usualMs.get(key);
     const firstMs = usualMs === undefined ? DEFAULT_DELAY_MS : Math.max(MIN_DELAY_MS, FACTOR * usualMs);

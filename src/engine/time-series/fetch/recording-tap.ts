@@ -11,9 +11,9 @@ export type Recorded =
   | { readonly type: 'response'; readonly response: BackendResponse }
   /** The response is not kept. It still reaches its client, if it has one. */
   | { readonly type: 'too-large'; readonly reason: 'size' | 'memory-budget' | 'encoding' }
-  /** No complete response came. The status is what a client gets instead. */
+  /** No complete response arrived. The client receives this status instead. */
   | { readonly type: 'failed'; readonly status: number }
-  /** The client left before a response came. */
+  /** The client disconnected before a response arrived. */
   | { readonly type: 'lost' };
 
 export function isFailure(recorded: Recorded): boolean {
@@ -21,9 +21,9 @@ export function isFailure(recorded: Recorded): boolean {
 }
 
 export interface RecordingOptions {
-  /** Of the body, before and after decoding. */
+  /** The size limit for the body, both before and after decoding. */
   readonly maxBytes: number;
-  /** Whose share of the memory budget the copies use. */
+  /** The namespace whose share of the memory budget the copies use. */
   readonly namespace: string;
   /** Called once. The copies count towards the memory budget until it returns. */
   readonly done: (recorded: Recorded) => void;
@@ -34,7 +34,7 @@ export interface RecordingOptions {
 /** A body exists as chunks, in one buffer, and as the blocks that are stored. */
 const COPIES = 3;
 
-/** Keeps a response while it passes, as far as the memory budget allows, and decodes it. */
+/** Records a response while it is forwarded, as far as the memory budget allows, and decodes it. */
 export class RecordingTap implements ResponseTap {
   readonly #options: RecordingOptions;
   readonly #lease: MemoryLease;

@@ -59,7 +59,7 @@ export class SeriesFetcher {
     this.#options = options;
   }
 
-  /** @param isAlone does not wait for other workers, because what they have fetched was not enough. */
+  /** @param isAlone do not wait for other workers, because their fetches did not cover enough. */
   fetch(
     requested: RequestedRangeQuery,
     range: StepRange,
@@ -174,7 +174,7 @@ export class SeriesFetcher {
 interface Fetched {
   readonly requested: RequestedRangeQuery;
   readonly range: StepRange;
-  /** The store's moment when the request was sent. */
+  /** The value of `CacheStore.moment` when the request was sent. */
   readonly since: number;
 }
 

@@ -12,7 +12,7 @@ export type FlightOutcome =
   | { readonly type: 'uncacheable'; readonly reason: string; readonly response: BackendResponse | undefined }
   /** The backend did not respond. */
   | { readonly type: 'failed'; readonly status: number }
-  /** Unknown: the waiting requests look into the store again. */
+  /** The outcome is unknown, so the waiting requests check the store again. */
   | { readonly type: 'lost' };
 
 export function isOutage(outcome: FlightOutcome): boolean {
@@ -25,9 +25,9 @@ export function isOutage(outcome: FlightOutcome): boolean {
 export interface SeriesFlight extends StepRange {
   /** The steps that are the same for every window. */
   readonly common: StepRange;
-  /** A query with the same one gets the other steps too. */
+  /** A query with the same window can use the remaining steps too. */
   readonly window: string;
-  /** The store's moment when it began. */
+  /** The value of `CacheStore.moment` when the flight began. */
   readonly since: number;
   readonly fetch: CollapsedFetch<FlightOutcome>;
 }
@@ -36,7 +36,7 @@ export interface SeriesFlight extends StepRange {
 export class SeriesFlights {
   readonly #flights = new Map<string, readonly SeriesFlight[]>();
 
-  /** A flight from before a purge may bring what was purged, so later requests do not wait for it. */
+  /** A flight that started before a purge may return purged data, so later requests do not wait for it. */
   find({ key, store, uri }: SeriesIdentity): readonly SeriesFlight[] {
     return this.#flights.get(key)?.filter(({ since }) => !store.hasPurged(uri, since)) ?? NONE;
   }
@@ -52,7 +52,7 @@ export class SeriesFlights {
   }
 }
 
-/** Which of the wanted steps a flight brings to a query. */
+/** Returns which of the wanted steps a flight provides for a query. */
 export function broughtBy(
   { from, to, common, window }: SeriesFlight,
   query: RangeQuery,

@@ -39,7 +39,7 @@ const LINE = /,(\d{1,12}),\d{1,12},(\d{1,12})$/;
 
 /**
  * The seconds between stored points, the same for all series.
- * @throws NotCuttable
+ * @throws NotSplittable
  */
 export function intervalOf(responses: readonly Buffer[]): number {
   const lines = responses.flatMap((response) => response.toString().trim().split('\n'));

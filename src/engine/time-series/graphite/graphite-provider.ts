@@ -10,10 +10,10 @@ import {
 import { readRenderRequest, type RenderRequest } from './render-request.js';
 import { parametersFor, renderWindow, type RenderWindow } from './render-window.js';
 
-/** Graphite may give a response that it has made so long ago. */
+/** Graphite may serve a response from its own cache that is up to this old. */
 const OWN_CACHE_MS = 60_000;
 
-/** Graphite's `render`; `find` and everything else is the object cache's. */
+/** Handles Graphite's `render`. `find` and all other requests are left to the object cache. */
 export const GRAPHITE: Provider = {
   concerns: (method, path) => (method === 'GET' || method === 'POST') && /\/render\/?$/.test(path),
   read: (request) => {
@@ -37,7 +37,7 @@ function queryOf(request: QueryRequest, render: RenderRequest, window: RenderWin
     grid,
     steps,
     whole: window.whole,
-    // A stored point of an older archive is made of all that came up to the next one.
+    // A point in an older archive aggregates all data received up to the next point.
     lookaheadMs: 2 * grid.stepMs + OWN_CACHE_MS,
     pinnedMs: undefined,
     points: GRAPHITE_POINTS,

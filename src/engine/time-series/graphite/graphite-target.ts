@@ -12,10 +12,10 @@ const LOCAL = new Set(
     .trim()
     .split(/\s+/),
 );
-/** These look at the point before as well, so the first one of a window has no value. */
+/** These functions also read the previous point, so the first point of a window has no value. */
 const OF_NEIGHBOURS = new Set(['derivative', 'nonnegativederivative', 'persecond']);
 
-/** Only calls matter here. Metric paths fall apart into names and other characters. */
+/** Only function calls matter here. Metric paths are split into names and other characters. */
 const TARGET: TokenRules = [
   ['skipped', whitespace],
   ['text', quoted('"')],

@@ -6,7 +6,9 @@ const UNITS: ReadonlyMap<string, number> = new Map([
   ['w', 604_800],
 ]);
 
-/** Seconds since 1970 of `from` or `until`, as dashboards write them; undefined for dates and longer units. */
+/**
+ * Converts `from` or `until`, as dashboards write them, to Unix seconds. Returns undefined for dates and longer units.
+ */
 export function graphiteTime(text: string, nowSeconds: number): number | undefined {
   if (text === 'now') return nowSeconds;
   // Eight digits are a date.

@@ -17,7 +17,7 @@ export interface RenderRequest {
 const FORM = 'application/x-www-form-urlencoded';
 const KNOWN = new Set(['target', 'from', 'until', 'format', 'maxDataPoints', '_']);
 
-/** @throws NotCuttable */
+/** @throws NotSplittable */
 export function readRenderRequest(request: QueryRequest): RenderRequest {
   const parameters = readParameters(request);
   const targets = parameters.getAll('target');
@@ -52,7 +52,7 @@ function readParameters({ search, body, contentType }: QueryRequest): URLSearchP
 
 function readMaxDataPoints(text: string | null): number | undefined {
   if (text === null) return undefined;
-  // One point is made of all there are.
+  // With a limit of 1, Graphite consolidates all points into one.
   if (!/^[1-9]\d{0,8}$/.test(text) || text === '1') throw new NotSplittable('parameter-maxDataPoints');
   return Number(text);
 }

@@ -21,9 +21,9 @@ const DATA = Buffer.from(', "datapoints": [[');
 const DATA_END = Buffer.from(']]}');
 
 /**
- * Reads `[{"target": …, "datapoints": [[1.5, 1700000000], …]}, …]`. A series is known by its place and what stands before its
- * points: nothing else says in which order they come.
- * @throws UncacheableResponse when a series has not exactly one point for each step.
+ * Reads `[{"target": …, "datapoints": [[1.5, 1700000000], …]}, …]`. A series is identified by its position and the text
+ * before its points, because nothing else determines the order of series.
+ * @throws UncacheableResponse if a series does not have exactly one point for each step.
  */
 export function readRenderResponse(body: Buffer, steps: StepRange, grid: StepGrid): readonly Series[] {
   const series: Series[] = [];
@@ -69,7 +69,10 @@ export function compareRenderSeries(metric: string, other: string): number {
   return Number.parseInt(metric, 10) - Number.parseInt(other, 10);
 }
 
-/** Undefined when a series has not been there all the time: what Graphite says of it then depends on the window. */
+/**
+ * Returns undefined if a series did not exist for the whole window, because Graphite's output then depends on the
+ * window.
+ */
 export function writeRenderResponse(
   series: readonly JoinedSeries[],
   steps: StepRange,

@@ -2,20 +2,20 @@ import { NotSplittable } from '../syntax/statement-tokens.js';
 import type { StepGrid, StepRange } from '../step-grid.js';
 import type { RenderRequest } from './render-request.js';
 
-/** The points of a response, of which each may be made of several stored ones. Times in seconds since 1970. */
+/** The points of a response, each of which may consolidate several stored points. Times are in Unix seconds. */
 export interface RenderWindow {
   readonly grid: StepGrid;
   readonly steps: StepRange;
   readonly whole: StepRange;
-  /** Between two stored points. */
+  /** The interval between two stored points. */
   readonly interval: number;
-  /** How many stored points make one. */
+  /** The number of stored points that are consolidated into one. */
   readonly perPoint: number;
-  /** Where the stored points end, which the last one is before. */
+  /** The exclusive end of the stored points. */
   readonly end: number;
 }
 
-/** More points are the database's alone. */
+/** A query with more points is passed to the database uncached. */
 const MAX_STEPS = 50_000;
 
 /**
@@ -39,7 +39,7 @@ export function renderWindow(request: RenderRequest, interval: number): RenderWi
   return {
     grid: { stepMs: length * 1000, phaseMs: 0 },
     steps,
-    // The last one says which series there are now, so it is always fetched.
+    // The last step shows which series exist now, so it is always fetched.
     whole: { from: looksBack ? steps.from + 1 : steps.from, to: steps.to - 1 },
     interval,
     perPoint,
@@ -62,7 +62,8 @@ export function parametersFor(
   steps: StepRange,
 ): Readonly<Record<string, number>> | undefined {
   const length = interval * perPoint;
-  // A number of stored points that has no rest, so that as many are taken for one as in the client's own response.
+  // The number of stored points must divide evenly, so that Graphite consolidates as many into one as in the client's
+  // own response.
   const points = steps.to - steps.from + 3;
   const most = perPoint > 1 ? { maxDataPoints: points } : {};
   if (looksBack && steps.from === all.from) {
@@ -74,7 +75,7 @@ export function parametersFor(
   const last = steps.to * length + (perPoint === 1 ? interval : length - interval);
   const stop = steps.to === all.to ? end : last;
   const from = stop - points * length - 1;
-  // How old the first point is decides which archive is read.
+  // The age of the first point determines which archive is read.
   const then = from + (now - start);
   return stop - 1 > then ? undefined : { from, until: stop - 1, now: then, ...most };
 }

@@ -3,7 +3,7 @@ import type { QueryRequest } from '../query/database-request.js';
 
 const FORM = 'application/x-www-form-urlencoded';
 
-/** The parameters of a request: those of its form win over those of its address, as InfluxDB has it. */
+/** The parameters of a request. As in InfluxDB, form parameters take precedence over URL parameters. */
 export class InfluxForm {
   readonly #request: QueryRequest;
   readonly #address: URLSearchParams;

@@ -8,7 +8,7 @@ import type { BucketStatement } from './influxql-statement.js';
 
 const COMMA = 0x2c;
 const NULL = Buffer.from('null');
-/** A row begins with its time, which may be a text; what comes after a comma is a value. */
+/** A row begins with its time, which may be a string. Anything after a comma is a value. */
 const TEXT_CELL = Buffer.from(',"');
 
 /** Rows `1700000000,1.5,null` whose first value is the time. */
@@ -22,14 +22,14 @@ export function influxPoints(times: TimeText): PointFormat {
   });
 }
 
-/** What stands in each column of a bucket without data; undefined: such a bucket has no row. */
+/** Returns the value of each column for an empty bucket, or undefined if such a bucket has no row. */
 export function emptyCells({ fill, columns }: BucketStatement): readonly string[] | undefined {
   if (fill === 'none') return undefined;
   return columns.map((column) => (fill !== 'null' ? String(fill) : column === 'count' ? '0' : 'null'));
 }
 
 /**
- * An empty text is filled with other things than a number, and nothing says which column has texts.
+ * String columns are filled differently from numeric ones, and the response does not reveal the column types.
  * @throws UncacheableResponse
  */
 export function requireFillable(points: Buffer, empty: readonly string[] | undefined): void {
@@ -71,7 +71,7 @@ function hasNull(points: Buffer): boolean {
   return points.includes(NULL);
 }
 
-/** Fills the gaps that single columns have; also says what a bucket without data has in them. */
+/** Fills the gaps in individual columns, and determines the values of those columns for an empty bucket. */
 function fillGaps(
   found: readonly Buffer[],
   { statement, empty }: FilledWindow,

@@ -1,6 +1,6 @@
-/** How times are written in a response: as `epoch` of the request says, else as dates. */
+/** The time format of a response: the unit given by the request's `epoch`, or else dates. */
 export interface TimeText {
-  /** Times that are no multiple of it, in ms, would be rounded. */
+  /** The resolution in ms. Times that are not a multiple of it would be rounded. */
   readonly unitMs: number;
   read(text: string): number | undefined;
   write(ms: number): string;
@@ -13,7 +13,7 @@ const longer = (unitMs: number): TimeText => ({
   write: (ms) => String(ms / unitMs),
 });
 
-/** Whole numbers of a unit that is shorter: more digits than a number has room for. */
+/** Whole numbers of a unit that is shorter than a ms. They have more digits than a JavaScript number can hold. */
 const shorter = (zeros: string): TimeText => ({
   unitMs: 1,
   read: (text) =>

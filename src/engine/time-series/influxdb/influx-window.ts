@@ -14,17 +14,17 @@ export interface InfluxWindow extends AlignedWindow {
   readonly upper: bigint;
 }
 
-/** More buckets are the backend's alone. */
+/** A query with more buckets is passed to the backend uncached. */
 const MAX_STEPS = 50_000;
 const NS_PER_MS = 1_000_000n;
 
 interface WindowOptions {
-  /** Where a window without an end ends. */
+  /** The end of a window that has no upper bound. */
   readonly nowMs: number;
   readonly alignment: StepAlignment;
 }
 
-/** @throws NotCuttable */
+/** @throws NotSplittable */
 export function windowOf(statements: readonly Buckets[], { nowMs, alignment }: WindowOptions): InfluxWindow {
   const [first, ...others] = statements.map((statement) => ownWindow(statement, nowMs));
   if (!first) throw new NotSplittable('query-not-understood');
@@ -80,7 +80,7 @@ function endOf(grid: StepGrid, step: number): bigint {
   return startOf(grid, step + 1) - 1n;
 }
 
-/** The bounds of some steps of a window, both included: its own where it ends with them. */
+/** Returns the inclusive bounds of some steps of a window. At the ends of the window, its own bounds are used. */
 export function boundsFor(
   { grid, lower, upper }: InfluxWindow,
   { from, to }: StepRange,

@@ -3,12 +3,12 @@ import type { JoinedSeries } from '../provider.js';
 import type { SeriesFrame } from '../series.js';
 import { ROW_SEPARATOR } from './influx-response.js';
 
-/** `0{"name":"cpu",…`: the number of the statement, then what stands before the rows. */
+/** Parses `0{"name":"cpu",…`, which is the statement number followed by the text before the rows. */
 export function statementOf(metric: string): number {
   return Number(metric.slice(0, metric.indexOf('{')));
 }
 
-/** By statement, measurement and tags. */
+/** Orders by statement, measurement and tags. */
 export function compareInfluxSeries(metric: string, other: string): number {
   return statementOf(metric) - statementOf(other) || compareLabels(metric, other);
 }

@@ -15,7 +15,7 @@ import { readStatements, type BucketStatement } from './influxql-statement.js';
 
 const isFlux = (path: string): boolean => path.endsWith('/api/v2/query');
 
-/** InfluxQL by InfluxDB's API of version 1, which later versions have too, and Flux. */
+/** Supports InfluxQL through the InfluxDB v1 API, which later versions also offer, and Flux. */
 export const INFLUXDB: Provider = {
   concerns: (method, path) =>
     path.endsWith('/query') && (method === 'POST' || (method === 'GET' && !isFlux(path))),
@@ -28,7 +28,7 @@ export const INFLUXDB: Provider = {
 /** The supported parameters. Others may select another kind of response. */
 const KNOWN = new Set(['db', 'rp', 'epoch', 'u', 'p']);
 
-/** @throws NotCuttable */
+/** @throws NotSplittable */
 function queryOf(request: QueryRequest): RangeQuery {
   const form = new InfluxForm(request);
   if (!form.isReadable) throw new NotSplittable('content-type');
@@ -47,7 +47,7 @@ function queryOf(request: QueryRequest): RangeQuery {
     key: JSON.stringify([window.grid, form.others, statements.map((statement) => textOf(statement))]),
     text: form.get('q'),
     ...window,
-    // A bucket has its time at its start.
+    // A bucket's timestamp is its start.
     lookaheadMs: window.grid.stepMs,
     pinnedMs: undefined,
     points,
@@ -96,7 +96,7 @@ function timesOf(epoch: string, { grid }: InfluxWindow, statements: readonly Buc
   return times;
 }
 
-/** A statement without its window. */
+/** Returns the statement text without its window. */
 function textOf({ selection, conditions, groupBy, fill, zone }: BucketStatement): readonly unknown[] {
   return [selection, conditions, groupBy, fill, zone];
 }

@@ -1,12 +1,12 @@
 import { NotSplittable, type TokenReader } from '../syntax/statement-tokens.js';
 
-/** What a column of a SELECT says of a bucket without data. */
+/** The kind of a SELECT column, which determines its value for an empty bucket. */
 export type InfluxColumn =
-  /** `count(…)`: 0, where others say null. */
+  /** `count(…)`, which yields 0 where other functions yield null. */
   | 'count'
   /** One function. */
   | 'value'
-  /** Null: arithmetic of functions, and functions that may have no result for the data that is there. */
+  /** Arithmetic on functions, and functions that may have no result even with data. These yield null. */
   | 'computed';
 
 /** Functions that read nothing but the points of their own bucket. */
@@ -30,7 +30,7 @@ function readExpression(reader: TokenReader): InfluxColumn {
   while (OPERATORS.some((sign) => reader.accept(sign))) parts.push(readOperand(reader));
   const [first, ...others] = parts;
   if (others.length === 0) return first ?? 'computed';
-  // What is computed of a count has a value where there is no data, and each version has another one.
+  // An expression over a count has a value even without data, and that value differs between versions.
   if (parts.includes('count')) throw new NotSplittable('count-in-expression');
   return 'computed';
 }
@@ -71,7 +71,7 @@ function ofComputed(inner: InfluxColumn): InfluxColumn {
   return 'computed';
 }
 
-/** A field by its name: patterns and `*` stand for the fields that there are in the window. */
+/** Reads a field by name. Patterns and `*` are rejected, because they expand to the fields present in the window. */
 function readField(reader: TokenReader, mayBeDistinct: boolean): void {
   if (mayBeDistinct && reader.accept('distinct', '(')) {
     readField(reader, false);

@@ -1,7 +1,7 @@
 import { NotSplittable, type TokenReader } from '../syntax/statement-tokens.js';
 import { intersect, readTimeBound, type TimeBounds } from './influxql-time.js';
 
-/** A WHERE: the window, and everything else that must hold, as it was written. */
+/** A WHERE clause: the window, and the other conditions as written. */
 export interface Conditions {
   readonly bounds: TimeBounds;
   readonly others: readonly string[];

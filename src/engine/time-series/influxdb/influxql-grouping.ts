@@ -1,13 +1,13 @@
 import { NotSplittable, type TokenReader } from '../syntax/statement-tokens.js';
 import { nanosecondsOf } from './influxql-tokens.js';
 
-/** What becomes of buckets without data: no row, null, or a whole number. */
+/** How empty buckets are filled: no row, null, or an integer. */
 export type Fill = 'none' | 'null' | number;
 
 export interface Grouping {
   readonly intervalMs: number;
   readonly offsetMs: number;
-  /** From GROUP BY to the last tag. */
+  /** The text from GROUP BY to the last tag. */
   readonly groupBy: string;
   readonly fill: Fill;
   /** `tz('Europe/Berlin')`, or ''. */
@@ -15,10 +15,10 @@ export interface Grouping {
 }
 
 const NS_PER_MS = 1_000_000n;
-/** Every time zone is a multiple of this away from UTC since 1973, so buckets that divide it are the same in all. */
+/** Since 1973, every time zone offset is a multiple of this, so buckets that divide it are the same in all zones. */
 const ZONE_MS = 900_000;
 
-/** What follows WHERE. */
+/** Reads the clauses after WHERE. */
 export function readGrouping(reader: TokenReader): Grouping {
   const start = reader.position;
   if (!reader.accept('group', 'by')) throw new NotSplittable('no-buckets');
@@ -42,7 +42,7 @@ function readDimensions(reader: TokenReader): Buckets | undefined {
       if (buckets) throw new NotSplittable('query-not-understood');
       buckets = readBuckets(reader);
     } else {
-      // Patterns and `*` stand for the tags that there are in the window.
+      // Patterns and `*` expand to the tags that are present in the window.
       if (!reader.acceptType('name', 'quoted')) throw new NotSplittable('tags-by-pattern');
       if (reader.accept('::')) reader.expectType('name');
     }
@@ -75,7 +75,7 @@ function readFill(reader: TokenReader): Fill {
   reader.expect(')');
   const word = `${sign}${text.toLowerCase()}`;
   if (word === 'none' || word === 'null') return word;
-  // `linear` and `previous` look at neighbours; a fraction is written in another way in each kind of column.
+  // `linear` and `previous` depend on neighbouring buckets. A fraction is formatted differently in each type of column.
   if (!/^(?:0|-?[1-9]\d{0,8})$/.test(word)) throw new NotSplittable(`fill-${word.replace('.', '-')}`);
   return Number(word);
 }

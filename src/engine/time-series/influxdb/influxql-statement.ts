@@ -8,17 +8,18 @@ import { readGrouping, type Grouping } from './influxql-grouping.js';
 /** `SELECT … FROM … WHERE … GROUP BY time(…)` whose buckets each depend on their own points only. */
 export interface BucketStatement extends Grouping {
   readonly columns: readonly InfluxColumn[];
-  /** From SELECT to the last measurement. */
+  /** The text from SELECT to the last measurement. */
   readonly selection: string;
-  /** What must hold besides the window. */
+  /** The conditions other than the window. */
   readonly conditions: readonly string[];
   readonly bounds: TimeBounds;
 }
 
 /**
- * Reads a query as deep as that query needs; what is not known is taken for dependent on the window.
- * @param nowMs what `now()` means.
- * @throws NotCuttable
+ * Parses a query just far enough to decide whether its buckets are independent of the window. Anything unknown is
+ * assumed to depend on the window.
+ * @param nowMs the value of `now()`.
+ * @throws NotSplittable
  */
 export function readStatements(query: string, nowMs: number): readonly BucketStatement[] {
   const reader = new TokenReader(query, INFLUXQL);
@@ -40,7 +41,7 @@ function readStatement(reader: TokenReader, nowMs: number): BucketStatement {
   const { bounds, others } = readConditions(reader, nowMs);
   const where = reader.statement.slice(whereStart, reader.lastEnd);
   const grouping = readGrouping(reader);
-  // Dates without a zone are read in the one that is named.
+  // Dates without a zone are interpreted in the zone that the statement names.
   if (grouping.zone !== '' && /'\d{4}-/.test(where)) throw new NotSplittable('time-zone');
   return { columns, selection, bounds, conditions: others, ...grouping };
 }

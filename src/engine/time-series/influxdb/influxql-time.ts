@@ -7,7 +7,7 @@ export interface TimeBounds {
   readonly upper?: bigint;
 }
 
-/** What both let through. */
+/** Returns the intersection of two bounds. */
 export function intersect(bounds: TimeBounds, other: TimeBounds): TimeBounds {
   const lower = furthest(bounds.lower, other.lower, (a, b) => a > b);
   const upper = furthest(bounds.upper, other.upper, (a, b) => a < b);
@@ -23,7 +23,7 @@ function furthest(
   return wins(a, b) ? a : b;
 }
 
-/** What stands after `time` in a condition: `>= now() - 1h`. */
+/** Reads the part of a condition after `time`, such as `>= now() - 1h`. */
 export function readTimeBound(reader: TokenReader, nowMs: number): TimeBounds {
   const operator = reader.next().text;
   const time = readTime(reader, nowMs);
@@ -66,7 +66,7 @@ const DATE = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?Z?)?$/;
 export function readDate(text: string): bigint | undefined {
   const [matched, date = '', time = '00:00:00', fraction = ''] = DATE.exec(text) ?? [];
   const ms = matched === undefined ? NaN : Date.parse(`${date}T${time}Z`);
-  // The 31st of February is a day of March to `Date`.
+  // `Date` would accept 31 February as a day in March.
   if (Number.isNaN(ms) || !new Date(ms).toISOString().startsWith(date)) return undefined;
   return BigInt(ms) * 1_000_000n + BigInt(fraction.padEnd(9, '0'));
 }

@@ -1,7 +1,7 @@
 import { enclosed, lineComment, matching, quoted, regexLiteral, whitespace } from '../syntax/scanners.js';
 import type { TokenRules } from '../syntax/statement-tokens.js';
 
-/** What InfluxQL is made of. Bound parameters (`$name`) and patterns in place of a name are not among it. */
+/** The tokens of InfluxQL. Bound parameters (`$name`) and patterns in place of a name are not supported. */
 export const INFLUXQL: TokenRules = [
   ['skipped', whitespace],
   ['skipped', lineComment('--')],

@@ -6,7 +6,7 @@ import { isNoteList, readNotes } from './query-notes.js';
 /** A series may have floats and native histograms. Its histograms are stored as a second series, whose name ends with this. */
 export const HISTOGRAMS = 'h';
 
-/** Of everything around the series, which is stored with every block. */
+/** The size limit for the text around the series, which is stored with every block. */
 const MAX_FRAME_LENGTH = 8192;
 
 /** The members of an object as compact text, before and after the one that holds the series. */

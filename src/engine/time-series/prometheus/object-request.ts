@@ -6,7 +6,7 @@ import { windowDependence } from './window-dependence.js';
 
 /** Names and metadata change with what is scraped. */
 const NAMES_MS = 30_000;
-/** A query without a time is about now. */
+/** A query without a time is evaluated at the current time. */
 const NOW_MS = 5000;
 const IRRELEVANT = new Set(['timeout', '_']);
 

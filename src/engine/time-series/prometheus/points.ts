@@ -10,7 +10,7 @@ const COMMA = 0x2c;
 const OPEN_HISTOGRAM = 0x7b;
 const CLOSE_HISTOGRAM = 0x7d;
 
-/** Of a timestamp, in characters. */
+/** The maximum length of a timestamp, in characters. */
 export const MAX_TIME_LENGTH = 32;
 
 /** The time in ms of the point that begins at `at`; undefined if none does. */

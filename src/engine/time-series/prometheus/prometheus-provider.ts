@@ -71,7 +71,7 @@ function queryOf(
   };
 }
 
-/** Of the form and of the address; those of the form come first, as Prometheus has it. */
+/** Combines the form and URL parameters. As in Prometheus, form parameters come first. */
 function parametersOf({ search, body }: QueryRequest): URLSearchParams {
   const address = new URLSearchParams(search);
   if (!body) return address;
@@ -80,7 +80,9 @@ function parametersOf({ search, body }: QueryRequest): URLSearchParams {
   return parameters;
 }
 
-/** What the client sent, with another window before its own: Prometheus takes the first value of a name. */
+/**
+ * Repeats the client's request with another window prepended, because Prometheus uses the first value of a parameter.
+ */
 function askFor({ path, search, body }: QueryRequest, grid: StepGrid, steps: StepRange): SubQuery {
   const window = `start=${secondsOf(timeOf(grid, steps.from))}&end=${secondsOf(timeOf(grid, steps.to))}&step=${secondsOf(grid.stepMs)}`;
   if (!body) return { path: `${path}?${window}&${withoutWindow(search)}`, body: undefined };
@@ -95,7 +97,7 @@ function withoutWindow(form: string): string {
     .join('&');
 }
 
-/** Prometheus reads seconds with a fraction; ms are exact in it. */
+/** Prometheus accepts fractional seconds, which represent ms exactly. */
 function secondsOf(ms: number): string {
   return String(ms / 1000);
 }

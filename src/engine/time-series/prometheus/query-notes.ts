@@ -7,7 +7,7 @@ import { JsonReader, OPEN_ARRAY } from '../syntax/json-reader.js';
 
 const LISTS = ['infos', 'warnings'];
 
-/** By the name of the list, each as JSON. */
+/** The notes by list name, each as JSON. */
 type Notes = Map<string, readonly string[]>;
 
 export function isNoteList(name: string): boolean {

@@ -20,14 +20,14 @@ interface Window {
   readonly stepMs: number;
 }
 
-/** Prometheus refuses more, with words of its own. */
+/** Prometheus rejects more points with its own error message. */
 const MAX_POINTS = 11_000;
-/** What a response does not depend on: how long it may take, and what browsers add so that nothing is cached. */
+/** Parameters that do not affect the response: the timeout, and the cache buster that browsers add. */
 const IRRELEVANT = new Set(['timeout', '_']);
 /** With these parameters, the response depends on the whole window. */
 const WHOLE_WINDOW = ['stats', 'limit', 'explain', 'trace', 'analyze'];
 
-/** The request, or why it is for the backend alone. */
+/** Returns the parsed request, or the reason why it is passed to the backend uncached. */
 export function readRangeRequest(
   parameters: URLSearchParams,
   alignment: StepAlignment = 'off',
@@ -68,7 +68,7 @@ function readWindow(parameters: URLSearchParams): Window | undefined {
     : { startMs, endMs, stepMs };
 }
 
-/** Points have no width, so there is nothing partial about the ends: only two modes move them. */
+/** Points have no width, so the ends are never partial. Only two alignment modes move them. */
 function align({ startMs, endMs, stepMs }: Window, alignment: StepAlignment): Window {
   const round = alignment === 'truncate' ? Math.floor : alignment === 'drop' ? Math.ceil : undefined;
   return round

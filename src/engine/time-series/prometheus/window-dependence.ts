@@ -13,7 +13,7 @@ export type WindowDependence =
     }
   | { readonly splittable: false; readonly reason: string };
 
-/** Functions, aggregations and words that may stand before a bracket, and that read nothing of the window. */
+/** The functions, aggregations and keywords that may precede a bracket and do not depend on the window. */
 const KNOWN = new Set(
   `abs absent absent_over_time acos acosh and asin asinh atan atan2 atanh avg avg_over_time bool bottomk by ceil changes
   clamp clamp_max clamp_min cos cosh count count_over_time count_values day_of_month day_of_week day_of_year days_in_month
@@ -28,8 +28,8 @@ const KNOWN = new Set(
 );
 
 /**
- * Reads a query as deep as that query needs. What is not known to be independent is taken for dependent, so a function
- * of a newer Prometheus costs speed, never a wrong response.
+ * Parses a query just far enough to decide whether it depends on the window. Anything unknown is assumed to depend on
+ * it, so a function of a newer Prometheus costs speed but never causes a wrong response.
  */
 export function windowDependence(query: string): WindowDependence {
   try {

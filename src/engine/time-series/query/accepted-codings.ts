@@ -6,10 +6,10 @@ export type Coding = (typeof CODINGS)[number];
 
 const NONE: readonly Coding[] = [];
 const KEPT = 64;
-/** Clients say the same each time. */
+/** Cached, because a client sends the same header each time. */
 const known = new Map<string, readonly Coding[]>();
 
-/** Which of them a client takes, by its Accept-Encoding (RFC 9110 §12.5.3), what it likes best first. */
+/** Returns the codings that a client's Accept-Encoding allows (RFC 9110 §12.5.3), most preferred first. */
 export function acceptedCodings(header: string | undefined): readonly Coding[] {
   if (header === undefined || header === '') return NONE;
   const found = known.get(header);

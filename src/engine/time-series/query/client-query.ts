@@ -20,12 +20,12 @@ export interface ClientQuery {
   readonly isReload: boolean;
 }
 
-/** What is stored of a response is found by it. */
+/** Identifies the stored data of a query. */
 export interface SeriesIdentity {
   readonly store: CacheStore;
-  /** Unique; the key of everything that is stored begins with it. */
+  /** A unique prefix for the keys of all data stored for the query. */
   readonly key: string;
-  /** Address without the query, by which it is purged. */
+  /** The URL without the query string, by which the data is purged. */
   readonly uri: string;
   /** The namespace of the route that received the query. */
   readonly namespace: string;
@@ -37,7 +37,7 @@ const DEFAULT_TTL_MS = 6 * 3_600_000;
 /** A dashboard that refreshes has the same key each time. */
 const digests = new TextMemo<string>(4096);
 
-/** @param query everything that the response depends on but the window and who asks. */
+/** @param query everything that the response depends on, except the window and the caller. */
 export function identityOf({ exchange, plan, store, tenant }: ClientQuery, query: string): SeriesIdentity {
   const { path, queryStart } = exchange.request;
   const authority = exchange.originalAuthority.toLowerCase();
@@ -58,7 +58,7 @@ export function pass(client: ClientQuery, reason: string): CacheVerdict {
   return passUnchanged(client, reason);
 }
 
-/** The same for a request that has been waiting. */
+/** Like `pass`, for a request that has been waiting. */
 export function forwardUncached(client: ClientQuery, reason: string): void {
   pass(client, reason);
   client.exchange.forward();

@@ -5,7 +5,7 @@ import type { Exchange } from '../../exchange/exchange.js';
 export interface ClientTerms {
   /** Forces a fetch from the backend. */
   readonly isReload: boolean;
-  /** Why it is kept away from the store; undefined when it is not. */
+  /** Why the request bypasses the store, or undefined if it does not. */
   readonly refusal: string | undefined;
 }
 

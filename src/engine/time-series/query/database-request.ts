@@ -10,8 +10,8 @@ export interface QueryRequest {
   /** In lower case; '' when there is none. */
   readonly contentType: string;
   readonly body: Buffer | undefined;
-  /** What the policy says of windows that are not on the steps. */
+  /** The policy's handling of windows that are not aligned to the steps. */
   readonly stepAlignment?: StepAlignment;
-  /** When it came, in ms since 1970: what `now()` means in it. */
+  /** When the request arrived, in ms since the Unix epoch. This is the value of `now()` in the query. */
   readonly requestedAtMs: number;
 }

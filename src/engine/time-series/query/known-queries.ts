@@ -7,7 +7,7 @@ import { queryRequestOf } from './query-request.js';
 import { readQuery } from './read-query.js';
 import { Tenants } from './tenant.js';
 
-/** A request that came before, with what was found out about it. */
+/** A previously seen request, with its cached analysis. */
 export interface KnownQuery {
   readonly reading: Reading;
   /** Where its response is stored, once that has been computed. */
@@ -44,7 +44,7 @@ export class KnownQueries {
     if (provider.isTimeless !== true) return { ...read(), times: 1 };
     const { request, context, originalAuthority } = exchange;
     const { queries } = this.#of(plan);
-    // None of them has a line feed but the body.
+    // Only the body can contain a line feed.
     const text = [
       context.listener,
       originalAuthority,

@@ -8,13 +8,13 @@ import type { ClientQuery } from './client-query.js';
 import { subRequestHead } from './query-request.js';
 
 const LIFETIME_MS = 600_000;
-/** Of one response, and of all that a thread remembers. */
+/** The size limits for one response, and for all responses that a thread caches. */
 const MAX_BYTES = 1024 * 1024;
 const MAX_TOTAL_BYTES = 8 * MAX_BYTES;
 const MAX_RESPONSES = 1000;
 
 interface RequestedPreliminary extends Pick<PreliminaryQuery, 'query'> {
-  /** Of the query and of the caller. */
+  /** Identifies the query and the caller. */
   readonly identity: string;
 }
 

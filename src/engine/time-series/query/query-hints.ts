@@ -20,7 +20,7 @@ const ALIGNMENTS: readonly StepAlignment[] = [
   'off',
 ];
 
-/** A query's own word wins over the policy's. */
+/** A hint in the query takes precedence over the policy. */
 export function alignmentOf(
   { stepAlignment: hinted }: QueryHints,
   { stepAlignment = 'off' }: Pick<QueryRequest, 'stepAlignment'>,

@@ -3,7 +3,7 @@ import type { Reading } from '../provider.js';
 import { lengthOf } from '../step-grid.js';
 import type { QuerySize } from './query-size.js';
 
-/** What is wrong with a query by the limits of its policy; undefined when nothing is. */
+/** Describes the policy limit that a query exceeds, or returns undefined if it is within the limits. */
 export function exceededLimit(reading: Reading, policy: CachePolicy): string | undefined {
   const { maxQueryRangeMs = 0, maxQueryPoints = 0 } = policy;
   if (maxQueryRangeMs === 0 && maxQueryPoints === 0) return undefined;

@@ -24,7 +24,7 @@ export function queryRequestOf(
 /** Client headers that apply only to the client's own response. */
 const STRIPPED_HEADERS = ['if-none-match', 'if-modified-since', 'range', 'if-range'];
 
-/** Has the backend give the whole response, in a coding that is read here as well. */
+/** Makes the backend send the whole response, in a coding that the gateway can also decode. */
 export function stripConditionalHeaders({ fields }: RequestHead): void {
   for (const name of STRIPPED_HEADERS) fields.remove(name);
   const codings = acceptedCodings(fields.get('accept-encoding'));

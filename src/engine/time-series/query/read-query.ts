@@ -6,7 +6,7 @@ import { NotSplittable } from '../syntax/statement-tokens.js';
 /** The range of `Date`, in ms. Arithmetic on steps is exact within it. */
 const MAX_TIME_MS = 8.64e15;
 
-/** Reads a request with its provider. Never throws: a query that cannot be read is for the backend alone. */
+/** Reads a request with its provider. Never throws: a query that cannot be read is passed to the backend uncached. */
 export function readQuery(provider: Provider, request: QueryRequest): Reading {
   return guarded(() => provider.read(request));
 }

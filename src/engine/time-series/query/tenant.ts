@@ -8,7 +8,7 @@ const SCOPES = `origin x-scope-orgid thanos-tenant x-clickhouse-user x-clickhous
   x-clickhouse-format`.split(/\s+/);
 const ANONYMOUS: Caller = { user: '', identity: [] };
 
-/** Finds the part of a series key that says who may see the data. */
+/** Computes the part of a series key that determines which callers may see the data. */
 export class Tenants {
   readonly #headers: readonly string[];
   /** Replaces the headers if all authenticated callers share the data. */
@@ -34,7 +34,9 @@ export class Tenants {
     return JSON.stringify([valuesOf(headers), identity]);
   }
 
-  /** Leaving it out where the credentials or the user name are in the key anyway keeps stored series usable. */
+  /**
+   * The principal is omitted if the credentials or user name are already in the key, which keeps stored series usable.
+   */
   #needsPrincipal(
     { principal = '', credentialHeader = '', user, identity }: Caller,
     fields: Fields,

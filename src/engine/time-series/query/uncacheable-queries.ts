@@ -5,7 +5,7 @@ const MAX_QUERIES = 1000;
 interface Uncacheable {
   readonly reason: string;
   readonly endMs: number;
-  /** Once may be a fault that passes. */
+  /** A single occurrence may be a transient failure. */
   readonly isRepeated: boolean;
 }
 
@@ -16,7 +16,7 @@ interface Uncacheable {
 export class UncacheableQueries {
   readonly #queries = new Map<string, Uncacheable>();
 
-  /** Why a query is left to the backend; undefined when it is not. */
+  /** Returns why a query is passed to the backend uncached, or undefined if it is not. */
   find(key: string, nowMs: number): string | undefined {
     const uncacheable = this.#queries.get(key);
     return uncacheable?.isRepeated === true && uncacheable.endMs > nowMs ? uncacheable.reason : undefined;
@@ -28,7 +28,7 @@ export class UncacheableQueries {
     this.#queries.set(key, { reason, endMs: nowMs + HOLDS_MS, isRepeated });
   }
 
-  /** It had a response that is of use. */
+  /** Called when the query returned a usable response. */
   remove(key: string): void {
     if (this.#queries.size > 0) this.#queries.delete(key);
   }

@@ -2,7 +2,7 @@ import { constants, gzip, gzipSync, zstdCompress, zstdCompressSync } from 'node:
 
 import type { Coding } from '../query/accepted-codings.js';
 
-/** Fewer bytes are compressed at once: another thread would cost more than it takes. */
+/** Smaller bodies are compressed synchronously, because using another thread would cost more than the work itself. */
 const SMALL_BYTES = 128 * 1024;
 // Points are compressed nearly as well by the fastest levels.
 const GZIP = { level: 1 } as const;
@@ -15,7 +15,7 @@ export function compress(body: Buffer, coding: Coding, done: (compressed: Buffer
     return;
   }
   const receive = (error: Error | null, compressed: Buffer): void => {
-    // Without memory for it in the other thread there is this one.
+    // If the other thread has no memory for the work, it is done in this thread.
     done(error ? gzipSync(body, GZIP) : compressed);
   };
   if (coding === 'gzip') gzip(body, GZIP, receive);

@@ -29,7 +29,7 @@ interface RequestedObject extends ClientQuery {
   readonly seriesQuery: ObjectQuery;
   readonly identity: SeriesIdentity;
   readonly key: CacheKey;
-  /** Of the client's request. */
+  /** The body of the client's request. */
   readonly body: Buffer | undefined;
 }
 

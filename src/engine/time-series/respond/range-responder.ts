@@ -30,7 +30,7 @@ import { StoredSeries, type Stamp } from '../store/stored-series.js';
 import { UncacheableQueries } from '../query/uncacheable-queries.js';
 import { isUnsettled, settledBefore, storableSteps } from '../store/volatile-window.js';
 
-/** Of a response that was stored as a whole. */
+/** The report for a response that was stored as a whole. */
 const HIT: RangeReport = { fetched: [], failed: [], held: 1, wasShared: false };
 
 const PARTIAL = 'trickster-gateway: the backend is unavailable; this response contains only cached data';
@@ -38,7 +38,7 @@ const PARTIAL = 'trickster-gateway: the backend is unavailable; this response co
 /** A range query that a client is waiting for. */
 interface RequestedRange extends ClientQuery, RequestedRangeQuery {
   readonly known: KnownQuery;
-  /** What the client takes. */
+  /** The coding that the client accepts. */
   readonly accepted: Coding | undefined;
   readonly servePartial: boolean;
   /** The second tier that some steps came from. */
@@ -124,7 +124,7 @@ export class RangeResponder {
     };
     const response = new RangeResponse(this.#services, requested, (outcome) => {
       if (respond(outcome)) return;
-      // What is stored does not fit together any more: all of it is fetched, and stored anew.
+      // The stored parts no longer fit together, so the whole window is fetched and stored again.
       new RangeResponse(this.#services, requested, (whole) => {
         if (!respond(whole))
           respondOtherwise(requested, { type: 'whole', reason: 'changing-series', isLasting: false });
@@ -133,7 +133,7 @@ export class RangeResponder {
     return !requested.isReload && response.begin() ? TAKEN : this.#fetchAll(requested, response);
   }
 
-  /** Nothing of it is known. */
+  /** Called when no part of the window is stored. */
   #fetchAll(requested: RequestedRange, response: RangeResponse): CacheVerdict {
     if (requested.seriesQuery.isRewritten === true) {
       response.fetch();
@@ -157,7 +157,7 @@ export class RangeResponder {
     for (const range of fetched) counters[STEPS_FETCHED] = (counters[STEPS_FETCHED] ?? 0) + lengthOf(range);
   }
 
-  /** Gives the response that was given before, when it still holds. */
+  /** Repeats the previous response if it is still valid. */
   #repeat(
     client: ClientQuery,
     { known, seriesQuery: query, identity, accepted, requestedAtMs }: RepeatedRange,
@@ -170,7 +170,7 @@ export class RangeResponder {
     return true;
   }
 
-  /** False when the parts do not say what the whole is. */
+  /** Returns false if the parts do not determine the whole response. */
   #respond(requested: RequestedRange, { parts, report }: SeriesOutcome, stamp: Stamp | undefined): boolean {
     const { seriesQuery: query, accepted, known, identity, storable, tier } = requested;
     const written = writeParts(query, parts, report.failed.length > 0);
@@ -214,7 +214,7 @@ function writeParts(
 
 interface ServedRange
   extends Pick<RequestedRange, 'seriesQuery' | 'identity'>, Partial<Pick<RequestedRange, 'storable'>> {
-  /** Fields that the backend said with the series. */
+  /** The headers that the backend sent with the series. */
   readonly said: readonly string[];
 }
 

@@ -25,9 +25,9 @@ export interface RangeServices {
 export interface RangeReport {
   /** The ranges that were fetched from the backend for it. */
   readonly fetched: readonly StepRange[];
-  /** What the backend gave no response for; only with `servePartial`. */
+  /** The ranges for which the backend gave no response. Used only with `servePartial`. */
   readonly failed: readonly StepRange[];
-  /** Steps that were stored. */
+  /** The number of steps that were already stored. */
   readonly held: number;
   /** Part of it came from the fetch of another request. */
   readonly wasShared: boolean;
@@ -35,21 +35,21 @@ export interface RangeReport {
   readonly tier?: string | undefined;
 }
 
-/** What became of a query. */
+/** The outcome of a query. */
 export type RangeOutcome =
   | {
       readonly type: 'response';
-      /** Neighbours, the earliest first. */
+      /** Adjacent parts, earliest first. */
       readonly parts: readonly SeriesPart[];
       readonly report: RangeReport;
     }
-  /** The backend's own words, which say more than its series. */
+  /** The backend's own response, which contains more than its series. */
   | { readonly type: 'words'; readonly response: BackendResponse }
   /** The whole range must be fetched. `isLasting` means that trying a rewritten query first is pointless. */
   | { readonly type: 'whole'; readonly reason: string; readonly isLasting: boolean }
   | { readonly type: 'failed'; readonly status: number };
 
-/** Finds what is stored of a window, and waits for the rest. */
+/** Finds the stored parts of a window, and waits for the rest. */
 export class RangeResponse {
   readonly #services: RangeServices;
   readonly #requested: RequestedRangeQuery & { readonly servePartial: boolean };
@@ -110,7 +110,7 @@ export class RangeResponse {
       this.#end({ type: 'whole', reason: 'memory-budget', isLasting: false });
       return;
     }
-    // Where holes were joined, something between them is fetched again.
+    // Where gaps were merged, the stored steps between them are fetched again.
     for (const part of stored) {
       for (const range of missingRanges(part, missing)) {
         this.#held += lengthOf(range);
@@ -167,7 +167,7 @@ export class RangeResponse {
     });
   }
 
-  /** @param isMeant a response that is no part is also one to this query. */
+  /** @param isMeant a response that cannot be used as a part also applies to this query. */
   #receive(range: StepRange, outcome: FlightOutcome, isMeant: boolean): void {
     if (this.#isOver) return;
     if (outcome.type === 'part') this.#parts.push(cropPart(outcome.part, range, this.#requested.seriesQuery));
@@ -227,7 +227,7 @@ function endOf(
   if (isRewritten === true)
     return { type: 'whole', reason, isLasting: !isOutage(outcome) && reason !== 'memory-budget' };
   const isWhole = lengthOf(range) === lengthOf(steps);
-  // An error for some of it is one for all; what was said of some of it besides series may be more for all of it.
+  // An error for one part applies to the whole window. Other content besides series may differ for the whole window.
   return response && (isWhole || response.status >= 400)
     ? { type: 'words', response }
     : { type: 'whole', reason, isLasting: false };

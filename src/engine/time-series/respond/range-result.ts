@@ -7,7 +7,7 @@ import type { RangeReport } from './range-response.js';
 import type { RequestedRangeQuery } from '../fetch/series-fetcher.js';
 import { commonSteps, timeOf, type StepGrid, type StepRange } from '../step-grid.js';
 
-/** In Trickster's words. */
+/** Returns the status in Trickster's terms. */
 export function statusOf({ fetched, failed, held, wasShared }: RangeReport): ResultStatus {
   if (failed.length > 0) return 'phit';
   if (fetched.length === 0) return wasShared ? 'proxy-hit' : 'hit';
@@ -22,7 +22,7 @@ const CACHE_STATUS: Readonly<Partial<Record<ResultStatus, string>>> = {
 };
 
 interface CompletedQuery extends Pick<RequestedRangeQuery, 'seriesQuery' | 'identity'> {
-  /** Absent: nothing was fetched for it. */
+  /** Absent if nothing was fetched. */
   readonly storable?: StepRange;
 }
 
@@ -35,7 +35,7 @@ function storingText({ fetched }: RangeReport, { seriesQuery: { whole }, storabl
   return first.from > storable.to ? '; detail=volatile' : '; detail=retention';
 }
 
-/** Says in the head of a response how it was made. */
+/** Reports in the response head how the response was produced. */
 export function addRangeResult(
   plan: CachePlan,
   fields: Fields,
@@ -61,7 +61,7 @@ export function addRangeResult(
   );
 }
 
-/** The backend's own words are handed on, of an error or of more than series. */
+/** Adds the result for a relayed backend response, which is an error or contains more than series. */
 export function addWordsResult(
   { policy }: CachePlan,
   fields: Fields,
@@ -74,7 +74,7 @@ export function addWordsResult(
   return result;
 }
 
-/** In ms since 1970. */
+/** The times are in ms since the Unix epoch. */
 function rangesText(name: string, ranges: readonly StepRange[], grid: StepGrid): string {
   if (ranges.length === 0) return '';
   const texts = ranges.map(({ from, to }) => `${String(timeOf(grid, from))}-${String(timeOf(grid, to))}`);

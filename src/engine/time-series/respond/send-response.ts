@@ -12,7 +12,7 @@ import { compress } from './compress.js';
 
 /** A shorter response fits into one packet as it is. */
 const MIN_COMPRESSED_BYTES = 1400;
-/** A longer one is sent in runs, and counts towards the memory budget. */
+/** A longer response is sent in several writes, and counts towards the memory budget. */
 const MAX_AT_ONCE_BYTES = 64 * 1024;
 /** The JavaScript object of a chunk. */
 const BYTES_PER_CHUNK = 100;
@@ -35,13 +35,13 @@ interface SentHead {
 interface SendingOptions {
   /** The coding that the client prefers. */
   readonly accepted: Coding | undefined;
-  /** Wants the body in one buffer, to keep it. */
+  /** Receives the body in one buffer, so that it can be cached. */
   readonly onBody?: ((body: SentBody) => void) | undefined;
 }
 
 /**
- * Sends 200 with a body that lies in chunks, compressed where that is worth it and the memory budget allows. Returns false, and sends
- * nothing, if the budget does not even cover the chunks.
+ * Sends 200 with a body in chunks, compressed if that is worthwhile and the memory budget allows. Returns false, and
+ * sends nothing, if the budget does not even cover the chunks.
  */
 export function sendChunks(
   recipient: Recipient,

@@ -6,20 +6,20 @@ import { loadFromTier } from './load-from-tier.js';
 import { decodeBlock, encodeBlock, type SeriesBlock } from './series-block.js';
 import type { JoinedPart } from './series-part.js';
 
-/** Most bytes of blocks that a thread keeps ready beside the store, whose memory is slow to read. */
+/** The maximum size of the decoded blocks that a thread caches beside the store, whose memory is slow to read. */
 const NEAR_BYTES = 32 * 1024 * 1024;
-/** Objects that one block may take; one that needs more is not stored. */
+/** The maximum number of objects for one block. A block that needs more is not stored. */
 const MAX_CHUNKS = 64;
-/** Of a chunk: how many there are, and which write they are from. */
+/** The header of a chunk holds the number of chunks and identifies the write that they belong to. */
 const CHUNK_HEAD_BYTES = 8;
 
 interface WrittenBlock {
   readonly parts: readonly JoinedPart[];
   /** The separator between two points. */
   readonly separator: Buffer;
-  /** For operators. */
+  /** The query text, shown to operators. */
   readonly query: string;
-  /** The store's moment when the fetch of it began. */
+  /** The value of `CacheStore.moment` when the fetch began. */
   readonly since: number;
 }
 
@@ -34,7 +34,7 @@ interface NearBlock {
  */
 export class BlockStore {
   readonly #now: () => number;
-  /** The one used last comes last. The store gives the same object as long as nothing has changed. */
+  /** Ordered from least to most recently used. The store returns the same object as long as nothing has changed. */
   readonly #near = new Map<StoredObject, NearBlock>();
   #nearBytes = 0;
   #writes = 0;
@@ -43,7 +43,7 @@ export class BlockStore {
     this.#now = now;
   }
 
-  /** The parts whose time is not over. */
+  /** Returns the parts that have not expired. */
   find({ store, key, ttlMs }: SeriesIdentity, name: string): SeriesBlock {
     const [stored] = store.lookup(blockKey(key, name));
     if (!stored) return NOTHING;
@@ -81,7 +81,7 @@ export class BlockStore {
     head.writeUInt32LE(count);
     head.writeUInt32LE((Math.random() * 2 ** 31 + ++this.#writes) >>> 0, 4);
     const arrivedAtMs = Math.min(...parts.map(({ fetchedAtMs }) => fetchedAtMs));
-    // Two writes within one ms differ as well.
+    // The random fraction distinguishes two writes within the same ms.
     const dateMs = this.#now() + Math.random();
     const record = { arrivedAtMs, dateMs, keepMs: identity.ttlMs, query, fields: [] };
     // The first chunk is written last, so a reader that finds it also finds the others.
@@ -140,7 +140,7 @@ export class BlockStore {
 
 const NOTHING: SeriesBlock = [];
 
-/** Of a block, and of its first chunk. */
+/** Returns the key of a block, which is also the key of its first chunk. */
 export function blockKey(key: string, name: string): CacheKey {
   return cacheKeyOf(`${key}#v${String(SERIES_VERSION)}:${name}`);
 }

@@ -1,7 +1,7 @@
 import type { StepAlignment } from '../../../ir/cache-policy.js';
 import type { StepRange } from '../step-grid.js';
 
-/** What becomes of the buckets that a window cuts. */
+/** How the buckets that a window covers only partly are handled. */
 interface BucketEnds {
   /** With `whole`, the first bucket has all of its data, including the part before the window. */
   readonly start: 'cut' | 'whole' | 'dropped';
@@ -17,7 +17,7 @@ const ENDS: Readonly<Record<StepAlignment, BucketEnds>> = {
   off: { start: 'cut', end: 'cut' },
 };
 
-/** The buckets of a window, and those of them that it does not cut. */
+/** The buckets of a window, and the subset that it covers completely. */
 export interface BucketWindow {
   readonly steps: StepRange;
   readonly whole: StepRange;
@@ -30,7 +30,7 @@ export interface AlignedWindow extends BucketWindow {
   readonly isWidened: boolean;
 }
 
-/** Empty (`to` before `from`) when the window has no whole bucket and no other is wanted. */
+/** The result is empty (`to` before `from`) if the window has no whole bucket and partial ones are dropped. */
 export function alignBuckets({ steps, whole }: BucketWindow, alignment: StepAlignment): AlignedWindow {
   const { start, end } = ENDS[alignment];
   const from = start === 'dropped' ? whole.from : steps.from;

@@ -1,6 +1,6 @@
 import type { PointFormat } from '../provider.js';
 
-/** How points stand in a text of a database. */
+/** How points are delimited in a database's response text. */
 export interface Delimited {
   /** Between two points, and never within one. */
   readonly separator: Buffer;
@@ -21,7 +21,7 @@ export function delimitedPoints({ separator, timeAt }: Delimited): PointFormat {
     let low = 0;
     let high = points.length + separator.length;
     while (low < high) {
-      // The first one that begins in the second half, or else the one that is known to begin at `low`.
+      // The first point that begins in the second half, or else the point known to begin at `low`.
       const next = endOf(points, (low + high) >>> 1) + separator.length;
       const start = next < high ? next : low;
       if ((timeFrom(points, start) ?? ms) < ms) low = endOf(points, start) + separator.length;

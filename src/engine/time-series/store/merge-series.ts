@@ -1,7 +1,9 @@
 import type { JoinedSeries, RangeQuery } from '../provider.js';
 import type { Series } from '../series.js';
 
-/** Series of neighbouring windows, the earliest first, as one response has them: each once, in the backend's order. */
+/**
+ * Merges the series of adjacent windows, earliest first, into those of one response: each once, in the backend's order.
+ */
 export function mergeSeries(
   windows: readonly (readonly Series[])[],
   { compare }: Pick<RangeQuery, 'compare'>,

@@ -4,14 +4,14 @@ import type { KnownQuery } from '../query/known-queries.js';
 import type { SentBody } from '../respond/send-response.js';
 import { holds, type Stamp } from './stored-series.js';
 
-/** Most bytes of responses that a thread keeps ready. */
+/** The maximum size of the responses that a thread caches. */
 const MAX_BYTES = 16 * 1024 * 1024;
 
 interface RecentResponse extends Stamp {
   readonly bestBeforeMs: number;
-  /** Of the response, besides those that each response has. */
+  /** The response's headers, other than those that every response has. */
   readonly fields: readonly string[];
-  /** By what the client takes. */
+  /** The bodies by the coding that the client accepts. */
   readonly bodies: Map<Coding | undefined, SentBody>;
 }
 
@@ -20,7 +20,7 @@ interface RecentResponse extends Stamp {
  * that they were built from.
  */
 export class RecentResponses {
-  /** The one used last comes last. */
+  /** Ordered from least to most recently used. */
   readonly #responses = new Map<KnownQuery, RecentResponse>();
   #bytes = 0;
 
@@ -67,7 +67,7 @@ export class RecentResponses {
 type RecentBody = Pick<MadeBody, 'body' | 'fields'>;
 
 interface MadeBody {
-  /** What the client takes. */
+  /** The coding that the client accepts. */
   readonly accepted: Coding | undefined;
   readonly body: SentBody;
   readonly fields: readonly string[];

@@ -1,10 +1,12 @@
 import type { JoinedPart, SeriesPart } from './series-part.js';
 import type { StepRange } from '../step-grid.js';
 
-/** Steps of one block of the grid. Longer ones are copied more with each new point, shorter ones are looked up more. */
+/**
+ * The number of steps in a block. Longer blocks mean more copying for each new point, and shorter ones more lookups.
+ */
 export const BLOCK_STEPS = 256;
 
-/** What is stored under one key: the known parts of so many steps, in their order and with gaps between them. */
+/** The value under one key: the known parts of a block's steps, in order and with gaps between them. */
 export type SeriesBlock = readonly SeriesPart[];
 
 /** The blocks that a window touches. */
@@ -25,7 +27,7 @@ type Description = readonly (Omit<SeriesPart, 'series'> & {
 
 const LENGTH_BYTES = 4;
 
-/** As it is stored: length of the description, description, points. */
+/** Encodes the stored form: the length of the description, the description, and the points. */
 export function encodeBlock(parts: readonly JoinedPart[], separator: Buffer): Buffer {
   let length = 0;
   // Field by field: this is a stored format, see `SERIES_VERSION`.

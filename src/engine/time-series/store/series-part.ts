@@ -3,9 +3,9 @@ import type { JoinedSeries, RangeQuery } from '../provider.js';
 import type { Series, SeriesFrame } from '../series.js';
 import { missingRanges, timeOf, type StepRange } from '../step-grid.js';
 
-/** What is known of a query between two steps, both included. */
+/** The known data of a query between two steps, both inclusive. */
 export interface SeriesPart extends StepRange {
-  /** When the oldest of it was fetched, in ms since 1970: later points do not make it younger. */
+  /** When the oldest data was fetched, in ms since the Unix epoch. Adding later points does not update it. */
   readonly fetchedAtMs: number;
   readonly frame: SeriesFrame;
   readonly series: readonly Series[];
@@ -33,7 +33,7 @@ export interface JoinedPart extends Omit<SeriesPart, 'series'> {
   readonly series: readonly JoinedSeries[];
 }
 
-/** What parts have beside some steps; those are sorted and do not overlap. */
+/** Returns the parts without the given steps, which must be sorted and must not overlap. */
 export function withoutSteps(
   parts: readonly SeriesPart[],
   steps: readonly StepRange[],
@@ -56,7 +56,7 @@ export function overlay(
   return [...withoutSteps(base, kept, query), ...kept].sort((a, b) => a.from - b.from);
 }
 
-/** What stands around the series of neighbours when they are one response. */
+/** Returns the frame for adjacent parts that are combined into one response. */
 export function frameOf(
   parts: readonly Pick<SeriesPart, 'frame'>[],
   query: Pick<RangeQuery, 'joinFrames'>,
@@ -65,7 +65,7 @@ export function frameOf(
   return query.joinFrames?.(frames) ?? frames.at(-1) ?? { head: '', tail: '' };
 }
 
-/** Makes one part of those that touch each other; they are sorted and do not overlap. */
+/** Merges adjacent parts. The parts must be sorted and must not overlap. */
 export function joinNeighbours(
   parts: readonly SeriesPart[],
   query: Pick<RangeQuery, 'compare' | 'joinFrames'>,

@@ -7,16 +7,16 @@ import { BLOCK_STEPS, blocksOf, type SeriesBlock, stepsOf } from './series-block
 import { cropPart, joinNeighbours, overlay, type SeriesPart, withoutSteps } from './series-part.js';
 import { commonSteps, lengthOf, type StepRange } from '../step-grid.js';
 
-/** What was fetched of a block since it was written, until it is so much: a refresh does not write all of it anew. */
+/** New steps are stored beside their block up to this number, so that a refresh does not rewrite the whole block. */
 const MAX_ADDED_STEPS = 32;
 
-/** What the store has of a window at one moment. */
+/** A snapshot of the stored objects for a window. */
 export interface Stamp {
   readonly keys: readonly CacheKey[];
   readonly objects: readonly (StoredObject | undefined)[];
 }
 
-/** Whether the store has it still. */
+/** Whether the store still has the same objects. */
 export function holds({ keys, objects }: Stamp, store: CacheStore): boolean {
   return keys.every((key, index) => store.lookup(key)[0] === objects[index]);
 }
@@ -24,7 +24,7 @@ export function holds({ keys, objects }: Stamp, store: CacheStore): boolean {
 interface BlockChange {
   readonly name: string;
   readonly parts: readonly SeriesPart[];
-  /** The store's moment when the parts were requested or read. */
+  /** The value of `CacheStore.moment` when the parts were requested or read. */
   readonly since: number;
 }
 
@@ -79,7 +79,7 @@ export class StoredSeries {
     return (await Promise.all(recalls)).includes(true);
   }
 
-  /** @param since the store's moment when the part was asked for. */
+  /** @param since the value of `CacheStore.moment` when the part was requested. */
   keep(
     identity: SeriesIdentity,
     query: RangeQuery,
@@ -118,7 +118,10 @@ export class StoredSeries {
     return { keys, objects: keys.map((each) => store.lookup(each)[0]) };
   }
 
-  /** A recalled block replaces the one in memory. Steps that only the replaced one had are written back, for all replicas. */
+  /**
+   * A block loaded from the second tier replaces the one in memory. Steps that only the replaced block had are written
+   * back, for all replicas.
+   */
   async #loadBlock(identity: SeriesIdentity, query: RangeQuery, number: number): Promise<boolean> {
     const name = String(number);
     const since = identity.store.moment;

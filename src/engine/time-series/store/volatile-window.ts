@@ -5,7 +5,7 @@ import { overlapOf, stepAt, type StepRange } from '../step-grid.js';
 /** The default time during which data may still change because of late scrapes. */
 export const DEFAULT_VOLATILE_MS = 90_000;
 
-/** Before which time data is final, in ms since 1970. */
+/** Returns the time before which data is final, in ms since the Unix epoch. */
 export function settledBefore(
   { hints }: Pick<RangeQuery, 'hints'>,
   { volatileMs = DEFAULT_VOLATILE_MS }: Pick<CachePolicy, 'volatileMs'>,
@@ -19,7 +19,7 @@ export function isUnsettled({ pinnedMs }: Pick<RangeQuery, 'pinnedMs'>, settledM
   return pinnedMs !== undefined && pinnedMs > settledMs;
 }
 
-/** Neither what may still change nor what is too old. */
+/** Returns the storable steps, which exclude data that may still change and data that is too old. */
 export function storableSteps(
   { grid, steps, whole = steps, lookaheadMs }: RangeQuery,
   { retentionMs = Infinity, retentionPoints = Infinity }: CachePolicy,

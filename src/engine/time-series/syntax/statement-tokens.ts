@@ -3,7 +3,7 @@ import { type Scanner, UNTERMINATED } from './scanners.js';
 /** The limits of all query languages. A query past one of them goes to the backend uncached. */
 export const MAX_TOKENS = 10_000;
 export const MAX_DEPTH = 32;
-/** Of a number or a duration, in characters. */
+/** The maximum length of a number or a duration, in characters. */
 const MAX_NUMBER_LENGTH = 64;
 export const TOO_COMPLEX = 'query-too-complex';
 
@@ -45,7 +45,7 @@ const DEPTHS: ReadonlyMap<string, number> = new Map(
 );
 
 /**
- * Whatever stands between the tokens.
+ * Returns the text between the tokens.
  * @throws NotSplittable
  */
 export function commentsOf(statement: string, rules: TokenRules): string {
@@ -69,7 +69,7 @@ function scan(
 
 /** A statement that is not understood, or whose buckets depend on the window. */
 export class NotSplittable extends Error {
-  /** Some words with hyphens. */
+  /** A hyphenated phrase. */
   readonly reason: string;
 
   /** @param reason may hold text of the statement. */
@@ -81,7 +81,7 @@ export class NotSplittable extends Error {
 
 const LONGEST_REASON = 60;
 
-/** Walks over tokens. Whatever is missing is a `NotSplittable`. */
+/** Iterates over tokens, and throws `NotSplittable` if an expected token is missing. */
 export class TokenReader {
   readonly statement: string;
   readonly #tokens: readonly Token[];
@@ -122,7 +122,7 @@ export class TokenReader {
     );
   }
 
-  /** Takes these words or signs if all of them come next. */
+  /** Consumes these words or symbols if all of them come next. */
   accept(...texts: readonly string[]): boolean {
     if (!texts.every((text, index) => this.is(text, index))) return false;
     this.#at += texts.length;
@@ -133,7 +133,7 @@ export class TokenReader {
     if (!this.accept(...texts)) throw new NotSplittable('query-not-understood');
   }
 
-  /** The next token if it is of a type. */
+  /** Consumes and returns the next token if it has one of these types. */
   acceptType(...types: readonly Token['type'][]): Token | undefined {
     const token = this.peek();
     return token && types.includes(token.type) ? this.next() : undefined;

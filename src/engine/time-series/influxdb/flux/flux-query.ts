@@ -12,7 +12,7 @@ import { writeFluxResponse } from './write-flux-response.js';
 
 /**
  * A request for `/api/v2/query`.
- * @throws NotCuttable
+ * @throws NotSplittable
  */
 export function fluxQueryOf(request: QueryRequest): RangeQuery {
   const { script: text, annotations } = readFluxRequest(request);

@@ -25,7 +25,7 @@ export interface FluxRequest {
   readonly annotations: readonly Annotation[];
 }
 
-/** @throws NotCuttable */
+/** @throws NotSplittable */
 export function readFluxRequest({ contentType, body }: QueryRequest): FluxRequest {
   const text = body?.toString() ?? '';
   if (contentType.startsWith('application/vnd.flux')) return { script: text, annotations: [] };

@@ -4,7 +4,7 @@ import { NotSplittable, type Token, TokenReader, type TokenRules } from '../../s
 import type { TimeBounds } from '../influxql-time.js';
 import { durationOf, momentOf } from './flux-time.js';
 
-/** Texts with `${…}` in them are not among it. */
+/** Strings with `${…}` interpolation are not supported. */
 export const FLUX: TokenRules = [
   ['skipped', whitespace],
   ['skipped', lineComment('//')],
@@ -21,17 +21,17 @@ const OPERATORS = new Set(['and', 'or', 'not', 'exists', 'true', 'false']);
 const OF_THE_WINDOW = /^"?_(start|stop)"?$/;
 
 export interface FluxScript {
-  /** Its text around the call of `range`. */
+  /** The script text before and after the `range` call. */
   readonly before: string;
   readonly after: string;
   readonly bounds: TimeBounds;
   readonly intervalMs: number;
   readonly offsetMs: number;
-  /** The value of buckets without data; undefined: they have no row. */
+  /** The value of empty buckets, or undefined if they have no row. */
   readonly empty: string | undefined;
 }
 
-/** @throws NotCuttable */
+/** @throws NotSplittable */
 export function readScript(text: string, nowMs: number): FluxScript {
   const reader = new TokenReader(text, FLUX);
   readNamed(reader, 'from', 'bucket');
@@ -68,13 +68,16 @@ function readBuckets(reader: TokenReader): Pick<FluxScript, 'intervalMs' | 'offs
   return { intervalMs, offsetMs: 0, empty: aggregate === 'count' ? '0' : '' };
 }
 
-/** A call with one text at most. */
+/** Reads a call with at most one string argument. */
 function readNamed(reader: TokenReader, name: string, parameter: string): void {
   const tokens = readCall(reader, name, [parameter])[parameter] ?? [];
   if (tokens.some(({ type }) => type !== 'text')) throw new NotSplittable(`parameter-${parameter}`);
 }
 
-/** A predicate reads literals and columns of its row, but not those that hold the window, and calls nothing. */
+/**
+ * A predicate may read literals and the columns of its row, except those that hold the window. It must not call
+ * functions.
+ */
 function requireOfRow(tokens: readonly Token[]): void {
   for (const [index, { type, text }] of tokens.entries()) {
     const isForeign =
@@ -113,7 +116,7 @@ function readArgument(reader: TokenReader): readonly Token[] {
   return tokens;
 }
 
-/** Words stay apart, signs do not. */
+/** Words are separated by spaces, but punctuation is not. */
 function textOf(tokens: readonly Token[]): string {
   return tokens
     .map(({ text }) => text)

@@ -7,14 +7,14 @@ import { delimitedPoints } from '../../store/delimited-points.js';
 import type { Annotation } from './flux-request.js';
 
 export interface FluxTable {
-  /** The lines above it. */
+  /** The annotation lines above the table. */
   readonly annotations: Readonly<Record<Annotation, string>>;
   readonly columns: readonly string[];
-  /** Of a row, as they are written; empty but for the tags. */
+  /** The cells of a row as written. All except the tags are empty. */
   readonly cells: readonly string[];
 }
 
-/** The columns that are no tags. */
+/** The columns that are not tags. */
 export const ROW_COLUMNS: readonly string[] = ['', 'result', 'table', '_start', '_stop', '_time', '_value'];
 
 export const FLUX_POINTS = delimitedPoints({
@@ -22,7 +22,7 @@ export const FLUX_POINTS = delimitedPoints({
   timeAt: (points, start) => Number(points.toString('latin1', start, points.indexOf(' ', start))),
 });
 
-/** Whether the storage engine has aggregated it: the engine of Flux has other orders of columns and of tables. */
+/** Whether the storage engine aggregated the table. The Flux engine orders columns and tables differently. */
 export function isFromStorage({ columns }: Pick<FluxTable, 'columns'>): boolean {
   return ROW_COLUMNS.every((name, index) => columns[index] === name);
 }
@@ -47,7 +47,7 @@ export function tableOf(metric: string): FluxTable {
   return JSON.parse(metric.slice(metric.lastIndexOf('\0') + 1)) as FluxTable;
 }
 
-/** The cells of a line as they are written; undefined when a text in quotes goes on in the next one. */
+/** Returns the cells of a line as written, or undefined if a quoted string continues on the next line. */
 export function cellsOf(line: string): readonly string[] | undefined {
   if (!line.includes('"')) return line.split(',');
   const cells: string[] = [];

@@ -7,7 +7,7 @@ const LATEST = 2n ** 63n - 1n;
 
 /**
  * `-1h30m` in ns.
- * @throws NotCuttable
+ * @throws NotSplittable
  */
 export function durationOf(text: string): bigint {
   if (!/^-?(\d+(ns|us|ms|[smhdw]))+$/.test(text)) throw new NotSplittable('duration');
@@ -16,7 +16,7 @@ export function durationOf(text: string): bigint {
 
 /**
  * A bound of `range` in ns since 1970: a date, seconds since 1970, `now()`, or a duration from now.
- * @throws NotCuttable
+ * @throws NotSplittable
  */
 export function momentOf(text: string, nowMs: number): bigint {
   const now = BigInt(nowMs) * 1_000_000n;

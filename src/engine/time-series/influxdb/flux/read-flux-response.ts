@@ -4,9 +4,9 @@ import { cellsOf, type FluxTable, isFromStorage, metricOf, ROW_COLUMNS } from '.
 
 /** The requested buckets. */
 export interface FluxBuckets {
-  /** `_time` of each bucket, which is its end, → its start in ms; the earliest first. */
+  /** Maps each bucket's `_time`, which is its end, to its start in ms, earliest first. */
   readonly starts: ReadonlyMap<string, number>;
-  /** The value of those without data; undefined: they have no row. */
+  /** The value of empty buckets, or undefined if they have no row. */
   readonly empty: string | undefined;
 }
 
@@ -15,7 +15,8 @@ const MAX_HEAD_LENGTH = 8192;
 type Row = readonly string[];
 
 /**
- * The tables of annotated CSV, without their rows for empty buckets: whether there are any depends on the whole window.
+ * Parses the tables of annotated CSV. Rows for empty buckets are dropped, because their presence depends on the whole
+ * window.
  * @throws UncacheableResponse
  */
 export function readFluxResponse(body: Buffer, buckets: FluxBuckets): SeriesResponse {
@@ -28,7 +29,7 @@ export function readFluxResponse(body: Buffer, buckets: FluxBuckets): SeriesResp
   return { frame: { head: '', tail: '' }, series };
 }
 
-/** Tables with the same columns. An error that comes late is a table with other ones. */
+/** Reads tables that share their columns. An error that occurs mid-response is a table with different columns. */
 function readBlock(block: string, buckets: FluxBuckets): readonly Series[] {
   const [datatype = '', group = '', defaults = '', header = '', ...lines] = block.split('\r\n');
   const columns = cellsOf(header) ?? [];
@@ -49,7 +50,7 @@ function readBlock(block: string, buckets: FluxBuckets): readonly Series[] {
 
 function pointsOf(rows: readonly Row[], table: FluxTable, { starts, empty }: FluxBuckets): Buffer {
   const [time, value] = [table.columns.indexOf('_time'), table.columns.indexOf('_value')];
-  // Versions of Flux differ in what they make of empty buckets, and an empty text looks like no value.
+  // Flux versions treat empty buckets differently, and an empty string is indistinguishable from a missing value.
   const isFillable =
     isFromStorage(table) &&
     rows.length === starts.size &&

@@ -5,12 +5,12 @@ import type { FluxBuckets } from './read-flux-response.js';
 
 interface FluxForm extends FluxBuckets {
   readonly annotations: readonly Annotation[];
-  /** The window, as it stands in each row. */
+  /** The window, as it is written in each row. */
   readonly start: string;
   readonly stop: string;
 }
 
-/** Annotated CSV. A table has a head of its own where its columns differ from those of the one before. */
+/** Writes annotated CSV. A table gets its own header if its columns differ from those of the previous table. */
 export function writeFluxResponse(series: readonly JoinedSeries[], form: FluxForm): readonly Buffer[] {
   let before = '';
   const ends = new Map([...form.starts].map(([end, start]) => [start, end]));
